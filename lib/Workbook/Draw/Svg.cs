@@ -80,7 +80,7 @@ internal static class Svg
                 "role", "img"), new XAttribute("aria-labelledby", $"{id}-t {id}-d"), new XAttribute("style", style),
             Element("title", new XAttribute("id", $"{id}-t"), Printable(title)),
             Element("desc", new XAttribute("id", $"{id}-d"), Printable(alt)),
-            Element("style", Resource.Text(sheet)),
+            Element("style", Resource.Style(sheet, cssClass)),
             Rect($"{cssClass}-paper", 0, 0, size.Width, size.Height), content).ToString(SaveOptions.DisableFormatting);
     }
 

@@ -51,6 +51,12 @@ internal static class FigureHtml
 /// </summary>
 internal static class Resource
 {
+    /// <summary>A picture's style sheet, behind the colours that all pictures share.</summary>
+    /// <param name="name">The sheet's file.</param>
+    /// <param name="cssClass">The class of the picture's outermost element.</param>
+    public static string Style(string name, string cssClass) =>
+        Text("theme.css").Split("*/\n")[1].Replace("PICTURE", cssClass) + Text(name).TrimEnd();
+
     public static string Text(string name)
     {
         using var stream = typeof(Resource).Assembly.GetManifestResourceStream($"Workbook.Draw.{name}")

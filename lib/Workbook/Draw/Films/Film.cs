@@ -46,7 +46,7 @@ public sealed record Film(string Title, IReadOnlyList<string> Nodes) : IDisplay
         var hash = FigureHtml.Hash(json);
         var lines = string.Concat(Told().Select(line => $"<li>{Encoded($"{Words.Time(line.At)}: {line.Text}")}</li>"));
         return new($$"""
-            <style>{{Resource.Text("film.css").TrimEnd()}}</style>
+            <style>{{Resource.Style("film.css", "wb-film")}}</style>
             <div class="wb-film" data-film="{{hash}}" role="group" aria-label="{{Encoded(Title)}}">
             <ol>{{lines}}</ol>
             <script type="application/json">{{json}}</script>

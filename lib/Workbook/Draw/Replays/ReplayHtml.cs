@@ -19,7 +19,7 @@ internal static class ReplayHtml
     private static readonly Lazy<string> Script = new(
         () => string.Join('\n', Parts.Select(part => Resource.Text(part).TrimEnd())));
 
-    private static readonly Lazy<string> Style = new(() => Resource.Text("replay.css").TrimEnd());
+    private static readonly Lazy<string> Style = new(() => Resource.Style("replay.css", "wb-replay"));
 
     public static string Of(string title, string id, string alt, IEnumerable<Table> states, string json)
     {

@@ -41,7 +41,7 @@ class ReplayNetwork {
     if (look === own.look) return;
     own.look = look;
     own.group.setAttribute("class", `rp-node${isDown ? " rp-dead" : ""}${isHere ? " rp-here" : ""}`);
-    own.group.style.setProperty("--hue", coloured && !isDown ? hue(coloured.value.hue) : "var(--rp-line)");
+    own.group.style.setProperty("--hue", coloured && !isDown ? hue(coloured.value.hue) : "var(--stroke)");
   }
 
   showLinks(cuts) {
