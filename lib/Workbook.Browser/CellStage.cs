@@ -15,6 +15,7 @@ internal sealed class CellStage
 {
     private const int MostText = 1 << 20;
     private const int MostValues = 1000;
+    private const int LeftOut = -1;
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);
 
     private readonly OutputReader _reader;
@@ -58,12 +59,16 @@ internal sealed class CellStage
     internal long Show(Dictionary<string, string> data)
     {
         EndText();
-        if (_values++ < MostValues) Send(_places++, new DisplayOutput(data));
-        return _places - 1;
+        if (_values++ >= MostValues) return LeftOut;
+        Send(_places, new DisplayOutput(data));
+        return _places++;
     }
 
     /// <summary>Changes what a value shown before looks like.</summary>
-    internal void ShowAgain(long id, Dictionary<string, string> data) => Send((int)id, new DisplayOutput(data));
+    internal void ShowAgain(long id, Dictionary<string, string> data)
+    {
+        if (id != LeftOut) Send((int)id, new DisplayOutput(data));
+    }
 
     /// <summary>Shows what went wrong.</summary>
     internal void Fail(ErrorOutput error)

@@ -1,5 +1,6 @@
 using Microsoft.AspNetCore.Html;
 using Microsoft.DotNet.Interactive;
+using Microsoft.DotNet.Interactive.Commands;
 using Microsoft.DotNet.Interactive.Connection;
 using Microsoft.DotNet.Interactive.CSharp;
 using Microsoft.DotNet.Interactive.Formatting;
@@ -18,6 +19,22 @@ Formatter.SetPreferredMimeTypesFor(typeof(string), PlainTextFormatter.MimeType);
 
 using var kernel = new CompositeKernel { new CSharpKernel().UseKernelHelpers().UseWho().UseValueSharing() };
 kernel.DefaultKernelName = "csharp";
+
+// In .NET Interactive's last version, display() shows a value under one id and returns another, so
+// every update is lost. These functions hide its own, and go a way that keeps the id.
+await kernel.SendAsync(new SubmitCode("""
+    using DisplayedValue = Microsoft.DotNet.Interactive.Formatting.DisplayedValue;
+    static DisplayedValue display(object value, params string[] mimeTypes) => Display(value, mimeTypes);
+    static DisplayedValue Display(this object value, params string[] mimeTypes) =>
+        Microsoft.DotNet.Interactive.KernelInvocationContext.Current is { } context
+            ? Microsoft.DotNet.Interactive.KernelInvocationContextExtensions.Display(context, value, mimeTypes)
+            : DisplayExtensions.Display(value, mimeTypes);
+    static DisplayedValue DisplayAs(this string value, string mimeType) =>
+        Microsoft.DotNet.Interactive.KernelInvocationContext.Current is { } context
+            ? Microsoft.DotNet.Interactive.KernelInvocationContextExtensions.DisplayAs(context, value, mimeType)
+            : DisplayExtensions.DisplayAs(value, mimeType);
+    """));
+
 var here = new Uri("kernel://workbook");
 var host = kernel.UseHost(
     KernelCommandAndEventSender.FromTextWriter(output, here),

@@ -10,8 +10,11 @@ namespace Workbook.Cli.Commands;
 /// </summary>
 internal sealed class RunTranscript(IAnsiConsole console)
 {
+    private readonly HashSet<DisplayOutput> _shown = [];
+
     internal void Cell(CellProgress progress, CellRun run)
     {
+        _shown.UnionWith(run.Outputs.OfType<DisplayOutput>());
         var (mark, colour) = run.Outcome switch
         {
             CellOutcome.Succeeded => ("✓", "green"),
@@ -28,6 +31,16 @@ internal sealed class RunTranscript(IAnsiConsole console)
 
     internal void Summary(Notebook notebook, NotebookRun run)
     {
+        // A terminal can't change its old lines, so updates by later cells come at the end.
+        foreach (var (index, cell) in run.Cells.Index())
+        {
+            foreach (var updated in cell.Outputs.OfType<DisplayOutput>().Except(_shown))
+            {
+                console.MarkupLine($"↻ [bold]{index + 1}[/] [grey]updated later[/]");
+                Show(updated);
+            }
+        }
+
         var counts = run.Cells.GroupBy(cell => cell.Outcome).ToDictionary(group => group.Key, group => group.Count());
         var skipped = counts.GetValueOrDefault(CellOutcome.Skipped);
         var notRun = counts.GetValueOrDefault(CellOutcome.NotRun);

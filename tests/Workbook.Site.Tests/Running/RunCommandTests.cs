@@ -26,6 +26,14 @@ public sealed class RunCommandTests : IDisposable
     }
 
     [Fact]
+    public async Task A_display_that_a_later_cell_updates_is_printed_again()
+    {
+        var (_, output, _) = await RunAsync("run", Write("var shown = display(1); display(2);", "shown.Update(3);"));
+
+        Assert.Contains("shown.Update(3);\n↻ 1 updated later\n    3\nodd", output);
+    }
+
+    [Fact]
     public async Task A_cell_that_fails_makes_the_exit_code_1()
     {
         var file = Write("throw new Exception(\"no\");", "1");

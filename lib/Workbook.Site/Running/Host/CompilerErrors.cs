@@ -1,10 +1,11 @@
+using System.Text.RegularExpressions;
 using Microsoft.CodeAnalysis;
 using Workbook.Site.Notebooks;
 
 namespace Workbook.Site.Running.Host;
 
 /// <summary>The compiler's complaints, each with its place and the line it is about.</summary>
-internal static class CompilerErrors
+internal static partial class CompilerErrors
 {
     private const int Told = 5;
 
@@ -19,6 +20,24 @@ internal static class CompilerErrors
         return outputs;
     }
 
+    /// <summary>Advice on C# that works in programs but not in cells; otherwise null.</summary>
+    /// <param name="id">The compiler's number for the error.</param>
+    /// <param name="line">The line with the error.</param>
+    internal static string? NotInScripts(string id, string line) => id switch
+    {
+        "CS7021" => "A cell can't declare a namespace: remove it, and keep the types that are in it.",
+        "CS1109" => "A cell can't declare a class of extension methods: "
+            + "remove the class, and write its static methods directly in the cell.",
+        "CS9283" => "A cell can't declare an extension block: "
+            + "write each member directly in the cell, as a static method with a `this` parameter.",
+        "CS1002" when UsingDeclaration().IsMatch(line) =>
+            "A cell's variables outlive the cell, so `using` can't declare one: write `using (var …) { … }`.",
+        _ => null,
+    };
+
+    [GeneratedRegex(@"^using\s+[\w.<>]+\s+\w+\s*=")]
+    private static partial Regex UsingDeclaration();
+
     private static ErrorOutput From(Compilation cell, Diagnostic error) =>
         new(error.Id, Message(cell, error), Place(error.Location));
 
@@ -31,6 +50,7 @@ internal static class CompilerErrors
             + "which starts at the notebook's folder.",
         "CS1504" => $"{Named(error)} can't be loaded: correct the path, which starts at the notebook's folder.",
         "CS0009" => $"{Named(error)} is not a .NET library.",
+        _ when NotInScripts(error.Id, Line(error.Location) ?? "") is { } advice => advice,
         _ when MissingUsing.Hint(cell, error) is { Length: > 0 } hint => $"{Plain(error)}.{hint}",
         _ => Plain(error),
     };

@@ -1,5 +1,6 @@
 using System.Text.RegularExpressions;
 using Workbook.Site.Notebooks;
+using Workbook.Site.Running.Host;
 
 namespace Workbook.Site.Running.Polyglot;
 
@@ -37,7 +38,7 @@ internal static partial class KernelErrors
         var line = source.Split('\n').ElementAtOrDefault(error.Line)?.TrimEnd() ?? "";
         var before = string.Concat(line.Take(error.Column).Select(letter => letter == '\t' ? '\t' : ' '));
         var mark = new string('^', Math.Max(1, error.EndColumn - error.Column));
-        return new ErrorOutput(error.Code, error.Message,
+        return new ErrorOutput(error.Code, CompilerErrors.NotInScripts(error.Code, line) ?? error.Message,
             $"line {error.Line + 1}, column {error.Column + 1}\n    {line}\n    {before}{mark}");
     }
 

@@ -27,6 +27,31 @@ public sealed class BothEnginesTests
         Assert.Equal(0, ours.Failed);
     }
 
+    [Theory]
+    [InlineData("own")]
+    [InlineData("polyglot")]
+    public async Task Displays_are_updated_and_code_that_scripts_lack_gets_advice(string name)
+    {
+        (string Source, string Shown)[] cells =
+        [
+            ("var early = display(\"0 %\");", "[100 %]"),
+            ("early.Update(\"100 %\"); HTML(\"a\").Display().Update(HTML(\"<b>z</b>\"));", "[<b>z</b>]"),
+            ("namespace Bank { class Account { } }", "can't declare a namespace: remove it"),
+            ("namespace Bank;\nclass Account { }", "can't declare a namespace: remove it"),
+            ("static class Sums { public static int Twice(this int n) => 2 * n; }", "remove the class"),
+            ("static class Sums { extension(int n) { public int Twice => 2 * n; } }", "as a static method"),
+            ("static int Twice(this int n) => 2 * n;\n21.Twice()", "[42]"),
+            ("using var text = new System.IO.StringWriter();", "write `using (var …)"),
+        ];
+        using var folder = new TemporaryFolder();
+        var engine = name == "own" ? NotebookEngine.Own : await PolyglotAsync();
+        var notebook = Sketch.Of(folder.Path, [.. cells.Select(cell => cell.Source)]);
+
+        var run = await engine.Run(notebook, Options, null, TestContext.Current.CancellationToken);
+
+        Assert.All(cells.Zip(run.Cells), cell => Assert.Contains(cell.First.Shown, cell.Second.Text()));
+    }
+
     [Fact]
     public async Task A_package_has_been_restored_for_the_kernel_too()
     {
