@@ -13,7 +13,9 @@ namespace Workbook.Site.Publishing;
 internal sealed class ScriptStore(string folder)
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
-    private static readonly TimeSpan RetryAfter = TimeSpan.FromHours(1);
+
+    /// <summary>The time after a failed fetch in which no other is tried.</summary>
+    public TimeSpan RetryAfter { get; init; } = TimeSpan.FromHours(1);
 
     /// <summary>
     /// The script's file on this machine; null when npm is not there or could not fetch it.

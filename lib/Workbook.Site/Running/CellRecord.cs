@@ -21,19 +21,27 @@ internal sealed class CellRecord(RunOptions options)
     {
         lock (_lock)
         {
-            _printed += Encoding.UTF8.GetByteCount(text);
-            // The process that runs the cell cuts what comes through the console; this catches what
-            // comes past it.
-            if (_printed > options.OutputLimitBytes + 1024)
-            {
-                Cut();
-                _dropped += Encoding.UTF8.GetByteCount(text);
-                return;
-            }
-
+            if (!Admits(text)) return;
             if (isError != _textIsError) EndText();
             _textIsError = isError;
             _text.Append(text);
+        }
+    }
+
+    /// <summary>
+    /// Counts printed text, and says whether it is within the limit. The cell's process cuts the
+    /// console's text itself; this catches native code and programs that the cell starts.
+    /// </summary>
+    internal bool Admits(string text)
+    {
+        lock (_lock)
+        {
+            var bytes = Encoding.UTF8.GetByteCount(text);
+            _printed += bytes;
+            if (_printed <= options.OutputLimitBytes + 1024) return true;
+            Cut();
+            _dropped += bytes;
+            return false;
         }
     }
 
@@ -96,7 +104,8 @@ internal sealed class CellRecord(RunOptions options)
         }
     }
 
-    private IEnumerable<(int Place, string Notice)> Notices()
+    /// <summary>The notices about output that was left out, and where each belongs.</summary>
+    internal IEnumerable<(int Place, string Notice)> Notices()
     {
         if (_cutAt is { } place)
             yield return (place,

@@ -9,7 +9,7 @@ internal static class CommandLine
     /// Inherited by all that a started program starts, so that one can look for what it has left
     /// behind.
     /// </summary>
-    private const string Mark = "WORKBOOK_TEST";
+    internal const string Mark = "WORKBOOK_TEST";
 
     internal static Process Start(string folder, string mark, params string[] arguments)
     {

@@ -1,0 +1,80 @@
+using System.Security.Cryptography;
+using System.Text;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+
+namespace Workbook.Site.Jupyter;
+
+/// <summary>A request from a front end.</summary>
+/// <param name="Peer">The connection on which it came.</param>
+/// <param name="Route">The frames that lead the reply back.</param>
+/// <param name="Header">Its header, which every message about it quotes as the parent.</param>
+/// <param name="Type">Its type, such as <c>execute_request</c>.</param>
+/// <param name="Content">Its arguments.</param>
+internal sealed record JupyterRequest(ZmqPeer Peer, byte[][] Route, byte[] Header, string Type, JsonObject Content);
+
+/// <summary>
+/// Jupyter's wire format: a route, a delimiter, a signature, and four JSON objects (header, parent
+/// header, metadata, content).
+/// </summary>
+/// <param name="key">The key of the signatures; an empty one switches them off.</param>
+internal sealed class MessageFormat(string key)
+{
+    internal const string ProtocolVersion = "5.4";
+
+    private static readonly byte[] Delimiter = [.. "<IDS|MSG>"u8];
+    private static readonly byte[] Empty = [.. "{}"u8];
+    private readonly byte[] _key = Encoding.UTF8.GetBytes(key);
+    private readonly string _session = Guid.NewGuid().ToString("N");
+
+    /// <summary>Reads a request; null when it is malformed or not signed with the key.</summary>
+    internal JupyterRequest? Read(ZmqPeer peer, byte[][] frames)
+    {
+        var route = frames.TakeWhile(frame => !frame.AsSpan().SequenceEqual(Delimiter)).ToArray();
+        if (frames[route.Length..] is not [_, var signature, var header, var parent, var metadata, var content, ..])
+            return null;
+        if (!CryptographicOperations.FixedTimeEquals(signature, Sign([header, parent, metadata, content]))) return null;
+        try
+        {
+            var type = (string?)JsonNode.Parse(header)?["msg_type"];
+            return type is not null && JsonNode.Parse(content) is JsonObject asked
+                ? new JupyterRequest(peer, route, header, type, asked)
+                : null;
+        }
+        catch (Exception error) when (error is JsonException or InvalidOperationException or ArgumentException)
+        {
+            return null;
+        }
+    }
+
+    /// <summary>Writes a message as frames.</summary>
+    /// <param name="route">The route of a request, or a topic.</param>
+    /// <param name="type">The message's type.</param>
+    /// <param name="parent">The request that the message belongs to, if any.</param>
+    /// <param name="content">The message's content.</param>
+    internal byte[][] Write(byte[][] route, string type, JupyterRequest? parent, JsonObject content)
+    {
+        var header = new JsonObject
+        {
+            ["msg_id"] = Guid.NewGuid().ToString("N"),
+            ["session"] = _session,
+            ["username"] = "kernel",
+            // Jupyter's client does not read a date with more than six decimals.
+            ["date"] = DateTime.UtcNow.ToString("yyyy-MM-ddTHH:mm:ss.ffffffZ"),
+            ["msg_type"] = type,
+            ["version"] = ProtocolVersion,
+        };
+        byte[][] parts = [Bytes(header), parent?.Header ?? Empty, Empty, Bytes(content)];
+        return [.. route, Delimiter, Sign(parts), .. parts];
+    }
+
+    private static byte[] Bytes(JsonObject json) => Encoding.UTF8.GetBytes(json.ToJsonString());
+
+    private byte[] Sign(byte[][] parts)
+    {
+        if (_key.Length == 0) return [];
+        using var hash = IncrementalHash.CreateHMAC(HashAlgorithmName.SHA256, _key);
+        foreach (var part in parts) hash.AppendData(part);
+        return Encoding.ASCII.GetBytes(Convert.ToHexStringLower(hash.GetCurrentHash()));
+    }
+}

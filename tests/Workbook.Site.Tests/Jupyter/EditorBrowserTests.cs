@@ -1,0 +1,71 @@
+using Microsoft.Playwright;
+using Workbook.Draw;
+using Workbook.Site.Jupyter;
+using Workbook.Site.Tests.Pages;
+using Workbook.Site.Tests.Running;
+using Xunit;
+
+namespace Workbook.Site.Tests.Jupyter;
+
+/// <summary>Outputs as editors show them: alone, without the site's styles and scripts.</summary>
+public sealed class EditorBrowserTests(SiteInBrowser site) : IDisposable
+{
+    private readonly TemporaryFolder _folder = new();
+
+    public void Dispose() => _folder.Dispose();
+
+    [Theory]
+    [InlineData("class='vscode-dark'", true)]
+    [InlineData("class='vscode-light'", false)]
+    [InlineData("class='vscode-high-contrast'", true)]
+    [InlineData("class='vscode-high-contrast vscode-high-contrast-light'", false)]
+    [InlineData("data-jp-theme-light='false'", true)]
+    [InlineData("data-jp-theme-light='true'", false)]
+    [InlineData("", false)]
+    public async Task Every_kind_of_drawing_follows_the_editor_and_not_the_system(string body, bool isDark)
+    {
+        IDisplay[] drawings =
+        [
+            new SpaceTimeDiagram("A", ["s1", "s2"], [new("s1", "s2", TimeSpan.Zero, TimeSpan.FromSeconds(1), "hi")]),
+            new ClientTimeline("B", [new("c1", 2, 8, "Wx1")]),
+            new LogGrid("C", LogRow.Of("s1", "3", 10)),
+            new TreeDiagram("D", [new("a", 0, 0)]),
+            Pictures.Election(),
+            Workbook.Raft.RaftFilm.CrashTheLeader(),
+        ];
+        var page = Page(body, MimeBundle.Below(drawings).Html);
+
+        await using var open = await site.OpenFileAsync(
+            page, "", 900, 900, isDark ? ColorScheme.Light : ColorScheme.Dark, scripts: true);
+
+        Assert.Equal(
+            drawings.Select(_ => isDark ? "rgb(22, 24, 29)" : "rgb(255, 255, 255)"),
+            await open.Page.EvaluateAsync<string[]>("""
+                [...document.querySelectorAll('rect[class$=-paper], .wb-replay, .wb-film')]
+                  .map(paper => getComputedStyle(paper)[paper.matches('rect') ? 'fill' : 'backgroundColor'])
+                """));
+    }
+
+    [Fact]
+    public async Task Figures_of_any_library_are_drawn_without_a_network()
+    {
+        await using var open = await site.OpenServedAsync(new Uri("about:blank"));
+        Assert.SkipUnless(site.HasPlotly, "plotly.js could not be fetched.");
+        await using var figures = new EditorFigures(site.PlotlyFile);
+        var figure = new Figure("Load").Line([0, 1], [0, 2]).ToMimeBundle();
+        var ours = figures.Prepare(new() { [MimeTypes.Html] = figure.Html, [MimeTypes.Plotly] = figure.Plotly! });
+        var theirs = figures.Prepare(new() { [MimeTypes.Plotly] = """{"data": [{"y": [1, 2]}]}""" });
+
+        await open.Page.GotoAsync(new Uri(Page("", ours.Values.Single() + theirs.Values.Single())).AbsoluteUri);
+
+        await open.Page.WaitForFunctionAsync("document.querySelectorAll('.scatterlayer .js-line').length === 2");
+        Assert.StartsWith("http://127.0.0.1:", Assert.Single(open.RequestsElsewhere));
+    }
+
+    private string Page(string body, string outputs)
+    {
+        var file = Path.Combine(_folder.Path, "editor.html");
+        File.WriteAllText(file, $"<!doctype html><meta charset='utf-8'><body {body}>{outputs}");
+        return file;
+    }
+}

@@ -1,0 +1,143 @@
+"""The kernel, as Jupyter's own client sees it. KernelTests.cs installs the kernel and runs this."""
+import os
+import socket
+import unittest
+
+import jupyter_kernel_test
+from jupyter_client.session import Session
+
+PATIENCE = jupyter_kernel_test.TIMEOUT = 300
+
+
+class Kernel(jupyter_kernel_test.KernelTests):
+    kernel_name = ".net-csharp"
+    language_name = "C#"
+    file_extension = ".cs"
+    code_hello_world = 'Console.WriteLine("hello, world")'
+    code_stderr = 'Console.Error.WriteLine("oops")'
+    code_generate_error = 'throw new Exception("boom");'
+    code_execute_result = [{"code": "1 + 2", "result": "3"}, {"code": '"a" + "b"', "result": "ab"}]
+    code_display_data = [{"code": 'display(HTML("<b>hi</b>"))', "mime": "text/html"}]
+    code_inspect_sample = "Console.WriteLine"
+    code_history_pattern = "1 +*"
+    supported_history_operations = ("tail", "range", "search")
+    completion_samples = [{"text": "Console.WriteL", "matches": {"WriteLine"}}]
+    complete_code_samples = ["1 + 1", "int Twice(int n) => n * 2;"]
+    incomplete_code_samples = ["foreach (var x in y) {", "Console.WriteLine("]
+    invalid_code_samples = ["int = 5;"]
+
+    def execute_helper(self, code, **options):
+        return super().execute_helper(code, **{**options, "timeout": PATIENCE})
+
+    def run_cell(self, code, **options):
+        """Returns the reply and the outputs. A cell that prints "stop me" is interrupted."""
+        outputs = []
+
+        def take(message):
+            if message["msg_type"] not in ("status", "execute_input"):
+                outputs.append({"type": message["msg_type"], **message["content"]})
+            if "stop me" in message["content"].get("text", ""):
+                self.km.interrupt_kernel()
+
+        return self.kc.execute_interactive(code, timeout=PATIENCE, output_hook=take, **options)["content"], outputs
+
+    def value(self, code):
+        reply, outputs = self.run_cell(code)
+        self.assertEqual("ok", reply["status"], reply)
+        return outputs[-1]["data"]["text/plain"]
+
+    def failure(self, code):
+        return "\n".join(self.run_cell(code)[0]["traceback"])
+
+    def complete(self, code):
+        return self.kc.complete(code, reply=True, timeout=PATIENCE)["content"]
+
+    def test_an_interrupt_keeps_the_variables(self):
+        self.run_cell("var kept = 7; void Spin() { for (;;) try { } catch { } }")
+        for endless in ("while (true);", "Spin();", "await Task.Delay(-1);", "Parallel.For(0, 2, _ => Spin());"):
+            self.assertIn("still there", self.failure('Console.Write("stop me");' + endless))
+        self.assertEqual("7", self.value("kept"))
+
+    def test_an_interrupted_cell_does_not_go_on_when_it_wakes_up(self):
+        self.run_cell("TaskCompletionSource gate = new(), left = new(); var steps = 0;")
+        self.failure('try { Console.Write("stop me"); await gate.Task; steps++; } finally { left.SetResult(); }')
+        self.assertEqual("0", self.value("gate.SetResult(); await left.Task; steps"))
+
+    def test_checks_for_interrupts_change_neither_results_nor_lines(self):
+        self.assertEqual("7", self.value(
+            "var n = await Task.FromResult(0); for (var i = 0; i < 2; i++) foreach (var c in \"ab\") if (i > 0) n++;"
+            "else await Task.Yield();do n++;while (n < 7);await Task.FromResult(n)"))
+        self.assertIn("line 2", self.failure("while (true)\n    throw new Exception();"))
+
+    def test_a_cell_that_ignores_an_interrupt_ends_with_its_process(self):
+        self.assertIn("fresh process", self.failure('Console.Write("stop me"); System.Threading.Thread.Sleep(-1);'))
+        self.assertEqual("1", self.value("1"))
+
+    def test_a_crash_is_explained_and_the_next_cell_runs(self):
+        self.assertIn("F calls itself without end", self.failure("int F(int n) => F(n + 1) + 1; F(1)"))
+        self.assertEqual("1", self.value("1"))
+
+    def test_a_restart_ends_the_old_process(self):
+        old = int(self.value("Environment.ProcessId"))
+        self.km.restart_kernel()
+        self.kc.wait_for_ready(PATIENCE)
+        self.assertNotEqual(old, int(self.value("Environment.ProcessId")))
+        self.assertRaises(ProcessLookupError, os.kill, old, 0)
+
+    def test_cells_that_wait_behind_a_failed_one_are_not_run(self):
+        self.flush_channels()
+        for code in ('Console.Write("stop me"); while (true);', "1", "2"):
+            self.kc.execute(code)
+        while self.kc.get_iopub_msg(timeout=PATIENCE)["msg_type"] != "stream":
+            pass
+        self.km.interrupt_kernel()
+        replies = [self.kc.get_shell_msg(timeout=PATIENCE)["content"]["status"] for _ in range(3)]
+        self.assertEqual(["error", "aborted", "aborted"], replies)
+        self.assertEqual("3", self.value("3"))
+
+    def test_a_later_cell_updates_a_display(self):
+        [shown] = self.run_cell('var progress = display("0 %");')[1]
+        [update] = self.run_cell('progress.Update("100 %");')[1]
+        self.assertEqual(("update_display_data", shown["transient"]), (update["type"], update["transient"]))
+        self.assertEqual("100 %", update["data"]["text/plain"])
+
+    def test_a_silent_cell_shows_nothing(self):
+        self.assertEqual([], self.run_cell("Console.Write(1); 2", silent=True)[1])
+
+    def test_a_flood_of_output_is_cut(self):
+        for flood in ('for (var i = 0; i < 400000; i++) Console.WriteLine(i);',
+                      'System.Diagnostics.Process.Start("seq", "400000").WaitForExit();'):
+            text = "".join(output["text"] for output in self.run_cell(flood)[1])
+            self.assertLess(len(text), 1_100_000)
+            self.assertIn("output cut after", text[-200:])
+
+    def test_broken_json_is_shown_as_text(self):
+        self.assertEqual({"application/json": "{"}, self.run_cell('"{".DisplayAs("application/json");')[1][0]["data"])
+
+    def test_the_library_is_completed_and_explained(self):
+        self.run_cell('#r "Workbook.dll"\nusing Workbook.Raft;\nvar raft = new RaftCluster(3);')
+        found = self.complete("/* 🙂 */ raft.cras")
+        self.assertIn("Crash", found["matches"])
+        self.assertEqual((13, 17), (found["cursor_start"], found["cursor_end"]))
+        self.assertIn("Capacity", self.complete("new List<int> { Capa")["matches"])
+        for text in ('"raft.cras', "// ra"):
+            self.assertEqual([], self.complete(text)["matches"])
+        for code in ("raft.Start", "raft.Start("):
+            explained = self.kc.inspect(code, reply=True, timeout=PATIENCE)["content"]["data"]["text/plain"]
+            self.assertRegex(explained, r"(?s)RaftCluster\.Start\(.*\n\n\w.*\.$")
+
+    def test_a_stranger_runs_nothing_and_breaks_nothing(self):
+        self.run_cell("var intruders = 0;")
+        Session(key=b"a guess").send(self.kc.shell_channel.socket, "execute_request", {"code": "intruders++;"})
+        greeting = (b"\xff" + bytes(8) + b"\x7f\x03\x00NULL").ljust(64, b"\0")
+        for port in self.km.ports:
+            for junk in (b"GET / HTTP/1.1".ljust(64), greeting + b"\x02" + b"\x7f" * 8, greeting + b"\x01\x00" * 1001):
+                with socket.create_connection((self.km.ip, port), PATIENCE) as stranger:
+                    stranger.sendall(junk)
+                    while stranger.recv(4096):
+                        pass
+        self.assertEqual("0", self.value("intruders"))
+
+
+# After the kernel has died, every further test would wait in vain.
+unittest.main(failfast=True)
