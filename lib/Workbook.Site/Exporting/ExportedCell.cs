@@ -11,7 +11,7 @@ namespace Workbook.Site.Exporting;
 /// </summary>
 internal sealed class ExportedCell(Cell cell, int number)
 {
-    internal Cell Cell { get; } = cell;
+    internal Cell Cell { get; } = cell with { Source = CellLanguage.WithoutChoice(cell.Source) };
 
     /// <summary>Which cell of the notebook, text cells counted, from 1.</summary>
     internal int Number { get; } = number;
@@ -60,6 +60,12 @@ internal sealed class ExportedCell(Cell cell, int number)
             .ToList();
         foreach (var cell in cells.Where(cell => !withEcosystem && cell.Cell.Tags.Contains(CellTag.Ecosystem)))
             cell.LeaveOut("it is one of the ecosystem, whose packages come from outside; --ecosystem keeps it");
+        foreach (var cell in cells)
+        {
+            if (cell.Cell.WhyNotRun is { } why) cell.LeaveOut(char.ToLowerInvariant(why[0]) + why[1..]);
+            if (cell.Cell.Has(CellTag.RaisesException)) cell.LeaveOut("its exception would end the program");
+        }
+
         return cells;
     }
 }

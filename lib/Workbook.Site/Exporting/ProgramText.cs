@@ -22,11 +22,11 @@ internal sealed class ProgramText(
         _text.Clear();
         _origins.Clear();
         WriteHead();
-        foreach (var cell in notebook.Cells)
+        foreach (var (index, cell) in notebook.Cells.Index())
         {
             if (cell.Kind == CellKind.Code)
             {
-                WriteCell(cells.Single(one => one.Cell == cell));
+                WriteCell(cells.Single(exported => exported.Number == index + 1));
             }
             else
             {

@@ -24,6 +24,31 @@ internal static class CellTag
     /// <summary>What the cell shows opens the site's first page, too.</summary>
     internal const string FirstPage = "first-page";
 
+    /// <summary>The cell's output is folded.</summary>
+    internal const string HideOutput = "hide-output";
+
+    /// <summary>The whole cell is folded.</summary>
+    internal const string HideCell = "hide-cell";
+
+    /// <summary>The page does not show the cell's code.</summary>
+    internal const string RemoveInput = "remove-input";
+
+    /// <summary>The page does not show the cell's output.</summary>
+    internal const string RemoveOutput = "remove-output";
+
+    /// <summary>The page does not show the cell. Its code still runs.</summary>
+    internal const string RemoveCell = "remove-cell";
+
+    /// <summary>An error in this cell is shown, but is no failure.</summary>
+    internal const string RaisesException = "raises-exception";
+
+    /// <summary>The cell is shown, but not run.</summary>
+    internal const string SkipExecution = "skip-execution";
+
     /// <summary>All of them.</summary>
-    internal static readonly string[] All = [Exercise, Solution, Prediction, Ecosystem, HideInput, FirstPage];
+    internal static readonly string[] All =
+    [
+        Exercise, Solution, Prediction, Ecosystem, HideInput, FirstPage,
+        HideOutput, HideCell, RemoveInput, RemoveOutput, RemoveCell, RaisesException, SkipExecution,
+    ];
 }

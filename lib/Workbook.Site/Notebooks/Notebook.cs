@@ -7,6 +7,17 @@ public sealed record Notebook(string Path, IReadOnlyList<Cell> Cells)
 {
     /// <summary>The file's name without folder and ending: <c>01-mapreduce</c>.</summary>
     public string Name => System.IO.Path.GetFileNameWithoutExtension(Path);
+
+    /// <summary>
+    /// The code cells as an engine gets them. A cell that must not run is empty, so that all cells
+    /// keep their numbers.
+    /// </summary>
+    internal List<Cell> CellsToRun() =>
+    [
+        .. from cell in Cells
+           where cell.Kind == CellKind.Code
+           select cell with { Source = cell.WhyNotRun is null ? CellLanguage.WithoutChoice(cell.Source) : "" },
+    ];
 }
 
 /// <summary>What a cell holds.</summary>
@@ -15,7 +26,7 @@ public enum CellKind
     /// <summary>Text for the reader.</summary>
     Markdown,
 
-    /// <summary>C# to run.</summary>
+    /// <summary>Code, usually C#.</summary>
     Code,
 
     /// <summary>Text shown as it stands.</summary>
@@ -35,4 +46,25 @@ public sealed record Cell(string Id, CellKind Kind, string Source, IReadOnlyList
     /// on; null when none is named.
     /// </summary>
     public int? Answer { get; init; }
+
+    /// <summary>The language of a code cell, such as <c>fsharp</c>; null for C#.</summary>
+    public string? Language { get; init; }
+
+    /// <summary>Pasted pictures, as <c>data:</c> addresses by name; or null.</summary>
+    public IReadOnlyDictionary<string, string>? Attachments { get; init; }
+
+    /// <summary>Whether the author collapsed the code in an editor.</summary>
+    public bool IsSourceHidden { get; init; }
+
+    /// <summary>Whether the author collapsed the output in an editor.</summary>
+    public bool IsOutputHidden { get; init; }
+
+    /// <summary>One sentence when the code is only shown; null when it runs.</summary>
+    internal string? WhyNotRun =>
+        Language is not null
+            ? $"This cell is written in {CellLanguage.Title(Language) ?? $"“{Language}”"}, and only C# runs here."
+            : Has(CellTag.SkipExecution) ? $"This cell has the tag “{CellTag.SkipExecution}”." : null;
+
+    /// <summary>Whether it has one of these tags. Older tools write <c>remove_cell</c>.</summary>
+    internal bool Has(params string[] tags) => Tags.Any(tag => tags.Contains(tag.Replace('_', '-')));
 }

@@ -12,11 +12,11 @@ public static class NotebookFile
     /// </summary>
     public const long LargestFile = 64 << 20;
 
-    /// <summary>Reads a notebook of C# cells.</summary>
+    /// <summary>Reads a notebook in any version of nbformat 4.</summary>
     /// <param name="path">The <c>.ipynb</c> file; a relative path is taken from the working
     /// directory.</param>
-    /// <exception cref="NotebookException">The file is missing, too large, not UTF-8, not JSON, not
-    /// nbformat 4.5, or not a C# notebook.</exception>
+    /// <exception cref="NotebookException">The file is missing, too large, not UTF-8, not JSON, or
+    /// not nbformat 4.</exception>
     public static Notebook Read(string path) => Read(path, ReadBytes(path));
 
     /// <summary>Reads a notebook whose bytes are known already.</summary>

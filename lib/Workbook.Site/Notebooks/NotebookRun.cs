@@ -29,7 +29,8 @@ public enum CellOutcome
     Skipped,
 
     /// <summary>
-    /// An earlier cell of the notebook failed in a way that left nothing to run it in.
+    /// An earlier cell ended the process, or this cell is only shown: it is in another language, or
+    /// has the tag <c>skip-execution</c>.
     /// </summary>
     NotRun,
 }
@@ -37,8 +38,8 @@ public enum CellOutcome
 /// <summary>What came of one code cell.</summary>
 /// <param name="CellId">The cell's id.</param>
 /// <param name="Outcome">How it ended.</param>
-/// <param name="Reason">One sentence for the reader when it did not succeed; otherwise
-/// null.</param>
+/// <param name="Reason">One sentence for the reader when it did not succeed, or had an expected
+/// error; otherwise null.</param>
 /// <param name="Outputs">What it showed, in the order it showed it.</param>
 /// <param name="Elapsed">Real time it took.</param>
 public sealed record CellRun(

@@ -21,7 +21,7 @@ public static class NotebookRunner
         IProgress<CellProgress>? progress = null,
         CancellationToken cancellationToken = default)
     {
-        var cells = notebook.Cells.Where(cell => cell.Kind == CellKind.Code).ToList();
+        var cells = notebook.CellsToRun();
         if (cells.Count == 0) return new NotebookRun([], TimeSpan.Zero);
         var run = new RunningNotebook(Path.GetDirectoryName(notebook.Path)!, cells, options, progress);
         return await run.ToEndAsync(cancellationToken);

@@ -33,6 +33,10 @@ internal sealed class RunRecord(IReadOnlyList<Cell> cells, RunOptions options, I
         int index, CellOutcome outcome, string? reason, IReadOnlyList<ErrorOutput> errors, TimeSpan elapsed)
     {
         foreach (var error in errors) _records[index].Add(error);
+        if (outcome != CellOutcome.Failed && cells[index].WhyNotRun is { } why)
+            (outcome, reason) = (CellOutcome.NotRun, why);
+        if (outcome == CellOutcome.Failed && cells[index].Has(CellTag.RaisesException))
+            outcome = CellOutcome.Succeeded;
         _runs[index] = new CellRun(cells[index].Id, outcome, reason, _records[index].Outputs(), elapsed);
         Tell(index, _runs[index], null);
     }
@@ -40,6 +44,8 @@ internal sealed class RunRecord(IReadOnlyList<Cell> cells, RunOptions options, I
     /// <summary>The cells after one that ended the process are not run.</summary>
     internal void LeaveOutAfter(int index)
     {
+        // No tag excuses the end of the process.
+        _runs[index] = _runs[index] with { Outcome = CellOutcome.Failed };
         for (var left = index + 1; left < cells.Count; left++)
         {
             End(

@@ -166,6 +166,7 @@ internal static partial class NotebookRules
         var lines = cell.Source.Split('\n');
         if (lines.FirstOrDefault(line => line.TrimStart().StartsWith("#!", StringComparison.Ordinal)) is { } magic)
             yield return $"Cell {cell.Id} holds “{magic.Trim()}”: cells are plain C#, which every host runs.";
+        if (cell.Language is { } language) yield return $"Cell {cell.Id} is written in {language}; only C# runs.";
         var told = lines.Count(line => line.Trim().Length > 0 && !Preparation().IsMatch(line));
         var most = cell.Tags.Contains(CellTag.Exercise) && cell.Source.Contains("class ", StringComparison.Ordinal)
             ? LongestClass

@@ -46,7 +46,9 @@ public sealed class RunCommandTests : IDisposable
 
         Assert.Equal(2, exitCode);
         Assert.Equal("", output);
-        Assert.Equal($"{Path.Combine(_folder.Path, "half.ipynb")} is not JSON: it breaks at line 1, byte 13.\n", error);
+        Assert.Equal(
+            $"{Path.Combine(_folder.Path, "half.ipynb")} is not JSON: it breaks at line 1, byte 13; repair that place in a text editor.\n",
+            error);
     }
 
     [Theory]

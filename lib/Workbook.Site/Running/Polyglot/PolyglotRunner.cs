@@ -15,7 +15,7 @@ internal sealed class PolyglotRunner(string program)
         IProgress<CellProgress>? progress = null,
         CancellationToken cancellationToken = default)
     {
-        var cells = notebook.Cells.Where(cell => cell.Kind == CellKind.Code).ToList();
+        var cells = notebook.CellsToRun();
         if (cells.Count == 0) return new NotebookRun([], TimeSpan.Zero);
         return await new PolyglotRun(program, Path.GetDirectoryName(notebook.Path)!, cells, options, progress)
             .ToEndAsync(cancellationToken);

@@ -1,0 +1,48 @@
+using System.Text.RegularExpressions;
+
+namespace Workbook.Site.Notebooks;
+
+/// <summary>
+/// The language of a code cell. A first line such as <c>#!fsharp</c> overrules the metadata.
+/// </summary>
+internal static partial class CellLanguage
+{
+    /// <summary>The cell's language; null for C#.</summary>
+    /// <param name="source">The cell's code.</param>
+    /// <param name="declared">The language or kernel in the metadata, if any.</param>
+    internal static string? Of(string source, string? declared)
+    {
+        var first = FirstDirective().Match(source).Groups["name"].Value;
+        var name = Title(first) is null ? declared : first;
+        return string.IsNullOrEmpty(name) || IsCSharp(name) ? null : name;
+    }
+
+    internal static bool IsCSharp(string name) => Title(name) == "C#";
+
+    /// <summary>The code without a leading <c>#!csharp</c>. All lines keep their numbers.</summary>
+    internal static string WithoutChoice(string source) =>
+        FirstDirective().Match(source).Groups["name"] is var name && IsCSharp(name.Value)
+            ? source.Remove(name.Index - "#!".Length, name.Length + "#!".Length)
+            : source;
+
+    /// <summary>The usual name of a kernel's language; null when the kernel is unknown.</summary>
+    internal static string? Title(string name) => Decoration().Replace(name.ToLowerInvariant(), "") switch
+    {
+        "csharp" or "c#" => "C#",
+        "fsharp" or "f#" => "F#",
+        "pwsh" or "powershell" => "PowerShell",
+        "javascript" or "js" => "JavaScript",
+        "markdown" or "md" => "Markdown",
+        "python" or "python3" => "Python",
+        "mermaid" => "Mermaid",
+        var known and ("html" or "http" or "sql" or "kql" or "r") => known.ToUpperInvariant(),
+        _ => null,
+    };
+
+    [GeneratedRegex(@"\A\s*#!(?<name>\S+)")]
+    private static partial Regex FirstDirective();
+
+    /// <summary>The extra parts of names like <c>.net-fsharp</c> and <c>sql-shop</c>.</summary>
+    [GeneratedRegex(@"^\.net-|^dotnet-interactive\.|(?<=^[sk]ql)-.*")]
+    private static partial Regex Decoration();
+}

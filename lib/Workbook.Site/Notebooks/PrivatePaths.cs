@@ -1,0 +1,89 @@
+using System.Net;
+using System.Runtime.InteropServices;
+using System.Text.RegularExpressions;
+
+namespace Workbook.Site.Notebooks;
+
+/// <summary>
+/// Keeps this machine's folders out of texts that other people read. A path inside the repository
+/// becomes relative. A path outside keeps only its last name: <c>…/grades.csv</c>.
+/// </summary>
+public sealed class PrivatePaths
+{
+    /// <summary>
+    /// A path does not start within a word, base 64, a web address or a closing tag. It may follow
+    /// an escape of JSON or of the terminal.
+    /// </summary>
+    private const string Start =
+        @"(?<=(?<quoted>'|&#39;)?)(?:(?<![\w./~…<+-]|&lt;)|(?<=file:///?|\\[nt]|\\u00\w\w|\e\[[\d;]*m))";
+
+    /// <summary>A name may contain spaces when the path is quoted, as in .NET's errors.</summary>
+    private const string Name = @"(?(quoted)(?:(?!&#39;)[^\n\e/\\'""<>])+|[^\s\e/\\'""“”<>&:;,()\[\]]+)";
+
+    private const string EndOfName = @"(?![\w-]|\.\w)";
+    private static readonly string Slash = OperatingSystem.IsWindows() ? @"[\\/]+" : "/";
+
+    private readonly Regex _inside;
+    private readonly Regex _personal;
+    private readonly Regex _any = new($"{Start}(?<top>(?:[A-Za-z]:)?{Slash}{Name})(?:{Slash}(?<name>{Name}))+");
+
+    /// <param name="root">The repository's folder.</param>
+    public PrivatePaths(string root)
+    {
+        var personal = AnyOf(
+            Environment.GetFolderPath(Environment.SpecialFolder.UserProfile),
+            Path.GetTempPath(),
+            Path.GetDirectoryName(Path.GetFullPath(root)) ?? "",
+            RuntimeEnvironment.GetRuntimeDirectory(),
+            AppContext.BaseDirectory);
+        _inside = new($"{Start}{AnyOf(Path.GetFullPath(root))}(?:(?<slash>{Slash})|{EndOfName})");
+        _personal = new($"{Start}{personal}{EndOfName}(?:{Slash}(?<name>{Name}))*");
+    }
+
+    /// <summary>An error message without the folders of this machine.</summary>
+    public string Hide(string message) => _any.Replace(
+        HidePersonal(message), path => Directory.Exists(path.Groups["top"].Value) ? LastName(path) : path.Value);
+
+    /// <summary>A cell's run without this machine's folders in its errors.</summary>
+    public CellRun HideInErrors(CellRun cell) => cell with
+    {
+        Reason = cell.Reason is null ? null : Hide(cell.Reason),
+        Outputs = [.. cell.Outputs.Select(output => output is ErrorOutput error
+            ? error with { Message = Hide(error.Message), Trace = Hide(error.Trace) }
+            : output)],
+    };
+
+    /// <summary>A run as the site may show it.</summary>
+    internal NotebookRun Hide(NotebookRun run) => run with
+    {
+        Cells = [.. run.Cells.Select(cell => HideInErrors(cell with { Outputs = [.. cell.Outputs.Select(Hide)] }))],
+    };
+
+    /// <summary>
+    /// Results lose only personal folders, because a simulated file system may have an
+    /// <c>/etc/passwd</c> of its own. Bitmaps stay as they are.
+    /// </summary>
+    private CellOutput Hide(CellOutput output) => output switch
+    {
+        StreamOutput stream => stream with { Text = stream.IsError ? Hide(stream.Text) : HidePersonal(stream.Text) },
+        DisplayOutput display => new DisplayOutput(display.Data.ToDictionary(
+            form => form.Key,
+            form => form.Key.Split('/') is ["image", not "svg+xml"] ? form.Value : HidePersonal(form.Value))),
+        _ => output,
+    };
+
+    private string HidePersonal(string text) =>
+        _personal.Replace(_inside.Replace(text, path => path.Groups["slash"].Success ? "" : "."), LastName);
+
+    private static string LastName(Match path) => path.Groups["name"].Success ? $"…/{path.Groups["name"]}" : "…";
+
+    private static string AnyOf(params string[] folders)
+    {
+        var patterns = folders.Select(Path.TrimEndingDirectorySeparator)
+            .Where(folder => Path.GetFileName(folder).Length > 0)
+            .SelectMany(folder => new[] { folder, WebUtility.HtmlEncode(folder) })
+            .OrderByDescending(folder => folder.Length)
+            .Select(folder => string.Join(Slash, folder.Split(Path.DirectorySeparatorChar).Select(Regex.Escape)));
+        return $"(?:{string.Join('|', patterns.Distinct().DefaultIfEmpty("(?!)"))})";
+    }
+}

@@ -1,0 +1,117 @@
+using System.Text;
+using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.CSharp;
+using Workbook.Site.Exporting;
+using Workbook.Site.Notebooks;
+using Workbook.Site.Running;
+using Workbook.Site.Running.Host;
+using Workbook.Site.Tests.Running;
+using Xunit;
+using static Workbook.Site.Notebooks.CellOutcome;
+using static Workbook.Site.Tests.Pages.Samples;
+
+namespace Workbook.Site.Tests.Notebooks;
+
+/// <summary>Notebooks that were not written for this course.</summary>
+public sealed class OrdinaryNotebookTests
+{
+    private const string One = "{'cell_type': 'code', 'source': '1'}";
+
+    [Fact]
+    public void Missing_ids_are_unique_and_survive_a_new_cell_above()
+    {
+        var before = Read($"{One}, {One}, {One}");
+        var after = Read($"{{'cell_type': 'raw', 'source': 'new'}}, {One}");
+
+        Assert.Distinct(before.Select(cell => cell.Id));
+        Assert.Equal(before[0].Id, after[1].Id);
+    }
+
+    [Theory]
+    [InlineData("{}", "{}", "1", null)]
+    [InlineData("{'kernelspec': {'name': 'python3'}}", "{}", "1", "python3")]
+    [InlineData("{'kernelspec': {'language': 'F#'}, 'language_info': {'name': 'C#'}}", "{}", "1", "F#")]
+    [InlineData("{'kernelspec': {'language': 'F#'}}", "{'dotnet_interactive': {'language': 'csharp'}}", "1", null)]
+    [InlineData("{'kernelspec': {'language': 'F#'}}", "{}", "#!csharp\\n1", null)]
+    [InlineData("{}", "{'polyglot_notebook': {'kernelName': 'html'}}", "1", "html")]
+    [InlineData("{}", "{'vscode': {'languageId': 'polyglot-notebook'}}", "#!time\\n1", null)]
+    [InlineData("{}", "{'dotnet_interactive': {'language': 'csharp'}}", "\\n#!sql-shop\\n1", "sql-shop")]
+    public void A_cell_has_a_language_that_survives_formatting(string notebook, string cell, string code, string? name)
+    {
+        var json = Json($"{{'cell_type': 'code', 'metadata': {cell}, 'source': '{code}'}}", notebook);
+
+        Assert.Equal(name, Cells(json)[0].Language);
+        Assert.Equal(name, Cells(NotebookFile.Format("n.ipynb", json))[0].Language);
+    }
+
+    [Fact]
+    public void Attachments_and_collapsed_parts_are_read()
+    {
+        var cell = Read("""
+            {'cell_type': 'markdown', 'source': '', 'metadata': {'jupyter': {'source_hidden': true}},
+             'attachments': {'a.png': {'image/png': ['AA\n', 'BB']}, 'b': {'text/html': 'AAAA'}, 'c': 5}}
+            """)[0];
+
+        Assert.Equal(new("a.png", "data:image/png;base64,AABB"), Assert.Single(cell.Attachments!));
+        Assert.Equal((true, false), (cell.IsSourceHidden, cell.IsOutputHidden));
+    }
+
+    [Theory]
+    [InlineData("{'source': 'a 'quote''}", "n.ipynb, cell 2 is not JSON")]
+    [InlineData("{\n<<<<<<< ours\n}", "n.ipynb, cell 2 holds the marks of a merge conflict")]
+    public void Broken_JSON_names_its_cell(string cell, string beginning) =>
+        Assert.StartsWith(beginning, Assert.Throws<NotebookException>(() => Read($"{One}, {cell}, {One}")).Message);
+
+    [Fact]
+    public void Every_retired_directive_of_a_cell_is_named()
+    {
+        var refusal = Directives.Refuse(CSharpSyntaxTree.ParseText(
+            "#!csharp\n#i \"nuget: feed\"\n#!share x\n#if A\n#endif\n1", new(kind: SourceCodeKind.Script)))!;
+
+        Assert.Matches("^“#i” [^“]*NuGet.Config[^“]*“#!share” [^“]*$", refusal.Message);
+        Assert.Equal("line 2", refusal.Trace);
+    }
+
+    [Fact]
+    public async Task Languages_and_tags_decide_which_cells_run_fail_and_are_exported()
+    {
+        var (notebook, _) = Notebook(
+            "n",
+            (Code("a", "\n#!csharp\nvar x = 1;", "remove-cell"), null),
+            (Code("b", "x = 2;") with { Language = "fsharp" }, null),
+            (Code("c", "x = 3;", "skip-execution"), null),
+            (Code("d", "throw new Exception($\"x is {x}\");", "raises-exception"), null),
+            (Code("e", "Environment.Exit(3);", "raises-exception"), null));
+
+        var run = await NotebookRunner.RunAsync(notebook, new RunOptions());
+
+        Assert.Equal([Succeeded, NotRun, NotRun, Succeeded, Failed], run.Outcomes());
+        Assert.Equal("This cell is written in F#, and only C# runs here.", run.Cells[1].Reason);
+        Assert.Equal("x is 1", run.Cells[3].Error().Message);
+        Assert.Equal("\n\nvar x = 1;", ExportedCell.Of(notebook, false).Single(cell => cell.IsKept).Cell.Source);
+    }
+
+    [Theory]
+    [InlineData("No file '{root}/data/a.txt'.", "No file 'data/a.txt'.")]
+    [InlineData("in {root}, or file://{root}-old/b/c.dll", "in ., or file://…/c.dll")]
+    [InlineData("{home}/private/grades.csv(1,2) in {home}", "…/grades.csv(1,2) in …")]
+    [InlineData("'/usr/no/such/feed' is missing", "'…/feed' is missing")]
+    [InlineData("/locks/a, 1/2/3, ../usr/x, https://example.org/usr/x, </root>", null)]
+    public void An_error_loses_the_folders_of_this_machine(string message, string? shown)
+    {
+        Assert.SkipWhen(OperatingSystem.IsWindows(), "Uses the paths of Unix.");
+        const string root = "/people/Ada Lovelace/course";
+        var home = Environment.GetFolderPath(Environment.SpecialFolder.UserProfile);
+
+        Assert.Equal(
+            shown ?? message, new PrivatePaths(root).Hide(message.Replace("{root}", root).Replace("{home}", home)));
+    }
+
+    private static string Json(string cells, string metadata = "{}") =>
+        $"{{'cells': [{cells}], 'metadata': {metadata}, 'nbformat': 4, 'nbformat_minor': 0}}".Replace('\'', '"');
+
+    private static IReadOnlyList<Cell> Read(string cells) => Cells(Json(cells));
+
+    private static IReadOnlyList<Cell> Cells(string json) =>
+        NotebookFile.Read("n.ipynb", Encoding.UTF8.GetBytes(json)).Cells;
+}
