@@ -56,7 +56,8 @@ internal static class RenderCommand
         });
         var command = new Command(
             "render", "Run all notebooks and publish the course site. "
-            + "Exit code: 0 no cell failed, 1 some did, 2 nothing was tried or could be written, 130 interrupted.")
+            + "Exit code: 0 no cell or link failed, 1 some did, "
+            + "2 nothing was tried or could be written, 130 interrupted.")
         {
             Output, Only, NoCache, Engine, Jobs, Report,
         };
@@ -85,6 +86,8 @@ internal static class RenderCommand
                 await Console.Error.WriteLineAsync(RenderScreen.Harmless(failure));
             if (result.UsesRemotePlotly)
                 Console.WriteLine("npm could not fetch plotly.js, so the pages load it from a public address.");
+            if (result.UsesRemoteMathJax)
+                Console.WriteLine("npm could not fetch MathJax, so the pages load it from a public address.");
             if (result.WhyNoRunner is { } why)
                 Console.WriteLine(
                     $"The pages can't run their cells, because what does that could not be made here: {RenderScreen.Harmless(why)}.");

@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Text.Json;
 using Spectre.Console;
 using Workbook.Site.Notebooks;
+using Workbook.Site.Publishing;
 using Workbook.Site.Running;
 
 namespace Workbook.Cli.Commands;
@@ -48,9 +49,11 @@ internal static class RunCommand
         {
             var notebook = NotebookFile.Read(file);
             var run = (await EngineOption.FindAsync(engine, cancellationToken)).Run;
+            var paths = RenderOptions.PathsAround(Path.GetDirectoryName(notebook.Path)!);
             var result = asJson
                 ? await run(notebook, options, null, cancellationToken)
-                : await WatchAsync(notebook, run, options, cancellationToken);
+                : await WatchAsync(notebook, run, options, paths, cancellationToken);
+            result = result with { Cells = [.. result.Cells.Select(paths.HideInErrors)] };
             if (asJson)
                 Console.WriteLine(JsonSerializer.Serialize(
                     new { file, result.Failed, ElapsedSeconds = result.Elapsed.TotalSeconds, result.Cells }, Json));
@@ -70,11 +73,15 @@ internal static class RunCommand
     }
 
     private static async Task<NotebookRun> WatchAsync(
-        Notebook notebook, RunNotebook runNotebook, RunOptions options, CancellationToken cancellationToken)
+        Notebook notebook,
+        RunNotebook runNotebook,
+        RunOptions options,
+        PrivatePaths paths,
+        CancellationToken cancellationToken)
     {
         if (Console.IsOutputRedirected)
             (AnsiConsole.Profile.Capabilities.Ansi, AnsiConsole.Profile.Width) = (false, int.MaxValue / 2);
-        var transcript = new RunTranscript(AnsiConsole.Console);
+        var transcript = new RunTranscript(AnsiConsole.Console, paths);
         var run = AnsiConsole.Profile.Capabilities.Interactive
             ? await AnsiConsole.Status().StartAsync(notebook.Name, status => runNotebook(
                 notebook,

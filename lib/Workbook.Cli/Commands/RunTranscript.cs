@@ -8,10 +8,11 @@ namespace Workbook.Cli.Commands;
 /// <summary>
 /// A run of a notebook as text on a terminal: a line a cell, and below it what the cell shows.
 /// </summary>
-internal sealed class RunTranscript(IAnsiConsole console)
+internal sealed class RunTranscript(IAnsiConsole console, PrivatePaths paths)
 {
     internal void Cell(CellProgress progress, CellRun run)
     {
+        run = paths.HideInErrors(run);
         var (mark, colour) = run.Outcome switch
         {
             CellOutcome.Succeeded => ("✓", "green"),
@@ -22,7 +23,7 @@ internal sealed class RunTranscript(IAnsiConsole console)
         console.MarkupLine(
             $"[{colour}]{mark}[/] [bold]{progress.Index + 1}[/] [grey]{Seconds(run.Elapsed)}  {Markup.Escape(Short(source, 80))}[/]");
         foreach (var output in run.Outputs) Show(output);
-        if (run.Reason is { } reason && run.Outcome != CellOutcome.Failed)
+        if (run.Reason is { } reason && run.Outcome is CellOutcome.Skipped or CellOutcome.NotRun)
             console.MarkupLine($"    [grey]{Markup.Escape(reason)}[/]");
     }
 

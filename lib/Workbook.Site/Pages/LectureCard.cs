@@ -65,7 +65,8 @@ public sealed record StudySteps(int Sections, int Predictions, int Exercises);
 /// <param name="Level">1 to 6.</param>
 /// <param name="Id">The id of its element, unique in the page.</param>
 /// <param name="Text">Its plain text.</param>
-public sealed record Heading(int Level, string Id, string Text);
+/// <param name="Html">Its text with formulas; null when it has none.</param>
+public sealed record Heading(int Level, string Id, string Text, string? Html = null);
 
 /// <summary>Where a page finds plotly.js.</summary>
 /// <param name="Source">The script's address, relative to the site's folder or absolute.</param>

@@ -36,6 +36,12 @@ public sealed record LecturePage(
     /// <summary>Where the glossary's terms are used in its text.</summary>
     public IReadOnlyList<Mention> Mentions { get; init; } = [];
 
+    /// <summary>The links and pictures whose targets must be checked.</summary>
+    public IReadOnlyList<PageLink> Links { get; init; } = [];
+
+    /// <summary>Whether it needs MathJax.</summary>
+    public bool HasFormula { get; init; }
+
     /// <summary>All code cells, also those that are covered or in solutions.</summary>
     public IEnumerable<CodeCellBlock> Cells => All(Blocks).OfType<CodeCellBlock>();
 
@@ -120,6 +126,17 @@ public sealed record CodeCellBlock(
     /// Whether it can run in the page: neither it nor a cell that it needs asks for a package.
     /// </summary>
     public bool CanRun { get; init; }
+
+    /// <summary>Whether its code is only shown, so that no other cell may depend on it.</summary>
+    public bool IsInert { get; init; }
+
+    /// <summary>
+    /// Whether its code is invisible. The code stays in the page for the cells that need it.
+    /// </summary>
+    public bool IsInputRemoved { get; init; }
+
+    /// <summary>Whether its outputs are folded.</summary>
+    public bool IsOutputFolded { get; init; }
 }
 
 /// <summary>Cells that the reader opens only after having tried.</summary>

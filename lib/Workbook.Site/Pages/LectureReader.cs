@@ -16,7 +16,7 @@ public static class LectureReader
     /// <param name="run">What came of it.</param>
     public static LectureCard Card(Notebook notebook, NotebookRun run)
     {
-        var (title, summary) = MarkdownText.Opening(notebook.Cells.Where(cell => cell.Kind == CellKind.Markdown)
+        var (title, summary) = MarkdownText.Opening(Visible(notebook).Where(cell => cell.Kind == CellKind.Markdown)
             .Select(cell => cell.Source));
         var card = new LectureCard(
             notebook.Name, title ?? notebook.Name, summary ?? "",
@@ -33,9 +33,13 @@ public static class LectureReader
             .Any(output => HasFigure(output.Data)),
     };
 
+    private static IEnumerable<Cell> Visible(Notebook notebook) =>
+        notebook.Cells.Where(cell => !cell.Has(CellTag.RemoveCell));
+
     private static StudySteps Steps(Notebook notebook)
     {
-        var text = notebook.Cells.Where(cell => cell.Kind == CellKind.Markdown && !cell.Tags.Contains(CellTag.Solution))
+        var text = Visible(notebook)
+            .Where(cell => cell.Kind == CellKind.Markdown && !cell.Tags.Contains(CellTag.Solution))
             .ToArray();
         return new StudySteps(
             Math.Max(1, text.Sum(cell => MarkdownText.Sections(cell.Source))),
@@ -49,7 +53,7 @@ public static class LectureReader
     /// </summary>
     private static int Minutes(Notebook notebook)
     {
-        var read = notebook.Cells.Where(cell => !cell.Tags.Contains(CellTag.Solution)).ToList();
+        var read = Visible(notebook).Where(cell => !cell.Tags.Contains(CellTag.Solution)).ToList();
         var text = read.Where(cell => cell.Kind == CellKind.Markdown).Select(cell => cell.Source);
         var words = text.Sum(source => source.Split([' ', '\n'], StringSplitOptions.RemoveEmptyEntries).Length);
         var seconds = words / 3
@@ -99,13 +103,13 @@ public static class LectureReader
         var symbols = new SymbolTable(sources);
         var search = new SearchRecords(card.Href, card.Title);
         using var highlighter = new CodeHighlighter(Path.GetDirectoryName(Path.GetFullPath(notebook.Path))!, symbols);
-        var markdown = new MarkdownText(ids, highlighter, lectures.ToHashSet(StringComparer.Ordinal), search, words);
+        var links = new PageLinks(lectures.ToHashSet(StringComparer.Ordinal));
+        var markdown = new MarkdownText(ids, highlighter, links, search, words);
         var shared = new SharedParts();
         var outputs = new OutputReader(ids, text => markdown.ToHtml(text, isOutput: true), shared.Take);
-        var painted = new Queue<string>(highlighter.ToHtml(
-            notebook.Cells.Where(cell => cell.Kind == CellKind.Code).Select(cell => cell.Source).ToArray()));
-        var withoutPackage = CellPlan.WithoutPackage(notebook.Cells.Where(cell => cell.Kind == CellKind.Code)
-            .Select(cell => (cell.Id, cell.Source)));
+        var toRun = notebook.CellsToRun();
+        var painted = new Queue<string>(highlighter.ToHtml(toRun.Select(cell => cell.Source).ToArray()));
+        var withoutPackage = CellPlan.WithoutPackage(toRun.Select(cell => (cell.Id, cell.Source)));
         var runs = run.Cells.GroupBy(cell => cell.CellId, StringComparer.Ordinal)
             .ToDictionary(group => group.Key, group => group.First(), StringComparer.Ordinal);
 
@@ -115,19 +119,23 @@ public static class LectureReader
         {
             var html = cell.Kind == CellKind.Code ? painted.Dequeue() : null;
             if (string.IsNullOrWhiteSpace(cell.Source)) continue;
+            if (cell.WhyNotRun is not null)
+                html = cell.Language is null ? highlighter.ToHtml(cell.Source) : WebUtility.HtmlEncode(cell.Source);
+            links.Attachments = cell.Attachments;
             IEnumerable<PageBlock> read = cell.Kind switch
             {
                 CellKind.Code => [Code(cell, html!, runs.GetValueOrDefault(cell.Id), ids, outputs) with
                 {
-                    CanRun = withoutPackage.Contains(cell.Id),
+                    CanRun = withoutPackage.Contains(cell.Id) && cell.WhyNotRun is null,
                 }],
+                _ when cell.Has(CellTag.RemoveCell) => [],
                 CellKind.Markdown when Predictions.IsOne(cell) => [predictions.Read(cell)],
                 CellKind.Markdown => Text(cell, markdown),
                 _ => [new TextBlock($"<pre class=\"code\">{WebUtility.HtmlEncode(cell.Source)}</pre>", KindOf(cell))],
             };
             foreach (var block in read)
             {
-                if (block is CodeCellBlock code) search.AddCode(cell.Source, code.Id);
+                if (block is CodeCellBlock { IsInputRemoved: false } code) search.AddCode(cell.Source, code.Id);
                 if (block is PredictionBlock prediction) search.Continue(prediction.CoverId);
                 Append(blocks, block, cell.Tags.Contains(CellTag.Solution));
             }
@@ -140,6 +148,8 @@ public static class LectureReader
             Symbols = symbols.Json,
             Search = search.ToArray(),
             Mentions = markdown.Mentions,
+            Links = links.All,
+            HasFormula = markdown.HasFormula,
         };
     }
 
@@ -161,6 +171,12 @@ public static class LectureReader
     private static IEnumerable<PageBlock> Text(Cell cell, MarkdownText markdown)
     {
         var sections = markdown.ToSections(cell.Source);
+        if (cell.Has(CellTag.HideCell))
+        {
+            var html = string.Concat(sections.Select(section => section.Html));
+            sections = [(null, $"<details><summary>Text</summary>{html}</details>")];
+        }
+
         if (KindOf(cell) is not { } kind)
             return sections.Select(section => new TextBlock(section.Html, null) { Level = section.Level });
         var isExercise = kind == CellTag.Exercise && !cell.Tags.Contains(CellTag.Solution);
@@ -174,10 +190,19 @@ public static class LectureReader
     private static CodeCellBlock Code(Cell cell, string html, CellRun? run, PageIds ids, OutputReader outputs)
     {
         var lines = cell.Source.TrimEnd().Count(character => character == '\n') + 1;
+        // No tag hides a failure.
+        var hasFailed = run?.Outcome == CellOutcome.Failed;
+        var shown = !hasFailed && cell.Has(CellTag.RemoveOutput, CellTag.RemoveCell) ? null : run?.Outputs;
+        var isFolded = cell.IsSourceHidden || cell.Has(CellTag.HideInput, CellTag.HideCell);
         return new CodeCellBlock(
-            ids.Take(PageIds.OfCell(cell.Id)), html.TrimEnd(), lines, cell.Tags.Contains(CellTag.HideInput),
+            ids.Take(PageIds.OfCell(cell.Id)), html.TrimEnd(), lines, isFolded,
             KindOf(cell), run?.Outcome ?? CellOutcome.NotRun, run?.Reason, Duration(run?.Elapsed ?? TimeSpan.Zero),
-            run?.Outputs.Select(outputs.Read).ToArray() ?? []);
+            shown?.Select(outputs.Read).ToArray() ?? [])
+        {
+            IsInert = cell.WhyNotRun is not null,
+            IsInputRemoved = !hasFailed && cell.Has(CellTag.RemoveInput, CellTag.RemoveCell),
+            IsOutputFolded = !hasFailed && (cell.IsOutputHidden || cell.Has(CellTag.HideOutput, CellTag.HideCell)),
+        };
     }
 
     private static string? KindOf(Cell cell) => Kinds.FirstOrDefault(cell.Tags.Contains);

@@ -1,5 +1,4 @@
 using System.Net;
-using System.Text.RegularExpressions;
 using Markdig.Extensions.Footnotes;
 using Markdig.Extensions.Tables;
 using Markdig.Extensions.TaskLists;
@@ -117,49 +116,5 @@ internal sealed class FootnoteList(string prefix) : HtmlObjectRenderer<FootnoteG
         }
 
         renderer.WriteLine("</ol>");
-    }
-}
-
-/// <summary>
-/// Raw HTML in Markdown: tags that fold, break a line or shift text are kept, without attributes;
-/// comments vanish; everything else is shown as the text it is.
-/// </summary>
-internal static partial class HarmlessHtml
-{
-    [GeneratedRegex(
-        @"<!--.*?-->|(?<tag></?(?:details|summary|br|sub|sup|kbd|small)\s*/?>|<details open>)",
-        RegexOptions.Singleline | RegexOptions.IgnoreCase)]
-    private static partial Regex KeptOrComment();
-
-    /// <summary>
-    /// Whether a tag is one of those that work, or a comment: not text that a reader is meant to
-    /// see.
-    /// </summary>
-    public static bool IsKept(string tag) => KeptOrComment().IsMatch(tag);
-
-    public static string Clean(string html)
-    {
-        var clean = new StringWriter();
-        var position = 0;
-        foreach (Match match in KeptOrComment().Matches(html))
-        {
-            clean.Write(WebUtility.HtmlEncode(html[position..match.Index]));
-            clean.Write(match.Groups["tag"].Value);
-            position = match.Index + match.Length;
-        }
-
-        clean.Write(WebUtility.HtmlEncode(html[position..]));
-        return clean.ToString();
-    }
-
-    internal sealed class Block : HtmlObjectRenderer<HtmlBlock>
-    {
-        protected override void Write(HtmlRenderer renderer, HtmlBlock block) =>
-            renderer.WriteLine(Clean(block.Lines.ToString()));
-    }
-
-    internal sealed class Inline : HtmlObjectRenderer<HtmlInline>
-    {
-        protected override void Write(HtmlRenderer renderer, HtmlInline inline) => renderer.Write(Clean(inline.Tag));
     }
 }

@@ -1,3 +1,4 @@
+using System.Net;
 using System.Text.RegularExpressions;
 using Markdig;
 using Markdig.Extensions.Footnotes;
@@ -8,7 +9,6 @@ using Markdig.Renderers.Html;
 using Markdig.Renderers.Html.Inlines;
 using Markdig.Syntax;
 using Markdig.Syntax.Inlines;
-using Workbook.Site.Sources;
 
 namespace Workbook.Site.Pages;
 
@@ -23,35 +23,38 @@ internal sealed partial class MarkdownText
     private const int LongestHeading = 120, LongestSummary = 500;
 
     private static readonly MarkdownPipeline Pipeline = new MarkdownPipelineBuilder()
-        .UsePipeTables().UseTaskLists().UseFootnotes().UseEmphasisExtras().UseAlertBlocks().UseAutoLinks().Build();
+        .UsePipeTables().UseTaskLists().UseFootnotes().UseEmphasisExtras().UseAlertBlocks().UseAutoLinks()
+        .Use<Formulas>().Build();
 
     private readonly PageIds _ids;
     private readonly CodeHighlighter _highlighter;
-    private readonly IReadOnlySet<string> _lectures;
+    private readonly PageLinks _links;
     private readonly SearchRecords? _search;
     private readonly List<Heading> _headings = [];
     private readonly GlossaryLinks _glossary;
 
     /// <param name="ids">Where the page's ids come from.</param>
     /// <param name="highlighter">Colours fenced C#.</param>
-    /// <param name="lectures">Names of the notebooks that have pages: links to them lead to the
-    /// pages.</param>
+    /// <param name="links">Rewrites the addresses of links and pictures.</param>
     /// <param name="search">Told what can be searched; null when nothing is.</param>
     /// <param name="words">Terms whose first mention becomes a link; null for none.</param>
     public MarkdownText(
         PageIds ids,
         CodeHighlighter highlighter,
-        IReadOnlySet<string> lectures,
+        PageLinks links,
         SearchRecords? search = null,
         GlossaryWords? words = null) =>
-        (_ids, _highlighter, _lectures, _search, _glossary) =
-            (ids, highlighter, lectures, search, new GlossaryLinks(words));
+        (_ids, _highlighter, _links, _search, _glossary) =
+            (ids, highlighter, links, search, new GlossaryLinks(words));
 
     /// <summary>The headings of all text turned to HTML so far, in order.</summary>
     public IReadOnlyList<Heading> Headings => _headings;
 
     /// <summary>Where the glossary's terms are used in all text turned to HTML so far.</summary>
     public IReadOnlyList<Mention> Mentions => _glossary.Mentions;
+
+    /// <summary>Whether any text so far has a formula.</summary>
+    public bool HasFormula { get; private set; }
 
     /// <summary>
     /// The HTML of one cell, or of one output, whose headings are not the page's.
@@ -164,6 +167,7 @@ internal sealed partial class MarkdownText
     private MarkdownDocument Parse(string markdown, bool isOutput, bool linksTerms = true)
     {
         var document = Markdown.Parse(markdown, Pipeline);
+        HasFormula |= document.Descendants<Formula>().Any();
         foreach (var heading in document.Descendants<HeadingBlock>()) Register(heading, isOutput);
         if (!isOutput && _search is not null) Gather(document, _search);
         if (!isOutput) _glossary.Go(document, linksTerms);
@@ -173,13 +177,13 @@ internal sealed partial class MarkdownText
     private HtmlRenderer Renderer(StringWriter writer)
     {
         // Markdig asks for every address that it writes, whatever kind of link or picture that is.
-        var renderer = new HtmlRenderer(writer) { LinkRewriter = SafeUrl };
+        var renderer = new HtmlRenderer(writer) { LinkRewriter = _links.Rewrite };
         Pipeline.Setup(renderer);
         renderer.ObjectRenderers.ReplaceOrAdd<HeadingRenderer>(new LinkedHeading());
         renderer.ObjectRenderers.ReplaceOrAdd<CodeBlockRenderer>(new HighlightedCode(_highlighter));
         renderer.ObjectRenderers.ReplaceOrAdd<CodeInlineRenderer>(new LinkedCode(_highlighter));
-        renderer.ObjectRenderers.ReplaceOrAdd<HtmlBlockRenderer>(new HarmlessHtml.Block());
-        renderer.ObjectRenderers.ReplaceOrAdd<HtmlInlineRenderer>(new HarmlessHtml.Inline());
+        renderer.ObjectRenderers.ReplaceOrAdd<HtmlBlockRenderer>(new HarmlessHtml.Block(_links));
+        renderer.ObjectRenderers.ReplaceOrAdd<HtmlInlineRenderer>(new HarmlessHtml.Inline(_links));
         renderer.ObjectRenderers.ReplaceOrAdd<HtmlTableRenderer>(new ScrollingTable());
         renderer.ObjectRenderers.ReplaceOrAdd<HtmlTaskListRenderer>(new NamedTask());
         renderer.ObjectRenderers.Add(new GlossaryLinks.Renderer());
@@ -221,7 +225,11 @@ internal sealed partial class MarkdownText
         var text = HeadingText(heading);
         var id = _ids.Take(text);
         heading.GetAttributes().Id = id;
-        if (!isOutput) _headings.Add(new Heading(heading.Level, id, text));
+        var html = Inlines(heading).OfType<Formula>().Any()
+            ? string.Concat(Inlines(heading)
+                .Select(inline => inline is Formula formula ? formula.Html : WebUtility.HtmlEncode(TextOf(inline))))
+            : null;
+        if (!isOutput) _headings.Add(new Heading(heading.Level, id, text, html));
     }
 
     private static void Gather(MarkdownDocument document, SearchRecords search)
@@ -233,66 +241,19 @@ internal sealed partial class MarkdownText
         }
     }
 
-    internal static string PlainText(LeafBlock block)
+    internal static string PlainText(LeafBlock block) => string.Concat(Inlines(block).Select(TextOf)).Trim();
+
+    private static IEnumerable<MarkdownObject> Inlines(LeafBlock block) => block.Inline?.Descendants() ?? [];
+
+    private static string TextOf(MarkdownObject inline) => inline switch
     {
-        using var writer = new StringWriter();
-        if (block.Inline is not null)
-        {
-            foreach (var inline in block.Inline.Descendants())
-            {
-                writer.Write(inline switch
-                {
-                    LiteralInline literal => literal.Content.ToString(),
-                    CodeInline code => code.Content,
-                    HtmlEntityInline entity => entity.Transcoded.ToString(),
-                    AutolinkInline link => link.Url,
-                    HtmlInline html => HarmlessHtml.IsKept(html.Tag) ? "" : html.Tag,
-                    LineBreakInline => " ",
-                    _ => "",
-                });
-            }
-        }
-
-        return writer.ToString().Trim();
-    }
-
-    /// <summary>
-    /// A notebook's address becomes its page's, and so does that of a source file of the library;
-    /// an address that would run a script becomes nothing.
-    /// </summary>
-    private string SafeUrl(string url)
-    {
-        var target = url.Split('#', 2);
-        if (LectureAt(target[0]) is { } lecture)
-            return Uri.EscapeDataString(lecture) + ".html" + (target.Length > 1 ? "#" + target[1] : "");
-        if (target[0].StartsWith("../lib/", StringComparison.Ordinal)
-            && target[0].EndsWith(".cs", StringComparison.Ordinal))
-        {
-            return $"{SourcePlace.PageOf(target[0]["../".Length..])}#{(target.Length > 1 ? target[1] : "L1")}";
-        }
-
-        // A colon before any slash makes a scheme, also behind the spaces and controls that
-        // browsers leave out.
-        var bare = string.Concat(url.Where(character => character > ' '));
-        var colon = bare.IndexOfAny([':', '/', '?', '#']);
-        var hasScheme = colon >= 0 && bare[colon] == ':';
-        var known = bare.StartsWith("http:", StringComparison.OrdinalIgnoreCase)
-            || bare.StartsWith("https:", StringComparison.OrdinalIgnoreCase)
-            || bare.StartsWith("mailto:", StringComparison.OrdinalIgnoreCase);
-        return hasScheme && !known ? "" : url;
-    }
-
-    /// <summary>
-    /// The lecture whose notebook an address leads to, seen from the notebooks' folder; null when
-    /// it leads elsewhere.
-    /// </summary>
-    private string? LectureAt(string address)
-    {
-        const string ending = ".ipynb";
-        var steps = address.Split('/').Where(step => step != ".").ToArray();
-        if (steps is not ([_] or ["..", "notebooks", _])) return null;
-        var file = Uri.UnescapeDataString(steps[^1]);
-        return file.EndsWith(ending, StringComparison.Ordinal)
-            && _lectures.Contains(file[..^ending.Length]) ? file[..^ending.Length] : null;
-    }
+        LiteralInline literal => literal.Content.ToString(),
+        CodeInline code => code.Content,
+        Formula formula => formula.Tex,
+        HtmlEntityInline entity => entity.Transcoded.ToString(),
+        AutolinkInline link => link.Url,
+        HtmlInline html => HarmlessHtml.IsKept(html.Tag) ? "" : html.Tag,
+        LineBreakInline => " ",
+        _ => "",
+    };
 }

@@ -10,11 +10,14 @@ namespace Workbook.Site.Pages;
 /// later than the rest.</param>
 internal sealed class PageIds(string opening = "")
 {
-    private readonly HashSet<string> _taken = new(StringComparer.Ordinal)
-    {
+    /// <summary>The ids that the page's own frame uses.</summary>
+    internal static readonly string[] Reserved =
+    [
         "top", "main", "sidebar", "contents", "theme", "find", "symbols", "search", "keys", "progress",
         "progress-title",
-    };
+    ];
+
+    private readonly HashSet<string> _taken = new(Reserved, StringComparer.Ordinal);
 
     /// <summary>
     /// An id made of the words of <paramref name="text"/>, with a number behind it when those words

@@ -53,6 +53,7 @@ public static class SiteAssets
         "predictions",
         "folds",
         "figures",
+        "formulas",
         "rule-runs",
         "search",
         "keys",

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Workbook.Site.Notebooks;
 using Workbook.Site.Pages;
 using Workbook.Site.Running;
 
@@ -39,7 +40,7 @@ internal sealed record CourseTexts(CourseText Map, CourseText Mistakes, CourseTe
             }
             catch (Exception error) when (error is IOException or UnauthorizedAccessException)
             {
-                return Broken(file, error.Message.TrimEnd('.'));
+                return Broken(file, new PrivatePaths(root).Hide(error.Message).TrimEnd('.'));
             }
 
             var key = NotebookKeys.Hash($"{typeof(CourseTexts).Module.ModuleVersionId} {text}");

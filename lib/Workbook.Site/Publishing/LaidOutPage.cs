@@ -17,6 +17,9 @@ internal sealed record LaidOutPage(string Html, IReadOnlyList<SearchRecord> Sear
     /// </summary>
     public IReadOnlyDictionary<string, string> Scripts { get; init; } = new Dictionary<string, string>();
 
+    /// <summary>The links and pictures whose targets must be checked.</summary>
+    public IReadOnlyList<PageLink> Links { get; init; } = [];
+
     /// <summary>
     /// Whether it holds what it should. One that only says why it does not is laid out again by the
     /// next render.

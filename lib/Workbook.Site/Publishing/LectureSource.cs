@@ -59,6 +59,7 @@ internal sealed class LectureSource(
         NotebookText text, IProgress<CellProgress> progress, CancellationToken cancellationToken)
     {
         var file = text.File;
+        var paths = new PrivatePaths(options.Root);
         try
         {
             if (CoursePage.Reserved.TryGetValue(Path.GetFileNameWithoutExtension(file), out var place))
@@ -67,7 +68,7 @@ internal sealed class LectureSource(
             var key = keys.Of(text);
             var notebook = text.Read();
             var card = await pages.ReadCardAsync(notebook, cancellationToken);
-            var result = await runNotebook(notebook, _limits, progress, cancellationToken);
+            var result = paths.Hide(await runNotebook(notebook, _limits, progress, cancellationToken));
             card = LectureReader.WithRun(card, result);
             var facts = CourseFact.Of(notebook, result);
             var failures = Failures(notebook, result);
@@ -96,7 +97,7 @@ internal sealed class LectureSource(
             or UnauthorizedAccessException)
         {
             var card = LectureReader.CardOfBroken(Path.GetFileNameWithoutExtension(file));
-            return new RenderedLecture(file, card, null, null, [error.Message], false, TimeSpan.Zero);
+            return new RenderedLecture(file, card, null, null, [paths.Hide(error.Message)], false, TimeSpan.Zero);
         }
     }
 

@@ -18,7 +18,7 @@ internal sealed class NotebookText(string file)
     /// read.</exception>
     public byte[] Bytes => _bytes.Value;
 
-    /// <exception cref="NotebookException">The file can't be read, or holds no C#
+    /// <exception cref="NotebookException">The file can't be read, or holds no
     /// notebook.</exception>
     public Notebook Read() => NotebookFile.Read(file, Bytes);
 }

@@ -110,6 +110,7 @@ internal sealed class PageHost
         return new LaidOutPage(await PageRenderer.RenderAsync(asked.Site, page), page.Search, page.Mentions)
         {
             Scripts = page.Scripts,
+            Links = page.Links,
         };
     }
 

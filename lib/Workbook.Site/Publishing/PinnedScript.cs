@@ -29,4 +29,22 @@ internal sealed record PinnedScript(string Package, string Version, string Path,
         "plotly.min.js",
         "hHv6D3tTUUBpp4tVv6t2Dc3oGuRhphmWOTKUR8jWyN0Pnon1g3iebKCNDNmKmxo8",
         "plotly-4.1.2.min.js");
+
+    /// <summary>
+    /// Typesets formulas, as it does in Jupyter. Version 3 has all its glyphs and extensions in one
+    /// file; version 4 fetches them on demand, which fails offline.
+    /// </summary>
+    public static PinnedScript MathJax { get; } = new(
+        "mathjax",
+        "3.2.2",
+        "es5/tex-svg-full.js",
+        "4kE/rQ11E8xT9QgrCBTyvenkuPfQo8rXYQvJZuMgxyPOoUfpatjQPlgdv6V5yhUK",
+        "mathjax-3.2.2.js");
+
+    /// <summary>The address of a public copy.</summary>
+    public string Remote => $"https://cdn.jsdelivr.net/npm/{Package}@{Version}/{Path}";
+
+    /// <summary>The element with which a page asks for the script.</summary>
+    public string Meta =>
+        $"<meta name=\"workbook-{Package}\" content=\"assets/{Name}\" data-remote=\"{Remote}\" data-integrity=\"sha384-{Sha384}\">";
 }

@@ -12,7 +12,5 @@ internal static class PlotlyScript
     public static PlotlyLink Local { get; } = new($"assets/{PinnedScript.Plotly.Name}", null);
 
     /// <summary>The link of pages made on a machine without npm.</summary>
-    public static PlotlyLink Remote { get; } = new(
-        $"https://cdn.jsdelivr.net/npm/{PinnedScript.Plotly.Package}@{PinnedScript.Plotly.Version}/{PinnedScript.Plotly.Path}",
-        $"sha384-{PinnedScript.Plotly.Sha384}");
+    public static PlotlyLink Remote { get; } = new(PinnedScript.Plotly.Remote, $"sha384-{PinnedScript.Plotly.Sha384}");
 }

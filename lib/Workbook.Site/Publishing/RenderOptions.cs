@@ -52,15 +52,20 @@ public sealed record RenderOptions
     /// The repository around a folder: the nearest one upwards that holds <c>Workbook.sln</c>.
     /// </summary>
     /// <exception cref="SiteException">There is none.</exception>
-    public static string FindRoot(string folder)
+    public static string FindRoot(string folder) => RootAround(folder) ?? throw new SiteException(
+        $"{folder} is not in the workbook's repository: no folder above it holds Workbook.sln; change to the repository first.");
+
+    /// <summary>Hides paths for the repository around a folder, or else for that folder.</summary>
+    public static PrivatePaths PathsAround(string folder) => new(RootAround(folder) ?? folder);
+
+    private static string? RootAround(string folder)
     {
         for (var here = Path.GetFullPath(folder); here is not null; here = Path.GetDirectoryName(here))
         {
             if (File.Exists(Path.Combine(here, "Workbook.sln"))) return here;
         }
 
-        throw new SiteException(
-            $"{folder} is not in the workbook's repository: no folder above it holds Workbook.sln; change to the repository first.");
+        return null;
     }
 }
 
@@ -117,6 +122,12 @@ public sealed record RenderResult(string Site, IReadOnlyList<NotebookResult> Not
     /// meant to.
     /// </summary>
     public string? WhyNoRunner { get; init; }
+
+    /// <summary>Whether formulas need a public copy of MathJax, because npm failed.</summary>
+    public bool UsesRemoteMathJax { get; init; }
+
+    /// <summary>Full paths of the files that pages link to, even missing ones.</summary>
+    public IReadOnlyList<string> LinkedFiles { get; init; } = [];
 
     /// <summary>How many failures there were.</summary>
     public int Failed => Notebooks.Sum(notebook => notebook.Failures.Count);

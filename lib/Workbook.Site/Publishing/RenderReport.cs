@@ -31,7 +31,7 @@ public enum RenderOutcome
 /// </summary>
 /// <param name="Outcome">How the render ended.</param>
 /// <param name="Message">One sentence when it did not come to its end; otherwise null.</param>
-/// <param name="Site">Full path of the site; null when none was published.</param>
+/// <param name="Site">The site's path in the repository; null when none was published.</param>
 /// <param name="Started">When it began, in UTC.</param>
 /// <param name="Seconds">Real time it took.</param>
 /// <param name="Notebooks">The notebooks that ended, in reading order.</param>
@@ -49,7 +49,7 @@ public sealed record RenderReport(
     /// <summary>
     /// The version of this form; it grows when a member changes its meaning or goes.
     /// </summary>
-    public int Version { get; } = 1;
+    public int Version { get; } = 2;
 
     /// <summary>Sums over all notebooks.</summary>
     public ReportedTotals Totals => new(
@@ -71,8 +71,8 @@ public sealed record RenderReport(
 /// <param name="Succeeded">How many of those ran to their end.</param>
 /// <param name="Failed">How many failed.</param>
 /// <param name="Skipped">How many were skipped, because a package can't be had.</param>
-/// <param name="NotRun">How many were not run, because an earlier one ended the process.</param>
-/// <param name="Failures">Cells that failed and notebooks that could not be run.</param>
+/// <param name="NotRun">How many were not run: only shown, or after the process ended.</param>
+/// <param name="Failures">Failed cells, broken links, and notebooks that could not be run.</param>
 public sealed record ReportedTotals(
     int Notebooks, int Unchanged, int Cells, int Succeeded, int Failed, int Skipped, int NotRun, int Failures);
 

@@ -36,6 +36,9 @@ internal sealed record RenderedLecture(
     /// <summary>Where the page that is taken over uses the glossary's terms.</summary>
     public IReadOnlyList<Mention> Mentions { get; init; } = [];
 
+    /// <summary>The same lecture with more failures.</summary>
+    public RenderedLecture And(IEnumerable<string> failures) => this with { Failures = [.. Failures, .. failures] };
+
     /// <summary>What came of it.</summary>
     /// <param name="tellsCells">Whether of each cell, too.</param>
     public NotebookResult Result(bool tellsCells) => new(Card.Name, Card.CodeCells, FromCache, Elapsed, Failures)

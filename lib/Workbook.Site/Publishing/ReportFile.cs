@@ -64,12 +64,13 @@ public sealed class ReportFile
 
     private RenderReport Of(RenderOutcome outcome, string? message, string? site)
     {
+        var paths = RenderOptions.PathsAround(Environment.CurrentDirectory);
         lock (_lock)
         {
             return new RenderReport(
                 outcome,
-                message,
-                site,
+                message is null ? null : paths.Hide(message),
+                site is null ? null : paths.Hide(site),
                 _started,
                 Math.Round(Stopwatch.GetElapsedTime(_start).TotalSeconds, 3),
                 [.. _ended.Select(ReportedNotebook.Of)]);

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Workbook.Site.Notebooks;
 using Workbook.Site.Running;
 
 namespace Workbook.Site.Publishing;
@@ -45,9 +46,10 @@ public sealed class SiteRenderer
         // Both are there on every day but the first.
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         var miniSearch = _scripts.FindAsync(PinnedScript.MiniSearch, stop.Token);
-        var program = Task.Run(() => _program.FindAsync(stop.Token), CancellationToken.None);
+        var program = Task.Run(() => FindProgramAsync(stop.Token), CancellationToken.None);
         IReadOnlyList<RenderedLecture> lectures;
-        bool isRemote;
+        IReadOnlyList<string> linked;
+        bool isRemote, lacksMathJax;
         try
         {
             lectures = await GetLecturesAsync(folder, notebooks, asked, progress, cancellationToken);
@@ -67,6 +69,8 @@ public sealed class SiteRenderer
             var texts = await CourseTexts.ReadAsync(_options.Root, _pages, _cache, cancellationToken);
             var writer = new SiteWriter(folder, _cache, _pages, scripts, _options.Root, texts);
             lectures = await writer.WriteAsync(lectures, cancellationToken);
+            linked = writer.Links.Files;
+            lacksMathJax = writer.HasFormula && !await AddMathJaxAsync(folder, cancellationToken);
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
@@ -83,14 +87,34 @@ public sealed class SiteRenderer
         var results = lectures.Where(lecture => asked.Contains(lecture.File)).Select(Result).ToArray();
         folder.Publish();
         _cache.DeleteUnused();
-        return new RenderResult(folder.Path, results, isRemote) { WhyNoRunner = (await program).Problem };
+        return new RenderResult(folder.Path, results, isRemote)
+        {
+            WhyNoRunner = (await program).Problem,
+            UsesRemoteMathJax = lacksMathJax,
+            LinkedFiles = linked,
+        };
+    }
+
+    private async Task<PublishedProgram> FindProgramAsync(CancellationToken cancellationToken)
+    {
+        var program = await _program.FindAsync(cancellationToken);
+        return program.Problem is { } problem
+            ? program with { Problem = new PrivatePaths(_options.Root).Hide(problem) }
+            : program;
+    }
+
+    private async Task<bool> AddMathJaxAsync(SiteFolder folder, CancellationToken cancellationToken)
+    {
+        if (await _scripts.FindAsync(PinnedScript.MathJax, cancellationToken) is not { } file) return false;
+        File.Copy(file, Path.Combine(folder.Staging, "assets", PinnedScript.MathJax.Name));
+        return true;
     }
 
     private string[] FindNotebooks()
     {
         var folder = Path.Combine(_options.Root, "notebooks");
         var files = Directory.Exists(folder) ? Directory.GetFiles(folder, "?*.ipynb") : [];
-        if (files.Length == 0) throw new SiteException($"There are no notebooks in {folder}; put .ipynb files there.");
+        if (files.Length == 0) throw new SiteException("There are no notebooks in notebooks/; put .ipynb files there.");
 
         // By number, 21 before 2020, and what has none comes last.
         return [.. files.OrderBy(file => Path.GetFileName(file)

@@ -29,10 +29,16 @@ internal sealed class SiteWriter(
     private readonly Lazy<ILookup<string, SearchRecord>> _published =
         new(() => SearchIndex.Read(Path.Combine(folder.Path, SearchIndex.File)).ToLookup(record => record.Page));
 
+    /// <summary>Whether a written page needs MathJax.</summary>
+    public bool HasFormula { get; private set; }
+
+    /// <summary>The links of the written pages.</summary>
+    public SiteLinks Links { get; } = new(root, folder.Staging);
+
     /// <summary>Writes all pages and what they need.</summary>
     /// <param name="lectures">The lectures, in reading order.</param>
     /// <param name="cancellationToken">Ends the writing.</param>
-    /// <returns>The lectures; one whose page can't be laid out has failed after all.</returns>
+    /// <returns>The lectures, with new failures for bad layouts and broken links.</returns>
     public async Task<IReadOnlyList<RenderedLecture>> WriteAsync(
         IReadOnlyList<RenderedLecture> lectures, CancellationToken cancellationToken)
     {
@@ -60,7 +66,7 @@ internal sealed class SiteWriter(
             }
             catch (NotebookException error)
             {
-                written[place] = lectures[place] with { Failures = [.. lectures[place].Failures, error.Message] };
+                written[place] = lectures[place].And([new PrivatePaths(root).Hide(error.Message)]);
                 pages[place] = await WriteBrokenPageAsync(site, written[place]);
             }
 
@@ -76,7 +82,8 @@ internal sealed class SiteWriter(
         var index = SearchIndex.Format(
             pages.SelectMany(page => page.Search).Concat(others.SelectMany(found => found)), engine);
         await File.WriteAllTextAsync(Path.Combine(folder.Staging, SearchIndex.File), index, cancellationToken);
-        return written;
+        HasFormula = pages.Any(page => page.Html.Contains(PinnedScript.MathJax.Meta, StringComparison.Ordinal));
+        return [.. written.Zip(pages, (lecture, page) => lecture.And(Links.Follow(lecture.Card.Name, page)))];
     }
 
     private async Task<LaidOutPage> WritePageAsync(

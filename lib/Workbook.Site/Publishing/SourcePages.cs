@@ -77,7 +77,6 @@ internal sealed partial class SourcePages(SourceTree sources, PageProcess proces
     /// <summary>A page may hold any link; only C# of the repository is shown.</summary>
     private bool IsSource(string path) =>
         path.EndsWith(".cs", StringComparison.Ordinal)
-        && !path.Split('/', '\\').Contains("..")
         && !Path.IsPathRooted(path)
-        && File.Exists(Path.Combine(sources.Root, path));
+        && SiteLinks.Refusal(sources.Root, path) is null;
 }

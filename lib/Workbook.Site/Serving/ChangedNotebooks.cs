@@ -4,14 +4,15 @@ namespace Workbook.Site.Serving;
 
 /// <summary>
 /// Which notebooks a render is asked for. One that can't be read, because its author is in the
-/// middle of something or an editor has written half of it, is not: its page stays as it is.
+/// middle of something or an editor has written half of it, is not: its page stays as it is. If it
+/// has no page yet, it gets one that says what is wrong.
 /// </summary>
 internal sealed class ChangedNotebooks
 {
-    private readonly List<string> _readable = [];
+    private readonly List<string> _toRender = [];
     private readonly List<string> _broken = [];
 
-    internal ChangedNotebooks(string root, FileChanges changes)
+    internal ChangedNotebooks(string root, string site, FileChanges changes)
     {
         var folder = Path.Combine(root, "notebooks");
         var files = Directory.Exists(folder) ? Directory.GetFiles(folder, "?*.ipynb") : [];
@@ -23,17 +24,18 @@ internal sealed class ChangedNotebooks
             try
             {
                 NotebookFile.Read(Path.Combine(folder, name + ".ipynb"));
-                _readable.Add(name);
+                _toRender.Add(name);
             }
             catch (NotebookException error)
             {
-                _broken.Add(error.Message);
+                if (File.Exists(Path.Combine(site, name + ".html"))) _broken.Add(error.Message);
+                else _toRender.Add(name);
             }
         }
     }
 
     /// <summary>Names of the notebooks to render.</summary>
-    internal IReadOnlyList<string> Readable => _readable;
+    internal IReadOnlyList<string> ToRender => _toRender;
 
     /// <summary>One sentence for each that can't be read.</summary>
     internal IReadOnlyList<string> Broken => _broken;

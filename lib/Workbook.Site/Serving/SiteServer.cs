@@ -1,3 +1,4 @@
+using Workbook.Site.Notebooks;
 using Workbook.Site.Publishing;
 using Workbook.Site.Running;
 
@@ -17,6 +18,8 @@ public sealed class SiteServer : IAsyncDisposable
     private readonly WatchedFiles _files;
     private readonly LiveSite _site;
     private readonly CancellationTokenSource _stop = new();
+    private readonly string _folder;
+    private IReadOnlyList<string> _linked = [];
     private Task _work = Task.CompletedTask;
 
     /// <param name="options">What to serve.</param>
@@ -27,8 +30,8 @@ public sealed class SiteServer : IAsyncDisposable
     {
         (_options, _run, _told) = (options, run, told);
         _files = new WatchedFiles(options.Render.Root, options.Quiet);
-        _site =
-            new LiveSite(Path.GetFullPath(options.Render.Output ?? Path.Combine(options.Render.Root, "site")), _news);
+        _folder = Path.GetFullPath(options.Render.Output ?? Path.Combine(options.Render.Root, "site"));
+        _site = new LiveSite(_folder, _news);
     }
 
     /// <summary>The address of the site's first page, once it has been started.</summary>
@@ -102,14 +105,17 @@ public sealed class SiteServer : IAsyncDisposable
 
     private async Task RenderAsync(FileChanges changes, CancellationToken cancellationToken)
     {
-        var notebooks = new ChangedNotebooks(_options.Render.Root, changes);
+        // A cell may write a picture that its notebook shows. That must not restart the render,
+        // which copies the pictures last anyway.
+        _files.Follow([]);
+        var notebooks = new ChangedNotebooks(_options.Render.Root, _folder, changes);
         RenderResult? result = null;
         var notices = new List<string>(notebooks.Broken);
         try
         {
-            if (notebooks.Readable.Count > 0 || notebooks.Broken.Count == 0)
+            if (notebooks.ToRender.Count > 0 || notebooks.Broken.Count == 0)
             {
-                var options = _options.Render with { Only = notebooks.Readable };
+                var options = _options.Render with { Only = notebooks.ToRender };
                 result = await new SiteRenderer(options, _run).RenderAsync(null, cancellationToken);
                 notices.AddRange(result.Notebooks.SelectMany(notebook => notebook.Failures));
             }
@@ -124,7 +130,10 @@ public sealed class SiteServer : IAsyncDisposable
             notices.Add(error.Message);
         }
 
-        var notice = notices.Count == 0 ? null : string.Join('\n', notices);
+        _linked = result?.LinkedFiles ?? _linked;
+        _files.Follow(_linked);
+        var paths = new PrivatePaths(_options.Render.Root);
+        var notice = notices.Count == 0 ? null : paths.Hide(string.Join('\n', notices));
         _news.Publish(notice);
         _told?.Invoke(new ServeNews(result, notice));
     }

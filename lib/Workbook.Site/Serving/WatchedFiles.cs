@@ -3,8 +3,8 @@ using Workbook.Site.Publishing;
 namespace Workbook.Site.Serving;
 
 /// <summary>
-/// Looks out for changes of notebooks, of <c>data/</c> and of built libraries. What comes close
-/// together is one change.
+/// Looks out for changes of notebooks, their pictures, <c>data/</c> and built libraries. Changes
+/// that come close together count as one.
 /// </summary>
 internal sealed class WatchedFiles(string root, TimeSpan quiet) : IDisposable
 {
@@ -12,7 +12,14 @@ internal sealed class WatchedFiles(string root, TimeSpan quiet) : IDisposable
     private readonly SemaphoreSlim _signal = new(0);
     private readonly List<FileSystemWatcher> _watchers = [];
     private FileChanges _changes = FileChanges.None;
+    private IReadOnlyList<string> _linked = [];
     private long _count;
+
+    /// <summary>Sets the files beside the notebooks whose changes count, by full path.</summary>
+    internal void Follow(IReadOnlyList<string> linked)
+    {
+        lock (_lock) _linked = linked;
+    }
 
     /// <exception cref="SiteException">The system watches no more folders.</exception>
     internal void Start()
@@ -22,6 +29,7 @@ internal sealed class WatchedFiles(string root, TimeSpan quiet) : IDisposable
             "*.ipynb",
             isDeep: false,
             path => _changes.AndNotebook(Path.GetFileNameWithoutExtension(path)));
+        Watch("notebooks", "*", isDeep: true, path => IsLinked(path) ? FileChanges.All : FileChanges.None);
         Watch("data", "*", isDeep: true, _ => FileChanges.All);
         // Any library: which notebooks load it, or what lies beside it, the cache knows.
         Watch("lib", "*.dll", isDeep: true, path => IsBuilt(path) ? FileChanges.All : FileChanges.None);
@@ -52,6 +60,10 @@ internal sealed class WatchedFiles(string root, TimeSpan quiet) : IDisposable
     {
         foreach (var watcher in _watchers) watcher.Dispose();
     }
+
+    /// <summary>A picture may also arrive or leave with its whole folder.</summary>
+    private bool IsLinked(string path) => _linked.Any(file => (file + Path.DirectorySeparatorChar)
+        .StartsWith(Path.GetFullPath(path) + Path.DirectorySeparatorChar, StringComparison.Ordinal));
 
     private static bool IsBuilt(string path) =>
         path.Contains($"{Path.DirectorySeparatorChar}bin{Path.DirectorySeparatorChar}", StringComparison.Ordinal);

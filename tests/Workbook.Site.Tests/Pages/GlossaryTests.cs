@@ -84,7 +84,7 @@ public sealed class GlossaryTests
         Assert.Equal(["Histories", "Fork consistency", "fork"], Linked(html));
         Assert.Contains("href=\"glossary.html#history\" data-definition=\"What clients did.\"", html);
         Assert.Contains("<code>history</code>", html);
-        Assert.Contains("<a href=\"x\">A fork</a>", html);
+        Assert.Contains("<a href=\"files/notebooks/x\">A fork</a>", html);
     }
 
     [Fact]

@@ -32,8 +32,8 @@ public sealed class RenderReportTests : IDisposable
                 await CommandLine.RunAsync(_repository.Root, "render", "--report", "report.json");
             var report = Report();
 
-            Assert.Equal((1, "failed", 1), (exitCode, (string)report["outcome"]!, (int)report["version"]!));
-            Assert.Equal(_repository.Site, (string)report["site"]!);
+            Assert.Equal((1, "failed", 2), (exitCode, (string)report["outcome"]!, (int)report["version"]!));
+            Assert.Equal("site", (string)report["site"]!);
             Assert.Equal(
                 ["01-well", "02-ill", "03-broken"],
                 report["notebooks"]!.AsArray().Select(notebook => (string)notebook!["name"]!));

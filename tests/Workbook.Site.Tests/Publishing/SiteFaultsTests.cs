@@ -71,9 +71,9 @@ public sealed partial class SiteFaultsTests : IDisposable
 
         Assert.Equal("3 notebooks, 1 cells, 2 failed", result.Summary);
         Assert.Equal(
-            $"{InNotebooks("02-circle.ipynb")} can't be read: Too many levels of symbolic links in '{InNotebooks("02-circle.ipynb")}'.",
+            "notebooks/02-circle.ipynb can't be read: Too many levels of symbolic links in 'notebooks/02-circle.ipynb'.",
             Assert.Single(result.Notebooks[1].Failures));
-        Assert.Equal($"{InNotebooks("03-nowhere.ipynb")} is not there.", Assert.Single(result.Notebooks[2].Failures));
+        Assert.Equal("notebooks/03-nowhere.ipynb is not there.", Assert.Single(result.Notebooks[2].Failures));
         Assert.Contains("is not there.", _repository.ReadSite("03-nowhere.html"));
     }
 
@@ -92,7 +92,7 @@ public sealed partial class SiteFaultsTests : IDisposable
         Assert.Equal("4 notebooks, 1 cells, 3 failed", result.Summary);
         Assert.Equal(
             new[] { "02-empty", "03-pipe", "04-device" }
-                .Select(name => $"{InNotebooks(name + ".ipynb")} is empty; write a notebook there, or delete it."),
+                .Select(name => $"notebooks/{name}.ipynb is empty; write a notebook there, or delete it."),
             result.Notebooks.Skip(1).Select(notebook => Assert.Single(notebook.Failures)));
     }
 
@@ -105,7 +105,7 @@ public sealed partial class SiteFaultsTests : IDisposable
         var result = await _repository.RenderAsync();
 
         Assert.Equal(
-            $"{InNotebooks("02-huge.ipynb")} has 200 MiB; clear its outputs, a notebook may have 64 MiB.",
+            "notebooks/02-huge.ipynb has 200 MiB; clear its outputs, a notebook may have 64 MiB.",
             Assert.Single(result.Notebooks[1].Failures));
         Assert.False(File.Exists(Path.Combine(_repository.Site, "02-huge.ipynb")));
         Assert.Contains("has 200 MiB", _repository.ReadSite("02-huge.html"));
@@ -122,7 +122,7 @@ public sealed partial class SiteFaultsTests : IDisposable
 
         var result = await _repository.RenderAsync();
 
-        Assert.StartsWith($"{InNotebooks("02-link.ipynb")} has 200 MiB", Assert.Single(result.Notebooks[1].Failures));
+        Assert.StartsWith("notebooks/02-link.ipynb has 200 MiB", Assert.Single(result.Notebooks[1].Failures));
     }
 
     [Fact]

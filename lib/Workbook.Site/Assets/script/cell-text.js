@@ -52,7 +52,7 @@ const cellText = (function cellText() {
   }
 
   return {
-    sources: () => cells.map(each => each.code.textContent),
+    sources: () => cells.map(each => each.cell.hasAttribute("data-inert") ? "" : each.code.textContent),
     number: cell => cells.indexOf(of.get(cell)),
     cellAt: number => cells[number].cell,
     code: cell => of.get(cell).code,

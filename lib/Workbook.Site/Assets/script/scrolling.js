@@ -1,6 +1,6 @@
 (function scrolling() {
   // What scrolls sideways must be reachable with the keyboard; what does not would only be in the way.
-  const boxes = "pre, .table-scroll, .output.rich, .output.figure, .wb-scroll";
+  const boxes = "pre, .table-scroll, .output.rich, .output.figure, .wb-scroll, .formula.displayed";
   const mark = () => document.querySelectorAll(boxes).forEach(box => {
     box.scrollWidth > box.clientWidth || box.matches(".tall") ? box.setAttribute("tabindex", "0") : box.removeAttribute("tabindex");
     fade(box);

@@ -1,0 +1,17 @@
+(function formulas() {
+  // Only a page with formulas names MathJax. Until it has loaded, the reader sees their TeX.
+  const source = document.querySelector("meta[name=workbook-mathjax]");
+  if (!source) return;
+  window.MathJax = {
+    // The menu, "require" and "autoload" would fetch more files; "html" would allow links that run scripts.
+    tex: { inlineMath: [["$", "$"]], packages: { "[-]": ["require", "autoload", "html"] } },
+    options: { enableMenu: false },
+    startup: {
+      elements: [".formula"],
+      pageReady: () => MathJax.startup.defaultPageReady().then(() => dispatchEvent(new CustomEvent("workbook:output", { detail: [] }))),
+    },
+  };
+  // A site that was made without npm has no copy of its own.
+  loadScript(source.content).catch(() =>
+    document.head.append(element("script", { src: source.dataset.remote, integrity: source.dataset.integrity, crossorigin: "anonymous" })));
+})();

@@ -1,0 +1,127 @@
+using System.Net;
+using System.Text.RegularExpressions;
+using Markdig;
+using Markdig.Helpers;
+using Markdig.Parsers;
+using Markdig.Renderers;
+using Markdig.Renderers.Html;
+using Markdig.Syntax;
+using Markdig.Syntax.Inlines;
+
+namespace Workbook.Site.Pages;
+
+/// <summary>A formula in TeX. MathJax typesets it in the browser (<c>formulas.js</c>).</summary>
+internal sealed class Formula(string tex, bool isDisplayed) : LeafInline
+{
+    public string Tex => tex;
+
+    public string Html => isDisplayed
+        ? $"<span class=\"formula displayed\">$${WebUtility.HtmlEncode(tex)}$$</span>"
+        : $"<span class=\"formula\">${WebUtility.HtmlEncode(tex)}$</span>";
+}
+
+/// <summary>
+/// Finds formulas as people write them in Jupyter. Markdig's own extension misses <c>$n$th</c>,
+/// <c>\begin{align}</c>, and a <c>$$</c> that shares its line with the start of a long formula.
+/// </summary>
+internal sealed partial class Formulas : IMarkdownExtension
+{
+    public void Setup(MarkdownPipelineBuilder pipeline)
+    {
+        pipeline.InlineParsers.Insert(0, new FormulaParser { OpeningCharacters = ['$', '\\'] });
+        pipeline.BlockParsers.Insert(0, new LinesParser { OpeningCharacters = ['$', '\\'] });
+    }
+
+    public void Setup(MarkdownPipeline pipeline, IMarkdownRenderer renderer) =>
+        renderer.ObjectRenderers.AddRange([new FormulaRenderer(), new LinesRenderer()]);
+
+    [GeneratedRegex(
+        """
+        \A(?: \$\$ (?<tex>.+?) \$\$
+            | \\\\\[ (?<tex>.+?) \\\\\]
+            | (?<tex> \\begin\{(?<name>[A-Za-z]+\*?)\} .*? \\end\{\k<name>\} ))
+        """,
+        RegexOptions.Singleline | RegexOptions.IgnorePatternWhitespace)]
+    private static partial Regex Displayed();
+
+    /// <summary>
+    /// Pandoc's rule keeps prices as text: no space just inside the dollars, and no digit after
+    /// them. Spaces on both sides are fine around a single letter, or around obvious TeX.
+    /// </summary>
+    [GeneratedRegex(
+        """
+        \A(?: \$ (?!\s) (?<tex>(?:\\.|[^\\$`])+) (?<!\s) \$ (?!\d)
+            | \$ [ ] (?=\w[ ]\$|[^$]*[\\^_=]) (?<tex>[^$`\n]+) [ ] \$ (?![ ]?\d)
+            | \\\\\( (?<tex>.+?) \\\\\) )
+        """,
+        RegexOptions.Singleline | RegexOptions.IgnorePatternWhitespace)]
+    private static partial Regex InText();
+
+    [GeneratedRegex(@"\A(?:\$\$|\\begin(?<name>\{[A-Za-z]+\*?\}))")]
+    private static partial Regex Opening();
+
+    private sealed class FormulaParser : InlineParser
+    {
+        public override bool Match(InlineProcessor processor, ref StringSlice slice)
+        {
+            var found = Displayed().Match(slice.Text, slice.Start, slice.Length);
+            var isDisplayed = found.Success;
+            if (!isDisplayed) found = InText().Match(slice.Text, slice.Start, slice.Length);
+            var tex = found.Groups["tex"].Value;
+            var endsPrice = !isDisplayed && char.IsDigit(slice.PeekCharExtra(-1)) && tex is not ['\\' or '^', ..];
+            if (!found.Success || endsPrice) return false;
+            var start = processor.GetSourcePosition(slice.Start, out var line, out var column);
+            processor.Inline = new Formula(tex, isDisplayed)
+            {
+                Span = new SourceSpan(start, start + found.Length - 1),
+                Line = line,
+                Column = column,
+            };
+            slice.Start += found.Length;
+            return true;
+        }
+    }
+
+    /// <summary>The lines of a long formula. A leading + or - does not start a list here.</summary>
+    private sealed class FormulaLines(BlockParser parser, string end) : LeafBlock(parser)
+    {
+        public string End => end;
+    }
+
+    private sealed class LinesParser : BlockParser
+    {
+        public override BlockState TryOpen(BlockProcessor processor)
+        {
+            var line = processor.Line.ToString();
+            if (processor.IsCodeIndent || Opening().Match(line) is not { Success: true } opening)
+                return BlockState.None;
+            var end = opening.Groups["name"].Success ? $"\\end{opening.Groups["name"]}" : "$$";
+            var isWithinFormula = processor.CurrentBlock is ParagraphBlock above
+                && above.Lines.ToString().AsSpan().Count("$$") % 2 == 1;
+            if (isWithinFormula || line[opening.Length..].Contains(end, StringComparison.Ordinal))
+                return BlockState.None;
+            processor.NewBlocks.Push(new FormulaLines(this, end) { ProcessInlines = true });
+            return BlockState.Continue;
+        }
+
+        public override BlockState TryContinue(BlockProcessor processor, Block block)
+        {
+            var formula = (FormulaLines)block;
+            var hasEnded = formula.Lines.Count > 1
+                && formula.Lines.Lines[formula.Lines.Count - 1].Slice.IndexOf(formula.End) >= 0;
+            return hasEnded || processor.IsBlankLine ? BlockState.None : BlockState.Continue;
+        }
+    }
+
+    private sealed class FormulaRenderer : HtmlObjectRenderer<Formula>
+    {
+        protected override void Write(HtmlRenderer renderer, Formula formula) =>
+            renderer.Write(renderer.EnableHtmlForInline ? formula.Html : WebUtility.HtmlEncode(formula.Tex));
+    }
+
+    private sealed class LinesRenderer : HtmlObjectRenderer<FormulaLines>
+    {
+        protected override void Write(HtmlRenderer renderer, FormulaLines lines) =>
+            renderer.Write("<p>").WriteLeafInline(lines).WriteLine("</p>");
+    }
+}

@@ -1,0 +1,97 @@
+using System.Text.RegularExpressions;
+using Workbook.Site.Sources;
+
+namespace Workbook.Site.Pages;
+
+/// <summary>A link or picture whose target the render checks.</summary>
+/// <param name="Written">The address as the author wrote it.</param>
+/// <param name="Href">The address in the page.</param>
+/// <param name="File">The linked file, relative to the repository; null for a page.</param>
+/// <param name="Problem">The end of a sentence, when the address alone shows a mistake.</param>
+public sealed record PageLink(string Written, string Href, string? File = null, string? Problem = null);
+
+/// <summary>
+/// Turns the addresses in a notebook into addresses in the site. It never looks at the disk, so a
+/// cached page stays right when files come and go.
+/// </summary>
+/// <param name="lectures">The names of the notebooks that have pages.</param>
+internal sealed partial class PageLinks(IReadOnlySet<string> lectures)
+{
+    /// <summary>The site's folder for copies of linked files.</summary>
+    public const string Files = "files/";
+
+    private const string Outside = "leaves the repository; copy the file into it and use a relative path";
+
+    private readonly List<PageLink> _links = [];
+
+    /// <summary>All links so far, except those to other sites.</summary>
+    public IReadOnlyList<PageLink> All => [.. _links.Distinct()];
+
+    /// <summary>The attachments of the current cell.</summary>
+    public IReadOnlyDictionary<string, string>? Attachments { get; set; }
+
+    /// <summary>The address for the page; empty if it could run a script.</summary>
+    public string Rewrite(string url)
+    {
+        // Browsers ignore spaces and control characters in a scheme.
+        var scheme = Scheme().Match(string.Concat(url.Where(character => character > ' '))).Value.ToLowerInvariant();
+        return scheme switch
+        {
+            "http:" or "https:" or "mailto:" or "//" or "data:image/" => url,
+            "attachment:" => Attachments?.GetValueOrDefault(Uri.UnescapeDataString(url.Split(':', 2)[1]))
+                ?? Keep(new(url, "", Problem: "names no picture in its cell; paste the picture again")),
+            "file:" or [_, ':'] => Keep(Refused(url)),
+            "" => Keep(Local(url)),
+            _ => "",
+        };
+    }
+
+    private string Keep(PageLink link)
+    {
+        _links.Add(link);
+        return link.Href;
+    }
+
+    private PageLink Local(string url)
+    {
+        var parts = url.Split('#', 2);
+        var place = parts is [_, var fragment] ? "#" + fragment : "";
+        var section = place.Length == 0 ? "" : "#" + Uri.EscapeDataString(Uri.UnescapeDataString(parts[1]));
+        var path = Uri.UnescapeDataString(parts[0].Split('?')[0]);
+        if (path.Length == 0) return new(url, section);
+        if (Steps(path) is not { } steps) return Refused(url);
+        if (steps is ["notebooks", var name] && IsPage(name))
+            return new(url, $"{Uri.EscapeDataString(Path.GetFileNameWithoutExtension(name))}.html{section}");
+        var file = string.Join('/', steps);
+        return steps is ["lib", ..] && Path.GetExtension(file) == ".cs"
+            ? new(url, SourcePlace.PageOf(file) + (place.Length == 0 ? "#L1" : place), file)
+            : new(url, Files + string.Join('/', steps.Select(Uri.EscapeDataString)) + place, file);
+    }
+
+    private bool IsPage(string file) => (Path.GetFileNameWithoutExtension(file), Path.GetExtension(file)) switch
+    {
+        (var name, ".ipynb") => lectures.Contains(name),
+        (var name, ".html") => lectures.Contains(name) || CoursePage.Reserved.ContainsKey(name),
+        _ => false,
+    };
+
+    private static PageLink Refused(string url) => new($"…/{url.Split('/', '\\')[^1]}", "", Problem: Outside);
+
+    /// <summary>The way from the repository's folder; null when the path leaves it.</summary>
+    private static List<string>? Steps(string path)
+    {
+        if (path[0] is '/' or '\\') return null;
+        List<string> steps = ["notebooks"];
+        foreach (var step in path.Split('/', '\\').Where(step => step is not ("" or ".")))
+        {
+            if (step != "..") steps.Add(step);
+            else if (steps.Count == 0) return null;
+            else steps.RemoveAt(steps.Count - 1);
+        }
+
+        return steps;
+    }
+
+    [GeneratedRegex("^(?://|data:image/|[^:/?#]*:)", RegexOptions.IgnoreCase)]
+    private static partial Regex Scheme();
+}

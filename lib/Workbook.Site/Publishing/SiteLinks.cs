@@ -1,0 +1,129 @@
+using System.Net;
+using System.Security.Cryptography;
+using System.Text.RegularExpressions;
+using Workbook.Site.Pages;
+
+namespace Workbook.Site.Publishing;
+
+/// <summary>
+/// Checks the links of lectures, and copies their pictures and files into the site. Every render
+/// does this, also for cached pages, because a target can change while the page does not.
+/// </summary>
+/// <param name="root">The repository's folder.</param>
+/// <param name="site">The folder of the new site, with all its pages.</param>
+internal sealed partial class SiteLinks(string root, string site)
+{
+    private readonly Dictionary<string, (string? Version, string? Problem)> _files = [];
+    private readonly Dictionary<string, string[]> _ids = [];
+
+    /// <summary>Full paths of the files that pages want, including missing ones.</summary>
+    public IReadOnlyList<string> Files => [.. _files.Keys.Select(file => Path.Join([root, .. file.Split('/')]))];
+
+    /// <summary>Completes a lecture's page, and returns one sentence per broken link.</summary>
+    public IReadOnlyList<string> Follow(string lecture, LaidOutPage page)
+    {
+        // The version makes browsers, and pages that are being served, load a changed picture.
+        var html = FileAddress().Replace(page.Html, address =>
+            Copy(Uri.UnescapeDataString(address.Groups["file"].Value)).Version is { } version
+                ? $"=\"{PageLinks.Files}{address.Groups["file"]}?v={version}"
+                : address.Value);
+        var failures = new List<string>();
+        foreach (var link in page.Links)
+        {
+            var problem = link.Problem ?? (link.File is null ? Aim(link, lecture, ref html)
+                : _files.TryGetValue(link.File, out var copy) ? copy.Problem : Refusal(root, link.File));
+            if (problem is not null) failures.Add($"{lecture}.ipynb: the link “{link.Written}” {problem}.");
+        }
+
+        if (html != page.Html) File.WriteAllText(Path.Combine(site, lecture + ".html"), html);
+        return failures;
+    }
+
+    /// <summary>The reason why a file can't be published; null when it can.</summary>
+    /// <param name="root">The repository's folder.</param>
+    /// <param name="file">The file, relative to that folder.</param>
+    public static string? Refusal(string root, string file)
+    {
+        var path = root;
+        foreach (var step in file.Split('/', '\\'))
+        {
+            path = Path.Join(path, step);
+            if (step.StartsWith('.')) return "leads to a hidden file, which is never published; rename or move it";
+            if (!Path.Exists(path)) return $"leads nowhere; add {file} or correct the link";
+            if (new FileInfo(path).LinkTarget is not null)
+                return "goes through a symbolic link, which could leave the repository; link to the file itself";
+        }
+
+        if (Directory.Exists(path)) return "leads to a folder; link to a file in it";
+        // A pipe has no length either, and reading it might never end.
+        return new FileInfo(path).Length == 0 ? "leads to an empty file; fill it or remove the link" : null;
+    }
+
+    private (string? Version, string? Problem) Copy(string file)
+    {
+        if (_files.TryGetValue(file, out var known)) return known;
+        if (Refusal(root, file) is { } refusal) return _files[file] = (null, refusal);
+        byte[] bytes;
+        try
+        {
+            bytes = File.ReadAllBytes(Path.Join(root, file));
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            return _files[file] = (null, "leads to a file that can't be read; check its permissions and its size");
+        }
+
+        var copy = Path.Join(site, PageLinks.Files, file);
+        Directory.CreateDirectory(Path.GetDirectoryName(copy)!);
+        File.WriteAllBytes(copy, bytes);
+        return _files[file] = (Convert.ToHexStringLower(SHA256.HashData(bytes))[..10], null);
+    }
+
+    /// <summary>Points a link at its section, or returns the reason why it can't.</summary>
+    private string? Aim(PageLink link, string lecture, ref string html)
+    {
+        if (link.Href.Split('#') is not [var page, var place and not ("" or "top")]) return null;
+        // A replay's script finds its own steps.
+        if (ReplayStep().IsMatch(place)) return null;
+        var ids = IdsOf(page.Length == 0 ? lecture + ".html" : Uri.UnescapeDataString(page));
+        if (Find(ids, Uri.UnescapeDataString(place)) is not { } id)
+            return "leads to no section; after the #, write a heading with hyphens for its spaces";
+        var main = StartOfText(html);
+        html = html[..main] + html[main..].Replace(
+            $"href=\"{link.Href}\"", $"href=\"{page}#{Uri.EscapeDataString(id)}\"", StringComparison.Ordinal);
+        return null;
+    }
+
+    /// <summary>
+    /// Jupyter, VS Code and this site spell a heading's anchor differently, but agree on its
+    /// letters and digits. A heading like "Search" ends in 2 here, because the page needs that id.
+    /// </summary>
+    private static string? Find(string[] ids, string wanted)
+    {
+        return ids.FirstOrDefault(id => id == wanted)
+            ?? ids.FirstOrDefault(id => Letters(id) == Letters(wanted))
+            ?? ids.FirstOrDefault(id => PageIds.Reserved.Contains(PageIds.Slug(wanted))
+                && id == $"{PageIds.Slug(wanted)}-2");
+
+        static string Letters(string text) => PageIds.Slug(text).Replace("-", "", StringComparison.Ordinal);
+    }
+
+    private string[] IdsOf(string page)
+    {
+        if (_ids.TryGetValue(page, out var known)) return known;
+        var html = File.Exists(Path.Combine(site, page)) ? File.ReadAllText(Path.Combine(site, page)) : "";
+        return _ids[page] =
+            [.. Id().Matches(html, StartOfText(html)).Select(id => WebUtility.HtmlDecode(id.Groups[1].Value))];
+    }
+
+    private static int StartOfText(string html) => Math.Max(0, html.IndexOf("<main ", StringComparison.Ordinal));
+
+    [GeneratedRegex($"""="{PageLinks.Files}(?<=(?:src|href)="{PageLinks.Files})(?<file>[^"?#]*)(?:\?v=\w+)?""")]
+    private static partial Regex FileAddress();
+
+    [GeneratedRegex(" id=\"([^\"]*)\"")]
+    private static partial Regex Id();
+
+    [GeneratedRegex(@"^replay-.+-\d+$")]
+    private static partial Regex ReplayStep();
+}

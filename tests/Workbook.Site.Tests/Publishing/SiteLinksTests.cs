@@ -1,0 +1,102 @@
+using System.Threading.Channels;
+using Workbook.Site.Notebooks;
+using Workbook.Site.Serving;
+using Workbook.Site.Tests.Running;
+using Xunit;
+using static Workbook.Site.Tests.Pages.Samples;
+
+namespace Workbook.Site.Tests.Publishing;
+
+/// <summary>The site gets the files that notebooks link to, and nothing private.</summary>
+public sealed class SiteLinksTests : IDisposable
+{
+    private readonly SmallRepository _repository = new();
+
+    public void Dispose() => _repository.Dispose();
+
+    [Fact]
+    public async Task Broken_links_are_reported_and_pictures_copied_also_for_cached_and_kept_pages()
+    {
+        string[] good = ["02-b.ipynb#What's-next?", "02-b.html#whats-next", "#Search", "a.png", "index.html"];
+        string[] bad = ["02-b.ipynb#no", "#no", "03-no.ipynb", "no.png", "../lib/No.cs", "../data", "attachment:no"];
+        _repository.Add("01-a", (Text($"## Search\n\n{Links([.. good, .. bad])}"), null));
+        _repository.Add("02-b", (Text("## What's next?"), null));
+        _repository.Write("notebooks/a.png", "old");
+
+        Assert.Equal(bad, await BrokenAsync());
+        Assert.Contains("<a href=\"02-b.html#what-s-next\">0", _repository.ReadSite("01-a.html"));
+        Assert.Contains("<a href=\"#search-2\">2", _repository.ReadSite("01-a.html"));
+        Assert.Empty(Directory.GetFiles(Path.Combine(_repository.Site, "assets"), "mathjax*"));
+
+        _repository.Write("notebooks/no.png", "here");
+        Assert.Equal(bad.Except(["no.png"]), await BrokenAsync());
+        Assert.Equal(2, _repository.Started);
+
+        _repository.Write("notebooks/01-a.ipynb", "{");
+        _repository.Write("notebooks/a.png", "new");
+        await _repository.RenderAsync(options => options with { Only = ["02-b"] });
+        Assert.Equal("new", _repository.ReadSite("files/notebooks/a.png"));
+    }
+
+    [Fact]
+    public async Task No_file_and_no_path_from_outside_the_repository_is_published()
+    {
+        Assert.SkipWhen(OperatingSystem.IsWindows(), "Makes a symbolic link.");
+        using var outside = new TemporaryFolder();
+        var secret = outside.Write("a.png", "secret");
+        var (theirs, ours) = (outside.Path.Split(' ', '/')[^1], Path.GetFileName(_repository.Root));
+        _repository.Write(".env", "secret");
+        Directory.CreateSymbolicLink(Path.Combine(_repository.Root, "notebooks", "out"), outside.Path);
+        string[] links = [secret, $"file://{secret}1", $"..%2F../{theirs}/b.png", "out/a.png", "../.env"];
+        var paths = $"'{secret}' and {_repository.Root}/data/x";
+        CellOutput[] outputs =
+        [
+            new ErrorOutput("E", paths, paths), new StreamOutput(false, $"/etc/passwd {paths}"),
+            Shown(("text/html", $"<b>{paths}</b><img src=\"files/../../etc/passwd\">")),
+        ];
+        _repository.Add(
+            "01-a",
+            (Text(Links(links)), null),
+            (Code("a", "1"), new("a", CellOutcome.Failed, paths, outputs, default)));
+        _repository.Write("notebooks/02-b.ipynb", """{"nbformat": 4, "cells": [{"cell_type": "code"}]}""");
+
+        var result = await _repository.RenderAsync();
+
+        Assert.Equal(links.Length + 2, result.Failed);
+        Assert.False(Directory.Exists(Path.Combine(_repository.Site, "files")));
+        Assert.Contains("/etc/passwd ", _repository.ReadSite("01-a.html"));
+        Assert.Contains("<p>notebooks/02-b.ipynb, cell 1 has no source; give it", _repository.ReadSite("02-b.html"));
+        var texts = Directory.GetFiles(_repository.Site, "*", SearchOption.AllDirectories)
+            .Where(file => Path.GetExtension(file) != ".ipynb")
+            .Select(File.ReadAllText)
+            .Concat(result.Notebooks.SelectMany(notebook => notebook.Failures));
+        Assert.All(texts, text => Assert.DoesNotMatch($"{theirs}|{ours}", text));
+    }
+
+    [Fact]
+    public async Task The_server_follows_a_picture_and_gives_an_unreadable_notebook_a_page()
+    {
+        _repository.Add("01-a", (Text("![a](img/a.png)"), null));
+        _repository.Write("notebooks/02-b.ipynb", "{");
+        _repository.Write("notebooks/img/a.png", "old");
+        var news = Channel.CreateUnbounded<ServeNews>();
+        var options = new ServeOptions { Render = new() { Root = _repository.Root }, Port = 0 };
+        await using var server = new SiteServer(options, _repository.Run, told => news.Writer.TryWrite(told));
+        using var stuck = new CancellationTokenSource(TimeSpan.FromMinutes(2));
+        await server.StartAsync(stuck.Token);
+        await news.Reader.ReadAsync(stuck.Token);
+        var before = _repository.ReadSite("01-a.html");
+
+        File.Move(_repository.Write("new.png", "new"), Path.Combine(_repository.Root, "notebooks/img/a.png"), true);
+
+        Assert.StartsWith("notebooks", (await news.Reader.ReadAsync(stuck.Token)).Notice);
+        Assert.Equal("new", _repository.ReadSite("files/notebooks/img/a.png"));
+        Assert.NotEqual(before, _repository.ReadSite("01-a.html"));
+        Assert.Contains("is not JSON", _repository.ReadSite("02-b.html"));
+    }
+
+    private static string Links(string[] targets) => string.Join(' ', targets.Select((to, at) => $"[{at}](<{to}>)"));
+
+    private async Task<IEnumerable<string>> BrokenAsync() =>
+        (await _repository.RenderAsync()).Notebooks[0].Failures.Select(failure => failure.Split('“', '”')[1]);
+}
