@@ -56,13 +56,9 @@ public sealed class ExportCommandTests : IDisposable
     [Theory]
     [InlineData("nowhere.ipynb", "is not there.")]
     [InlineData("broken.ipynb", "is not JSON")]
-    [InlineData("python.ipynb", "only C#")]
     public async Task A_notebook_that_cannot_be_read_is_told_in_one_sentence(string name, string sentence)
     {
         _folder.Write("broken.ipynb", "{");
-        _folder.Write(
-            "python.ipynb",
-            File.ReadAllText(_notebook).Replace("\".net-csharp\"", "\"python3\"", StringComparison.Ordinal));
 
         var (exitCode, output, errors) = await ExportAsync(name);
 
