@@ -48,10 +48,11 @@ public sealed class PrivatePaths
     public CellRun HideInErrors(CellRun cell) => cell with
     {
         Reason = cell.Reason is null ? null : Hide(cell.Reason),
-        Outputs = [.. cell.Outputs.Select(output => output is ErrorOutput error
-            ? error with { Message = Hide(error.Message), Trace = Hide(error.Trace) }
-            : output)],
+        Outputs = [.. cell.Outputs.Select(output => output is ErrorOutput error ? HideIn(error) : output)],
     };
+
+    /// <summary>An error without this machine's folders.</summary>
+    internal ErrorOutput HideIn(ErrorOutput error) => new(error.Name, Hide(error.Message), Hide(error.Trace));
 
     /// <summary>A run as the site may show it.</summary>
     internal NotebookRun Hide(NotebookRun run) => run with

@@ -42,7 +42,7 @@ internal sealed record PinnedScript(string Package, string Version, string Path,
         "mathjax-3.2.2.js");
 
     /// <summary>The address of a public copy.</summary>
-    public string Remote => $"https://cdn.jsdelivr.net/npm/{Package}@{Version}/{Path}";
+    public string Remote { get; init; } = $"https://cdn.jsdelivr.net/npm/{Package}@{Version}/{Path}";
 
     /// <summary>The element with which a page asks for the script.</summary>
     public string Meta =>

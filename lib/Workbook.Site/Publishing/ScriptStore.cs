@@ -6,8 +6,8 @@ using System.Security.Cryptography;
 namespace Workbook.Site.Publishing;
 
 /// <summary>
-/// The scripts of others, on this machine: each is fetched once with npm and checked against its
-/// hash, then copied into each site.
+/// The scripts of others, on this machine: each is fetched once, with npm or from its public
+/// copy, and checked against its hash, then copied into each site.
 /// </summary>
 /// <param name="folder">Where they are kept.</param>
 internal sealed class ScriptStore(string folder)
@@ -18,7 +18,7 @@ internal sealed class ScriptStore(string folder)
     public TimeSpan RetryAfter { get; init; } = TimeSpan.FromHours(1);
 
     /// <summary>
-    /// The script's file on this machine; null when npm is not there or could not fetch it.
+    /// The script's file on this machine; null when it could not be fetched.
     /// </summary>
     public async Task<string?> FindAsync(PinnedScript script, CancellationToken cancellationToken)
     {
@@ -30,9 +30,12 @@ internal sealed class ScriptStore(string folder)
         try
         {
             Directory.CreateDirectory(scratch);
-            if (await PackAsync(script, scratch, cancellationToken) && Unpack(script, scratch) is { } unpacked)
+            var fetched = await PackAsync(script, scratch, cancellationToken)
+                ? Unpack(script, scratch)
+                : await DownloadAsync(script, scratch, cancellationToken);
+            if (fetched is not null && IsRight(script, fetched))
             {
-                File.Move(unpacked, file, overwrite: true);
+                File.Move(fetched, file, overwrite: true);
                 return file;
             }
 
@@ -100,6 +103,23 @@ internal sealed class ScriptStore(string folder)
         }
     }
 
+    /// <summary>Many readers have the .NET SDK and no npm.</summary>
+    private static async Task<string?> DownloadAsync(PinnedScript script, string scratch, CancellationToken stop)
+    {
+        using var handler = new SocketsHttpHandler { ConnectTimeout = TimeSpan.FromSeconds(10) };
+        using var http = new HttpClient(handler) { Timeout = Patience, MaxResponseContentBufferSize = 32 << 20 };
+        try
+        {
+            var file = Path.Combine(scratch, script.Name);
+            await File.WriteAllBytesAsync(file, await http.GetByteArrayAsync(script.Remote, stop), stop);
+            return file;
+        }
+        catch (Exception error) when (error is HttpRequestException or { InnerException: TimeoutException })
+        {
+            return null;
+        }
+    }
+
     private static string? Unpack(PinnedScript script, string scratch)
     {
         var package = Directory.EnumerateFiles(scratch, "*.tgz").FirstOrDefault();
@@ -119,6 +139,6 @@ internal sealed class ScriptStore(string folder)
             }
         }
 
-        return IsRight(script, candidate) ? candidate : null;
+        return candidate;
     }
 }

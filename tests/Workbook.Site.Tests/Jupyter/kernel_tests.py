@@ -101,6 +101,9 @@ class Kernel(jupyter_kernel_test.KernelTests):
         self.assertEqual(("update_display_data", shown["transient"]), (update["type"], update["transient"]))
         self.assertEqual("100 %", update["data"]["text/plain"])
 
+    def test_an_error_hides_the_folders_of_this_machine(self):
+        self.assertIn("file 'tests/", self.failure('#!csharp\nSystem.IO.File.ReadAllText("missing.txt")'))
+
     def test_a_silent_cell_shows_nothing(self):
         self.assertEqual([], self.run_cell("Console.Write(1); 2", silent=True)[1])
 

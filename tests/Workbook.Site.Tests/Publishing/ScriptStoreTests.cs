@@ -1,0 +1,31 @@
+using System.Security.Cryptography;
+using Workbook.Site.Publishing;
+using Workbook.Site.Serving;
+using Workbook.Site.Tests.Running;
+using Xunit;
+
+namespace Workbook.Site.Tests.Publishing;
+
+/// <summary>Scripts of others, on a machine where npm does not help.</summary>
+public sealed class ScriptStoreTests
+{
+    [Theory]
+    [InlineData("draw();", true)]
+    [InlineData("steal();", false)]
+    public async Task The_public_copy_is_kept_only_if_it_has_the_pinned_hash(string served, bool isKept)
+    {
+        using var folder = new TemporaryFolder();
+        folder.Write("public.js", served);
+        await using var server = new LiveSite(folder.Path, new PageNews());
+        await server.StartAsync(null, TestContext.Current.CancellationToken);
+        var hash = Convert.ToBase64String(SHA384.HashData("draw();"u8));
+        var script = new PinnedScript("./no-such-folder", "1", "public.js", hash, "kept.js")
+        {
+            Remote = new Uri(server.Address, "public.js").AbsoluteUri,
+        };
+
+        var file = await new ScriptStore(folder.Path).FindAsync(script, TestContext.Current.CancellationToken);
+
+        Assert.Equal(isKept ? served : null, file is null ? null : File.ReadAllText(file));
+    }
+}
