@@ -37,23 +37,21 @@ internal sealed class CellEngine
 
     private static readonly CSharpParseOptions Script = new(LanguageVersion.Latest, kind: SourceCodeKind.Script);
 
-    private readonly CellAssemblies _assemblies = new();
+    private readonly CellAssemblies _assemblies;
     private readonly CSharpCompilationOptions _options;
     private readonly MetadataReference[] _platform;
     private readonly object?[] _state = new object?[MostCells];
     private int _count;
 
-    internal CellEngine()
+    internal CellEngine(CellAssemblies assemblies)
     {
+        _assemblies = assemblies;
         _platform = [.. Platform.Select(name => _assemblies.Reference(Assembly.Load(name)))];
         _options = new CSharpCompilationOptions(
             OutputKind.DynamicallyLinkedLibrary, usings: Imports, optimizationLevel: OptimizationLevel.Release,
             concurrentBuild: false, metadataReferenceResolver: _assemblies,
             nullableContextOptions: NullableContextOptions.Disable);
     }
-
-    /// <summary>Brings a library that cells name by <c>#r</c>.</summary>
-    internal void Load(byte[] library) => _assemblies.Load(library);
 
     /// <summary>
     /// The last cell that came to its end, from which the next one continues. An earlier one may be

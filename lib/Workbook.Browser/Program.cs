@@ -11,8 +11,13 @@ namespace Workbook.Browser;
 /// </summary>
 public static partial class Program
 {
-    private static readonly CellEngine Engine = new();
-    private static readonly PageRun Page = new(Engine);
+    private static readonly CellAssemblies Assemblies = new();
+
+    /// <summary>The compiler starts with the first cell, because a stage does not need it.</summary>
+    private static readonly Lazy<PageRun> Page = new(() => new PageRun(new CellEngine(Assemblies)));
+
+    /// <summary>The questions that a page can ask beside running cells, by topic.</summary>
+    private static readonly Dictionary<string, Func<string, string>> Topics = [];
 
     private static async Task Main()
     {
@@ -27,7 +32,16 @@ public static partial class Program
 
     /// <summary>Brings a library that cells name by <c>#r</c>.</summary>
     [JSExport]
-    internal static void Load(byte[] library) => Engine.Load(library);
+    internal static void Load(byte[] library)
+    {
+        if (Assemblies.Load(library).GetType("Workbook.Parts.LiveStages") is not { } type) return;
+        var stages = Activator.CreateInstance(type);
+        Topics["reel"] = type.GetMethod("Reel")!.CreateDelegate<Func<string, string>>(stages);
+    }
+
+    /// <summary>Answers a question for which no cell has to run.</summary>
+    [JSExport]
+    internal static string Ask(string topic, string question) => Topics[topic](question);
 
     /// <summary>
     /// Brings a file that cells read; the path starts at the repository's folder.
@@ -45,7 +59,7 @@ public static partial class Program
     /// <param name="sources">The code of all cells, as the reader has it now.</param>
     /// <returns>Whether it came to its end.</returns>
     [JSExport]
-    internal static Task<bool> Run(int cell, string[] sources) => Page.RunAsync(cell, sources);
+    internal static Task<bool> Run(int cell, string[] sources) => Page.Value.RunAsync(cell, sources);
 
     /// <summary>A cell begins: the one that was asked for, or one that it needs.</summary>
     [JSImport("begin", "page")]

@@ -155,7 +155,7 @@ public sealed class RuleTable<TRules>(
         $"schedule => {Check.Explore.Repetition(scene, "schedule", rules)}";
 
     /// <summary>All switches on but that one; null where there is none of that name.</summary>
-    private static TRules? Without(string name)
+    internal static TRules? Without(string name)
     {
         if (typeof(TRules).GetProperty(name) is not { } property || property.PropertyType != typeof(bool)) return null;
         var rules = new TRules();

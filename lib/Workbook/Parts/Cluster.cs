@@ -15,6 +15,9 @@ public interface ICluster
     /// Plays a story, lets the faults end and everybody get an answer, and judges what clients saw.
     /// </summary>
     SceneRun PlayOut(Action<Simulation> story);
+
+    /// <summary>Judges what clients have seen so far, and lets no time pass.</summary>
+    SceneRun Verdict();
 }
 
 /// <summary>
@@ -201,11 +204,12 @@ public abstract class Cluster<TSelf>(Simulation run) : ICluster, IDisplay where 
     /// Plays a story as a scene: a process that throws and a property that does not hold are
     /// violations. In the end it waits for what has to come true <em>eventually</em>.
     /// </summary>
-    public SceneRun Play(Action<TSelf> story) =>
-        Judged(SceneRun.Play(run, _ => story(Self))) with
-        {
-            Recorded = Recorder is { } recorder ? recorder.ToReplay : null,
-        };
+    public SceneRun Play(Action<TSelf> story) => Concluded(SceneRun.Play(run, _ => story(Self)));
+
+    SceneRun ICluster.Verdict() => Concluded(new SceneRun(null, run));
+
+    private SceneRun Concluded(SceneRun played) =>
+        Judged(played) with { Recorded = Recorder is { } recorder ? recorder.ToReplay : null };
 
     /// <summary>
     /// What is to be said of a story that was played, besides what the run itself has noticed.

@@ -24,6 +24,12 @@ public sealed record RaftRules
     public bool ElectionRestriction { get; init; } = true;
 
     /// <summary>
+    /// A server votes for at most one candidate in a term (§5.2). Without it: two candidates both
+    /// get a majority, and the term has two leaders.
+    /// </summary>
+    public bool OneVotePerTerm { get; init; } = true;
+
+    /// <summary>
     /// Term and vote are on the disk before they are told (Figure 2). Without it: a server votes
     /// twice in one term, and there are two leaders.
     /// </summary>
@@ -130,6 +136,9 @@ public sealed record RaftRules
         { nameof(ElectionRestriction), "§5.4.1",
             "a leader lacks committed entries, and overwrites them",
             RaftScenes.Chaos },
+        { nameof(OneVotePerTerm), "§5.2",
+            "two candidates both get a majority, and one term has two leaders",
+            RaftScenes.VotersCrash, 100 },
         { nameof(PersistVote), "Figure 2",
             "a server that comes back votes twice in one term, and there are two leaders",
             RaftScenes.VotersCrash, 1000 },

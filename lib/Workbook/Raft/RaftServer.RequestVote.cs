@@ -75,7 +75,7 @@ public sealed partial class RaftServer
         SeeTerm(request.Term);
         if (!Rules.ResetTimerSparingly) RestartElectionTimer();
         var grant = request.Term == CurrentTerm
-            && (VotedFor is null || VotedFor == request.CandidateId)
+            && (VotedFor is null || VotedFor == request.CandidateId || !Rules.OneVotePerTerm)
             && IsUpToDate(request);
         if (grant)
         {

@@ -31,6 +31,9 @@ internal sealed class Link(Node from, Node to, Rng random)
     /// </summary>
     public HashSet<int>? Lost { get; set; }
 
+    /// <summary>Messages that were stopped on their way, with the time they still need.</summary>
+    public List<(Delivery Delivery, TimeSpan Left)>? Parked { get; set; }
+
     public bool IsCut { get; set; }
 
     /// <summary>A delay of its own; null takes the network's.</summary>

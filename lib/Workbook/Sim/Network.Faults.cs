@@ -85,12 +85,45 @@ public sealed partial class Network
         {
             (link.Lost ??= []).Add(place);
         }
-        else if (_simulation.UnderWay(link, place) is { } delivery)
+        else if (Travelling(link, place) is { } delivery)
         {
             _simulation.Cancel(delivery);
             _simulation.Record(TraceKind.Dropped, delivery, "lost");
         }
     }
+
+    /// <summary>Stops a travelling message, and those that must not overtake it.</summary>
+    internal void Park(NodeId from, NodeId to, int place)
+    {
+        var link = Link(from, to);
+        if (Travelling(link, place) is null) return;
+        foreach (var delivery in _simulation.UnderWay().Where(delivery => delivery.Link == link))
+        {
+            if (delivery.Number < place || (delivery.Number > place && !Options.InOrder)) continue;
+            (link.Parked ??= []).Add((delivery, delivery.Due - _simulation.Now));
+            _simulation.Cancel(delivery);
+        }
+
+        _simulation.Fault(from, $"a message to {to} is held back");
+    }
+
+    /// <summary>Lets a stopped message travel on; on a link that keeps order, all of them.</summary>
+    internal void Unpark(NodeId from, NodeId to, int place)
+    {
+        var link = Link(from, to);
+        if (link.Parked?.Exists(parked => parked.Delivery.Number == place) != true) return;
+        foreach (var parked in link.Parked.OrderBy(parked => parked.Delivery.Number).ToList())
+        {
+            if (parked.Delivery.Number != place && !Options.InOrder) continue;
+            link.Parked.Remove(parked);
+            _simulation.Replan(InTurn(link, _simulation.Now + parked.Left), parked.Delivery);
+        }
+
+        _simulation.Fault(from, $"a message to {to} is released");
+    }
+
+    private Delivery? Travelling(Link link, int place) =>
+        _simulation.UnderWay().Find(delivery => delivery.Link == link && delivery.Number == place);
 
     /// <summary>All messages take that many times as long from now on.</summary>
     internal void Stretch(double factor)

@@ -143,6 +143,12 @@ public sealed partial class Network
             return;
         }
 
+        if (link.Parked is [_, ..] && Options.InOrder)
+        {
+            link.Parked.Add((delivery, delay));
+            return;
+        }
+
         _simulation.Plan(Arrival(delivery, delay), delivery);
         if (Options.Duplication <= 0 || !link.Fate.Chance(Options.Duplication)) return;
         _simulation.Plan(Arrival(delivery, DrawDelay(link, link.Fate)), delivery.Again());
@@ -168,6 +174,12 @@ public sealed partial class Network
 
         var arrival = depart + delay;
         if (IsHeldUp(delivery)) arrival += Options.Straggling.Draw(link.Fate);
+        return InTurn(link, arrival);
+    }
+
+    /// <summary>The arrival, put off where a message must not overtake earlier ones.</summary>
+    private Instant InTurn(Link link, Instant arrival)
+    {
         if (!Options.InOrder) return arrival;
         if (link.LastArrival > arrival) arrival = link.LastArrival;
         return link.LastArrival = arrival;

@@ -72,3 +72,46 @@ public sealed record LostMessageFault(TimeSpan At, NodeId From, NodeId To, int N
 
     public override string ToString() => Line($"lose message {Number} from {From} to {To}");
 }
+
+/// <summary>
+/// One message is held back on its way, or released again. On a network that keeps messages in
+/// order, the later messages of its link wait behind it.
+/// </summary>
+/// <param name="At">When. A message that is not under way then is not affected.</param>
+/// <param name="From">The node that sent it.</param>
+/// <param name="To">The node that it is for.</param>
+/// <param name="Number">Its place among all messages from the one to the other, from 1.</param>
+/// <param name="IsHeld">True holds it, and false releases it.</param>
+public sealed record HeldMessageFault(TimeSpan At, NodeId From, NodeId To, int Number, bool IsHeld = true)
+    : PlannedFault(At)
+{
+    internal override void Apply(Simulation run)
+    {
+        if (IsHeld) run.Network.Park(From, To, Number);
+        else run.Network.Unpark(From, To, Number);
+    }
+
+    public override string ToString() => Line($"{(IsHeld ? "hold" : "release")} message {Number} from {From} to {To}");
+}
+
+/// <summary>A cable is cut or mended, in both directions, and stays that way.</summary>
+/// <param name="At">When. Messages that are under way then still arrive.</param>
+/// <param name="Node">One end of the cable.</param>
+/// <param name="Other">The other end; null stands for all cables of the node.</param>
+/// <param name="IsCut">True cuts the cable, and false mends it.</param>
+public sealed record CableFault(TimeSpan At, NodeId Node, NodeId? Other, bool IsCut = true) : PlannedFault(At)
+{
+    internal override void Apply(Simulation run)
+    {
+        Action<NodeId, NodeId> change = IsCut ? run.Network.Cut : run.Network.Mend;
+        foreach (var end in Other is { } other ? [other] : run.Nodes.Select(node => node.Id).Except([Node]))
+        {
+            change(Node, end);
+            change(end, Node);
+        }
+    }
+
+    public override string ToString() => Other is null
+        ? Line($"{(IsCut ? "isolate" : "reconnect")} {Node}")
+        : Line($"{(IsCut ? "cut" : "mend")} {Node} {Other}");
+}

@@ -21,6 +21,9 @@ public sealed partial class Simulation
     /// <summary>Whether anybody reads what is recorded.</summary>
     internal bool IsRecording => Trace.IsOn || _watches.Count > 0;
 
+    /// <summary>Told of each planned fault just before it happens.</summary>
+    internal Action<PlannedFault>? Applying { get; set; }
+
     internal void Plan(PlannedFault fault)
     {
         FaultsPlanned++;
@@ -28,7 +31,11 @@ public sealed partial class Simulation
         _faults.Add(fault);
         var end = Instant.Start + fault.Ends;
         if (end > FaultsEnd) FaultsEnd = end;
-        At(fault.At, () => fault.Apply(this));
+        At(fault.At, () =>
+        {
+            Applying?.Invoke(fault);
+            fault.Apply(this);
+        });
     }
 
     internal void Fault(NodeId node, string what) => Record(TraceKind.Fault, node, what);

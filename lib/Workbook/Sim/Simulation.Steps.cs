@@ -92,15 +92,12 @@ public sealed partial class Simulation
         return true;
     }
 
-    /// <summary>
-    /// A message that has been sent and has not arrived; null when there is none.
-    /// </summary>
-    internal Delivery? UnderWay(Link link, int number)
+    /// <summary>The messages that are travelling, in the order in which they were sent.</summary>
+    internal List<Delivery> UnderWay()
     {
         List<SimEvent> planned = [];
         _queue.Collect(new Instant(long.MaxValue), planned);
-        return planned.OfType<Delivery>()
-            .FirstOrDefault(delivery => delivery.Link == link && delivery.Number == number);
+        return [.. planned.OfType<Delivery>().OrderBy(delivery => delivery.MessageId)];
     }
 
     private SimEvent? First(Instant end)

@@ -19,7 +19,8 @@ async function runWorker() {
   for (const [name, content] of notebooks) (name.startsWith("lib/") ? Program.Load(content) : Program.Write(name, content));
   notebooks.clear();
 
-  onmessage = async ({ data: { cell, sources } }) => {
+  onmessage = async ({ data: { cell, sources, topic, question } }) => {
+    if (topic) return answer(topic, question);
     try {
       postMessage(["end", await Program.Run(cell, sources)]);
     } catch (error) {
@@ -28,6 +29,14 @@ async function runWorker() {
     }
   };
   postMessage(["ready"]);
+
+  function answer(topic, question) {
+    try {
+      postMessage(["answer", Program.Ask(topic, question)]);
+    } catch (error) {
+      postMessage(["refusal", String(error.message ?? error)]);
+    }
+  }
 
   // The length of a list of files, the list, and all their bytes.
   async function unpack(pack) {

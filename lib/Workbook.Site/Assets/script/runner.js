@@ -3,6 +3,7 @@ const runner = (function runner() {
   const scripts = document.querySelector("meta[name=workbook-runner]")?.content.split(" ") ?? [];
   const isPossible = scripts.length > 0 && ["WebAssembly", "Worker", "DecompressionStream"].every(name => name in window);
   let packs = null, worker = null, ready = null, hear = null, turn = 0;
+  const questions = [];
 
   // Script files, because pages opened from a file can load nothing else; from a server the browser keeps them for the whole site.
   function fetchPacks(tell) {
@@ -28,6 +29,8 @@ const runner = (function runner() {
       worker.onerror = event => failed(new Error(event.message));
       worker.onmessage = ({ data: [what, ...values] }) => {
         if (what === "ready") done();
+        else if (what === "answer") questions.shift().done(values[0]);
+        else if (what === "refusal") questions.shift().failed(new Error(values[0]));
         else if (what === "break" && !hear) failed(new Error(values[0]));
         else hear?.(what, ...values);
       };
@@ -41,10 +44,20 @@ const runner = (function runner() {
   function end() {
     worker?.terminate();
     worker = ready = hear = null;
+    for (const { failed } of questions.splice(0)) failed(new Error("A cell was stopped meanwhile: try again."));
   }
 
   return {
     isPossible,
+
+    // Asks .NET something for which no cell has to run. `tell` hears the share of the files that is there.
+    async ask(topic, question, tell) {
+      await start(tell);
+      return new Promise((done, failed) => {
+        questions.push({ done, failed });
+        worker.postMessage({ topic, question });
+      });
+    },
 
     // Runs a cell, and says whether it came to its end. `listen` hears "begin", "show" and "mark" as they come, and "load" with the share of the files
     // that is there. What is stopped says nothing more.

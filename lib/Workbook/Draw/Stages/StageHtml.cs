@@ -1,0 +1,27 @@
+using System.Net;
+
+namespace Workbook.Draw;
+
+/// <summary>
+/// A stage as markup that needs nothing from its page: the run in words, its data, and the player
+/// that replaces the words. The player is marked as shared, so a site keeps one copy of it.
+/// </summary>
+internal static class StageHtml
+{
+    private static readonly string[] Parts =
+        ["stage-tape.js", "stage-picture.js", "stage-controls.js", "stage-challenges.js", "stage.js"];
+
+    public static MimeBundle Of(string title, IReadOnlyList<string> lines, string json) => new($$"""
+        <style>{{Resource.Style("stage.css", "wb-stage")}}</style>
+        <div class="wb-stage" role="group" aria-label="{{WebUtility.HtmlEncode(title)}}">
+        <ol>{{string.Concat(lines.Select(line => $"<li>{WebUtility.HtmlEncode(line)}</li>"))}}</ol>
+        <script type="application/json">{{json}}</script>
+        </div>
+        <script data-shared="">
+        window.workbookStages = (function () {
+        {{string.Concat(Parts.Select(Resource.Text))}}return openStages;
+        })();
+        </script>
+        <script>workbookStages();</script>
+        """, string.Join('\n', lines));
+}

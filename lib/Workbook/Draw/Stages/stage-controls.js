@@ -1,0 +1,92 @@
+// Everything between the picture and the challenges: sentences, offers, and the row of controls.
+function clockText(ticks) {
+  const ms = ticks / ticksPerMs;
+  if (ms > 0 && ms < 1) return `${(1000 * ms).toFixed(0)} µs`;
+  if (ms < 1000) return `${ms.toFixed(ms > 0 && ms < 100 ? 1 : 0)} ms`;
+  return ms < 120000 ? `${(ms / 1000).toFixed(2)} s` : `${(ms / 60000).toFixed(0)} min`;
+}
+
+// Shows buttons for [text, action] pairs. It keeps them while the texts stay the same, and it
+// never drops the keyboard's focus.
+function showButtons(place, offers, fallback) {
+  const texts = offers.map(([text]) => text).join("\n"), hadFocus = place.contains(document.activeElement);
+  place.offers = offers;
+  if (place.texts === texts) return;
+  place.texts = texts;
+  place.replaceChildren(...offers.map(([text], at) => button(text, () => place.offers[at][1]())));
+  if (hadFocus) (place.firstChild ?? fallback).focus({ preventScroll: true });
+}
+
+class Controls {
+  constructor(stage) {
+    this.stage = stage;
+    this.small = tag("p", { class: "sg-small" });
+    this.sentence = tag("p", { class: "sg-sentence", "aria-live": "off" });
+    this.offers = tag("div", { class: "sg-offers" });
+    this.play = button("", () => stage.play(!stage.isPlaying), { class: "sg-play" });
+    this.slider = tag("input", {
+      type: "range", min: 0, step: "any", "aria-label": "Time", oninput: () => stage.seek(stage.tape.toRun(+this.slider.value)),
+    });
+    this.marks = tag("span", { class: "sg-marks" });
+    this.clock = tag("span", { class: "sg-clock" });
+    this.rules = tag("select", { "aria-label": "Rules", onchange: () => stage.switchOff(this.rules.value) },
+      tag("option", { value: "" }, "All rules on"),
+      ...stage.data.rules.map(([name]) => tag("option", { value: name }, `Without ${name}`)));
+    this.harm = tag("p", { class: "sg-small sg-harm" });
+    this.moves = tag("div", { class: "sg-moves", role: "group", "aria-label": "Cables and messages" });
+    this.shared = tag("div", { class: "sg-shared" });
+    this.more = tag("div", { class: "sg-more", hidden: "" }, tag("div", { class: "sg-tools" },
+      button("Another seed", () => stage.begin({ ...stage.script, seed: `${BigInt(stage.script.seed) + 1n}`, moves: [] })),
+      button("Share this run", () => this.share())), this.shared, this.moves);
+    const more = button("More", () => {
+      more.ariaExpanded = !this.more.toggleAttribute("hidden");
+      if (!this.more.hidden) stage.play(false);
+    }, { "aria-expanded": "false" });
+    this.parts = [
+      tag("div", { class: "sg-words" }, this.small, this.sentence, this.offers),
+      tag("div", { class: "sg-controls" }, this.play, button("Step", () => stage.step(1)),
+        tag("span", { class: "sg-time" }, this.marks, this.slider), this.clock,
+        tag("span", { class: "sg-tools" }, button("Start over", () => stage.startOver()), ...stage.canLive ? [this.rules, more] : [])),
+      this.harm, this.more,
+    ];
+  }
+
+  // The tape or the script has changed.
+  load() {
+    const { tape, script, data } = this.stage, off = data.rules.find(([name]) => name === script.without);
+    this.slider.max = tape.length;
+    this.rules.value = script.without;
+    setText(this.harm, off ? `${off[0]} is off. Now this can happen: ${off[1]}.` : "");
+    this.marks.replaceChildren(...script.moves.filter(([at]) => at <= tape.end)
+      .map(([at]) => tag("i", { style: `left:${100 * tape.toShown(at) / tape.length}%` })));
+  }
+
+  draw({ small = "", sentence, offers = [], mood = "" }) {
+    const { stage } = this;
+    if (stage.root.dataset.mood !== mood) stage.root.dataset.mood = mood;
+    setText(this.small, small);
+    setText(this.sentence, sentence);
+    showButtons(this.offers, offers, this.play);
+    setText(this.play, stage.isPlaying ? "Pause" : "Play");
+    setText(this.clock, this.slider.ariaValueText = clockText(stage.now));
+    this.slider.value = stage.tape.toShown(stage.now);
+    if (!this.more.hidden) showButtons(this.moves, this.allMoves().map(move => stage.offer(move)), this.play);
+  }
+
+  // Cables and messages are hard to hit with a finger, and a keyboard can't reach them at all.
+  allMoves() {
+    const { stage } = this, flights = stage.isPlaying ? [] : stage.tape.underWay(stage.now);
+    return [...flights.flatMap(stage.movesFor, stage), ...[...stage.picture.cables.values()].map(({ move }) => move())];
+  }
+
+  share() {
+    const { stage } = this, text = writeScript(stage.scriptUntil(stage.now), stage.now);
+    const link = `${location.href.split("#")[0]}${stage.address}${encodeURIComponent(text)}`;
+    const field = (name, value) =>
+      tag("label", {}, name, tag("input", { readonly: "", value, onfocus: ({ target }) => target.select() }));
+    this.shared.replaceChildren(
+      field("A link to this run", link),
+      field("The same run in a cell", `new ${stage.data.type} { Script = "${text}" }`));
+    this.shared.querySelector("input").focus();
+  }
+}

@@ -1,0 +1,131 @@
+// A run as the page knows it, spliced from reels. Parts/Stages/StageRecording.cs writes them.
+// There are two clocks: the run's, in ticks of 100 ns, and the reader's, in milliseconds.
+const ticksPerMs = 10000;
+const tracks = { look: 0, countdown: 1, requests: 2, cuts: 3 };
+
+// The reader's milliseconds for a labelled message, for a routine one, and for reading a sentence.
+const flightTime = 1100, routineTime = 350;
+const readingTime = text => Math.min(4000, 32 * text.length);
+
+function lastAtOrBefore(rows, value, column = 0) {
+  let low = -1, high = rows.length;
+  while (high - low > 1) {
+    const middle = (low + high) >> 1;
+    if (rows[middle][column] <= value) low = middle;
+    else high = middle;
+  }
+  return low;
+}
+
+// Follows straight lines between points, from one of their columns to the other.
+function interpolate(points, value, from, to) {
+  const at = Math.max(0, lastAtOrBefore(points, value, from)), left = points[at], right = points[at + 1];
+  if (!right || value <= left[from]) return left[to];
+  return left[to] + (right[to] - left[to]) * (value - left[from]) / (right[from] - left[from]);
+}
+
+class Tape {
+  tracks = [];
+  lines = [];
+  flights = new Map();
+
+  constructor(pace, reel) {
+    this.pace = pace;
+    this.splice(reel);
+  }
+
+  // The reel replaces everything from its first moment on.
+  splice(reel) {
+    const { from, end, isOver, broken, met, stopped } = reel, isPast = ([at]) => at < from;
+    Object.assign(this, { end, isOver, broken, met, stopped });
+    this.lines = [...this.lines.filter(isPast), ...reel.lines];
+    this.tracks = this.tracks.map(track => track.filter(isPast));
+    for (const [at, track, value] of reel.changes) (this.tracks[track] ??= []).push([at, reel.values[value]]);
+    for (const [key, flight] of this.flights) if (flight.sent >= from) this.flights.delete(key);
+    for (const [sender, receiver, number, label, hue, fate, ...points] of reel.flights) {
+      const path = points.flatMap((at, place) => place % 2 ? [] : [[at, points[place + 1] / 100]]);
+      const key = `${sender} ${receiver} ${number}`, ended = fate === 2 ? Infinity : path.at(-1)[0];
+      this.flights.set(key, {
+        key, sender, receiver, number, hue, path, ended, sent: path[0][0], label: reel.labels[label], isLost: fate === 1,
+      });
+    }
+    this.stretch();
+  }
+
+  // Messages take a millisecond and timeouts take hundreds. So the run slows down while a labelled
+  // message travels, and while a sentence needs time to be read.
+  stretch() {
+    const legs = [...this.flights.values()].filter(flight => flight.label).flatMap(({ path }) =>
+      path.slice(1).map(([until, far], leg) => [path[leg][0], until, flightTime * (far - path[leg][1])]));
+    const said = this.lines.map(([at]) => at);
+    const times = [...new Set([0, this.end, ...said, ...legs.flatMap(([since, until]) => [since, until])])]
+      .filter(at => at <= this.end).sort((one, other) => one - other);
+    const places = new Map(times.map((at, place) => [at, place]));
+    const spans = times.slice(1).map((at, place) => 1000 * (at - times[place]) / this.pace);
+    for (const [since, until, length] of legs) {
+      for (let place = places.get(since); place < spans.length && times[place] < until; place++)
+        spans[place] = Math.max(spans[place], length * (times[place + 1] - times[place]) / (until - since));
+    }
+    this.lines.slice(0, -1).forEach(([at, text], line) => {
+      // Moves that were made in one pause are a tick apart, and the reader knows them.
+      if (said[line + 1] - at <= 1) return;
+      const [first, last] = [places.get(at), places.get(said[line + 1])];
+      const factor = readingTime(text) / spans.slice(first, last).reduce((sum, span) => sum + span, 0);
+      for (let place = first; place < last && factor > 1; place++) spans[place] *= factor;
+    });
+    let shown = 0;
+    this.scale = times.map((at, place) => [at, shown += spans[place - 1] ?? 0]);
+    this.length = shown;
+  }
+
+  toShown(time) { return interpolate(this.scale, time, 0, 1); }
+
+  toRun(shown) { return interpolate(this.scale, shown, 1, 0); }
+
+  track(machine, kind) { return this.tracks[4 * machine + tracks[kind]] ?? []; }
+
+  valueAt(machine, kind, time) {
+    const track = this.track(machine, kind);
+    return track[lastAtOrBefore(track, time)]?.[1];
+  }
+
+  // The sentence before the latest, and the latest.
+  linesAt(time) {
+    const at = lastAtOrBefore(this.lines, time);
+    return [this.lines[at - 1]?.[1] ?? "", this.lines[at]?.[1] ?? ""];
+  }
+
+  underWay(time) { return [...this.flights.values()].filter(({ sent, ended }) => sent <= time && time < ended); }
+
+  isHeld({ path, ended }, time) {
+    // After the first point, holds and releases take turns.
+    return time < ended && lastAtOrBefore(path, time) % 2 === 1;
+  }
+
+  // The moments at which stepping stops: sentences, and labelled messages on their way and arrived.
+  steps() {
+    const flights = [...this.flights.values()].filter(flight => flight.label && flight.ended < Infinity);
+    return [0, ...this.lines.map(([at]) => at), ...flights.flatMap(({ sent, ended }) => [sent, ended])]
+      .filter(at => at <= this.end).sort((one, other) => one - other);
+  }
+}
+
+// A script as text, as Parts/Stages/StageScript.cs reads it.
+function writeScript({ seed, without, moves }, until) {
+  const end = until === undefined ? "" : ` until ${(Math.ceil(until) / ticksPerMs / 1000).toFixed(7).replace(/\.?0+$/, "")}s`;
+  const rule = without ? [`without ${without}`] : [];
+  return [`seed ${seed}${end}`, ...rule, ...moves.map(([at, move]) => `${at / ticksPerMs}ms ${move}`)].join("; ");
+}
+
+// The script in a link; null unless the stage knows its rule and each of its moves.
+function readScript(text, { machines, buttons, rules }) {
+  const [head, ...parts] = text.split("; "), seed = /^seed (\d{1,18})( until [\d.]+s)?$/.exec(head)?.[1];
+  const without = rules.find(([name]) => parts[0] === `without ${name}`)?.[0] ?? "";
+  const fault = /^(?:(?:crash|restart|isolate|reconnect) (\S+)|(?:cut|mend) (\S+) (\S+)|(?:lose|hold|release) message \d{1,9} from (\S+) to (\S+))$/;
+  const isKnown = move => buttons.some(button => button.join(" ") === move)
+    || fault.exec(move)?.slice(1).every(name => !name || machines.includes(name));
+  const moves = parts.slice(without ? 1 : 0).map(part => /^(\d{1,11}(?:\.\d{1,4})?)ms (.+)$/.exec(part));
+  if (!seed || !moves.every(move => move && isKnown(move[2]))) return null;
+  const timed = moves.map(([, at, move]) => [Math.round(at * ticksPerMs), move]);
+  return { seed, without, moves: timed.sort((one, other) => one[0] - other[0]) };
+}

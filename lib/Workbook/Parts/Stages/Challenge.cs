@@ -1,0 +1,28 @@
+using Workbook.Sim;
+
+namespace Workbook.Parts;
+
+/// <summary>Something that a reader tries to bring about on a stage.</summary>
+/// <param name="Goal">The end of “Can you…”: <c>get two leaders into one term</c>.</param>
+/// <param name="IsMet">Says whether it has happened. The stage asks after every event.</param>
+public sealed record Challenge(string Goal, Func<bool> IsMet)
+{
+    /// <summary>Enough of the way that a newcomer finds the rest.</summary>
+    public required string Hint { get; init; }
+
+    /// <summary>Shown on success: why it happened, and how the real system deals with it.</summary>
+    public required string Lesson { get; init; }
+
+    /// <summary>
+    /// A script that meets the challenge, which “Show me” leads the reader through. It names the
+    /// rule that must be off, if any. The moves before its first cue set the scene: they also
+    /// happen when the reader tries alone.
+    /// </summary>
+    public required string Solution { get; init; }
+
+    /// <summary>
+    /// While that rule is on, this recognises the moment at which it stops the reader, and says
+    /// how. It returns null for all other records.
+    /// </summary>
+    public Func<TraceRecord, string?>? Stopped { get; init; }
+}

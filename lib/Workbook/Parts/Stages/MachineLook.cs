@@ -1,0 +1,54 @@
+using Workbook.Sim;
+
+namespace Workbook.Parts;
+
+/// <summary>How strongly a stage draws a machine.</summary>
+public enum Emphasis
+{
+    /// <summary>A plain ring.</summary>
+    None,
+
+    /// <summary>A thick ring: the machine wants something, or holds something for now.</summary>
+    Active,
+
+    /// <summary>A filled disc: the machine is a leader, primary or coordinator.</summary>
+    Leader,
+
+    /// <summary>A red ring: the machine is blocked, or it cheats.</summary>
+    Alarm,
+}
+
+/// <summary>One small thing that a machine holds: a log entry, a version, a lock.</summary>
+/// <param name="Text">A word or two.</param>
+/// <param name="Hue">A colour of the palette; null for grey.</param>
+/// <param name="IsTentative">Draws it dashed: not committed yet, or not on disk yet.</param>
+public readonly record struct Chip(string Text, int? Hue = null, bool IsTentative = false)
+{
+    public static implicit operator Chip(string text) => new(text);
+}
+
+/// <summary>The state that a stage shows beside a machine.</summary>
+/// <param name="Status">Its role or its work, in a few plain words: <c>leads term 3</c>.</param>
+/// <param name="Emphasis">How strongly it is drawn.</param>
+/// <param name="Hue">The palette's colour for that emphasis.</param>
+public sealed record MachineLook(string Status, Emphasis Emphasis = Emphasis.None, int Hue = 0)
+{
+    private const int MostChips = 6;
+
+    /// <summary>A timeout or lease, in true time. It is drawn as a ring that runs out.</summary>
+    public (Instant Since, TimeSpan Length)? Countdown { get; init; }
+
+    internal IReadOnlyList<(string Name, Chip[] Chips)> Rows { get; private init; } = [];
+
+    /// <summary>Adds a named row, unless it is empty. A long row shows only its end.</summary>
+    public MachineLook With(string name, params IEnumerable<Chip> chips)
+    {
+        Chip[] row = [.. chips];
+        if (row.Length > MostChips) row = ["…", .. row[^(MostChips - 1)..]];
+        return row.Length == 0 ? this : this with { Rows = [.. Rows, (name, row)] };
+    }
+
+    /// <summary>The same in one line; tentative chips are in parentheses.</summary>
+    public override string ToString() => Status + string.Concat(Rows.Select(row =>
+        $"; {row.Name} {string.Concat(row.Chips.Select(chip => chip.IsTentative ? $"({chip.Text})" : $"[{chip.Text}]"))}"));
+}

@@ -1,0 +1,46 @@
+using Workbook.Sim;
+
+namespace Workbook.Parts;
+
+/// <summary>The way of one message across a stage: how far it had come, and when.</summary>
+internal sealed class StageFlight(Delivery delivery, string label, Instant sent)
+{
+    private readonly List<(Instant At, int Percent)> _path = [(sent, 0)];
+
+    public Delivery Delivery => delivery;
+
+    /// <summary>The words on it; empty for routine.</summary>
+    public string Label => label;
+
+    /// <summary>When it arrived or was lost; null until then.</summary>
+    public Instant? Ended { get; private set; }
+
+    public bool IsLost { get; private set; }
+
+    public bool IsHeld { get; private set; }
+
+    /// <summary>The points of its way. A travelling message has its arrival as the last.</summary>
+    public IEnumerable<(Instant At, int Percent)> Path =>
+        Ended is null && !IsHeld ? _path.Append((delivery.Due, 100)) : _path;
+
+    /// <summary>Notices that the message has been held back or released.</summary>
+    public void Follow(Instant now)
+    {
+        if (IsHeld != delivery.IsPlanned) return;
+        Pass(now);
+        IsHeld = !IsHeld;
+    }
+
+    public void End(Instant now, bool isLost)
+    {
+        Pass(now);
+        (Ended, IsLost, IsHeld) = (now, isLost, false);
+    }
+
+    private void Pass(Instant now)
+    {
+        var (since, percent) = _path[^1];
+        var share = IsHeld || now == since ? 0 : Math.Min(1, (now - since) / (delivery.Due - since));
+        _path.Add((now, percent + (int)((100 - percent) * share)));
+    }
+}

@@ -1,0 +1,169 @@
+using Workbook.Draw;
+using Workbook.Sim;
+
+namespace Workbook.Parts;
+
+/// <summary>
+/// Records what a page draws of a run: the machines' looks, cut cables, and messages. The page's
+/// side of this format is <c>Draw/Stages/stage-tape.js</c>.
+/// </summary>
+internal sealed class StageRecording
+{
+    private readonly List<StageFlight> _flights = [];
+    private readonly List<StageFlight> _underWay = [];
+    private readonly List<(TimeSpan At, int Track, string Json)> _changes = [];
+    private readonly Dictionary<int, string> _latest = [];
+    private TimeSpan _from;
+    private Node? _touched;
+    private long _read;
+    private int _lines;
+
+    /// <param name="run">A run that has just booted.</param>
+    /// <param name="since">The page has the run before this time, so it is not recorded.</param>
+    public StageRecording(StageRun run, TimeSpan since = default)
+    {
+        (Run, _from) = (run, since);
+        Machines =
+        [
+            .. from zone in Stage.Layout.Split('/', '|')
+               from name in zone.Split(':')[^1].Split(' ', StringSplitOptions.RemoveEmptyEntries)
+               where name != "."
+               select Simulation[name],
+        ];
+        _read = Simulation.Trace.Total;
+        foreach (var delivery in Simulation.UnderWay()) Launch(delivery);
+        Simulation.Network.Sending += Launch;
+        Simulation.BeforeEach += next => _touched = next.Node;
+        Simulation.AfterEach += Follow;
+        Follow();
+    }
+
+    public StageRun Run { get; }
+
+    /// <summary>The machines that are shown, in the order of the layout.</summary>
+    public List<Node> Machines { get; }
+
+    public IReadOnlyList<StageFlight> Flights => _flights;
+
+    private SystemStage Stage => Run.Stage;
+
+    private Simulation Simulation => Stage.Run;
+
+    /// <summary>The player with this recording, and the run in words where no script runs.</summary>
+    public MimeBundle ToMimeBundle()
+    {
+        var lines = Run.Lines.Select(line => $"{Words.Time(line.At)}: {line.Text}");
+        if (Stage.Broken is { } broken) lines = lines.Append($"{Words.Time(Run.Now)}: {broken.Sentence}");
+        return StageHtml.Of(Simulation.View.Title, [.. lines], ToJson());
+    }
+
+    /// <summary>All the data of a published stage.</summary>
+    public string ToJson() => StageJson.Object(
+        ("type", Stage.GetType().Assembly == typeof(SystemStage).Assembly ? Stage.GetType().FullName : null),
+        ("invitation", Stage.Invitation),
+        ("layout", Stage.Layout),
+        ("machines", Machines.Select(machine => machine.Id.Name)),
+        ("cables", Stage.Cables),
+        ("pace", Stage.Pace),
+        ("hues", Enumerable.Range(0, Palette.Count).Select(Palette.Colour)),
+        ("buttons", Simulation.Operations.Select(button => (button.Client.Name, button.Name))),
+        ("rules", Stage.Switches),
+        ("challenges", Run.Challenges.Select(
+            challenge => (challenge.Goal, challenge.Hint, challenge.Lesson, Json(StageScript.Read(challenge.Solution))))),
+        ("script", Json(Run.Script)),
+        ("reel", TakeReel())).Text;
+
+    /// <summary>Hands over the part of the run since the last reel, and forgets it.</summary>
+    public StageJson TakeReel()
+    {
+        var values = _changes.Select(change => change.Json).Distinct().ToList();
+        var labels = _flights.Select(flight => flight.Label).Distinct().ToList();
+        var reel = StageJson.Object(
+            ("from", _from),
+            ("end", Run.Now),
+            ("isOver", Run.IsOver),
+            ("broken", Stage.Broken is { } broken ? (broken.Sentence, broken.Property) : null),
+            ("lines", Run.Lines.Where(line => line.At >= _from)),
+            ("met", Run.Met.Select(met => (met.Value, met.Key))),
+            ("stopped", Run.Stopped.Select(stop => (stop.Value.At, stop.Key, stop.Value.Text))),
+            ("values", values.Select(value => new StageJson(value))),
+            ("changes", _changes.Select(change => (change.At, change.Track, values.IndexOf(change.Json)))),
+            ("labels", labels),
+            ("flights", _flights.Select(flight => Row(flight, labels))));
+        _from = Run.Now + TimeSpan.FromTicks(1);
+        _changes.Clear();
+        _flights.RemoveAll(flight => flight.Ended is not null);
+        return reel;
+    }
+
+    private static StageJson Json(StageScript script) => StageJson.Object(
+        ("seed", $"{script.Seed}"),
+        ("without", script.Without),
+        ("moves", script.Moves.Select(move => (move.Fault.At, FaultText.Words(move.Fault), move.Cue))));
+
+    private object?[] Row(StageFlight flight, List<string> labels) =>
+    [
+        Machines.IndexOf(flight.Delivery.From),
+        Machines.IndexOf(flight.Delivery.To),
+        flight.Delivery.Number,
+        labels.IndexOf(flight.Label),
+        Simulation.View.ColourOf(flight.Delivery.Message).Hue ?? -1,
+        flight.IsLost ? 1 : flight.IsHeld ? 2 : 0,
+        .. flight.Path.SelectMany(point => new object[] { Run.OnClock(point.At), point.Percent }),
+    ];
+
+    private void Launch(Delivery delivery)
+    {
+        if (delivery.From == delivery.To || !Machines.Contains(delivery.From) || !Machines.Contains(delivery.To)) return;
+        if (Stage.Label(delivery.Message) is not { } label) return;
+        _flights.Add(new StageFlight(delivery, label, Simulation.Now));
+        _underWay.Add(_flights[^1]);
+    }
+
+    private void Follow()
+    {
+        var isAnywhere = _touched is null || _lines != Run.Lines.Count;
+        foreach (var record in Simulation.Trace.Since(_read))
+        {
+            isAnywhere |= record.Kind == TraceKind.Fault;
+            if (record.Kind is TraceKind.Delivered or TraceKind.Dropped) Land(record);
+        }
+
+        (_read, _lines) = (Simulation.Trace.Total, Run.Lines.Count);
+        foreach (var flight in _underWay) flight.Follow(Simulation.Now);
+        if (Run.Now < _from) return;
+        for (var place = 0; place < Machines.Count; place++)
+        {
+            if (isAnywhere || Machines[place] == _touched) Look(place, isAnywhere);
+        }
+    }
+
+    private void Land(TraceRecord record)
+    {
+        if (_underWay.Find(flight => flight.Delivery.MessageId == record.MessageId) is not { } landed) return;
+        landed.End(record.Time, isLost: record.Kind == TraceKind.Dropped);
+        _underWay.Remove(landed);
+        if (Run.Now < _from) _flights.Remove(landed);
+    }
+
+    /// <summary>Each machine has four tracks: its look, countdown, requests and cut cables.</summary>
+    private void Look(int place, bool withCables)
+    {
+        var machine = Machines[place];
+        var look = machine.Process is { } process ? Stage.Look(process) : null;
+        Note(0, look is null ? null : (look.Status, (int)look.Emphasis, look.Hue, look.Rows.Select(
+            row => (row.Name, row.Chips.Select(chip => (chip.Text, chip.Hue ?? -1, chip.IsTentative))))));
+        Note(1, look?.Countdown is var (since, length) ? (Run.OnClock(since), length) : null);
+        Note(2, (
+            Run.Open.Where(open => open.Operation.Client == machine.Id).Select(open => open.Operation.Name),
+            Run.Answered.GetValueOrDefault(machine.Id) is { Answer: [_, ..] } last ? $"{last.Operation.Name}: {last.Answer}" : ""));
+        if (withCables)
+            Note(3, Machines.Select(other => other != machine && !Simulation.Network.Connects(machine.Id, other.Id)));
+
+        void Note(int kind, object? value)
+        {
+            var (track, json) = (4 * place + kind, StageJson.Of(value).Text);
+            if (_latest.GetValueOrDefault(track) != json) _changes.Add((Run.Now, track, _latest[track] = json));
+        }
+    }
+}

@@ -1,0 +1,181 @@
+using Workbook.Check;
+using Workbook.Draw;
+using Workbook.Sim;
+
+namespace Workbook.Parts;
+
+/// <summary>
+/// One run of a stage's script. After each event it asks the stage for an explanation, judges new
+/// answers, and checks the challenges. All its times are on the stage's clock.
+/// </summary>
+internal sealed class StageRun
+{
+    /// <summary>Every move repeats the run, and a stranger's link must not run for ever.</summary>
+    private const int MostEvents = 30_000;
+
+    /// <summary>Clusters record a replay only of a whole trace, and a stage needs none.</summary>
+    private static readonly TraceLimit RecentTrace = TraceLimit.Newest(10_000);
+
+    private readonly Instant _begins;
+    private readonly long _lastEvent;
+    private readonly List<ClientRequest> _open = [];
+    private readonly List<string> _said = [];
+    private PlannedFault? _move;
+    private long _read;
+    private int _requests;
+
+    /// <param name="stage">The type of the stage.</param>
+    /// <param name="script">The moves.</param>
+    /// <param name="schedule">The schedule of a scene; null for a run that a page shows.</param>
+    /// <exception cref="FormatException">The script does not fit the stage.</exception>
+    public StageRun(Type stage, StageScript script, Schedule? schedule = null)
+    {
+        (Stage, Script) = ((SystemStage)Activator.CreateInstance(stage)!, script);
+        if (script.Without != "") Demand(script.Without, Stage.Switches.Select(rule => rule.Name), "rule");
+        Stage.Without = script.Without;
+        if (schedule is null || schedule.Trace == TraceLimit.Off)
+            schedule = (schedule ?? script.Seed) with { Trace = RecentTrace };
+        Stage.Booted = Stage.Boot(schedule);
+        Run.Operations = [.. Stage.Buttons];
+        Challenges = [.. Stage.Challenges];
+        (_begins, _lastEvent) = (Run.Now, Run.Events + MostEvents);
+        (_read, _requests) = (Run.Trace.Total, Run.Requests.Count);
+        Lines.Add((TimeSpan.Zero, Stage.Introduction));
+        foreach (var (fault, _) in script.Moves) Run.Plan(Checked(fault) with { At = _begins.SinceStart + fault.At });
+        Run.Applying += fault => _move = fault;
+        Run.AfterEach += Follow;
+    }
+
+    public SystemStage Stage { get; }
+
+    public StageScript Script { get; }
+
+    public IReadOnlyList<Challenge> Challenges { get; }
+
+    /// <summary>The sentences so far.</summary>
+    public List<(TimeSpan At, string Text)> Lines { get; } = [];
+
+    /// <summary>When each challenge was first met, by its place.</summary>
+    public SortedDictionary<int, TimeSpan> Met { get; } = [];
+
+    /// <summary>When and how a rule first stopped the reader, by the challenge's place.</summary>
+    public SortedDictionary<int, (TimeSpan At, string Text)> Stopped { get; } = [];
+
+    /// <summary>The requests that wait for their answers.</summary>
+    public IReadOnlyList<ClientRequest> Open => _open;
+
+    /// <summary>The request that each machine got an answer to last.</summary>
+    public Dictionary<NodeId, ClientRequest> Answered { get; } = [];
+
+    public TimeSpan Now => OnClock(Run.Now);
+
+    /// <summary>The script's end, or a while after its last move.</summary>
+    public TimeSpan End => Script.Until ?? (Script.Moves is [.., var last] ? last.Fault.At : default) + 6 * Stage.Pace;
+
+    /// <summary>Whether the run can't go on: a promise is broken, or it is too long.</summary>
+    public bool IsOver => Stage.Broken is not null || Run.Events >= _lastEvent;
+
+    private Simulation Run => Stage.Run;
+
+    /// <summary>A scene's violation, with the promise and the sentence apart.</summary>
+    public static Violation? ViolationOf(SceneRun scene) => scene.Violation is not { } sentence
+        ? null
+        : new(scene.Property ?? "", sentence.Split($"{scene.Property}: ", 2) is ["", var rest] ? rest : sentence);
+
+    public TimeSpan OnClock(Instant time) => time - _begins;
+
+    /// <summary>Runs up to a time, or until the run is over.</summary>
+    public void PlayTo(TimeSpan time)
+    {
+        try
+        {
+            if (time >= Now) Run.RunUntil(() => IsOver, time - Now);
+        }
+        catch (SimulationException failure)
+        {
+            Stage.Broken ??= ViolationOf(SceneRun.Of(failure));
+            Follow();
+        }
+    }
+
+    /// <summary>The run as a scene. Shrinking takes moves away, and leaves messages alone.</summary>
+    public SceneRun ToScene() => Stage.Booted.Verdict() with
+    {
+        Violation = Stage.Broken?.Sentence,
+        Property = Stage.Broken?.Property,
+        IsSafety = false,
+    };
+
+    private void Follow()
+    {
+        if (Run.Failure is { } failure) Stage.Broken ??= ViolationOf(SceneRun.Of(failure));
+        foreach (var record in Run.Trace.Since(_read)) Explain(record);
+        _read = Run.Trace.Total;
+        if (_said.Count == 0 && Describe(_move) is { } move) _said.Add(move);
+        _move = null;
+        FollowRequests();
+        if (_said.Count > 0) Lines.Add((Now, string.Join(' ', _said.Distinct())));
+        _said.Clear();
+        for (var place = 0; place < Challenges.Count; place++)
+        {
+            if (Challenges[place].IsMet()) Met.TryAdd(place, Now);
+        }
+    }
+
+    private void Explain(TraceRecord record)
+    {
+        if (Stage.Explain(record) is { } sentence) _said.Add(sentence);
+        for (var place = 0; place < Challenges.Count; place++)
+        {
+            if (Challenges[place].Stopped?.Invoke(record) is { } how) Stopped.TryAdd(place, (Now, how));
+        }
+    }
+
+    private void FollowRequests()
+    {
+        while (_requests < Run.Requests.Count) _open.Add(Run.Requests[_requests++]);
+        while (_open.Find(request => !request.IsOpen) is { } ended)
+        {
+            _open.Remove(ended);
+            var (client, name, _) = ended.Operation;
+            Answered[client] = ended;
+            if (ended.Answer is not { Length: > 0 } answer) continue;
+            if (_said.Count == 0) _said.Add($"{client} gets its answer to “{name}”: {answer.TrimEnd('.')}.");
+            Stage.Broken ??= Stage.Judge();
+        }
+    }
+
+    private static string? Describe(PlannedFault? move) => move switch
+    {
+        CrashFault crash => $"{crash.Node} crashes and loses its memory. Nobody is told.",
+        RestartFault restart => $"{restart.Node} boots again. It knows only what is on its disk.",
+        CableFault { Other: null, IsCut: true } cable => $"{cable.Node} is cut off. It keeps running, but hears nobody.",
+        CableFault { Other: null } cable => $"{cable.Node} is connected again.",
+        CableFault cable => $"The cable between {cable.Node} and {cable.Other} is {(cable.IsCut ? "cut" : "mended")}.",
+        LostMessageFault lost => $"A message from {lost.From} to {lost.To} is lost. Neither of them is told.",
+        HeldMessageFault held => $"A message from {held.From} to {held.To} {(held.IsHeld ? "is held back" : "travels on")}.",
+        _ => null,
+    };
+
+    private PlannedFault Checked(PlannedFault move)
+    {
+        NodeId[] machines = move switch
+        {
+            CrashFault crash => [crash.Node],
+            RestartFault restart => [restart.Node],
+            CableFault cable => [cable.Node, cable.Other ?? cable.Node],
+            LostMessageFault lost => [lost.From, lost.To],
+            HeldMessageFault held => [held.From, held.To],
+            _ => [],
+        };
+        foreach (var machine in machines) Demand(machine.Name, Run.Nodes.Select(node => node.Id.Name), "machine");
+        if (move is PlannedOperation) Demand(FaultText.Words(move), Run.Operations.Select(known => $"{known}"), "button");
+        return move;
+    }
+
+    private static void Demand(string name, IEnumerable<string> known, string kind)
+    {
+        if (known.Contains(name)) return;
+        throw new FormatException($"This stage has no {kind} “{name}”: choose from {Words.List(known)}.");
+    }
+}

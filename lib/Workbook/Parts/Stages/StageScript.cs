@@ -1,0 +1,34 @@
+using Workbook.Sim;
+
+namespace Workbook.Parts;
+
+/// <summary>One move in a script.</summary>
+/// <param name="Fault">The move, with its time on the stage's clock.</param>
+/// <param name="Cue">The sentence that asks the reader for it; empty if it just happens.</param>
+internal sealed record StageMove(PlannedFault Fault, string Cue);
+
+/// <summary>
+/// A run on a stage as data: a schedule's seed and end, the rule that is off, and planned faults.
+/// In the text, semicolons or line breaks separate them.
+/// </summary>
+internal sealed record StageScript(ulong Seed, TimeSpan? Until, string Without, IReadOnlyList<StageMove> Moves)
+{
+    private const int MostMoves = 300;
+
+    /// <exception cref="FormatException">A part of the text makes no sense.</exception>
+    public static StageScript Read(string text)
+    {
+        var (schedule, without, moves) = (Schedule.Times(1), "", new List<StageMove>());
+        foreach (var part in text.Split([';', '\n'], StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries))
+        {
+            var halves = part.Split(" — ", 2);
+            if (part.Split(' ') is ["seed", _] or ["seed", _, "until", _]) schedule = Schedule.Parse(part);
+            else if (part.Split(' ', 2) is ["without", var rule] && without == "") without = rule;
+            else moves.Add(new(FaultText.Read(halves[0]), halves.ElementAtOrDefault(1) ?? ""));
+        }
+
+        if (moves.Count > MostMoves) throw new FormatException($"A run has at most {MostMoves} moves: start over.");
+        if (schedule.Until?.TotalDays > 10_000) throw new FormatException("This run is too long: give an earlier end.");
+        return new(schedule.Seed, schedule.Until, without, [.. moves.OrderBy(move => move.Fault.At)]);
+    }
+}

@@ -1,0 +1,155 @@
+using Workbook.Check;
+using Workbook.Draw;
+using Workbook.Sim;
+
+namespace Workbook.Parts;
+
+/// <summary>
+/// A system that a reader can touch. A page plays its run, and the reader crashes machines, cuts
+/// cables, holds messages and switches rules off. Each move becomes a <see cref="PlannedFault"/>,
+/// and the same seed runs again with it.
+/// </summary>
+/// <remarks>Each run gets a new instance, so a stage may remember things in its fields.</remarks>
+[TypeFormatterSource]
+public abstract class SystemStage : IDisplay
+{
+    private protected SystemStage()
+    {
+    }
+
+    /// <summary>
+    /// The run to show, as the stage's <em>Share</em> button writes it: a schedule, a rule that is
+    /// off, and moves. Null shows the run with which the lecture opens.
+    /// </summary>
+    /// <example><c>seed 7 until 0.02s; without ReplyFromTail; 1ms c1 put x; 3ms crash s2</c></example>
+    public string? Script { get; init; }
+
+    /// <summary>A sentence or two above the stage that say what to try.</summary>
+    protected internal abstract string Invitation { get; }
+
+    /// <summary>The sentence under the stage when a run begins: who these machines are.</summary>
+    protected internal abstract string Introduction { get; }
+
+    /// <summary>
+    /// The script of the recording. A move that is followed by “ — ” and a sentence is a cue: the
+    /// stage shows the sentence and waits for the reader to make that move.
+    /// </summary>
+    protected internal abstract string Opening { get; }
+
+    /// <summary>
+    /// The machines, row by row: <c>c1 . c2 / East: e1 e2 | West: w1 w2</c>. A dot is an empty
+    /// place, and a bar separates zones. A phone has room for four in a row. Machines that are not
+    /// named here are not shown.
+    /// </summary>
+    protected internal abstract string Layout { get; }
+
+    /// <summary>
+    /// Groups of machines that are all wired to each other from the start: <c>s1 s2 s3, c1 s1</c>.
+    /// Other cables appear when a message uses them.
+    /// </summary>
+    protected internal virtual string Cables => "";
+
+    /// <summary>
+    /// The virtual time that passes in one second of the reader's while no labelled message is
+    /// under way. The longest timeout that matters should last two to six such seconds.
+    /// </summary>
+    protected internal abstract TimeSpan Pace { get; }
+
+    /// <summary>The buttons under the machines. An empty answer is not shown.</summary>
+    protected internal virtual IEnumerable<ClientOperation> Buttons => Run.Operations;
+
+    /// <summary>Three or four things for the reader to bring about, the easiest first.</summary>
+    protected internal virtual IEnumerable<Challenge> Challenges => [];
+
+    /// <summary>The rules that a reader can switch off, each with the harm it prevents.</summary>
+    protected internal abstract IEnumerable<(string Name, string Prevents)> Switches { get; }
+
+    /// <summary>The promise that this run has broken; null while there is none.</summary>
+    protected internal Violation? Broken { get; internal set; }
+
+    /// <summary>The name of the rule that is off in this run; empty when all are on.</summary>
+    protected internal string Without { get; internal set; } = "";
+
+    /// <summary>The run on this stage, once the system has booted.</summary>
+    protected internal Simulation Run => Booted.Run;
+
+    internal ICluster Booted { get; set; } = null!;
+
+    /// <summary>Plays the script as a scene, which can be drawn, explored and shrunk.</summary>
+    /// <param name="schedule">Another schedule than the script's own.</param>
+    /// <exception cref="FormatException">The script does not fit this stage.</exception>
+    public SceneRun Play(Schedule? schedule = null)
+    {
+        var script = StageScript.Read(Script ?? Opening);
+        var run = new StageRun(GetType(), script, schedule ?? Schedule.Times(script.Seed));
+        run.PlayTo(run.End);
+        return run.ToScene() with { WithSchedule = Play };
+    }
+
+    /// <inheritdoc/>
+    /// <exception cref="FormatException">The script does not fit this stage.</exception>
+    public MimeBundle ToMimeBundle() => Record().ToMimeBundle();
+
+    /// <summary>Plays the script to its end, and records it.</summary>
+    internal StageRecording Record()
+    {
+        var recording = new StageRecording(new StageRun(GetType(), StageScript.Read(Script ?? Opening)));
+        recording.Run.PlayTo(recording.Run.End);
+        return recording;
+    }
+
+    /// <summary>
+    /// The state that matters under a machine. The stage asks after each event on that machine, and
+    /// after each sentence. Looking must change nothing, not even the stage's own fields.
+    /// </summary>
+    protected internal abstract MachineLook Look(Process process);
+
+    /// <summary>
+    /// A sentence that says what just happened and why; null for most records. The stage asks once
+    /// for each record of the trace, when the event that wrote it is over.
+    /// </summary>
+    protected internal virtual string? Explain(TraceRecord record) => null;
+
+    /// <summary>
+    /// A few words on a message. An empty text makes it routine, a small dot that does not slow the
+    /// run down. Null hides it.
+    /// </summary>
+    protected internal virtual string? Label(Message message) => Run.View.Shows(message) ? Run.View.Label(message) : "";
+
+    /// <summary>
+    /// Judges the answers so far, whenever a button has got one. By default the cluster's own
+    /// checker does that. The properties that the run itself watches stop the stage, too.
+    /// </summary>
+    protected internal virtual Violation? Judge() => StageRun.ViolationOf(Booted.Verdict());
+
+    internal abstract ICluster Boot(Schedule schedule);
+}
+
+/// <summary>The stage of one system. A system derives from this class.</summary>
+/// <typeparam name="TCluster">The system's cluster.</typeparam>
+/// <typeparam name="TRules">Its rules: a record of switches.</typeparam>
+/// <param name="table">The rules that a reader can switch off.</param>
+public abstract class SystemStage<TCluster, TRules>(RuleTable<TRules> table) : SystemStage
+    where TCluster : ICluster
+    where TRules : class, new()
+{
+    /// <summary>The system on this stage, once it has booted.</summary>
+    protected TCluster Cluster => (TCluster)Booted;
+
+    /// <inheritdoc/>
+    protected internal override IEnumerable<(string Name, string Prevents)> Switches =>
+        table.Where(rule => rule.Without is not null).Select(rule => (rule.Name, rule.Prevents));
+
+    /// <summary>Some of the table's switches, for a stage on which the others do nothing.</summary>
+    protected IEnumerable<(string Name, string Prevents)> Only(params string[] rules) =>
+        rules.Select(rule => (rule, table[rule].Prevents));
+
+    /// <summary>
+    /// Boots the system. It may run for a while to set the scene: the stage's clock, and the times
+    /// in scripts, start afterwards.
+    /// </summary>
+    protected abstract TCluster Boot(Schedule schedule, TRules rules);
+
+    internal sealed override ICluster Boot(Schedule schedule) =>
+        Boot(schedule, RuleTable<TRules>.Without(Without) ?? new TRules());
+}

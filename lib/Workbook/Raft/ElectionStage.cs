@@ -1,0 +1,194 @@
+using Workbook.Draw;
+using Workbook.Parts;
+using Workbook.Sim;
+
+namespace Workbook.Raft;
+
+/// <summary>Lecture 5's stage: five servers elect a leader (§5.2).</summary>
+public sealed class ElectionStage() : SystemStage<RaftCluster, RaftRules>(RaftRules.Table)
+{
+    private const int Majority = 3;
+
+    /// <summary>When each server's election timer last started, as of its latest event.</summary>
+    private readonly Dictionary<NodeId, Instant> _waitsSince = [];
+    private readonly HashSet<RaftServer> _leaders = [];
+    private readonly HashSet<(NodeId Voter, long Term)> _voters = [];
+    private readonly HashSet<long> _doubleTerms = [];
+    private long _splitTerm;
+    private int _electionsInVain;
+    private bool _hasTimedOut;
+
+    protected internal override string Invitation =>
+        "Click a server to crash it, a cable to cut it, or a message to catch it. Can the others still find a leader?";
+
+    protected internal override string Introduction =>
+        "Five servers have just started, and nobody leads. Each ring shows how long its server will wait for a leader.";
+
+    protected internal override string Opening => """
+        seed 4 until 0.75s
+        330ms crash s3 — The group has a leader. What happens without it?
+        """;
+
+    protected internal override string Layout => "s1 / s5 . s2 / s4 s3";
+
+    protected internal override string Cables => "s1 s2 s3 s4 s5";
+
+    protected internal override TimeSpan Pace => 60.Milliseconds();
+
+    protected internal override IEnumerable<(string Name, string Prevents)> Switches => Only(
+        nameof(RaftRules.OneVotePerTerm),
+        nameof(RaftRules.RandomizedTimeouts),
+        nameof(RaftRules.PersistVote),
+        nameof(RaftRules.ResetTimerSparingly));
+
+    protected internal override IEnumerable<ClientOperation> Buttons =>
+        Cluster.Servers.Select(server => new ClientOperation(server, "time out", _ =>
+        {
+            var hasLed = Cluster[server].Role == Role.Leader;
+            Cluster[server].StandForElection();
+            return Task.FromResult(hasLed ? "a leader has no timeout" : "");
+        }));
+
+    protected internal override IEnumerable<Challenge> Challenges =>
+    [
+        new("make it impossible to elect anybody", () => _electionsInVain >= 2)
+        {
+            Hint = "A leader needs three votes. Click servers to crash them, or use the scissors to cut them off.",
+            Lesson = "No server can reach a majority, so the group stands still. "
+                + "Raft prefers that to split brain: five servers survive two failures, but not three.",
+            Solution = """
+                seed 4 until 0.8s
+                1ms crash s1 — Four servers can still elect a leader.
+                2ms crash s2 — So can three.
+                3ms crash s3 — But can two?
+                """,
+        },
+        new("make two servers believe that they lead", () => Cluster.Up.Count(Leads) > 1)
+        {
+            Hint = "Wait for a leader. Then make the others miss it, without crashing it.",
+            Lesson = "The old leader has not heard of the new term. It does no harm, because it can't reach a majority. "
+                + "Reconnect it, and it steps down.",
+            Solution = "seed 4; 260ms isolate s3 — To the others, a leader that is cut off looks just like a dead one.",
+        },
+        new("split the vote, so that nobody wins a term", () => _splitTerm > 0)
+        {
+            Hint = "A candidate votes for itself. While time stands still, press “time out” on several servers.",
+            Lesson = "Nobody can win this term, so the servers wait and try again. "
+                + "Each waits for a random time, so next time one of them is likely to be first.",
+            Solution = """
+                seed 4
+                1ms s1 time out — One candidate would win.
+                1.1ms s2 time out — With two, one of them would still get three votes.
+                1.2ms s3 time out — With three, a split is possible.
+                1.3ms s4 time out — With four, it is certain.
+                """,
+        },
+        new("get two leaders into one term", () => Broken?.Property == "Election Safety")
+        {
+            Hint = "You need two candidates at once. While time stands still, press “time out” on two servers.",
+            Lesson = "That is split brain. Real Raft lets each server vote once per term, and a leader needs a majority. "
+                + "Two majorities always share a server, and that server votes for only one of the two.",
+            Solution = """
+                seed 4; without OneVotePerTerm
+                1ms s1 time out — Let s1 ask for votes in term 1.
+                1.1ms s3 time out — Let s3 do the same, before it hears from s1.
+                """,
+            Stopped = record => Refusal(record) is { } voter && voter.VotedFor != voter.Self
+                ? $"{voter.Self} says no to {record.Peer}, because it has voted for {voter.VotedFor} in this term. "
+                    + "Five servers have five votes, and two leaders would need six."
+                : null,
+        },
+    ];
+
+    /// <summary>The election of Figure 2 alone: the additions of §6 and §8 come later.</summary>
+    protected override RaftCluster Boot(Schedule schedule, RaftRules rules) => new(
+        5,
+        schedule,
+        rules with { DenyVotesWhileLeaderIsHeard = false, NoOpAtTermStart = false },
+        new RaftOptions { HeartbeatInterval = 70.Milliseconds() },
+        new NetworkOptions { Delay = Delay.Uniform(9.Milliseconds(), 11.Milliseconds()) });
+
+    protected internal override MachineLook Look(Process process)
+    {
+        var server = Cluster[process.Self];
+        var term = (int)server.CurrentTerm;
+        if (Leads(server)) return new($"leads term {term}", Emphasis.Leader, term);
+        var votes = server.Votes.Select(voter => new Chip(voter.Name, term))
+            .Concat(Enumerable.Repeat(new Chip("?", term, IsTentative: true), Majority)).Take(Majority);
+        var look = server.Role == Role.Candidate
+            ? new MachineLook($"wants term {term}", Emphasis.Active, term).With("votes", votes)
+            : new MachineLook($"term {term}").With("voted for", server.VotedFor is { } vote ? [new(vote.Name, term)] : []);
+        return look with { Countdown = server.ElectionTimer };
+    }
+
+    protected internal override string? Label(Message message) => message switch
+    {
+        RequestVote => "vote for me?",
+        RequestVoteReply reply => reply.VoteGranted ? "yes" : "no",
+        AppendEntriesReply reply => reply.Success ? null : $"it is term {reply.Term}",
+        _ => "",
+    };
+
+    protected internal override string? Explain(TraceRecord record)
+    {
+        if (record.Node.Name is null || !Run[record.Node].IsUp) return null;
+        var server = Cluster[record.Node];
+        var sentence = record switch
+        {
+            { Kind: TraceKind.State } => NewRole(server),
+            { Kind: TraceKind.Sent, Message: RequestVoteReply { VoteGranted: true } } => SecondVote(server),
+            { Kind: TraceKind.Delivered, Message: RequestVoteReply } => SplitVote(server.CurrentTerm),
+            _ => null,
+        };
+        _hasTimedOut = record.Text == "election timeout";
+        if (!_hasTimedOut) _waitsSince[server.Self] = server.ElectionTimer.Since;
+        return sentence;
+    }
+
+    private static bool Leads(RaftServer server) => server.Role == Role.Leader;
+
+    private string? NewRole(RaftServer server)
+    {
+        var (name, term) = (server.Self, server.CurrentTerm);
+        if (server.Role == Role.Follower)
+            return _leaders.Remove(server) ? $"{name} hears of term {term}, which is later than its own, and steps down." : null;
+        if (Leads(server))
+        {
+            _leaders.Add(server);
+            _electionsInVain = 0;
+            return $"{name} has three of five votes, a majority, so it leads term {term}. Its heartbeats refill the rings.";
+        }
+
+        if (Cluster.Up.All(other => Reach(other) < Majority)) _electionsInVain++;
+        var silence = Run.Now - _waitsSince.GetValueOrDefault(name);
+        var cause = _hasTimedOut ? $"has heard from no leader for {silence.TotalMilliseconds:0} ms" : "times out";
+        return $"{name} {cause}, so it starts a new round, term {term}, and asks for votes."
+            + (Reach(server) < Majority ? " It can't reach enough servers to win." : "");
+    }
+
+    private int Reach(RaftServer server) =>
+        Cluster.Up.Count(other => other == server || Run.Network.Connects(server.Self, other.Self));
+
+    private string? SecondVote(RaftServer server) =>
+        !_voters.Add((server.Self, server.CurrentTerm)) && _doubleTerms.Add(server.CurrentTerm)
+            ? $"{server.Self} votes a second time in term {server.CurrentTerm}, now for {server.VotedFor}."
+            : null;
+
+    private string? SplitVote(long term)
+    {
+        if (term == _splitTerm || _doubleTerms.Contains(term)) return null;
+        if (Cluster.Up.Any(server => server.CurrentTerm != term || server.VotedFor is null || Leads(server))) return null;
+        var tally = Cluster.Up.CountBy(server => server.VotedFor!.Value).ToList();
+        if (tally.Count < 2 || tally.Exists(votes => votes.Value >= Majority)) return null;
+        _splitTerm = term;
+        var counts = Words.List(tally.Select(votes => $"{votes.Key} has {votes.Value}"));
+        return $"All votes are cast: {counts}. A leader needs three, so this is a split vote.";
+    }
+
+    /// <summary>The server that has just refused a candidate of its own term, if any.</summary>
+    private RaftServer? Refusal(TraceRecord record) =>
+        record is { Kind: TraceKind.Delivered, Message: RequestVote request }
+        && Cluster[record.Node] is { VotedFor: { } vote } voter
+        && voter.CurrentTerm == request.Term
+        && vote != request.CandidateId ? voter : null;
+}

@@ -1,0 +1,46 @@
+using System.Globalization;
+
+namespace Workbook.Sim;
+
+/// <summary>
+/// Reads and writes the faults that a reader can cause by hand. The words are the faults' own, and
+/// the time is exact: <c>12.5ms crash s1</c>.
+/// </summary>
+internal static class FaultText
+{
+    /// <summary>About 30 years, so that sums of such times don't overflow.</summary>
+    private const decimal MostMilliseconds = 1e12m;
+
+    /// <summary>The fault without its time: <c>crash s1</c>.</summary>
+    public static string Words(PlannedFault fault) => fault.ToString().Split(' ', 2)[1];
+
+    /// <exception cref="FormatException">The text is no such fault.</exception>
+    public static PlannedFault Read(string text)
+    {
+        var words = text.Split(' ', StringSplitOptions.RemoveEmptyEntries);
+        var at = words is [[.. var time, 'm', 's'], ..]
+            && decimal.TryParse(time, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var milliseconds)
+            && milliseconds < MostMilliseconds
+                ? new TimeSpan((long)(milliseconds * TimeSpan.TicksPerMillisecond))
+                : throw Unreadable();
+        return words[1..] switch
+        {
+            ["crash", var node] => new CrashFault(at, node),
+            ["restart", var node] => new RestartFault(at, node),
+            ["isolate" or "reconnect", var node] => new CableFault(at, node, null, words[1] == "isolate"),
+            ["cut" or "mend", var node, var other] => new CableFault(at, node, new(other), words[1] == "cut"),
+            ["lose", "message", var number, "from", var from, "to", var to] =>
+                new LostMessageFault(at, from, to, Number(number)),
+            ["hold" or "release", "message", var number, "from", var from, "to", var to] =>
+                new HeldMessageFault(at, from, to, Number(number), words[1] == "hold"),
+            [var client, _, ..] => new PlannedOperation(at, client, string.Join(' ', words[2..])),
+            _ => throw Unreadable(),
+        };
+
+        int Number(string word) =>
+            int.TryParse(word, NumberStyles.None, CultureInfo.InvariantCulture, out var number) ? number : throw Unreadable();
+
+        FormatException Unreadable() =>
+            new($"“{text}” is not a move: write a time and what happens, such as “12ms crash s1” or “3ms c1 put x”.");
+    }
+}
