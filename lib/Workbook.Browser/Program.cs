@@ -13,7 +13,9 @@ public static partial class Program
 {
     private static readonly CellAssemblies Assemblies = new();
 
-    /// <summary>The compiler starts with the first cell, because a stage does not need it.</summary>
+    /// <summary>
+    /// The compiler starts with the first cell, because a stage does not need it.
+    /// </summary>
     private static readonly Lazy<PageRun> Page = new(() => new PageRun(new CellEngine(Assemblies)));
 
     /// <summary>The questions that a page can ask beside running cells, by topic.</summary>
@@ -37,6 +39,7 @@ public static partial class Program
         if (Assemblies.Load(library).GetType("Workbook.Parts.LiveStages") is not { } type) return;
         var stages = Activator.CreateInstance(type);
         Topics["reel"] = type.GetMethod("Reel")!.CreateDelegate<Func<string, string>>(stages);
+        Topics["close-up"] = type.GetMethod("CloseUp")!.CreateDelegate<Func<string, string>>();
     }
 
     /// <summary>Answers a question for which no cell has to run.</summary>

@@ -44,6 +44,7 @@ public static class SiteAssets
         "progress-store",
         "run-worker",
         "runner",
+        "stages",
         "cell-text",
         "theme-switch",
         "sidebar",

@@ -11,6 +11,9 @@ public interface ICluster
     /// <summary>The run, with what its clients can be asked to do.</summary>
     Simulation Run { get; }
 
+    /// <summary>Records the fields of its machines; null where the system names none.</summary>
+    ReplayRecorder? Recorder { get; }
+
     /// <summary>
     /// Plays a story, lets the faults end and everybody get an answer, and judges what clients saw.
     /// </summary>
@@ -40,6 +43,8 @@ public abstract class Cluster<TSelf>(Simulation run) : ICluster, IDisplay where 
     /// run is kept.
     /// </summary>
     protected internal ReplayRecorder? Recorder { get; protected set; }
+
+    ReplayRecorder? ICluster.Recorder => Recorder;
 
     private TSelf Self => (TSelf)this;
 

@@ -48,10 +48,17 @@ internal static class SourceLines
     /// </summary>
     public static ReplaySource? Of(MethodBase? method) => method is null ? null : Places.GetOrAdd(method, static key =>
     {
+        // A page has neither symbols nor sources, so it names the method.
+        if (OperatingSystem.IsBrowser()) return new ReplaySource(NameOf(key), 0);
         var body = key.GetCustomAttribute<StateMachineAttribute>()?.StateMachineType
             .GetMethod("MoveNext", Declared) ?? key;
         return Symbols.GetOrAdd(body.Module.Assembly, Open) is { } reader ? Find(reader, body, key.Name) : null;
     });
+
+    /// <summary>A lambda goes by the name of the method that it stands in.</summary>
+    private static string NameOf(MethodBase method) =>
+        $"{method.DeclaringType?.FullName?.Split('+', '`')[0].Split('.')[^1]}.{method.Name.TrimStart('<').Split('>')[0]}"
+        + $"({string.Join(", ", method.GetParameters().Select(parameter => parameter.ParameterType.Name))})";
 
     private static MethodInfo? Method(Type process, string name, params Type[] first) =>
         Methods(process).FirstOrDefault(method =>

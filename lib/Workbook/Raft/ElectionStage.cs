@@ -66,7 +66,8 @@ public sealed class ElectionStage() : SystemStage<RaftCluster, RaftRules>(RaftRu
         new("make two servers believe that they lead", () => Cluster.Up.Count(Leads) > 1)
         {
             Hint = "Wait for a leader. Then make the others miss it, without crashing it.",
-            Lesson = "The old leader has not heard of the new term. It does no harm, because it can't reach a majority. "
+            Lesson =
+                "The old leader has not heard of the new term. It does no harm, because it can't reach a majority. "
                 + "Reconnect it, and it steps down.",
             Solution = "seed 4; 260ms isolate s3 — To the others, a leader that is cut off looks just like a dead one.",
         },
@@ -86,7 +87,8 @@ public sealed class ElectionStage() : SystemStage<RaftCluster, RaftRules>(RaftRu
         new("get two leaders into one term", () => Broken?.Property == "Election Safety")
         {
             Hint = "You need two candidates at once. While time stands still, press “time out” on two servers.",
-            Lesson = "That is split brain. Real Raft lets each server vote once per term, and a leader needs a majority. "
+            Lesson =
+                "That is split brain. Real Raft lets each server vote once per term, and a leader needs a majority. "
                 + "Two majorities always share a server, and that server votes for only one of the two.",
             Solution = """
                 seed 4; without OneVotePerTerm
@@ -117,7 +119,8 @@ public sealed class ElectionStage() : SystemStage<RaftCluster, RaftRules>(RaftRu
             .Concat(Enumerable.Repeat(new Chip("?", term, IsTentative: true), Majority)).Take(Majority);
         var look = server.Role == Role.Candidate
             ? new MachineLook($"wants term {term}", Emphasis.Active, term).With("votes", votes)
-            : new MachineLook($"term {term}").With("voted for", server.VotedFor is { } vote ? [new(vote.Name, term)] : []);
+            : new MachineLook($"term {term}")
+                .With("voted for", server.VotedFor is { } vote ? [new(vote.Name, term)] : []);
         return look with { Countdown = server.ElectionTimer };
     }
 
@@ -151,7 +154,9 @@ public sealed class ElectionStage() : SystemStage<RaftCluster, RaftRules>(RaftRu
     {
         var (name, term) = (server.Self, server.CurrentTerm);
         if (server.Role == Role.Follower)
-            return _leaders.Remove(server) ? $"{name} hears of term {term}, which is later than its own, and steps down." : null;
+            return _leaders.Remove(server)
+                ? $"{name} hears of term {term}, which is later than its own, and steps down."
+                : null;
         if (Leads(server))
         {
             _leaders.Add(server);
@@ -177,7 +182,8 @@ public sealed class ElectionStage() : SystemStage<RaftCluster, RaftRules>(RaftRu
     private string? SplitVote(long term)
     {
         if (term == _splitTerm || _doubleTerms.Contains(term)) return null;
-        if (Cluster.Up.Any(server => server.CurrentTerm != term || server.VotedFor is null || Leads(server))) return null;
+        if (Cluster.Up.Any(server => server.CurrentTerm != term || server.VotedFor is null || Leads(server)))
+            return null;
         var tally = Cluster.Up.CountBy(server => server.VotedFor!.Value).ToList();
         if (tally.Count < 2 || tally.Exists(votes => votes.Value >= Majority)) return null;
         _splitTerm = term;

@@ -19,7 +19,8 @@ internal static class FaultText
     {
         var words = text.Split(' ', StringSplitOptions.RemoveEmptyEntries);
         var at = words is [[.. var time, 'm', 's'], ..]
-            && decimal.TryParse(time, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var milliseconds)
+            && decimal.TryParse(
+                time, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var milliseconds)
             && milliseconds < MostMilliseconds
                 ? new TimeSpan((long)(milliseconds * TimeSpan.TicksPerMillisecond))
                 : throw Unreadable();
@@ -38,7 +39,9 @@ internal static class FaultText
         };
 
         int Number(string word) =>
-            int.TryParse(word, NumberStyles.None, CultureInfo.InvariantCulture, out var number) ? number : throw Unreadable();
+            int.TryParse(word, NumberStyles.None, CultureInfo.InvariantCulture, out var number)
+                ? number
+                : throw Unreadable();
 
         FormatException Unreadable() =>
             new($"“{text}” is not a move: write a time and what happens, such as “12ms crash s1” or “3ms c1 put x”.");

@@ -76,14 +76,9 @@ public sealed class ReplayBrowserTests(SiteInBrowser site)
     }
 
     [Fact]
-    public async Task Space_plays_and_stops_and_on_a_button_it_presses_the_button()
+    public async Task Space_presses_a_button()
     {
-        await using var open = await site.OpenAsync("03-pictures.html");
-        await open.Page.SelectOptionAsync($"{One} [aria-label='steps a second']", "20");
-        await open.Page.FocusAsync(One);
-        await open.Page.Keyboard.PressAsync(" ");
-        await open.Page.WaitForFunctionAsync($"document.querySelector('{One}').replay.position > 4");
-        await open.Page.Keyboard.PressAsync(" ");
+        await using var open = await site.OpenAsync($"03-pictures.html{One}-5");
         var stopped = await Position(open);
         await open.Page.FocusAsync($"{One} [aria-label='step back']");
         await open.Page.Keyboard.PressAsync(" ");

@@ -10,6 +10,7 @@ public sealed class RaftRulesTests
     {
         ["CommitOnlyOwnTerm"] = ["Leader Completeness", "State Machine Safety"],
         ["ElectionRestriction"] = ["Leader Completeness", "State Machine Safety"],
+        ["OneVotePerTerm"] = ["Election Safety"],
         ["PersistVote"] = ["Election Safety"],
         ["PersistLog"] = ["Match Index", "Leader Completeness", "State Machine Safety"],
         ["ConsistencyCheck"] = ["Log Matching", "State Machine Safety"],

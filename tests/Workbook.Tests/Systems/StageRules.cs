@@ -64,7 +64,8 @@ internal static class StageRules
                 run.PlayTo(now += run.Stage.Pace * (3 * Math.Pow(random.NextDouble(), 4)) + TimeSpan.FromTicks(2));
                 var move = $"{(now.Ticks + 1) / 10_000m}ms {RandomMove(recording, random)}";
                 text += $"; {move}";
-                run.Stage.Run.Plan(FaultText.Read(move) with { At = run.Stage.Run.Now.SinceStart + TimeSpan.FromTicks(1) });
+                run.Stage.Run.Plan(
+                    FaultText.Read(move) with { At = run.Stage.Run.Now.SinceStart + TimeSpan.FromTicks(1) });
             }
 
             run.PlayTo(now + 8 * run.Stage.Pace);
@@ -111,8 +112,10 @@ internal static class StageRules
         foreach (var offence in OfAnyScript(solved)) yield return offence;
         if (!solved.Run.Met.TryGetValue(place, out var met)) yield return "Its solution does not meet it.";
         else if (met < solution.Moves[^1].Fault.At) yield return "It is met before the solution's last move.";
-        var setting = solution with { Moves = [.. solution.Moves.TakeWhile(move => move.Cue == "")], Until = solved.Run.End };
-        if (Record(stage, setting).Run.Met.ContainsKey(place)) yield return "It is met without any move of the reader's.";
+        var setting =
+            solution with { Moves = [.. solution.Moves.TakeWhile(move => move.Cue == "")], Until = solved.Run.End };
+        if (Record(stage, setting).Run.Met.ContainsKey(place))
+            yield return "It is met without any move of the reader's.";
         if (solution.Without == "") yield break;
         var guarded = Record(stage, solution with { Without = "" }).Run;
         if (guarded.Met.ContainsKey(place)) yield return $"It is met although {solution.Without} is on.";

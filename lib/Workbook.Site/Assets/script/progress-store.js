@@ -7,7 +7,7 @@ const progress = (function progressStore() {
   const isCell = value => typeof value === "string" && /^[\w-]{1,64}$/.test(value);
   const names = value => Array.isArray(value) ? [...new Set(value.filter(isName))] : [];
   const time = value => Number.isFinite(value) ? value : 0;
-  const fresh = () => ({ version: 1, showAll: false, last: null, lectures: Object.create(null) });
+  const fresh = () => ({ version: 1, showAll: false, last: null, challenges: [], lectures: Object.create(null) });
 
   // Where storage is forbidden, it lasts as long as the page.
   let memory = null;
@@ -46,6 +46,7 @@ const progress = (function progressStore() {
     const state = fresh();
     if (!isObject(raw)) return state;
     state.showAll = raw.showAll === true;
+    state.challenges = names(raw.challenges);
     const { lecture: name, section, title, at } = isObject(raw.last) ? raw.last : {};
     if (isName(name)) state.last = { lecture: name, section: isName(section) ? section : null, title: isName(title) ? title : null, at: time(at) };
     for (const [name, from] of Object.entries(isObject(raw.lectures) ? raw.lectures : {})) {
@@ -87,6 +88,7 @@ const progress = (function progressStore() {
       to.exercises = both(to.exercises, from.exercises);
       for (const [cell, prediction] of Object.entries(from.predictions)) to.predictions[cell] = mergePrediction(to.predictions[cell], prediction);
     }
+    mine.challenges = both(mine.challenges, theirs.challenges);
     if (theirs.last && !(mine.last?.at >= theirs.last.at)) mine.last = theirs.last;
   }
 

@@ -96,7 +96,8 @@ public sealed record ReplayVerdict(string Property, bool Holds);
 
 /// <summary>A place in a source.</summary>
 /// <param name="File">The file, as seen from the top of the repository.</param>
-/// <param name="Line">The line at which the code begins, from 1.</param>
+/// <param name="Line">The line at which the code begins, from 1. It is 0 where no source is at
+/// hand; the name of the method then takes the place of the file.</param>
 public sealed record ReplaySource(string File, int Line)
 {
     /// <summary>The code itself; empty when it is not at hand.</summary>

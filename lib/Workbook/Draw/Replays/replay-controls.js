@@ -1,10 +1,9 @@
 // Slider, buttons, and the strip over the slider that shows where things happened.
 const stripWidth = 600;
-const speeds = [1, 2, 5, 20];
 
 // Drawn, because many fonts lack the signs.
 const icons = {
-  first: "M4 3v10M13 3L6 8l7 5z", back: "M11 3L5 8l6 5z", play: "M3 2v12l11-6z", pause: "M5 3v10M11 3v10", forward: "M5 3l6 5-6 5z",
+  first: "M4 3v10M13 3L6 8l7 5z", back: "M11 3L5 8l6 5z", forward: "M5 3l6 5-6 5z",
   last: "M12 3v10M3 3l7 5-7 5z", previous: "M9 3L4 8l5 5M4 8h9", next: "M7 3l5 5-5 5M12 8H3",
 };
 
@@ -16,19 +15,16 @@ class ReplayControls {
     this.slider = element("input", "rp-slider");
     Object.assign(this.slider, { type: "range", min: 0, max: widget.count - 1, value: 0 });
     this.slider.setAttribute("aria-label", "step");
-    this.slider.addEventListener("input", () => { widget.pause(); widget.move(Number(this.slider.value)); });
+    this.slider.addEventListener("input", () => widget.move(Number(this.slider.value)));
     this.place = element("output", "rp-place");
     this.voice = element("p", "rp-unseen");
     this.voice.setAttribute("aria-live", "polite");
-    this.playButton = this.button(icon("play"), "play", () => widget.play());
-    this.rate = this.select("steps a second", speeds.map(speed => [String(speed), `${speed}/s`]));
-    this.rate.value = "2";
     this.mark = this.select("what to look for", [["", "any step"], ...this.markCounts()]);
     this.mark.value = this.mark.options[1]?.value ?? "";
     this.node = this.select("on which node", [["", "any node"], ...widget.runs[0].nodes.map(node => [node, node])]);
     this.said = element("span", "rp-said");
-    const steps = element("span", "rp-group", this.button(icon("first"), "first step", () => widget.first()), this.button(icon("back"), "step back", () => widget.goBy(-1)), this.playButton,
-      this.button(icon("forward"), "step forward", () => widget.goBy(1)), this.button(icon("last"), "last step", () => widget.last()), this.rate);
+    const steps = element("span", "rp-group", this.button(icon("first"), "first step", () => widget.first()), this.button(icon("back"), "step back", () => widget.goBy(-1)),
+      this.button(icon("forward"), "step forward", () => widget.goBy(1)), this.button(icon("last"), "last step", () => widget.last()));
     const jumps = element("span", "rp-group", element("span", "rp-small", "Jump to"), this.mark, element("span", "rp-small", "on"), this.node,
       this.button(icon("previous"), "previous of these", () => widget.previous()), this.button(icon("next"), "next of these", () => widget.next()));
     const link = this.button("link", "link: copy the address of this step", () => this.copyAddress());
@@ -99,7 +95,7 @@ class ReplayControls {
   }
 
   keys() {
-    const keys = [["← →", "one step"], ["Page ↑ ↓", "10 steps"], ["Shift Page", "100"], ["Home End", "ends"], ["Space", "play"], ["n p", "next, previous of the kind chosen"]];
+    const keys = [["← →", "one step"], ["Page ↑ ↓", "10 steps"], ["Shift Page", "100"], ["Home End", "ends"], ["n p", "next, previous of the kind chosen"]];
     if (this.widget.differsAt >= 0) keys.push(["d", "first difference"]);
     const list = keys.flatMap(([key, what]) => [element("kbd", "", key), ` ${what} `]);
     return element("details", "rp-keys", element("summary", "", "Keys"), ...list);
@@ -115,15 +111,6 @@ class ReplayControls {
   }
 
   wanted() { return { mark: this.mark.value, node: this.node.value }; }
-
-  speed() { return Number(this.rate.value); }
-
-  setPlaying(isPlaying) {
-    this.playButton.replaceChildren(icon(isPlaying ? "pause" : "play"));
-    this.playButton.title = isPlaying ? "pause" : "play";
-    this.playButton.setAttribute("aria-label", this.playButton.title);
-    this.voice.setAttribute("aria-live", isPlaying ? "off" : "polite");
-  }
 
   say(text) { this.said.textContent = this.voice.textContent = text; }
 

@@ -6,7 +6,7 @@ function keyMeaning(event) {
   const page = event.shiftKey ? 100 : 10;
   const known = {
     ArrowLeft: -1, ArrowDown: -1, ArrowRight: 1, ArrowUp: 1, PageUp: page, PageDown: -page, Home: "first", End: "last",
-    " ": "play", n: "next", p: "previous", d: "difference",
+    n: "next", p: "previous", d: "difference",
   };
   return known[event.key] ?? null;
 }
@@ -15,9 +15,9 @@ function listenToKeys(widget) {
   widget.root.addEventListener("keydown", event => {
     const on = event.target, meaning = keyMeaning(event);
     if (meaning === null || on.matches("select, input:not([type=range]), textarea, a")) return;
-    // Where a box scrolls or a button waits, the keys that scroll and press keep their own meaning.
-    const isBox = on.matches(".rp-now, .rp-messages, .rp-code, .rp-wide"), isVertical = /^(Arrow(Up|Down)|Page|Home|End| )/.test(event.key);
-    if ((isBox && isVertical) || (event.key === " " && on.matches("button, summary"))) return;
+    // Where a box scrolls, the keys that scroll keep their own meaning.
+    const isBox = on.matches(".rp-now, .rp-messages, .rp-code, .rp-wide"), isVertical = /^(Arrow(Up|Down)|Page|Home|End)/.test(event.key);
+    if (isBox && isVertical) return;
     event.preventDefault();
     if (typeof meaning === "number") widget.goBy(meaning);
     else widget[meaning]();

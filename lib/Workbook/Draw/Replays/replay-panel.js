@@ -129,7 +129,7 @@ class ReplayPanel {
     this.shownSource = look;
     const name = source ? source.file.lastIndexOf("/") + 1 : 0;
     this.codePlace.replaceChildren(...(source
-      ? [element("b", "", `${source.file.slice(name)}:${source.line}`), " ", element("small", "", source.file.slice(0, name))]
+      ? [element("b", "", source.file.slice(name) + (source.line ? `:${source.line}` : "")), " ", element("small", "", source.file.slice(0, name))]
       : [element("span", "rp-none", "no source is known for this step")]));
     const lines = source?.excerpt ? source.excerpt.split("\n") : [];
     this.code.hidden = lines.length === 0;

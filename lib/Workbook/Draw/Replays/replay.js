@@ -49,16 +49,15 @@ class ReplayWidget {
   }
 
   // What a reader does, as opposed to what an address asks for, is written into the address.
+  // A stage that shows this replay as its close-up follows the time instead.
   move(position) {
     if (Math.max(0, Math.min(this.count - 1, position)) === this.position) return;
     this.go(position);
-    writeAddress(this);
+    if (this.onMove) this.onMove(this.runs[0].times[this.steps[0][this.position]]);
+    else writeAddress(this);
   }
 
-  goBy(steps) {
-    this.pause();
-    this.move(this.position + steps);
-  }
+  goBy(steps) { this.move(this.position + steps); }
 
   first() { this.goBy(-this.count); }
 
@@ -85,29 +84,6 @@ class ReplayWidget {
       return (mark === "" || run.marks.get(mark)?.[step]) && (node === "" || run.nodes[run.place(step)] === node);
     });
   }
-
-  play() { return this.playing ? this.pause() : this.playOn(); }
-
-  playOn() {
-    if (this.position === this.count - 1) this.go(0);
-    this.controls.setPlaying(true);
-    const tick = () => {
-      this.move(this.position + 1);
-      const isEnd = this.position === this.count - 1 || this.position === this.differsAt || this.breaksHere();
-      if (isEnd) this.pause();
-      else this.playing = setTimeout(tick, 1000 / this.controls.speed());
-    };
-    this.playing = setTimeout(tick, 1000 / this.controls.speed());
-  }
-
-  pause() {
-    if (!this.playing) return;
-    clearTimeout(this.playing);
-    this.playing = 0;
-    this.controls.setPlaying(false);
-  }
-
-  breaksHere() { return this.runs.some((run, side) => run.marks.get("property broken")?.[this.steps[side][this.position]]); }
 
   fit() {
     const space = this.panels[0].root.clientWidth;

@@ -42,7 +42,8 @@ internal sealed record StageJson(string Text)
         json.Append('"');
         foreach (var letter in text)
         {
-            if (letter is < ' ' or '"' or '\\' or '<') json.Append(CultureInfo.InvariantCulture, $"\\u{(int)letter:x4}");
+            if (letter is < ' ' or '"' or '\\' or '<')
+                json.Append(CultureInfo.InvariantCulture, $"\\u{(int)letter:x4}");
             else json.Append(letter);
         }
 

@@ -34,10 +34,11 @@ class Controls {
       ...stage.data.rules.map(([name]) => tag("option", { value: name }, `Without ${name}`)));
     this.harm = tag("p", { class: "sg-small sg-harm" });
     this.moves = tag("div", { class: "sg-moves", role: "group", "aria-label": "Cables and messages" });
-    this.shared = tag("div", { class: "sg-shared" });
+    this.drawer = tag("div", { class: "sg-drawer" });
     this.more = tag("div", { class: "sg-more", hidden: "" }, tag("div", { class: "sg-tools" },
       button("Another seed", () => stage.begin({ ...stage.script, seed: `${BigInt(stage.script.seed) + 1n}`, moves: [] })),
-      button("Share this run", () => this.share())), this.shared, this.moves);
+      button("Share this run", () => this.share()),
+      button("Close-up", () => this.showCloseUp())), this.drawer, this.moves);
     const more = button("More", () => {
       more.ariaExpanded = !this.more.toggleAttribute("hidden");
       if (!this.more.hidden) stage.play(false);
@@ -54,6 +55,8 @@ class Controls {
   // The tape or the script has changed.
   load() {
     const { tape, script, data } = this.stage, off = data.rules.find(([name]) => name === script.without);
+    if (script !== this.script) this.drawer.replaceChildren();
+    this.script = script;
     this.slider.max = tape.length;
     this.rules.value = script.without;
     setText(this.harm, off ? `${off[0]} is off. Now this can happen: ${off[1]}.` : "");
@@ -79,14 +82,32 @@ class Controls {
     return [...flights.flatMap(stage.movesFor, stage), ...[...stage.picture.cables.values()].map(({ move }) => move())];
   }
 
+  // The run so far as a replay. The picture follows its steps.
+  async showCloseUp() {
+    const { stage, drawer } = this, waiting = tag("p", {}, "The run is being repeated, event by event…");
+    stage.play(false);
+    drawer.replaceChildren(waiting);
+    try {
+      const question = stage.question(stage.script, Math.floor(stage.now));
+      const [html, start] = JSON.parse(await stage.page.ask("close-up", question, () => {}));
+      if (!waiting.isConnected) return;
+      drawer.replaceChildren(document.createRange().createContextualFragment(html));
+      const { replay } = drawer.querySelector(".wb-replay");
+      replay.go(replay.count - 1);
+      replay.onMove = time => stage.seek(Math.max(0, time - start));
+    } catch (error) {
+      setText(waiting, `The close-up could not be made. ${error.message}`);
+    }
+  }
+
   share() {
     const { stage } = this, text = writeScript(stage.scriptUntil(stage.now), stage.now);
     const link = `${location.href.split("#")[0]}${stage.address}${encodeURIComponent(text)}`;
     const field = (name, value) =>
       tag("label", {}, name, tag("input", { readonly: "", value, onfocus: ({ target }) => target.select() }));
-    this.shared.replaceChildren(
+    this.drawer.replaceChildren(
       field("A link to this run", link),
       field("The same run in a cell", `new ${stage.data.type} { Script = "${text}" }`));
-    this.shared.querySelector("input").focus();
+    this.drawer.querySelector("input").focus();
   }
 }

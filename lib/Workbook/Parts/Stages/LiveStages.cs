@@ -1,4 +1,6 @@
 using System.Globalization;
+using Workbook.Draw;
+using Workbook.Sim;
 
 namespace Workbook.Parts;
 
@@ -34,6 +36,34 @@ internal sealed class LiveStages
         for (var step = 0; step < QuarterSeconds && recording.Flights.Count < enough; step++)
             run.PlayTo(run.Now + run.Stage.Pace / 4);
         return recording.TakeReel().Text;
+    }
+
+    /// <summary>
+    /// The run up to a time as a replay, event by event. If a rule is off, the same moves with the
+    /// rule on stand beside it. The JSON holds the markup, and the stage's start in the replay.
+    /// </summary>
+    /// <inheritdoc cref="Reel"/>
+    public static string CloseUp(string question)
+    {
+        var (stage, until, text) = Read(question);
+        var script = StageScript.Read(text);
+        var (replay, start) = Replayed(stage, script, until);
+        IDisplay shown = script.Without == "" ? replay : Replay.Beside(
+            replay.Title,
+            ($"without {script.Without}", replay),
+            ("all rules on", Replayed(stage, script with { Without = "" }, until).Replay));
+        return StageJson.Of((shown.ToMimeBundle().Html, start)).Text;
+    }
+
+    /// <summary>A cluster that records no fields of its own is shown by its looks.</summary>
+    private static (Replay Replay, TimeSpan Start) Replayed(Type stage, StageScript script, TimeSpan until)
+    {
+        var run = new StageRun(stage, script, script.Seed);
+        var shown = run.Stage.Machines.Select(machine => machine.Id).ToList();
+        var recorder = run.Stage.Booted.Recorder ?? new ReplayRecorder(
+            run.Stage.Run, process => shown.Contains(process.Self) ? run.Stage.Look(process).ToFields() : []);
+        run.PlayTo(until);
+        return (recorder.ToReplay("Close-up"), -run.OnClock(Instant.Start));
     }
 
     private static (Type Stage, TimeSpan Time, string Script) Read(string question) =>

@@ -1,3 +1,4 @@
+using Workbook.Draw;
 using Workbook.Sim;
 
 namespace Workbook.Parts;
@@ -25,6 +26,9 @@ public enum Emphasis
 public readonly record struct Chip(string Text, int? Hue = null, bool IsTentative = false)
 {
     public static implicit operator Chip(string text) => new(text);
+
+    /// <summary>The text; in parentheses when it is tentative.</summary>
+    public override string ToString() => IsTentative ? $"({Text})" : Text;
 }
 
 /// <summary>The state that a stage shows beside a machine.</summary>
@@ -48,7 +52,9 @@ public sealed record MachineLook(string Status, Emphasis Emphasis = Emphasis.Non
         return row.Length == 0 ? this : this with { Rows = [.. Rows, (name, row)] };
     }
 
-    /// <summary>The same in one line; tentative chips are in parentheses.</summary>
-    public override string ToString() => Status + string.Concat(Rows.Select(row =>
-        $"; {row.Name} {string.Concat(row.Chips.Select(chip => chip.IsTentative ? $"({chip.Text})" : $"[{chip.Text}]"))}"));
+    /// <summary>The same as fields of a replay.</summary>
+    internal IEnumerable<(string Field, ReplayView View)> ToFields() =>
+        Rows.Select(row => (row.Name, ReplayView.List(row.Chips.Select(chip => $"{chip}")))).Prepend(("state", Status));
+
+    public override string ToString() => string.Join("; ", ToFields().Select(field => $"{field.Field} {field.View}"));
 }

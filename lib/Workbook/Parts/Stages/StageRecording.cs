@@ -23,13 +23,7 @@ internal sealed class StageRecording
     public StageRecording(StageRun run, TimeSpan since = default)
     {
         (Run, _from) = (run, since);
-        Machines =
-        [
-            .. from zone in Stage.Layout.Split('/', '|')
-               from name in zone.Split(':')[^1].Split(' ', StringSplitOptions.RemoveEmptyEntries)
-               where name != "."
-               select Simulation[name],
-        ];
+        Machines = [.. Stage.Machines];
         _read = Simulation.Trace.Total;
         foreach (var delivery in Simulation.UnderWay()) Launch(delivery);
         Simulation.Network.Sending += Launch;
@@ -49,7 +43,9 @@ internal sealed class StageRecording
 
     private Simulation Simulation => Stage.Run;
 
-    /// <summary>The player with this recording, and the run in words where no script runs.</summary>
+    /// <summary>
+    /// The player with this recording, and the run in words where no script runs.
+    /// </summary>
     public MimeBundle ToMimeBundle()
     {
         var lines = Run.Lines.Select(line => $"{Words.Time(line.At)}: {line.Text}");
@@ -68,8 +64,8 @@ internal sealed class StageRecording
         ("hues", Enumerable.Range(0, Palette.Count).Select(Palette.Colour)),
         ("buttons", Simulation.Operations.Select(button => (button.Client.Name, button.Name))),
         ("rules", Stage.Switches),
-        ("challenges", Run.Challenges.Select(
-            challenge => (challenge.Goal, challenge.Hint, challenge.Lesson, Json(StageScript.Read(challenge.Solution))))),
+        ("challenges", Run.Challenges.Select(challenge =>
+            (challenge.Goal, challenge.Hint, challenge.Lesson, Json(StageScript.Read(challenge.Solution))))),
         ("script", Json(Run.Script)),
         ("reel", TakeReel())).Text;
 
@@ -114,7 +110,8 @@ internal sealed class StageRecording
 
     private void Launch(Delivery delivery)
     {
-        if (delivery.From == delivery.To || !Machines.Contains(delivery.From) || !Machines.Contains(delivery.To)) return;
+        if (delivery.From == delivery.To || !Machines.Contains(delivery.From) || !Machines.Contains(delivery.To))
+            return;
         if (Stage.Label(delivery.Message) is not { } label) return;
         _flights.Add(new StageFlight(delivery, label, Simulation.Now));
         _underWay.Add(_flights[^1]);
@@ -146,7 +143,9 @@ internal sealed class StageRecording
         if (Run.Now < _from) _flights.Remove(landed);
     }
 
-    /// <summary>Each machine has four tracks: its look, countdown, requests and cut cables.</summary>
+    /// <summary>
+    /// Each machine has four tracks: its look, countdown, requests and cut cables.
+    /// </summary>
     private void Look(int place, bool withCables)
     {
         var machine = Machines[place];
@@ -154,9 +153,10 @@ internal sealed class StageRecording
         Note(0, look is null ? null : (look.Status, (int)look.Emphasis, look.Hue, look.Rows.Select(
             row => (row.Name, row.Chips.Select(chip => (chip.Text, chip.Hue ?? -1, chip.IsTentative))))));
         Note(1, look?.Countdown is var (since, length) ? (Run.OnClock(since), length) : null);
+        var last = Run.Answered.GetValueOrDefault(machine.Id);
         Note(2, (
             Run.Open.Where(open => open.Operation.Client == machine.Id).Select(open => open.Operation.Name),
-            Run.Answered.GetValueOrDefault(machine.Id) is { Answer: [_, ..] } last ? $"{last.Operation.Name}: {last.Answer}" : ""));
+            last is { Answer: [_, ..] } ? $"{last.Operation.Name}: {last.Answer}" : ""));
         if (withCables)
             Note(3, Machines.Select(other => other != machine && !Simulation.Network.Connects(machine.Id, other.Id)));
 

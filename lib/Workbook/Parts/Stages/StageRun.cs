@@ -98,7 +98,9 @@ internal sealed class StageRun
         }
     }
 
-    /// <summary>The run as a scene. Shrinking takes moves away, and leaves messages alone.</summary>
+    /// <summary>
+    /// The run as a scene. Shrinking takes moves away, and leaves messages alone.
+    /// </summary>
     public SceneRun ToScene() => Stage.Booted.Verdict() with
     {
         Violation = Stage.Broken?.Sentence,
@@ -149,11 +151,13 @@ internal sealed class StageRun
     {
         CrashFault crash => $"{crash.Node} crashes and loses its memory. Nobody is told.",
         RestartFault restart => $"{restart.Node} boots again. It knows only what is on its disk.",
-        CableFault { Other: null, IsCut: true } cable => $"{cable.Node} is cut off. It keeps running, but hears nobody.",
+        CableFault { Other: null, IsCut: true } cable =>
+            $"{cable.Node} is cut off. It keeps running, but hears nobody.",
         CableFault { Other: null } cable => $"{cable.Node} is connected again.",
         CableFault cable => $"The cable between {cable.Node} and {cable.Other} is {(cable.IsCut ? "cut" : "mended")}.",
         LostMessageFault lost => $"A message from {lost.From} to {lost.To} is lost. Neither of them is told.",
-        HeldMessageFault held => $"A message from {held.From} to {held.To} {(held.IsHeld ? "is held back" : "travels on")}.",
+        HeldMessageFault held =>
+            $"A message from {held.From} to {held.To} {(held.IsHeld ? "is held back" : "travels on")}.",
         _ => null,
     };
 
@@ -169,7 +173,8 @@ internal sealed class StageRun
             _ => [],
         };
         foreach (var machine in machines) Demand(machine.Name, Run.Nodes.Select(node => node.Id.Name), "machine");
-        if (move is PlannedOperation) Demand(FaultText.Words(move), Run.Operations.Select(known => $"{known}"), "button");
+        if (move is PlannedOperation)
+            Demand(FaultText.Words(move), Run.Operations.Select(known => $"{known}"), "button");
         return move;
     }
 

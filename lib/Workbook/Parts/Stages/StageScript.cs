@@ -19,7 +19,8 @@ internal sealed record StageScript(ulong Seed, TimeSpan? Until, string Without, 
     public static StageScript Read(string text)
     {
         var (schedule, without, moves) = (Schedule.Times(1), "", new List<StageMove>());
-        foreach (var part in text.Split([';', '\n'], StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries))
+        var parts = text.Split([';', '\n'], StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
+        foreach (var part in parts)
         {
             var halves = part.Split(" — ", 2);
             if (part.Split(' ') is ["seed", _] or ["seed", _, "until", _]) schedule = Schedule.Parse(part);

@@ -75,6 +75,13 @@ public abstract class SystemStage : IDisplay
 
     internal ICluster Booted { get; set; } = null!;
 
+    /// <summary>The machines that are shown, in the order of the layout.</summary>
+    internal IEnumerable<Node> Machines =>
+        from zone in Layout.Split('/', '|')
+        from name in zone.Split(':')[^1].Split(' ', StringSplitOptions.RemoveEmptyEntries)
+        where name != "."
+        select Run[name];
+
     /// <summary>Plays the script as a scene, which can be drawn, explored and shrunk.</summary>
     /// <param name="schedule">Another schedule than the script's own.</param>
     /// <exception cref="FormatException">The script does not fit this stage.</exception>
