@@ -85,7 +85,7 @@ internal sealed class SiteWriter(
         if (lecture.KeepsPage) return await KeepPageAsync(lecture);
         if (lecture.Content is null) return await WriteBrokenPageAsync(site, lecture);
         var content = lecture.Key is null ? null
-            : $"page {lecture.Key} {KeyOf(site)} {texts.Glossary?.Version} {string.Join(' ', site.Runner)} {site.WhyNoRunner}";
+            : $"page {lecture.Key} {KeyOf(site)} {texts.Glossary?.Version} {site.WhyNoRunner}";
         return await WriteAsync(lecture.Card.Name + ".html", content, async () =>
         {
             var (notebook, run) = lecture.Content();
@@ -130,6 +130,7 @@ internal sealed class SiteWriter(
         JsonSerializer.Serialize(
             site.Lectures.Select(card => new[] { card.Name, card.Title, card.Steps.ToString() })
                 .ToArray(), CacheJson.Default.StringArrayArray)
+        + string.Join(' ', site.Runner)
         + string.Join(' ', site.Course.Select(page => page.Name)
             .Concat(site.Threads.Select(thread => $"{thread.Name} {string.Join(' ', thread.Lectures)}")))
         + site.AssetVersion

@@ -31,7 +31,7 @@ public sealed class EditorBrowserTests(SiteInBrowser site) : IDisposable
             new LogGrid("C", LogRow.Of("s1", "3", 10)),
             new TreeDiagram("D", [new("a", 0, 0)]),
             Pictures.Election(),
-            Workbook.Raft.RaftFilm.CrashTheLeader(),
+            new Workbook.Raft.ElectionStage(),
         ];
         var page = Page(body, MimeBundle.Below(drawings).Html);
 
@@ -41,7 +41,7 @@ public sealed class EditorBrowserTests(SiteInBrowser site) : IDisposable
         Assert.Equal(
             drawings.Select(_ => isDark ? "rgb(22, 24, 29)" : "rgb(255, 255, 255)"),
             await open.Page.EvaluateAsync<string[]>("""
-                [...document.querySelectorAll('rect[class$=-paper], .wb-replay, .wb-film')]
+                [...document.querySelectorAll('rect[class$=-paper], .wb-replay, .wb-stage')]
                   .map(paper => getComputedStyle(paper)[paper.matches('rect') ? 'fill' : 'backgroundColor'])
                 """));
     }

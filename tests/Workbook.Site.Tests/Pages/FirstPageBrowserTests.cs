@@ -2,38 +2,37 @@ using Xunit;
 
 namespace Workbook.Site.Tests.Pages;
 
-/// <summary>The first page: its film, its map. And a word that explains itself.</summary>
+/// <summary>The first page: its stage, its map. And a word that explains itself.</summary>
 public sealed class FirstPageBrowserTests(SiteInBrowser site)
 {
     [Fact]
-    public async Task The_film_waits_for_the_reader_and_goes_on_when_the_button_is_pressed()
+    public async Task Without_dotnet_the_recording_waits_at_its_cue_and_says_what_it_cannot_do()
     {
         await using var open = await site.OpenAsync("index.html");
-        await Seek(open, 400);
-        Assert.True(await open.Page.IsDisabledAsync(".fm-cue"));
 
-        // However long it plays, it does not go past what the reader has to do.
-        await Seek(open, 1_000_000);
-        Assert.Equal("Crash the leader", await open.Page.TextContentAsync(".fm-cue"));
-        Assert.Equal(0, await open.Page.Locator(".fm-down").CountAsync());
-        await open.Page.ClickAsync(".fm-cue");
-        await open.Page.WaitForSelectorAsync(".fm-down");
+        // However long it plays, it does not go past the reader's move.
+        await open.Page.EvaluateAsync("document.querySelector('.wb-stage').stage.advance(Infinity)");
+        Assert.Equal("Crash s3", await open.Page.TextContentAsync(".sg-offers"));
+        await open.Page.ClickAsync("[data-move='crash s1']");
+        Assert.Contains("not in this recording", await open.Page.TextContentAsync(".sg-sentence"));
+        Assert.Equal(0, await open.Page.Locator("[data-emphasis=down]").CountAsync());
+        await open.Page.ClickAsync("[data-emphasis=leader] .sg-disc");
 
-        Assert.Contains("is down", await open.Page.TextContentAsync(".fm-line"));
+        Assert.Equal("s3", await open.Page.TextContentAsync("[data-emphasis=down] .sg-disc"));
         Assert.Empty(open.Complaints);
         Assert.Empty(open.RequestsElsewhere);
     }
 
     [Fact]
-    public async Task Who_wants_no_motion_starts_the_film()
+    public async Task With_reduced_motion_the_stage_waits_for_play()
     {
         await using var open = await site.OpenAsync("00-start.html");
         await open.Page.EmulateMediaAsync(new() { ReducedMotion = Microsoft.Playwright.ReducedMotion.Reduce });
         await open.Page.ReloadAsync();
-        Assert.Equal("Play", await open.Page.TextContentAsync(".fm-hold"));
-        await open.Page.ClickAsync(".fm-hold");
+        Assert.Equal("Play", await open.Page.TextContentAsync(".sg-play"));
+        await open.Page.ClickAsync(".sg-play");
 
-        await open.Page.WaitForFunctionAsync("document.querySelector('.wb-film').film.now > 100");
+        await open.Page.WaitForFunctionAsync("document.querySelector('.wb-stage').stage.now > 100");
     }
 
     [Theory]
@@ -89,8 +88,4 @@ public sealed class FirstPageBrowserTests(SiteInBrowser site)
             await open.Page.Locator(".run-bar:visible, .copy:visible, .sidebar:visible, .modebar-container:visible")
                 .CountAsync());
     }
-
-    private static Task Seek(OpenPage open, int milliseconds) =>
-        open.Page.EvaluateAsync(
-            $"() => {{ const film = document.querySelector('.wb-film').film; for (let t = 0; t < {milliseconds}; t += 100) film.step(100); }}");
 }

@@ -52,10 +52,10 @@ internal static class Pictures
             Enumerable.Range(1, 20).Select(round => ($"{round}", new Figure("load").Line([0, 1], [0, round]))))),
     ];
 
-    /// <summary>The film that the site's first page shows.</summary>
+    /// <summary>The stage that the site's first page shows.</summary>
     public static (Cell, CellRun?) FirstPage()
     {
-        var (cell, run) = Shown("film", Workbook.Raft.RaftFilm.CrashTheLeader());
+        var (cell, run) = Shown("stage", new Workbook.Raft.ElectionStage());
         return (cell with { Tags = ["first-page"] }, run);
     }
 

@@ -26,12 +26,6 @@ public sealed partial class RenderedSiteTests
     [GeneratedRegex(@"\(notebooks/([^)]+)\.ipynb\)")]
     private static partial Regex Notebooks();
 
-    [GeneratedRegex(@"\b(down|crashed)\b")]
-    private static partial Regex SaysCrash();
-
-    [GeneratedRegex("crash", RegexOptions.IgnoreCase)]
-    private static partial Regex CrashWord();
-
     [GeneratedRegex(@"`chromium (?<options>--headless[^`]*) --print-to-pdf=\S+ site/(?<page>\S+)`")]
     private static partial Regex PrintCommand();
 
@@ -44,7 +38,7 @@ public sealed partial class RenderedSiteTests
     {
         await using var open = await VisitAsync("index.html");
 
-        await CrashALeaderAsync(open.Page.Locator("main"));
+        await CrashALeaderAsync(open);
 
         Assert.Empty(open.Complaints);
         Assert.Empty(open.RequestsElsewhere);
@@ -54,15 +48,12 @@ public sealed partial class RenderedSiteTests
     [Fact]
     public async Task A_reader_runs_another_election_and_crashes_that_leader_too()
     {
-        await using var open = await VisitAsync("00-start.html");
-        Assert.SkipUnless(Directory.Exists(Path.Combine(Rendered, "assets", "run")),
-            "The site has nothing that runs cells: `render` says why.");
-        var cell = open.Page.Locator("section.cell")
-            .Filter(new() { Has = open.Page.GetByRole(AriaRole.Button, new() { NameRegex = CrashWord() }) }).First;
+        await using var open = await VisitLiveAsync("00-start.html");
 
-        await cell.GetByTitle(new Regex("^Run this cell with seed")).First.ClickAsync();
-        await Assertions.Expect(cell).ToContainTextAsync("Ran in", new() { Timeout = Patience });
-        await CrashALeaderAsync(cell);
+        await PressAsync(open, "More");
+        await PressAsync(open, "Another seed");
+        await open.Page.WaitForFunctionAsync($"{TheStage}.script.seed === '5'", null, new() { Timeout = Patience });
+        await CrashALeaderAsync(open);
 
         Assert.Empty(open.Complaints);
         Assert.Empty(open.RequestsElsewhere);
@@ -144,7 +135,7 @@ public sealed partial class RenderedSiteTests
         foreach (var word in new[]
         {
             open.Page.Locator("main a[href^='glossary.html#']"),
-            open.Page.Locator("main code a"),
+            open.Page.Locator("main code a:visible"),
         })
         {
             await word.First.HoverAsync();
@@ -206,18 +197,13 @@ public sealed partial class RenderedSiteTests
         Assert.InRange(PrintedPage().Count(File.ReadAllText(file, System.Text.Encoding.Latin1)), 10, 100);
     }
 
-    /// <summary>
-    /// Presses what says that it crashes a leader, whatever shows it, and waits until the page says
-    /// that somebody is down.
-    /// </summary>
-    private static async Task CrashALeaderAsync(ILocator place)
+    /// <summary>Waits for a leader, clicks it, and waits until another server leads.</summary>
+    private static async Task CrashALeaderAsync(OpenPage open)
     {
-        await Assertions.Expect(place).Not.ToContainTextAsync(SaysCrash());
-        var button = place.GetByRole(AriaRole.Button, new() { NameRegex = CrashWord() }).First;
-        // A click that has to wait scrolls up and down, and what is out of sight stands still.
-        await Assertions.Expect(button).ToBeEnabledAsync(new() { Timeout = Patience });
-        await button.ClickAsync();
-        await Assertions.Expect(place).ToContainTextAsync(SaysCrash(), new() { Timeout = Patience });
+        var leader = open.Page.Locator("[data-emphasis=leader] .sg-disc");
+        await leader.ClickAsync(new() { Timeout = Patience });
+        await open.Page.Locator("[data-emphasis=down]").WaitForAsync(new() { Timeout = Patience });
+        await leader.WaitForAsync(new() { Timeout = Patience });
     }
 
     /// <summary>Opens a page as its reader finds it.</summary>

@@ -34,6 +34,25 @@ public sealed class NetworkFaultTests
         Assert.Equal([(1, 20), (4, 50), (5, 60), (2, 120), (3, 130)], run.Process<Counter>("b").Heard);
     }
 
+    [Theory, InlineData(false), InlineData(true)]
+    public void A_held_message_is_overtaken_unless_the_network_keeps_order(bool inOrder)
+    {
+        var run = Run();
+        run.Network.Options = run.Network.Options with { InOrder = inOrder };
+        var hold = new HeldMessageFault(34.Milliseconds(), "a", "b", 3);
+        run.Plan([hold, hold with { At = 100.Milliseconds(), IsHeld = false }]).RunFor(1.Seconds());
+        (int, int)[] rest = inOrder ? [(3, 106), (4, 110), (5, 110)] : [(4, 50), (5, 60), (3, 106)];
+        Assert.Equal([(1, 20), (2, 30), .. rest], run.Process<Counter>("b").Heard);
+    }
+
+    [Fact]
+    public void A_cut_cable_carries_nothing_until_it_is_mended_from_either_end()
+    {
+        var run = Run();
+        run.Plan([FaultText.Read("15ms isolate b"), FaultText.Read("35ms mend b a")]).RunFor(1.Seconds());
+        Assert.Equal([1, 4, 5], run.Process<Counter>("b").Heard.Select(heard => heard.Value));
+    }
+
     /// <summary>Five messages, one every 10 ms, each 10 ms under way.</summary>
     private static Simulation Run()
     {

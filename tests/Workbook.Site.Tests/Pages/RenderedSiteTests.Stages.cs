@@ -1,0 +1,122 @@
+using System.Text.RegularExpressions;
+using Microsoft.Playwright;
+using Xunit;
+
+namespace Workbook.Site.Tests.Pages;
+
+/// <summary>The stages of the rendered course, with the real systems running in the page.</summary>
+public sealed partial class RenderedSiteTests
+{
+    private const string TheStage = "document.querySelector('.wb-stage').stage";
+
+    private static IEnumerable<string> Lectures => Directory.EnumerateFiles(Rendered, "*.ipynb")
+        .Select(file => Path.GetFileNameWithoutExtension(file) + ".html")
+        .Where(name => !name.StartsWith("lab-", StringComparison.Ordinal) || name.Contains("sharded"));
+
+    [GeneratedRegex("""<div class="wb-stage".*?<script type="application/json">(.*?)</script>""",
+        RegexOptions.Singleline)]
+    private static partial Regex StageData();
+
+    [Fact]
+    public void Every_lecture_opens_with_its_stage() => Assert.All(Lectures, name =>
+    {
+        var article = File.ReadAllText(Path.Combine(Rendered, name)).Split("<article>")[1];
+        Assert.Matches(StageData(), article);
+        Assert.DoesNotMatch("<h2|The problem|<div class=\"input\">", article[..StageData().Match(article).Index]);
+    });
+
+    /// <summary>One page asks for all stages, so that .NET starts only once.</summary>
+    [Fact]
+    public async Task Every_challenge_of_every_lecture_can_be_met_in_the_browser()
+    {
+        await using var open = await VisitLiveAsync("index.html");
+        var stages = Lectures.Select(name => StageData().Match(File.ReadAllText(Path.Combine(Rendered, name))))
+            .Select(found => found.Groups[1].Value).Distinct();
+
+        Assert.Empty(await open.Page.EvaluateAsync<string[]>($$"""
+            async stages => {
+              const unmet = [];
+              for (const data of stages.map(text => JSON.parse(text))) {
+                for (const [place, [goal, , , solution]] of data.challenges.entries()) {
+                  const isMet = reel => reel.met.some(([, met]) => met === place);
+                  let reel = { end: solution.moves.at(-1)[0] - 1, met: [] };
+                  for (let more = 0; more < 20 && !reel.isOver && !isMet(reel); more++) {
+                    const question = {{TheStage}}.question.call({ data }, solution, reel.end + 1);
+                    reel = JSON.parse(await workbookPage.ask('reel', question, () => {}));
+                  }
+                  if (!isMet(reel)) unmet.push(`${data.type}: ${goal} ${reel.broken}`);
+                }
+              }
+              return unmet;
+            }
+            """, stages.ToArray()));
+    }
+
+    [Fact]
+    public async Task On_a_phone_a_newcomer_gets_two_leaders_into_one_term_and_learns_what_prevents_it()
+    {
+        await using var open = await VisitLiveAsync("05-raft.html", width: 390);
+        await PressAsync(open, "get two leaders into one term");
+        await SaysAsync(open, "Make your moves");
+        await open.Page.ClickAsync("[data-move='s2 time out']");
+        await open.Page.ClickAsync("[data-move='s4 time out']");
+        await PressAsync(open, "let time go on");
+        await SaysAsync(open, "because it has voted for");
+        await PressAsync(open, "Switch it off");
+        await SaysAsync(open, "both lead term 1");
+        await SaysAsync(open, "vote once per term");
+        Assert.Equal(2, await open.Page.Locator("[data-emphasis=leader]").CountAsync());
+
+        await PressAsync(open, "More");
+        await PressAsync(open, "Close-up");
+        await Assertions.Expect(open.Page.Locator(".wb-stage .rp-name"))
+            .ToHaveTextAsync(["without OneVotePerTerm", "all rules on"], new() { Timeout = Patience });
+        Assert.Empty(open.Complaints);
+        await open.Page.ReloadAsync();
+        await Assertions.Expect(open.Page.Locator(".sg-done")).ToHaveTextAsync("✓ get two leaders into one term");
+    }
+
+    [Fact]
+    public async Task A_run_made_by_keyboard_is_shared_by_a_link_that_waits_for_a_click()
+    {
+        await using var open = await VisitLiveAsync("05-raft.html");
+        await open.Page.PressAsync(".wb-stage button:text-is('More')", "Enter");
+        await open.Page.PressAsync(".sg-time input", "Home");
+        await open.Page.Keyboard.PressAsync("ArrowRight");
+        await open.Page.PressAsync(".sg-moves button:has-text('Hold')", "Enter");
+        await SaysAsync(open, "is held back");
+        await open.Page.PressAsync(".sg-moves button:has-text('Cut the cable s1 – s2')", "Enter");
+        await SaysAsync(open, "is cut");
+        await PressAsync(open, "Share this run");
+        var link = await open.Page.GetByLabel("A link to this run").InputValueAsync();
+
+        await open.Page.GotoAsync(link);
+        await SaysAsync(open, "somebody has shared");
+        Assert.Equal(0, await open.Page.Locator(".sg-held, .sg-cut").CountAsync());
+        await PressAsync(open, "Play that run");
+        await Assertions.Expect(
+            open.Page.Locator(".sg-held, .sg-cut")).ToHaveCountAsync(2, new() { Timeout = Patience });
+
+        foreach (var junk in new[] { "%", "; 1ms crash <img src=x>", " — Send me your password." })
+        {
+            await open.Page.GotoAsync(link + junk);
+            await SaysAsync(open, "here is the published run");
+            await PressAsync(open, "Go on");
+        }
+
+        Assert.Empty(open.Complaints);
+    }
+
+    private async Task<OpenPage> VisitLiveAsync(string name, int width = 1280)
+    {
+        Assert.SkipUnless(Directory.Exists(Path.Combine(Rendered, "assets", "run")),
+            "The site has nothing that runs cells: `render` says why.");
+        return await site.OpenFileAsync(Path.Combine(Rendered, name), "", width, 900, ColorScheme.Light, scripts: true);
+    }
+
+    private static Task PressAsync(OpenPage open, string button) =>
+        open.Page.ClickAsync($".wb-stage button:has-text('{button}')", new() { Timeout = Patience });
+
+    private static Task SaysAsync(OpenPage open, string words) =>
+        Assertions.Expect(open.Page.Locator(".sg-words")).ToContainTextAsync(words, new() { Timeout = Patience });
+}

@@ -1,0 +1,90 @@
+using System.Text.Json.Nodes;
+using Workbook.Check;
+using Workbook.Parts;
+using Workbook.Raft;
+using Workbook.Sim;
+using Workbook.Tests.House;
+
+namespace Workbook.Tests.Systems;
+
+/// <summary>Every stage in the library. A new one is tested from its first day.</summary>
+public sealed class StageTests
+{
+    private static readonly Dictionary<string, Type> All = typeof(SystemStage).Assembly.GetExportedTypes()
+        .Where(type => !type.IsAbstract && type.IsSubclassOf(typeof(SystemStage)))
+        .ToDictionary(type => type.Name);
+
+    public static TheoryData<string> Stages => [.. All.Keys];
+
+    [Fact]
+    public void Every_system_with_a_cluster_has_a_stage() =>
+        Assert.Empty(typeof(ICluster).Assembly.GetExportedTypes()
+            .Where(type => !type.IsAbstract && type.IsAssignableTo(typeof(ICluster)))
+            .Select(Folder).Except(All.Values.Select(Folder)));
+
+    [Theory, MemberData(nameof(Stages))]
+    public void The_opening_moves_explains_and_is_small(string stage) =>
+        Complaints.None(StageRules.OfOpening(All[stage]));
+
+    [Theory, MemberData(nameof(Stages))]
+    public void Each_challenge_can_be_met_unless_its_rule_is_on(string stage) =>
+        Complaints.None(StageRules.OfChallenges(All[stage]));
+
+    [Theory, MemberData(nameof(Stages))]
+    public void Random_clicks_break_nothing_while_the_rules_are_on(string stage) =>
+        Complaints.None(Enumerable.Range(1, Seeds.Count(12))
+            .SelectMany(seed => StageRules.OfRandomMoves(All[stage], (ulong)seed)));
+
+    /// <summary>A page splices reels, so a run must not depend on how it was cut.</summary>
+    [Theory, MemberData(nameof(Stages))]
+    public void A_run_that_is_continued_is_the_same_as_one_that_is_repeated(string stage)
+    {
+        var (script, live) = (StageRules.Opening(All[stage]).Run.Stage.Opening, new LiveStages());
+        var end = (long)JsonNode.Parse(live.Reel($"{All[stage]}\n0\n{script}"))!["end"]!;
+        var question = $"{All[stage]}\n{end + 1}\n{script}";
+
+        var (continued, repeated) = (JsonNode.Parse(live.Reel(question))!, JsonNode.Parse(live.Reel(question))!);
+
+        Assert.All(["end", "lines", "flights"], part => Assert.Equal($"{continued[part]}", $"{repeated[part]}"));
+        Assert.Contains("wb-replay", LiveStages.CloseUp(question));
+    }
+
+    [Fact]
+    public void A_readers_run_is_shrunk_to_the_moves_that_matter()
+    {
+        var mine = new ElectionStage
+        {
+            Script = "seed 4; without OneVotePerTerm; 1ms s1 time out; 2ms crash s5; 3ms s3 time out",
+        };
+
+        var smallest = Shrink.Run(mine.Play());
+
+        Assert.Equal("Election Safety", smallest.Property);
+        Assert.Equal(["s1 time out", "s3 time out"], smallest.Faults.Select(FaultText.Words));
+        Assert.Equal(5, Explore.Seeds(5, mine.Play).Violations.Count);
+        Assert.Contains("<svg", smallest.SpaceTime().ToMimeBundle().Html);
+    }
+
+    [Theory]
+    [InlineData("crash s1", "is not a move")]
+    [InlineData("-1ms crash s1", "is not a move")]
+    [InlineData("99999999999999999ms crash s1", "is not a move")]
+    [InlineData("1ms lose message x from s1 to s2", "is not a move")]
+    [InlineData("seed 1 until forever", "too long")]
+    [InlineData("1ms cut s1 s9", "no machine “s9”")]
+    [InlineData("1ms s1 dance", "no button “s1 dance”")]
+    [InlineData("without Gravity", "no rule “Gravity”")]
+    public void A_wrong_script_gets_one_sentence(string script, string complaint) =>
+        Assert.Contains(
+            complaint, Assert.Throws<FormatException>(() => new ElectionStage { Script = script }.Play()).Message);
+
+    [Fact]
+    public void A_question_can_neither_name_another_class_nor_run_for_ever()
+    {
+        Assert.Throws<FormatException>(() => new LiveStages().Reel($"{typeof(RaftCluster)}\n0\nseed 1"));
+        Assert.Contains(
+            "\"isOver\":1", new LiveStages().Reel($"{typeof(ElectionStage)}\n{1000.Hours().Ticks}\nseed 1"));
+    }
+
+    private static string Folder(Type type) => type.Namespace!.Split('.')[1];
+}
