@@ -11,10 +11,16 @@ public interface ICluster
     /// <summary>The run, with what its clients can be asked to do.</summary>
     Simulation Run { get; }
 
+    /// <summary>Records the fields of its machines; null where the system names none.</summary>
+    ReplayRecorder? Recorder { get; }
+
     /// <summary>
     /// Plays a story, lets the faults end and everybody get an answer, and judges what clients saw.
     /// </summary>
     SceneRun PlayOut(Action<Simulation> story);
+
+    /// <summary>Judges what clients have seen so far, and lets no time pass.</summary>
+    SceneRun Verdict();
 }
 
 /// <summary>
@@ -37,6 +43,8 @@ public abstract class Cluster<TSelf>(Simulation run) : ICluster, IDisplay where 
     /// run is kept.
     /// </summary>
     protected internal ReplayRecorder? Recorder { get; protected set; }
+
+    ReplayRecorder? ICluster.Recorder => Recorder;
 
     private TSelf Self => (TSelf)this;
 
@@ -201,11 +209,12 @@ public abstract class Cluster<TSelf>(Simulation run) : ICluster, IDisplay where 
     /// Plays a story as a scene: a process that throws and a property that does not hold are
     /// violations. In the end it waits for what has to come true <em>eventually</em>.
     /// </summary>
-    public SceneRun Play(Action<TSelf> story) =>
-        Judged(SceneRun.Play(run, _ => story(Self))) with
-        {
-            Recorded = Recorder is { } recorder ? recorder.ToReplay : null,
-        };
+    public SceneRun Play(Action<TSelf> story) => Concluded(SceneRun.Play(run, _ => story(Self)));
+
+    SceneRun ICluster.Verdict() => Concluded(new SceneRun(null, run));
+
+    private SceneRun Concluded(SceneRun played) =>
+        Judged(played) with { Recorded = Recorder is { } recorder ? recorder.ToReplay : null };
 
     /// <summary>
     /// What is to be said of a story that was played, besides what the run itself has noticed.

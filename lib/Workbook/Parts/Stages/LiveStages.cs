@@ -1,0 +1,75 @@
+using System.Globalization;
+using Workbook.Draw;
+using Workbook.Sim;
+
+namespace Workbook.Parts;
+
+/// <summary>
+/// Answers the stages of a page, inside the reader's browser. There is no live protocol: a stage
+/// sends its whole script and a time, and gets the run from that time on. Neither a cell nor the
+/// compiler is involved, so a script can't run code.
+/// </summary>
+internal sealed class LiveStages
+{
+    /// <summary>A reel ends after about this many messages, so that it comes quickly.</summary>
+    private const int EnoughMessages = 40;
+    private const int QuarterSeconds = 16;
+
+    private (string Stage, string Script, StageRecording Recording)? _last;
+
+    /// <summary>The next reel of a run, as JSON.</summary>
+    /// <param name="question">Three lines: the stage's type, a time in ticks, a script.</param>
+    /// <exception cref="FormatException">The script does not fit the stage.</exception>
+    public string Reel(string question)
+    {
+        var (stage, from, script) = Read(question);
+        var goesOn = _last is { } last
+            && (last.Stage, last.Script, last.Recording.Run.Now.Ticks + 1) == (stage.Name, script, from.Ticks);
+        var recording = goesOn
+            ? _last!.Value.Recording
+            : new StageRecording(new StageRun(stage, StageScript.Read(script)), from);
+        _last = (stage.Name, script, recording);
+
+        var run = recording.Run;
+        run.PlayTo(from);
+        var enough = recording.Flights.Count + EnoughMessages;
+        for (var step = 0; step < QuarterSeconds && recording.Flights.Count < enough; step++)
+            run.PlayTo(run.Now + run.Stage.Pace / 4);
+        return recording.TakeReel().Text;
+    }
+
+    /// <summary>
+    /// The run up to a time as a replay, event by event. If a rule is off, the same moves with the
+    /// rule on stand beside it. The JSON holds the markup, and the stage's start in the replay.
+    /// </summary>
+    /// <inheritdoc cref="Reel"/>
+    public static string CloseUp(string question)
+    {
+        var (stage, until, text) = Read(question);
+        var script = StageScript.Read(text);
+        var (replay, start) = Replayed(stage, script, until);
+        IDisplay shown = script.Without == "" ? replay : Replay.Beside(
+            replay.Title,
+            ($"without {script.Without}", replay),
+            ("all rules on", Replayed(stage, script with { Without = "" }, until).Replay));
+        return StageJson.Of((shown.ToMimeBundle().Html, start)).Text;
+    }
+
+    /// <summary>A cluster that records no fields of its own is shown by its looks.</summary>
+    private static (Replay Replay, TimeSpan Start) Replayed(Type stage, StageScript script, TimeSpan until)
+    {
+        var run = new StageRun(stage, script, script.Seed);
+        var shown = run.Stage.Machines.Select(machine => machine.Id).ToList();
+        var recorder = run.Stage.Booted.Recorder ?? new ReplayRecorder(
+            run.Stage.Run, process => shown.Contains(process.Self) ? run.Stage.Look(process).ToFields() : []);
+        run.PlayTo(until);
+        return (recorder.ToReplay("Close-up"), -run.OnClock(Instant.Start));
+    }
+
+    private static (Type Stage, TimeSpan Time, string Script) Read(string question) =>
+        question.Split('\n', 3) is [var name, var ticks, var script]
+        && typeof(SystemStage).Assembly.GetType(name) is { IsAbstract: false } stage
+        && stage.IsSubclassOf(typeof(SystemStage))
+            ? (stage, new TimeSpan(long.Parse(ticks, CultureInfo.InvariantCulture)), script)
+            : throw new FormatException("The library has no such stage: load the page again.");
+}
