@@ -67,6 +67,8 @@ class Controls {
   draw({ small = "", sentence, offers = [], mood = "" }) {
     const { stage } = this;
     if (stage.root.dataset.mood !== mood) stage.root.dataset.mood = mood;
+    // In a verdict, the first line is the headline. Otherwise it has been read out before.
+    this.small.ariaLive = mood ? this.sentence.ariaLive : "off";
     setText(this.small, small);
     setText(this.sentence, sentence);
     showButtons(this.offers, offers, this.play);

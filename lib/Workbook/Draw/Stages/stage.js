@@ -4,7 +4,7 @@ const prefetchTime = 3000, restAfter = 12000;
 
 class Stage {
   goOn = ["Go on", () => this.play(true)];
-  again = ["Start over", () => this.startOver()];
+  again = ["Try again", () => this.startOver()];
   turn = 0;
 
   constructor(root, data) {
@@ -259,7 +259,7 @@ class Stage {
     if (this.notice) return this.notice;
     if (broken) {
       const promise = broken[1] && ` Broken promise: ${broken[1]}.`;
-      return { mood: "broken", small: sentence + promise, sentence: broken[0], offers: [this.again] };
+      return { mood: "broken", small: broken[0], sentence: sentence + promise, offers: [this.again] };
     }
     if (this.waitsForCue) return { small: sentence, sentence: this.cue[2], offers: [this.offer(this.cue[1])] };
     if (isAtEnd && tape.isOver) return { sentence: "This run has become too long to repeat.", offers: [this.again] };
