@@ -24,6 +24,12 @@ public sealed class ThroughputTests
         Assert.Equal(milliseconds.Milliseconds(), Cost.Update(scheme, replicas));
 
     [Fact]
+    public void A_single_client_waits_for_nobody() => Assert.Equal(
+        1 / Cost.Update(Scheme.Chain, replicas: 3).TotalSeconds,
+        Throughput.Measure(Scheme.Chain, replicas: 3, updates: 1, clients: 1).Rate,
+        tolerance: 0.01);
+
+    [Fact]
     public void A_query_takes_7_ms() => Assert.Equal(7.Milliseconds(), Cost.Query());
 
     /// <summary>

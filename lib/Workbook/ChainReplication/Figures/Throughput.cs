@@ -76,12 +76,13 @@ public static class Throughput
     /// </summary>
     public static IReadOnlyList<double> Updates { get; } = [0, 3, 6, 9, 12, 15, 18, 21, 30, 50];
 
-    /// <summary>25 clients for 300 s of virtual time.</summary>
+    /// <summary>Lets clients make requests for 300 s of virtual time.</summary>
     /// <param name="scheme">How the replicas work together.</param>
     /// <param name="replicas">How many, 1 or more.</param>
     /// <param name="updates">The share of updates among the requests, 0 to 1.</param>
     /// <param name="seed">Decides which requests are updates.</param>
-    public static LoadReport Measure(Scheme scheme, int replicas, double updates, ulong seed = 1)
+    /// <param name="clients">How many clients, 1 or more; the paper has 25.</param>
+    public static LoadReport Measure(Scheme scheme, int replicas, double updates, ulong seed = 1, int clients = 25)
     {
         if (updates is not (>= 0 and <= 1))
             throw new ArgumentOutOfRangeException(
@@ -94,7 +95,7 @@ public static class Throughput
             Scheme.PrimaryBackup => [Cost.QueryAt(servers[0])],
             _ => [.. servers.Select(server => Cost.QueryAt(server))],
         };
-        return new ClosedLoop(25, client => client.Random.Chance(updates) ? update : client.Random.Pick(queries))
+        return new ClosedLoop(clients, client => client.Random.Chance(updates) ? update : client.Random.Pick(queries))
             .Run(300.Seconds(), seed);
     }
 
