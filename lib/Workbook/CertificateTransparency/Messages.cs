@@ -96,7 +96,7 @@ public sealed record Merged(TimeSpan At) : Message;
 /// <param name="What">The sentence.</param>
 /// <param name="IsLie">Whether the log has broken its word; a forgery that it shows is not its
 /// fault.</param>
-public sealed record Finding(string What, bool IsLie) : Message;
+public sealed record Complaint(string What, bool IsLie) : Message;
 
 /// <summary>Here is what the log has told me. What has it told you?</summary>
 public sealed record Gossip(TreeHead Head) : Message;

@@ -33,7 +33,7 @@ public abstract class LogWatcher(NodeId friend, TimeSpan every, TransparencyRule
     private Task _looking = Task.CompletedTask;
 
     /// <summary>What it has found out; null as long as it is nothing.</summary>
-    public Finding? Found { get; private set; }
+    public Complaint? Found { get; private set; }
 
     /// <summary>The last tree that it was shown.</summary>
     protected TreeHead? Head { get; private set; }
@@ -58,7 +58,7 @@ public abstract class LogWatcher(NodeId friend, TimeSpan every, TransparencyRule
     protected override void Start()
     {
         var notes = Notes.Read();
-        (Found, Head) = (notes.OfType<Finding>().FirstOrDefault(), notes.OfType<Gossip>().LastOrDefault()?.Head);
+        (Found, Head) = (notes.OfType<Complaint>().FirstOrDefault(), notes.OfType<Gossip>().LastOrDefault()?.Head);
         Spawn(async () =>
         {
             await Sleep(Random.Next(TimeSpan.Zero, every));
@@ -87,7 +87,7 @@ public abstract class LogWatcher(NodeId friend, TimeSpan every, TransparencyRule
     {
         if (Found is not null) return;
         Note(what);
-        Notes.Append([Found = new Finding(what, isLie)]);
+        Notes.Append([Found = new Complaint(what, isLie)]);
     }
 
     private async Task LookNow()

@@ -44,7 +44,7 @@ public sealed partial class GfsChunkserver(NodeId master, GfsRules rules, GfsOpt
     }
 
     /// <summary>The chunks it has.</summary>
-    public IEnumerable<Holding> Chunks => _chunks.Select(chunk => new Holding(chunk.Key, chunk.Value.File.Version));
+    public IEnumerable<HeldChunk> Chunks => _chunks.Select(chunk => new HeldChunk(chunk.Key, chunk.Value.File.Version));
 
     /// <summary>Whether it leads on a chunk now.</summary>
     public bool Leads(long handle) => _chunks.TryGetValue(handle, out var chunk) && Now < chunk.LeaseEnds;
@@ -155,7 +155,7 @@ public sealed partial class GfsChunkserver(NodeId master, GfsRules rules, GfsOpt
         while (true)
         {
             var (asked, failures) = (Now, _failures.ToList());
-            Holding[] leases = [.. Chunks.Where(chunk => _chunks[chunk.Handle].IsInUse && Leads(chunk.Handle))];
+            HeldChunk[] leases = [.. Chunks.Where(chunk => _chunks[chunk.Handle].IsInUse && Leads(chunk.Handle))];
             if (await Call<HeartBeatReply>(
                 master, new HeartBeat([.. Chunks], leases, failures), options.HeartBeatEvery) is { } reply)
             {
@@ -168,7 +168,7 @@ public sealed partial class GfsChunkserver(NodeId master, GfsRules rules, GfsOpt
         }
     }
 
-    private void Extend(Holding lease, Instant end)
+    private void Extend(HeldChunk lease, Instant end)
     {
         if (!_chunks.TryGetValue(lease.Handle, out var chunk)
             || chunk.File.Version != lease.Version
@@ -180,7 +180,7 @@ public sealed partial class GfsChunkserver(NodeId master, GfsRules rules, GfsOpt
         (chunk.LeaseEnds, chunk.IsInUse) = (end, false);
     }
 
-    private void Remove(Holding garbage)
+    private void Remove(HeldChunk garbage)
     {
         if (!_chunks.TryGetValue(garbage.Handle, out var chunk) || chunk.File.Version > garbage.Version) return;
         chunk.File.Delete();

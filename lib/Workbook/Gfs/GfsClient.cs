@@ -181,7 +181,7 @@ public sealed class GfsClient(NodeId master, GfsRules rules, GfsOptions options)
     private async Task<Message> Change(string file, int? index, int? offset, byte[] bytes)
     {
         Message? reply = null;
-        Holding? doubted = null;
+        HeldChunk? doubted = null;
         var (asked, tries) = (0L, new Tries(Settles));
         for (var end = Now + options.KeepTrying; Now < end;)
         {

@@ -265,7 +265,7 @@ public sealed class GfsCluster : Cluster<GfsCluster>
         return filled;
     }
 
-    private static ChunkCopy Copy(int index, GfsChunkserver server, Holding chunk, long version)
+    private static ChunkCopy Copy(int index, GfsChunkserver server, HeldChunk chunk, long version)
     {
         var role = chunk.Version < version ? "old" : server.Leads(chunk.Handle) ? "primary" : "secondary";
         var content = server.Content(chunk.Handle);

@@ -23,7 +23,7 @@ public sealed partial class GfsMaster
         if (_log.References(handle) > 1) return await Create(ask.File, file, index, handle);
         if (_chunks[handle] is { Primary: { } primary } chunk
             && Now < chunk.LeaseLasts
-            && ask.Doubted != new Holding(handle, VersionOf(handle)))
+            && ask.Doubted != new HeldChunk(handle, VersionOf(handle)))
         {
             return new ChunkLocation(index, handle, VersionOf(handle), chunk.Replicas, primary);
         }
@@ -148,7 +148,7 @@ public sealed partial class GfsMaster
     /// A primary that is in use goes on without a new version; it counts from when it asked, which
     /// was earlier.
     /// </summary>
-    private bool Extend(Holding lease, NodeId server)
+    private bool Extend(HeldChunk lease, NodeId server)
     {
         if (!_chunks.TryGetValue(lease.Handle, out var chunk)
             || chunk.Primary != server

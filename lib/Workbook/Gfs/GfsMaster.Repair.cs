@@ -95,7 +95,7 @@ public sealed partial class GfsMaster
     }
 
     /// <summary>What no file names, and old copies where there are enough new ones.</summary>
-    private bool IsGarbage(Holding chunk)
+    private bool IsGarbage(HeldChunk chunk)
     {
         if (!_chunks.ContainsKey(chunk.Handle) || _busyChunks.Contains(chunk.Handle)) return false;
         return _log.References(chunk.Handle) == 0

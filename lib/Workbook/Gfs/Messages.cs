@@ -17,7 +17,7 @@ public sealed record FindLocation(string File, int Index) : Message;
 /// <param name="Index">Which of its chunks, from 0; the last one when null.</param>
 /// <param name="Doubted">A version under which the client has found nobody who leads; null when it
 /// knows of none.</param>
-public sealed record FindLeaseHolder(string File, int? Index = null, Holding? Doubted = null) : Message;
+public sealed record FindLeaseHolder(string File, int? Index = null, HeldChunk? Doubted = null) : Message;
 
 /// <summary>Where a chunk is: the servers that have its newest version.</summary>
 /// <param name="Index">Which chunk of its file, from 0.</param>
@@ -148,7 +148,7 @@ public sealed record ChunkData(byte[] Bytes, long Version) : Message
 public sealed record CloneChunk(long Handle, long Version, NodeId From) : Message;
 
 /// <summary>A replica: which chunk, and which version of it.</summary>
-public readonly record struct Holding(long Handle, long Version);
+public readonly record struct HeldChunk(long Handle, long Version);
 
 /// <summary>
 /// A server that has failed a chunk: it does not follow its primary, or has damaged bytes.
@@ -160,12 +160,13 @@ public readonly record struct Failing(long Handle, NodeId Server);
 /// <param name="LeasesToExtend">The chunks on which it leads and is not done.</param>
 /// <param name="Failures">Replicas that cannot be counted on.</param>
 public sealed record HeartBeat(
-    IReadOnlyList<Holding> Chunks, IReadOnlyList<Holding> LeasesToExtend, IReadOnlyList<Failing> Failures) : Message;
+    IReadOnlyList<HeldChunk> Chunks, IReadOnlyList<HeldChunk> LeasesToExtend, IReadOnlyList<Failing> Failures)
+    : Message;
 
 /// <summary>The master's answer.</summary>
 /// <param name="Extended">The leases that begin anew, from when the server asked.</param>
 /// <param name="Garbage">What may be removed, unless the server has a newer version by now.</param>
-public sealed record HeartBeatReply(IReadOnlyList<Holding> Extended, IReadOnlyList<Holding> Garbage) : Message;
+public sealed record HeartBeatReply(IReadOnlyList<HeldChunk> Extended, IReadOnlyList<HeldChunk> Garbage) : Message;
 
 /// <summary>A client asks the master for something that needs no data.</summary>
 /// <param name="File">The file that it is about.</param>

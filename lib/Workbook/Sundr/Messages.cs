@@ -22,7 +22,7 @@ public sealed record Acquire(string User, int Number) : Message;
 public sealed record SignedLog(IReadOnlyList<LogEntry> Entries) : Message;
 
 /// <summary>One more line, and others may have the log.</summary>
-public sealed record Append(LogEntry Entry, int Number) : Message;
+public sealed record AppendToLog(LogEntry Entry, int Number) : Message;
 
 /// <summary>Others may go on: this user does not.</summary>
 public sealed record Release(string User, int Number) : Message;

@@ -168,9 +168,9 @@ internal sealed class LogClient(SundrWorld world) : SundrClient(world)
     {
         base.Start();
         var notes = Notes.Read();
-        _last = notes.OfType<Append>().LastOrDefault()?.Entry;
+        _last = notes.OfType<AppendToLog>().LastOrDefault()?.Entry;
         Number = notes.OfType<Acquire>().LastOrDefault()?.Number ?? 0;
-        if (notes.LastOrDefault() is Append append) Spawn(() => _ending = Ask<Done>(SundrWorld.Server, append));
+        if (notes.LastOrDefault() is AppendToLog append) Spawn(() => _ending = Ask<Done>(SundrWorld.Server, append));
         else if (notes.Count > 0) Release();
     }
 
@@ -198,7 +198,7 @@ internal sealed class LogClient(SundrWorld world) : SundrClient(world)
         }
         else
         {
-            var append = new Append(_last = mine, Number);
+            var append = new AppendToLog(_last = mine, Number);
             Notes.Append([append]);
             await Ask<Done>(SundrWorld.Server, append);
         }

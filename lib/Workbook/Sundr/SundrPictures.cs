@@ -14,7 +14,7 @@ internal static class SundrPictures
         Label = LabelOf,
         Colours =
         [
-            ("signed", message => message is Append or Commit),
+            ("signed", message => message is AppendToLog or Commit),
             ("asks for another's signature", message => message is FetchPending or Signed),
         ],
     };
@@ -42,7 +42,8 @@ internal static class SundrPictures
         SignedLog log => log.Entries.Count == 0
             ? "it is empty"
             : string.Join(", ", log.Entries.Select(one => one.Contents).OfType<string>()),
-        Append { Entry: var entry } => entry.Contents is null ? $"read {FileOf(entry.Path)}" : $"= {entry.Contents}",
+        AppendToLog { Entry: var entry } =>
+            entry.Contents is null ? $"read {FileOf(entry.Path)}" : $"= {entry.Contents}",
         Update { Certificate: var one } => one.Change is null ? "will read" : $"will change {FileOf(one.Change.Path)}",
         Look => "what is there?",
         Shown { Latest.Count: 0, Pending: [.., var last] } =>

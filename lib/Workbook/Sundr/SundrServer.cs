@@ -86,7 +86,7 @@ public sealed class SundrServer(SundrDesign design, SundrRules rules) : Process
                 var (shown, own) = (ForkOf(look.User).State, look.User);
                 from.Reply(new Shown(shown.Latest, [.. shown.Pending.Where(one => one.Certificate.User != own)]));
                 break;
-            case Append or Commit or Release:
+            case AppendToLog or Commit or Release:
                 Keep(message);
                 Apply(message);
                 from.Reply(new Done());
@@ -169,7 +169,7 @@ public sealed class SundrServer(SundrDesign design, SundrRules rules) : Process
             case Release release:
                 End(release.User, release.Number);
                 break;
-            case Append { Entry: var entry } append:
+            case AppendToLog { Entry: var entry } append:
                 var log = ForkOf(entry.User);
                 if (!log.State.Log.Contains(entry))
                     Past.Add(log.State = log.State with { Log = log.State.Log.Add(entry) });

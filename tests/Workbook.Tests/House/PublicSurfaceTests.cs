@@ -37,6 +37,13 @@ public sealed class PublicSurfaceTests
     }
 
     [Fact]
+    public void No_system_has_a_type_with_the_name_of_one_that_all_notebooks_use() => Assert.Empty(
+        typeof(Simulation).Assembly.GetExportedTypes().Where(type => !type.IsNested)
+            .GroupBy(type => type.Name)
+            .Where(alike => alike.Count() > 1 && alike.Any(type => Ground.Contains(type.Namespace)))
+            .Select(alike => string.Join(" and ", alike)));
+
+    [Fact]
     public void A_member_is_written_as_one_would_declare_it()
     {
         var lines = PublicSurface.Lines(typeof(PublicSurfaceTests).Assembly, ["Workbook.Tests.House"]).ToList();

@@ -23,7 +23,7 @@ internal sealed class Circles(PrecedenceGraph graph)
     /// <param name="others">Kinds of all other steps.</param>
     /// <param name="isSure">Whether there is one for certain, so that it is looked for however long
     /// it takes.</param>
-    public List<Edge>? Shortest(Dependency first, Dependency others, bool isSure)
+    public List<Edge>? Shortest(PrecedenceKind first, PrecedenceKind others, bool isSure)
     {
         var tangle = graph.Tangles(first | others);
         var starts = Enumerable.Range(0, graph.Transactions).Where(node => tangle[node] != 0).ToList();
@@ -45,7 +45,7 @@ internal sealed class Circles(PrecedenceGraph graph)
         return null;
     }
 
-    private List<Edge>? From(int start, Dependency first, Dependency others, int[] tangle, int longest)
+    private List<Edge>? From(int start, PrecedenceKind first, PrecedenceKind others, int[] tangle, int longest)
     {
         _search++;
         var (current, next) = (new List<int> { start }, new List<int>());

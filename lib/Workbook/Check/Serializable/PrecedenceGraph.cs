@@ -4,7 +4,7 @@ namespace Workbook.Check;
 /// Why one transaction must come before another (Adya, Liskov and O'Neil, ICDE 2000).
 /// </summary>
 [Flags]
-public enum Dependency
+public enum PrecedenceKind
 {
     /// <summary>The one wrote a value, the other the next one.</summary>
     WriteWrite = 1,
@@ -26,7 +26,7 @@ public enum Dependency
 /// <param name="Key">The record's number.</param>
 /// <param name="IsSupposed">Whether it is not known but tried, after the other way round had
 /// failed.</param>
-internal readonly record struct Edge(int From, int To, Dependency Because, int Key, bool IsSupposed = false);
+internal readonly record struct Edge(int From, int To, PrecedenceKind Because, int Key, bool IsSupposed = false);
 
 /// <summary>
 /// What must come before what. Transactions are numbered by the time of their call. Where many must
@@ -49,7 +49,7 @@ internal sealed class PrecedenceGraph(int transactions)
     public int AddJunction() => Nodes++;
 
     /// <summary>No transaction comes before itself, so such an edge is left out.</summary>
-    public void Add(int from, int to, Dependency because, int key)
+    public void Add(int from, int to, PrecedenceKind because, int key)
     {
         if (from != to) _added.Add(new(from, to, because, key));
     }
@@ -86,7 +86,7 @@ internal sealed class PrecedenceGraph(int transactions)
     /// For each node the circle of circles that it is in over edges of these kinds (a strongly
     /// connected component, Tarjan 1972); 0 where it is in none.
     /// </summary>
-    public int[] Tangles(Dependency kinds)
+    public int[] Tangles(PrecedenceKind kinds)
     {
         var (tangle, low, number) = (new int[Nodes], new int[Nodes], new int[Nodes]);
         var (path, open, count, tangles) = (new Stack<(int Node, int Next)>(), new Stack<int>(), 0, 0);

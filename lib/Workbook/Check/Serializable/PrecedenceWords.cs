@@ -7,7 +7,7 @@ internal sealed class PrecedenceWords(TransactionHistory history, Precedences kn
     {
         var (first, second) =
             (history.Transactions[known.Transactions[edge.From]], history.Transactions[known.Transactions[edge.To]]);
-        if (edge.Because == Dependency.RealTime)
+        if (edge.Because == PrecedenceKind.RealTime)
             return new(first, second, edge.Because,
                 $"{first.Name} was over at {history.Moment(first.Returned)}, before {second.Name} began at {history.Moment(second.Invoked)}.");
 
@@ -15,12 +15,12 @@ internal sealed class PrecedenceWords(TransactionHistory history, Precedences kn
         var (one, other, key) = (first.Name, second.Name, record.Name);
         var because = (edge.Because, record.IsList) switch
         {
-            (Dependency.WriteRead, false) => $"{other} read {key} = {Seen(second, record)}, which {one} wrote",
-            (Dependency.WriteRead, true) =>
+            (PrecedenceKind.WriteRead, false) => $"{other} read {key} = {Seen(second, record)}, which {one} wrote",
+            (PrecedenceKind.WriteRead, true) =>
                 $"{other} read {key} = {Seen(second, record)}, where {one} had appended {Written(first, record)}",
-            (Dependency.ReadWrite, false) =>
+            (PrecedenceKind.ReadWrite, false) =>
                 $"{one} read {key} = {Seen(first, record)}, which {other} then replaced by {Written(second, record)}",
-            (Dependency.ReadWrite, true) =>
+            (PrecedenceKind.ReadWrite, true) =>
                 $"{one} read {key} = {Seen(first, record)}, to which {other} then appended {Written(second, record)}",
             (_, false) =>
                 $"{one} wrote {key} = {Written(first, record)}, which {other} then replaced by {Written(second, record)}",

@@ -84,7 +84,7 @@ internal sealed class Precedences
         // before this is looked at.
         var writers = _readings.Records[key].Writers;
         for (var place = 1; place < writers.Count; place++)
-            Graph.Add(_nodes[writers[place - 1]], _nodes[writers[place]], Dependency.WriteWrite, key);
+            Graph.Add(_nodes[writers[place - 1]], _nodes[writers[place]], PrecedenceKind.WriteWrite, key);
         var (readers, later) = (new List<int>(), new List<int>());
         foreach (var touch in touches)
         {
@@ -92,8 +92,8 @@ internal sealed class Precedences
             if (touch.Writes && _readings.IsUnread(touch)) later.Add(node);
             if (touch.Read == Touch.Nothing) continue;
             readers.Add(node);
-            if (touch.Read > 0) Graph.Add(_nodes[writers[touch.Read - 1]], node, Dependency.WriteRead, key);
-            if (touch.Read < writers.Count) Graph.Add(node, _nodes[writers[touch.Read]], Dependency.ReadWrite, key);
+            if (touch.Read > 0) Graph.Add(_nodes[writers[touch.Read - 1]], node, PrecedenceKind.WriteRead, key);
+            if (touch.Read < writers.Count) Graph.Add(node, _nodes[writers[touch.Read]], PrecedenceKind.ReadWrite, key);
         }
 
         AddLater(key, writers.Count == 0 ? null : _nodes[writers[^1]], readers, later);
@@ -103,17 +103,17 @@ internal sealed class Precedences
     private void AddLater(int key, int? last, List<int> readers, List<int> later)
     {
         if (later.Count == 0) return;
-        if (last is { } writer) later.ForEach(one => Graph.Add(writer, one, Dependency.WriteWrite, key));
+        if (last is { } writer) later.ForEach(one => Graph.Add(writer, one, PrecedenceKind.WriteWrite, key));
         // Who read and is also among the later ones comes before the others, but not before itself.
         // Two of them are a circle already.
         var both = later.ToHashSet();
         both.IntersectWith(readers);
         foreach (var reader in both.Order().Take(2))
-            later.ForEach(one => Graph.Add(reader, one, Dependency.ReadWrite, key));
+            later.ForEach(one => Graph.Add(reader, one, PrecedenceKind.ReadWrite, key));
         var junction = Graph.AddJunction();
         foreach (var reader in readers.Where(reader => !both.Contains(reader)))
-            Graph.Add(reader, junction, Dependency.ReadWrite, key);
-        later.ForEach(one => Graph.Add(junction, one, Dependency.ReadWrite, key));
+            Graph.Add(reader, junction, PrecedenceKind.ReadWrite, key);
+        later.ForEach(one => Graph.Add(junction, one, PrecedenceKind.ReadWrite, key));
     }
 
     private void AddRegister(int key, ArraySegment<Touch> touches)
@@ -124,7 +124,7 @@ internal sealed class Precedences
         foreach (var touch in touches)
         {
             if (!touch.Writes || touch.Read == Touch.Nothing || next.TryAdd(touch.Read, touch.Transaction)) continue;
-            Graph.Add(_nodes[next[touch.Read]], _nodes[touch.Transaction], Dependency.ReadWrite, key);
+            Graph.Add(_nodes[next[touch.Read]], _nodes[touch.Transaction], PrecedenceKind.ReadWrite, key);
         }
 
         var readers = touches.Where(touch => touch.Read != Touch.Nothing)
@@ -134,12 +134,12 @@ internal sealed class Precedences
             var node = _nodes[touch.Transaction];
             if (touch.Read >= 0)
             {
-                Graph.Add(_nodes[touch.Read], node, Dependency.WriteRead, key);
-                if (touch.Writes) Graph.Add(_nodes[touch.Read], node, Dependency.WriteWrite, key);
+                Graph.Add(_nodes[touch.Read], node, PrecedenceKind.WriteRead, key);
+                if (touch.Writes) Graph.Add(_nodes[touch.Read], node, PrecedenceKind.WriteWrite, key);
             }
 
             if (next.TryGetValue(touch.Read, out var successor))
-                Graph.Add(node, _nodes[successor], Dependency.ReadWrite, key);
+                Graph.Add(node, _nodes[successor], PrecedenceKind.ReadWrite, key);
         }
 
         var heads = touches.Where(touch => touch.Writes && touch.Read == Touch.Nothing)
@@ -185,11 +185,11 @@ internal sealed class Precedences
             for (; over < returns.Count && all[returns[over].Item].Returned < all[transaction].Invoked; over++)
             {
                 var next = Graph.AddJunction();
-                if (junction >= 0) Graph.Add(junction, next, Dependency.RealTime, -1);
-                Graph.Add(returns[over].Index, junction = next, Dependency.RealTime, -1);
+                if (junction >= 0) Graph.Add(junction, next, PrecedenceKind.RealTime, -1);
+                Graph.Add(returns[over].Index, junction = next, PrecedenceKind.RealTime, -1);
             }
 
-            if (junction >= 0) Graph.Add(junction, node, Dependency.RealTime, -1);
+            if (junction >= 0) Graph.Add(junction, node, PrecedenceKind.RealTime, -1);
         }
     }
 }

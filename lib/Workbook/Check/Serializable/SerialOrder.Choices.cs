@@ -77,8 +77,8 @@ internal sealed partial class SerialOrder
         if (choice.IsOpen) _open++;
         var (first, second, _) = choice;
         TakeBack(second.Head);
-        Add(new(first.Last, second.Head, Dependency.WriteWrite, first.Key, true));
-        foreach (var member in first.Members) Add(new(member, second.Head, Dependency.ReadWrite, first.Key, true));
+        Add(new(first.Last, second.Head, PrecedenceKind.WriteWrite, first.Key, true));
+        foreach (var member in first.Members) Add(new(member, second.Head, PrecedenceKind.ReadWrite, first.Key, true));
 
         void Add(Edge edge)
         {

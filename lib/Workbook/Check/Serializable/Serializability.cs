@@ -8,7 +8,7 @@ namespace Workbook.Check;
 /// <param name="Because">Why.</param>
 /// <param name="Sentence">Why, in English.</param>
 public sealed record Precedence(
-    RecordedTransaction First, RecordedTransaction Second, Dependency Because, string Sentence)
+    RecordedTransaction First, RecordedTransaction Second, PrecedenceKind Because, string Sentence)
 {
     public override string ToString() => Sentence;
 }

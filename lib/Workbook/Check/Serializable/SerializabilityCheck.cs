@@ -51,8 +51,8 @@ public sealed partial class TransactionHistory
 /// </summary>
 internal sealed class SerializabilityCheck(TransactionHistory history, bool isStrict, SearchLimits limits)
 {
-    private const Dependency Write =
-        Dependency.WriteWrite, Read = Dependency.WriteRead, Overwrite = Dependency.ReadWrite;
+    private const PrecedenceKind Write =
+        PrecedenceKind.WriteWrite, Read = PrecedenceKind.WriteRead, Overwrite = PrecedenceKind.ReadWrite;
 
     public Serializability Run()
     {
@@ -71,7 +71,7 @@ internal sealed class SerializabilityCheck(TransactionHistory history, bool isSt
         var known = new Precedences(history, readings, isStrict);
         if (known.Reigns.Count > 0)
         {
-            if (HasCircle(known.Graph, Write | Read | Overwrite | Dependency.RealTime))
+            if (HasCircle(known.Graph, Write | Read | Overwrite | PrecedenceKind.RealTime))
                 return Explained(known, known.Graph, readings);
             if (!isStrict && InRealTime(readings) is { } order) return order;
         }
@@ -95,7 +95,7 @@ internal sealed class SerializabilityCheck(TransactionHistory history, bool isSt
     private Serializability? InRealTime(Readings readings)
     {
         var known = new Precedences(history, readings, inRealTime: true);
-        if (HasCircle(known.Graph, Write | Read | Overwrite | Dependency.RealTime)) return null;
+        if (HasCircle(known.Graph, Write | Read | Overwrite | PrecedenceKind.RealTime)) return null;
         var search = new SerialOrder(known.Graph, known.Reigns, limits with { Time = limits.Time / 2 });
         return search.Find() == SearchEnd.Found ? Yes(known, search) : null;
     }
@@ -106,10 +106,10 @@ internal sealed class SerializabilityCheck(TransactionHistory history, bool isSt
     private Serializability Explained(Precedences known, PrecedenceGraph graph, Readings readings)
     {
         var circles = new Circles(graph);
-        return Find(0) ?? Find(Dependency.RealTime) ?? throw new InvalidOperationException(
+        return Find(0) ?? Find(PrecedenceKind.RealTime) ?? throw new InvalidOperationException(
             "There is no order, and no circle either: the checker contradicts itself.");
 
-        Serializability? Find(Dependency time)
+        Serializability? Find(PrecedenceKind time)
         {
             var everything = Write | Read | Overwrite | time;
             if (!HasCircle(graph, everything)) return null;
@@ -139,7 +139,7 @@ internal sealed class SerializabilityCheck(TransactionHistory history, bool isSt
         }
     }
 
-    private static bool HasCircle(PrecedenceGraph graph, Dependency kinds) =>
+    private static bool HasCircle(PrecedenceGraph graph, PrecedenceKind kinds) =>
         graph.Tangles(kinds).AsSpan().ContainsAnyExcept(0);
 
     private Serializability Yes(Precedences known, SerialOrder search) => new(Verdict.Yes, history, isStrict)

@@ -25,7 +25,7 @@ internal static class SerializabilityPicture
         var places = verdict.Order.Index().ToDictionary(one => one.Item.Name, one => one.Index + 1);
         var origin = shown.Count > 0 ? shown[0].Invoked : 0;
         var arrows = verdict.Cycle.Select(step => new TimelineArrow(numbers[step.First.Name], numbers[step.Second.Name],
-            step.Because == Dependency.RealTime ? TimelineArrowKind.Time : TimelineArrowKind.Value));
+            step.Because == PrecedenceKind.RealTime ? TimelineArrowKind.Time : TimelineArrowKind.Value));
         return new(Title(verdict), shown.Select(Bar), arrows) { Note = Note(verdict, shown.Count) };
 
         TimelineBar Bar(RecordedTransaction transaction) => new(
