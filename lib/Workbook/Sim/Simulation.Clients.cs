@@ -35,6 +35,28 @@ public sealed partial class Simulation
     }
 
     /// <summary>
+    /// Sends one message by hand, in the name of a node, and runs until the reply is there. It
+    /// travels like any other message, and is not sent again.
+    /// </summary>
+    /// <param name="from">The node that sends it. Its process does not see the reply.</param>
+    /// <param name="to">The node that receives it.</param>
+    /// <param name="message">The message.</param>
+    /// <param name="atMost">How long to wait for the reply; one second when left out.</param>
+    /// <returns>The reply; null when none came in that time.</returns>
+    /// <exception cref="InvalidOperationException">The sender is down.</exception>
+    public Message? Call(NodeId from, NodeId to, Message message, TimeSpan? atMost = null)
+    {
+        var sender = this[from].Life
+            ?? throw new InvalidOperationException($"{from} is down and can't send anything; restart it first.");
+        var (receiver, patience) = (this[to].Id, Life.Ahead(atMost ?? 1.Seconds()));
+        Message? reply = null;
+        sender.Spawn(async () => reply = await sender.Call(receiver, message, patience));
+        ThrowIfFailed();
+        RunUntil(() => reply is not null, patience);
+        return reply;
+    }
+
+    /// <summary>
     /// A client that still waits for an answer, in one sentence; null when none does.
     /// </summary>
     public string? Unanswered() =>

@@ -80,6 +80,17 @@ public sealed class TriesTests
         Assert.Equal("c.2", run.Process<Script>("c").Name);
     }
 
+    [Fact]
+    public void A_message_that_is_sent_by_hand_is_answered_by_a_server_that_is_up()
+    {
+        var run = Run(1.Milliseconds());
+        Assert.Equal(new Answer(7), run.Call("c", "s1", new Question(7)));
+        Assert.Equal(2.Milliseconds(), run.Now.SinceStart);
+        Assert.Throws<ArgumentException>(() => run.Call("c", "s9", new Question(8)));
+        Assert.Null(run.Crash("s1").Call("c", "s1", new Question(9)));
+        Assert.Throws<InvalidOperationException>(() => run.Call("s1", "s2", new Question(10)));
+    }
+
     private static Simulation Run(TimeSpan delay)
     {
         var run = new Simulation(1, new NetworkOptions { Delay = Delay.Constant(delay) });
