@@ -10,6 +10,9 @@ namespace Workbook.Raft;
 /// <param name="snapshotEvery">A snapshot after so many commands; 0 takes none.</param>
 public sealed class CommandList(int snapshotEvery = 0) : ReplicatedService
 {
+    /// <summary>How the answer to a committed command begins.</summary>
+    internal const string Committed = "committed at index";
+
     private readonly List<string> _commands = [];
     private long _applied;
 
@@ -28,11 +31,13 @@ public sealed class CommandList(int snapshotEvery = 0) : ReplicatedService
         if (!isLeader) return $"ask {(Raft as RaftServer)?.LeaderId ?? "another server"}";
         while (_applied < index)
         {
-            if (Raft.GetState() != (term, true)) return "no longer the leader: the command may be committed or not";
             await Sleep(1.Milliseconds());
+
+            // Another leader may have committed another command at this index meanwhile.
+            if (Raft.GetState() != (term, true)) return "no longer the leader: the command may be committed or not";
         }
 
-        return $"committed at index {index}";
+        return $"{Committed} {index}";
     }
 
     /// <inheritdoc/>

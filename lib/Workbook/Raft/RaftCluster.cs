@@ -21,6 +21,7 @@ public sealed class RaftCluster : Cluster<RaftCluster>
     private readonly Func<NodeId, ReplicatedService> _service;
     private readonly NodeId[] _group;
     private readonly List<Node> _servers = [];
+    private readonly List<string> _acknowledged = [];
 
     /// <summary>Boots servers s1, s2… at virtual time 0.</summary>
     /// <param name="servers">How many; an odd number is usual.</param>
@@ -190,11 +191,27 @@ public sealed class RaftCluster : Cluster<RaftCluster>
     /// <summary>The servers' logs, and who leads; as text the same in a line a server.</summary>
     public override MimeBundle ToMimeBundle() => new(Run.Logs().ToMimeBundle().Html, ToString());
 
-    private static ClientOperation Operation(NodeId server)
+    /// <summary>Each command that was called committed must still be in a log.</summary>
+    public override RaftCluster EndInPeace()
+    {
+        base.EndInPeace();
+        if (Run.IsCutOff) return this;
+        var lost = _acknowledged.Find(
+            command => !Up.Any(server => server.Log.Entries.Any(entry => entry.Command == command)));
+        Run.Judge("committed commands are kept", lost is null ? null : $"no log has {lost}");
+        return this;
+    }
+
+    private ClientOperation Operation(NodeId server)
     {
         var count = 0;
-        return new(
-            server, "take a command", process => ((CommandList)((Replica)process).Service).Take($"{server}.{++count}"));
+        return new(server, "take a command", async process =>
+        {
+            var command = $"{server}.{++count}";
+            var answer = await ((CommandList)((Replica)process).Service).Take(command);
+            if (answer.StartsWith(CommandList.Committed, StringComparison.Ordinal)) _acknowledged.Add(command);
+            return answer;
+        });
     }
 
     private static RaftState OnDisk(string terms, long? term)

@@ -46,6 +46,24 @@ public sealed class RaftServerTests
     }
 
     [Fact]
+    public void A_command_that_the_next_leader_overwrites_is_not_called_committed()
+    {
+        var cluster = new RaftCluster(3).RunUntilLeader().RunFor(10.Milliseconds());
+        var (old, term) = (cluster.Leader!.Self, cluster.Leader.CurrentTerm);
+        var request = cluster.Partition(old).Run.Ask(old, "take a command");
+        cluster.Run.RunUntil(() => cluster.Leader?.CurrentTerm > term, 5.Seconds());
+        var leader = cluster.Start("another").RunFor(10.Milliseconds()).Leader!;
+
+        // One message ends the old leader's term, overwrites its entry, and commits the new one.
+        var news = new AppendEntries(
+            leader.CurrentTerm, leader.Self, 0, 0, [.. leader.Log.Entries], leader.CommitIndex);
+        cluster.Run.Network.SetDelay(leader.Self, old, Delay.Constant(1.Microseconds()));
+        cluster.Heal().Run.Call(leader.Self, old, news);
+        cluster.RunFor(10.Milliseconds());
+        Assert.StartsWith("no longer the leader", request.Answer);
+    }
+
+    [Fact]
     public void A_vote_outlasts_a_crash()
     {
         Ask("1", term: 5, new RequestVote(6, "s2", 1, 1));
