@@ -6,6 +6,7 @@ namespace Workbook.ShardedKeyValue;
 /// <summary>A client of the controller: it brings groups in and takes them out.</summary>
 public sealed class Administrator : GroupClient<Administrator>
 {
+    private Task _last = Task.CompletedTask;
     private long _sequence;
 
     /// <summary>A client that has not booted yet.</summary>
@@ -18,7 +19,7 @@ public sealed class Administrator : GroupClient<Administrator>
     public IReadOnlyList<Group> Groups { get; }
 
     /// <summary>Whether it waits for the controller.</summary>
-    public bool IsBusy { get; private set; }
+    public bool IsBusy => !_last.IsCompleted;
 
     /// <summary>These groups are there from now on, and get their share.</summary>
     /// <returns>The latest configuration, once the change is made.</returns>
@@ -37,12 +38,17 @@ public sealed class Administrator : GroupClient<Administrator>
     /// <summary>The configuration of that number; the latest when left out.</summary>
     public Task<Configuration> Query(long num = -1) => Ask(new Query(num));
 
+    /// <summary>
+    /// Makes one request at a time. The controller remembers only the number of the last change, so
+    /// it would drop a change that a later one has overtaken.
+    /// </summary>
     private async Task<Configuration> Ask(ControllerRequest request)
     {
-        IsBusy = true;
-        var answer = await Ask<Configuration>(ShardController.Name, request)
-            ?? throw new TimeoutException($"The controller has not answered {request} for an hour.");
-        IsBusy = false;
-        return answer;
+        var (before, isOver) = (_last, new TaskCompletionSource());
+        _last = isOver.Task;
+        await before;
+        var answer = await Ask<Configuration>(ShardController.Name, request);
+        isOver.SetResult();
+        return answer ?? throw new TimeoutException($"The controller has not answered {request} for an hour.");
     }
 }

@@ -14,6 +14,7 @@ public class ShardClient : StoreClient
     private readonly ShardedKeyValueOptions _options;
     private readonly Groups _controller;
     private Configuration _latest = Configuration.First;
+    private Tries? _queries;
     private int _server;
     private int _asked;
 
@@ -37,9 +38,10 @@ public class ShardClient : StoreClient
             reply?.Leader is { } leader && servers.Contains(leader) ? servers.ToList().IndexOf(leader) : _server + 1;
         if (reply is { Err: Err.WrongLeader } && ++_asked % servers.Count != 0) return null;
         if (reply is not null || servers.Count == 0) await Sleep(Shorter(_options.Rest));
-        _latest = await _controller.Ask<Configuration>(
-            ShardController.Name, server => Call<Message>(server, new Query(), Shorter(_options.RetryAfter)))
-            ?? _latest;
+        _queries ??= new(answer => answer is Configuration);
+        var found = await _controller.Ask<Configuration>(
+            ShardController.Name, server => Call<Message>(server, new Query(), Shorter(_options.RetryAfter), _queries));
+        if (found is not null) (_latest, _queries) = (found, null);
         return null;
     }
 }

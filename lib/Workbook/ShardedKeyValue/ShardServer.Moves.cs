@@ -14,6 +14,7 @@ public sealed partial class ShardServer
     private readonly Groups _controller;
     private readonly HashSet<Message> _underWay = [];
     private readonly List<(FetchShard Fetch, Sender From)> _early = [];
+    private Tries? _queries;
     private Configuration _previous = Configuration.First;
     private List<KeptShard> _kept = [];
     private List<ArrivedShard> _toRelease = [];
@@ -40,8 +41,10 @@ public sealed partial class ShardServer
     {
         if (IsWaiting && Rules.FinishBeforeNext) return;
         var wanted = Rules.OneConfigurationAtATime ? Current.Num + 1 : -1;
+        _queries ??= new(answer => answer is Configuration);
         var found = await _controller.Ask<Configuration>(
-            ShardController.Name, server => Call<Message>(server, new Query(wanted), _options.RetryAfter));
+            ShardController.Name, server => Call<Message>(server, new Query(wanted), _options.RetryAfter, _queries));
+        if (found is not null) _queries = null;
         if (found is null || !IsNext(found)) return;
         if (Rules.ConfigureThroughLog) Propose(new Configure(found));
         else Follow(found);

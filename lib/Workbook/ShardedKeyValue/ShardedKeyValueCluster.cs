@@ -141,6 +141,20 @@ public sealed class ShardedKeyValueCluster : StoreCluster<ShardedKeyValueCluster
     public ShardedKeyValueCluster Administrate(Func<Administrator, Task> script) =>
         Tell<Administrator>(Admin, one => one.Do(script));
 
+    /// <summary>
+    /// Clients wait for as long as the store has no group. So if it has none when the faults are
+    /// over, the first group joins.
+    /// </summary>
+    public override ShardedKeyValueCluster EndInPeace()
+    {
+        if (!Mend(Run.Nodes.Select(node => node.Id))) return this;
+        Administrate(async admin =>
+        {
+            if ((await admin.Query()).Groups.Count == 0) await admin.Join(Groups[0]);
+        });
+        return base.EndInPeace();
+    }
+
     /// <summary>Stops all servers of a group.</summary>
     public ShardedKeyValueCluster CrashGroup(int group) => ForAll(group, server => Crash(server));
 

@@ -1,10 +1,41 @@
 using Workbook.ShardedKeyValue;
+using Workbook.Sim;
 
 namespace Workbook.Tests.ShardedKeyValue;
 
 /// <summary>Who gets which shard: the examples of the folder's README.</summary>
 public sealed class ShardControllerTests
 {
+    [Fact]
+    public void Changes_that_are_asked_for_at_once_are_all_made()
+    {
+        for (var seed = 1UL; seed <= 5; seed++)
+        {
+            var store = new ShardedKeyValueCluster(seed: seed);
+            foreach (var group in store.Groups) store.Ask("admin", $"group {group.Id} joins");
+            Assert.True(store.Run.RunUntil(() => store.Run.Unanswered() is null, 10.Seconds()));
+            Assert.Equal(3, store.Latest.Groups.Count);
+        }
+    }
+
+    [Fact]
+    public void Late_answers_of_the_controller_count()
+    {
+        var store = new ShardedKeyValueCluster(groups: 1, clients: 1, replicas: 1);
+        store.Run.Network.Options = new() { Delay = Delay.Constant(new ShardedKeyValueOptions().RetryAfter * 0.7) };
+        var request = store.Join(1).Run.Ask("c1", "put x");
+        Assert.True(store.Run.RunUntil(() => request.Answer == "done", 10.Seconds()));
+    }
+
+    [Fact]
+    public void A_scene_in_which_no_group_has_joined_ends_with_an_answer()
+    {
+        var store = new ShardedKeyValueCluster().Ask("admin", "group 1 joins").Crash("admin");
+        var request = store.Run.Ask("c1", "put x");
+        store.EndInPeace();
+        Assert.Equal("done", request.Answer);
+    }
+
     [Fact]
     public void Groups_that_join_and_leave_one_by_one_move_as_few_shards_as_can_be()
     {
