@@ -282,8 +282,9 @@ internal sealed class SparkDriver(SparkCluster cluster, MapOutputTracker tracker
         };
         Spawn(async () =>
         {
+            var tries = new Tries();
             while (_running.ContainsKey(attempt.Number)
-                && await Call<Launched>(worker.Name, launch, Options.Patience) is null)
+                && await Call<Launched>(worker.Name, launch, Options.Patience, tries) is null)
             {
                 // It may still be heard of: where a cut is one way, it is as lost as where it is
                 // both.

@@ -105,7 +105,8 @@ internal sealed class SparkWorker(SparkCluster cluster, SparkOptions spark) : Pr
             ? new FetchFailed(launch.Attempt) { Missing = missing }
             : await Compute(launch, executor);
         if (silent.Count > 0) report = report with { Silent = [.. silent] };
-        while (_session == launch.Session && await Call<Noted>(Driver, report, Options.Patience) is null)
+        var tries = new Tries();
+        while (_session == launch.Session && await Call<Noted>(Driver, report, Options.Patience, tries) is null)
         {
         }
     }
@@ -249,9 +250,10 @@ internal sealed class SparkWorker(SparkCluster cluster, SparkOptions spark) : Pr
     private async Task<TReply?> Ask<TReply>(string worker, Message request, HashSet<string> silent)
         where TReply : Message
     {
+        var tries = new Tries();
         for (var asked = 0; asked < Askings && !silent.Contains(worker); asked++)
         {
-            if (await Call<TReply>(worker, request, Options.Patience) is { } reply) return reply;
+            if (await Call<TReply>(worker, request, Options.Patience, tries) is { } reply) return reply;
         }
 
         _ = silent.Add(worker);

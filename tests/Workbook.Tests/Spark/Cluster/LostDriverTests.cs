@@ -8,6 +8,16 @@ namespace Workbook.Tests.Spark.Cluster;
 public sealed class LostDriverTests
 {
     [Fact]
+    public void Answers_that_are_slower_than_the_patience_count()
+    {
+        var shell = new SparkShell();
+        shell.Run.Network.Options = new() { Delay = Delay.Constant(300.Milliseconds()) };
+        var request = shell.RunFor(1.Seconds()).Run.Ask("driver", "count errors");
+        shell.RunFor(3.Seconds());
+        Assert.Contains("HDFS 3", request.Answer, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void An_action_whose_driver_crashes_says_so_and_can_be_called_again()
     {
         var cluster = new SparkCluster(3, seed: 7);
