@@ -120,6 +120,8 @@ public sealed class GfsClient(NodeId master, GfsRules rules, GfsOptions options)
         {
             var reply = await ReadChunk(file, index, 0, options.ChunkSize);
             if (reply is Refused { Obstacle: Obstacle.EndOfFile }) break;
+            if (reply is Refused { Obstacle: Obstacle.NoSuchFile } && filter && open)
+                _guarantee?.Read(Self, file, acknowledged, count, records);
             if (reply is not ChunkData data) return (null, (Refused)reply);
             foreach (var record in GfsRecord.In(data.Bytes))
             {
