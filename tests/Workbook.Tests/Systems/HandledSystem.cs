@@ -59,6 +59,10 @@ internal sealed class HandledSystem
     /// </summary>
     public List<(ClientOperation Operation, TimeSpan Begins, TimeSpan Ends)> Requests { get; } = [];
 
+    /// <summary>The same requests, for another run to make at the same times.</summary>
+    public IEnumerable<PlannedFault> Plan => Requests.Select(
+        request => new PlannedOperation(request.Begins, request.Operation.Client, request.Operation.Name));
+
     /// <summary>When the first request begins; some systems need a while to boot.</summary>
     public TimeSpan Begins { get; }
 

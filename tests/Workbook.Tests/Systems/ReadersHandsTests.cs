@@ -22,6 +22,17 @@ public sealed class ReadersHandsTests
 
     public static TheoryData<string> Systems => [.. HandledSystem.Names.Except(Exceptions)];
 
+    /// <summary>
+    /// Systems that keep what they acknowledge on their machines' disks, or in memory. FaRM's
+    /// memory outlasts a crash; MapReduce and Spark compute their answers from stable storage.
+    /// Transactions have a test of their own: a coordinator without its log repeats their names.
+    /// </summary>
+    public static TheoryData<string> SystemsThatCanForget =>
+    [
+        .. HandledSystem.Names.Except(Exceptions)
+            .Except(["FarmCluster", "MapReduceCluster", "SparkShell", "TransactionCluster"]),
+    ];
+
     [Theory, MemberData(nameof(Systems))]
     public void A_client_reboots_between_two_requests(string system) => Survives(system, (handled, random) =>
     {
@@ -37,11 +48,17 @@ public sealed class ReadersHandsTests
     });
 
     [Theory, MemberData(nameof(Systems))]
-    public void A_machine_reboots_at_any_time(string system) => Survives(system, (handled, random) =>
+    public void Each_machine_reboots_at_any_time(string system)
     {
-        var (_, begins, ends) = random.Pick(handled.Requests);
-        return Reboot(random.Pick(handled.Nodes), random.Next(begins, ends), 3 * random.NextDouble() * (ends - begins));
-    });
+        var handled = Handled(system);
+        Survives(system, Math.Max(handled.Nodes.Count, Seeds.Count(20)), schedule =>
+        {
+            var random = new Rng(schedule.Seed).Fork("hands");
+            var (_, begins, ends) = random.Pick(handled.Requests);
+            var node = handled.Nodes[(int)schedule.Seed % handled.Nodes.Count];
+            return (schedule.Seed, Reboot(node, random.Next(begins, ends), 3 * random.NextDouble() * (ends - begins)));
+        });
+    }
 
     [Theory, MemberData(nameof(Systems))]
     public void Requests_run_at_once_on_one_machine(string system) => Survives(system, (handled, random) =>
@@ -54,6 +71,42 @@ public sealed class ReadersHandsTests
     [Theory, MemberData(nameof(Systems))]
     public void The_network_is_ten_times_slower(string system) => Survives(system, (handled, _) =>
         [new SlowNetworkFault(handled.Requests[0].Begins, 10 * handled.Length, 10)]);
+
+    /// <summary>
+    /// A client that discards late answers is answered, too, once the network is quick again. So
+    /// here the network stays slow.
+    /// </summary>
+    [Theory, MemberData(nameof(Systems))]
+    public void Clients_are_answered_while_the_network_is_still_slow(string system)
+    {
+        var handled = Handled(system);
+        var run = handled.New(1).Run;
+        run.Plan([new SlowNetworkFault(handled.Begins, 10_000.Hours(), 10)]);
+        run.RunFor(handled.Begins);
+        foreach (var (operation, _, _) in handled.Requests)
+        {
+            var request = run.Ask(operation.Client, operation.Name);
+            Assert.True(run.RunUntil(() => request.Answer is not null, 20 * handled.Length), $"{request}");
+        }
+    }
+
+    /// <summary>The other tests say little about a system whose judge overlooks this.</summary>
+    [Theory, MemberData(nameof(SystemsThatCanForget))]
+    public void The_loss_of_everything_is_noticed(string system)
+    {
+        var handled = Handled(system);
+        var played = handled.New(1).PlayOut(run =>
+        {
+            run.Plan(handled.Plan);
+            run.RunFor(handled.Length);
+            foreach (var node in run.Nodes)
+            {
+                run.Crash(node.Id);
+                foreach (var file in node.Disk.Files()) node.Disk.Delete(file);
+            }
+        });
+        Assert.NotNull(played.Violation);
+    }
 
     [Theory, MemberData(nameof(Systems))]
     public void Any_single_message_is_lost(string system)
@@ -83,9 +136,7 @@ public sealed class ReadersHandsTests
         {
             var (seed, faults) = hands(schedule);
             var cluster = handled.New(schedule with { Seed = seed });
-            var requests = handled.Requests.Select(
-                request => new PlannedOperation(request.Begins, request.Operation.Client, request.Operation.Name));
-            cluster.Run.Plan(requests.Concat(faults).OrderBy(fault => fault.At));
+            cluster.Run.Plan(handled.Plan.Concat(faults).OrderBy(fault => fault.At));
             return cluster.PlayOut(_ => { });
         });
         Assert.True(explored.Violations.Count == 0, explored.Smallest is not { } smallest ? "" :
