@@ -66,15 +66,14 @@ internal static partial class RunScripts
             .Select(file => ($"lib/{Path.GetFileName(file)}", file));
 
     /// <summary>
-    /// All that cells may read; the glossary and the texts about the course are the pages' own.
+    /// All that cells may read; the glossary, course texts and pictures belong to pages.
     /// </summary>
     private static IEnumerable<(string Name, string File)> Data(string root) =>
         from file in Directory.Exists(Path.Combine(root, "data"))
             ? Directory.EnumerateFiles(Path.Combine(root, "data"), "*", SearchOption.AllDirectories)
             : []
         let name = Path.GetRelativePath(root, file).Replace('\\', '/')
-        where !name.StartsWith("data/glossary/", StringComparison.Ordinal)
-            && !name.StartsWith("data/course/", StringComparison.Ordinal)
+        where name.Split('/')[1] is not ("glossary" or "course" or "pictures")
         orderby name
         select (name, file);
 

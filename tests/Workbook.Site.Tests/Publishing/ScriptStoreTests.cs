@@ -15,7 +15,7 @@ public sealed class ScriptStoreTests
     public async Task The_public_copy_is_kept_only_if_it_has_the_pinned_hash(string served, bool isKept)
     {
         using var folder = new TemporaryFolder();
-        folder.Write("index.html", "");
+        folder.Write(SiteFolder.Marker, "");
         folder.Write("public.js", served);
         await using var server = new LiveSite(folder.Path, new PageNews());
         await server.StartAsync(null, TestContext.Current.CancellationToken);
