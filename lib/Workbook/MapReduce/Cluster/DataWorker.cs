@@ -48,6 +48,15 @@ public class DataWorker(WorkerSettings settings) : MapReduceWorker(settings.Coor
     private IGlobalFiles _files = null!;
     private ulong _partitionSeed;
 
+    /// <summary>The segments that its map tasks have left on its disk.</summary>
+    internal IEnumerable<ReadOnlyMemory<byte>> Stored =>
+        from map in _mapsDone.Order()
+        from reduce in Enumerable.Range(0, _description.Reducers)
+        select new ReadOnlyMemory<byte>(Segment(map, reduce));
+
+    /// <summary>The input of the reduce task that it runs; null while it runs none.</summary>
+    internal ReduceInput? Input { get; private set; }
+
     private MapReduceRules Rules => settings.Rules;
 
     /// <summary>
@@ -93,6 +102,7 @@ public class DataWorker(WorkerSettings settings) : MapReduceWorker(settings.Coor
         await Work(settings.Costs.Reduce * settings.Slowness);
         var result = await Compute(() => _job.RunReduceTask(segments));
         await Write(order, result.Output);
+        Input = null;
         Note($"reduce {order.Reduce} done");
         await Ask<Noted>(new ReduceFinished(order.Reduce, order.Attempt, Session));
     }
@@ -104,7 +114,7 @@ public class DataWorker(WorkerSettings settings) : MapReduceWorker(settings.Coor
     /// </summary>
     private async Task<IReadOnlyList<ReadOnlyMemory<byte>>?> Gather(RunReduce order)
     {
-        var input = new ReduceInput(FetchPatience, Rules.FirstCompletionOnly);
+        var input = Input = new ReduceInput(FetchPatience, Rules.FirstCompletionOnly);
         var fetching = new List<Task>();
         while (true)
         {

@@ -31,6 +31,9 @@ public sealed record ClusterOptions
     /// How much longer things take on each worker, by its place; 1 where nothing is said.
     /// </summary>
     public IReadOnlyList<double> Slowness { get; init; } = [];
+
+    /// <inheritdoc cref="CoordinatorSettings.BackupAfter"/>
+    internal TimeSpan BackupAfter { get; init; }
 }
 
 /// <summary>
@@ -181,7 +184,8 @@ public sealed class MapReduceCluster : Cluster<MapReduceCluster>
 
         var splits = _inputs.SelectMany(input => Split.Cut(input.Name, input.Bytes, _options.SplitSize)).ToList();
         var job = new JobDescription("job", splits, _options.Reducers);
-        return Coordinator = new MapReduceCoordinator(new CoordinatorSettings(job) { Rules = Rules });
+        var settings = new CoordinatorSettings(job) { Rules = Rules, BackupAfter = _options.BackupAfter };
+        return Coordinator = new MapReduceCoordinator(settings);
     }
 
     private DataWorker BootWorker(double slowness) => new(new WorkerSettings(CoordinatorId, _ => _job, _ => Files)

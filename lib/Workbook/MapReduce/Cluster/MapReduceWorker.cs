@@ -9,6 +9,7 @@ namespace Workbook.MapReduce.Cluster;
 /// </summary>
 public abstract class MapReduceWorker(NodeId coordinator) : Process
 {
+    private readonly Dictionary<TaskKind, int> _running = [];
     private Instant _heardCoordinator;
 
     /// <summary>The job's coordinator.</summary>
@@ -38,6 +39,9 @@ public abstract class MapReduceWorker(NodeId coordinator) : Process
 
     /// <summary>Called when the worker leaves.</summary>
     public Action? Left { get; init; }
+
+    /// <summary>The task in each slot that is not free.</summary>
+    internal IReadOnlyDictionary<TaskKind, int> Running => _running;
 
     protected override void Start()
     {
@@ -140,6 +144,7 @@ public abstract class MapReduceWorker(NodeId coordinator) : Process
 
     private async Task Try(TaskKind kind, int task, Task execution)
     {
+        _running[kind] = task;
         try
         {
             await execution;
@@ -148,6 +153,8 @@ public abstract class MapReduceWorker(NodeId coordinator) : Process
         {
             await Ask<Noted>(new TaskFailed(kind, task, exception.Message));
         }
+
+        _running.Remove(kind);
     }
 
     private void Leave()
