@@ -21,6 +21,16 @@ public sealed class RpcServer(RpcRules rules, Delay handling) : Process
     /// <summary>How many calls were carried out since it booted, each as often as it was.</summary>
     public int Done { get; private set; }
 
+    /// <summary>The latest of those calls.</summary>
+    internal KeyValueRequest? LastDone { get; private set; }
+
+    /// <summary>The keys and their values.</summary>
+    internal IReadOnlyDictionary<string, string?> Data => _kept.Data;
+
+    /// <summary>The calls whose replies are in the table.</summary>
+    internal IEnumerable<(string Client, long Xid)> Remembered =>
+        _kept.Clients.SelectMany(line => line.Value.Replies.Keys.Select(xid => (line.Key, xid)));
+
     /// <inheritdoc/>
     protected override void Start()
     {
@@ -65,6 +75,7 @@ public sealed class RpcServer(RpcRules rules, Delay handling) : Process
         _kept.Data[call.Key] = value;
         if (rules.FilterDuplicates && rules.KeepUntilSeen) LineOf(call).Replies[call.Sequence] = reply;
         Done++;
+        LastDone = call;
 
         // Effect and reply reach the disk together, or neither does.
         Disk.Write(
