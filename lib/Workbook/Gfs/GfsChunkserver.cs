@@ -49,6 +49,9 @@ public sealed partial class GfsChunkserver(NodeId master, GfsRules rules, GfsOpt
     /// <summary>Whether it leads on a chunk now.</summary>
     public bool Leads(long handle) => _chunks.TryGetValue(handle, out var chunk) && Now < chunk.LeaseEnds;
 
+    /// <summary>When its lease on a chunk ends, by its own clock.</summary>
+    internal Instant LeaseEnds(long handle) => _chunks[handle].LeaseEnds;
+
     /// <summary>What a chunk holds here; null where it has none, or damaged bytes.</summary>
     internal byte[]? Content(long handle) =>
         _chunks.TryGetValue(handle, out var chunk) ? chunk.File.Read(0, chunk.File.Length) : null;

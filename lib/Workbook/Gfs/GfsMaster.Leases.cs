@@ -9,6 +9,9 @@ public sealed partial class GfsMaster
     /// <summary>How often it has waited for a lease to run out since it booted.</summary>
     public int LeasesOutwaited { get; private set; }
 
+    /// <summary>When the latest lease on a chunk is certainly over.</summary>
+    internal Instant LeaseIsOver(long handle) => _chunks[handle].LeaseIsOver;
+
     private async Task<Message> FindLeader(FindLeaseHolder ask)
     {
         if (!IsPath(ask.File)) return NoPath(ask.File);

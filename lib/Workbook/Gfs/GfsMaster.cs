@@ -167,7 +167,7 @@ public sealed partial class GfsMaster(GfsRules rules, GfsOptions options) : Proc
     }
 
     /// <summary>The servers that are up and have all of a chunk.</summary>
-    private List<NodeId> Current(long handle) =>
+    internal List<NodeId> Current(long handle) =>
         [.. _chunks[handle].Has.Where(one => one.Value >= VersionOf(handle) && IsUp(one.Key))
             .Select(one => new NodeId(one.Key))];
 

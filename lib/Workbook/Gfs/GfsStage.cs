@@ -1,0 +1,266 @@
+using Workbook.Draw;
+using Workbook.Parts;
+using Workbook.Sim;
+
+namespace Workbook.Gfs;
+
+/// <summary>Lecture 3's stage: records are appended to three copies of a chunk (§3.1).</summary>
+public sealed class GfsStage() : SystemStage<GfsCluster, GfsRules>(GfsRules.Table)
+{
+    private const string Log = "/log";
+    private const string Unconfirmed = "Not all replicas have it.";
+    private const long Chunk = 1;
+
+    private static readonly GfsOptions Options = new()
+    {
+        Lease = 5.Seconds(),
+        HeartBeatEvery = 500.Milliseconds(),
+        Patience = 300.Milliseconds(),
+        KeepTrying = 15.Seconds(),
+        CacheFor = 1.Hours(),
+    };
+
+    private readonly HashSet<string> _said = [];
+
+    /// <summary>Clients repeat a question quickly, so only its first try gets a label.</summary>
+    private readonly HashSet<Message> _asked = new(ReferenceEqualityComparer.Instance);
+    private (GfsMaster? Master, List<NodeId> Copies, int Waits) _known = (null, [], 0);
+    private NodeId? _primary;
+    private int _records;
+    private string _letter = "a";
+    private bool _hasAppendedAlone;
+    private bool _hasReadStale;
+    private bool _hasFailedOver;
+
+    protected internal override string Invitation =>
+        "Append records, and lose a message or crash a server on the way. Do the three copies stay the same?";
+
+    protected internal override string Introduction =>
+        "Three servers each keep a copy of one chunk, a piece of a file. The master knows where the copies are.";
+
+    protected internal override string Opening => """
+        seed 1 until 0.9s
+        0ms c1 append
+        155ms lose message 1 from s1 to s3 — What if one copy misses the primary's order?
+        700ms c2 read — The copies differ, and GFS leaves them so. What does a reader see?
+        """;
+
+    protected internal override string Layout => "c1 master c2 / s1 . s3 / s2";
+
+    protected internal override string Cables => "master s1 s2 s3, c1 master, c2 master, c2 s3";
+
+    protected internal override TimeSpan Pace => 250.Milliseconds();
+
+    protected internal override IEnumerable<(string Name, string Prevents)> Switches => Only(
+        nameof(GfsRules.WaitForAllReplicas), nameof(GfsRules.NewVersionPerLease), nameof(GfsRules.FilterRecords));
+
+    protected internal override IEnumerable<ClientOperation> Buttons =>
+    [
+        new("c1", "append", process => Append((GfsClient)process)),
+        new("c2", "read", process => Read((GfsClient)process, open: false)),
+        new("c2", "open and read", process => Read((GfsClient)process, open: true)),
+    ];
+
+    protected internal override IEnumerable<Challenge> Challenges =>
+    [
+        new("append a record while the master is dead", () => _hasAppendedAlone)
+        {
+            Hint = "Press “append”. Crash the master once it has told c1 which server is the primary.",
+            Lesson = "The master only says where to go, and clients remember that. Data never passes through it. "
+                + "That is how one master can serve hundreds of machines.",
+            Solution = """
+                seed 1 until 0.3s
+                1ms c1 append — c1 needs the master to find the primary.
+                85ms crash master — Does it need the master for anything else?
+                """,
+        },
+        new("make c2 miss a record that c1 has appended successfully", () => _hasReadStale)
+        {
+            Hint = "c2 remembers that s3 has a copy. Cut the cable between s3 and the master, append, and then read.",
+            Lesson = "That is a stale read, and GFS allows it. A client remembers where the copies are, and nobody "
+                + "tells it when one falls behind. “Open and read” asks the master again.",
+            Solution = """
+                seed 1 until 1.5s
+                1ms cut master s3 — Make the master go on without s3.
+                20ms c1 append — Only two copies will get this record.
+                1200ms c2 read — c2 still remembers s3.
+                """,
+        },
+        new("make the master replace a failed primary", () => _hasFailedOver)
+        {
+            Hint = "Press “append”, and crash the server that becomes the primary. The repair takes half a minute.",
+            Lesson = "The master can't tell a dead primary from one that is cut off and still at work. So it waits "
+                + "until the lease has run out. Then the old primary has stopped by itself, and there are never two.",
+            Solution = """
+                seed 1 until 6.5s
+                1ms c1 append — The master will choose a primary.
+                65ms crash s1 — s1 has the lease. How soon can another server get it?
+                """,
+        },
+        new("make c2 miss a record even with “open and read”", () => Broken?.Property == GfsGuarantee.Lost)
+        {
+            Hint = "Crash s3, and wait until the master drops it from its list. Append. "
+                + "Then restart s3, and press “open and read”.",
+            Lesson = "The master sent c2 to a copy that lacks a record. Real GFS raises the chunk's version number "
+                + "with each lease, so the master recognises a stale copy by its old number.",
+            Solution = """
+                seed 1 until 3.2s; without NewVersionPerLease
+                1ms crash s3 — Take one copy away, and wait until the master notices.
+                1800ms c1 append — Only two copies will get this record.
+                2700ms restart s3 — s3 comes back without it.
+                2800ms c2 open and read — Can the master tell?
+                """,
+            Stopped = StaleReport,
+        },
+    ];
+
+    private GfsMaster Master => Run.Process<GfsMaster>(GfsCluster.Master);
+
+    /// <summary>The file has one record, c2 knows where it is, and nobody has a lease.</summary>
+    protected override GfsCluster Boot(Schedule schedule, GfsRules rules)
+    {
+        var network = new NetworkOptions { Delay = Delay.Constant(10.Milliseconds()) };
+        var cluster = new GfsCluster(chunkservers: 3, clients: 2, schedule, rules, Options, network);
+        cluster.Append(Log, _letter, "c2");
+        cluster.Records(Log, "c2");
+        return cluster.RunFor(Options.LongestLease + Options.HeartBeatEvery);
+    }
+
+    protected internal override MachineLook Look(Process process) => process switch
+    {
+        GfsMaster master => new MachineLook($"version {master.VersionOf(Chunk)}")
+        {
+            Countdown = Until(master.LeaseIsOver(Chunk), Options.LongestLease),
+        }.With("at", master.Current(Chunk).Select(server => new Chip(server.Name))),
+        GfsChunkserver server when server.Content(Chunk) is { } bytes => Role(server).With("has", Chips(bytes)),
+        GfsChunkserver => new("no copy"),
+        _ => new(process.Self.Name == "c1" ? "writer" : "reader, near s3"),
+    };
+
+    protected internal override string? Label(Message message) => message switch
+    {
+        FindLeaseHolder or FindLocation when _asked.Contains(message) => "",
+        FindLeaseHolder => "who is primary?",
+        FindLocation ask => ask.Index == 0 ? "where is the chunk?" : "more chunks?",
+        ChunkLocation { Primary: { } primary } => $"{primary} is primary",
+        ChunkLocation place => $"at {string.Join(", ", place.Replicas)}",
+        RaiseVersion raise => $"version {raise.Version}",
+        GrantLease => "you are primary",
+        PushData data => $"data: {GfsRecord.Sketch(data.Bytes)}",
+        Mutate => "append it",
+        Apply order => $"write at byte {order.Offset}",
+        Written => "done",
+        Refused { Obstacle: Obstacle.EndOfFile } => "no",
+        Refused { Obstacle: Obstacle.NotHere } => "ask the master",
+        Refused { Why: Unconfirmed } => "try again",
+        ReadChunk => "read",
+        ChunkData data => Words.Cut(string.Join(", ", Chips(data.Bytes).Select(chip => chip.Text)), 24),
+        CloneChunk order => $"copy from {order.From}",
+        HeartBeatReply => null,
+        _ => "",
+    };
+
+    protected internal override string? Explain(TraceRecord record) => (record.Kind, record.Message) switch
+    {
+        (TraceKind.Delivered, GrantLease) when Server(record.Node).Leads(Chunk) => NewPrimary(record.Node),
+        (TraceKind.Sent, FindLeaseHolder or FindLocation) => Asking(record.Node, record.Message),
+        (TraceKind.Sent, PushData data) => Pushing(data),
+        (TraceKind.Dropped, Mutate) =>
+            Once("c1's request does not reach the primary. c1 tries up to three times, then asks the master again."),
+        (TraceKind.Sent, Apply) =>
+            Once($"{record.Node} picks the record's place, writes it there, and orders the others to do the same."),
+        (TraceKind.Sent, Refused { Why: Unconfirmed }) when Without != nameof(GfsRules.WaitForAllReplicas) =>
+            Once($"A copy has not confirmed {_letter}, so {record.Node} tells c1 to try again. "
+                + $"Nobody removes the {_letter} that is already written."),
+        (TraceKind.Sent, Refused { Obstacle: Obstacle.NotHere }) when record.Peer.Name == "c1" =>
+            $"The lease that c1 remembers is over, so {record.Node} refuses. c1 must ask the master again.",
+        (TraceKind.Delivered, ChunkData data) when record.Node.Name == "c2" => Reading(record.Peer, data.Bytes),
+        (TraceKind.Sent, CloneChunk order) =>
+            Once($"The master wants three copies of version {order.Version}, so it tells {record.Peer} to fetch one."),
+        (TraceKind.Delivered, HeartBeat) => MasterNews() ?? Once(StaleReport(record)),
+        _ => null,
+    };
+
+    private static IEnumerable<Chip> Chips(byte[] chunk) =>
+        from part in GfsRecord.Sketch(chunk).Split(' ', StringSplitOptions.RemoveEmptyEntries)
+        select part == "·" ? new Chip("hole", IsTentative: true) : new Chip(part, part[0] - 'a');
+
+    private MachineLook Role(GfsChunkserver server)
+    {
+        var version = $"version {server.Chunks.First().Version}";
+        return server.Leads(Chunk)
+            ? new($"primary, {version}", Emphasis.Leader) { Countdown = Until(server.LeaseEnds(Chunk), Options.Lease) }
+            : new(version);
+    }
+
+    private (Instant, TimeSpan)? Until(Instant end, TimeSpan length) => end > Run.Now ? (end + -length, length) : null;
+
+    private GfsChunkserver Server(NodeId name) => Run.Process<GfsChunkserver>(name);
+
+    private async Task<string> Append(GfsClient client)
+    {
+        var letter = $"{(char)('a' + (++_records % 26))}";
+        if (await client.Append(Log, letter) is not Written) return "failed";
+        _hasAppendedAlone |= !Run[GfsCluster.Master].IsUp;
+        return $"{letter} is stored";
+    }
+
+    private async Task<string> Read(GfsClient client, bool open)
+    {
+        client.Nearest = new NodeId("s3");
+        var acknowledged = Cluster.Guarantee.Acknowledged(Log).ToList();
+        if (await client.Records(Log, open: open) is not ({ } records, _)) return "failed";
+        _hasReadStale |= !open && acknowledged.Except(records).Any();
+        return string.Join(' ', records.Select(record => record.Text));
+    }
+
+    private string NewPrimary(NodeId server)
+    {
+        _hasFailedOver |= _primary is { } old && old != server
+            && !(Run[old].IsUp && Run.Network.Connects(old, GfsCluster.Master));
+        _primary = server;
+        return $"The master gives {server} a lease: until its ring runs out, it is the primary and orders all writes.";
+    }
+
+    private string? Asking(NodeId client, Message question) => _asked.Add(question) && !Run[GfsCluster.Master].IsUp
+        ? $"{client} has a question that only the master can answer. The master is down, so {client} keeps asking."
+        : null;
+
+    private string? Pushing(PushData data)
+    {
+        _letter = GfsRecord.Sketch(data.Bytes);
+        return Once("The data travels from server to server, never through the master. Nobody writes it yet.");
+    }
+
+    private string? Reading(NodeId server, byte[] chunk)
+    {
+        var records = GfsRecord.In(chunk).ToList();
+        if (Cluster.Guarantee.Acknowledged(Log).Except(records).FirstOrDefault() is { } missed)
+            return $"The data from {server} lacks {missed.Text}, but neither {server} nor c2 knows that.";
+        if (records.Distinct().Count() < records.Count && Without != nameof(GfsRules.FilterRecords))
+            return $"{server}'s copy has a record more than once. c2 recognises the duplicate by its id, and drops it.";
+        return Chips(chunk).Any(chip => chip.IsTentative)
+            ? $"c2 skips the hole in {server}'s copy. GFS promises each record at least once, not identical copies."
+            : null;
+    }
+
+    private string? MasterNews()
+    {
+        var before = _known.Master == Master ? _known : (Master, Copies: [], Waits: 0);
+        _known = (Master, Master.Current(Chunk), Master.LeasesOutwaited);
+        if (_known.Waits > before.Waits)
+            return "An old primary may still be at work, so the master waits until that lease has run out.";
+        var gone = before.Copies.Except(_known.Copies).Select(server => server.Name).ToList();
+        return gone.Count == 0 ? null : $"Answers from {Words.List(gone)} are missing. The master now lists "
+            + $"only {Words.Count(_known.Copies.Count, "copy", "copies")} as up to date.";
+    }
+
+    private string? StaleReport(TraceRecord record) =>
+        record is { Kind: TraceKind.Delivered, Message: HeartBeat { Chunks: [var copy] } }
+        && !Master.Current(Chunk).Contains(record.Peer)
+            ? $"{record.Peer} reports version {copy.Version}, but the chunk is at version {Master.VersionOf(Chunk)}. "
+                + "So the master knows that this copy is stale, and sends no reader there."
+            : null;
+
+    private string? Once(string? sentence) => sentence is not null && _said.Add(sentence) ? sentence : null;
+}
