@@ -67,6 +67,12 @@ public sealed partial class Hypervisor(
     /// <summary>Whether clients are answered from here.</summary>
     public bool Serves => Role is FtRole.Primary or FtRole.Live;
 
+    /// <summary>When it last heard from the other side of its pair.</summary>
+    internal Instant Heard => _heard;
+
+    /// <summary>Whether it waits for the shared disk's permission to go live.</summary>
+    internal bool IsAsking => _isAsking;
+
     private bool Follows => Role == FtRole.Backup && rules.ReplayAtInstruction;
 
     /// <inheritdoc/>
