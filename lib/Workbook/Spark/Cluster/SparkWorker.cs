@@ -32,6 +32,12 @@ internal sealed class SparkWorker(SparkCluster cluster, SparkOptions spark) : Pr
     private BlockStore _kept = null!;
     private long _session;
 
+    /// <summary>Its number, which changes whenever it has lost everything.</summary>
+    public long Session => _session;
+
+    /// <summary>The partitions that it keeps.</summary>
+    public BlockStore Kept => _kept;
+
     private ClusterOptions Options => cluster.Options;
 
     /// <summary>The program wants this dataset kept no longer.</summary>

@@ -63,6 +63,9 @@ internal sealed class BlockStore(long memory, bool evictsOthers, Func<Block, Blo
 
     public IEnumerable<int> Partitions(Rdd rdd) => _shelves.TryGetValue(rdd, out var shelf) ? shelf.Blocks.Keys : [];
 
+    /// <summary>Looks at a partition that is kept here. That does not count as using it.</summary>
+    public Block Peek(Rdd rdd, int partition) => _shelves[rdd].Blocks[partition].Block;
+
     public void Forget(Rdd rdd)
     {
         if (_shelves.Remove(rdd, out var shelf)) Bytes -= shelf.Bytes;

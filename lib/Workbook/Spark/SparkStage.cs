@@ -1,0 +1,263 @@
+using Workbook.Draw;
+using Workbook.Parts;
+using Workbook.Sim;
+using Workbook.Spark.Cluster;
+using Workbook.Spark.Storage;
+
+namespace Workbook.Spark;
+
+/// <summary>Lecture 15's stage: workers cache a log's errors, and lose them (§2.2.1).</summary>
+public sealed class SparkStage() : SystemStage<SparkCluster, SparkRules>(SparkRules.Table)
+{
+    private const int Partitions = 3;
+    private const string Cache = "Cache";
+    private const string FixedSeed = "FixedSeed";
+
+    private static readonly string[][] Log = [["ok", "mail", "web"], ["db", "ok", "ok"], ["ok", "web", "ok"]];
+    private static readonly string[] Kinds = ["db", "mail", "web"];
+
+    private static readonly ClusterOptions Options = new()
+    {
+        Cores = Partitions,
+        TaskStartup = 100.Milliseconds(),
+        LostAfter = 1.4.Seconds(),
+        Patience = 1.Seconds(),
+        Network = new NetworkOptions { Delay = Delay.Constant(10.Milliseconds()) },
+    };
+
+    private readonly HashSet<long> _launched = [];
+    private readonly HashSet<long> _reported = [];
+    private readonly SortedDictionary<long, LaunchTask> _running = [];
+
+    /// <summary>The partitions that have been computed at least once.</summary>
+    private readonly HashSet<(int Rdd, int Partition)> _computed = [];
+    private readonly Dictionary<Rdd, string> _firstAnswers = [];
+    private SparkContext _spark = null!;
+    private Rdd<string> _errors = null!;
+    private Rdd<string> _counts = null!;
+    private Rdd<string> _numbers = null!;
+    private Violation? _changed;
+    private bool _hasFault;
+    private bool _hasReadAllAgain;
+    private bool _hasShuffledAgain;
+
+    protected internal override string Invitation =>
+        "Ask the driver a question, crash a worker, and ask again. How much work has to be repeated?";
+
+    protected internal override string Introduction =>
+        "A log with db, mail and web errors is stored in three pieces, or partitions. The driver runs your program.";
+
+    protected internal override string Opening => """
+        seed 1 until 5.6s
+        0ms driver list errors
+        1600ms driver list errors — Reading the log was slow. Ask the same question again.
+        1900ms crash w2 — Each partition of errors is in just one worker's memory. Destroy one.
+        3700ms driver list errors — There is no copy of it. Can Spark still answer?
+        """;
+
+    protected internal override string Layout => "driver / w1 . w3 / w2";
+
+    protected internal override string Cables => "driver w1 w2 w3";
+
+    protected internal override TimeSpan Pace => 400.Milliseconds();
+
+    protected internal override IEnumerable<(string Name, string Prevents)> Switches =>
+    [
+        (Cache, "every question reads the whole log again"),
+        (FixedSeed, "a lost partition comes back with different random numbers"),
+    ];
+
+    protected internal override IEnumerable<ClientOperation> Buttons =>
+        [Button("list errors", _errors), Button("count by kind", _counts), Button("list numbers", _numbers)];
+
+    protected internal override IEnumerable<Challenge> Challenges =>
+    [
+        new("make Spark read the whole log twice, with no failure", () => _hasReadAllAgain && !_hasFault)
+        {
+            Hint = "Press “list errors”, wait for the answer, and press it again.",
+            Lesson = "A dataset, or RDD, is only a recipe, and every question runs it again, as a chain of MapReduce "
+                + "jobs would. Caching keeps its records in memory. That is what makes Spark's loops fast.",
+            Solution = """
+                seed 1; without Cache
+                1ms driver list errors — The first question must read the log.
+                1600ms driver list errors — Must the second?
+                """,
+            Stopped = record => !_hasFault && record is { Kind: TraceKind.Delivered, Message: LaunchTask task }
+                && task.Inputs.Kept.Any(input => input.Rdd == _errors)
+                    ? "The program has asked Spark to cache the errors, so the workers find them in memory."
+                    : null,
+        },
+        new("destroy every cached partition, and still get the answer", () => _hasReadAllAgain && _hasFault)
+        {
+            Hint = "Crash all three workers, restart one of them, and ask again.",
+            Lesson = "The log is safe in the file system, and the driver knows how each partition was made from it. "
+                + "This recipe, the lineage, is far cheaper to keep than copies of the data.",
+            Solution = """
+                seed 1 until 6s
+                0ms driver list errors
+                1500ms crash w1 — Each worker holds one partition.
+                1550ms crash w2 — Two are left.
+                1600ms crash w3 — This is the last one.
+                1700ms restart w1 — Somebody has to do the work.
+                3700ms driver list errors — Only the recipe is left.
+                """,
+        },
+        new("lose one partition whose repair needs all three partitions of errors", () => _hasShuffledAgain)
+        {
+            Hint = "Press “count by kind”. When the answer is there, crash a worker and ask again.",
+            Lesson = "A partition of errors comes from one partition of the log: a narrow dependency. A count comes "
+                + "from all partitions of errors: a wide dependency. Long jobs save checkpoints to limit such repairs.",
+            Solution = """
+                seed 1 until 6s
+                1ms driver count by kind — Errors of one kind must meet on one worker.
+                1900ms crash w3 — w3 has the count for web.
+                3700ms driver count by kind — What does it take to get that count back?
+                """,
+        },
+        new("get two different answers from the same dataset", () => Broken is not null)
+        {
+            Hint = "“List numbers” shows a dataset of random numbers. Press it, crash a worker, and press it again.",
+            Lesson = "Spark repairs a partition by running your function again, so that function must be "
+                + "deterministic. Spark can't check this. Give each partition a fixed seed for its random numbers.",
+            Solution = """
+                seed 1 until 3s; without FixedSeed
+                1ms driver list numbers — Each worker draws a number and caches it.
+                300ms crash w2 — Destroy one of the numbers.
+                2200ms driver list numbers — Does the same number come back?
+                """,
+            Stopped = record => record is { Kind: TraceKind.Delivered, Message: TaskFinished report }
+                && Without != FixedSeed && _firstAnswers.ContainsKey(_numbers)
+                && report.Context.Metrics.Computed.Any(partition => partition.Rdd == _numbers.Id)
+                    ? $"{record.Peer} has drawn the number again from the same seed, so it is the same number."
+                    : null,
+        },
+    ];
+
+    private Rdd<string>[] Datasets => [_errors, _counts, _numbers];
+
+    protected override SparkCluster Boot(Schedule schedule, SparkRules rules)
+    {
+        var cluster = new SparkCluster(workers: 3, schedule, Options);
+        var dice = cluster.Run.Random.Fork("numbers");
+        _spark = new SparkContext(cluster, new SparkOptions { Threads = 1, Rules = rules });
+        var log = _spark.Generate(Partitions, partition => Log[partition]).Costing(400.Milliseconds());
+        _errors = log.Filter(line => line != "ok").Named("errors");
+        _counts = _errors.Map(kind => (kind, 1))
+            .ReduceByKey((sum, one) => sum + one, Partitioner.By<string>(Partitions, kind => Kinds.IndexOf(kind)))
+            .Map(count => $"{count.Key}={count.Value}").Named("counts");
+        _numbers = _spark.Generate<string>(Partitions, partition =>
+            [$"{(Without == FixedSeed ? dice : new Rng((ulong)partition)).Next(10, 100)}"]).Named("numbers");
+        foreach (var dataset in Without == Cache ? [] : Datasets) dataset.Cache();
+        return cluster.RunFor(20.Milliseconds());
+    }
+
+    protected internal override MachineLook Look(Process process)
+    {
+        if (process is not SparkWorker worker) return new("log → errors → counts", Emphasis.Leader);
+        var tasks = _running.Values.Where(task => task.Session == worker.Session).ToList();
+        var look = tasks.Count == 0
+            ? new MachineLook("idle")
+            : new(tasks.Exists(ReadsLog) ? "reads the log" : "runs a task", Emphasis.Active);
+        return Datasets.Aggregate(look, (rows, dataset) => rows.With(Name(dataset), Cached(worker, dataset, tasks)));
+    }
+
+    protected internal override string? Label(Message message) => message switch
+    {
+        LaunchTask { Task.Stage.Shuffle: not null } task => $"split errors {task.Partition}",
+        LaunchTask task => $"get {Name(task.Work.Rdd)} {task.Partition}",
+        TaskFinished report => report.Result is string[] records ? string.Join(' ', records) : "done",
+        Blocks blocks => blocks.Outputs.Contains(null) ? "I have lost it" : "your share",
+        FetchFailed => "my input is missing",
+        StartOver => "forget everything",
+        Launched or Noted => null,
+        _ => "",
+    };
+
+    protected internal override string? Explain(TraceRecord record)
+    {
+        Follow(record);
+        return record switch
+        {
+            { Kind: TraceKind.Delivered, Message: LaunchTask task } when !_launched.Contains(task.Attempt) =>
+                Plan(task),
+            { Kind: TraceKind.Delivered, Message: FetchFailed } =>
+                $"{record.Peer} could not fetch its input, so the driver must have that input computed again.",
+            { Kind: TraceKind.Note, Text: { } note } when note.Split(' ') is [var worker, "is", "lost"] =>
+                $"The driver has lost touch with {worker}, and assumes that its cached partitions are gone.",
+            _ => null,
+        };
+    }
+
+    protected internal override Violation? Judge() => _changed;
+
+    private string Name(Rdd dataset) => dataset == _errors ? "errors" : dataset == _counts ? "counts" : "numbers";
+
+    private bool ReadsLog(LaunchTask task) => task.Inputs.Sources.Any(source => source.Rdd != _numbers);
+
+    /// <summary>The cached dataset of which a task computes or reads a partition.</summary>
+    private Rdd DatasetOf(LaunchTask task) => task.Task.Stage.Shuffle is null ? task.Work.Rdd : _errors;
+
+    private IEnumerable<Chip> Cached(SparkWorker worker, Rdd dataset, List<LaunchTask> tasks) =>
+        from partition in worker.Kept.Partitions(dataset).Order()
+        let isUnfinished = tasks.Exists(
+            task => DatasetOf(task) == dataset && task.Partition == partition && task.Inputs.Kept.Count == 0)
+        let records = ((Block<string>)worker.Kept.Peek(dataset, partition)).Records
+        select new Chip($"{partition}: {(isUnfinished ? "…" : string.Join(' ', records))}", partition, isUnfinished);
+
+    private ClientOperation Button(string name, Rdd<string> dataset) =>
+        new(SparkCluster.Driver, name, driver => ((SparkDriver)driver).InTurn(() => Collect(dataset)));
+
+    private async Task<string> Collect(Rdd<string> dataset)
+    {
+        try
+        {
+            var answer = string.Join(' ', await _spark.CollectInside(dataset));
+            Compare(dataset, answer, _spark.LastJob);
+            return $"{answer}, in {Words.Number(Math.Round(_spark.LastJob.Elapsed.TotalSeconds, 1))} s";
+        }
+        catch (SparkException)
+        {
+            return "the job has failed";
+        }
+    }
+
+    private void Compare(Rdd dataset, string answer, JobReport job)
+    {
+        var wasRead = _firstAnswers.ContainsKey(_errors) || _firstAnswers.ContainsKey(_counts);
+        _hasReadAllAgain |= wasRead && job.ComputedPartitions(_errors) >= Partitions;
+        if (_firstAnswers.TryAdd(dataset, answer)) return;
+        _hasShuffledAgain |= _hasFault && job.ShuffledRecords > 0;
+        if (_firstAnswers[dataset] is var first && first != answer)
+            _changed = new("A dataset never changes", $"The same dataset was {first} before, and is {answer} now.");
+    }
+
+    private void Follow(TraceRecord record)
+    {
+        _hasFault |= record.Kind is TraceKind.Fault or TraceKind.Dropped;
+        if (record is { Kind: TraceKind.Delivered, Message: LaunchTask task } && !_reported.Contains(task.Attempt))
+            _running[task.Attempt] = task;
+        if (record is not { Kind: TraceKind.Sent, Message: Report report }) return;
+        _reported.Add(report.Attempt);
+        _running.Remove(report.Attempt);
+        if (report is TaskFinished finished) _computed.UnionWith(finished.Context.Metrics.Computed);
+    }
+
+    /// <summary>One sentence for all tasks that the driver has launched together.</summary>
+    private string? Plan(LaunchTask first)
+    {
+        var tasks = Run.UnderWay().Select(delivery => delivery.Message).OfType<LaunchTask>().Prepend(first)
+            .Where(task => task.Task.Stage == first.Task.Stage && _launched.Add(task.Attempt)).ToList();
+        var missing = tasks.Where(task => task.Inputs.Kept.Count == 0).Select(task => task.Partition).Order().ToList();
+        var dataset = DatasetOf(first);
+        var isRepeated = missing.Exists(partition => _computed.Contains((dataset.Id, partition)));
+        if (first.Task.Stage.Shuffle is not null)
+            return "Any partition may hold errors of any kind. So even one count needs all three, split by kind.";
+        if (missing.Count == 0) return "The driver sends each task to the worker that has its partition in memory.";
+        if (dataset == _counts) return "Each counting task fetches its kind from all partitions. This is a shuffle.";
+        var recipe = dataset == _errors ? "read a piece of the log, and keep the errors" : "draw a random number";
+        if (Without == Cache) return $"Nothing is cached, so each partition is computed from scratch: {recipe}.";
+        if (!isRepeated) return $"Each task computes one partition: {recipe}. The result is cached in memory.";
+        var lost = missing is [var one] ? $"Partition {one} is" : $"{missing.Count} partitions are";
+        return $"{lost} gone, but the driver knows the recipe, or lineage: {recipe}. Only lost work is repeated.";
+    }
+}
