@@ -34,6 +34,12 @@ internal sealed class TransactionCoordinator(Groups groups, TransactionRules rul
     private readonly Dictionary<string, Task<bool>> _deciding = [];
     private int _count;
 
+    /// <summary>Whether it waits for the votes on some transaction.</summary>
+    public bool IsCollecting => _deciding.Values.Any(decision => !decision.IsCompleted);
+
+    /// <summary>The committed transactions that some server has not acknowledged yet.</summary>
+    public IEnumerable<string> Unfinished => _committed.Keys;
+
     /// <inheritdoc/>
     protected override CoordinatorEntry Beginning { get; } = new CoordinatorBegins();
 

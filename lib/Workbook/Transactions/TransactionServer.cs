@@ -65,6 +65,14 @@ internal sealed class TransactionServer(
     /// <summary>The promises that it has made and not yet kept.</summary>
     public IEnumerable<string> Promises => _promised.Keys;
 
+    /// <summary>The transactions that wait for a lock here.</summary>
+    public IEnumerable<string> Waiting =>
+        _locks.Values.SelectMany(held => held.Queue).Select(waiting => waiting.Transaction);
+
+    /// <summary>The changed copies of records, which are not committed yet.</summary>
+    public IEnumerable<Cell> Copies => _open.Values.SelectMany(work => work.Writes.Values)
+        .Union(_promised.Values.SelectMany(promised => promised.Writes.Values));
+
     /// <inheritdoc/>
     protected override ServerEntry Beginning { get; } = new ServerBegins();
 

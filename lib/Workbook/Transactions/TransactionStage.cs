@@ -1,0 +1,273 @@
+using Workbook.Parts;
+using Workbook.Raft;
+using Workbook.Sim;
+
+namespace Workbook.Transactions;
+
+/// <summary>Lecture 11's stage: a dollar moves between two servers (§9.5.3, §9.6.3).</summary>
+public sealed class TransactionStage() : SystemStage<TransactionCluster, TransactionRules>(TransactionRules.Table)
+{
+    private const int Total = 2 * TransactionCluster.Initially;
+    private const string Coordinator = TransactionCluster.Coordinator;
+    private const string Atomic = "All or nothing", Isolated = "Serializability";
+
+    private readonly Dictionary<string, NodeId> _clients = [];
+    private readonly Dictionary<NodeId, bool> _votes = [];
+    private readonly Dictionary<(NodeId Server, string Transaction), int> _inquiries = [];
+    private readonly HashSet<(string Transaction, string Moment)> _told = [];
+    private readonly HashSet<string> _audits = [];
+    private Violation? _wrongAudit;
+    private bool _hasDeadlocked;
+
+    protected internal override string Invitation =>
+        "Start a transfer, then crash a machine or lose a message at the worst moment. Do x and y still add up to 20?";
+
+    protected internal override string Introduction =>
+        "Server A keeps account x, and B keeps y. A transfer moves a dollar: both must change, or neither.";
+
+    protected internal override string Opening => """
+        seed 1 until 0.07s
+        0ms c1 transfer
+        8.5ms crash B — B has promised to do its half. Will that promise survive a crash?
+        25ms restart B — x has gained a dollar, but y has not lost it yet. Bring B back.
+        """;
+
+    protected internal override string Layout => "c1 tc c2 / A B";
+
+    protected internal override string Cables => "tc A, tc B, c1 tc, c2 tc";
+
+    protected internal override TimeSpan Pace => 10.Milliseconds();
+
+    protected internal override IEnumerable<(string Name, string Prevents)> Switches => Only(
+        nameof(TransactionRules.HoldLocksToEnd),
+        nameof(TransactionRules.BlockAfterYes),
+        nameof(TransactionRules.ForcePrepared),
+        nameof(TransactionRules.ForceDecision),
+        nameof(TransactionRules.BreakDeadlocks));
+
+    protected internal override IEnumerable<ClientOperation> Buttons =>
+    [
+        new("c1", "transfer", client => Transfer((TransactionClient)client, "y", "x")),
+        new("c2", "audit", client => Audit((TransactionClient)client)),
+        new("c2", "transfer back", client => Transfer((TransactionClient)client, "x", "y")),
+    ];
+
+    protected internal override IEnumerable<Challenge> Challenges =>
+    [
+        new("make two transactions wait for each other", () => _hasDeadlocked)
+        {
+            Hint = "“transfer” locks x first, and “transfer back” locks y first. Press both while time stands still.",
+            Lesson = "Locks can deadlock. Here a transaction that has waited too long is aborted. "
+                + "That frees its locks and does no harm, because it has changed only copies.",
+            Solution = """
+                seed 1 until 0.11s
+                1ms c1 transfer — c1 will lock x, and then y.
+                1.2ms c2 transfer back — c2 will lock y, and then x.
+                """,
+        },
+        new("block both servers", () => IsBlocked("A") && IsBlocked("B"))
+        {
+            Hint = "Start a transfer. Pause while the two votes travel, and crash the machine that they go to.",
+            Lesson = "For all that A and B know, tc may have decided either way. So both accounts stay locked until "
+                + "tc is back. This is the weak spot of two-phase commit, and why Spanner replicates the coordinator.",
+            Solution = """
+                seed 1
+                1ms c1 transfer — Start a transfer, and watch for the votes.
+                9.5ms crash tc — Both servers have promised to obey tc.
+                """,
+        },
+        new("make an audit see half a transfer", () => Broken?.Property == Isolated)
+        {
+            Hint = "Start a transfer. Hold tc's “commit” on its way to B, and press “audit” at once.",
+            Lesson = "The audit read one account after the transfer, and the other before it. With two-phase locking, "
+                + "a transaction keeps all its locks until it ends, so others see all of it or nothing.",
+            Solution = """
+                seed 1; without HoldLocksToEnd
+                1ms c1 transfer — Start a transfer.
+                10.5ms hold message 2 from tc to B — Let A commit, but keep B waiting.
+                13ms c2 audit — x has changed, and y has not. Count the money now.
+                """,
+            Stopped = record => record is { Kind: TraceKind.Delivered, Message: Execute read }
+                && _audits.Contains(read.Transaction)
+                && Server(record.Node) is { } server && server.Copies.Any() && server.Waiting.Contains(read.Transaction)
+                    ? $"The audit must wait: the transfer keeps {read.Step.Key} locked until it has ended there."
+                    : null,
+        },
+        new("make only one server commit", () => Broken?.Property == Atomic)
+        {
+            Hint = "Start a transfer. Cut B off while its “yes” is on its way, and see if B loses patience.",
+            Lesson = "A server that has voted yes must keep its promise, because the other server may have committed "
+                + "already. So it waits for the decision, however long that takes.",
+            Solution = """
+                seed 1 until 0.12s; without BlockAfterYes
+                1ms c1 transfer — Start a transfer.
+                9.5ms isolate B — tc will get both votes. Make sure that only A hears the decision.
+                """,
+            Stopped = record => record is { Kind: TraceKind.Sent, Message: Inquire inquire }
+                && _inquiries[(record.Node, inquire.Transaction)] > 1
+                    ? $"{record.Node} hears nothing, but it has voted yes. So it never gives up: it keeps asking."
+                    : null,
+        },
+    ];
+
+    protected override TransactionCluster Boot(Schedule schedule, TransactionRules rules)
+    {
+        var options = new TransactionOptions
+        {
+            RetryAfter = 5 * Pace,
+            InquireEvery = 5 * Pace,
+            LockTimeout = 5 * Pace,
+            IdleTimeout = 10 * Pace,
+            Patience = 25 * Pace,
+        };
+        var bank = new TransactionCluster(
+            seed: schedule, rules: rules, options: options, network: new() { Delay = Delay.Constant(Pace / 10) });
+        bank.Run.Always(HalfTransfer);
+        return bank;
+    }
+
+    protected internal override Violation? Judge() => _wrongAudit;
+
+    protected internal override MachineLook Look(Process process) => (process as Replica)?.Service switch
+    {
+        TransactionServer server => Status(server)
+            .With(server.Records.Keys.First(), [$"{Balance(server)}", .. server.Copies.Select(CopyOf)])
+            .With("locked by", server.Held.Select(held => Owner(held.Holder)))
+            .With("waiting", server.Waiting.Select(Owner)),
+        TransactionCoordinator coordinator => new MachineLook("coordinator", Emphasis.Leader)
+            .With("votes", coordinator.IsCollecting ? Cluster.Servers.Select(VoteOf) : [])
+            .With("decided", coordinator.Unfinished.Select(name => Owner(name) with { Text = "commit" })),
+        _ => new("client"),
+    };
+
+    protected internal override string? Label(Message message) => message switch
+    {
+        Begin => "begin",
+        Execute { Step: var step } => step.Verb == Verb.Get ? $"read {step.Key}" : $"{step.Key} {step.Number:+ 0;− 0}",
+        Executed done => $"{done.Result.Number}",
+        Refused => "refused",
+        TryToCommit => "please finish",
+        Prepare => "can you commit?",
+        Vote vote => vote.IsYes ? "yes" : "no",
+        Decide decide => decide.IsCommitted ? "commit" : "abort",
+        Ended ended => Outcome(ended.IsCommitted),
+        Inquire => "what was decided?",
+        _ => "",
+    };
+
+    protected internal override string? Explain(TraceRecord record)
+    {
+        if (record.Node == Coordinator) return AtCoordinator(record);
+        if (record.Node.Name is null || Server(record.Node) is not { } server) return null;
+        var name = server.Self;
+        return (record.Kind, record.Message) switch
+        {
+            (TraceKind.Delivered, Execute execute) => Locking(server, execute),
+            (TraceKind.Sent, Refused) => $"{name} has given up on {record.Peer}'s transaction, so it must abort.",
+            (TraceKind.Sent, Vote { IsYes: false }) => $"{name} no longer has this transaction's work, so it votes no.",
+            (TraceKind.Delivered, Prepare(var asked, _)) when HavePromised(asked) && IsFirst(asked, "yes") =>
+                Without == nameof(TransactionRules.ForcePrepared)
+                    ? "A and B vote yes, but their promises are only in memory."
+                    : "A and B save their halves on disk and vote yes. Now they are prepared, and must obey tc.",
+            (TraceKind.Sent, Inquire inquire) => Inquiry(name, inquire.Transaction),
+            (TraceKind.Delivered, Decide { IsCommitted: true } commit) when IsComplete(commit.Transaction) =>
+                "Both servers have done their halves. First vote, then decide: this is two-phase commit.",
+            (TraceKind.Fault, _) when record.Text == "restart" && server.Promises.Any() =>
+                $"{name} boots, finds its promise on disk, and waits for tc's decision.",
+            _ => null,
+        };
+    }
+
+    private static long Balance(TransactionServer server) => server.Records.Values.First().Number;
+
+    private static string Outcome(bool? isCommitted) =>
+        isCommitted switch { true => "done", false => "aborted", null => "outcome unknown" };
+
+    private static async Task<string> Transfer(TransactionClient client, string from, string to) =>
+        Outcome(await client.Try("transfer", async transaction =>
+        {
+            await transaction.Add(to, 1);
+            await transaction.Add(from, -1);
+        }));
+
+    private async Task<string> Audit(TransactionClient client)
+    {
+        var (x, y) = (0L, 0L);
+        var outcome = await client.Try("audit", async transaction =>
+        {
+            _audits.Add(transaction.Name);
+            (x, y) = (await transaction.Get("x"), await transaction.Get("y"));
+        });
+        if (outcome != true) return Outcome(outcome);
+        if (x + y != Total) _wrongAudit = new(Isolated, $"The audit counts {x + y} dollars, but the bank has {Total}.");
+        return $"{x} + {y} = {x + y}";
+    }
+
+    private Violation? HalfTransfer() =>
+        (Server("A"), Server("B")) is ({ } a, { } b) && !a.Promises.Any() && !b.Promises.Any()
+        && Balance(a) + Balance(b) != Total
+            ? new(Atomic, $"One server has dropped its half of a transfer: x = {Balance(a)} and y = {Balance(b)} "
+                + $"no longer add up to {Total}.")
+            : null;
+
+    private string? AtCoordinator(TraceRecord record)
+    {
+        if (record is { Kind: TraceKind.Delivered, Message: Vote vote }) _votes[record.Peer] = vote.IsYes;
+        if (record.Kind != TraceKind.Sent) return null;
+        if (record.Message is Begun begun) _clients[begun.Transaction] = record.Peer;
+        if (record.Message is Prepare prepare && IsFirst(prepare.Transaction, "prepare")) _votes.Clear();
+        if (record.Message is not Decide decide || _audits.Contains(decide.Transaction)) return null;
+        if (!IsFirst(decide.Transaction, Outcome(decide.IsCommitted))) return null;
+        if (!decide.IsCommitted) return "tc has no record of two yes votes, so it says “abort”.";
+        return Without == nameof(TransactionRules.ForceDecision)
+            ? "tc has two yes votes, so it says “commit”. Its decision is only in memory."
+            : "tc has two yes votes, so it writes “commit” to its disk. From now on there is no way back.";
+    }
+
+    private string? Locking(TransactionServer server, Execute execute)
+    {
+        var (name, key, holder) = (execute.Transaction, execute.Step.Key, server.Held.FirstOrDefault().Holder);
+        if (holder == name && execute.Step.Verb == Verb.Add && IsFirst("", "lock"))
+            return $"{server.Self} locks {key} for {_clients[name]}, and changes only a copy for now.";
+        if (!server.Waiting.Contains(name) || !IsFirst(name, key)) return null;
+        var other = Server(server.Self == "A" ? "B" : "A");
+        var isCircle = other is not null && other.Waiting.Contains(holder) && other.Held.First().Holder == name;
+        _hasDeadlocked |= isCircle;
+        return $"{_clients[name]} must wait, because {_clients[holder]} has locked {key}."
+            + (isCircle ? " Now each waits for the other: a deadlock." : "");
+    }
+
+    private string? Inquiry(NodeId server, string transaction)
+    {
+        var count = _inquiries[(server, transaction)] = _inquiries.GetValueOrDefault((server, transaction)) + 1;
+        return count > 1 ? null : $"{server} has voted yes and heard no decision, so it asks tc.";
+    }
+
+    private MachineLook Status(TransactionServer server) =>
+        IsBlocked(server.Self) ? new("blocked", Emphasis.Alarm)
+        : server.Promises.Any() ? new("has voted yes", Emphasis.Active)
+        : new("server");
+
+    private Chip Owner(string transaction) => new(_clients[transaction].Name, _clients[transaction] == "c1" ? 1 : 2);
+
+    private Chip CopyOf(Cell copy) => Owner(copy.Writer!) with { Text = $"{copy.Number}", IsTentative = true };
+
+    private Chip VoteOf(string server) =>
+        _votes.TryGetValue(server, out var isYes) ? new Chip(isYes ? "yes" : "no") : new("?", IsTentative: true);
+
+    private bool IsBlocked(NodeId server) => _inquiries.Count > 0
+        && Without != nameof(TransactionRules.BlockAfterYes)
+        && !(Run[Coordinator].IsUp && Run.Network.Connects(server, Coordinator))
+        && Server(server)?.Promises.Any(name => _inquiries.ContainsKey((server, name))) == true;
+
+    private bool HavePromised(string transaction) => !_audits.Contains(transaction)
+        && Cluster.Servers.All(server => Server(server)?.Promises.Contains(transaction) == true);
+
+    private bool IsComplete(string transaction) =>
+        Cluster.Servers.All(server => Server(server)?.Records.Values.First().Writer == transaction)
+        && IsFirst(transaction, "complete");
+
+    private bool IsFirst(string transaction, string moment) => _told.Add((transaction, moment));
+
+    private TransactionServer? Server(NodeId name) => (Run[name].Process as Replica)?.Service as TransactionServer;
+}
