@@ -71,6 +71,9 @@ internal sealed partial class SpannerServer(
     /// <summary>The newest version of a record.</summary>
     public Dated Newest(string key) => VersionAt(key, TimeSpan.MaxValue);
 
+    /// <summary>All versions of a record, in the order of the log.</summary>
+    public IReadOnlyList<Dated> Versions(string key) => _versions[key];
+
     /// <inheritdoc/>
     protected override void Apply(SpannerEntry entry)
     {
