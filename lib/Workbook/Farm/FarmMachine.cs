@@ -49,6 +49,12 @@ public sealed partial class FarmMachine : ScriptedProcess<FarmMachine>
     /// <summary>The objects of the regions that it has.</summary>
     public IReadOnlyDictionary<string, FarmObject> Objects => _memory.Objects;
 
+    /// <summary>The transactions that its processor has found in its logs.</summary>
+    internal IEnumerable<KnownTransaction> KnownTransactions => _memory.Transactions.Values;
+
+    /// <summary>Whether it is an object's primary, as far as it knows.</summary>
+    internal bool IsPrimaryOf(string key) => PrimaryOf(key) == Self;
+
     /// <summary>
     /// Keeps its processor busy with something else. Its network card does not mind.
     /// </summary>
