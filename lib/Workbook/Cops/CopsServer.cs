@@ -35,6 +35,9 @@ public sealed class CopsServer(CopsPlaces places, CopsRules rules, CopsOptions o
     /// <summary>The version of a key that readers see.</summary>
     internal Stamp VersionOf(string key) => Latest(key).Version;
 
+    /// <summary>Whether it has stored this version, even if a later one has replaced it.</summary>
+    internal bool HasStored(Needed version) => _written.Contains(version);
+
     /// <summary>
     /// What readers saw before a crash they see again. Which of its writes the other datacenters
     /// have it does not know, so it sends them all.
