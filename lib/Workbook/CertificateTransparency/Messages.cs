@@ -92,6 +92,9 @@ public sealed record ServerHello(Certificate Certificate, Promise? Promise) : Me
 /// </summary>
 public sealed record Merged(TimeSpan At) : Message;
 
+/// <summary>For the log's own disk: it hid the forgery from the owner, or from everybody.</summary>
+internal sealed record ForgeryHidden(bool IsFromEverybody) : Message;
+
 /// <summary>For a watcher's own disk: what it has found out, in a sentence.</summary>
 /// <param name="What">The sentence.</param>
 /// <param name="IsLie">Whether the log has broken its word; a forgery that it shows is not its

@@ -59,12 +59,23 @@ public sealed class TransparencyLog(Trick trick) : Process
     private readonly List<LogEntry> _entries = [];
     private readonly List<LogEntry> _forVictim = [];
     private TreeHead? _frozen;
+    private bool _hasTwoTrees;
 
     /// <summary>What stands in it, for all but the victim of a log with two trees.</summary>
     public IReadOnlyList<LogEntry> Entries => _entries;
 
+    /// <summary>The entries that it has promised, and not merged yet.</summary>
+    internal IReadOnlyList<LogEntry> Waiting => _waiting;
+
     /// <summary>Takes in all that it has promised to; it does so every hour by itself.</summary>
     public void Merge() => Keep(new Merged(Now.SinceStart));
+
+    /// <summary>Merges, and hides the forgery from the owner or from everybody.</summary>
+    internal void Hide(bool fromEverybody)
+    {
+        Merge();
+        Keep(new ForgeryHidden(fromEverybody));
+    }
 
     /// <summary>The tree over some entries.</summary>
     internal static HashTree TreeOf(IEnumerable<LogEntry> entries)
@@ -77,6 +88,7 @@ public sealed class TransparencyLog(Trick trick) : Process
     /// <inheritdoc/>
     protected override void Start()
     {
+        _hasTwoTrees = trick == Trick.TwoTrees;
         foreach (var message in new Journal<Message>(Disk).Read()) Apply(message);
         After(MergeEvery, MergeAgain);
     }
@@ -117,7 +129,8 @@ public sealed class TransparencyLog(Trick trick) : Process
 
     internal static bool IsForged(LogEntry entry) => entry.Certificate is { Name: Victim, Key: Thief };
 
-    private List<LogEntry> Shown(NodeId to) => trick == Trick.TwoTrees && to == "browser" ? _forVictim : _entries;
+    /// <summary>The entries that it shows to a machine.</summary>
+    internal List<LogEntry> Shown(NodeId to) => _hasTwoTrees && to == "browser" ? _forVictim : _entries;
 
     private TreeHead Head(NodeId to, List<LogEntry> entries)
     {
@@ -142,9 +155,17 @@ public sealed class TransparencyLog(Trick trick) : Process
     private void Apply(Message message)
     {
         if (message is Merged merged) TakeIn(merged.At);
+        if (message is ForgeryHidden hidden) TakeOut(hidden.IsFromEverybody);
         if (message is not Promise { Entry: var entry }) return;
         _promised[entry.Certificate] = entry;
         _waiting.Add(entry);
+    }
+
+    private void TakeOut(bool forEverybody)
+    {
+        _entries.RemoveAll(IsForged);
+        if (forEverybody) _forVictim.RemoveAll(IsForged);
+        _hasTwoTrees = !forEverybody;
     }
 
     private void TakeIn(TimeSpan now)
@@ -155,7 +176,7 @@ public sealed class TransparencyLog(Trick trick) : Process
         {
             if (trick == Trick.NeverMerged && IsForged(entry)) continue;
             _forVictim.Add(entry);
-            if (trick != Trick.TwoTrees || !IsForged(entry)) _entries.Add(entry);
+            if (!_hasTwoTrees || !IsForged(entry)) _entries.Add(entry);
         }
 
         _waiting.Clear();
