@@ -45,6 +45,9 @@ public sealed class SundrServer(SundrDesign design, SundrRules rules) : Process
     /// <summary>What a user is shown.</summary>
     public SundrState ShownTo(string user) => ForkOf(user).State;
 
+    /// <summary>The user who has locked the log that this user is shown; null for nobody.</summary>
+    internal string? LockHolder(string user) => ForkOf(user).Turns is [var first, ..] ? first.User : null;
+
     /// <summary>
     /// From now on these users are shown this state, and what they do themselves, and nothing else.
     /// </summary>
@@ -120,14 +123,16 @@ public sealed class SundrServer(SundrDesign design, SundrRules rules) : Process
 
         var place = turns.FindIndex(one => one.User == user);
         if (place < 0) turns.Add((user, number, answer));
-        else turns[place] = (user, number, answer);
+        else if (turns[place].Number <= number) turns[place] = (user, number, answer);
         if (turns[0].User == user) answer();
     }
 
     private void End(string user, int number)
     {
         _ended[user] = Math.Max(number, _ended.GetValueOrDefault(user));
-        GiveTurnOn(user);
+
+        // A late message of an earlier operation must not end the user's next turn.
+        if (!ForkOf(user).Turns.Exists(turn => turn.User == user && turn.Number > number)) GiveTurnOn(user);
     }
 
     private void GiveTurnOn(string user)
