@@ -39,6 +39,9 @@ public sealed record BitcoinClusterOptions
     /// All hashing together: with 1 the first target gives a block each interval.
     /// </summary>
     public double Power { get; init; } = 1;
+
+    /// <summary>Other names for the peers, the attacker's last; empty for the usual ones.</summary>
+    internal IReadOnlyList<string> Names { get; init; } = [];
 }
 
 /// <summary>
@@ -61,6 +64,7 @@ public sealed partial class BitcoinCluster : Cluster<BitcoinCluster>
     private readonly List<FoundBlock> _found = [];
     private readonly List<NodeId> _names = [];
     private readonly IReadOnlyList<Block> _history;
+    private readonly NodeId _attacker;
 
     /// <summary>Peers under a seed or another schedule.</summary>
     /// <param name="seed">Decides the run; 1 when left out.</param>
@@ -71,24 +75,26 @@ public sealed partial class BitcoinCluster : Cluster<BitcoinCluster>
     {
         Run.View = new TraceView { Title = "A Bitcoin network" };
         _options = Checked(options ?? new BitcoinClusterOptions());
-        var peers = Enumerable.Range(1, _options.Peers).Select(number => new NodeId($"p{number}"));
-        NodeId[] names = [.. _options.AttackerShare > 0 ? peers.Append(AttackerName) : peers];
+        var peers = Enumerable.Range(1, _options.Peers)
+            .Select(number => new NodeId(_options.Names.ElementAtOrDefault(number - 1) ?? $"p{number}"));
+        _attacker = _options.Names.ElementAtOrDefault(_options.Peers) ?? AttackerName.Name;
+        NodeId[] names = [.. _options.AttackerShare > 0 ? peers.Append(_attacker) : peers];
         _history = WriteHistory(names);
         var mesh = PeerMesh.Draw([.. names.Select(_ => _options.Links)], Run.Random.Fork("mesh"));
         for (var index = 0; index < names.Length; index++)
         {
-            var share = names[index] == AttackerName
+            var share = names[index] == _attacker
                 ? _options.AttackerShare
                 : (1 - _options.AttackerShare) / _options.Peers;
             Add(
                 names[index],
                 share,
                 [.. mesh[index].Select(other => names[other])],
-                names[index] == AttackerName ? _options.Attacker : PeerStrategy.Honest);
+                names[index] == _attacker ? _options.Attacker : PeerStrategy.Honest);
         }
 
         Run.Operations =
-            [.. peers.Zip(peers.Skip(1).Append(new NodeId("p1")), OperationsOf).SelectMany(operations => operations)];
+            [.. peers.Zip(peers.Skip(1).Append(names[0]), OperationsOf).SelectMany(operations => operations)];
     }
 
     /// <summary>The names of all peers, in the order in which they were added.</summary>
@@ -98,7 +104,7 @@ public sealed partial class BitcoinCluster : Cluster<BitcoinCluster>
     public IEnumerable<BitcoinPeer> Peers => _names.Where(name => Run[name].IsUp).Select(name => this[name]);
 
     /// <summary>The peers that play by the rules.</summary>
-    public IEnumerable<BitcoinPeer> HonestPeers => Peers.Where(peer => peer.Self != AttackerName);
+    public IEnumerable<BitcoinPeer> HonestPeers => Peers.Where(peer => peer.Self != _attacker);
 
     /// <summary>
     /// All blocks that were found in this run, in that order, those that were never shown too.
@@ -112,7 +118,7 @@ public sealed partial class BitcoinCluster : Cluster<BitcoinCluster>
     /// <exception cref="ArgumentException">There is no such peer.</exception>
     public BitcoinPeer this[NodeId name] => Run.Process<BitcoinPeer>(name);
 
-    internal T Attacker<T>() where T : BitcoinPeer => Run.Process<T>(AttackerName);
+    internal T Attacker<T>() where T : BitcoinPeer => Run.Process<T>(_attacker);
 
     /// <summary>What an output for a peer's wallet says.</summary>
     public static Script ScriptOf(NodeId name) => BitcoinWallet.ScriptOf(name.Name);

@@ -4,7 +4,7 @@ namespace Workbook.Bitcoin;
 internal abstract class PrivateBranchPeer(PeerSettings settings) : BitcoinPeer(settings)
 {
     /// <summary>The private chain; null while it mines with the others.</summary>
-    protected BlockChain? Branch { get; private set; }
+    public BlockChain? Branch { get; private set; }
 
     /// <summary>What waits to be mined on it.</summary>
     protected MemoryPool? BranchPool { get; private set; }
@@ -98,6 +98,17 @@ internal sealed class DoubleSpender(PeerSettings settings) : PrivateBranchPeer(s
         BranchPool!.Add(kept);
         Submit(paid);
         return (paid, kept);
+    }
+
+    /// <summary>Begins a private chain at any time, also long after the payment.</summary>
+    /// <param name="height">The first height at which the private chain differs.</param>
+    /// <param name="kept">The transaction that is to replace the payment.</param>
+    /// <param name="isDelivered">Whether the seller has handed over the goods.</param>
+    public void Rewrite(int height, Transaction kept, Func<bool> isDelivered)
+    {
+        _isDelivered = isDelivered;
+        Begin(Chain.Blocks.Take(height).Select(block => block.Block!));
+        BranchPool!.Add(kept);
     }
 
     protected override void Consider()
