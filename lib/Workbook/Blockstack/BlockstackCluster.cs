@@ -253,7 +253,7 @@ public sealed partial class BlockstackCluster : Cluster<BlockstackCluster>
         return Run.Process<BnsServer>(name);
     }
 
-    private string OwnerOf(Script owner) =>
+    internal string OwnerOf(Script owner) =>
         _owners.TryGetValue(owner.ToHex(), out var peer) ? peer.Name : owner.ToHex();
 
     private string TextOf(SentOperation sent)
@@ -264,7 +264,7 @@ public sealed partial class BlockstackCluster : Cluster<BlockstackCluster>
         return $"{OwnerOf(sent.Sender)}: {operation.Kind} {(operation.Name.Length > 0 ? operation.Name : known ?? $"{operation.NameHash[..8]}…")}";
     }
 
-    private static NodeId ServerOf(NodeId peer) => $"s{peer.Name[1..]}";
+    private static NodeId ServerOf(NodeId peer) => peer.Name is ['p', .. var number] ? $"s{number}" : $"{peer}-names";
 
     private static string HashOf(string zoneFile) => zoneFile.Length == 0 ? "" : NameOperation.HashOf(zoneFile);
 

@@ -1,0 +1,266 @@
+using Workbook.Bitcoin;
+using Workbook.Parts;
+using Workbook.Sim;
+
+namespace Workbook.Blockstack;
+
+/// <summary>
+/// Lecture 20's stage: two people want the same name (§4.4). Each machine is a Bitcoin peer
+/// together with the name server that reads its chain.
+/// </summary>
+public sealed class BlockstackStage() : SystemStage<BlockstackCluster, BlockstackRules>(BlockstackRules.Table)
+{
+    private const string Name = "pizza.id", Ann = "ann", Eve = "eve", Aloud = "stage: ";
+    private const string Fair = "Nobody gets a name by copying a claim", Stable = "An owner keeps its name";
+
+    private static readonly string[] People = [Ann, Eve, "bob"];
+
+    private readonly OrderedDictionary<Hash256, NameClaim> _sent = [];
+    private readonly Dictionary<string, NameClaim> _preorders = [];
+    private readonly Dictionary<NodeId, string> _owners = [];
+    private readonly HashSet<Hash256> _ignored = [], _heard = [];
+    private bool _hasPaidInVain;
+
+    protected internal override string Invitation =>
+        "Claim the name pizza.id for ann or for eve, and mine the blocks yourself. Who gets it, and who decides?";
+
+    protected internal override string Introduction =>
+        "Nobody hands out names here. People write claims into Bitcoin's chain, and each works out who owns pizza.id.";
+
+    protected internal override string Opening => """
+        seed 1 until 36s
+        1ms ann preorder
+        6000ms bob mine — To a Bitcoin miner, this is a payment like any other.
+        12000ms ann register — The preorder is in the chain. Now ann can reveal the name.
+        18000ms bob mine
+        24000ms bob mine — Put one more block on top.
+        """;
+
+    protected internal override string Layout => "ann eve / bob";
+
+    protected internal override string Cables => "ann eve bob";
+
+    protected internal override TimeSpan Pace => 6.Seconds();
+
+    protected internal override IEnumerable<(string Name, string Prevents)> Switches => Only(
+        nameof(BlockstackRules.PreorderFirst),
+        nameof(BlockstackRules.PreorderInEarlierBlock),
+        nameof(BlockstackRules.WaitForConfirmations));
+
+    protected internal override IEnumerable<ClientOperation> Buttons =>
+    [
+        Button(Ann, "preorder", Preorder), Button(Ann, "register", Register),
+        Button(Eve, "preorder", Preorder), Button(Eve, "register", Register),
+        .. People[1..].Select(miner => Button(miner, "mine", peer =>
+        {
+            peer.Mine();
+            return null;
+        })),
+    ];
+
+    protected internal override IEnumerable<Challenge> Challenges =>
+    [
+        new("make somebody pay for the name and not get it", () => _hasPaidInVain)
+        {
+            Hint = "Both have paid for a preorder. Let both register. When bob has both claims, mine twice.",
+            Lesson = "Miners know nothing about names, so both claims got into the chain. But everybody reads them in "
+                + "the same order, and the first valid one wins. That makes names unique with nobody in charge.",
+            Solution = """
+                seed 1 until 36s; 1ms ann preorder; 100ms eve preorder; 6000ms bob mine
+                12000ms ann register — Neither knows that the other wants the same name.
+                13000ms eve register — Let eve claim it, too.
+                18000ms bob mine — Will the miner reject one of them?
+                24000ms bob mine — Confirm that block.
+                """,
+        },
+        new("let eve steal the name by copying ann's claim", () => Broken?.Property == Fair)
+        {
+            Hint = "eve can read ann's waiting claim. Let eve register. When bob has it, mine twice.",
+            Lesson = "This is front-running: eve read the name and paid the miner more. So Blockstack demands a "
+                + "preorder in an earlier block. By the time a thief learns the name, the owner is a block ahead.",
+            Solution = """
+                seed 1 until 42s; without PreorderFirst; 1ms ann preorder; 6000ms bob mine; 12000ms ann register
+                18000ms eve register — eve has just learned which name ann wants.
+                24000ms bob mine — Miners put the highest fee first.
+                30000ms bob mine — Confirm that block.
+                """,
+            Stopped = record => record.Kind == TraceKind.State && Cluster.Server(record.Node).Names.Rejected.Any(
+                ignored => _sent[ignored.Txid].Peer.Name == Eve && LacksPreorder(ignored))
+                ? "eve's register is in the chain, but it does not count: she has no preorder in an earlier block."
+                : null,
+        },
+        new("take the name away from its owner", () => Broken?.Property == Stable)
+        {
+            Hint = "eve is cut off. Let her register and mine until her chain is the longest. Then reconnect her.",
+            Lesson = "A name is only as safe as the chain under it. Blockstack left Namecoin for Bitcoin "
+                + "because one mining pool had more than half of Namecoin's power, and could have done this.",
+            Solution = """
+                seed 1 until 90s; 1ms ann preorder; 100ms eve preorder; 6000ms bob mine; 11000ms isolate eve
+                12000ms ann register; 17000ms bob mine; 18000ms bob mine
+                24000ms eve register — ann owns the name. But in eve's chain it is still free.
+                26000ms eve mine — eve is two blocks behind.
+                28000ms eve mine — She is one block behind.
+                30000ms eve mine — A tie is not enough.
+                32000ms reconnect eve — Bitcoin's peers follow the longest chain.
+                """,
+        },
+    ];
+
+    protected override BlockstackCluster Boot(Schedule schedule, BlockstackRules rules)
+    {
+        var bitcoin = new BitcoinCluster(schedule, BitcoinStage.MinedByHand with { Names = People });
+        var cluster = new BlockstackCluster(bitcoin, rules, confirmations: 2, Trick.None);
+        cluster.RunFor(2.Seconds());
+        cluster.Run.Always(() => cluster.Bitcoin.Peers.Select(Theft).OfType<Violation>().FirstOrDefault());
+        return cluster;
+    }
+
+    protected internal override MachineLook Look(Process process)
+    {
+        var (peer, names) = ((BitcoinPeer)process, Cluster.Server(process.Self).Names);
+        var owner = Owner(peer);
+        var look = new MachineLook(
+            $"{Name}: {owner ?? "free"}", owner == peer.Self.Name ? Emphasis.Leader : Emphasis.None, Hue(peer.Self));
+        foreach (var block in peer.Chain.Blocks.Skip(Cluster.Bitcoin.HistoryLength).TakeLast(3))
+        {
+            var claims = block.Block!.Transactions.Skip(1).Select(claim => ChipOf(claim, block.Height > names.Height));
+            look = look.With($"block {Number(block.Height)}", claims.DefaultIfEmpty("empty"));
+        }
+
+        return look.With("waiting", peer.Pool.Transactions.Select(pooled => ChipOf(pooled.Transaction, true)));
+
+        Chip ChipOf(Transaction transaction, bool isTentative)
+        {
+            var claim = _sent[transaction.Txid];
+            return names.Rejected.Any(ignored => ignored.Txid == claim.Txid)
+                ? $"{claim.Peer}: ignored"
+                : new Chip($"{claim.Peer}: {(IsPreorder(claim) ? "hash" : "pizza")}", Hue(claim.Peer), isTentative);
+        }
+    }
+
+    protected internal override string? Label(Message message) => message switch
+    {
+        TransactionMessage sent => IsPreorder(_sent[sent.Txid]) ? "preorder (a hash)" : $"register {Name}",
+        BlockMessage sent => $"block {Number(sent.Block.CoinbaseHeight ?? 0)}",
+        Inventory => "",
+        _ => null,
+    };
+
+    protected internal override string? Explain(TraceRecord record)
+    {
+        if (record.Kind == TraceKind.State) return Reading(Cluster[record.Node]);
+        if (record is { Kind: TraceKind.Delivered, Message: TransactionMessage sent } && _heard.Add(sent.Txid))
+        {
+            return IsPreorder(_sent[sent.Txid])
+                ? $"{_sent[sent.Txid].Peer} has sent a preorder: she pays for a name, but hides it behind a hash."
+                : null;
+        }
+
+        if (record is not { Kind: TraceKind.Note, Text: { } note }) return null;
+        if (note.StartsWith(Aloud, StringComparison.Ordinal)) return note[Aloud.Length..];
+        return note.Split(' ')[0] switch
+        {
+            "finds" => Mined(Cluster[record.Node]),
+            "leaves" => $"{record.Node} switches to a longer chain, and works out the names again.",
+            _ => null,
+        };
+    }
+
+    private static int Hue(NodeId person) => Array.IndexOf(People, person.Name);
+
+    private static long Fee(BitcoinPeer peer) => BitcoinWallet.UsualFee * (peer.Self.Name == Eve ? 10 : 1);
+
+    private static bool IsPreorder(NameClaim claim) => claim.Bytes.Span[2] == (byte)NameOperationKind.Preorder;
+
+    private static bool LacksPreorder(Rejection ignored) => ignored.Reason.Contains("not preordered");
+
+    private static string NoCoin(BitcoinPeer peer) =>
+        $"{peer.Self}'s money is tied up until a block has her last claim.";
+
+    private static ClientOperation Button(string person, string name, Func<BitcoinPeer, string?> act) =>
+        new(person, name, process =>
+        {
+            if (act((BitcoinPeer)process) is { } sentence) process.OwnHost.Note(TraceKind.Note, Aloud + sentence);
+            return Task.FromResult("");
+        });
+
+    private int Number(int height) => height - Cluster.Bitcoin.HistoryLength + 1;
+
+    private string? Owner(BitcoinPeer peer) =>
+        Cluster.Server(peer.Self).Lookup(Name) is { } known ? Cluster.OwnerOf(known.Owner) : null;
+
+    private string? Preorder(BitcoinPeer peer)
+    {
+        var old = _preorders.GetValueOrDefault(peer.Self.Name);
+        if (old is not null && !peer.IsLost(old.Txid) && !_ignored.Contains(old.Txid))
+            return $"{peer.Self} has already sent a preorder.";
+        if (peer.Wallet.Coins.Count == 0) return NoCoin(peer);
+        var claim = Cluster.Preorder(peer.Self, Name, Fee(peer));
+        _sent[claim.Txid] = _preorders[peer.Self.Name] = claim;
+        return null;
+    }
+
+    private string Register(BitcoinPeer peer)
+    {
+        var waiting = _sent.Values
+            .LastOrDefault(sent => sent.Peer == peer.Self && peer.Pool.Find(sent.Txid) is not null);
+        if (waiting is not null && !IsPreorder(waiting)) return $"{peer.Self}'s register still waits for a block.";
+
+        // It spends the change of a waiting preorder, so that miners keep the two in order.
+        var change = waiting is null ? null : Coin.Of(waiting.Transaction, waiting.Transaction.Outputs.Count - 1);
+        if (change is null && peer.Wallet.Coins.Count == 0) return NoCoin(peer);
+        var wish = _preorders.GetValueOrDefault(peer.Self.Name) ?? Cluster.Want(peer.Self, Name);
+        var claim = Cluster.Register(wish, "", change, Fee(peer));
+        _sent[claim.Txid] = claim;
+        return $"{peer.Self} claims {Name} in plain text, "
+            + (peer.Self.Name == Eve ? "and offers miners ten times the usual fee." : "which any peer can read.");
+    }
+
+    private string Mined(BitcoinPeer miner)
+    {
+        var claims = miner.Chain.Tip.Block!.Transactions.Skip(1).Select(sent => _sent[sent.Txid]).ToList();
+        var texts = claims.Select(claim => $"{claim.Peer}'s {(IsPreorder(claim) ? "preorder" : "register")}");
+        var isEarly = Cluster.Confirmations > 1 && !claims.TrueForAll(IsPreorder);
+        return $"{miner.Self} mines block {Number(miner.Chain.Height)}"
+            + (claims.Count == 0 ? "." : $" with {string.Join(", then ", texts)}.")
+            + (isEarly ? " It does not count yet, because the newest block may still be replaced." : "");
+    }
+
+    /// <summary>The news that a name server finds in its peer's chain.</summary>
+    private string? Reading(BitcoinPeer peer)
+    {
+        List<string> news = [];
+        if (Owner(peer) is { } owner && _owners.TryAdd(peer.Self, owner))
+        {
+            var agreeing = _owners.Values.Count(other => other == owner);
+            if (agreeing == 1)
+                news.Add($"In {peer.Self}'s chain, the first valid claim is {owner}'s, so she owns {Name}.");
+            if (agreeing == People.Length)
+                news.Add($"All three apply the same rules to the same blocks, so they agree that {owner} owns {Name}.");
+        }
+
+        foreach (var ignored in Cluster.Server(peer.Self).Names.Rejected)
+        {
+            if (!_ignored.Add(ignored.Txid)) continue;
+            var (claim, loser) = (_sent[ignored.Txid], _sent[ignored.Txid].Peer.Name);
+            _hasPaidInVain |= _preorders.ContainsKey(loser) && Owner(peer) is { } winner && winner != loser;
+            news.Add(IsPreorder(claim) ? $"{loser}'s preorder is ignored: it refers to an old or abandoned block."
+                : LacksPreorder(ignored) ? $"{loser}'s register is ignored: no earlier block has its preorder."
+                : $"{loser}'s register is ignored: the name is already taken.");
+        }
+
+        return news.Count > 0 ? string.Join(' ', news) : null;
+    }
+
+    private Violation? Theft(BitcoinPeer peer)
+    {
+        var owner = Owner(peer);
+        if (_owners.TryGetValue(peer.Self, out var before) && before != owner)
+            return new(Stable, $"{before} has lost {Name}: {peer.Self}'s new chain gives it to {owner ?? "nobody"}.");
+        if (owner != Eve || _sent.Values.First(claim => !IsPreorder(claim)).Peer.Name == Eve) return null;
+        var height = Cluster.Server(peer.Self).Lookup(Name)!.Height;
+        var hasPreordered = _sent.Values.Any(
+            claim => claim.Peer.Name == Eve && IsPreorder(claim) && peer.Chain.BlockOf(claim.Txid)?.Height < height);
+        return hasPreordered ? null : new(Fair, $"ann asked for {Name} first, but eve has overtaken her and owns it.");
+    }
+}
