@@ -40,10 +40,23 @@ public sealed partial class World : Cluster<World>
         NetworkOptions? network = null,
         Func<int, ulong>? chainOf = null,
         Action<WorldState>? lie = null)
+        : this(Numbered(nodes), Interval, seed, rules, network, chainOf, lie)
+    {
+    }
+
+    /// <summary>Boots named nodes; <c>prepare</c> may change the very first state.</summary>
+    internal World(
+        IReadOnlyList<NodeId> nodes,
+        TimeSpan interval,
+        Schedule? seed,
+        EthereumRules? rules,
+        NetworkOptions? network,
+        Func<int, ulong>? chainOf = null,
+        Action<WorldState>? lie = null,
+        Action<WorldState>? prepare = null)
         : base(new Simulation(
             seed ?? 1UL, network ?? new NetworkOptions { Delay = Delay.Uniform(0.1.Seconds(), 0.5.Seconds()) }))
     {
-        ArgumentOutOfRangeException.ThrowIfLessThan(nodes, 1);
         Run.View = new TraceView
         {
             Title = "An Ethereum network",
@@ -55,14 +68,15 @@ public sealed partial class World : Cluster<World>
             .With(Alice.Address, 1000.Ethers())
             .With(Bob.Address, 1000.Ethers())
             .With(Mallory.Address, 1000.Ethers());
-        _nodes = [.. Enumerable.Range(1, nodes).Select(number => (NodeId)$"n{number}")];
+        prepare?.Invoke(first);
+        _nodes = [.. nodes];
         foreach (var (at, name) in _nodes.Index())
         {
             var chain = chainOf?.Invoke(at + 1) ?? 1;
             var settings = new NodeSettings(
-                first, [.. _nodes.Where(node => node != name)], Interval * nodes, chain, rules ?? EthereumRules.All)
+                first, [.. nodes.Except([name])], interval * nodes.Count, chain, rules ?? EthereumRules.All)
             {
-                Lie = at == nodes - 1 ? lie : null,
+                Lie = at == nodes.Count - 1 ? lie : null,
             };
             Run.Add(name, () => new EthereumNode(settings));
         }
@@ -227,6 +241,12 @@ public sealed partial class World : Cluster<World>
         var wallet = new Wallet(this, name, PrivateKey.Parse(Enumerable.Repeat(key, 32).ToArray()));
         _names[wallet.Address] = name;
         return wallet;
+    }
+
+    private static NodeId[] Numbered(int nodes)
+    {
+        ArgumentOutOfRangeException.ThrowIfLessThan(nodes, 1);
+        return [.. Enumerable.Range(1, nodes).Select(number => (NodeId)$"n{number}")];
     }
 
     private static string Hex(in UInt256 root) => $"0x{Convert.ToHexStringLower(root.ToBytes())}";

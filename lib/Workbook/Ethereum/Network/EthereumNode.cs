@@ -120,14 +120,15 @@ public sealed class EthereumNode : Process
     });
 
     /// <summary>Finds a block now, as if it were lucky.</summary>
-    internal void FindBlock()
+    /// <param name="lie">A change that it makes to the state of this one block.</param>
+    internal void FindBlock(Action<WorldState>? lie = null)
     {
         try
         {
             var (time, drawn) =
                 ((ulong)Now.SinceStart.TotalSeconds, new UInt256(Random.NextUInt64(), Random.NextUInt64()));
             var header = new BlockHeader(default, 0) { Time = time, Coinbase = Coinbase, PrevRandao = drawn };
-            Take(Tree.Mine(header, _pool, _settings.Lie), null);
+            Take(Tree.Mine(header, _pool, lie ?? _settings.Lie), null);
         }
         catch (EndlessProgramException)
         {

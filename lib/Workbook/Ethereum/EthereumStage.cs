@@ -1,0 +1,250 @@
+using System.Globalization;
+using System.Numerics;
+using Workbook.Parts;
+using Workbook.Sim;
+
+namespace Workbook.Ethereum;
+
+/// <summary>Lecture 21's stage: four nodes run the same bank, and one of them attacks it.</summary>
+public sealed class EthereumStage() : SystemStage<World, EthereumRules>(EthereumRules.Table)
+{
+    private const string Alice = "alice", Mallory = "mallory", Aloud = "stage: ", ZeroFirst = "ZeroBeforePaying";
+    private const string Ends = "Every call ends", TrueState = "A block's state hash is true",
+        Solvent = "The bank has what it owes";
+
+    /// <summary>High enough, in wei, that a fee shows in a balance with two decimals.</summary>
+    private const ulong GasPrice = 1_000_000_000_000;
+
+    private static readonly Address Bank = new(101), Thief = new(102), Loop = new(103);
+
+    private readonly List<UInt256> _forged = [];
+    private readonly HashSet<UInt256> _explained = [];
+    private bool _hasPaidForFailure;
+
+    protected internal override string Invitation =>
+        "Call the bank's program, and mine the call into a block. Then help mallory attack the bank and the nodes.";
+
+    protected internal override string Introduction =>
+        "This bank is a program, a smart contract. Each node keeps a copy of it and of everybody's ether (money).";
+
+    protected internal override string Opening => """
+        seed 1 until 7s
+        1ms alice deposit 3
+        1500ms m1 mine — No money has moved yet. A call runs only when a miner puts it into a block.
+        3000ms crash m1 — m1 ran the deposit. Is alice's money lost without m1?
+        3500ms alice withdraw
+        5000ms m2 mine — Any miner can run the bank.
+        """;
+
+    protected internal override string Layout => "alice mallory / m1 m2";
+
+    protected internal override string Cables => "alice mallory m1 m2";
+
+    protected internal override TimeSpan Pace => 1.Seconds();
+
+    protected internal override IEnumerable<(string Name, string Prevents)> Switches =>
+    [
+        .. Only(nameof(EthereumRules.ChargeGas), nameof(EthereumRules.CheckStateRoot)),
+        (ZeroFirst, "a thief withdraws the same deposit again and again"),
+    ];
+
+    protected internal override IEnumerable<ClientOperation> Buttons =>
+    [
+        Button(Alice, "deposit 3", node => Call(node, Bank, Contracts.Bank.Input("deposit"), ether: 3)),
+        Button(Alice, "withdraw", node => Call(node, Bank, Contracts.Bank.Input("withdraw"))),
+        Button(Mallory, "loop forever", node => Call(node, Loop, Contracts.Loop.Input("run"), gas: 30_000)),
+        Button(Mallory, "rob bank", node => Call(node, Thief, Contracts.Thief.Input("attack", Bank), ether: 1)),
+        Button(Mallory, "forge block", Forge), Button("m1", "mine", Mine), Button("m2", "mine", Mine),
+    ];
+
+    protected internal override IEnumerable<Challenge> Challenges =>
+    [
+        new("make somebody pay for a call that fails", () => _hasPaidForFailure)
+        {
+            Hint = "alice has nothing in the bank yet. Remember that a call runs only when it is mined.",
+            Lesson = "A failed call is undone, but its fee is not. Every node has to run the call to see it fail, "
+                + "and if that were free, anybody could keep all nodes busy.",
+            Solution = """
+                seed 1
+                1ms alice withdraw — alice asks for money that she never deposited.
+                1000ms m1 mine — Watch her balance.
+                """,
+        },
+        new("freeze a miner with a single call", () => Broken?.Property == Ends)
+        {
+            Hint = "Anybody may write a program, and mallory has one that never ends. Get a miner to run it.",
+            Lesson = "No node can tell in general whether a program will end. So each step costs gas, "
+                + "the caller pays for the gas in advance, and the program stops when it is used up.",
+            Solution = """
+                seed 1; without ChargeGas
+                1ms mallory loop forever — Call a program that never ends.
+                1000ms m1 mine — A miner must run the call to make its block.
+                """,
+            Stopped = record => HasRun(record, Loop)
+                ? "Each step costs gas, and mallory has paid for 30,000 gas. When that was used up, her loop stopped."
+                : null,
+        },
+        new("make an honest node accept a forged block", () => Broken?.Property == TrueState)
+        {
+            Hint = "A miner can write any result into its own block. Let mallory try.",
+            Lesson = "Mining decides only the order of calls, not their results. "
+                + "Every real node runs every call again. That is why Ethereum needs no trust, and why it is slow.",
+            Solution = "seed 1; without CheckStateRoot; 1ms mallory forge block — Let mallory invent 100 ether.",
+            Stopped = record => record.Text?.Split(' ')[0] == "refuses"
+                ? $"A node never believes a miner. It runs the block itself, and compares the state hashes."
+                : null,
+        },
+        new("steal alice's deposit", () => Broken?.Property == Solvent)
+        {
+            Hint = "Whenever the bank pays mallory's program, that program calls “withdraw” again. Get it mined.",
+            Lesson = "This is a re-entrancy bug, and it cost the DAO 3.6 million ether in 2016. The nodes ran the "
+                + "program correctly. Only its author can prevent this: set the balance to 0 first, and then pay.",
+            Solution = """
+                seed 1; without ZeroBeforePaying; 1ms alice deposit 3; 1000ms m1 mine
+                2000ms mallory rob bank — Her program deposits 1 ether, and withdraws again while it is being paid.
+                3000ms m2 mine — How often does the bank pay?
+                """,
+            Stopped = record => HasRun(record, Thief) && !Cluster[record.Node].State.BalanceOf(Bank).IsZero
+                ? "The bank sets mallory's balance to 0 before it pays her, so her second “withdraw” finds nothing."
+                : null,
+        },
+    ];
+
+    /// <summary>The contracts exist from the start, and only the reader finds blocks.</summary>
+    protected override World Boot(Schedule schedule, EthereumRules rules)
+    {
+        var never = TimeSpan.FromDays(30_000);
+        var network = new NetworkOptions { Delay = Delay.Constant(0.3.Seconds()) };
+        var world = new World([Alice, Mallory, "m1", "m2"], never, schedule, rules, network, prepare: first =>
+        {
+            foreach (var person in first.Accounts.ToList()) first.With(person, 10.Ethers());
+            first.With(Bank, 0, code: (Without == ZeroFirst ? Contracts.Bank : Contracts.SafeBank).Code)
+                .With(Thief, 0, code: Contracts.Thief.Code)
+                .With(Loop, 0, code: Contracts.Loop.Code);
+        });
+        world.Alice.GasPrice = world.Mallory.GasPrice = GasPrice;
+        world.RunFor(1.Seconds()).Run.Always(() => world.Nodes.Select(Harm).OfType<Violation>().FirstOrDefault());
+        return world;
+    }
+
+    protected internal override MachineLook Look(Process process)
+    {
+        var node = (EthereumNode)process;
+        var (head, state) = (node.Tree.Head, node.State);
+        var emphasis = head.Chain.Any(block => _forged.Contains(block.Block.Hash)) ? Emphasis.Alarm : Emphasis.None;
+        return new MachineLook($"block {head.Number}, state {StateHash(head)}", emphasis)
+            .With(
+                "",
+                new Chip($"alice {Amount(state.BalanceOf(Cluster.Alice.Address))}", 0),
+                new Chip($"bank {Amount(state.BalanceOf(Bank))}", 1),
+                new Chip($"mallory {Amount(state.BalanceOf(Cluster.Mallory.Address) + state.BalanceOf(Thief))}", 2))
+            .With("waiting", Waiting(node).Select(call => new Chip(NameOf(call), IsTentative: true)));
+    }
+
+    protected internal override string? Label(Message message) => message switch
+    {
+        NewTransactions calls => NameOf(calls.Transactions[^1]),
+        NewBlock found => $"block {found.Block.Header.Number}",
+        _ => "",
+    };
+
+    protected internal override string? Explain(TraceRecord record)
+    {
+        if (record.Text is { } note && note.StartsWith(Aloud, StringComparison.Ordinal)) return note[Aloud.Length..];
+        if (record is { Kind: TraceKind.Delivered, Message: NewTransactions([var call]) } && _explained.Add(call.Hash))
+            return $"{record.Peer} has signed the call “{NameOf(call)}” and sent it to all nodes.";
+        if (record is not { Kind: TraceKind.Delivered, Message: NewBlock { Block: var block } }) return null;
+        if (record.Node.Name == Mallory) return null;
+        var (name, tree, number) = (record.Node, Cluster[record.Node].Tree, block.Header.Number);
+        if (tree.Find(block.Header.Parent) is null)
+            return $"{name} can't run block {number} without the block before it, and asks for that one.";
+        if (!_explained.Add(block.Hash)) return null;
+        if (tree.Find(block.Hash) is not { } known)
+            return $"{name}'s node runs block {number} and gets a different state, so it rejects the block.";
+        if (!tree.Head.Has(known))
+            return $"{name} already has another block {number}, and switches only to a longer chain.";
+        return Without == nameof(EthereumRules.CheckStateRoot)
+            ? $"{name} accepts block {number} without checking the miner's result."
+            : $"Each node that gets block {number} runs it again. {name}'s new state has the hash {StateHash(known)}, "
+                + "just like the miner's, so the block is accepted.";
+    }
+
+    private static string Amount(UInt256 wei) =>
+        ((double)(BigInteger)wei / 1e18).ToString("0.##", CultureInfo.InvariantCulture);
+
+    private static string StateHash(KnownBlock block) => EthereumNode.Short(block.Block.Header.StateRoot)[..4];
+
+    private static string NameOf(Transaction call) =>
+        call.To == Loop ? "loop forever" : call.To == Thief ? "rob bank" : call.Value.IsZero ? "withdraw" : "deposit 3";
+
+    private static IEnumerable<Transaction> Waiting(EthereumNode node) =>
+        node.Pool.Where(call => node.Tree.ReceiptOf(call.Hash) is null);
+
+    private static ClientOperation Button(string node, string name, Func<EthereumNode, string?> act) =>
+        new(node, name, process =>
+        {
+            if (act((EthereumNode)process) is { } sentence) process.OwnHost.Note(TraceKind.Note, Aloud + sentence);
+            return Task.FromResult("");
+        });
+
+    private string? Call(EthereumNode node, Address contract, byte[] input, int ether = 0, ulong gas = 300_000)
+    {
+        var wallet = node.Self.Name == Alice ? Cluster.Alice : Cluster.Mallory;
+
+        // Calls run in their sender's order, so a lost one would block all later ones.
+        if (Waiting(node).FirstOrDefault(waiting => waiting.Sender() == wallet.Address) is { } earlier)
+        {
+            foreach (var other in Cluster.Nodes.Except([node.Self]))
+                node.OwnHost.Send(other, new NewTransactions([earlier]));
+            return $"{node.Self}'s call “{NameOf(earlier)}” must be mined first, so she sends that one again.";
+        }
+
+        var call = wallet.Sign(contract, input, ether.Ethers(), node, gas);
+        return node.Submit(call) is null ? null : $"{node.Self} can't afford this call and its fee.";
+    }
+
+    private string Mine(EthereumNode miner)
+    {
+        miner.FindBlock();
+        var head = miner.Tree.Head;
+        var gas = head.Block.Header.GasUsed;
+        _hasPaidForFailure |= head.Receipts.Any(receipt => receipt is { Succeeded: false, GasUsed: > 0 });
+        var results = head.Block.Transactions.Zip(head.Receipts, Result).DefaultIfEmpty("It has no calls to run.");
+        return $"{miner.Self} mines block {head.Number}. {string.Join(' ', results)}"
+            + (gas == 0 ? "" : $" The work, counted in gas, costs a fee of {Amount((ulong)gas * GasPrice)} ether.");
+    }
+
+    private string Result(Transaction call, Receipt receipt) => (NameOf(call), receipt.Succeeded) switch
+    {
+        ("loop forever", _) => "mallory's loop runs until its gas is used up.",
+        ("withdraw", false) => "The bank owes alice nothing, so her call fails.",
+        (var name, false) => $"The call “{name}” fails and is undone.",
+        ("withdraw", _) => "The bank's program pays alice back.",
+        ("rob bank", _) => Without == ZeroFirst
+            ? "The bank pays before it sets mallory's balance to 0, so she can withdraw until it is empty."
+            : "mallory's program gets only its own 1 ether back.",
+        _ => "The bank's program takes 3 ether and credits them to alice.",
+    };
+
+    private string Forge(EthereumNode node)
+    {
+        var account = Cluster.Mallory.Address;
+        node.FindBlock(state => state.SetBalance(account, state.BalanceOf(account) + 100.Ethers()));
+        _forged.Add(node.Tree.Head.Block.Hash);
+        return $"mallory mines block {node.Height}, and claims that it leaves her with 100 ether more.";
+    }
+
+    private bool HasRun(TraceRecord record, Address contract) => record.Kind == TraceKind.State
+        && Cluster[record.Node].Tree.Head.Block.Transactions.Any(call => call.To == contract);
+
+    private Violation? Harm(NodeId name)
+    {
+        if (Run[name].Halted is not null)
+            return new(Ends, $"{name} is stuck in the loop forever. Every miner that picks up this call will be, too.");
+        if (name.Name == Mallory || Run[name].Process is not EthereumNode node) return null;
+        if (_forged.Exists(block => node.Tree.Find(block) is not null))
+            return new(TrueState, $"{name} now vouches for a false state hash, which “proves” mallory rich.");
+        var (cash, owed) = (node.State.BalanceOf(Bank), node.State.StorageOf(Bank).Values.FirstOrDefault());
+        return cash < owed ? new(Solvent, $"The bank owes alice {Amount(owed)} ether, but has {Amount(cash)}.") : null;
+    }
+}
