@@ -1,11 +1,16 @@
+using Workbook.Parts;
 using Workbook.Sim;
 
 namespace Workbook.ChainReplication;
 
+/// <summary>The master's disk: who serves, and the highest number that it has given out.</summary>
+internal sealed record MasterDecision(Configuration Configuration, long Highest);
+
 /// <summary>
 /// The master (the lecture's configuration manager): it alone decides who serves. It goes by whom
 /// it hears, and names no new tail, or primary, while the old one may still trust its lease. It
-/// never fails here, as in §3; the authors' prototype replicates it, and notebook 05 shows how.
+/// is one machine here, which keeps its decisions on its disk; the authors' prototype replicates
+/// it, and notebook 05 shows how.
 /// </summary>
 /// <param name="first">The configuration that the service begins with.</param>
 /// <param name="clients">Who is told of changes besides servers.</param>
@@ -33,6 +38,7 @@ public abstract class ConfigurationMaster(Configuration first, IReadOnlyList<Nod
     /// <inheritdoc/>
     protected override void Start()
     {
+        if (new Journal<MasterDecision>(Disk).Read().LastOrDefault() is { } last) Resume(last);
         foreach (var server in Configuration.Servers) _heard[server.Name] = Now;
         Spawn(Watch);
     }
@@ -87,9 +93,9 @@ public abstract class ConfigurationMaster(Configuration first, IReadOnlyList<Nod
             // With all of them gone all is lost; to begin with an empty server would hide that.
             if (heard.Length == 0) continue;
             if (heard.Length < Configuration.Servers.Count)
-                await TakeOut(new Configuration(++_number, heard));
+                await TakeOut(Propose(heard));
             else if (Grows && Newcomer() is { } newcomer)
-                await TakeIn(new Configuration(++_number, [.. heard, newcomer]));
+                await TakeIn(Propose([.. heard, newcomer]));
         }
     }
 
@@ -104,7 +110,7 @@ public abstract class ConfigurationMaster(Configuration first, IReadOnlyList<Nod
 
         // Where it came to nothing some have heard of it all the same, and need something newer to
         // go by.
-        Publish(await Arrange(next) ?? new Configuration(++_number, Configuration.Servers));
+        Publish(await Arrange(next) ?? Propose(Configuration.Servers));
         _next = null;
     }
 
@@ -120,7 +126,7 @@ public abstract class ConfigurationMaster(Configuration first, IReadOnlyList<Nod
         while (Configuration.Number < next.Number && Now < end && !next.Servers.Any(IsSilent))
             await Sleep(options.Beat / 2);
         _next = null;
-        if (Configuration.Number < next.Number) Publish(new Configuration(++_number, Configuration.Servers));
+        if (Configuration.Number < next.Number) Publish(Propose(Configuration.Servers));
     }
 
     private NodeId? Newcomer()
@@ -133,9 +139,29 @@ public abstract class ConfigurationMaster(Configuration first, IReadOnlyList<Nod
         return null;
     }
 
+    /// <summary>
+    /// After a crash, any server may still have a lease, or have heard of an unfinished change.
+    /// </summary>
+    private void Resume(MasterDecision last)
+    {
+        (Configuration, _number) = last;
+        foreach (var server in Configuration.Servers) _leases[server] = Now + options.Lease * SlowClocks;
+        if (_number > Configuration.Number) Publish(Propose(Configuration.Servers));
+    }
+
+    private Configuration Propose(IReadOnlyList<NodeId> servers)
+    {
+        _number++;
+        Save();
+        return new(_number, servers);
+    }
+
+    private void Save() => new Journal<MasterDecision>(Disk).Append([new(Configuration, _number)]);
+
     private void Publish(Configuration next)
     {
         Configuration = next;
+        Save();
         Became($"configuration {next}");
         foreach (var node in next.Servers.Concat(clients)) Send(node, new NewConfiguration(next));
     }
