@@ -61,6 +61,9 @@ public abstract class ConfiguredServer(NodeId master, Configuration? first, Chai
     /// <summary>The server behind it; null for the last.</summary>
     protected NodeId? Successor => Configuration?.After(Self);
 
+    /// <summary>Its latest lease.</summary>
+    internal (Instant Since, TimeSpan Length) Lease() => (LeaseUntil - options.Lease, options.Lease);
+
     /// <inheritdoc/>
     protected override void Start()
     {

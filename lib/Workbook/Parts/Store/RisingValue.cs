@@ -1,0 +1,60 @@
+using System.Globalization;
+using Workbook.Sim;
+
+namespace Workbook.Parts;
+
+/// <summary>
+/// The key x on a store's stage. It starts at 0, and one client puts 1, 2, 3 and so on, so a
+/// reader sees at once which value is older.
+/// </summary>
+internal sealed class RisingValue
+{
+    private const int Hues = 5;
+
+    private int _puts;
+    private string? _stepBack;
+
+    /// <summary>The highest value whose put is done.</summary>
+    public int Written { get; private set; }
+
+    /// <summary>The highest value that a get has returned.</summary>
+    public int Read { get; private set; }
+
+    public static int Number(string? value) => int.Parse(value ?? "0", CultureInfo.InvariantCulture);
+
+    /// <summary>A value has the same colour on every machine.</summary>
+    public static Chip ChipOf(string? value, bool isTentative = false) =>
+        new(value ?? "none", Number(value) % Hues, isTentative);
+
+    /// <summary>The label of a client's request or its answer; null for other messages.</summary>
+    public static string? Label(Message message) => message switch
+    {
+        Put put => $"put x = {put.Value}",
+        Parts.Get => "get x",
+        KeyValueReply reply => reply.Value is { Length: > 0 } value ? $"x is {value}" : "done",
+        _ => null,
+    };
+
+    public async Task<string> Put(Process client)
+    {
+        var value = ++_puts;
+        await ((StoreClient)client).Put("x", $"{value}");
+        Written = value;
+        return $"{value} is stored";
+    }
+
+    public async Task<string> Get(Process client)
+    {
+        var (written, read) = (Written, Read);
+        var value = Number((await ((StoreClient)client).Get("x")).Value);
+        Read = Math.Max(Read, value);
+        _stepBack = value < written ? $"{client.Self} reads x = {value}, although “put x = {written}” was done."
+            : value < read ? $"{client.Self} has read x = {read}, and now it reads the older x = {value}."
+            : null;
+        return $"{value}";
+    }
+
+    /// <summary>Says the checker's verdict on the latest get in plain words.</summary>
+    public Violation? Reword(Violation? verdict) =>
+        verdict is null || _stepBack is null ? verdict : new(verdict.Property, _stepBack);
+}
