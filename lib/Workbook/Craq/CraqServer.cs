@@ -45,6 +45,11 @@ public sealed class CraqServer(NodeId master, Configuration? first, CraqRules ru
     /// <summary>Whether a version is on all servers, as far as this one knows.</summary>
     public bool IsClean(ObjectVersion version) => version.Number <= Acknowledged;
 
+    /// <summary>The same as <see cref="Versions"/>, for an observer: it deletes nothing.</summary>
+    internal IReadOnlyList<ObjectVersion> Peek(string key) => _versions.TryGetValue(key, out var versions)
+        ? versions[Math.Max(0, versions.FindLastIndex(IsClean))..]
+        : Versions(key);
+
     /// <inheritdoc/>
     protected override void Receive(Message message, Sender from)
     {
