@@ -22,6 +22,13 @@ public sealed partial class AuroraDatabase
     /// <summary>The marks on its log.</summary>
     public LogMarks Marks => _marks;
 
+    /// <summary>Drops a page from memory as a full cache would: only if it is durable.</summary>
+    internal Task Drop(int number) => InTurn(() =>
+    {
+        if (_cache.GetValueOrDefault(number)?.Lsn <= Point.Lsn && _cache.Remove(number)) _used.Remove(number);
+        return Task.CompletedTask;
+    });
+
     /// <summary>
     /// One statement at a time; what waits for storage to make it durable is no longer one.
     /// </summary>

@@ -33,6 +33,9 @@ public sealed record AuroraOptions
     /// </summary>
     public long Allocation { get; init; } = 1000;
 
+    /// <summary>Whether storage keeps all records, and never folds old ones into pages.</summary>
+    internal bool KeepsWholeLog { get; init; }
+
     /// <summary>Refuses what would let the database wait for ever.</summary>
     internal void Check()
     {

@@ -57,7 +57,7 @@ public sealed class StorageNode(IReadOnlyList<NodeId> others, AuroraRules rules,
             case WriteRecords write:
                 if (write.Epoch < Epoch && rules.RefuseOldEpoch) break;
                 Keep(write.Group, write.Records, write.Annulled, write.Epoch);
-                _copies[write.Group].Fold(write.MinReadPoint);
+                if (!options.KeepsWholeLog) _copies[write.Group].Fold(write.MinReadPoint);
                 from.Reply(new WriteRecordsReply(_copies[write.Group].Complete));
                 break;
             case ReadPage read:
