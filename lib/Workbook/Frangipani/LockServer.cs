@@ -51,6 +51,16 @@ public sealed class LockServer(FrangipaniRules rules, FrangipaniOptions options)
         public bool IsBuried { get; set; }
     }
 
+    /// <summary>The workstations that hold a lock, and when their leases end.</summary>
+    internal IEnumerable<(NodeId Owner, long Grant, Instant Ends)> Holders(int number) =>
+        from holder in _locks.GetValueOrDefault(number)?.Holders ?? []
+        join lease in _leases on holder.Key equals lease.Key
+        select (lease.Value.Owner, holder.Value.Grant, lease.Value.Ends);
+
+    /// <summary>The workstations that wait for a lock.</summary>
+    internal IEnumerable<NodeId> Waiting(int number) =>
+        _locks.GetValueOrDefault(number)?.Queue.Select(wish => wish.From.Node) ?? [];
+
     /// <inheritdoc/>
     protected override void Start()
     {

@@ -19,6 +19,9 @@ public sealed class Petal(params IEnumerable<Inode> directories) : Process
     /// <summary>What stands there; null for nothing.</summary>
     public Inode? this[int number] => _blocks.GetValueOrDefault(number);
 
+    /// <summary>The log that was written under a lease.</summary>
+    internal IReadOnlyList<MetadataRecord> Log(int lease) => _logs.GetValueOrDefault(lease) ?? [];
+
     /// <inheritdoc/>
     protected override void Start()
     {

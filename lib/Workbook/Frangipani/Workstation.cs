@@ -44,6 +44,13 @@ public sealed partial class Workstation(FrangipaniRules rules, FrangipaniOptions
     /// </summary>
     public bool IsLost { get; private set; }
 
+    /// <summary>When its lease ends; null before it has one.</summary>
+    internal Instant? LeaseEnds() => _lease == 0 ? null : _leaseEnds;
+
+    /// <summary>Its lock on a block, its cached copy, and whether that copy is unsaved.</summary>
+    internal (LockMode? Lock, Inode? Copy, bool IsDirty) Peek(int block) =>
+        (_locks.GetValueOrDefault(block)?.Mode, _cache.GetValueOrDefault(block), _dirty.Contains(block));
+
     /// <inheritdoc/>
     protected override void Start() => Spawn(async () =>
     {
