@@ -22,6 +22,9 @@ public sealed class MemcachedServer(bool isCold, bool isGutter, MemcacheRules ru
     public IEnumerable<(string Key, Row Row)> Items =>
         _items.Where(one => one.Value.Until > Now).Select(one => (one.Key, one.Value.Row));
 
+    /// <summary>When the lease on a key was given out; null when there is none.</summary>
+    internal Instant? LeasedAt(string key) => _leases.TryGetValue(key, out var lease) ? lease.Issued : null;
+
     /// <inheritdoc/>
     protected override void Receive(Message message, Sender from)
     {
