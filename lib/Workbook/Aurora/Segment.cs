@@ -10,6 +10,7 @@ public sealed class Segment(int group, AuroraRules rules)
 {
     private readonly SortedDictionary<long, LogRecord> _records = [];
     private readonly Dictionary<int, Page> _pages = [];
+    private readonly List<LogRecord> _folded = [];
     private long _tail;
 
     /// <summary>
@@ -34,6 +35,15 @@ public sealed class Segment(int group, AuroraRules rules)
         if (added.Count > 0) FindComplete();
         return added;
     }
+
+    /// <summary>
+    /// The records after a number, folded ones included: a copy that was away for long needs them.
+    /// </summary>
+    internal List<LogRecord> After(long lsn) =>
+    [
+        .. _folded.Skip(_folded.FindLastIndex(record => record.Lsn <= lsn) + 1),
+        .. Records.Where(record => record.Lsn > lsn),
+    ];
 
     private bool IsNew(LogRecord record) =>
         record.Lsn > Folded
@@ -71,6 +81,7 @@ public sealed class Segment(int group, AuroraRules rules)
         {
             _pages[record.Page] = Base(record.Page).On(record);
             _tail = record.Lsn;
+            _folded.Add(record);
             _records.Remove(record.Lsn);
         }
 

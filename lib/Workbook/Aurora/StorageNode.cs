@@ -68,7 +68,7 @@ public sealed class StorageNode(IReadOnlyList<NodeId> others, AuroraRules rules,
                 from.Reply(new LogState([.. _copies.Select(copy => copy.State)], [.. _annulled]));
                 break;
             case Gossip gossip:
-                var news = _copies[gossip.Group].Records.Where(record => record.Lsn > gossip.Complete).ToList();
+                var news = _copies[gossip.Group].After(gossip.Complete);
                 if (news.Count > 0 || _annulled.Count > 0)
                     Send(from, new GossipReply(gossip.Group, news, rules.AnnulLateRecords ? [.. _annulled] : []));
                 break;
