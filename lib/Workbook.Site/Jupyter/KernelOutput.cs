@@ -12,10 +12,11 @@ namespace Workbook.Site.Jupyter;
 internal sealed class KernelOutput(Action<string, JupyterRequest, JsonObject> publish, EditorFigures figures)
 {
     /// <summary>Jupyter's server drops output that comes in over 1,000 messages a second.</summary>
-    private static readonly TimeSpan CollectTextFor = TimeSpan.FromMilliseconds(50);
+    private static readonly TimeSpan CollectFor = TimeSpan.FromMilliseconds(50);
 
     private readonly Lock _lock = new();
     private readonly StringBuilder _text = new();
+    private readonly Dictionary<string, ShownAgain> _updates = [];
     private bool _textIsError;
     private CellRecord _record = new(KernelNotebook.Limits);
     private JupyterRequest? _cell;
@@ -88,7 +89,8 @@ internal sealed class KernelOutput(Action<string, JupyterRequest, JsonObject> pu
                     Show("display_data", shown.Data, Named($"{life}-{shown.Id}"));
                     break;
                 case ShownAgain again:
-                    Show("update_display_data", again.Data, Named($"{life}-{again.Id}"));
+                    if (_updates.Count == 0) _ = FlushSoonAsync();
+                    _updates[$"{life}-{again.Id}"] = again;
                     break;
             }
         }
@@ -134,7 +136,7 @@ internal sealed class KernelOutput(Action<string, JupyterRequest, JsonObject> pu
 
     private async Task FlushSoonAsync()
     {
-        await Task.Delay(CollectTextFor);
+        await Task.Delay(CollectFor);
         lock (_lock) Flush();
     }
 
@@ -143,6 +145,9 @@ internal sealed class KernelOutput(Action<string, JupyterRequest, JsonObject> pu
         if (_text.Length > 0 && _cell is not null)
             publish("stream", _cell, new() { ["name"] = _textIsError ? "stderr" : "stdout", ["text"] = $"{_text}" });
         _text.Clear();
+        var updates = _updates.ToList();
+        _updates.Clear();
+        foreach (var (id, latest) in updates) Show("update_display_data", latest.Data, Named(id));
     }
 
     private void Send(string type, JsonObject content)

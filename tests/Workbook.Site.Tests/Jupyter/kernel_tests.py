@@ -27,7 +27,13 @@ class Kernel(jupyter_kernel_test.KernelTests):
     invalid_code_samples = ["int = 5;"]
 
     def execute_helper(self, code, **options):
-        return super().execute_helper(code, **{**options, "timeout": PATIENCE})
+        """Replaces the inherited helper, which fails when a message takes over 0.1 s."""
+        messages = []
+        reply = self.kc.execute_interactive(code, output_hook=messages.append, **{**options, "timeout": PATIENCE})
+        for message in (reply, *messages):
+            jupyter_kernel_test.validate_message(message, message["msg_type"], reply["parent_header"]["msg_id"])
+        self.assertEqual({"execution_state": "busy"}, messages[0]["content"])
+        return reply, [message for message in messages if message["msg_type"] not in ("status", "execute_input")]
 
     def run_cell(self, code, **options):
         """Returns the reply and the outputs. A cell that prints "stop me" is interrupted."""
@@ -62,6 +68,18 @@ class Kernel(jupyter_kernel_test.KernelTests):
         self.run_cell("TaskCompletionSource gate = new(), left = new(); var steps = 0;")
         self.failure('try { Console.Write("stop me"); await gate.Task; steps++; } finally { left.SetResult(); }')
         self.assertEqual("0", self.value("gate.SetResult(); await left.Task; steps"))
+
+    def test_an_interrupt_stops_a_cells_thread_and_lets_it_clean_up(self):
+        self.run_cell("var cleaned = 0; void Clean() { while (cleaned < 3) cleaned++; }"
+                      'var thread = new System.Threading.Thread(() => {'
+                      '    try { Console.Write("stop me"); while (true); } finally { Clean(); } });')
+        self.assertIn("still there", self.failure("thread.Start(); thread.Join();"))
+        self.assertEqual("3", self.value("thread.Join(); cleaned"))
+
+    def test_a_flood_of_updates_is_thinned_and_ends_with_the_last(self):
+        outputs = self.run_cell("var counter = display(0); for (var i = 1; i <= 500; i++) counter.Update(i);")[1]
+        self.assertLess(len(outputs), 500)
+        self.assertEqual("500", outputs[-1]["data"]["text/plain"])
 
     def test_checks_for_interrupts_change_neither_results_nor_lines(self):
         self.assertEqual("7", self.value(
@@ -123,6 +141,7 @@ class Kernel(jupyter_kernel_test.KernelTests):
         self.assertIn("Crash", found["matches"])
         self.assertEqual((13, 17), (found["cursor_start"], found["cursor_end"]))
         self.assertIn("Capacity", self.complete("new List<int> { Capa")["matches"])
+        self.assertNotIn("HasValue", self.complete("int? maybe = 1; maybe?.")["matches"])
         for text in ('"raft.cras', "// ra"):
             self.assertEqual([], self.complete(text)["matches"])
         for code in ("raft.Start", "raft.Start("):

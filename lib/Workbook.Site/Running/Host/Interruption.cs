@@ -1,3 +1,4 @@
+using System.Runtime.ExceptionServices;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp;
 using Microsoft.CodeAnalysis.CSharp.Syntax;
@@ -8,11 +9,12 @@ namespace Workbook.Site.Running.Host;
 /// <summary>
 /// Lets a reader interrupt a cell and keep the variables. .NET can't abort a thread, and
 /// <c>ControlledExecution</c> often crashes the runtime on Linux. So the cell's code gets a check
-/// in every loop and after every <c>await</c>.
+/// in every loop and before every simple statement.
 /// </summary>
 public static class Interruption
 {
-    private static readonly string Call = $"global::{typeof(Interruption).FullName}.{nameof(Check)}();";
+    private static readonly string Self = $"global::{typeof(Interruption).FullName}";
+    private static readonly string Call = $"{Self}.{nameof(Check)}();";
 
     /// <summary>
     /// Tasks inherit this from the cell that started them. An interrupt therefore spares the tasks
@@ -23,10 +25,20 @@ public static class Interruption
     /// <summary>Throws when the cell that started the caller has been interrupted.</summary>
     public static void Check()
     {
-        // On a thread that the cell made itself, an exception would end the process.
-        if (OfThisCell.Value.IsCancellationRequested && Thread.CurrentThread.IsThreadPoolThread)
-            throw new OperationCanceledException();
+        if (OfThisCell.Value.IsCancellationRequested) throw new InterruptedException();
     }
+
+    /// <summary>Suspends the checks until the result is disposed.</summary>
+    public static IDisposable Spare()
+    {
+        var pause = new Pause(OfThisCell.Value);
+        Obey(CancellationToken.None);
+        return pause;
+    }
+
+    /// <summary>Keeps the process alive when a check throws in a timer or a thread.</summary>
+    internal static void ProtectProcess() =>
+        ExceptionHandling.SetUnhandledExceptionHandler(thrown => thrown is InterruptedException);
 
     /// <summary>Makes the caller, and all tasks that it starts, obey an interrupt.</summary>
     internal static void Obey(CancellationToken interrupt) => OfThisCell.Value = interrupt;
@@ -34,8 +46,7 @@ public static class Interruption
     /// <summary>The cell with its checks, on the same lines; null when it needs none.</summary>
     internal static string? WithChecks(SyntaxTree cell)
     {
-        // Code that cleans up must run to its end.
-        var changes = cell.GetRoot().DescendantNodes(node => node is not FinallyClauseSyntax)
+        var changes = cell.GetRoot().DescendantNodes(node => MustFinish(node) is null)
             .SelectMany(Insertions)
             .OrderBy(insertion => insertion.Place)
             .Select(insertion => new TextChange(new TextSpan(insertion.Place, 0), insertion.Text))
@@ -45,14 +56,32 @@ public static class Interruption
 
     private static (int Place, string Text)[] Insertions(SyntaxNode node) => node switch
     {
-        StatementSyntax when IsLoop(node.Parent) => [(node.SpanStart, "{" + Call), (node.Span.End, "}")],
+        _ when MustFinish(node) is { } body =>
+            [(body.SpanStart, $"{{using({Self}.{nameof(Spare)}())"), (body.Span.End, "}")],
+        StatementSyntax when IsLoop(node.Parent) || node.Parent is IfStatementSyntax or ElseClauseSyntax =>
+            [(node.SpanStart, "{" + Call), (node.Span.End, "}")],
         ExpressionStatementSyntax or LocalDeclarationStatementSyntax or FieldDeclarationSyntax
-            when node.Parent is BlockSyntax or GlobalStatementSyntax or CompilationUnitSyntax
-            && node.GetLastToken().IsKind(SyntaxKind.SemicolonToken)
-            && node.DescendantNodes().OfType<AwaitExpressionSyntax>().Any() => [(node.Span.End, Call)],
+            when node.Parent is BlockSyntax or GlobalStatementSyntax or CompilationUnitSyntax =>
+            [(node.SpanStart, Call)],
         _ => [],
+    };
+
+    /// <summary>Code that cleans up, or that initializes a type, gets no second chance.</summary>
+    private static BlockSyntax? MustFinish(SyntaxNode node) => node switch
+    {
+        FinallyClauseSyntax clause => clause.Block,
+        MethodDeclarationSyntax { Identifier.Text: "Dispose" or "DisposeAsync" } method => method.Body,
+        ConstructorDeclarationSyntax made when made.Modifiers.Any(SyntaxKind.StaticKeyword) => made.Body,
+        _ => null,
     };
 
     private static bool IsLoop(SyntaxNode? node) =>
         node is WhileStatementSyntax or DoStatementSyntax or ForStatementSyntax or CommonForEachStatementSyntax;
+
+    private sealed class InterruptedException : OperationCanceledException;
+
+    private sealed class Pause(CancellationToken interrupt) : IDisposable
+    {
+        public void Dispose() => Obey(interrupt);
+    }
 }
