@@ -15,7 +15,6 @@ public sealed class BitcoinStage() : SystemStage<BitcoinCluster, BitcoinRules>(B
     /// <summary>The transactions that spend eve's coin, by receiver. Each is signed once.</summary>
     private readonly OrderedDictionary<string, Transaction> _payments = [];
     private readonly OrderedDictionary<string, Acceptance> _sales = [];
-    private readonly HashSet<string> _told = [];
     private Coin? _coin;
     private bool _hasSwitched;
 
@@ -212,8 +211,6 @@ public sealed class BitcoinStage() : SystemStage<BitcoinCluster, BitcoinRules>(B
         Receiver(block.Block!) is { } to
             ? new Chip($"{Letter(block.Hash)}: pay {to}", Hue(to))
             : $"{Letter(block.Hash)}");
-
-    private string? Once(string? sentence) => sentence is not null && _told.Add(sentence) ? sentence : null;
 
     private string Found(BitcoinPeer peer, FoundBlock found)
     {

@@ -10,7 +10,7 @@ namespace Workbook.Blockstack;
 /// </summary>
 public sealed class BlockstackStage() : SystemStage<BlockstackCluster, BlockstackRules>(BlockstackRules.Table)
 {
-    private const string Name = "pizza.id", Ann = "ann", Eve = "eve", Aloud = "stage: ";
+    private const string Name = "pizza.id", Ann = "ann", Eve = "eve";
     private const string Fair = "Nobody gets a name by copying a claim", Stable = "An owner keeps its name";
 
     private static readonly string[] People = [Ann, Eve, "bob"];
@@ -157,7 +157,6 @@ public sealed class BlockstackStage() : SystemStage<BlockstackCluster, Blockstac
         }
 
         if (record is not { Kind: TraceKind.Note, Text: { } note }) return null;
-        if (note.StartsWith(Aloud, StringComparison.Ordinal)) return note[Aloud.Length..];
         return note.Split(' ')[0] switch
         {
             "finds" => Mined(Cluster[record.Node]),
@@ -177,12 +176,8 @@ public sealed class BlockstackStage() : SystemStage<BlockstackCluster, Blockstac
     private static string NoCoin(BitcoinPeer peer) =>
         $"{peer.Self}'s money is tied up until a block has her last claim.";
 
-    private static ClientOperation Button(string person, string name, Func<BitcoinPeer, string?> act) =>
-        new(person, name, process =>
-        {
-            if (act((BitcoinPeer)process) is { } sentence) process.OwnHost.Note(TraceKind.Note, Aloud + sentence);
-            return Task.FromResult("");
-        });
+    private ClientOperation Button(string person, string name, Func<BitcoinPeer, string?> act) =>
+        Button<BitcoinPeer>(person, name, act);
 
     private int Number(int height) => height - Cluster.Bitcoin.HistoryLength + 1;
 

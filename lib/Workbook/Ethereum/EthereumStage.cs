@@ -8,7 +8,7 @@ namespace Workbook.Ethereum;
 /// <summary>Lecture 21's stage: four nodes run the same bank, and one of them attacks it.</summary>
 public sealed class EthereumStage() : SystemStage<World, EthereumRules>(EthereumRules.Table)
 {
-    private const string Alice = "alice", Mallory = "mallory", Aloud = "stage: ", ZeroFirst = "ZeroBeforePaying";
+    private const string Alice = "alice", Mallory = "mallory", ZeroFirst = "ZeroBeforePaying";
     private const string Ends = "Every call ends", TrueState = "A block's state hash is true",
         Solvent = "The bank has what it owes";
 
@@ -150,7 +150,6 @@ public sealed class EthereumStage() : SystemStage<World, EthereumRules>(Ethereum
 
     protected internal override string? Explain(TraceRecord record)
     {
-        if (record.Text is { } note && note.StartsWith(Aloud, StringComparison.Ordinal)) return note[Aloud.Length..];
         if (record is { Kind: TraceKind.Delivered, Message: NewTransactions([var call]) } && _explained.Add(call.Hash))
             return $"{record.Peer} has signed the call “{NameOf(call)}” and sent it to all nodes.";
         if (record is not { Kind: TraceKind.Delivered, Message: NewBlock { Block: var block } }) return null;
@@ -180,12 +179,8 @@ public sealed class EthereumStage() : SystemStage<World, EthereumRules>(Ethereum
     private static IEnumerable<Transaction> Waiting(EthereumNode node) =>
         node.Pool.Where(call => node.Tree.ReceiptOf(call.Hash) is null);
 
-    private static ClientOperation Button(string node, string name, Func<EthereumNode, string?> act) =>
-        new(node, name, process =>
-        {
-            if (act((EthereumNode)process) is { } sentence) process.OwnHost.Note(TraceKind.Note, Aloud + sentence);
-            return Task.FromResult("");
-        });
+    private ClientOperation Button(string node, string name, Func<EthereumNode, string?> act) =>
+        Button<EthereumNode>(node, name, act);
 
     private string? Call(EthereumNode node, Address contract, byte[] input, int ether = 0, ulong gas = 300_000)
     {

@@ -15,7 +15,6 @@ public sealed class FarmStage() : SystemStage<FarmCluster, FarmRules>(FarmRules.
     private readonly Dictionary<string, int> _lockedReads = [];
     private readonly Dictionary<Process, FarmTransaction> _latest = [];
     private readonly List<FarmTransaction> _committed = [];
-    private readonly HashSet<string> _told = [];
     private Violation? _anomaly;
     private bool _hasReadBackup;
     private bool _hasCommittedOrphan;
@@ -24,7 +23,8 @@ public sealed class FarmStage() : SystemStage<FarmCluster, FarmRules>(FarmRules.
         "Start transactions on C1 and C2 at once. Nobody locks while reading: can you slip a conflict through?";
 
     protected internal override string Introduction =>
-        "P1 keeps x in memory, P2 keeps y, and each has a backup. Every change raises a version: v0, v1, and so on.";
+        "P1 keeps x in memory, P2 keeps y, and each has a backup. Every change raises a version: v0, v1, and so on. "
+        + "This network is slower than FaRM's.";
 
     protected internal override string Opening => """
         seed 1 until 0.004s
@@ -257,8 +257,6 @@ public sealed class FarmStage() : SystemStage<FarmCluster, FarmRules>(FarmRules.
             return $"Recovery finds only {Client(holder)}'s lock, so it aborts that transaction and unlocks {key}.";
         return node.Name is "B1" or "B2" ? Once($"Recovery is over, and {node} is now the primary of {key}.") : null;
     }
-
-    private string? Once(string sentence) => _told.Add(sentence) ? sentence : null;
 
     private bool IsReadOften(FarmObject? stored) =>
         stored?.LockedBy is { } holder && _lockedReads.GetValueOrDefault(holder) >= MostShown;

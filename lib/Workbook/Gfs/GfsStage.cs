@@ -20,7 +20,6 @@ public sealed class GfsStage() : SystemStage<GfsCluster, GfsRules>(GfsRules.Tabl
         CacheFor = 1.Hours(),
     };
 
-    private readonly HashSet<string> _said = [];
 
     /// <summary>Clients repeat a question quickly, so only its first try gets a label.</summary>
     private readonly HashSet<Message> _asked = new(ReferenceEqualityComparer.Instance);
@@ -261,6 +260,4 @@ public sealed class GfsStage() : SystemStage<GfsCluster, GfsRules>(GfsRules.Tabl
             ? $"{record.Peer} reports version {copy.Version}, but the chunk is at version {Master.VersionOf(Chunk)}. "
                 + "So the master knows that this copy is stale, and sends no reader there."
             : null;
-
-    private string? Once(string? sentence) => sentence is not null && _said.Add(sentence) ? sentence : null;
 }

@@ -153,14 +153,14 @@ public sealed class MapReduceStage() : SystemStage<MapReduceCluster, MapReduceRu
         { Kind: TraceKind.Sent, Message: RunMap order } => Assigned(Coordinator.Attempts[order.Attempt]),
         { Kind: TraceKind.Sent, Message: RunReduce order } => Assigned(Coordinator.Attempts[order.Attempt]),
         { Kind: TraceKind.Delivered, Message: RunMap } =>
-            Once("Each map task reads one file, and makes a pair such as (a,1) for every word in it."),
+            PerJob("Each map task reads one file, and makes a pair such as (a,1) for every word in it."),
         { Kind: TraceKind.Sent, Message: MapFinished } =>
-            Once("The pairs stay on the worker's own disk. The coordinator only learns where they are."),
+            PerJob("The pairs stay on the worker's own disk. The coordinator only learns where they are."),
         { Kind: TraceKind.Sent, Message: FetchSegment } =>
-            Once("Two reduce tasks fetch the pairs: one collects every a, the other every b and c. "
+            PerJob("Two reduce tasks fetch the pairs: one collects every a, the other every b and c. "
                 + "This is the shuffle."),
         { Kind: TraceKind.Sent, Message: ReduceHasInput } =>
-            Once(Run.Process<DataWorker>(record.Node).Input?.Maps < Files.Length
+            PerJob(Run.Process<DataWorker>(record.Node).Input?.Maps < Files.Length
                 ? "A reduce task starts to add up, although it lacks the pairs of some map tasks."
                 : "Once a reduce task has its pairs from all three map tasks, it adds up the ones for each word."),
         { Kind: TraceKind.Note, Text: { } note } when record.Node == MapReduceCluster.CoordinatorId => Noticed(note),
@@ -169,11 +169,11 @@ public sealed class MapReduceStage() : SystemStage<MapReduceCluster, MapReduceRu
             "A new coordinator knows nothing of earlier work, so the job starts from the beginning.",
         { Kind: TraceKind.Fault, Text: "restart" } when Coordinator.Attempts.Count > 0 =>
             $"{record.Node} boots again, as a new worker without any of its old pairs.",
-        _ when SecondReport(record) is { } map => Once($"{record.Peer} reports map {map}, which is already done. "
+        _ when SecondReport(record) is { } map => PerJob($"{record.Peer} reports map {map}, which is already done. "
             + $"The coordinator {(Cluster.Rules.FirstCompletionOnly ? "ignores that" : "accepts both results")}."),
         { Kind: TraceKind.Delivered, Message: MapFinished report }
             when Coordinator.Attempts.ElementAtOrDefault(report.Attempt) is { } attempt && HasOvertaken(attempt) =>
-            Once($"{record.Peer}'s backup of map {report.Map} is the first to report, so the job can use its pairs."),
+            PerJob($"{record.Peer}'s backup of map {report.Map} is the first to report, so the job can use its pairs."),
         _ => null,
     };
 
@@ -278,5 +278,5 @@ public sealed class MapReduceStage() : SystemStage<MapReduceCluster, MapReduceRu
             ? report.Map
             : null;
 
-    private string? Once(string sentence) => _said.Add((Coordinator, sentence)) ? sentence : null;
+    private string? PerJob(string sentence) => _said.Add((Coordinator, sentence)) ? sentence : null;
 }

@@ -13,7 +13,6 @@ public abstract class ThreeServerStage : SystemStage<RaftCluster, RaftRules>
 
     private readonly Dictionary<(long Index, long Term), string> _letters = [];
     private readonly Dictionary<NodeId, Remembered> _before = [];
-    private readonly HashSet<string> _said = [];
 
     private protected ThreeServerStage()
         : base(RaftRules.Table)
@@ -122,8 +121,6 @@ public abstract class ThreeServerStage : SystemStage<RaftCluster, RaftRules>
         record is { Kind: TraceKind.Delivered, Message: RequestVote request }
         && ServerOf(record) is { VotedFor: null } voter
         && voter.CurrentTerm == request.Term ? voter : null;
-
-    private protected string? Once(string? sentence) => sentence is not null && _said.Add(sentence) ? sentence : null;
 
     private static string TimeOut(RaftServer server)
     {

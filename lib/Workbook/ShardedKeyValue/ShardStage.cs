@@ -17,7 +17,6 @@ public sealed class ShardStage()
     private static readonly int ShardOfX = Configuration.ShardOf(X);
 
     private readonly AppendedLetters _letters = new();
-    private readonly HashSet<string> _said = [];
     private readonly HashSet<(Message Request, string Sentence)> _explained = [];
     private readonly Dictionary<Append, NodeId> _executedBy = [];
     private readonly Dictionary<NodeId, (ShardServer Server, ShardState State, int Kept)> _before = [];
@@ -174,7 +173,7 @@ public sealed class ShardStage()
         if (record is not { Kind: TraceKind.Delivered, Message: Move }) return null;
         var sentence = $"The controller writes configuration {Cluster.Latest.Num}: {Owner(Cluster.Latest, X)} owns x. "
             + "The groups will find out when they next ask.";
-        return _said.Add(sentence) ? sentence : null;
+        return Once(sentence);
     }
 
     private static NodeId Owner(Configuration configuration, string key) => configuration.ServersOf(key)[0];

@@ -7,7 +7,7 @@ namespace Workbook.Sundr;
 /// <summary>Lecture 18's stage: users sign one log (§3.1), and its server lies to them.</summary>
 public sealed class SundrStage() : SystemStage<SundrCluster, SundrRules>(SundrRules.Table)
 {
-    private const string Login = "A/login", Net = "B/net", Aloud = "stage: ", ForkConsistency = "Fork consistency";
+    private const string Login = "A/login", Net = "B/net", ForkConsistency = "Fork consistency";
 
     private readonly Dictionary<string, int> _begun = [], _written = [];
     private readonly Dictionary<(string User, string Path), string> _seen = [];
@@ -137,7 +137,7 @@ public sealed class SundrStage() : SystemStage<SundrCluster, SundrRules>(SundrRu
     {
         Acquire => "the log, please",
         SignedLog log => $"log: {Words.Count(log.Entries.Count, "line")}",
-        Append append => $"signed: {Text(append.Entry)}",
+        AppendToLog append => $"signed: {Text(append.Entry)}",
         _ => "",
     };
 
@@ -146,7 +146,6 @@ public sealed class SundrStage() : SystemStage<SundrCluster, SundrRules>(SundrRu
         if (record is { Kind: TraceKind.Delivered, Message: SignedLog log }) _shown[record.Node.Name] = log.Entries;
         if (record is { Kind: TraceKind.Delivered, Message: Acquire acquire }) return Waits(acquire);
         if (record is not { Kind: TraceKind.Note, Text: { } note }) return null;
-        if (note.StartsWith(Aloud, StringComparison.Ordinal)) return note[Aloud.Length..];
         var evidence = Misfit(record) is { } signer
             ? $"{signer}'s signature does not fit the lines before it"
             : "its own last line is missing";
@@ -172,13 +171,7 @@ public sealed class SundrStage() : SystemStage<SundrCluster, SundrRules>(SundrRu
     private static string? Misfit(TraceRecord record) =>
         record.Text?.Split(' ') is ["has", "stopped:", var signer, "signature", ..] ? signer[..1] : null;
 
-    private static void Say(Process process, string sentence) => process.OwnHost.Note(TraceKind.Note, Aloud + sentence);
-
-    private static ClientOperation Lie(string name, Func<string> lie) => new(SundrWorld.Server, name, server =>
-    {
-        Say(server, lie());
-        return Task.FromResult("");
-    });
+    private ClientOperation Lie(string name, Func<string> lie) => Button<Process>(SundrWorld.Server, name, _ => lie());
 
     private bool IsFooled(string rule) => Without == rule && Broken?.Property == ForkConsistency;
 
@@ -188,7 +181,7 @@ public sealed class SundrStage() : SystemStage<SundrCluster, SundrRules>(SundrRu
         await client.Write(path, $"{version}");
         if (client.Found is not null) return "refused";
         (_written[path], _seen[(user, path)]) = (version, $"{version}");
-        Say(client, $"{user} has added “{NameOf(path)}={version}” to the log. " + (_shown[user].Count == 0
+        Say($"{user} has added “{NameOf(path)}={version}” to the log. " + (_shown[user].Count == 0
             ? "The line is signed, so the server can't forge or change it."
             : Without == nameof(SundrRules.SignWholeHistory) ? "Its signature covers only this line."
             : "Its signature covers this line and all the lines before it."));
@@ -204,7 +197,7 @@ public sealed class SundrStage() : SystemStage<SundrCluster, SundrRules>(SundrRu
         var found = version == 0 ? $"an empty {NameOf(path)} file" : $"{NameOf(path)}={text}";
         _isStale |= isStale && user == "C";
         if (user == "C") _readByC.Add(found);
-        Say(client, $"All signatures fit, so {user} accepts {found}"
+        Say($"All signatures fit, so {user} accepts {found}"
             + (isStale ? $", although {path[0]} has already written version {newest}. " : ". ")
             + (Without == nameof(SundrRules.SignFetches) ? "It signs nothing." : "It has signed its read, too."));
         return _seen[(user, path)] = text;

@@ -16,7 +16,6 @@ public sealed class VirtualMachineStage() : SystemStage<FtCluster, FtRules>(FtRu
         RetryAfter = 1.3.Seconds(),
     };
 
-    private readonly HashSet<string> _said = [];
 
     /// <summary>The computers that held an answer back when they were last seen alive.</summary>
     private readonly HashSet<NodeId> _holding = [];
@@ -216,6 +215,4 @@ public sealed class VirtualMachineStage() : SystemStage<FtCluster, FtRules>(FtRu
 
     private bool IsStuck(Hypervisor server) =>
         server.IsAsking && !(Run[SharedDisk.Id].IsUp && Run.Network.Connects(server.Self, SharedDisk.Id));
-
-    private string? Once(string sentence) => _said.Add(sentence) ? sentence : null;
 }

@@ -1,8 +1,10 @@
 using System.Text.Json.Nodes;
+using Workbook.Aurora;
 using Workbook.Check;
 using Workbook.Parts;
 using Workbook.Raft;
 using Workbook.Sim;
+using Workbook.Sundr;
 using Workbook.Tests.House;
 
 namespace Workbook.Tests.Systems;
@@ -48,6 +50,24 @@ public sealed class StageTests
         Assert.All(["end", "lines", "flights"], part => Assert.Equal($"{continued[part]}", $"{repeated[part]}"));
         Assert.Contains("wb-replay", LiveStages.CloseUp(question));
     }
+
+    [Fact]
+    public void A_late_message_does_not_free_the_next_lock_of_a_SUNDR_user() => Assert.Null(new SundrStage
+    {
+        Script = """
+            1ms A write login; 50ms hold message 2 from A to server; 1200ms A write login; 1205ms B write net
+            1215ms release message 2 from A to server; 1500ms C read net
+            """,
+    }.Play().Violation);
+
+    [Fact]
+    public void An_Aurora_zone_that_has_missed_puts_counts_for_the_quorum_again() => Assert.Empty(new AuroraStage
+    {
+        Script = """
+            seed 1 until 0.2s; 0ms crash C1; 0ms crash C2; 1ms c1 put x; 5ms c1 put x; 10ms c1 put x
+            20ms restart C1; 20ms restart C2; 100ms crash A1; 101ms c1 put x
+            """,
+    }.Record().Run.Open);
 
     [Fact]
     public void A_readers_run_is_shrunk_to_the_moves_that_matter()

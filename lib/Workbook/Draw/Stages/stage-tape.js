@@ -70,7 +70,8 @@ class Tape {
       // Moves that were made in one pause are a tick apart, and the reader knows them.
       if (said[line + 1] - at <= 1) return;
       const [first, last] = [places.get(at), places.get(said[line + 1])];
-      const factor = readingTime(text) / spans.slice(first, last).reduce((sum, span) => sum + span, 0);
+      // The introduction stays on the screen under the next sentence, so it holds nothing up.
+      const factor = (line ? readingTime(text) : flightTime) / spans.slice(first, last).reduce((sum, span) => sum + span, 0);
       for (let place = first; place < last && factor > 1; place++) spans[place] *= factor;
     });
     let shown = 0;

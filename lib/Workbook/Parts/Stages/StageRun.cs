@@ -19,7 +19,6 @@ internal sealed class StageRun
     private readonly Instant _begins;
     private readonly long _lastEvent;
     private readonly List<ClientRequest> _open = [];
-    private readonly List<string> _said = [];
     private PlannedFault? _move;
     private long _read;
     private int _requests;
@@ -113,11 +112,11 @@ internal sealed class StageRun
         if (Run.Failure is { } failure) Stage.Broken ??= ViolationOf(SceneRun.Of(failure));
         foreach (var record in Run.Trace.Since(_read)) Explain(record);
         _read = Run.Trace.Total;
-        if (_said.Count == 0 && Describe(_move) is { } move) _said.Add(move);
+        if (Stage.Said.Count == 0 && Describe(_move) is { } move) Stage.Said.Add(move);
         _move = null;
         FollowRequests();
-        if (_said.Count > 0) Lines.Add((Now, string.Join(' ', _said.Distinct())));
-        _said.Clear();
+        if (Stage.Said.Count > 0) Lines.Add((Now, string.Join(' ', Stage.Said.Distinct())));
+        Stage.Said.Clear();
         for (var place = 0; place < Challenges.Count; place++)
         {
             if (Challenges[place].IsMet()) Met.TryAdd(place, Now);
@@ -126,7 +125,7 @@ internal sealed class StageRun
 
     private void Explain(TraceRecord record)
     {
-        if (Stage.Explain(record) is { } sentence) _said.Add(sentence);
+        if (Stage.Explain(record) is { } sentence) Stage.Said.Add(sentence);
         for (var place = 0; place < Challenges.Count; place++)
         {
             if (Challenges[place].Stopped?.Invoke(record) is { } how) Stopped.TryAdd(place, (Now, how));
@@ -142,24 +141,30 @@ internal sealed class StageRun
             var (client, name, _) = ended.Operation;
             Answered[client] = ended;
             if (ended.Answer is not { Length: > 0 } answer) continue;
-            if (_said.Count == 0) _said.Add($"{client} gets its answer to “{name}”: {answer.TrimEnd('.')}.");
+            if (Stage.Said.Count == 0 && Lines[^1].At != Now)
+                Stage.Said.Add($"{Subject(client)} gets its answer to “{name}”: {answer.TrimEnd('.')}.");
             Stage.Broken ??= Stage.Judge();
         }
     }
 
     private static string? Describe(PlannedFault? move) => move switch
     {
-        CrashFault crash => $"{crash.Node} crashes and loses its memory. Nobody is told.",
-        RestartFault restart => $"{restart.Node} boots again. It knows only what is on its disk.",
+        CrashFault crash => $"{Subject(crash.Node)} crashes and loses its memory. Nobody is told.",
+        RestartFault restart => $"{Subject(restart.Node)} boots again. It knows only what is on its disk.",
         CableFault { Other: null, IsCut: true } cable =>
-            $"{cable.Node} is cut off. It keeps running, but hears nobody.",
-        CableFault { Other: null } cable => $"{cable.Node} is connected again.",
-        CableFault cable => $"The cable between {cable.Node} and {cable.Other} is {(cable.IsCut ? "cut" : "mended")}.",
+            $"{Subject(cable.Node)} is cut off. It keeps running, but no new message gets in or out.",
+        CableFault { Other: null } cable => $"{Subject(cable.Node)} is connected again.",
+        CableFault { IsCut: true } cable =>
+            $"The cable between {cable.Node} and {cable.Other} is cut. Messages that are sent from now on are lost.",
+        CableFault cable => $"The cable between {cable.Node} and {cable.Other} is mended.",
         LostMessageFault lost => $"A message from {lost.From} to {lost.To} is lost. Neither of them is told.",
         HeldMessageFault held =>
             $"A message from {held.From} to {held.To} {(held.IsHeld ? "is held back" : "travels on")}.",
         _ => null,
     };
+
+    /// <summary>A name that is a word, such as <c>master</c>, can't start a sentence.</summary>
+    private static string Subject(NodeId node) => node.Name.All(char.IsLower) ? $"The machine “{node}”" : node.Name;
 
     private PlannedFault Checked(PlannedFault move)
     {

@@ -13,6 +13,8 @@ namespace Workbook.Parts;
 [TypeFormatterSource]
 public abstract class SystemStage : IDisplay
 {
+    private readonly HashSet<string> _saidOnce = [];
+
     private protected SystemStage()
     {
     }
@@ -64,8 +66,8 @@ public abstract class SystemStage : IDisplay
     /// <summary>The rules that a reader can switch off, each with the harm it prevents.</summary>
     protected internal abstract IEnumerable<(string Name, string Prevents)> Switches { get; }
 
-    /// <summary>The promise that this run has broken; null while there is none.</summary>
-    protected internal Violation? Broken { get; internal set; }
+    /// <summary>The promise that this run has broken, or null. Setting it ends the run.</summary>
+    protected internal Violation? Broken { get; set; }
 
     /// <summary>The name of the rule that is off in this run; empty when all are on.</summary>
     protected internal string Without { get; internal set; } = "";
@@ -74,6 +76,9 @@ public abstract class SystemStage : IDisplay
     protected internal Simulation Run => Booted.Run;
 
     internal ICluster Booted { get; set; } = null!;
+
+    /// <summary>The sentences about the current event.</summary>
+    internal List<string> Said { get; } = [];
 
     /// <summary>The machines that are shown, in the order of the layout.</summary>
     internal IEnumerable<Node> Machines =>
@@ -128,6 +133,20 @@ public abstract class SystemStage : IDisplay
     /// checker does that. The properties that the run itself watches stop the stage, too.
     /// </summary>
     protected internal virtual Violation? Judge() => StageRun.ViolationOf(Booted.Verdict());
+
+    /// <summary>Says a sentence now, for a button whose work leaves no record to explain.</summary>
+    protected void Say(string sentence) => Said.Add(sentence);
+
+    /// <summary>Returns a sentence the first time in a run, and null after that.</summary>
+    protected string? Once(string? sentence) => sentence is not null && _saidOnce.Add(sentence) ? sentence : null;
+
+    /// <summary>A button that acts at once, and says the sentence that its act returns.</summary>
+    protected ClientOperation Button<TProcess>(NodeId machine, string name, Func<TProcess, string?> act)
+        where TProcess : Process => new(machine, name, process =>
+        {
+            if (act((TProcess)process) is { } sentence) Say(sentence);
+            return Task.FromResult("");
+        });
 
     internal abstract ICluster Boot(Schedule schedule);
 }
