@@ -8,10 +8,12 @@
     options: { enableMenu: false },
     startup: {
       elements: [".formula"],
-      pageReady: () => MathJax.startup.defaultPageReady().then(() => dispatchEvent(new CustomEvent("workbook:output", { detail: [] }))),
+      pageReady: () => MathJax.startup.defaultPageReady()
+        .then(() => dispatchEvent(new CustomEvent("workbook:output", { detail: [] }))),
     },
   };
   // A site that was made without npm has no copy of its own.
   loadScript(source.content).catch(() =>
-    document.head.append(element("script", { src: source.dataset.remote, integrity: source.dataset.integrity, crossorigin: "anonymous" })));
+    document.head.append(element("script",
+      { src: source.dataset.remote, integrity: source.dataset.integrity, crossorigin: "anonymous" })));
 })();

@@ -75,7 +75,8 @@ class Challenges {
     }
     const invitation = stage.canLive ? stage.data.invitation
       : "This is a recording: press the blue button when it waits. On the course site, you can touch everything.";
-    this.task.replaceChildren(tag("b", {}, current ? `Can you ${current.goal}?` : "Try it"), ` ${current?.hint ?? invitation} `);
+    this.task.replaceChildren(
+      tag("b", {}, current ? `Can you ${current.goal}?` : "Try it"), ` ${current?.hint ?? invitation} `);
     showButtons(this.help, current ? [["Show me", () => stage.begin(current.solution)]] : [], stage.controls.play);
   }
 }

@@ -25,7 +25,8 @@ class Controls {
     this.offers = tag("div", { class: "sg-offers" });
     this.play = button("", () => stage.play(!stage.isPlaying), { class: "sg-play" });
     this.slider = tag("input", {
-      type: "range", min: 0, step: "any", "aria-label": "Time", oninput: () => stage.seek(stage.tape.toRun(+this.slider.value)),
+      type: "range", min: 0, step: "any", "aria-label": "Time",
+      oninput: () => stage.seek(stage.tape.toRun(+this.slider.value)),
     });
     this.marks = tag("span", { class: "sg-marks" });
     this.clock = tag("span", { class: "sg-clock" });
@@ -36,7 +37,7 @@ class Controls {
     this.moves = tag("div", { class: "sg-moves", role: "group", "aria-label": "Cables and messages" });
     this.drawer = tag("div", { class: "sg-drawer" });
     this.more = tag("div", { class: "sg-more", hidden: "" }, tag("div", { class: "sg-tools" },
-      button("Another seed", () => stage.begin({ ...stage.script, seed: `${BigInt(stage.script.seed) + 1n}`, moves: [] })),
+      button("Another seed", () => stage.begin({ ...stage.script, seed: `${BigInt(stage.script.seed) + 1n}` })),
       button("Share this run", () => this.share()),
       button("Close-up", () => this.showCloseUp())), this.drawer, this.moves);
     const more = button("More", () => {
@@ -47,7 +48,8 @@ class Controls {
       tag("div", { class: "sg-words" }, this.small, this.sentence, this.offers),
       tag("div", { class: "sg-controls" }, this.play, button("Step", () => stage.step(1)),
         tag("span", { class: "sg-time" }, this.marks, this.slider), this.clock,
-        tag("span", { class: "sg-tools" }, button("Start over", () => stage.startOver()), ...stage.canLive ? [this.rules, more] : [])),
+        tag("span", { class: "sg-tools" }, button("Start over", () => stage.startOver()),
+          ...stage.canLive ? [this.rules, more] : [])),
       this.harm, this.more,
     ];
   }

@@ -105,7 +105,8 @@ class Picture {
     const blocks = ([x, y], place) => place !== one && place !== other
       && Math.abs((x - x1) * normalX + (y - y1) * normalY) < 24 && (x - x1) * (x - x2) + (y - y1) * (y - y2) < 0;
     const isOnTop = [one, other].every(place => this.machines[place].root.closest(".sg-top"));
-    const bend = !this.centres.some(blocks) ? 0 : isOnTop || Math.min(x1, x2) > this.width * 0.6 && y1 !== y2 ? -88 : 88;
+    const bend = !this.centres.some(blocks) ? 0
+      : isOnTop || Math.min(x1, x2) > this.width * 0.6 && y1 !== y2 ? -88 : 88;
     const point = (share, aside = 0) => {
       const off = 2 * share * (1 - share) * bend + aside;
       return [x1 + (x2 - x1) * share + normalX * off, y1 + (y2 - y1) * share + normalY * off];
@@ -133,7 +134,8 @@ class Picture {
       disc.style.setProperty("--left", length && Math.max(0, 1 - (stage.now - since) / length).toFixed(3));
       const unplugs = `${this.isAlone(place) ? "reconnect" : "isolate"} ${name}`;
       if (plug.dataset.move !== unplugs) plug.title = plug.ariaLabel = stage.describe(plug.dataset.move = unplugs);
-      for (const control of [disc, plug, ...buttons]) control.classList.toggle("sg-wanted", control.dataset.move === wanted);
+      for (const control of [disc, plug, ...buttons])
+        control.classList.toggle("sg-wanted", control.dataset.move === wanted);
     });
     for (const { root, isCut, move } of this.cables.values()) {
       root.classList.toggle("sg-cut", isCut());
@@ -164,13 +166,15 @@ class Picture {
     const gone = new Set(this.dots.keys()), labels = [];
     for (const flight of tape.flights.values()) {
       if (flight.sent > now || flight.ended < recent) continue;
-      const age = (shown - tape.toShown(flight.sent)) / routineTime, isAtCut = flight.isLost && flight.ended === flight.sent;
+      const age = (shown - tape.toShown(flight.sent)) / routineTime;
+      const isAtCut = flight.isLost && flight.ended === flight.sent;
       let share = interpolate(flight.path, now, 0, 1);
       if (isAtCut) share = Math.min(1, age) / 2;
       else if (!flight.label && flight.path.length === 2) share = Math.min(share, age);
       if (share >= 1 && !flight.isLost) continue;
       gone.delete(flight);
-      const dot = this.dots.get(flight) ?? this.dot(flight), { point, length } = this.cable(flight.sender, flight.receiver);
+      const dot = this.dots.get(flight) ?? this.dot(flight);
+      const { point, length } = this.cable(flight.sender, flight.receiver);
       const rim = Math.min(0.35, 36 / length), far = rim + (1 - 2 * rim) * share;
       const [x, y] = flight.sender < flight.receiver ? point(far, 4) : point(1 - far, -4);
       dot.setAttribute("transform", `translate(${x.toFixed(1)} ${y.toFixed(1)})`);

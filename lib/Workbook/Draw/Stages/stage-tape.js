@@ -46,7 +46,8 @@ class Tape {
       const path = points.flatMap((at, place) => place % 2 ? [] : [[at, points[place + 1] / 100]]);
       const key = `${sender} ${receiver} ${number}`, ended = fate === 2 ? Infinity : path.at(-1)[0];
       this.flights.set(key, {
-        key, sender, receiver, number, hue, path, ended, sent: path[0][0], label: reel.labels[label], isLost: fate === 1,
+        key, sender, receiver, number, hue, path, ended,
+        sent: path[0][0], label: reel.labels[label], isLost: fate === 1,
       });
     }
     this.stretch();
@@ -71,7 +72,8 @@ class Tape {
       if (said[line + 1] - at <= 1) return;
       const [first, last] = [places.get(at), places.get(said[line + 1])];
       // The introduction stays on the screen under the next sentence, so it holds nothing up.
-      const factor = (line ? readingTime(text) : flightTime) / spans.slice(first, last).reduce((sum, span) => sum + span, 0);
+      const factor = (line ? readingTime(text) : flightTime)
+        / spans.slice(first, last).reduce((sum, span) => sum + span, 0);
       for (let place = first; place < last && factor > 1; place++) spans[place] *= factor;
     });
     let shown = 0;
@@ -113,7 +115,8 @@ class Tape {
 
 // A script as text, as Parts/Stages/StageScript.cs reads it.
 function writeScript({ seed, without, moves }, until) {
-  const end = until === undefined ? "" : ` until ${(Math.ceil(until) / ticksPerMs / 1000).toFixed(7).replace(/\.?0+$/, "")}s`;
+  const end = until === undefined ? ""
+    : ` until ${(Math.ceil(until) / ticksPerMs / 1000).toFixed(7).replace(/\.?0+$/, "")}s`;
   const rule = without ? [`without ${without}`] : [];
   return [`seed ${seed}${end}`, ...rule, ...moves.map(([at, move]) => `${at / ticksPerMs}ms ${move}`)].join("; ");
 }
@@ -122,7 +125,8 @@ function writeScript({ seed, without, moves }, until) {
 function readScript(text, { machines, buttons, rules }) {
   const [head, ...parts] = text.split("; "), seed = /^seed (\d{1,18})( until [\d.]+s)?$/.exec(head)?.[1];
   const without = rules.find(([name]) => parts[0] === `without ${name}`)?.[0] ?? "";
-  const fault = /^(?:(?:crash|restart|isolate|reconnect) (\S+)|(?:cut|mend) (\S+) (\S+)|(?:lose|hold|release) message \d{1,9} from (\S+) to (\S+))$/;
+  const fault =
+    /^(?:(?:crash|restart|isolate|reconnect) (\S+)|(?:cut|mend) (\S+) (\S+)|(?:lose|hold|release) message \d{1,9} from (\S+) to (\S+))$/;
   const isKnown = move => buttons.some(button => button.join(" ") === move)
     || fault.exec(move)?.slice(1).every(name => !name || machines.includes(name));
   const moves = parts.slice(without ? 1 : 0).map(part => /^(\d{1,11}(?:\.\d{1,4})?)ms (.+)$/.exec(part));

@@ -71,7 +71,8 @@ class Stage {
   move(move) {
     const { cue } = this;
     if (cue && !this.pending && isSameMove(move, cue[1]) && (this.waitsForCue || !this.canLive)) return this.obey(cue);
-    if (!this.canLive) return this.tell({ sentence: "That move is not in this recording. On the course site, it is live." });
+    if (!this.canLive)
+      return this.tell({ sentence: "That move is not in this recording. On the course site, it is live." });
     if (this.pending?.from === 0 || (this.tape.isOver && this.now >= this.tape.end)) return;
     const at = (this.pending?.at ?? Math.floor(this.now)) + 1, script = this.scriptUntil(at - 1);
     script.moves.push([at, move]);
@@ -157,7 +158,8 @@ class Stage {
 
   animate() {
     const isOver = this.now >= this.tape.end && (this.tape.isOver || !this.isLive);
-    if (this.frame || !this.isPlaying || !this.isSeen || this.notice || this.pending || this.waitsForCue || isOver) return;
+    if (this.frame || !this.isPlaying || !this.isSeen || this.notice || this.pending
+      || this.waitsForCue || isOver) return;
     const before = document.timeline.currentTime;
     this.frame = requestAnimationFrame(time => {
       this.frame = 0;
@@ -171,7 +173,8 @@ class Stage {
   // Goes forward to a time, or to the first thing before it that needs the reader.
   advance(time) {
     const { tape } = this;
-    const limit = Math.max(this.now, Math.min(time, tape.end, (this.cue?.[0] ?? Infinity) - 1, this.handOver ?? Infinity));
+    const limit = Math.max(this.now,
+      Math.min(time, tape.end, (this.cue?.[0] ?? Infinity) - 1, this.handOver ?? Infinity));
     const [at, news] = this.challenges.news().filter(([at]) => at > this.now && at <= limit)
       .sort((one, other) => one[0] - other[0])[0] ?? [limit];
     this.now = at;
@@ -219,13 +222,15 @@ class Stage {
   }
 
   movesFor(flight) {
-    return (this.tape.isHeld(flight, this.now) ? ["release"] : ["hold", "lose"]).map(verb => `${verb} ${this.nameOf(flight)}`);
+    return (this.tape.isHeld(flight, this.now) ? ["release"] : ["hold", "lose"])
+      .map(verb => `${verb} ${this.nameOf(flight)}`);
   }
 
   choose(flight) {
     if (this.pending || this.broken || flight.ended <= this.now) return;
     this.chosen = flight;
-    const offers = this.movesFor(flight).map(move => [`${this.describe(move).split(" ")[0]} it`, () => this.move(move)]);
+    const offers = this.movesFor(flight)
+      .map(move => [`${this.describe(move).split(" ")[0]} it`, () => this.move(move)]);
     const sentence = this.describe(`you have caught ${this.nameOf(flight)}`) + ".";
     this.tell({ sentence, offers: [...offers, ["Leave it", () => this.play(this.isPlaying)]] });
   }
@@ -253,7 +258,8 @@ class Stage {
     const { tape, pending, broken, now } = this, [small, sentence] = tape.linesAt(now), isAtEnd = now >= tape.end;
     if (pending && !this.isLive) {
       const progress = pending.loaded < 1 ? `: ${Math.round(100 * pending.loaded)} %` : "…";
-      return { small: pending.move && this.describe(pending.move), sentence: `The real system is loading into this page${progress}` };
+      return { small: pending.move && this.describe(pending.move),
+        sentence: `The real system is loading into this page${progress}` };
     }
     if (pending) return { small, sentence };
     if (this.notice) return this.notice;
@@ -279,7 +285,8 @@ class Stage {
     this.publish();
     this.root.scrollIntoView();
     this.tell(script
-      ? { sentence: "This link holds a run that somebody has shared.", offers: [["Play that run", () => this.begin(script)]] }
+      ? { sentence: "This link holds a run that somebody has shared.",
+        offers: [["Play that run", () => this.begin(script)]] }
       : { sentence: "This link does not describe a run on this stage, so here is the published run." });
   }
 }
