@@ -75,7 +75,7 @@ public static class SiteAssets
     {
         ["workbook.css"] = string.Join('\n', Styles.Select(name => Read($"style/{name}.css"))),
         ["course.css"] = string.Join('\n', CourseStyles.Select(name => Read($"style/{name}.css"))),
-        ["workbook.js"] = "\"use strict\";\n\n" + string.Join('\n', Scripts.Select(name => Read($"script/{name}.js"))),
+        ["workbook.js"] = "\"use strict\";\n\n" + string.Join('\n', Scripts.SelectMany(CodeLines)),
     };
 
     /// <summary>
@@ -98,6 +98,10 @@ public static class SiteAssets
     /// <summary>Changes whenever one of the files does.</summary>
     public static string Version { get; } =
         Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(string.Concat(Files.Values))))[..10];
+
+    /// <summary>A script without its comment lines, which no reader needs to download.</summary>
+    private static IEnumerable<string> CodeLines(string script) =>
+        Read($"script/{script}.js").Split('\n').Where(line => line.TrimStart() is not ['/', '/', ' ', ..]);
 
     private static string Read(string name)
     {

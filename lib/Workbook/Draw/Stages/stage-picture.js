@@ -194,7 +194,7 @@ class Picture {
     const half = 3.6 * label.textContent.length + 2, middle = Math.max(half, Math.min(this.width - half, x));
     const isFree = rise => taken.every(([otherX, otherY, otherHalf]) =>
       Math.abs(otherX - middle) > half + otherHalf || Math.abs(otherY - y - rise) > 14);
-    const rise = [-12, 22].find(isFree);
+    const rise = [22, -12].find(isFree);
     fill(label, { x: middle - x, y: rise ?? 0, visibility: rise ? "visible" : "hidden" }, []);
     if (rise) taken.push([middle, y + rise, half]);
   }
