@@ -80,6 +80,15 @@ class Controls {
     if (!this.more.hidden) showButtons(this.moves, this.allMoves().map(move => stage.offer(move)), this.play);
   }
 
+  key(event) {
+    const direction = { ArrowRight: 1, ArrowLeft: -1 }[event.key];
+    if (!direction || event.defaultPrevented || event.altKey || event.ctrlKey || event.metaKey) return;
+    if (event.target.matches("select, [readonly]")) return;
+    event.preventDefault();
+    event.stopPropagation();
+    this.stage.step(direction);
+  }
+
   // Cables and messages are hard to hit with a finger, and a keyboard can't reach them at all.
   allMoves() {
     const { stage } = this, flights = stage.isPlaying ? [] : stage.tape.underWay(stage.now);

@@ -18,7 +18,7 @@ class Stage {
     root.replaceChildren(this.challenges.heading, this.picture.root, ...this.controls.parts, this.challenges.root);
     this.publish();
     this.picture.measure();
-    root.addEventListener("keydown", event => this.key(event));
+    root.addEventListener("keydown", event => this.controls.key(event));
     // A screen reader hears the sentences only while its user is at the stage.
     root.addEventListener("focusin", () => { this.controls.sentence.ariaLive = "polite"; });
     root.addEventListener("focusout", () => { this.controls.sentence.ariaLive = "off"; });
@@ -206,15 +206,6 @@ class Stage {
     if (direction > 0 && this.waitsForCue) this.seek(this.cue[0]);
     else if (direction > 0) this.seek(Math.min(this.tape.end, ...times.filter(at => at > this.now)));
     else this.seek(Math.max(0, ...times.filter(at => at < this.now)));
-  }
-
-  key(event) {
-    const direction = { ArrowRight: 1, ArrowLeft: -1 }[event.key];
-    if (!direction || event.defaultPrevented || event.altKey || event.ctrlKey || event.metaKey) return;
-    if (event.target.matches("select, [readonly]")) return;
-    event.preventDefault();
-    event.stopPropagation();
-    this.step(direction);
   }
 
   nameOf({ number, sender, receiver }) {
