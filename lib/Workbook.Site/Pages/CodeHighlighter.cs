@@ -1,5 +1,4 @@
 using System.Text;
-using System.Text.RegularExpressions;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.Classification;
 using Microsoft.CodeAnalysis.CSharp;
@@ -15,7 +14,7 @@ namespace Workbook.Site.Pages;
 /// one script, so that a type or variable of an earlier cell is known in a later one, and so are
 /// the libraries that a cell names with <c>#r</c>.
 /// </summary>
-internal sealed partial class CodeHighlighter : IDisposable
+internal sealed class CodeHighlighter : IDisposable
 {
     private static readonly CSharpParseOptions Script = new(LanguageVersion.Preview, kind: SourceCodeKind.Script);
 
@@ -24,7 +23,8 @@ internal sealed partial class CodeHighlighter : IDisposable
     private readonly SymbolTable? _symbols;
 
     /// <summary>
-    /// What every cell says of libraries and namespaces, for code that stands in a text.
+    /// The libraries and namespaces of all cells. They are repeated at the top of each script,
+    /// because the compiler ignores them after the first statement.
     /// </summary>
     private string _opening = "";
 
@@ -45,24 +45,21 @@ internal sealed partial class CodeHighlighter : IDisposable
         _symbols = symbols;
     }
 
-    [GeneratedRegex(
-        """^[ \t]*(#r[ \t]+"(?!nuget:)[^"\r\n]+"|using[ \t]+[\w.]+[ \t]*;)[ \t]*\r?$""", RegexOptions.Multiline)]
-    private static partial Regex Openings();
-
     /// <summary>
     /// The HTML of one piece of C# in a text, which knows the libraries of the cells but not their
     /// variables.
     /// </summary>
-    public string ToHtml(string code) => Paint([_opening, code]).Html[1];
+    public string ToHtml(string code) => Paint([code]).Html[0];
 
     /// <summary>The HTML of each cell, in order.</summary>
     public IReadOnlyList<string> ToHtml(IReadOnlyList<string> cells)
     {
+        var roots = cells.Select(cell => CSharpSyntaxTree.ParseText(cell, Script).GetCompilationUnitRoot()).ToList();
+        var openings = roots.SelectMany(root => root.GetReferenceDirectives())
+            .Where(reference => !reference.File.ValueText.StartsWith("nuget:", StringComparison.Ordinal))
+            .Concat<SyntaxNode>(roots.SelectMany(root => root.Usings));
+        _opening = string.Concat(openings.Select(line => $"{line}\n").Distinct(StringComparer.Ordinal));
         var (html, compilation) = Paint(cells);
-        var openings = Openings().Matches(string.Join('\n', cells))
-            .Select(match => match.Groups[1].Value)
-            .Distinct(StringComparer.Ordinal);
-        _opening = string.Join('\n', openings.OrderBy(line => !line.StartsWith('#')));
         _names = compilation is null ? null : new SymbolNames(compilation);
         return html;
     }
@@ -78,7 +75,7 @@ internal sealed partial class CodeHighlighter : IDisposable
 
     private (IReadOnlyList<string> Html, Compilation? Compilation) Paint(IReadOnlyList<string> cells)
     {
-        var script = new StringBuilder();
+        var script = new StringBuilder(_opening);
         var parts = new List<TextSpan>();
         foreach (var cell in cells)
         {

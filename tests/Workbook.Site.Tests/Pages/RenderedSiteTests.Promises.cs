@@ -144,13 +144,18 @@ public sealed partial class RenderedSiteTests
         }
     }
 
+    /// <summary>The <c>using</c> lines come after the stage, and must still count.</summary>
+    [Fact]
+    public void The_code_of_every_lecture_links_to_its_sources() => Assert.All(Lectures, name =>
+        Assert.True(Regex.Count(File.ReadAllText(Path.Combine(Rendered, name)), "href=\"source/") >= 10));
+
     [Fact]
     public async Task The_search_finds_a_word_and_leads_to_its_place()
     {
         await using var open = await VisitAsync("index.html");
         await open.Page.GetByRole(AriaRole.Button, new() { Name = "Search" }).First.ClickAsync();
         await open.Page.Keyboard.TypeAsync("election timer");
-        await open.Page.GetByRole(AriaRole.Option).First.ClickAsync();
+        await open.Page.GetByRole(AriaRole.Listbox).GetByRole(AriaRole.Option).First.ClickAsync();
 
         await Assertions.Expect(open.Page).ToHaveURLAsync(new Regex(@"/[\w-]+\.html#\S+$"));
         await Assertions.Expect(open.Page.Locator("main"))
