@@ -217,7 +217,7 @@ public sealed class BlockstackStage() : SystemStage<BlockstackCluster, Blockstac
         var texts = claims.Select(claim => $"{claim.Peer}'s {(IsPreorder(claim) ? "preorder" : "register")}");
         var isEarly = Cluster.Confirmations > 1 && !claims.TrueForAll(IsPreorder);
         return $"{miner.Self} mines block {Number(miner.Chain.Height)}"
-            + (claims.Count == 0 ? "." : $" with {string.Join(", then ", texts)}.")
+            + (claims.Count == 0 ? ". No new claim has reached it." : $" with {string.Join(", then ", texts)}.")
             + (isEarly ? " It does not count yet, because the newest block may still be replaced." : "");
     }
 

@@ -238,7 +238,7 @@ public sealed class EthereumStage() : SystemStage<World, EthereumRules>(Ethereum
             return new(Ends, $"{name} is stuck in the loop forever. Every miner that picks up this call will be, too.");
         if (name.Name == Mallory || Run[name].Process is not EthereumNode node) return null;
         if (_forged.Exists(block => node.Tree.Find(block) is not null))
-            return new(TrueState, $"{name} now vouches for a false state hash, which “proves” mallory rich.");
+            return new(TrueState, $"{name} has accepted a forged block, which claims that mallory is rich.");
         var (cash, owed) = (node.State.BalanceOf(Bank), node.State.StorageOf(Bank).Values.FirstOrDefault());
         return cash < owed ? new(Solvent, $"The bank owes alice {Amount(owed)} ether, but has {Amount(cash)}.") : null;
     }

@@ -26,7 +26,8 @@ public sealed class SpannerStage() : SystemStage<SpannerCluster, SpannerRules>(S
         "Write x in Paris, and read it in London. The clocks disagree: can you make the reader miss a finished write?";
 
     protected internal override string Introduction =>
-        "Three cities keep copies of x. Each machine knows only that its clock is at most 50 ms wrong.";
+        "Three cities keep copies of x. Each machine knows only that its clock is at most 50 ms wrong. "
+        + "“10@0” is the value 10, written at time 0.";
 
     protected internal override string Opening => """
         seed 1 until 0.17s
@@ -178,7 +179,7 @@ public sealed class SpannerStage() : SystemStage<SpannerCluster, SpannerRules>(S
         if (record is { Kind: TraceKind.Sent, Message: SnapshotRead { At.Ticks: not 0 } read } && _sent.Add(read))
         {
             return $"c2 takes no lock. It asks for x as of time {Text(read.At)}, "
-                + (ReadsAtLatest ? "the latest that it can be now." : "which its clock shows.");
+                + (ReadsAtLatest ? "its clock plus the largest possible error." : "which its clock shows.");
         }
 
         if (record.Node.Name is null || Server(record.Node) is not { } server) return null;

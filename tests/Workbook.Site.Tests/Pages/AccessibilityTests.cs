@@ -88,6 +88,8 @@ public sealed class AccessibilityTests(SiteInBrowser site)
     internal static Task ShowAllAsync(OpenPage open) => open.Page.EvaluateAsync("""
         async () => {
           window.workbookCovers.showAll(true);
+          // A check must see the same moment each time.
+          document.querySelectorAll('.wb-stage').forEach(({ stage }) => stage.seek(stage.tape.end));
           document.querySelectorAll('main details').forEach(fold => { fold.open = true; });
           // That something was opened is told to the page's scripts a moment later.
           await new Promise(done => requestAnimationFrame(() => requestAnimationFrame(done)));

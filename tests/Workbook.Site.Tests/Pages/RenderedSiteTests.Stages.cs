@@ -57,10 +57,10 @@ public sealed partial class RenderedSiteTests
     {
         await using var open = await VisitLiveAsync("05-raft.html", width: 390);
         await PressAsync(open, "get two leaders into one term");
-        await SaysAsync(open, "Make your moves");
+        await SaysAsync(open, "Time is paused");
         await open.Page.ClickAsync("[data-move='s2 time out']");
         await open.Page.ClickAsync("[data-move='s4 time out']");
-        await PressAsync(open, "let time go on");
+        await PressAsync(open, "let it run");
         await SaysAsync(open, "because it has voted for");
         await PressAsync(open, "Switch it off");
         await SaysAsync(open, "both lead term 1");
@@ -74,6 +74,21 @@ public sealed partial class RenderedSiteTests
         Assert.Empty(open.Complaints);
         await open.Page.ReloadAsync();
         await Assertions.Expect(open.Page.Locator(".sg-done")).ToHaveTextAsync("✓ get two leaders into one term");
+    }
+
+    [Fact]
+    public async Task A_hasty_move_does_not_spoil_the_scene_that_a_challenge_sets()
+    {
+        await using var open = await VisitLiveAsync("06-debugging.html");
+        await open.Page.EmulateMediaAsync(new() { ReducedMotion = ReducedMotion.Reduce });
+        await open.Page.ReloadAsync();
+        await PressAsync(open, "use a reboot");
+        await SaysAsync(open, "skip to my turn");
+
+        await open.Page.PressAsync("button[data-move='crash s2']", "Enter");
+
+        await SaysAsync(open, "s2 crashes");
+        await Assertions.Expect(open.Page.Locator("[data-emphasis=leader]")).ToContainTextAsync("s1");
     }
 
     [Fact]

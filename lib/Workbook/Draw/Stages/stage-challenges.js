@@ -29,7 +29,8 @@ class Challenges {
   // The solution's first moves set the scene. At its first cue, the reader takes over.
   attempt(without) {
     const { seed, moves } = this.current.solution, first = moves.findIndex(([, , cue]) => cue);
-    this.stage.begin({ seed, without, moves: moves.slice(0, first) }, Math.max(0, moves[first][0] - 1));
+    const until = Math.max(1, moves[first][0]);
+    this.stage.begin({ seed, without, until, moves: moves.slice(0, first) }, until - 1);
   }
 
   // The moments at which the stage stops to say something, as [time, what to say].
@@ -56,7 +57,7 @@ class Challenges {
     this.draw();
     return {
       mood: stage.broken ? "broken" : "success",
-      small: `✓ You did it. ${stage.broken?.[0] ?? stage.tape.linesAt(stage.now)[1]}`,
+      small: stage.broken ? `✓ You did it. ${stage.broken[0]}` : `✓ You managed to ${challenge.goal}.`,
       sentence: challenge.lesson,
       offers: [...next ? [["Next challenge", () => this.choose(next)]] : [], stage.broken ? stage.again : stage.goOn],
     };

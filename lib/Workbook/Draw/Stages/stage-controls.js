@@ -23,7 +23,7 @@ class Controls {
     this.small = tag("p", { class: "sg-small" });
     this.sentence = tag("p", { class: "sg-sentence", "aria-live": "off" });
     this.offers = tag("div", { class: "sg-offers" });
-    this.play = button("", () => stage.play(!stage.isPlaying), { class: "sg-play" });
+    this.play = button("", () => stage.play(!stage.isRunning), { class: "sg-play" });
     this.slider = tag("input", {
       type: "range", min: 0, step: "any", "aria-label": "Time",
       oninput: () => stage.seek(stage.tape.toRun(+this.slider.value)),
@@ -74,7 +74,7 @@ class Controls {
     setText(this.small, small);
     setText(this.sentence, sentence);
     showButtons(this.offers, offers, this.play);
-    setText(this.play, stage.isPlaying ? "Pause" : "Play");
+    setText(this.play, stage.isRunning ? "Pause" : "Play");
     setText(this.clock, this.slider.ariaValueText = clockText(stage.now));
     this.slider.value = stage.tape.toShown(stage.now);
     if (!this.more.hidden) showButtons(this.moves, this.allMoves().map(move => stage.offer(move)), this.play);

@@ -35,6 +35,8 @@ class Stage {
   // The next move that the script leaves to the reader.
   get cue() { return this.script.moves.find(([at, , cue]) => cue && at > this.now && at > this.allowed); }
 
+  get isRunning() { return this.isPlaying && !this.notice; }
+
   get waitsForCue() { return this.now >= this.cue?.[0] - 1; }
 
   valueOf(machine, kind) { return this.tape.valueAt(machine, kind, this.now); }
@@ -73,7 +75,9 @@ class Stage {
     if (cue && !this.pending && isSameMove(move, cue[1]) && (this.waitsForCue || !this.canLive)) return this.obey(cue);
     if (!this.canLive)
       return this.tell({ sentence: "That move is not in this recording. On the course site, it is live." });
-    if (this.pending?.from === 0 || (this.tape.isOver && this.now >= this.tape.end)) return;
+    // A hasty move must not spoil the scene that a challenge is still setting.
+    if (this.handOver) this.seek(this.handOver);
+    if (this.handOver || this.pending?.from === 0 || (this.tape.isOver && this.now >= this.tape.end)) return;
     const at = (this.pending?.at ?? Math.floor(this.now)) + 1, script = this.scriptUntil(at - 1);
     script.moves.push([at, move]);
     this.handOver = null;
@@ -92,7 +96,7 @@ class Stage {
     this.advance(at);
   }
 
-  question(script, time) { return `${this.data.type}\n${time}\n${writeScript(script)}`; }
+  question(script, time) { return `${this.data.type}\n${time}\n${writeScript(script, script.until)}`; }
 
   // Replaces the run from the time `from` on, and goes to the time `at`. Says whether that worked.
   async ask(script, from, at, move = "") {
@@ -158,12 +162,11 @@ class Stage {
 
   animate() {
     const isOver = this.now >= this.tape.end && (this.tape.isOver || !this.isLive);
-    if (this.frame || !this.isPlaying || !this.isSeen || this.notice || this.pending
-      || this.waitsForCue || isOver) return;
+    if (this.frame || !this.isRunning || !this.isSeen || this.pending || this.waitsForCue || isOver) return;
     const before = document.timeline.currentTime;
     this.frame = requestAnimationFrame(time => {
       this.frame = 0;
-      if (!this.isPlaying || this.notice || this.pending) return;
+      if (!this.isRunning || this.pending) return;
       this.advance(this.tape.toRun(this.tape.toShown(this.now) + Math.min(100, time - before)));
       this.restIfQuiet();
       this.animate();
@@ -252,7 +255,8 @@ class Stage {
       return { small: pending.move && this.describe(pending.move),
         sentence: `The real system is loading into this page${progress}` };
     }
-    if (pending) return { small, sentence };
+    const resume = this.isPlaying || !this.isLive ? [] : [["Time is paused: let it run", () => this.play(true)]];
+    if (pending) return { small, sentence, offers: pending.move ? resume : [] };
     if (this.notice) return this.notice;
     if (broken) {
       const promise = broken[1] && ` Broken promise: ${broken[1]}.`;
@@ -264,8 +268,8 @@ class Stage {
       const live = ["Go on, live", async () => await this.ask(this.script, now + 1, now) && this.play(true)];
       return { small, sentence, offers: [this.canLive ? live : this.again] };
     }
-    const resume = ["Make your moves, then let time go on", () => this.play(true)];
-    return { small, sentence, offers: this.isPlaying || !this.isLive ? [] : [resume] };
+    const skip = ["Setting the scene: skip to my turn", () => this.seek(this.handOver)];
+    return { small, sentence, offers: this.handOver ? [skip] : resume };
   }
 
   // A link holds only moves, never code or sentences, and even those wait for a click.

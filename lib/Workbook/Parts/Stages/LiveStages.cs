@@ -17,7 +17,7 @@ internal sealed class LiveStages
 
     private (string Stage, string Script, StageRecording Recording)? _last;
 
-    /// <summary>The next reel of a run, as JSON.</summary>
+    /// <summary>The next reel of a run, as JSON. It reaches at least the script's end.</summary>
     /// <param name="question">Three lines: the stage's type, a time in ticks, a script.</param>
     /// <exception cref="FormatException">The script does not fit the stage.</exception>
     public string Reel(string question)
@@ -31,7 +31,7 @@ internal sealed class LiveStages
         _last = (stage.Name, script, recording);
 
         var run = recording.Run;
-        run.PlayTo(from);
+        run.PlayTo(run.Script.Until is { } until && until > from ? until : from);
         var enough = recording.Flights.Count + EnoughMessages;
         for (var step = 0; step < QuarterSeconds && recording.Flights.Count < enough; step++)
             run.PlayTo(run.Now + run.Stage.Pace / 4);
