@@ -49,6 +49,17 @@ public sealed class AuroraTests
         }
     }
 
+    [Fact]
+    public void A_zone_that_has_missed_folded_records_counts_for_the_quorum_again()
+    {
+        var db = new AuroraCluster(databases: 1).Put("a", "1").CrashZone("C");
+        db.Put("a", "2").Put("a", "3").Put("a", "4");
+
+        db.Restart("C1").Restart("C2").RunFor(2.Seconds()).Crash("A1");
+
+        Assert.Equal("5", db.Put("a", "5").Get("a"));
+    }
+
     /// <summary>
     /// A zone burns, and commits are as quick as before; with one more node dead nothing is
     /// written, and all can be read.

@@ -1,5 +1,4 @@
 using System.Text.Json.Nodes;
-using Workbook.Aurora;
 using Workbook.Check;
 using Workbook.Parts;
 using Workbook.Raft;
@@ -59,15 +58,6 @@ public sealed class StageTests
             1215ms release message 2 from A to server; 1500ms C read net
             """,
     }.Play().Violation);
-
-    [Fact]
-    public void An_Aurora_zone_that_has_missed_puts_counts_for_the_quorum_again() => Assert.Empty(new AuroraStage
-    {
-        Script = """
-            seed 1 until 0.2s; 0ms crash C1; 0ms crash C2; 1ms c1 put x; 5ms c1 put x; 10ms c1 put x
-            20ms restart C1; 20ms restart C2; 100ms crash A1; 101ms c1 put x
-            """,
-    }.Record().Run.Open);
 
     [Fact]
     public void A_readers_run_is_shrunk_to_the_moves_that_matter()
