@@ -14,7 +14,6 @@ public sealed class AuroraStage() : SystemStage<AuroraCluster, AuroraRules>(Auro
     private static readonly int Group = LogRecord.GroupOf(PageOfX);
 
     private readonly RisingValue _x = new();
-    private readonly HashSet<(string Topic, long Number)> _said = [];
     private int _quorum;
     private long _answeredUpTo;
     private long _onThreeCopies;
@@ -168,11 +167,11 @@ public sealed class AuroraStage() : SystemStage<AuroraCluster, AuroraRules>(Auro
         (TraceKind.Sent, WriteRecords { Records: [.., var last] } write) => Write(write, last),
         (TraceKind.Delivered, WriteRecordsReply) when Database is { IsWriter: true } writer => Count(writer),
         (TraceKind.Sent, KeyValueReply reply) => Answer(reply),
-        (TraceKind.Sent, ReadPage) when IsNew("read", Run.Requests.Count) =>
+        (TraceKind.Sent, ReadPage) when IsFirst("read", Run.Requests.Count) =>
             "The block of data with x, its page, is not in memory. A read needs no quorum: db1 asks one node.",
         (TraceKind.Sent, ReadPageReply { Page.Keys.Count: > 0 }) =>
             $"{record.Node} was never sent this page. It builds the page from the records in its log.",
-        (TraceKind.Sent, ReadLogState read) when IsNew("recovery", read.Epoch) =>
+        (TraceKind.Sent, ReadLogState read) when IsFirst("recovery", read.Epoch) =>
             "db1 does not know where its log ends. It asks all six nodes and needs three answers, its read quorum.",
         (TraceKind.State, _) => "The recovered log is on four nodes, so db1 serves again. It had nothing to replay.",
         (TraceKind.Delivered, GossipReply) => CatchUp(record),
@@ -200,8 +199,6 @@ public sealed class AuroraStage() : SystemStage<AuroraCluster, AuroraRules>(Auro
             : look.With("x", "not in memory");
     }
 
-    private bool IsNew(string topic, long number) => _said.Add((topic, number));
-
     private bool HasRecoveredBefore(long lsn) =>
         Database is { IsWriter: false, Point.Lsn: > 0 and var end } && end < lsn;
 
@@ -219,8 +216,13 @@ public sealed class AuroraStage() : SystemStage<AuroraCluster, AuroraRules>(Auro
     private string? Write(WriteRecords write, LogRecord last)
     {
         if (Database is { IsWriter: true })
-            return IsNew("write", last.Lsn) ? $"db1 sends all six nodes just a log record: x = {ValueOf(last)}." : null;
-        return IsNew("end", write.Epoch)
+        {
+            return IsFirst("write", last.Lsn)
+                ? $"db1 sends all six nodes just a log record: x = {ValueOf(last)}."
+                : null;
+        }
+
+        return IsFirst("end", write.Epoch)
             ? $"The newest record in these answers is x = {ValueOf(last)}, so db1 ends the log "
                 + "there. It serves again when four nodes have that log."
             : null;
@@ -233,7 +235,7 @@ public sealed class AuroraStage() : SystemStage<AuroraCluster, AuroraRules>(Auro
         if (copies == ReadQuorum) _onThreeCopies = open.Lsn;
         if (copies < Reach()) return null;
         _isStuck |= copies == ReadQuorum;
-        return IsNew("stuck", open.Lsn)
+        return IsFirst("stuck", open.Lsn)
             ? $"db1 has heard from only {copies} of the 6 nodes. It needs {_quorum}, so the put has to wait."
             : null;
     }
@@ -241,7 +243,7 @@ public sealed class AuroraStage() : SystemStage<AuroraCluster, AuroraRules>(Auro
     private string? Answer(KeyValueReply reply)
     {
         _answeredUpTo = Database!.Point.Lsn;
-        return reply.Value is not { Length: > 0 } && IsNew("done", _answeredUpTo)
+        return reply.Value is not { Length: > 0 } && IsFirst("done", _answeredUpTo)
             ? $"db1 says “done” as soon as {_quorum} of the 6 nodes have the record. That number is its write quorum."
             : null;
     }

@@ -134,8 +134,6 @@ public sealed class ChainStage() : SystemStage<ChainCluster, ChainRules>(ChainRu
         };
     }
 
-    private bool BreaksWithout(string rule) => Without == rule && Broken is not null;
-
     private ChainServer? Asked(TraceRecord record) =>
         record is { Kind: TraceKind.Delivered, Message: Get } ? Cluster[record.Node] : null;
 

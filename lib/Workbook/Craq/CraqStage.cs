@@ -161,8 +161,6 @@ public sealed class CraqStage() : SystemStage<CraqCluster, CraqRules>(CraqRules.
         return _x.Get(client);
     }
 
-    private bool BreaksWithout(string rule) => Without == rule && Broken is not null;
-
     private CraqServer? Asked(TraceRecord record) =>
         record is { Kind: TraceKind.Delivered, Message: Get } ? Cluster[record.Node] : null;
 

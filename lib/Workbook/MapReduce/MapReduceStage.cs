@@ -22,7 +22,6 @@ public sealed class MapReduceStage() : SystemStage<MapReduceCluster, MapReduceRu
         .PartitionBy((word, _) => ReduceOf(word))
         .Reduce((_, ones) => ones.Sum());
 
-    private readonly HashSet<(MapReduceCoordinator Job, string Sentence)> _said = [];
     private readonly HashSet<Process> _stalled = [];
     private int _survivors;
 
@@ -278,5 +277,5 @@ public sealed class MapReduceStage() : SystemStage<MapReduceCluster, MapReduceRu
             ? report.Map
             : null;
 
-    private string? PerJob(string sentence) => _said.Add((Coordinator, sentence)) ? sentence : null;
+    private string? PerJob(string sentence) => IsFirst(sentence, Coordinator) ? sentence : null;
 }

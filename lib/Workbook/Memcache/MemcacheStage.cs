@@ -22,7 +22,6 @@ public sealed class MemcacheStage() : SystemStage<MemcacheSite, MemcacheRules>(M
     };
 
     private readonly Dictionary<NodeId, (ulong Token, NodeId Holder)> _leases = [];
-    private readonly HashSet<(string Topic, long Number)> _said = [];
 
     /// <summary>The web servers whose current read is known to need the database.</summary>
     private readonly HashSet<NodeId> _sentToDatabase = [];
@@ -168,22 +167,20 @@ public sealed class MemcacheStage() : SystemStage<MemcacheSite, MemcacheRules>(M
             Hit hit => Run[MemcacheSite.West].IsUp && hit.Row != Cluster.Database["k"]
                 ? $"{from} answers with k = {hit.Row.Value}. It can't know that the database has a newer value."
                 : $"{from} has k, so the database is not asked at all. This is a hit.",
-            Wait when IsNew($"{to} waits", Run.Requests.Count) =>
+            Wait when IsFirst($"{to} waits", Run.Requests.Count) =>
                 $"{from} has already given {_leases[from].Holder} the lease to fill in k, so it tells {to} to wait.",
             Query when _sentToDatabase.Add(from) => Bypass(from),
             Fill => $"The cache never asks the database, so {from} fills it. This is a look-aside cache.",
             Filled { IsStored: false } => $"{from} refuses the set, because {to}'s lease is no longer valid.",
-            Delete when from != MemcacheSite.West && IsNew($"{from} deletes", _writes) =>
+            Delete when from != MemcacheSite.West && IsFirst($"{from} deletes", _writes) =>
                 $"The database has the new value. {from} deletes k from {to}, so that the next read there fetches it.",
-            Delete when from == MemcacheSite.West && IsNew("log", Cluster.Database["k"].Version) =>
+            Delete when from == MemcacheSite.West && IsFirst("log", Cluster.Database["k"].Version) =>
                 "A little later, the database goes through its log of changes, and deletes k from every cache.",
             _ => null,
         };
     }
 
     private static Chip ChipOf(Row row) => new(row.Value, (int)(row.Version % Hues));
-
-    private bool IsNew(string topic, long number) => _said.Add((topic, number));
 
     private Row? Cached(NodeId cache) => (Run[cache].Process as MemcachedServer)?.Items.FirstOrDefault().Row;
 

@@ -14,7 +14,6 @@ public sealed class TransactionStage() : SystemStage<TransactionCluster, Transac
     private readonly Dictionary<string, NodeId> _clients = [];
     private readonly Dictionary<NodeId, bool> _votes = [];
     private readonly Dictionary<(NodeId Server, string Transaction), int> _inquiries = [];
-    private readonly HashSet<(string Transaction, string Moment)> _told = [];
     private readonly HashSet<string> _audits = [];
     private Violation? _wrongAudit;
     private bool _hasDeadlocked;
@@ -266,8 +265,6 @@ public sealed class TransactionStage() : SystemStage<TransactionCluster, Transac
     private bool IsComplete(string transaction) =>
         Cluster.Servers.All(server => Server(server)?.Records.Values.First().Writer == transaction)
         && IsFirst(transaction, "complete");
-
-    private bool IsFirst(string transaction, string moment) => _told.Add((transaction, moment));
 
     private TransactionServer? Server(NodeId name) => (Run[name].Process as Replica)?.Service as TransactionServer;
 }

@@ -13,7 +13,7 @@ namespace Workbook.Parts;
 [TypeFormatterSource]
 public abstract class SystemStage : IDisplay
 {
-    private readonly HashSet<string> _saidOnce = [];
+    private readonly HashSet<(string Topic, object? Detail)> _topics = [];
 
     private protected SystemStage()
     {
@@ -138,7 +138,13 @@ public abstract class SystemStage : IDisplay
     protected void Say(string sentence) => Said.Add(sentence);
 
     /// <summary>Returns a sentence the first time in a run, and null after that.</summary>
-    protected string? Once(string? sentence) => sentence is not null && _saidOnce.Add(sentence) ? sentence : null;
+    protected string? Once(string? sentence) => sentence is not null && IsFirst(sentence, null) ? sentence : null;
+
+    /// <summary>True only the first time that a topic comes up with this detail.</summary>
+    private protected bool IsFirst(string topic, object? detail) => _topics.Add((topic, detail));
+
+    /// <summary>Whether a promise has broken while this rule is off.</summary>
+    private protected bool BreaksWithout(string rule) => Without == rule && Broken is not null;
 
     /// <summary>A button that acts at once, and says the sentence that its act returns.</summary>
     protected ClientOperation Button<TProcess>(NodeId machine, string name, Func<TProcess, string?> act)
