@@ -121,14 +121,13 @@ public sealed record Exploration(
     {
         if (Smallest is { } smallest)
         {
-            var faults = smallest.Faults.Count > 0 ? string.Join(", ", smallest.Faults)
-                : smallest.Run.Trace.Records.Any(record => record.Kind == TraceKind.Fault)
-                    ? "no fault but those that the scene is about" : "no fault";
+            var faults = smallest.Faults.Count > 0 ? Words.Count(smallest.Faults.Count, "fault") : null;
             var lost = smallest.Run.Trace.Records.Count(TracePictures.IsTakenAway);
-            if (lost > 0) faults += $"{(faults == "no fault" ? " but" : " and")} {Words.Count(lost, "lost message")}";
+            var events = Words.Count((int)smallest.Run.Events, "event");
+            string?[] size = [events, faults, lost > 0 ? Words.Count(lost, "lost message") : null];
             yield return smallest.Violation!;
-            yield return Said(
-                $"Wrong in {Violations.Count:N0} of {Count}. The smallest has {Words.Count((int)smallest.Run.Events, "event")}, with {faults}.");
+            yield return Said($"{Violations.Count:N0} of {Count} went wrong. ")
+                + $"The smallest that we found has {Words.List(size.OfType<string>())}.";
         }
         else
         {
@@ -137,10 +136,10 @@ public sealed record Exploration(
 
         if (CutOff > 0) yield return Said($"{CutOff:N0} of them were cut off as too long.");
         if (Violations.Count == Runs) yield break;
-        foreach (var name in NeverMet) yield return $"“{name}” never came true: about that these runs show nothing.";
+        foreach (var name in NeverMet) yield return $"“{name}” never happened, so these runs do not test it.";
     }
 
-    private string Count => IsComplete ? Said($"{Runs:N0} {Kind}, which are all there are") : Said($"{Runs:N0} {Kind}");
+    private string Count => IsComplete ? Said($"the {Runs:N0} possible {Kind}") : Said($"{Runs:N0} {Kind}");
 
     private static string Said(FormattableString text) => FormattableString.Invariant(text);
 }

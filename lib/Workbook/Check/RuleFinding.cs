@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using Workbook.Draw;
 using Workbook.Sim;
 
 namespace Workbook.Check;
@@ -10,6 +11,7 @@ namespace Workbook.Check;
 public sealed record RuleFinding(string Rule, string Source, string Prevents)
 {
     private string _scene = "";
+    private Func<Schedule, SceneRun>? _without;
 
     /// <summary>
     /// The runs without the rule; null where no run goes wrong and what the rule saves is measured.
@@ -60,6 +62,21 @@ public sealed record RuleFinding(string Rule, string Source, string Prevents)
     public string Wrong =>
         Found is null ? "–" : FormattableString.Invariant($"{Found.Violations.Count:N0} of {Found.Runs:N0}");
 
+    /// <summary>The scene with the rule on; null where it is not known.</summary>
+    internal Func<Schedule, SceneRun>? WithRule { get; init; }
+
+    /// <summary>
+    /// Tells the smallest run that was found, and where the rule would have changed it. Null when
+    /// nothing went wrong.
+    /// </summary>
+    public Story? Story()
+    {
+        if (Found is not { Violations: [var first, ..] }) return null;
+        var run = IsShrunk ? Found.Smallest! : _without!(first.Schedule with { Trace = TraceLimit.Whole });
+        var withRule = WithRule?.Invoke(run.Run.Schedule);
+        return run.Story(withRule?.WithFaults?.Invoke(run.Faults) ?? withRule);
+    }
+
     /// <summary>Explores a scene without the rule.</summary>
     /// <param name="seeds">How many seeds.</param>
     /// <param name="without">The scene, a function of its schedule, with the rule off.</param>
@@ -69,7 +86,7 @@ public sealed record RuleFinding(string Rule, string Source, string Prevents)
         int seeds,
         Func<Schedule, SceneRun> without,
         [CallerArgumentExpression(nameof(without))] string expression = "") =>
-        this with { Found = Explore.Seeds(seeds, without, expression), _scene = expression };
+        this with { Found = Explore.Seeds(seeds, without, expression), _scene = expression, _without = without };
 
     /// <summary>Says what doing without the rule costs, where nothing goes wrong.</summary>
     public RuleFinding Costs(string measured) => this with { Cost = measured };

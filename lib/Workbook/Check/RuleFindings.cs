@@ -74,8 +74,7 @@ public sealed record RuleFindings(string Name, IReadOnlyList<RuleFinding> Rows) 
         ["faults"] = row.Faults,
         ["seen"] = row.Seen,
         ["repeat"] = row.Repeat,
-        ["picture"] = row is { IsShrunk: true, Found.Smallest: { } smallest } ? smallest.Ending(TracePictures.FewEvents)
-            .ToMimeBundle().Html : null,
+        ["picture"] = row.Story()?.ToMimeBundle().Html,
     };
 
     private static string Count(long? number) => number?.ToString("N0", CultureInfo.InvariantCulture) ?? "–";

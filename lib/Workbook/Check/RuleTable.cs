@@ -1,5 +1,6 @@
 using System.Collections;
 using System.Runtime.CompilerServices;
+using Workbook.Draw;
 using Workbook.Sim;
 
 namespace Workbook.Check;
@@ -138,6 +139,13 @@ public sealed class RuleTable<TRules>(
         return RuleFindings.Of(system, rows);
     }
 
+    /// <summary>Switches one rule off, and tells the smallest run that then goes wrong.</summary>
+    /// <param name="name">The rule's name.</param>
+    /// <param name="seeds">How many seeds are explored at least.</param>
+    /// <exception cref="ArgumentException">There is no such rule, or no run goes wrong.</exception>
+    public Story Story(string name, int seeds = 10) => Row(this[name], seeds).Story()
+        ?? throw new ArgumentException($"No run went wrong without {name}; try more seeds, or another rule.");
+
     /// <inheritdoc/>
     public IEnumerator<Rule<TRules>> GetEnumerator() => _rules.GetEnumerator();
 
@@ -145,7 +153,11 @@ public sealed class RuleTable<TRules>(
 
     private RuleFinding Row(Rule<TRules> rule, int seeds)
     {
-        var row = new RuleFinding(rule.Name, rule.Source, rule.Prevents) { IsShrunk = isShrunk };
+        var row = new RuleFinding(rule.Name, rule.Source, rule.Prevents)
+        {
+            IsShrunk = isShrunk,
+            WithRule = schedule => rule.Scene!(schedule, true),
+        };
         return rule.Cost is { } cost
             ? row.Costs(cost())
             : row.In(Math.Max(seeds, rule.Seeds), schedule => rule.Scene!(schedule, false), rule.Text);

@@ -15,6 +15,28 @@ public sealed record SceneRun(string? Violation, Simulation Run) : IDisplay
     /// </summary>
     public string? Property { get; init; }
 
+    /// <summary>The broken promise, with its headline; null when a process threw.</summary>
+    public Violation? Broken { get; init; }
+
+    /// <summary>What happened, in a few words: <c>Nobody leads</c>.</summary>
+    public string Headline => Broken?.Headline
+        ?? (Run.Failure?.Node.Name is { } node ? $"{node} stops with an error" : Violation?.TrimEnd('.'))
+        ?? "Nothing goes wrong";
+
+    /// <summary>The violation without its headline; empty when nothing went wrong.</summary>
+    internal string Harm => Broken?.Sentence ?? Violation ?? "";
+
+    /// <summary>
+    /// The same run with a violation that was found afterwards; null changes nothing.
+    /// </summary>
+    public SceneRun Breaking(Violation? violation) => violation is null ? this : this with
+    {
+        Violation = violation.ToString(),
+        Property = violation.Property,
+        Broken = violation,
+        IsSafety = !violation.IsLiveness,
+    };
+
     /// <summary>
     /// Whether the violation lies in what was done, not in what was left undone, so that a run that
     /// is cut off, or loses more messages, shows it just as well. Only then are messages taken away
@@ -92,6 +114,7 @@ public sealed record SceneRun(string? Violation, Simulation Run) : IDisplay
     internal static SceneRun Of(SimulationException failure) => new(Sentence(failure), failure.Run!)
     {
         Property = failure.Property,
+        Broken = failure.Violation,
         IsSafety = !failure.IsLiveness,
     };
 
@@ -117,17 +140,17 @@ public sealed record SceneRun(string? Violation, Simulation Run) : IDisplay
     internal SpaceTimeDiagram Ending(int events, bool all = false, Func<Message, bool>? shows = null)
     {
         var whole = Traced();
-        var run = whole.Run;
-        var diagram = run.SpaceTime(
-            Violation is null ? null : $"What went wrong: {Property ?? Violation.TrimEnd('.')}", all, shows);
-        if (run.View.Lifelines.Count > 0 && whole.Recorded is { } recorded)
-            diagram = diagram.Showing(recorded(diagram.Title), run.View.Lifelines);
-        return diagram.Blaming(whole).Last(events, run);
+        return TracePictures.Of(whole, all, shows).Last(events, whole.Run);
     }
+
+    /// <summary>Tells this run in at most six frames, with a sentence each.</summary>
+    /// <param name="withRule">The same scene and schedule with the rule on. The story then shows
+    /// where the two runs part.</param>
+    public Story Story(SceneRun? withRule = null) => new FailureStory(Traced(), withRule?.Traced()).Tell();
 
     /// <summary>This run to step through; it is run again for that.</summary>
     /// <exception cref="InvalidOperationException">The scene records no states.</exception>
-    public Replay Replay() => (Recorded ?? Whole()?.Recorded)?.Invoke(Violation?.TrimEnd('.') ?? "A run")
+    public Replay Replay() => (Recorded ?? Whole()?.Recorded)?.Invoke(Violation is null ? "A run" : Headline)
         ?? throw new InvalidOperationException(
             "This scene does not record what its nodes were, so it cannot be stepped through; draw it instead.");
 
@@ -145,8 +168,8 @@ public sealed record SceneRun(string? Violation, Simulation Run) : IDisplay
     private static string Sentence(SimulationException failure)
     {
         if (failure.Violation is { } violation) return violation.ToString();
-        var what = failure.Property is not null ? failure.What
-            : failure.InnerException is null or BeliefException ? $"{failure.Node}: {failure.What.TrimEnd('.')}"
+        var what = failure.InnerException is null or BeliefException
+            ? $"{failure.Node}: {failure.What.TrimEnd('.')}"
             : $"{failure.Node} failed with {failure.InnerException.GetType().Name}: {failure.What.TrimEnd('.')}";
         return $"{what.TrimEnd('.')} (at {Words.Time(failure.Time.SinceStart)}).";
     }

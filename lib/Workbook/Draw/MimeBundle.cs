@@ -1,4 +1,5 @@
 using System.Net;
+using System.Text.RegularExpressions;
 
 namespace Workbook.Draw;
 
@@ -7,7 +8,7 @@ namespace Workbook.Draw;
 /// around it.</param>
 /// <param name="Plain">The same for a terminal or a screen reader.</param>
 /// <param name="Plotly">A figure as Plotly's JSON, where there is one.</param>
-public sealed record MimeBundle(string Html, string Plain, string? Plotly = null)
+public sealed partial record MimeBundle(string Html, string Plain, string? Plotly = null)
 {
     /// <summary>
     /// The same as facts, for a page that collects those of all notebooks: JSON, and the MIME type
@@ -39,17 +40,40 @@ public sealed record MimeBundle(string Html, string Plain, string? Plotly = null
 
     /// <summary>
     /// A drawing in a frame of its own, in which it is scrolled where it is wider than the page,
-    /// and a sentence under it.
+    /// and a sentence under it. A narrow page shows the narrow drawing instead, if there is one.
     /// </summary>
-    internal static MimeBundle Drawing(string title, string svg, string plain, string note)
+    internal static MimeBundle Drawing(string title, string svg, string plain, string note, string? narrow = null)
     {
-        var below = note.Length == 0
-            ? ""
-            : $"\n<p class=\"wb-note\" style=\"margin:4px 12px\">{WebUtility.HtmlEncode(Svg.Printable(note))}</p>";
-        return new($"""
-            <div class="wb-scroll" style="overflow-x:auto" tabindex="0" role="group" aria-label="{WebUtility.HtmlEncode(title)}">{svg}</div>{below}
-            """, plain);
+        if (narrow is not null)
+        {
+            svg = $"<div class=\"wb-fit\"><style>{Resource.Text("narrow.css")}</style>"
+                + $"<div class=\"wb-narrow\">{Later(Style().Replace(narrow, ""))}</div>{svg}</div>";
+        }
+
+        return new("<div class=\"wb-scroll\" style=\"overflow-x:auto\" tabindex=\"0\" role=\"group\" "
+            + $"aria-label=\"{WebUtility.HtmlEncode(title)}\">{svg}</div>{Caption(note)}", plain);
     }
+
+    /// <summary>A sentence under a picture, as HTML.</summary>
+    internal static string Caption(string note) => note.Length == 0
+        ? ""
+        : $"\n<p class=\"wb-note\" style=\"margin:4px 12px\">{WebUtility.HtmlEncode(Svg.Printable(note))}</p>";
+
+    /// <summary>
+    /// Marks HTML that few readers see. The site keeps it in a file, and loads it when it is shown.
+    /// </summary>
+    internal static string Later(string html) =>
+        $"<!--later-->{html.Replace("<!--later-->", "").Replace("<!--/later-->", "")}<!--/later-->";
+
+    /// <summary>Removes the repeated style sheets from the HTML of many pictures.</summary>
+    internal static string WithStylesOnce(string html)
+    {
+        var seen = new HashSet<string>();
+        return Style().Replace(html, style => seen.Add(style.Value) ? style.Value : "");
+    }
+
+    [GeneratedRegex("<style>.*?</style>", RegexOptions.Singleline)]
+    private static partial Regex Style();
 
     /// <summary>Lines of text, shown as they stand.</summary>
     public static MimeBundle Text(string lines) =>

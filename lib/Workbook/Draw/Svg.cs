@@ -35,6 +35,29 @@ internal static class Svg
             new XAttribute("class", cssClass), Attribute("x", x), Attribute("y", y),
             anchor == "start" ? null : new XAttribute("text-anchor", anchor), Printable(text));
 
+    /// <summary>The head of an arrow that runs from start to end, this many pixels long.</summary>
+    public static XElement ArrowHead(string cssClass, LineSpace.Point start, LineSpace.Point end, double size)
+    {
+        var scale = size / Math.Max(1e-9, double.Hypot(end.X - start.X, end.Y - start.Y));
+        var (dx, dy) = ((end.X - start.X) * scale, (end.Y - start.Y) * scale);
+        var (x, y, aside, along) = (end.X - dx, end.Y - dy, 0.45 * dy, 0.45 * dx);
+        return Path(cssClass, $"M{end.X} {end.Y}L{x - aside} {y + along}L{x + aside} {y - along}Z");
+    }
+
+    public static XAttribute? Hue(int? hue) => hue is { } index ? new("style", $"--hue:{Palette.Colour(index)}") : null;
+
+    /// <summary>The class of an accent in one kind of picture: <c>wb-st-pale</c>.</summary>
+    public static string Class(string picture, Accent accent) => $"{picture}-{accent}".ToLowerInvariant();
+
+    /// <summary>A drawing of this width fits a page that is 1100 pixels wide.</summary>
+    public const double PageWidth = 740;
+
+    /// <summary>A drawing of this width fits a phone, or one frame of a story.</summary>
+    public const double PhoneWidth = 350;
+
+    /// <summary>The width of a title's character, roughly.</summary>
+    public const double TitleCharacter = 9.7;
+
     /// <summary>What browsers show under the pointer and read aloud.</summary>
     public static XElement Title(string text) => Element("title", Printable(text));
 

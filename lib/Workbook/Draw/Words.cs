@@ -58,6 +58,19 @@ internal static class Words
     /// <summary>At most so many letters; a longer text ends in an ellipsis.</summary>
     public static string Cut(string text, int most) => text.Length <= most ? text : text[..(most - 1)].TrimEnd() + "…";
 
+    /// <summary>Breaks a text at its spaces into lines of at most that many characters.</summary>
+    public static List<string> Wrap(string text, int most)
+    {
+        var lines = new List<string>();
+        foreach (var word in text.Split(' ', StringSplitOptions.RemoveEmptyEntries))
+        {
+            if (lines is [.., var last] && last.Length + word.Length < most) lines[^1] = $"{last} {word}";
+            else lines.Add(Cut(word, most));
+        }
+
+        return lines;
+    }
+
     /// <summary>
     /// Compares names so that <c>w2</c> comes before <c>w10</c>: runs of digits by their value, all
     /// else by code unit.

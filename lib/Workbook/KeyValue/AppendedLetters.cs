@@ -63,7 +63,7 @@ internal sealed class AppendedLetters
         var answer = StoreWords.Of(reply);
         if (Lacking(reply.Value) is not [var letter, ..]) return answer;
         var harm = $"{client.Self} reads {answer}, although the write of {letter} was done before {client.Self} asked.";
-        if (doneBefore.Contains(letter)) Missed ??= new(StoreJudge.Linearizable, harm);
+        if (doneBefore.Contains(letter)) Missed ??= new(Guarantee.Linearizability, harm);
         else IsOvertaken = true;
         return answer;
     }

@@ -55,13 +55,8 @@ public sealed record LabRun(string Name, ulong Seed, SceneRun Scene) : IDisplay
     /// <param name="all">Draws them too.</param>
     public SpaceTimeDiagram SpaceTime(bool all = false) => Last(TracePictures.ManyEvents, all);
 
-    private SpaceTimeDiagram Last(int events, bool all = false)
-    {
-        var last = Scene.Run.SpaceTime($"{Name}, seed {Seed}", all).Last(events, Scene.Run);
-
-        // Of several groups most have no part in what went wrong in the end.
-        return Scene.Run.Nodes.Count > TracePictures.MostIdle ? last.WithoutIdle() : last;
-    }
+    private SpaceTimeDiagram Last(int events, bool all = false) =>
+        Scene.Run.SpaceTime($"{Name}, seed {Seed}", all).Last(events, Scene.Run);
 
     /// <inheritdoc/>
     public MimeBundle ToMimeBundle() => Passed || Scene.Run.Trace.Kept == 0

@@ -33,8 +33,6 @@ public interface ICluster
 [TypeFormatterSource]
 public abstract class Cluster<TSelf>(Simulation run) : ICluster, IDisplay where TSelf : Cluster<TSelf>
 {
-    private const string Answered = "every client is answered";
-
     /// <summary>The run underneath: network, disks, clocks, trace.</summary>
     public Simulation Run => run;
 
@@ -62,6 +60,14 @@ public abstract class Cluster<TSelf>(Simulation run) : ICluster, IDisplay where 
     public TSelf FromNow(params NodeId[] nodes)
     {
         run.View = run.View with { Begins = run.Now.SinceStart, Nodes = [.. nodes.Select(node => node.Name)] };
+        return Self;
+    }
+
+    /// <summary>Gives the pictures of this run numbered captions.</summary>
+    /// <param name="sentence">See <see cref="TraceView.Explains"/>.</param>
+    public TSelf Explain(Func<TraceRecord, string?> sentence)
+    {
+        run.View = run.View with { Explains = sentence };
         return Self;
     }
 
@@ -174,9 +180,9 @@ public abstract class Cluster<TSelf>(Simulation run) : ICluster, IDisplay where 
         run.Network.Options =
             run.Network.Options with { Loss = 0, Duplication = 0, Reordering = 0, AnswerReordering = 0 };
         foreach (var node in run.Nodes) Restart(node.Id);
-        run.Eventually(Answered, run.Unanswered, Patience).RunToDeadlines();
+        run.Eventually(Guarantee.Answered, run.Unanswered, Patience).RunToDeadlines();
         foreach (var look in run.Operations.Where(operation => operation.IsRead)) run.Ask(look);
-        run.Eventually(Answered, run.Unanswered, Patience).RunToDeadlines();
+        run.Eventually(Guarantee.Answered, run.Unanswered, Patience).RunToDeadlines();
         return Self;
     }
 
@@ -187,7 +193,7 @@ public abstract class Cluster<TSelf>(Simulation run) : ICluster, IDisplay where 
     {
         story(run);
         cluster.EndInPeace();
-        run.Judge(Answered, run.Unanswered());
+        run.Judge(Guarantee.Answered, run.Unanswered());
     });
 
     /// <summary>Who said what to whom.</summary>

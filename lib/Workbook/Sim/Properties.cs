@@ -5,7 +5,7 @@ namespace Workbook.Sim;
 /// </summary>
 internal sealed class Properties(Simulation run)
 {
-    private readonly List<(string Name, Func<bool> Holds)> _always = [];
+    private readonly List<(Guarantee Property, Func<bool> Holds)> _always = [];
     private readonly List<(string Name, Func<bool> Holds)> _unmet = [];
     private readonly List<Func<Violation?>> _looks = [];
     private readonly List<(string Name, Func<bool> Holds)> _inTheEnd = [];
@@ -14,8 +14,10 @@ internal sealed class Properties(Simulation run)
     private readonly List<string> _met = [];
 
     /// <summary>Something that has to come true in time.</summary>
-    private sealed record Goal(string Name, Func<string?> Missing, Instant Since, TimeSpan Within)
+    private sealed record Goal(Guarantee Property, Func<string?> Missing, Instant Since, TimeSpan Within)
     {
+        public string Name => Property.Name;
+
         public Instant Start(Simulation run) => run.FaultsEnd > Since ? run.FaultsEnd : Since;
 
         public Instant Deadline(Simulation run) => Start(run) + Within;
@@ -25,7 +27,7 @@ internal sealed class Properties(Simulation run)
 
     public bool HasGoals => _goals.Count > 0;
 
-    public IReadOnlyList<(string Name, Func<bool> Holds)> Always => _always;
+    public IReadOnlyList<(Guarantee Property, Func<bool> Holds)> Always => _always;
 
     public IReadOnlyList<string> Wanted => _sometimes;
 
@@ -37,7 +39,7 @@ internal sealed class Properties(Simulation run)
     /// </summary>
     public Instant LastDeadline => _goals.Count == 0 ? Instant.Start : _goals.Max(goal => goal.Deadline(run));
 
-    public void AddAlways(string name, Func<bool> holds) => _always.Add((name, holds));
+    public void AddAlways(Guarantee property, Func<bool> holds) => _always.Add((property, holds));
 
     public void AddAlways(Func<Violation?> look) => _looks.Add(look);
 
@@ -53,19 +55,19 @@ internal sealed class Properties(Simulation run)
         _inTheEnd.Add((name, holds));
     }
 
-    public void AddEventually(string name, Func<bool> holds, TimeSpan within) =>
-        AddEventually(name, () => holds() ? null : "", within);
+    public void AddEventually(Guarantee property, Func<bool> holds, TimeSpan within) =>
+        AddEventually(property, () => holds() ? null : "", within);
 
-    public void AddEventually(string name, Func<string?> missing, TimeSpan within) =>
-        _goals.Add(new Goal(name, missing, run.Now, Life.Ahead(within)));
+    public void AddEventually(Guarantee property, Func<string?> missing, TimeSpan within) =>
+        _goals.Add(new Goal(property, missing, run.Now, Life.Ahead(within)));
 
     public void Check()
     {
         // What broke in the same event as a process did is that process's doing, and is told as
         // such.
-        foreach (var (name, holds) in _always)
+        foreach (var (property, holds) in _always)
         {
-            if (!Holds(name, holds)) run.Break(name, "no longer holds");
+            if (!Holds(property.Name, holds)) run.Break(new(property, $"The promise broke at {run.Now}."));
         }
 
         foreach (var look in _looks)
@@ -98,9 +100,10 @@ internal sealed class Properties(Simulation run)
             if (goal.Deadline(run) >= time) continue;
             _goals.RemoveAt(index--);
             if (Checked(goal.Name, goal.Missing) is not { } missing) continue;
-            var how =
-                FormattableString.Invariant($"did not come true in {goal.Within.TotalSeconds:0.###} s without faults");
-            run.Break(goal.Name, missing.Length == 0 ? how : $"{how}: {missing}", goal.Deadline(run));
+            var waited =
+                FormattableString.Invariant($"The run waited {goal.Within.TotalSeconds:0.###} s for a change.");
+            var sentence = missing.Length == 0 ? waited : $"{Simulation.Sentence(missing)} {waited}";
+            run.Break(new(goal.Property, sentence) { IsLiveness = true }, goal.Deadline(run));
         }
     }
 
@@ -131,5 +134,8 @@ internal sealed class Properties(Simulation run)
     }
 
     private void CannotCheck(string name, Exception exception) =>
-        run.Break(name, $"cannot be checked: {exception.GetType().Name}: {exception.Message}");
+        run.Break(new(name, $"{exception.GetType().Name}: {exception.Message}")
+        {
+            Headline = $"“{name}” cannot be checked",
+        });
 }

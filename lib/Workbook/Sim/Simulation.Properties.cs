@@ -9,16 +9,17 @@ public sealed partial class Simulation
     /// <summary>Those of them that came true, in the order they did.</summary>
     public IReadOnlyList<string> Met => _properties.Met;
 
-    /// <summary>The properties that <see cref="Always(string, Func{bool})"/> watches.</summary>
-    internal IReadOnlyList<(string Name, Func<bool> Holds)> Watched => _properties.Always;
+    /// <summary>The properties that <see cref="Always(Guarantee, Func{bool})"/> watches.</summary>
+    internal IReadOnlyList<(string Name, Func<bool> Holds)> Watched =>
+        [.. _properties.Always.Select(watched => (watched.Property.Name, watched.Holds))];
 
     /// <summary>
     /// Watches a property after every event; the run ends, with an exception that names it, when it
     /// does not hold.
     /// </summary>
-    public Simulation Always(string name, Func<bool> holds)
+    public Simulation Always(Guarantee property, Func<bool> holds)
     {
-        _properties.AddAlways(name, holds);
+        _properties.AddAlways(property, holds);
         return this;
     }
 
@@ -57,18 +58,18 @@ public sealed partial class Simulation
     /// is over, or after now where that is later. The run ends, with an exception that names it,
     /// when time passes beyond that and it did not.
     /// </summary>
-    public Simulation Eventually(string name, Func<bool> holds, TimeSpan within)
+    public Simulation Eventually(Guarantee property, Func<bool> holds, TimeSpan within)
     {
-        _properties.AddEventually(name, holds, within);
+        _properties.AddEventually(property, holds, within);
         return this;
     }
 
     /// <summary>
     /// The same where a sentence says what is missing: null as soon as nothing is.
     /// </summary>
-    public Simulation Eventually(string name, Func<string?> missing, TimeSpan within)
+    public Simulation Eventually(Guarantee property, Func<string?> missing, TimeSpan within)
     {
-        _properties.AddEventually(name, missing, within);
+        _properties.AddEventually(property, missing, within);
         return this;
     }
 
@@ -80,12 +81,8 @@ public sealed partial class Simulation
     /// is cut off: a history is linearizable.</param>
     /// <param name="violation">One sentence about what went wrong; null when nothing did.</param>
     /// <exception cref="SimulationException">There is such a sentence.</exception>
-    public Simulation Judge(string property, string? violation)
-    {
-        if (violation is not null) Break(property, $"does not hold: {violation}");
-        ThrowIfFailed();
-        return this;
-    }
+    public Simulation Judge(Guarantee property, string? violation) =>
+        Judge(violation is null ? null : new Violation(property, Sentence(violation)));
 
     /// <summary>Ends the run as one that broke that property, unless nothing is broken.</summary>
     /// <exception cref="SimulationException">Something is.</exception>
@@ -100,16 +97,12 @@ public sealed partial class Simulation
     /// A property is broken: by what happened just now, or by what did not happen up to the
     /// deadline.
     /// </summary>
-    internal void Break(string property, string how, Instant? deadline = null) => Failure ??= new SimulationException(
-        Seed, deadline ?? Now, default, $"“{property}” {how}", null)
-    { Run = this, Property = property, IsLiveness = deadline is not null };
-
-    internal void Break(Violation violation) =>
-        Failure ??= new SimulationException(Seed, Now, default, violation.ToString(), null)
+    internal void Break(Violation violation, Instant? deadline = null) =>
+        Failure ??= new SimulationException(Seed, deadline ?? Now, default, violation.ToString(), null)
         {
             Run = this,
-            Property = violation.Property,
             Violation = violation,
-            IsLiveness = violation.IsLiveness,
         };
+
+    internal static string Sentence(string text) => $"{text.TrimEnd('.')}.";
 }

@@ -67,6 +67,20 @@ public sealed record TraceView
     public Func<TraceRecord, bool> IsFatal { get; init; } = _ => true;
 
     /// <summary>
+    /// How a story tells any event, without a full stop: <c>s2 votes for s3 in term 1</c>. A
+    /// message comes as its sending, from the record's node to its peer. Null quotes the event's
+    /// label.
+    /// </summary>
+    public Func<TraceRecord, string?> Narrates { get; init; } = _ => null;
+
+    /// <summary>
+    /// A sentence for each event that explains the run, and null for all others. A picture always
+    /// draws such an event, thick and numbered, and lists the sentences. Each sentence is used
+    /// once, for the first event since <see cref="Begins"/> that gets it.
+    /// </summary>
+    public Func<TraceRecord, string?> Explains { get; init; } = _ => null;
+
+    /// <summary>
     /// What a remark, a state or a fault is called beside the node's line; null leaves it out.
     /// </summary>
     public Func<string, string?> Mark { get; init; } = text => text;

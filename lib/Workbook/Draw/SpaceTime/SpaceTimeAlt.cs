@@ -20,6 +20,7 @@ internal static class SpaceTimeAlt
             .OrderBy(stretch => stretch.From).ToList();
         if (states.Count > 0) text.Append($" States: {Words.List(states.Select(Since))}.");
         if (window.Note.Length > 0) text.Append($" Shown: {window.Note}.");
+        if (diagram.SmallPrint.Length > 0) text.Append($" {diagram.SmallPrint}");
         if (diagram.Note.Length > 0) text.Append($" {diagram.Note}");
         return text.ToString();
 
@@ -32,6 +33,7 @@ internal static class SpaceTimeAlt
             .Concat(window.Marks.Select(mark => (mark.At, Of(mark))))
             .Concat(window.Stretches.Select(stretch => (stretch.From, Held(stretch))))
             .Concat(window.Holdings.Select(holding => (holding.At, $"{holding.Node} has {holding}")))
+            .Concat(window.Callouts.Select((callout, index) => (callout.At, $"({index + 1}) {callout.Sentence}")))
             .OrderBy(line => line.Item1)
             .Select(line => $"{Words.Time(line.Item1),10}  {line.Item2}");
         return Of(diagram, window) + "\n" + string.Join('\n', lines);
@@ -49,6 +51,7 @@ internal static class SpaceTimeAlt
             _ => "still under way",
         };
         var label = arrow.Label.Length > 0 ? $"{arrow.Label}: " : "";
+        if (arrow.Accent == Accent.Culprit) end += ", and breaks the promise";
         return $"{label}{arrow.From} → {arrow.To}, sent {Words.Time(arrow.Sent)}, {end}"
             + (arrow.Detail.Length > 0 ? $"; {arrow.Detail}" : "");
     }

@@ -1,3 +1,5 @@
+using System.Net;
+
 namespace Workbook.Draw;
 
 /// <summary>
@@ -67,6 +69,21 @@ public sealed record SpaceTimeDiagram : IDisplay
     /// </summary>
     public string Note { get; init; } = "";
 
+    /// <summary>A line under the title, such as the broken promise and its definition.</summary>
+    public string SmallPrint { get; init; } = "";
+
+    /// <summary>The numbered steps that explain the run.</summary>
+    public IReadOnlyList<Callout> Callouts { get; init; } = [];
+
+    /// <summary>Whether a node gets no lane when nothing happens to it in the window.</summary>
+    public bool HidesIdle { get; init; }
+
+    /// <summary>How many lost messages are not among the arrows.</summary>
+    internal int Omitted { get; init; }
+
+    /// <summary>Whether this is a frame of a story: narrow, and without title or legend.</summary>
+    internal bool IsFrame { get; init; }
+
     internal (int First, int Count) Shown { get; private init; } = (0, 300);
 
     internal (TimeSpan From, TimeSpan To)? Times { get; private init; }
@@ -121,26 +138,6 @@ public sealed record SpaceTimeDiagram : IDisplay
             $"A window cannot run from {Words.Time(from)} to {Words.Time(to)}; give an end after its beginning.");
 
     /// <summary>
-    /// The same without the nodes to whom nothing happens between the times that are drawn.
-    /// </summary>
-    internal SpaceTimeDiagram WithoutIdle()
-    {
-        if (Times is not { } times) return this;
-        var arrows = Arrows.Where(arrow => (arrow.Ended ?? arrow.Sent) >= times.From && arrow.Sent <= times.To);
-        var marks = Marks.Where(mark => mark.At >= times.From && mark.At <= times.To);
-        var seen = arrows.SelectMany(arrow => new[] { arrow.From, arrow.To })
-            .Concat(marks.Select(mark => mark.Node))
-            .ToHashSet();
-        return new SpaceTimeDiagram(
-            Title,
-            Nodes.Where(seen.Contains),
-            Arrows.Where(arrow => seen.Contains(arrow.From) && seen.Contains(arrow.To)),
-            Stretches.Where(stretch => stretch.Nodes.All(seen.Contains)),
-            Marks.Where(mark => mark.Node is null || seen.Contains(mark.Node)))
-        { Note = Note, Times = Times };
-    }
-
-    /// <summary>
     /// The same record from its <paramref name="first"/>-th event on (the first is 1),
     /// <paramref name="count"/> of them, at most 2,000.
     /// </summary>
@@ -155,13 +152,21 @@ public sealed record SpaceTimeDiagram : IDisplay
     /// The diagram as one SVG element that stands by itself, light or dark as the page or the
     /// reader's system is.
     /// </summary>
-    public string ToSvg() => new SpaceTimeSvg(this).ToString();
+    public string ToSvg() => new SpaceTimeSvg(this, isNarrow: IsFrame).ToString();
 
     /// <summary>The events shown, one readable line each, under the text alternative.</summary>
     public string ToText() => SpaceTimeAlt.Lines(this, SpaceTimeWindow.Of(this));
 
     /// <inheritdoc/>
-    public MimeBundle ToMimeBundle() => MimeBundle.Drawing(Title, ToSvg(), ToText(), Note);
+    public MimeBundle ToMimeBundle()
+    {
+        var narrow = IsFrame ? null : new SpaceTimeSvg(this, isNarrow: true).ToString();
+        var drawing = MimeBundle.Drawing(Title, ToSvg(), ToText(), "", narrow);
+        var steps = string.Concat(SpaceTimeWindow.Of(this).Callouts
+            .Select(callout => $"<li>{WebUtility.HtmlEncode(callout.Sentence)}</li>"));
+        var list = steps.Length == 0 ? "" : $"<ol class=\"wb-note\" style=\"margin:4px 12px\">{steps}</ol>";
+        return drawing with { Html = drawing.Html + list + MimeBundle.Caption(Note) };
+    }
 
     public override string ToString() => Alt;
 

@@ -46,6 +46,9 @@ public sealed record Arrow(
     /// </summary>
     public string Kind { get; init; } = "";
 
+    /// <summary>How much it stands out. A thick arrow never loses its label.</summary>
+    public Accent Accent { get; init; }
+
     /// <summary>A message that was lost.</summary>
     /// <param name="from">The node that sent it.</param>
     /// <param name="to">The node it was meant for.</param>
@@ -74,6 +77,9 @@ public enum MarkKind
     /// <summary>The node's state changed: it became leader, it committed.</summary>
     Change,
 
+    /// <summary>A fault ended.</summary>
+    Repair,
+
     /// <summary>Something went wrong: a property was broken, a disk failed.</summary>
     Fault,
 
@@ -93,7 +99,16 @@ public sealed record Mark(string? Node, TimeSpan At, string Label, MarkKind Kind
 
     /// <summary>Its colour, by <see cref="Palette"/>; null for the colour of text.</summary>
     public int? Hue { get; init; }
+
+    /// <summary>How much it stands out.</summary>
+    public Accent Accent { get; init; }
 }
+
+/// <summary>A number in a <see cref="SpaceTimeDiagram"/>, with its sentence below.</summary>
+/// <param name="Node">The lane that gets the number; null for the whole system.</param>
+/// <param name="At">When, since the start of the run.</param>
+/// <param name="Sentence">What happens there, and why it matters.</param>
+public sealed record Callout(string? Node, TimeSpan At, string Sentence);
 
 /// <summary>What held on a node, or on several, for a while.</summary>
 public enum StretchKind

@@ -18,11 +18,11 @@ internal sealed class SpaceTimeScale
     private readonly List<Cut> _cuts = [];
     private readonly TimeSpan _from;
 
-    public SpaceTimeScale(SpaceTimeWindow window)
+    public SpaceTimeScale(SpaceTimeWindow window, bool isFrame = false)
     {
         _from = window.From;
         var times = Times(window);
-        _perSecond = Speed(window, times);
+        _perSecond = Speed(window, times) * (isFrame && window.Marks.Count < 2 ? 0.6 : 1);
         foreach (var (before, after) in times.Zip(times.Skip(1)))
         {
             if ((after - before).TotalSeconds * _perSecond > LongestQuiet)

@@ -12,7 +12,7 @@ internal sealed partial class SpaceTimeSvg
     /// <summary>
     /// Labels that are set when all arrows are there, each with the number of its arrow's line.
     /// </summary>
-    private readonly List<(string Label, Point Start, Point End, int Line)> _waiting = [];
+    private readonly List<(Arrow Arrow, Point Start, Point End, int Line)> _waiting = [];
 
     private readonly LineSpace _lines = new();
 
@@ -24,12 +24,15 @@ internal sealed partial class SpaceTimeSvg
         var (start, end) = Ends(arrow);
         var isLost = arrow.Fate is ArrowFate.LostAtReceiver or ArrowFate.LostOnTheWay;
         var isWhole = arrow.Fate == ArrowFate.Received && arrow.Ended <= _window.To;
-        var flight = Svg.Group("wb-st-hit", Hue(arrow.Hue), Svg.Title(SpaceTimeAlt.Of(arrow)),
+        var flight = Svg.Group(Styled("wb-st-hit", arrow.Accent), Svg.Hue(arrow.Hue),
+            Svg.Title(SpaceTimeAlt.Of(arrow)),
             Svg.Line("wb-st-aim", start.X, start.Y, end.X, end.Y),
             Svg.Line(isWhole ? "wb-st-arrow" : "wb-st-lost", start.X, start.Y, end.X, end.Y));
         if (isWhole) flight.Add(Head(start, end));
         else if (isLost && (arrow.Ended ?? arrow.Sent) <= _window.To) flight.Add(Cross(end.X, end.Y, 4.5));
-        _waiting.Add((arrow.Label, start, end, _lines.Add(start, end)));
+        var line = _lines.Add(start, end);
+        flight.Add(new XAttribute("data-arrow", line));
+        _waiting.Add((arrow, start, end, line));
         return flight;
     }
 
@@ -70,43 +73,58 @@ internal sealed partial class SpaceTimeSvg
         return flights.Count > 0 ? flights[flights.Count / 2] : TimeSpan.Zero;
     }
 
-    private static XElement Head(Point start, Point end)
-    {
-        var (dx, dy) = (end.X - start.X, end.Y - start.Y);
-        var length = Math.Max(1e-9, Math.Sqrt(dx * dx + dy * dy));
-        var back = new Point(end.X - 8 * dx / length, end.Y - 8 * dy / length);
-        var (aside, along) = (3.6 * dy / length, 3.6 * dx / length);
-        return Svg.Path(
-            "wb-st-head", $"M{end.X} {end.Y}L{back.X - aside} {back.Y + along}L{back.X + aside} {back.Y - along}Z");
-    }
+    private static XElement Head(Point start, Point end) => Svg.ArrowHead("wb-st-head", start, end, 8);
 
     /// <summary>A message of a node to itself: a small bow to the right of its line.</summary>
     private XElement Loop(Arrow arrow)
     {
         var (x, from, to) = (_lanes[arrow.From], Y(arrow.Sent), Y(arrow.Ended ?? arrow.Sent));
         var (start, end) = (new Point(x + 5, from), new Point(x + 5, Math.Max(to, from + 14)));
-        return Svg.Group("wb-st-hit", Hue(arrow.Hue), Svg.Title(SpaceTimeAlt.Of(arrow)),
+        return Svg.Group(Styled("wb-st-hit", arrow.Accent), Svg.Hue(arrow.Hue),
+            Svg.Title(SpaceTimeAlt.Of(arrow)),
             Svg.Path(arrow.Fate == ArrowFate.Received ? "wb-st-arrow" : "wb-st-lost",
                 $"M{start.X} {start.Y}C{x + 34} {start.Y} {x + 34} {end.Y} {end.X} {end.Y}"),
             arrow.Fate == ArrowFate.Received ? Head(new(x + 20, end.Y - 3), end) : Cross(end.X + 8, end.Y, 4.5),
-            Beside(x + 22, (start.Y + end.Y) / 2, arrow.Label, "wb-st-label"));
+            Beside(x + 22, (start.Y + end.Y) / 2, arrow.Label, "wb-st-label", IsThick(arrow.Accent)));
     }
 
     /// <summary>Labels lie over all arrows, so that no line runs through a word.</summary>
-    private XElement ArrowLabels()
+    private XElement ArrowLabels(bool thick)
     {
         var texts = new List<object?>();
-        foreach (var arrow in _waiting.Where(arrow => arrow.Label.Length > 0))
+        foreach (var (arrow, start, end, line) in _waiting)
         {
-            var text = Cut(arrow.Label, _spacing - 20);
-            if (Place(Places(arrow.Start, arrow.End, Wide(text)), arrow.Line) is { } box)
-                texts.Add(Svg.Text("wb-st-label", box.Left + box.Width / 2, box.Top + 10, text, "middle"));
-            else
+            if (arrow.Label.Length == 0 || IsThick(arrow.Accent) != thick) continue;
+            var text = Cut(arrow.Label, thick ? _width - 40 : Math.Max(LabelRoom, Math.Abs(end.X - start.X) - 10));
+            var places = Places(start, end, text.Length * (thick ? Svg.BoldCharacter : Svg.Character)).Select(Inside);
+            if ((thick ? Insist([.. places], line) : Place(places, line)) is not { } box)
+            {
                 _leftOut++;
+                continue;
+            }
+
+            var label =
+                Svg.Text(Styled("wb-st-label", arrow.Accent), box.Left + box.Width / 2, box.Top + 10, text, "middle");
+            label.Add(new XAttribute("data-label", line));
+            texts.Add(label);
         }
 
         return Svg.Group("wb-st-labels", texts);
     }
+
+    private LabelSpace.Box Inside(LabelSpace.Box box) =>
+        box with { Left = Math.Max(2, Math.Min(box.Left, _width - 2 - box.Width)) };
+
+    /// <summary>
+    /// Places a text that must not be left out: further away, or at worst on another.
+    /// </summary>
+    private LabelSpace.Box Insist(List<LabelSpace.Box> places, int line = -1) => Place(places, line)
+        ?? Place(from rows in (int[])[2, -2, 4, -4, 6, -6]
+                 from box in places
+                 let top = box.Top + rows * LineHeight
+                 where top > _top - 8 && top + box.Height < Bottom + 8
+                 select box with { Top = top }, line)
+        ?? places[0];
 
     /// <summary>
     /// Takes the first free place that nothing runs through, or else the free place that the least
@@ -115,7 +133,7 @@ internal sealed partial class SpaceTimeSvg
     private LabelSpace.Box? Place(IEnumerable<LabelSpace.Box> places, int line)
     {
         var crossed = new List<(LabelSpace.Box Box, double Cost)>();
-        foreach (var box in places)
+        foreach (var box in places.Where(box => box.Left >= 0 && box.Left + box.Width <= _width))
         {
             var cost = Crossed(box, line);
             if (cost == 0 && _labels.Take(box)) return box;

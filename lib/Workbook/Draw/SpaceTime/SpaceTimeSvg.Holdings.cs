@@ -24,7 +24,7 @@ internal sealed partial class SpaceTimeSvg
     {
         var parts = new List<object?>();
         foreach (var held in _window.Holdings.GroupBy(holding => (holding.Node, holding.Name))
-            .Select(held => held.ToList()))
+            .Select(held => held.SkipWhile(holding => holding.Value is ReplayLog { Cells.Length: 0 }).ToList()))
         {
             foreach (var (at, holding) in held.Index())
             {
@@ -38,7 +38,7 @@ internal sealed partial class SpaceTimeSvg
     private XElement? Draw(Holding holding)
     {
         var (x, y) = (_lanes[holding.Node], Y(holding.At));
-        var tiles = Tiles(holding, x >= _lanes.Values.Max() ? Right - 16 : _spacing - 24);
+        var tiles = Tiles(holding, holding.Value is ReplayLog ? Math.Max(56, _spacing - 18) : LabelRoom);
         var wide = tiles.Sum(tile => tile.Width);
         // Below the moment, where what led to it has ended.
         var places = from shift in (double[])[3, 10, 17, -8]
@@ -55,7 +55,7 @@ internal sealed partial class SpaceTimeSvg
         var left = box.Left;
         foreach (var tile in tiles)
         {
-            drawn.Add(Svg.Group("wb-st-entry", tile.Term is { } term ? Hue((int)(term % Palette.Count)) : null,
+            drawn.Add(Svg.Group("wb-st-entry", tile.Term is { } term ? Svg.Hue((int)(term % Palette.Count)) : null,
                 Svg.Rect($"wb-st-tile {tile.Look}", left + 1, box.Top + 1, tile.Width - 2, TileHeight - 2),
                 Svg.Text("wb-st-said", left + tile.Width / 2, box.Top + 14, tile.Text, "middle")));
             left += tile.Width;

@@ -28,7 +28,7 @@ internal sealed partial class SpaceTimeSvg
     private XElement Ruler()
     {
         var lines = new List<object?>();
-        foreach (var (at, label) in _scale.Ticks(_window))
+        foreach (var (at, label) in _isNarrow ? [] : _scale.Ticks(_window))
         {
             lines.Add(Svg.Line("wb-st-grid", _margin - 30, Y(at), _width - 20, Y(at)));
             lines.Add(Svg.Text("wb-st-soft", _margin - 38, Y(at) + 4, label, "end"));
@@ -91,48 +91,48 @@ internal sealed partial class SpaceTimeSvg
                 _labels.Take(new(x - 14, y - 8, 28, 16));
             }
 
-            parts.Add(Svg.Text("wb-st-soft", _margin - 38, y + 4, cut.Label, "end"));
+            if (!_isNarrow || _labels.Take(new(_margin + 15, y - 8, Wide(cut.Label), LineHeight)))
+            {
+                var end = _isNarrow ? _margin + 15 + Wide(cut.Label) : _margin - 38;
+                parts.Add(Svg.Text("wb-st-soft", end, y + 4, cut.Label, "end"));
+            }
         }
 
         return Svg.Group("wb-st-cuts", parts);
     }
 
-    private XElement MarksAndChanges()
-    {
-        var parts = new List<object?>();
-        foreach (var stretch in _window.Stretches.Where(
-            stretch => stretch.From >= _window.From && stretch.From <= _window.To))
-        {
-            parts.AddRange(Edges(stretch));
-        }
+    private XElement MarksAndChanges() => Svg.Group("wb-st-marks",
+        _window.Stretches.Where(stretch => stretch.Kind != StretchKind.State).SelectMany(Edges),
+        _window.Marks.OrderByDescending(mark => (IsThick(mark.Accent), mark.Kind)).Select(Draw),
+        _window.Stretches.Where(stretch => stretch.Kind == StretchKind.State).SelectMany(Edges));
 
-        foreach (var mark in _window.Marks.OrderByDescending(mark => mark.Kind)) parts.Add(Draw(mark));
-        return Svg.Group("wb-st-marks", parts);
-    }
-
+    /// <summary>A fault that began before the window is named at the window's top.</summary>
     private IEnumerable<object?> Edges(Stretch stretch)
     {
-        foreach (var node in stretch.Nodes.Where(_lanes.ContainsKey))
+        var (y, isOlder) = (Y(stretch.From), stretch.From < _window.From);
+        foreach (var (index, x) in stretch.Nodes.Where(_lanes.ContainsKey).Select(node => _lanes[node]).Index())
         {
-            var x = _lanes[node];
             if (stretch.Kind == StretchKind.Crashed)
             {
-                yield return Cross(x, Y(stretch.From), 6);
-                yield return Beside(
-                    x, Y(stretch.From), stretch.Label.Length > 0 ? stretch.Label : "crash", "wb-st-alarm");
+                if (!isOlder) yield return Cross(x, y, 6);
+                var label = stretch.Label.Length > 0 ? stretch.Label : isOlder ? "down" : "crash";
+                yield return Beside(x, y, label, "wb-st-alarm", isNeeded: true);
                 if (stretch.To is not { } to || to > _window.To) continue;
-                yield return Again(x, Y(to));
-                yield return Beside(x, Y(to), "restart", "wb-st-bold");
+                // The sign of a quick restart must not cover the cross.
+                var below = Math.Max(Y(to), y + LineHeight);
+                yield return Again(x, below);
+                yield return Beside(x, below, "restart", "wb-st-bold", isNeeded: true);
             }
-            else if (stretch.Kind == StretchKind.State && stretch.Label.Length > 0)
+            else if (stretch.Kind == StretchKind.Partitioned && index == 0)
             {
-                yield return Beside(x, Y(stretch.From) + 5, stretch.Label, "wb-st-bold");
+                var label = isOlder && stretch.Label.Length == 0 ? "cut off" : stretch.Label;
+                yield return Beside(x, y + 10, label, "wb-st-bold", isNeeded: true);
+            }
+            else if (stretch.Kind == StretchKind.State && !isOlder)
+            {
+                yield return Beside(x, y + 5, stretch.Label, "wb-st-soft");
             }
         }
-
-        var isNamedPartition = stretch.Kind == StretchKind.Partitioned && stretch.Label.Length > 0;
-        if (isNamedPartition && stretch.Nodes.FirstOrDefault(_lanes.ContainsKey) is { } first)
-            yield return Beside(_lanes[first], Y(stretch.From) + 10, stretch.Label, "wb-st-bold");
     }
 
     private XElement Draw(Mark mark)
@@ -141,14 +141,20 @@ internal sealed partial class SpaceTimeSvg
         var text = mark.Kind switch
         {
             MarkKind.Fault or MarkKind.Fatal => "wb-st-alarm",
-            MarkKind.Change => "wb-st-bold",
-            _ => "wb-st-label",
+            MarkKind.Note when !IsThick(mark.Accent) => "wb-st-label",
+            _ => "wb-st-bold",
         };
-        var hit = Svg.Group("wb-st-hit", Hue(mark.Hue), Svg.Title($"{SpaceTimeAlt.Of(mark)}, {Words.Time(mark.At)}"));
+        var hit = Svg.Group(Styled("wb-st-hit", mark.Accent), Svg.Hue(mark.Hue),
+            Svg.Title($"{SpaceTimeAlt.Of(mark)}, {Words.Time(mark.At)}"));
         if (mark.Node is not { } node)
         {
-            hit.Add(Svg.Line("wb-st-moment", _margin - 30, y, _width - 20, y),
-                Beside(_width - 32 - mark.Label.Length * Svg.BoldCharacter, y - 8, mark.Label, text));
+            var label = Cut(mark.Label, _width - 30, Svg.BoldCharacter);
+            var wide = label.Length * Svg.BoldCharacter;
+            var box = Insist([.. from top in (double[])[y - 16, y + 1]
+                                 from left in (double[])[_width - 20 - wide, _margin + 10]
+                                 select Inside(new(left, top, wide, LineHeight))]);
+            hit.Add(Svg.Line("wb-st-moment", _margin - 28, y, _width - 20, y),
+                Svg.Text(text, box.Left, box.Top + 12, label));
             return hit;
         }
 
@@ -165,7 +171,7 @@ internal sealed partial class SpaceTimeSvg
                 Svg.Attribute("cy", y),
                 Svg.Attribute("r", 4)),
         });
-        hit.Add(Beside(x, y, mark.Label, text));
+        hit.Add(Beside(x, y, mark.Label, text, isNeeded: mark.Kind >= MarkKind.Repair || IsThick(mark.Accent)));
         return hit;
     }
 
@@ -175,39 +181,32 @@ internal sealed partial class SpaceTimeSvg
 
     /// <summary>
     /// A text to the right or left of a place, a little higher or lower if need be, where the
-    /// fewest arrows run; a long one in two lines, where there is room for them. Nothing when there
-    /// is no room at all.
+    /// fewest arrows run. A long text takes up to three lines. Without any room, only a needed text
+    /// is drawn.
     /// </summary>
-    private XElement? Beside(double x, double y, string text, string cssClass)
+    private XElement? Beside(double x, double y, string text, string cssClass, bool isNeeded = false)
     {
-        if (text.Length == 0) return null;
-        var character = cssClass == "wb-st-label" ? Svg.Character : Svg.BoldCharacter;
-        var room = x >= _lanes.Values.Max() ? Right - 16 : _spacing - 22;
-        foreach (var lines in new[] { InTwo(text, room, character), [Cut(text, room, character)] })
+        var character = cssClass is "wb-st-label" or "wb-st-soft" ? Svg.Character : Svg.BoldCharacter;
+        var fits = Fitting(Math.Min(LabelRoom, Math.Max(x, _width - x) - 26), character);
+        var lines = Words.Wrap(text, fits);
+        if (lines.Count == 0) return null;
+        if (lines.Count > 3) lines = [.. lines[..2], Words.Cut(string.Join(' ', lines[2..]), fits)];
+        var (wide, high) = (lines.Max(line => line.Length) * character, lines.Count * LineHeight);
+        // The names of the nodes are right above and below the lanes.
+        var places = from shift in (double[])[0, -LineHeight, LineHeight]
+                     let upper = Math.Max(_top - 6, Math.Min(y + shift - high / 2, Bottom + 7 - high))
+                     from start in (double[])[x + 10, x - 10 - wide, x + 29, x - 29 - wide]
+                     where start > 0 && start + wide < _width
+                     select new LabelSpace.Box(start, upper, wide, high);
+        if ((isNeeded ? Insist([.. places]) : Place(places, line: -1)) is not { } box)
         {
-            var (wide, high) = (lines.Max(line => line.Length) * character, lines.Length * LineHeight);
-            // The names of the nodes stand right below the lines.
-            var places = from shift in (double[])[0, -LineHeight, LineHeight]
-                         let upper = y + shift - 8 - (high - LineHeight) / 2
-                         from start in (double[])[x + 10, x - 10 - wide]
-                         where start > 2 && start + wide < _width && upper + high < Bottom + 8
-                         select new LabelSpace.Box(start, upper, wide, high);
-            if (Place(places, line: -1) is not { } box) continue;
-            var (at, anchor) = box.Left > x ? (x + 10, "start") : (x - 10, "end");
-            var texts = lines.Select(
-                (line, number) => Svg.Text(cssClass, at, box.Top + 12 + number * LineHeight, line, anchor)).ToList();
-            return texts is [var only] ? only : Svg.Group("wb-st-lines", texts);
+            _leftOut++;
+            return null;
         }
 
-        _leftOut++;
-        return null;
-    }
-
-    /// <summary>The text, in two lines if it is too long for one; cut off after these.</summary>
-    private static string[] InTwo(string text, double room, double character)
-    {
-        var fits = Fitting(room, character);
-        var end = text.Length > fits ? text.LastIndexOf(' ', fits) : -1;
-        return end > 0 ? [text[..end], Cut(text[(end + 1)..], room, character)] : [Cut(text, room, character)];
+        var (at, anchor) = box.Left > x ? (box.Left, "start") : (box.Left + wide, "end");
+        var texts = lines.Select(
+            (line, number) => Svg.Text(cssClass, at, box.Top + 12 + number * LineHeight, line, anchor)).ToList();
+        return texts is [var only] ? only : Svg.Group("wb-st-lines", texts);
     }
 }

@@ -9,8 +9,6 @@ namespace Workbook.Draw;
 /// </summary>
 internal sealed partial class SpaceTimeSvg
 {
-    private const double Right = 176;
-    private const double Narrowest = 600;
     private const double LineHeight = 15;
 
     private readonly SpaceTimeDiagram _diagram;
@@ -23,61 +21,90 @@ internal sealed partial class SpaceTimeSvg
     /// <summary>Where the first lane stands: times are written to the left of it.</summary>
     private readonly double _margin;
     private readonly double _width;
+
+    /// <summary>A narrow drawing gives the room of its ruler to the lanes.</summary>
+    private readonly bool _isNarrow;
     private double _top;
     private int _leftOut;
 
-    public SpaceTimeSvg(SpaceTimeDiagram diagram)
+    public SpaceTimeSvg(SpaceTimeDiagram diagram, bool isNarrow)
     {
-        _diagram = diagram;
+        (_diagram, _isNarrow) = (diagram, isNarrow);
         _window = SpaceTimeWindow.Of(diagram);
-        _scale = new(_window);
+        _scale = new(_window, diagram.IsFrame);
         var times = _scale.Ticks(_window).Select(tick => tick.Label).Concat(_scale.Cuts.Select(cut => cut.Label));
-        _margin = times.Aggregate(104.0, (most, time) => Math.Max(most, 44 + time.Length * Svg.Character));
-        _spacing = Math.Clamp((800 - _margin - Right) / Math.Max(1, _window.Nodes.Count - 1), 104, 300);
+        var gaps = Math.Max(1, _window.Nodes.Count - 1);
+        var (room, right) =
+            isNarrow ? (Svg.PhoneWidth, Math.Max(28, 80.0 / gaps)) : (Svg.PageWidth, gaps > 4 ? 64 : 130);
+        _margin = isNarrow ? right : times.Aggregate(96.0, (most, time) => Math.Max(most, 52 + Wide(time)));
+        _spacing = Math.Clamp((room - _margin - right) / gaps, isNarrow ? 26 : 44, 300);
         foreach (var (at, node) in _window.Nodes.Index()) _lanes[node] = _margin + at * _spacing;
-        _width = Math.Max(Narrowest, _margin + Math.Max(0, _window.Nodes.Count - 1) * _spacing + Right);
+        _width = Math.Max(isNarrow ? room : 600, _margin + gaps * _spacing + right);
     }
 
     private double Bottom => _top + _scale.Height;
 
+    /// <summary>How wide a label may be. Where lanes are close, it may reach across one.</summary>
+    private double LabelRoom => Math.Max(_spacing - 20, _isNarrow ? 130 : 170);
+
     public override string ToString()
     {
-        var header = Header();
-        var body = new List<object?> { Shading(), Ruler(), Lives(), Cuts() };
-        body.Add(Arrows());
-        // The words of marks take their places before those of arrows: a crash without its word is
-        // worse than a message without its name.
-        var marks = MarksAndChanges();
-        body.Add(Holdings());
-        body.Add(ArrowLabels());
-        body.Add(Reminders());
-        body.Add(marks);
-        body.Add(Names(_top - 12));
-        body.Add(Names(Bottom + 20));
-        if (_leftOut > 0)
-            body.Add(Svg.Text("wb-st-soft", _margin - 92, Bottom + 42,
-                $"{Words.Count(_leftOut, "label")} left out for want of room; point at an arrow or a mark to read it."));
-        return Whole([.. header, .. body], Bottom + (_leftOut > 0 ? 54 : 34));
-    }
+        _top = HasCloseNames ? 42 : 28;
+        List<object?> parts = [_diagram.IsFrame ? null : Header(), Shading(), Ruler(), Lives(), Cuts(), Arrows()];
+        // Texts take their places by importance: numbers, the cause, marks, state, other messages.
+        var (numbers, causes, marks) = (Callouts(), ArrowLabels(thick: true), MarksAndChanges());
+        parts.AddRange([Holdings(), ArrowLabels(thick: false), Reminders(), marks, causes, numbers]);
+        parts.Add(Names(_top - 12, -14));
+        var y = Bottom + 10;
+        if (!_diagram.IsFrame)
+        {
+            parts.Add(Names(Bottom + 20, 14));
+            y += HasCloseNames ? 44 : 30;
+            if (_leftOut > 0)
+                parts.Add(Paragraph($"No room for {Words.Count(_leftOut, "label")}: tap an arrow to read it.", ref y));
+        }
 
-    private string Whole(List<object?> content, double height) =>
-        Svg.Drawing("wb-st", $"st-{FigureHtml.Hash(SpaceTimeAlt.Lines(_diagram, _window))}",
-            "space-time.css", (_width, height), _diagram.Title, SpaceTimeAlt.Of(_diagram, _window), content);
+        var id = FigureHtml.Hash($"{SpaceTimeAlt.Lines(_diagram, _window)}{_isNarrow}");
+        return Svg.Drawing(
+            "wb-st", $"st-{id}", "space-time.css", (_width, y), _diagram.Title,
+            SpaceTimeAlt.Of(_diagram, _window), parts);
+    }
 
     private List<object?> Header()
     {
-        var header = new List<object?> { Svg.Text("wb-st-title", 12, 24, _diagram.Title) };
-        var y = 48.0;
-        if (_window.Note.Length > 0)
-        {
-            header.Add(Svg.Text("wb-st-soft", 12, y, _window.Note));
-            y += 20;
-        }
-
+        var y = 24.0;
+        List<object?> header =
+        [
+            Paragraph(_diagram.Title, ref y, "wb-st-title", Svg.TitleCharacter),
+            Paragraph(_diagram.SmallPrint, ref y),
+            Paragraph(_window.Note, ref y),
+        ];
+        y += 5;
         header.AddRange(Legend(ref y));
-        _top = y + 30;
+        _top += y;
         return header;
     }
+
+    private List<XElement> Paragraph(
+        string text, ref double y, string cssClass = "wb-st-soft", double character = Svg.Character)
+    {
+        var (top, lines) = (y, Words.Wrap(text, Fitting(_width - 24, character)));
+        y += 19 * lines.Count;
+        return [.. lines.Select((line, index) => Svg.Text(cssClass, 12, top + 19 * index, line))];
+    }
+
+    /// <summary>Each number is beside its event, and joined to it by a short line.</summary>
+    private XElement Callouts() => Svg.Group("wb-st-callouts", _window.Callouts.Select((callout, index) =>
+    {
+        var (x, y) = (_lanes.GetValueOrDefault(callout.Node ?? "", _margin), Y(callout.At));
+        var box = Insist([.. from down in (double[])[0, -20, 20, -40, 40]
+                             from across in (double[])[-18, 18]
+                             select new LabelSpace.Box(x + across - 9, y + down - 9, 18, 18)]);
+        return Svg.Group("wb-st-hit", Svg.Title(callout.Sentence),
+            Svg.Line("wb-st-again", x, y, box.Left + 9, box.Top + 9),
+            Svg.Rect("wb-st-badge", box.Left, box.Top, 18, 18),
+            Svg.Text("wb-st-number", box.Left + 9, box.Top + 13.5, $"{index + 1}", "middle"));
+    }));
 
     private List<object?> Legend(ref double y)
     {
@@ -146,11 +173,19 @@ internal sealed partial class SpaceTimeSvg
         return entries;
 
         static object?[] Sample(int? hue) =>
-            [Hue(hue), Svg.Line("wb-st-arrow", 0, -4, 20, -4), Svg.Path("wb-st-head", $"M27 -4L19 -8L19 0Z")];
+            [Svg.Hue(hue), Svg.Line("wb-st-arrow", 0, -4, 20, -4), Svg.Path("wb-st-head", $"M27 -4L19 -8L19 0Z")];
     }
 
-    private XElement Names(double y) => Svg.Group("wb-st-names", _window.Nodes.Select(node =>
-        Svg.Text("wb-st-node", _lanes[node], y, Cut(node, _spacing - 8), "middle")));
+    /// <summary>Whether the names need two rows, because neighbours would touch.</summary>
+    private bool HasCloseNames => _window.Nodes.Any(node => node.Length * Svg.BoldCharacter > _spacing - 4);
+
+    private XElement Names(double y, double secondRow) => Svg.Group("wb-st-names", _window.Nodes.Select((node, index) =>
+    {
+        var name = Cut(node, Math.Min(2 * _spacing - 4, _width / 2), Svg.BoldCharacter);
+        var half = name.Length * Svg.BoldCharacter / 2 + 2;
+        var row = HasCloseNames ? index % 2 * secondRow : 0;
+        return Svg.Text("wb-st-node", Math.Clamp(_lanes[node], half, _width - half), y + row, name, "middle");
+    }));
 
     /// <summary>
     /// In a tall diagram the nodes' names come again and again, so that a reader in its middle need
@@ -163,7 +198,7 @@ internal sealed partial class SpaceTimeSvg
         {
             foreach (var node in _window.Nodes)
             {
-                var text = Cut(node, _spacing - 20);
+                var text = Cut(node, LabelRoom);
                 var places = new[] { 0.0, -16, 16, -32, 32 }.Select(shift =>
                     new LabelSpace.Box(_lanes[node] + 8, y + shift - 10, Wide(text), LineHeight));
                 if (Place(places, line: -1) is { } box) names.Add(Svg.Text("wb-st-soft", box.Left, box.Top + 10, text));
@@ -192,6 +227,8 @@ internal sealed partial class SpaceTimeSvg
         Svg.Element("circle", new XAttribute("class", "wb-st-ring"),
             Svg.Attribute("cx", x), Svg.Attribute("cy", y), Svg.Attribute("r", radius));
 
-    private static XAttribute? Hue(int? hue) =>
-        hue is { } index ? new("style", $"--hue:{Palette.Colour(index)}") : null;
+    private static bool IsThick(Accent accent) => accent is Accent.Strong or Accent.Culprit;
+
+    private static string Styled(string cssClass, Accent accent) =>
+        accent == Accent.Normal ? cssClass : $"{cssClass} {Svg.Class("wb-st", accent)}";
 }

@@ -14,6 +14,9 @@ internal sealed record SpaceTimeWindow(IReadOnlyList<string> Nodes, TimeSpan Fro
     IReadOnlyList<Arrow> Arrows, IReadOnlyList<Stretch> Stretches, IReadOnlyList<Mark> Marks,
     IReadOnlyList<Holding> Holdings, string Note)
 {
+    /// <summary>The numbered steps in the window, by time.</summary>
+    public IReadOnlyList<Callout> Callouts { get; private init; } = [];
+
     /// <summary>
     /// An event is a message (when it is sent), a mark, or the beginning of a crash or partition.
     /// </summary>
@@ -36,7 +39,7 @@ internal sealed record SpaceTimeWindow(IReadOnlyList<string> Nodes, TimeSpan Fro
         var shown = rest.Take(diagram.Shown.Count).ToList();
         var next = shown.Count < rest.Count ? rest[shown.Count].At : (TimeSpan?)null;
         var (from, to) = Edges(diagram, shown, first > 0, next);
-        return new(nodes, from, to,
+        var window = new SpaceTimeWindow(nodes, from, to,
             [.. events.Select(happening => happening.What).OfType<Arrow>().Where(arrow => InSight(arrow, from, to))],
             [.. diagram.Stretches.Where(stretch => stretch.From <= to && (stretch.To ?? to) >= from)],
             [.. shown.Select(happening => happening.What).OfType<Mark>()],
@@ -44,7 +47,31 @@ internal sealed record SpaceTimeWindow(IReadOnlyList<string> Nodes, TimeSpan Fro
                 .GroupBy(holding => (holding.Node, holding.Name))
                 .SelectMany(held => InSight([.. held.OrderBy(holding => holding.At)], from, to))
                 .OrderBy(holding => holding.At)],
-            Words(diagram, nodes.Count, first, shown.Count, events.Count));
+            Words(diagram, nodes.Count, first, shown.Count, events.Count))
+        {
+            Callouts = [.. diagram.Callouts.Where(step => step.At >= from && step.At <= to).OrderBy(step => step.At)],
+        };
+        return diagram.HidesIdle ? window.WithoutIdle() : window;
+    }
+
+    /// <summary>
+    /// Keeps the nodes that send, receive, change, crash or restart in the window.
+    /// </summary>
+    private SpaceTimeWindow WithoutIdle()
+    {
+        var crashes = Stretches.Where(
+            stretch => stretch.Kind == StretchKind.Crashed && (stretch.From >= From || stretch.To <= To));
+        var busy = Arrows.SelectMany(arrow => new[] { arrow.From, arrow.To })
+            .Concat(Marks.Select(mark => mark.Node))
+            .Concat(Callouts.Select(callout => callout.Node))
+            .Concat(crashes.SelectMany(crash => crash.Nodes))
+            .ToHashSet();
+        return !Nodes.Any(busy.Contains) ? this : this with
+        {
+            Nodes = [.. Nodes.Where(busy.Contains)],
+            Stretches = [.. Stretches.Where(stretch => stretch.Nodes.Any(busy.Contains))],
+            Holdings = [.. Holdings.Where(holding => busy.Contains(holding.Node))],
+        };
     }
 
     /// <summary>
@@ -81,6 +108,7 @@ internal sealed record SpaceTimeWindow(IReadOnlyList<string> Nodes, TimeSpan Fro
         if (count < all)
             parts.Add(count == 0 ? $"none of {Draw.Words.Number(all)} events"
                 : $"events {Draw.Words.Number(first + 1)}–{Draw.Words.Number(first + count)} of {Draw.Words.Number(all)}");
+        if (diagram.Omitted > 0) parts.Add($"without {Draw.Words.Count(diagram.Omitted, "lost message")}");
         return string.Join(", ", parts);
     }
 }

@@ -77,9 +77,8 @@ internal sealed class StageRun
     private Simulation Run => Stage.Run;
 
     /// <summary>A scene's violation, with the promise and the sentence apart.</summary>
-    public static Violation? ViolationOf(SceneRun scene) => scene.Violation is not { } sentence
-        ? null
-        : new(scene.Property ?? "", sentence.Split($"{scene.Property}: ", 2) is ["", var rest] ? rest : sentence);
+    public static Violation? ViolationOf(SceneRun scene) =>
+        scene.Broken ?? (scene.Violation is { } sentence ? new("", sentence) { Headline = scene.Headline } : null);
 
     public TimeSpan OnClock(Instant time) => time - _begins;
 
@@ -104,6 +103,7 @@ internal sealed class StageRun
     {
         Violation = Stage.Broken?.Sentence,
         Property = Stage.Broken?.Property,
+        Broken = Stage.Broken,
         IsSafety = false,
     };
 

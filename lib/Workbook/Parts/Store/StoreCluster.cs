@@ -105,10 +105,9 @@ public abstract class StoreCluster<TSelf>(Simulation run) : Cluster<TSelf>(run) 
     /// out.</param>
     public TSelf EndInPeace(IReadOnlyList<string> keys, TimeSpan? within = null)
     {
-        const string answered = "every client is answered";
         var time = within ?? 2.Seconds();
         if (!Mend(Servers)) return (TSelf)this;
-        Run.Eventually(answered, Unanswered, time).RunToDeadlines();
+        Run.Eventually(Guarantee.Answered, Unanswered, time).RunToDeadlines();
         if (Unanswered() is not null) return (TSelf)this;
         foreach (var client in _clients)
         {
@@ -118,7 +117,7 @@ public abstract class StoreCluster<TSelf>(Simulation run) : Cluster<TSelf>(run) 
             });
         }
 
-        Run.Eventually(answered, Unanswered, time).RunToDeadlines();
+        Run.Eventually(Guarantee.Answered, Unanswered, time).RunToDeadlines();
         return (TSelf)this;
     }
 
@@ -176,11 +175,8 @@ public abstract class StoreCluster<TSelf>(Simulation run) : Cluster<TSelf>(run) 
         var (seen, gaveUp) = StoreJudge.Judge(history);
         if (gaveUp) played = played with { Met = [.. played.Met, "the checker gave up"] };
         if (seen is null) return played with { History = history };
-        return played with
+        return played.Breaking(seen) with
         {
-            Violation = seen.ToString(),
-            Property = seen.Property,
-            IsSafety = true,
             History = history,
             SeenBy = () => StoreJudge.SeenBy(history, seen.Property),
         };

@@ -10,7 +10,10 @@ namespace Workbook.Parts;
 public static class StoreJudge
 {
     /// <summary>The properties that it speaks of.</summary>
-    internal const string Linearizable = "Not linearizable", Once = "Appended twice";
+    internal const string Linearizable = "Linearizability", Once = "Exactly once";
+
+    internal static readonly Guarantee ExactlyOnce =
+        new(Once, "A request takes effect once, however often it is sent.", "An append takes effect twice");
 
     // Bounded in steps, not in seconds: the same verdict on every machine.
     private static readonly SearchLimits Limits = new()
@@ -30,9 +33,9 @@ public static class StoreJudge
     /// <summary>What is wrong, and whether the checker reached its bounds before it knew.</summary>
     internal static (Violation? Violation, bool GaveUp) Judge(History history)
     {
-        if (AppendedTwice(history) is { } twice) return (new(Once, twice), false);
+        if (AppendedTwice(history) is { } twice) return (new(ExactlyOnce, twice), false);
         var verdict = Verdict(history);
-        return (verdict.Verdict == Check.Verdict.No ? new(Linearizable, verdict.Reason!) : null,
+        return (verdict.Verdict == Check.Verdict.No ? new(Guarantee.Linearizability, verdict.Reason!) : null,
             verdict.Verdict == Check.Verdict.Unknown);
     }
 

@@ -1,0 +1,121 @@
+using Workbook.Draw;
+using Workbook.Sim;
+
+namespace Workbook.Check;
+
+/// <summary>
+/// Tells a run in a few frames. It picks the harm, the events that the view explains, and the point
+/// where the rule would have acted. Faults and the messages that led there fill the other frames.
+/// </summary>
+internal sealed class FailureStory(SceneRun scene, SceneRun? withRule)
+{
+    private const int FewestFrames = 4, MostFrames = 6;
+
+    /// <summary>A frame shows at most this many pale events before its own.</summary>
+    private const int Context = 3;
+
+    private readonly Simulation _run = scene.Run;
+    private readonly TraceWords _words = new(scene.Run);
+    private readonly List<TraceRecord> _records = [.. scene.Run.Trace.Records];
+    private readonly TraceRecord? _fatal = scene.Violation is null ? null : Moment.Fatal(scene);
+    private readonly List<Moment> _explained = Moment.Explained(scene.Run, scene.Broken);
+
+    public Story Tell()
+    {
+        if (_records.Count == 0)
+            return new(scene.Headline, []) { SmallPrint = $"{scene.Harm} {scene.Broken?.Guarantee.SmallPrint}".Trim() };
+        var end = _fatal ?? _records.LastOrDefault(IsDrawn, _records[^1]);
+        var parting = withRule is null ? null : Parting.Find(_run, withRule.Run, end.Index);
+        var last = Moment.Culprit(_run, _fatal).FirstOrDefault()?.Record ?? end;
+        var events = Choose(last, end, parting);
+        var state = _run.View.Lifelines.Count > 0 ? scene.Recorded?.Invoke(scene.Headline) : null;
+        var frames = events.Select((record, index) =>
+        {
+            var isLast = index == events.Count - 1;
+            var sentence = $"{Sentence(record)} {(isLast ? scene.Harm : "")}".Trim();
+            var picture = Picture(events, index);
+            return new StoryFrame(sentence, state is null ? picture : picture.Showing(state, _run.View.Lifelines))
+            {
+                Otherwise = parting is not null && AreOne(parting.Record, record) ? parting.Otherwise
+                    : isLast && parting is null && withRule is { Violation: null }
+                        ? "With the rule, the same scene keeps its promise."
+                    : "",
+            };
+        });
+        return new(scene.Headline, [.. frames]) { SmallPrint = scene.Broken?.Guarantee.SmallPrint ?? "" };
+    }
+
+    private List<TraceRecord> Choose(TraceRecord last, TraceRecord end, Parting? parting)
+    {
+        var past = _records.Where(record => record.Index < last.Index && IsDrawn(record)).Reverse().ToList();
+        List<TraceRecord> chosen = parting is null || AreOne(parting.Record, last) ? [last] : [parting.Record, last];
+        Add(_explained.Select(moment => moment.Record).Where(record => record.Index <= end.Index), MostFrames);
+        var wanted = _explained.Count >= FewestFrames - 1 ? FewestFrames : MostFrames;
+        Add(past.Where(record => record.Kind == TraceKind.Fault && !TraceWords.IsRepair(record))
+            .DistinctBy(record => record.Time).Take(2), wanted);
+        if (parting is not null) Add(Causes(parting.Record).Take(1), wanted);
+        Add(past.Where(record => record.Kind is TraceKind.State or TraceKind.Note).Take(2), wanted);
+        Add(Causes(last).Take(3), wanted);
+        Add(past, FewestFrames);
+        return [.. chosen.OrderBy(record => record.Index)];
+
+        void Add(IEnumerable<TraceRecord> records, int most)
+        {
+            foreach (var record in records.TakeWhile(_ => chosen.Count < most))
+            {
+                if (!chosen.Exists(other => AreOne(record, other))) chosen.Add(record);
+            }
+        }
+    }
+
+    /// <summary>The chain of messages that led to an event, the latest first.</summary>
+    private IEnumerable<TraceRecord> Causes(TraceRecord effect)
+    {
+        while (Moment.Trigger(_run, Start(effect)) is { Kind: TraceKind.Delivered } cause && cause.Index < effect.Index)
+        {
+            if (IsDrawn(cause)) yield return cause;
+            effect = cause;
+        }
+    }
+
+    private string Sentence(TraceRecord record) =>
+        (_explained.Find(moment => moment.Record == record) ?? _explained.Find(moment => AreOne(moment.Record, record)))
+            ?.Sentence ?? (_words.Clause(record) is { } clause ? $"{clause}." : "");
+
+    /// <summary>All frames have the same lanes, so that the eye finds each machine again.</summary>
+    private SpaceTimeDiagram Picture(List<TraceRecord> events, int index)
+    {
+        var (subject, after) = (events[index], index == 0 ? -1 : events[index - 1].Index);
+        var cast = events.SelectMany(Machines).Distinct().ToList();
+        var before = _records.Where(record => record.Index > after && record.Index < subject.Index && IsDrawn(record))
+            .Where(record => record.Kind != TraceKind.Sent && Machines(record).All(cast.Contains))
+            .TakeLast(Context);
+        var ring = index == events.Count - 1 ? _fatal : null;
+        List<TraceRecord> shown = [.. before, subject, ring is { Message: null } remark ? remark : subject];
+        var excerpt = _records.FindAll(record => shown.Exists(other => AreOne(record, other)));
+        var accent = ring is null ? Accent.Strong : Accent.Culprit;
+        var drawing = new TraceDrawing(_run, [new(subject, "", accent)])
+        {
+            Background = Accent.Pale,
+            Cast = cast,
+            Excerpt = excerpt,
+            Ringed = ring,
+        };
+        var times = excerpt.Append(ring ?? subject).Select(record => record.Time.SinceStart).ToList();
+        var frame = drawing.Diagram($"Step {index + 1}") with { IsFrame = true };
+        return frame.Between(times.Min(), times.Max() + TimeSpan.FromTicks(1));
+    }
+
+    private TraceRecord Start(TraceRecord record) => _records.Find(other => AreOne(record, other));
+
+    private bool IsDrawn(TraceRecord record) => record.Time.SinceStart >= _run.View.Begins
+        && !TracePictures.IsTakenAway(record)
+        && (record.Message is { } message ? _run.View.Shows(message) : _words.Clause(record) is not null);
+
+    /// <summary>Whether two records are the same event, or ends of the same message.</summary>
+    private static bool AreOne(TraceRecord left, TraceRecord right) =>
+        left.Index == right.Index || (left.Message is not null && left.MessageId == right.MessageId);
+
+    private static IEnumerable<string> Machines(TraceRecord record) =>
+        new[] { record.Node.Name, record.Peer.Name }.OfType<string>();
+}

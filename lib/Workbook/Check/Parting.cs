@@ -1,0 +1,64 @@
+using Workbook.Draw;
+using Workbook.Sim;
+
+namespace Workbook.Check;
+
+/// <summary>The place where a run without a rule parts from the same run with it.</summary>
+/// <param name="Record">The event of the run without the rule.</param>
+/// <param name="Otherwise">What happens there with the rule, as a sentence.</param>
+internal sealed record Parting(TraceRecord Record, string Otherwise)
+{
+    private sealed record Step(TraceRecord Record, string Clause)
+    {
+        public bool IsAction => Record.Kind is TraceKind.Sent or TraceKind.State or TraceKind.Note;
+    }
+
+    /// <summary>
+    /// Finds the first machine that has seen the same events in both runs, and yet acts
+    /// differently. Where the rule only makes a machine wait, this is the first action that comes
+    /// too early.
+    /// </summary>
+    /// <returns>Null when the traces show no such difference.</returns>
+    public static Parting? Find(Simulation without, Simulation with, long lastIndex)
+    {
+        var (ours, theirs) = (Steps(without), Steps(with));
+        return First(Action) ?? First(Wait);
+
+        Parting? First(Func<List<Step>, List<Step>, Parting?> compare) => ours
+            .Select(node => compare([.. node], [.. theirs[node.Key]]))
+            .Where(parting => parting?.Record.Index <= lastIndex)
+            .MinBy(parting => parting!.Record.Index);
+    }
+
+    private static Parting? Action(List<Step> ours, List<Step> theirs)
+    {
+        var same = ours.Zip(theirs).TakeWhile(pair => pair.First.Clause == pair.Second.Clause).Count();
+        return (ours.ElementAtOrDefault(same), theirs.ElementAtOrDefault(same)) switch
+        {
+            ({ IsAction: true } our, { IsAction: true } their) => new(our.Record, $"With the rule, {their.Clause}."),
+            ({ IsAction: true } our, _) => new(our.Record, $"With the rule, {our.Record.Node} does not do that now."),
+            (_, { IsAction: true } their) when same > 0 =>
+                new(ours[same - 1].Record, $"With the rule, one more step follows: {their.Clause}."),
+            _ => null,
+        };
+    }
+
+    private static Parting? Wait(List<Step> ours, List<Step> theirs) => ours.Zip(theirs)
+        .TakeWhile(pair => pair.First.Clause == pair.Second.Clause)
+        .Where(pair => pair.First.IsAction && pair.First.Record.Time < pair.Second.Record.Time)
+        .Select(pair => new Parting(pair.First.Record,
+            $"With the rule, this happens {Words.Time(pair.Second.Record.Time - pair.First.Record.Time)} later."))
+        .FirstOrDefault();
+
+    private static ILookup<NodeId, Step> Steps(Simulation run)
+    {
+        var words = new TraceWords(run);
+        return (from record in run.Trace.Records
+                where record is { Node.Name: not null, Kind: not TraceKind.Dropped }
+                where record.Time.SinceStart >= run.View.Begins
+                where record.Message is null || run.View.Shows(record.Message)
+                let clause = words.Clause(record)
+                where clause is not null
+                select new Step(record, clause)).ToLookup(step => step.Record.Node);
+    }
+}

@@ -1,0 +1,84 @@
+namespace Workbook.Draw;
+
+/// <summary>A box of a <see cref="BoxDiagram"/>.</summary>
+/// <param name="Name">Links refer to the box by this name, so it must be unique.</param>
+/// <param name="Column">Its place from the left, from 0 to 100. Halves are allowed.</param>
+/// <param name="Row">Its place from the top, likewise.</param>
+/// <param name="Detail">Short lines under the label, separated by <c>\n</c>.</param>
+/// <param name="Hue">Its colour in the <see cref="Palette"/>; null for none.</param>
+public sealed record DiagramBox(string Name, double Column, double Row, string Detail = "", int? Hue = null)
+{
+    /// <summary>The first line, in bold. The default is the name.</summary>
+    public string Label { get; init; } = Name;
+
+    /// <summary>Boxes of the same group share a frame with this heading; empty for none.</summary>
+    public string Group { get; init; } = "";
+
+    /// <summary>How much the box stands out.</summary>
+    public Accent Accent { get; init; }
+
+    internal string[] Lines => [Label, .. Detail.Split('\n', StringSplitOptions.RemoveEmptyEntries)];
+}
+
+/// <summary>A straight arrow of a <see cref="BoxDiagram"/>.</summary>
+/// <param name="From">The name of the box where it starts.</param>
+/// <param name="To">The name of the box where it ends. The same name draws a loop.</param>
+/// <param name="Label">A few words on it; <c>\n</c> starts a new line.</param>
+/// <param name="Accent">How much the arrow stands out.</param>
+public sealed record DiagramLink(string From, string To, string Label = "", Accent Accent = Accent.Normal);
+
+/// <summary>
+/// Boxes and arrows, as on a whiteboard: the parts of a system, or the steps of an idea. A phone
+/// swaps rows and columns where that makes the drawing narrower.
+/// </summary>
+[TypeFormatterSource]
+public sealed record BoxDiagram : IDisplay
+{
+    /// <param name="title">The line above the drawing.</param>
+    /// <param name="boxes">The boxes.</param>
+    /// <param name="links">The arrows between them.</param>
+    /// <exception cref="ArgumentException">Two boxes share a name or a place, a place is out of
+    /// range, or a link names no box.</exception>
+    public BoxDiagram(string title, IEnumerable<DiagramBox> boxes, IEnumerable<DiagramLink> links)
+    {
+        (Title, Boxes, Links) = (Figure.Wanted(title, "a title"), [.. boxes], [.. links]);
+        var (names, places) = (new HashSet<string>(), new HashSet<(double, double)>());
+        foreach (var box in Boxes)
+        {
+            if (!names.Add(box.Name))
+                throw new ArgumentException($"Two boxes are named '{box.Name}'; name each box once.");
+            if (box is not { Column: >= 0 and <= 100, Row: >= 0 and <= 100 } || !places.Add((box.Column, box.Row)))
+                throw new ArgumentException($"Give the box '{box.Name}' a free place, in columns and rows 0 to 100.");
+        }
+
+        if (Links.SelectMany(link => new[] { link.From, link.To }).Except(names).FirstOrDefault() is { } missing)
+            throw new ArgumentException($"A link names '{missing}', which is no box; add it to the boxes.");
+    }
+
+    /// <summary>The line above the drawing.</summary>
+    public string Title { get; }
+
+    /// <summary>The boxes.</summary>
+    public IReadOnlyList<DiagramBox> Boxes { get; }
+
+    /// <summary>The arrows.</summary>
+    public IReadOnlyList<DiagramLink> Links { get; }
+
+    /// <summary>One or two sentences under the drawing.</summary>
+    public string Note { get; init; } = "";
+
+    /// <inheritdoc/>
+    public MimeBundle ToMimeBundle()
+    {
+        var (wide, turned) = (new BoxSvg(this, isTurned: false), new BoxSvg(this, isTurned: true));
+        var narrow = wide.Width > Svg.PhoneWidth && turned.Width < wide.Width ? turned.ToString() : null;
+        return MimeBundle.Drawing(Title, wide.ToString(), ToString(), Note, narrow);
+    }
+
+    /// <summary>The boxes and arrows in words, a line each.</summary>
+    public override string ToString() => string.Join('\n', [
+        Title,
+        .. Boxes.Select(box => string.Join(", ", box.Lines) + (box.Group.Length > 0 ? $" ({box.Group})" : "")),
+        .. Links.Select(link => $"{link.From} → {link.To} {link.Label.Replace('\n', ' ')}".TrimEnd()),
+        Note]).TrimEnd();
+}

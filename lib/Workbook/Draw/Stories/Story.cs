@@ -1,0 +1,45 @@
+using System.Net;
+
+namespace Workbook.Draw;
+
+/// <summary>One step of a <see cref="Story"/>.</summary>
+/// <param name="Sentence">What happens in this step.</param>
+/// <param name="Picture">Any picture. Two fit side by side when each is at most 350 pixels
+/// wide.</param>
+public sealed record StoryFrame(string Sentence, IDisplay Picture)
+{
+    /// <summary>
+    /// What would happen here instead: <c>With the rule, s2 says no.</c> Empty in most frames.
+    /// </summary>
+    public string Otherwise { get; init; } = "";
+}
+
+/// <summary>A run told like a comic strip: a few numbered pictures with a sentence each.</summary>
+/// <param name="Headline">What happens in the end: <c>c1's write is lost</c>.</param>
+/// <param name="Frames">The steps, in order. Four to six read best.</param>
+[TypeFormatterSource]
+public sealed record Story(string Headline, IReadOnlyList<StoryFrame> Frames) : IDisplay
+{
+    /// <summary>A line under the headline, such as the broken promise.</summary>
+    public string SmallPrint { get; init; } = "";
+
+    /// <inheritdoc/>
+    public MimeBundle ToMimeBundle() => new(MimeBundle.WithStylesOnce($"""
+        <div class="wb-story"><style>{Resource.Style("story.css", "wb-story")}</style>
+        {Paragraph("headline", Headline)}{Paragraph("small", SmallPrint)}
+        <ol>{string.Concat(Frames.Select(Html))}</ol></div>
+        """), ToString());
+
+    /// <summary>The headline and the sentences, a line each.</summary>
+    public override string ToString()
+    {
+        var steps = Frames.Select((frame, index) => $"{index + 1}. {frame.Sentence} {frame.Otherwise}".TrimEnd());
+        return string.Join('\n', steps.Prepend(SmallPrint).Prepend(Headline).Where(line => line.Length > 0));
+    }
+
+    private static string Html(StoryFrame frame) => $"<li>{Paragraph("step", frame.Sentence)}"
+        + $"{frame.Picture.ToMimeBundle().Html}{Paragraph("otherwise", frame.Otherwise)}</li>";
+
+    private static string Paragraph(string kind, string text) =>
+        text.Length == 0 ? "" : $"<p class=\"wb-story-{kind}\">{WebUtility.HtmlEncode(text)}</p>";
+}
