@@ -60,13 +60,23 @@ internal sealed partial class TraceWords
         { Kind: TraceKind.Fault, Text: "crash" } => $"{record.Node} crashes",
         { Kind: TraceKind.Fault, Text: "restart" } => $"{record.Node} restarts",
         _ when Label(record) is null => null,
+        { Kind: TraceKind.Fault } when LinkFault(record) is { } fault => fault,
         { Node.Name: null } => Label(record),
         { Kind: TraceKind.State } => $"{record.Node} is now “{Label(record)}”",
-        _ => $"{record.Node}: “{Label(record)}”",
+        _ => $"On {record.Node}: {Label(record)!.TrimEnd('.')}",
     };
 
     /// <summary>Whether the record ends a fault.</summary>
     public static bool IsRepair(TraceRecord record) => record.Kind == TraceKind.Fault && Repair().IsMatch(record.Text!);
+
+    private static string? LinkFault(TraceRecord record) => record.Text!.Split(' ') switch
+    {
+        ["cut", "to", var peer] => $"The link from {record.Node} to {peer} is cut",
+        ["slow", "to", var peer, ..] => $"The link from {record.Node} to {peer} becomes slow",
+        ["mended", "to", _] or ["no", "longer", "slow", "to", _] =>
+            $"The link from {record.Node} to {record.Text.Split(' ')[^1]} works again",
+        _ => null,
+    };
 
     private string Quoted(TraceRecord record) => $"“{_view.Label(record.Message!).Replace("“", "").Replace("”", "")}”";
 

@@ -2,7 +2,7 @@ using Workbook.Sim;
 
 namespace Workbook.Parts;
 
-/// <summary>What came of a request.</summary>
+/// <summary>The outcome of a request.</summary>
 public enum Err
 {
     /// <summary>It was done.</summary>
@@ -40,13 +40,12 @@ public enum Err
 public abstract record KeyValueRequest(string ClientId, long Sequence, string Key) : Message
 {
     /// <summary>
-    /// What comes of it where that stands under the key, null being nothing: what stands there
-    /// then, and the answer.
+    /// Applies the request to the key's old value, or to null. Returns the new value and the reply.
     /// </summary>
     public abstract (string? Value, KeyValueReply Reply) On(string? old);
 }
 
-/// <summary>What stands under the key?</summary>
+/// <summary>Reads the key's value.</summary>
 public sealed record Get(string ClientId, long Sequence, string Key) : KeyValueRequest(ClientId, Sequence, Key)
 {
     /// <inheritdoc/>
@@ -57,7 +56,7 @@ public sealed record Get(string ClientId, long Sequence, string Key) : KeyValueR
     public override long WireBytes() => 24 + Key.Length;
 }
 
-/// <summary>From now on this stands under the key.</summary>
+/// <summary>Replaces the key's value.</summary>
 public sealed record Put(string ClientId, long Sequence, string Key, string Value)
     : KeyValueRequest(ClientId, Sequence, Key)
 {
@@ -69,7 +68,7 @@ public sealed record Put(string ClientId, long Sequence, string Key, string Valu
 }
 
 /// <summary>
-/// This goes to the end of what stands under the key; where nothing stands it is a put.
+/// Adds to the end of the key's value. On a missing key, it acts as a put.
 /// </summary>
 public sealed record Append(string ClientId, long Sequence, string Key, string Value)
     : KeyValueRequest(ClientId, Sequence, Key)
@@ -82,7 +81,7 @@ public sealed record Append(string ClientId, long Sequence, string Key, string V
 }
 
 /// <summary>
-/// A put, if <c>Expected</c> stands under the key (nothing there is the empty text); the reply's
+/// A put, if the key holds <c>Expected</c> (a missing key holds the empty text); the reply's
 /// value says <c>true</c> or <c>false</c>.
 /// </summary>
 public sealed record CompareAndSet(string ClientId, long Sequence, string Key, string Expected, string Value)
@@ -97,7 +96,7 @@ public sealed record CompareAndSet(string ClientId, long Sequence, string Key, s
 }
 
 /// <summary>The answer to each of them.</summary>
-/// <param name="Err">What came of it.</param>
+/// <param name="Err">The outcome.</param>
 /// <param name="Value">What a get found, and whether a compare-and-set wrote; null
 /// otherwise.</param>
 /// <param name="Leader">With <see cref="Err.WrongLeader"/>: who leads, as far as the server
@@ -116,7 +115,7 @@ internal static class StoreWords
     {
         Put put => $"put {put.Key} “{Short(put.Value)}”",
         Append append => $"append {append.Key} “{Short(append.Value)}”",
-        CompareAndSet set => $"cas {set.Key} “{Short(set.Expected)}” “{Short(set.Value)}”",
+        CompareAndSet set => $"cas {set.Key} “{Short(set.Value)}”",
         KeyValueRequest request => $"get {request.Key}",
         KeyValueReply { Err: Err.WrongLeader } reply => reply.Leader is { } leader ? $"ask {leader}" : "ask another",
         KeyValueReply { Err: Err.WrongGroup } => "not mine",
@@ -125,5 +124,26 @@ internal static class StoreWords
         _ => message.GetType().Name,
     };
 
-    private static string Short(string text) => text.Length <= 12 ? text : $"…{text.AsSpan(text.Length - 11)}";
+    /// <summary>
+    /// A client's request or its answer, as a story tells it; null for other events.
+    /// </summary>
+    public static string? Narrate(TraceRecord record) => record.Message switch
+    {
+        Put put => $"{record.Node} asks {record.Peer} to set {put.Key} to “{Short(put.Value)}”",
+        Append append => $"{record.Node} asks {record.Peer} to append “{Short(append.Value)}” to {append.Key}",
+        CompareAndSet set =>
+            $"{record.Node} asks {record.Peer} to set {set.Key} to “{Short(set.Value)}” if it has not changed",
+        Get get => $"{record.Node} asks {record.Peer} for {get.Key}",
+        KeyValueReply { Err: Err.WrongLeader or Err.WrongGroup } =>
+            $"{record.Node} tells {record.Peer} to ask elsewhere",
+        KeyValueReply reply => $"{record.Node} answers {record.Peer} with “{Of(reply).Trim('“', '”')}”",
+        _ => null,
+    };
+
+    /// <summary>The end of a value, without the comma that ends each value of a workload.</summary>
+    public static string Short(string value, int most = 12)
+    {
+        var text = value.TrimEnd(',');
+        return text.Length <= most ? text : $"…{text.AsSpan(text.Length - most + 1)}";
+    }
 }

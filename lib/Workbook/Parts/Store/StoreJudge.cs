@@ -33,9 +33,9 @@ public static class StoreJudge
     /// <summary>What is wrong, and whether the checker reached its bounds before it knew.</summary>
     internal static (Violation? Violation, bool GaveUp) Judge(History history)
     {
-        if (AppendedTwice(history) is { } twice) return (new(ExactlyOnce, twice), false);
+        if (Duplicate(history) is { } twice) return (twice, false);
         var verdict = Verdict(history);
-        return (verdict.Verdict == Check.Verdict.No ? new(Guarantee.Linearizability, verdict.Reason!) : null,
+        return (verdict.Verdict == Check.Verdict.No ? StoreEvidence.NotLinearizable(verdict) : null,
             verdict.Verdict == Check.Verdict.Unknown);
     }
 
@@ -72,7 +72,9 @@ public static class StoreJudge
     /// for histories in which no two appends have the same value and no value is part of another,
     /// as those of <see cref="StoreWorkload"/>.
     /// </summary>
-    public static string? AppendedTwice(History history)
+    public static string? AppendedTwice(History history) => Duplicate(history)?.Sentence;
+
+    private static Violation? Duplicate(History history)
     {
         var pieces = history.Operations.Where(operation => operation is { Function: "append", Argument.Length: > 0 })
             .GroupBy(operation => operation.Key ?? "").ToDictionary(key => key.Key, key => new Pieces(key));
@@ -85,7 +87,13 @@ public static class StoreJudge
             }
 
             if (known.Twice(value) is not { } append) continue;
-            return $"{append.Client} appended “{append.Argument}” to {append.Key} once, and {get.Client} got “{Shortened(value, append.Argument!)}”.";
+            var sentence = $"{append.Client} appended “{StoreWords.Short(append.Argument!, 80)}” to {append.Key} once, "
+                + $"and {get.Client} got “{StoreWords.Short(Shortened(value, append.Argument!), 80)}”.";
+            return new(ExactlyOnce, sentence)
+            {
+                Headline = $"{append.Client}'s append takes effect twice",
+                Explains = StoreEvidence.Answers([append, get]),
+            };
         }
 
         return null;
