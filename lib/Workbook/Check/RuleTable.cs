@@ -59,13 +59,16 @@ public sealed class RuleTable<TRules>(
     Func<Schedule, TRules, SceneRun>? allOn = null,
     bool isShrunk = true,
     [CallerArgumentExpression(nameof(allOn))] string allOnText = "")
-    : IEnumerable<Rule<TRules>>, IRuleNames where TRules : class, new()
+    : IEnumerable<Rule<TRules>>, IRuleTable where TRules : class, new()
 {
     private readonly List<Rule<TRules>> _rules = [];
 
-    string IRuleNames.System => system;
+    string IRuleTable.System => system;
 
-    IEnumerable<string> IRuleNames.Names => _rules.Select(rule => rule.Name);
+    IEnumerable<string> IRuleTable.Names => _rules.Select(rule => rule.Name);
+
+    IEnumerable<(string Name, Func<Schedule, bool, SceneRun> Scene)> IRuleTable.Scenes =>
+        _rules.Where(rule => rule.Scene is not null).Select(rule => (rule.Name, rule.Scene!));
 
     /// <summary>The precaution of that name.</summary>
     /// <exception cref="ArgumentException">There is none.</exception>
@@ -177,11 +180,14 @@ public sealed class RuleTable<TRules>(
 }
 
 /// <summary>What a rule table has, whatever its rules are switches of.</summary>
-internal interface IRuleNames
+internal interface IRuleTable
 {
     /// <summary>The system.</summary>
     string System { get; }
 
     /// <summary>Its rules.</summary>
     IEnumerable<string> Names { get; }
+
+    /// <summary>The rules that have a scene, each with that scene.</summary>
+    IEnumerable<(string Name, Func<Schedule, bool, SceneRun> Scene)> Scenes { get; }
 }

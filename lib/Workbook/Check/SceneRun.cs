@@ -146,7 +146,22 @@ public sealed record SceneRun(string? Violation, Simulation Run) : IDisplay
     /// <summary>Tells this run in at most six frames, with a sentence each.</summary>
     /// <param name="withRule">The same scene and schedule with the rule on. The story then shows
     /// where the two runs part.</param>
-    public Story Story(SceneRun? withRule = null) => new FailureStory(Traced(), withRule?.Traced()).Tell();
+    public Story Story(SceneRun? withRule = null) =>
+        Frames.Count > 0 ? Staged(withRule) : new FailureStory(Traced(), withRule?.Traced()).Tell();
+
+    /// <summary>The frames of a scene that tells its own story, in pictures of its state.</summary>
+    internal IReadOnlyList<StoryFrame> Frames { get; init; } = [];
+
+    /// <summary>The two runs part at the first frame whose sentences differ.</summary>
+    private Story Staged(SceneRun? withRule)
+    {
+        var (frames, others) = (Frames.ToList(), withRule?.Frames ?? []);
+        var same = frames.Zip(others).TakeWhile(pair => pair.First.Sentence == pair.Second.Sentence).Count();
+        if (same < Math.Min(frames.Count, others.Count))
+            frames[same] = frames[same] with { Otherwise = $"With the rule: {others[same].Sentence}" };
+        frames[^1] = frames[^1] with { Sentence = $"{frames[^1].Sentence} {Harm}".TrimEnd() };
+        return new(Headline, frames) { SmallPrint = Broken?.Guarantee.SmallPrint ?? "" };
+    }
 
     /// <summary>This run to step through; it is run again for that.</summary>
     /// <exception cref="InvalidOperationException">The scene records no states.</exception>

@@ -33,6 +33,8 @@ public interface ICluster
 [TypeFormatterSource]
 public abstract class Cluster<TSelf>(Simulation run) : ICluster, IDisplay where TSelf : Cluster<TSelf>
 {
+    private readonly List<StoryFrame> _frames = [];
+
     /// <summary>The run underneath: network, disks, clocks, trace.</summary>
     public Simulation Run => run;
 
@@ -68,6 +70,13 @@ public abstract class Cluster<TSelf>(Simulation run) : ICluster, IDisplay where 
     public TSelf Explain(Func<TraceRecord, string?> sentence)
     {
         run.View = run.View with { Explains = sentence };
+        return Self;
+    }
+
+    /// <summary>Adds a frame to the story of this run, which then shows only such frames.</summary>
+    internal TSelf Frame(string sentence, IDisplay picture)
+    {
+        _frames.Add(new(sentence, picture));
         return Self;
     }
 
@@ -220,7 +229,7 @@ public abstract class Cluster<TSelf>(Simulation run) : ICluster, IDisplay where 
     SceneRun ICluster.Verdict() => Concluded(new SceneRun(null, run));
 
     private SceneRun Concluded(SceneRun played) =>
-        Judged(played) with { Recorded = Recorder is { } recorder ? recorder.ToReplay : null };
+        Judged(played) with { Recorded = Recorder is { } recorder ? recorder.ToReplay : null, Frames = _frames };
 
     /// <summary>
     /// What is to be said of a story that was played, besides what the run itself has noticed.

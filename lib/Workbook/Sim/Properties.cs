@@ -134,7 +134,7 @@ internal sealed class Properties(Simulation run)
     }
 
     private void CannotCheck(string name, Exception exception) =>
-        run.Break(new(name, $"{exception.GetType().Name}: {exception.Message}")
+        run.Break(new(name, Simulation.Sentence($"{exception.GetType().Name}: {exception.Message}"))
         {
             Headline = $"“{name}” cannot be checked",
         });

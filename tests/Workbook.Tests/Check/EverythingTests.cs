@@ -17,7 +17,7 @@ public sealed class EverythingTests
         var all = Explore.Everything(schedule => SmallScenes.Writers(schedule, writers, finals));
         Assert.True(all.IsComplete);
         Assert.Equal((orders, orders), (all.Runs, finals.Distinct().Count()));
-        Assert.Equal($"Nothing went wrong in {orders} orders, which are all there are.", all.ToString());
+        Assert.Equal($"Nothing went wrong in the {orders} possible orders.", all.ToString());
     }
 
     /// <summary>
@@ -60,8 +60,8 @@ public sealed class EverythingTests
         Assert.Equal(2, all.Met["somebody read a 1"]);
         Assert.Equal(
             """
-            “both additions count” did not come true in 1 s without faults (at 1 s).
-            Wrong in 18 of 20 orders, which are all there are. The smallest has 6 events, with no fault.
+            “both additions count” does not hold: The run waited 1 s for a change.
+            18 of the 20 possible orders went wrong. The smallest that we found has 6 events.
             Repeat: SmallScenes.Counter("0")
             """,
             all.ToString());

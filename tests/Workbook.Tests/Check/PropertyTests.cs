@@ -30,7 +30,7 @@ public sealed class PropertyTests
         Assert.Equal(
             """
             Nothing went wrong in 10 runs.
-            “eleven answers” never came true: about that these runs show nothing.
+            “eleven answers” never happened, so these runs do not test it.
             """,
             found.ToString());
     }
@@ -45,7 +45,7 @@ public sealed class PropertyTests
         Assert.Equal(Instant.Start + 5.Seconds(), good.Run.Now);
         var bad = Pings(1, run => run.Plan([fault])
             .Eventually("it is pinged", () => run["server"].IsUp && Answers(run) == 10, 2.Seconds()));
-        Assert.Equal("“it is pinged” did not come true in 2 s without faults (at 2 s).", bad.Violation);
+        Assert.Equal("“it is pinged” does not hold: The run waited 2 s for a change.", bad.Violation);
         Assert.Equal(("it is pinged", false), (bad.Property, bad.IsSafety));
     }
 
@@ -56,7 +56,7 @@ public sealed class PropertyTests
         run.Add("server", () => new PongServer());
         run.Plan([new CrashFault(1.Seconds(), "server"), new RestartFault(2.Seconds(), "server")]);
         run.Eventually("it was up early", () => run.Now < Instant.Start + 1.Seconds(), 1.Seconds());
-        Assert.Contains("did not come true", Assert.Throws<SimulationException>(() => run.RunFor(5.Seconds())).Message);
+        Assert.Contains("The run waited", Assert.Throws<SimulationException>(() => run.RunFor(5.Seconds())).Message);
     }
 
     [Fact]
@@ -171,9 +171,10 @@ public sealed class PropertyTests
             run.Always(
                 () => Answers(run) < 2 ? null : new Violation("One answer", $"There are {Answers(run)} answers."))));
 
-        Assert.StartsWith("One answer: There are 2 answers.\nWrong in 3 of 3 runs.", found.ToString());
+        Assert.StartsWith(
+            "“One answer” does not hold: There are 2 answers.\n3 of 3 runs went wrong.", found.ToString());
         Assert.Equal("One answer", found.Violations[0].Property);
-        Assert.Equal("What went wrong: One answer", found.SpaceTime().Title.Split(" (")[0]);
+        Assert.Equal("“One answer” does not hold", found.SpaceTime().Title);
     }
 
     [Fact]
@@ -182,7 +183,7 @@ public sealed class PropertyTests
         var run = Pings(7, run => run.Eventually(
             "a thousand answers", () => Answers(run) > 1000 ? null : $"there are {Answers(run)}", within: 1.Seconds()));
 
-        Assert.StartsWith("“a thousand answers” did not come true in 1 s without faults: there are ", run.Violation);
+        Assert.StartsWith("“a thousand answers” does not hold: there are ", run.Violation);
         Assert.False(run.IsSafety);
     }
 

@@ -60,7 +60,7 @@ public sealed class ShrinkTests
         Assert.NotNull(found.Smallest);
         Assert.InRange(plays, 40, 20 + 8 * 15 + Shrink.MostReplays);
         var asked = plays;
-        Assert.Contains("\nWrong in ", found.ToString(), StringComparison.Ordinal);
+        Assert.Contains(" runs went wrong.", found.ToString(), StringComparison.Ordinal);
         Assert.Equal(asked, plays);
 
         SceneRun Counted(Schedule schedule)
@@ -95,7 +95,7 @@ public sealed class ShrinkTests
         Assert.Equal(20, found.Violations.Count);
         Assert.Null(found.Smallest!.Run.Schedule.Messages);
         Assert.Single(found.Smallest.Faults);
-        Assert.Contains("“the client is answered” did not come true in 1 s without faults", found.ToString());
+        Assert.Contains("“the client is answered” does not hold: The run waited 1 s", found.ToString());
 
         static SceneRun Stuck(Schedule schedule) => SceneRun.Play(schedule, null, run =>
         {

@@ -14,7 +14,7 @@ public sealed class TracePicturesTests
         var smallest = Explore.Seeds(
             20, schedule => RaftScenes.Chaos(schedule, RaftRules.All with { ElectionRestriction = false })).Smallest!;
         var picture = smallest.Traced().Run.SpaceTime("A bad leader");
-        Assert.Matches(@"^A bad leader \(without [\d,]+ messages that do not matter\)$", picture.Title);
+        Assert.Matches(@"without [\d,]+ lost messages", picture.Alt);
         Assert.NotEmpty(picture.Arrows);
         Assert.DoesNotContain(picture.Arrows, arrow => arrow.Detail.Contains("left out", StringComparison.Ordinal));
         // The last record of the run is of a message that was taken away; to blame is the server
@@ -23,7 +23,7 @@ public sealed class TracePicturesTests
             $"{smallest.SpaceTime().Marks.Single(mark => mark.Kind == MarkKind.Fatal).Node}, which leads",
             smallest.Violation,
             StringComparison.Ordinal);
-        Assert.DoesNotContain("do not matter", RaftScenes.Chaos(1).Traced().Run.SpaceTime("A whole run").Title);
+        Assert.DoesNotContain("lost messages", RaftScenes.Chaos(1).Traced().Run.SpaceTime("A whole run").Alt);
     }
 
     [Fact]
@@ -33,7 +33,7 @@ public sealed class TracePicturesTests
         var picture = run.SpaceTime();
         var fatal = Assert.Single(picture.Marks, mark => mark.Kind == MarkKind.Fatal);
         Assert.Equal(("s5", run.Run.Failure!.Time.SinceStart), (fatal.Node, fatal.At));
-        Assert.Equal(run.Violation, picture.Note);
+        Assert.Equal(run.Broken!.Sentence, picture.Note);
         Assert.Contains(
             picture.Holdings,
             holding => holding.Node == "s3" && $"{holding.Value}".Contains("2:", StringComparison.Ordinal));

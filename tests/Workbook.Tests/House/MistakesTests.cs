@@ -40,6 +40,6 @@ public sealed class MistakesTests
         from property in type.GetProperties(BindingFlags.Static | BindingFlags.Public | BindingFlags.DeclaredOnly)
         where property.PropertyType.IsGenericType
             && property.PropertyType.GetGenericTypeDefinition() == typeof(RuleTable<>)
-        let table = (IRuleNames)property.GetValue(null)!
+        let table = (IRuleTable)property.GetValue(null)!
         select (table.System, table.Names);
 }

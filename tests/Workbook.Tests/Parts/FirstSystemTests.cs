@@ -36,7 +36,7 @@ public sealed partial class FirstSystemTests
 
         Assert.Equal("Not linearizable", found.Smallest!.Property);
         Assert.StartsWith("PairScenes.FirstServerDies(", found.Repeat);
-        Assert.StartsWith("What went wrong: Not linearizable", found.SpaceTime().Title);
+        Assert.Matches("^c. misses .* write$", found.SpaceTime().Title);
         Assert.Empty(Explore.Seeds(100, seed => PairScenes.FirstServerDies(seed)).Violations);
     }
 

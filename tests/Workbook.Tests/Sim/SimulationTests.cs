@@ -169,7 +169,7 @@ public sealed class SimulationTests
         run.Add("client", () => new PingClient("server", 10, 1.Seconds()));
         run.Always("at most three pings", () => run.Process<PongServer>("server").Pings <= 3);
         var failure = Assert.Throws<SimulationException>(() => run.RunFor(1.Seconds()));
-        Assert.Contains("“at most three pings” no longer holds", failure.Message);
+        Assert.Contains("“at most three pings” does not hold", failure.Message);
         Assert.Equal(4, run.Process<PongServer>("server").Pings);
     }
 
