@@ -31,6 +31,7 @@ internal static class RuleChecks
                 continue;
             }
 
+            Assert.False(run.Broken is { Guarantee.Definition: "" }, $"Give “{run.Property}” a Guarantee.");
             TestContext.Current.TestOutputHelper!.WriteLine($"seed {seed}: {run.Violation}");
             return;
         }

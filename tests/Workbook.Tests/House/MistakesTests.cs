@@ -1,5 +1,4 @@
-using System.Reflection;
-using Workbook.Check;
+using Workbook.Tests.Systems;
 
 namespace Workbook.Tests.House;
 
@@ -13,7 +12,8 @@ public sealed class MistakesTests
     [Fact]
     public void Each_rule_of_each_system_has_one_kind_of_mistake()
     {
-        var rules = Tables().SelectMany(table => table.Rules.Select(rule => $"{table.System}: {rule}")).ToHashSet();
+        var rules = GoldenStoryTests.Tables.Values
+            .SelectMany(table => table.Names.Select(rule => $"{table.System}: {rule}")).ToHashSet();
         var sorted = (from line in System.IO.File.ReadLines(Repository.FullPath(File))
                       where line.StartsWith("- ", StringComparison.Ordinal)
                       let parts = line[2..].Split(": ", 2)
@@ -32,14 +32,4 @@ public sealed class MistakesTests
                 .Select(rule => $"“{rule.Key}” stands in {File} {rule.Value} times; keep one."),
         ]);
     }
-
-    /// <summary>Every rule table that a type of the library offers.</summary>
-    private static IEnumerable<(string System, IEnumerable<string> Rules)> Tables() =>
-        from type in typeof(Explore).Assembly.GetTypes()
-        where !type.ContainsGenericParameters
-        from property in type.GetProperties(BindingFlags.Static | BindingFlags.Public | BindingFlags.DeclaredOnly)
-        where property.PropertyType.IsGenericType
-            && property.PropertyType.GetGenericTypeDefinition() == typeof(RuleTable<>)
-        let table = (IRuleTable)property.GetValue(null)!
-        select (table.System, table.Names);
 }

@@ -1,0 +1,60 @@
+using Workbook.Draw;
+
+namespace Workbook.Tests.Draw;
+
+/// <summary>The pictures of ideas and of state, and stories made of them.</summary>
+public sealed class BoxAndStripTests
+{
+    private static readonly StripDiagram Versions =
+        new("Versions", [new("x", [new(10, 20, "<old>"), new(30, 50, "new")])]) { Markers = [(40, "read")] };
+
+    [Fact]
+    public void Cells_and_markers_are_placed_by_their_share_of_the_axis()
+    {
+        var html = Versions.ToMimeBundle().Html;
+        Assert.Contains("margin-left:0%;width:25%\">&lt;old&gt;<", html);
+        Assert.Contains("margin-left:25%;width:50%\">new<", html);
+        Assert.Contains("<i style=\"left:75%\">", html);
+    }
+
+    [Theory]
+    [InlineData(1, 3)]
+    [InlineData(2, 2)]
+    [InlineData(2, double.NaN)]
+    public void A_cell_that_overlaps_or_has_no_width_is_refused(double from, double to) =>
+        Assert.Throws<ArgumentException>(
+            () => new StripDiagram("Bad", [new("x", [new(0, 2, "a"), new(from, to, "b")])]));
+
+    [Theory]
+    [InlineData(2, false)]
+    [InlineData(6, true)]
+    public void A_phone_turns_a_row_of_boxes_only_when_it_is_too_long(int count, bool isTurned)
+    {
+        var row = new BoxDiagram("A chain",
+            Enumerable.Range(0, count).Select(at => new DiagramBox($"node {at}", at, 0)),
+            [new("node 0", "node 1", "put")]);
+        var html = row.ToMimeBundle().Html;
+        Assert.Equal(isTurned, html.Contains("wb-narrow", StringComparison.Ordinal));
+        Assert.Contains($"viewBox=\"0 0 {Svg.PhoneWidth} ", html);
+    }
+
+    [Theory]
+    [InlineData("a", 1, "a")]
+    [InlineData("b", 0, "b")]
+    [InlineData("b", -1, "b")]
+    [InlineData("b", 1, "nobody")]
+    public void A_box_needs_its_own_name_and_place_and_a_link_needs_its_boxes(string name, int column, string target)
+    {
+        var refusal = Assert.Throws<ArgumentException>(
+            () => new BoxDiagram("Bad", [new("a", 0, 0), new(name, column, 0)], [new("a", target)]));
+        Assert.Contains($"'{target}'", refusal.Message);
+    }
+
+    [Fact]
+    public void A_story_escapes_its_sentences_and_brings_each_style_once()
+    {
+        var html = new Story("Twice", [new("<one>", Versions), new("two", Versions)]).ToMimeBundle().Html;
+        Assert.Contains("&lt;one&gt;", html);
+        Assert.Equal(2, html.AsSpan().Count("<style>"));
+    }
+}

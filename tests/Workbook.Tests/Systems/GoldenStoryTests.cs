@@ -1,0 +1,54 @@
+using System.Reflection;
+using Workbook.Check;
+using Workbook.Draw;
+using Workbook.Sim;
+using Workbook.Tests.House;
+
+namespace Workbook.Tests.Systems;
+
+/// <summary>
+/// One failure of each system is kept as text: its sentences, and all that its frames draw. A
+/// change to a protocol or a picture then shows as a diff. <c>WORKBOOK_ACCEPT=1</c> accepts the
+/// change.
+/// </summary>
+public sealed class GoldenStoryTests
+{
+    /// <summary>Every rule table of the library, by the name of the type that offers it.</summary>
+    internal static IReadOnlyDictionary<string, IRuleTable> Tables { get; } = typeof(Explore).Assembly.GetTypes()
+        .Where(type => !type.ContainsGenericParameters)
+        .SelectMany(type => type.GetProperties(BindingFlags.Static | BindingFlags.Public | BindingFlags.DeclaredOnly))
+        .Where(property => property.PropertyType.IsAssignableTo(typeof(IRuleTable)))
+        .ToDictionary(property => property.DeclaringType!.Name, property => (IRuleTable)property.GetValue(null)!);
+
+    public static TheoryData<string> Names => [.. Tables.Keys.Order(StringComparer.Ordinal)];
+
+    [Theory]
+    [MemberData(nameof(Names))]
+    public void A_failure_is_told_as_its_golden_file_tells_it(string name)
+    {
+        var (rule, scene) = Tables[name].Scenes.First();
+        var seed = Enumerable.Range(0, 1000).Select(seed => Schedule.Times((ulong)seed))
+            .First(schedule => scene(schedule with { Trace = TraceLimit.Off }, false).Violation is not null);
+        var story = scene(seed, false).Story(scene(seed, true));
+        var frames = story.Frames.Select((frame, index) => $"Frame {index + 1}\n{Drawn(frame.Picture)}");
+        var lines = $"Without {rule}, seed {seed.Seed}\n\n{story}\n\n{string.Join("\n\n", frames)}".Split('\n');
+        var told = string.Concat(lines.Select(line => $"{line.TrimEnd()}\n"));
+
+        var file = Repository.FullPath($"tests/Workbook.Tests/Systems/Stories/{name}.txt");
+        if (Environment.GetEnvironmentVariable("WORKBOOK_ACCEPT") == "1") File.WriteAllText(file, told);
+        Assert.True(File.Exists(file) && File.ReadAllText(file) == told, $"The story of {name} has changed. "
+            + "Run WORKBOOK_ACCEPT=1 dotnet test --project tests/Workbook.Tests --filter-class \"*GoldenStoryTests\", "
+            + "and read the diff.");
+    }
+
+    private static string Drawn(IDisplay picture)
+    {
+        if (picture is not SpaceTimeDiagram diagram) return picture.ToMimeBundle().Plain;
+        var window = SpaceTimeWindow.Of(diagram);
+        return string.Join('\n', [
+            $"  lanes: {string.Join(' ', window.Nodes)}",
+            .. window.Arrows.Select(arrow => $"  {arrow.Accent}: {SpaceTimeAlt.Of(arrow with { Detail = "" })}"),
+            .. window.Marks.Select(mark => $"  {mark.Accent}: {SpaceTimeAlt.Of(mark with { Detail = "" })}"),
+            .. window.Stretches.Select(stretch => $"  {SpaceTimeAlt.Held(stretch)}")]);
+    }
+}
