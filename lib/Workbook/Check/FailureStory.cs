@@ -20,12 +20,18 @@ internal sealed class FailureStory(SceneRun scene, SceneRun? withRule)
     private readonly TraceRecord? _fatal = scene.Violation is null ? null : Moment.Fatal(scene);
     private readonly List<Moment> _explained = Moment.Explained(scene.Run, scene.Broken);
 
+    /// <summary>
+    /// Whether the captions alone tell the story, so that other events would distract.
+    /// </summary>
+    private bool IsExplained => _explained.Count >= FewestFrames - 1;
+
     public Story Tell()
     {
         if (_records.Count == 0)
             return new(scene.Headline, []) { SmallPrint = $"{scene.Harm} {scene.Broken?.Guarantee.SmallPrint}".Trim() };
-        var end = _fatal ?? _records.LastOrDefault(IsDrawn, _records[^1]);
-        var parting = withRule is null ? null : Parting.Find(_run, withRule.Run, end.Index);
+        var end = _fatal ?? (IsExplained ? _explained[^1].Record : _records.LastOrDefault(IsDrawn, _records[^1]));
+        var parting = withRule is null ? null : Parting.Find(_run, withRule.Run, record => record.Index <= end.Index
+            && (!IsExplained || _explained.Exists(moment => AreOne(moment.Record, record))));
         var last = Moment.Culprit(_run, _fatal).FirstOrDefault()?.Record ?? end;
         var events = Choose(last, end, parting);
         var state = _run.View.Lifelines.Count > 0 ? scene.Recorded?.Invoke(scene.Headline) : null;
@@ -50,7 +56,7 @@ internal sealed class FailureStory(SceneRun scene, SceneRun? withRule)
         var past = _records.Where(record => record.Index < last.Index && IsDrawn(record)).Reverse().ToList();
         List<TraceRecord> chosen = parting is null || AreOne(parting.Record, last) ? [last] : [parting.Record, last];
         Add(_explained.Select(moment => moment.Record).Where(record => record.Index <= end.Index), MostFrames);
-        var wanted = _explained.Count >= FewestFrames - 1 ? FewestFrames : MostFrames;
+        var wanted = IsExplained ? FewestFrames : MostFrames;
         Add(past.Where(record => record.Kind == TraceKind.Fault && !TraceWords.IsRepair(record))
             .DistinctBy(record => record.Time).Take(2), wanted);
         if (parting is not null) Add(Causes(parting.Record).Take(1), wanted);
@@ -80,7 +86,12 @@ internal sealed class FailureStory(SceneRun scene, SceneRun? withRule)
 
     private string Sentence(TraceRecord record) =>
         (_explained.Find(moment => moment.Record == record) ?? _explained.Find(moment => AreOne(moment.Record, record)))
-            ?.Sentence ?? (_words.Clause(record) is { } clause ? $"{clause}." : "");
+            ?.Sentence ?? (_words.Clause(record) is { } clause ? $"{Capitalized(clause)}." : "");
+
+    /// <summary>The name of a machine keeps its small letter.</summary>
+    private static string Capitalized(string clause) => clause.Split(' ')[0] is "the" or "a" or "an" or "on" or "nobody"
+        ? char.ToUpperInvariant(clause[0]) + clause[1..]
+        : clause;
 
     /// <summary>All frames have the same lanes, so that the eye finds each machine again.</summary>
     private SpaceTimeDiagram Picture(List<TraceRecord> events, int index)

@@ -8,6 +8,9 @@ namespace Workbook.Check;
 /// <param name="Otherwise">What happens there with the rule, as a sentence.</param>
 internal sealed record Parting(TraceRecord Record, string Otherwise)
 {
+    /// <summary>A shorter wait is a side effect, such as a message of another size.</summary>
+    private static readonly TimeSpan Noticeable = TimeSpan.FromMilliseconds(0.5);
+
     private sealed record Step(TraceRecord Record, string Clause)
     {
         public bool IsAction => Record.Kind is TraceKind.Sent or TraceKind.State or TraceKind.Note;
@@ -18,16 +21,20 @@ internal sealed record Parting(TraceRecord Record, string Otherwise)
     /// differently. Where the rule only makes a machine wait, this is the first action that comes
     /// too early.
     /// </summary>
+    /// <param name="without">The run without the rule.</param>
+    /// <param name="with">The run with it.</param>
+    /// <param name="matters">Picks the events at which a story may show the parting.</param>
     /// <returns>Null when the traces show no such difference.</returns>
-    public static Parting? Find(Simulation without, Simulation with, long lastIndex)
+    public static Parting? Find(Simulation without, Simulation with, Func<TraceRecord, bool> matters)
     {
         var (ours, theirs) = (Steps(without), Steps(with));
         return First(Action) ?? First(Wait);
 
         Parting? First(Func<List<Step>, List<Step>, Parting?> compare) => ours
             .Select(node => compare([.. node], [.. theirs[node.Key]]))
-            .Where(parting => parting?.Record.Index <= lastIndex)
-            .MinBy(parting => parting!.Record.Index);
+            .OfType<Parting>()
+            .Where(parting => matters(parting.Record))
+            .MinBy(parting => parting.Record.Index);
     }
 
     private static Parting? Action(List<Step> ours, List<Step> theirs)
@@ -37,7 +44,7 @@ internal sealed record Parting(TraceRecord Record, string Otherwise)
         {
             ({ IsAction: true } our, { IsAction: true } their) => new(our.Record, $"With the rule, {their.Clause}."),
             ({ IsAction: true } our, _) => new(our.Record, $"With the rule, {our.Record.Node} does not do that now."),
-            (_, { IsAction: true } their) when same > 0 =>
+            (_, { IsAction: true } their) when same > 0 && their.Record.Time == theirs[same - 1].Record.Time =>
                 new(ours[same - 1].Record, $"With the rule, one more step follows: {their.Clause}."),
             _ => null,
         };
@@ -45,7 +52,7 @@ internal sealed record Parting(TraceRecord Record, string Otherwise)
 
     private static Parting? Wait(List<Step> ours, List<Step> theirs) => ours.Zip(theirs)
         .TakeWhile(pair => pair.First.Clause == pair.Second.Clause)
-        .Where(pair => pair.First.IsAction && pair.First.Record.Time < pair.Second.Record.Time)
+        .Where(pair => pair.First.IsAction && pair.Second.Record.Time - pair.First.Record.Time >= Noticeable)
         .Select(pair => new Parting(pair.First.Record,
             $"With the rule, this happens {Words.Time(pair.Second.Record.Time - pair.First.Record.Time)} later."))
         .FirstOrDefault();

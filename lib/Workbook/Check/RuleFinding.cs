@@ -65,12 +65,16 @@ public sealed record RuleFinding(string Rule, string Source, string Prevents)
     /// <summary>The scene with the rule on; null where it is not known.</summary>
     internal Func<Schedule, SceneRun>? WithRule { get; init; }
 
+    /// <summary>The stories that are staged by hand, by the name of their rule.</summary>
+    internal Func<string, Story?>? Staged { get; init; }
+
     /// <summary>
     /// Tells the smallest run that was found, and where the rule would have changed it. Null when
     /// nothing went wrong.
     /// </summary>
     public Story? Story()
     {
+        if (Staged?.Invoke(Rule) is { } staged) return staged;
         if (Found is not { Violations: [var first, ..] }) return null;
         var run = IsShrunk ? Found.Smallest! : _without!(first.Schedule with { Trace = TraceLimit.Whole });
         var withRule = WithRule?.Invoke(run.Run.Schedule);

@@ -47,6 +47,8 @@ public sealed record Rule<TRules>(string Name, string Source, string Prevents)
 /// Whether the smallest run of each is looked for; otherwise the first that goes wrong stands for
 /// it, as for runs that are long by nature.
 /// </param>
+/// <param name="staged">Gives a rule's story as staged by hand, or null to tell the smallest run
+/// that was found.</param>
 /// <param name="allOnText">The compiler fills it in.</param>
 /// <example><code>
 /// public static RuleTable&lt;ChainRules> Table { get; } = new("Chain replication")
@@ -58,6 +60,7 @@ public sealed class RuleTable<TRules>(
     string system,
     Func<Schedule, TRules, SceneRun>? allOn = null,
     bool isShrunk = true,
+    Func<string, Story?>? staged = null,
     [CallerArgumentExpression(nameof(allOn))] string allOnText = "")
     : IEnumerable<Rule<TRules>>, IRuleTable where TRules : class, new()
 {
@@ -146,7 +149,7 @@ public sealed class RuleTable<TRules>(
     /// <param name="name">The rule's name.</param>
     /// <param name="seeds">How many seeds are explored at least.</param>
     /// <exception cref="ArgumentException">There is no such rule, or no run goes wrong.</exception>
-    public Story Story(string name, int seeds = 10) => Row(this[name], seeds).Story()
+    public Story Story(string name, int seeds = 10) => staged?.Invoke(name) ?? Row(this[name], seeds).Story()
         ?? throw new ArgumentException($"No run went wrong without {name}; try more seeds, or another rule.");
 
     /// <inheritdoc/>
@@ -159,6 +162,7 @@ public sealed class RuleTable<TRules>(
         var row = new RuleFinding(rule.Name, rule.Source, rule.Prevents)
         {
             IsShrunk = isShrunk,
+            Staged = staged,
             WithRule = schedule => rule.Scene!(schedule, true),
         };
         return rule.Cost is { } cost

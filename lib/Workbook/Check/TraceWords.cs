@@ -63,7 +63,7 @@ internal sealed partial class TraceWords
         { Kind: TraceKind.Fault } when LinkFault(record) is { } fault => fault,
         { Node.Name: null } => Label(record),
         { Kind: TraceKind.State } => $"{record.Node} is now “{Label(record)}”",
-        _ => $"On {record.Node}: {Label(record)!.TrimEnd('.')}",
+        _ => $"on {record.Node}: {Label(record)!.TrimEnd('.')}",
     };
 
     /// <summary>Whether the record ends a fault.</summary>
@@ -71,10 +71,10 @@ internal sealed partial class TraceWords
 
     private static string? LinkFault(TraceRecord record) => record.Text!.Split(' ') switch
     {
-        ["cut", "to", var peer] => $"The link from {record.Node} to {peer} is cut",
-        ["slow", "to", var peer, ..] => $"The link from {record.Node} to {peer} becomes slow",
+        ["cut", "to", var peer] => $"the link from {record.Node} to {peer} is cut",
+        ["slow", "to", var peer, ..] => $"the link from {record.Node} to {peer} becomes slow",
         ["mended", "to", _] or ["no", "longer", "slow", "to", _] =>
-            $"The link from {record.Node} to {record.Text.Split(' ')[^1]} works again",
+            $"the link from {record.Node} to {record.Text.Split(' ')[^1]} works again",
         _ => null,
     };
 
