@@ -42,7 +42,8 @@ internal sealed class FailureStory(SceneRun scene, SceneRun? withRule)
             var picture = Picture(events, index);
             return new StoryFrame(sentence, state is null ? picture : picture.Showing(state, _run.View.Lifelines))
             {
-                Otherwise = parting is not null && AreOne(parting.Record, record) ? parting.Otherwise
+                Otherwise = parting is not null && index == events.FindIndex(other => AreOne(parting.Record, other))
+                    ? parting.Otherwise
                     : isLast && parting is null && withRule is { Violation: null }
                         ? "With the rule, the same scene keeps its promise."
                     : "",
@@ -69,7 +70,9 @@ internal sealed class FailureStory(SceneRun scene, SceneRun? withRule)
         {
             foreach (var record in records.TakeWhile(_ => chosen.Count < most))
             {
-                if (!chosen.Exists(other => AreOne(record, other))) chosen.Add(record);
+                // Both ends of one message get a frame only when each has its own caption.
+                var isTold = chosen.Exists(other => AreOne(record, other) && Caption(record) == Caption(other));
+                if (!isTold) chosen.Add(record);
             }
         }
     }
@@ -84,9 +87,12 @@ internal sealed class FailureStory(SceneRun scene, SceneRun? withRule)
         }
     }
 
-    private string Sentence(TraceRecord record) =>
+    private string? Caption(TraceRecord record) =>
         (_explained.Find(moment => moment.Record == record) ?? _explained.Find(moment => AreOne(moment.Record, record)))
-            ?.Sentence ?? (_words.Clause(record) is { } clause ? $"{Capitalized(clause)}." : "");
+            ?.Sentence;
+
+    private string Sentence(TraceRecord record) =>
+        Caption(record) ?? (_words.Clause(record) is { } clause ? $"{Capitalized(clause)}." : "");
 
     /// <summary>The name of a machine keeps its small letter.</summary>
     private static string Capitalized(string clause) => clause.Split(' ')[0] is "the" or "a" or "an" or "on" or "nobody"
@@ -121,6 +127,7 @@ internal sealed class FailureStory(SceneRun scene, SceneRun? withRule)
 
     private bool IsDrawn(TraceRecord record) => record.Time.SinceStart >= _run.View.Begins
         && !TracePictures.IsTakenAway(record)
+        && (_run.View.Nodes.Count == 0 || Machines(record).All(_run.View.Nodes.Contains))
         && (record.Message is { } message ? _run.View.Shows(message) : _words.Clause(record) is not null);
 
     /// <summary>Whether two records are the same event, or ends of the same message.</summary>
