@@ -80,7 +80,7 @@ public sealed class FirstPageBrowserTests(SiteInBrowser site)
             """);
 
         Assert.Empty(await open.Page.EvaluateAsync<string[]>("""
-            () => [...document.querySelectorAll('.wb-scroll > svg')].filter(svg => svg.getBoundingClientRect().height > 800 || svg.getBoundingClientRect().right > 680)
+            () => [...document.querySelectorAll('.wb-scroll svg')].filter(svg => svg.getBoundingClientRect().height > 800 || svg.getBoundingClientRect().right > 680)
               .map(svg => svg.textContent.trim().slice(0, 40))
             """));
         Assert.Equal(
