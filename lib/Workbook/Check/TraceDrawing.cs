@@ -41,6 +41,7 @@ internal sealed class TraceDrawing(
             .Where(stretch => stretch.Nodes.Count > 0);
         return new(title, lanes, arrows, stretches, marks.Where(mark => mark.Node is null || lanes.Contains(mark.Node)))
         {
+            Begins = _view.Begins,
             HidesIdle = Cast is null,
             Omitted = Excerpt is null ? records.Count(TracePictures.IsTakenAway) : 0,
             Callouts = [.. moments.Where(moment => moment.Sentence.Length > 0).Select(CalloutOf)],
@@ -90,8 +91,8 @@ internal sealed class TraceDrawing(
 
     private Mark? MarkOf(TraceRecord record)
     {
-        if (record is { Kind: TraceKind.Fault, Text: "crash" or "restart" } || _words.Label(record) is not { } label)
-            return null;
+        if (Stops(record) || record is { Kind: TraceKind.Fault, Text: "restart" }) return null;
+        if (_words.Label(record) is not { } label) return null;
         var kind = record.Kind switch
         {
             TraceKind.State => MarkKind.Change,
@@ -105,25 +106,29 @@ internal sealed class TraceDrawing(
         };
     }
 
-    private static IEnumerable<Stretch> Crashes(IReadOnlyList<TraceRecord> records)
+    private IEnumerable<Stretch> Crashes(IReadOnlyList<TraceRecord> records)
     {
-        var down = new Dictionary<NodeId, TimeSpan>();
-        foreach (var record in records.Where(record => record.Kind == TraceKind.Fault && record.Node.Name is not null))
+        var down = new Dictionary<NodeId, Stretch>();
+        foreach (var record in records.Where(record => record.Kind == TraceKind.Fault))
         {
-            if (record.Text == "crash") down[record.Node] = record.Time.SinceStart;
-            if (record.Text == "restart" && down.Remove(record.Node, out var since))
-                yield return new Stretch(record.Node.Name, since, record.Time.SinceStart, StretchKind.Crashed);
+            var (time, label) = (record.Time.SinceStart, record.Text == "crash" ? "" : _words.Label(record) ?? "halts");
+            if (Stops(record)) down.TryAdd(record.Node, new(record.Node.Name, time, null, StretchKind.Crashed, label));
+            if (record.Text == "restart" && down.Remove(record.Node, out var over))
+                yield return over with { To = time };
         }
 
-        foreach (var (node, since) in down) yield return new Stretch(node.Name, since, null, StretchKind.Crashed);
+        foreach (var stretch in down.Values) yield return stretch;
     }
+
+    private static bool Stops(TraceRecord record) => record is { Kind: TraceKind.Fault, Text: { } text }
+        && (text == "crash" || text.StartsWith("halts:", StringComparison.Ordinal));
 
     private static IEnumerable<Stretch> States(IReadOnlyList<TraceRecord> records, TraceView view)
     {
         var held = new Dictionary<NodeId, (TimeSpan Since, string Label, int Hue)>();
         foreach (var record in records)
         {
-            var ends = record is { Kind: TraceKind.Fault, Text: "crash" };
+            var ends = Stops(record);
             var next = record.Kind == TraceKind.State ? view.State(record.Text ?? "") : null;
             if (!ends && next is null) continue;
             if (held.TryGetValue(record.Node, out var same) && next == (same.Label, same.Hue)) continue;

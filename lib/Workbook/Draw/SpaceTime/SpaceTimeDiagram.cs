@@ -78,6 +78,9 @@ public sealed record SpaceTimeDiagram : IDisplay
     /// <summary>Whether a node gets no lane when nothing happens to it in the window.</summary>
     public bool HidesIdle { get; init; }
 
+    /// <summary>Earlier events only set the scene, so nobody misses them.</summary>
+    internal TimeSpan Begins { get; init; } = TimeSpan.MinValue;
+
     /// <summary>How many lost messages are not among the arrows.</summary>
     internal int Omitted { get; init; }
 

@@ -39,6 +39,7 @@ internal sealed record SpaceTimeWindow(IReadOnlyList<string> Nodes, TimeSpan Fro
         var shown = rest.Take(diagram.Shown.Count).ToList();
         var next = shown.Count < rest.Count ? rest[shown.Count].At : (TimeSpan?)null;
         var (from, to) = Edges(diagram, shown, first > 0, next);
+        var setUp = events.Count(happening => happening.At < diagram.Begins && happening.At < from);
         var window = new SpaceTimeWindow(nodes, from, to,
             [.. events.Select(happening => happening.What).OfType<Arrow>().Where(arrow => InSight(arrow, from, to))],
             [.. diagram.Stretches.Where(stretch => stretch.From <= to && (stretch.To ?? to) >= from)],
@@ -47,7 +48,7 @@ internal sealed record SpaceTimeWindow(IReadOnlyList<string> Nodes, TimeSpan Fro
                 .GroupBy(holding => (holding.Node, holding.Name))
                 .SelectMany(held => InSight([.. held.OrderBy(holding => holding.At)], from, to))
                 .OrderBy(holding => holding.At)],
-            Words(diagram, nodes.Count, first, shown.Count, events.Count))
+            Words(diagram, nodes.Count, first - setUp, shown.Count, events.Count - setUp))
         {
             Callouts = [.. diagram.Callouts.Where(step => step.At >= from && step.At <= to).OrderBy(step => step.At)],
         };

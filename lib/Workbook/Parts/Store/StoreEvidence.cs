@@ -15,7 +15,11 @@ internal static class StoreEvidence
     {
         var core = verdict.Core.Where(operation => operation.Outcome == Outcome.Ok)
             .OrderBy(operation => operation.Returned).ToList();
-        var violation = new Violation(Guarantee.Linearizability, verdict.Reason)
+        var answers = string.Join("; ", core.Select(operation => $"{operation.Client} hears that {Answer(operation)}"));
+        var sentence = core.Count is > 0 and <= MostOperations + 1
+            ? $"No order of the requests explains this: {answers}."
+            : verdict.Reason;
+        var violation = new Violation(Guarantee.Linearizability, sentence)
         {
             Explains = Answers(core.TakeLast(MostOperations)),
         };
@@ -52,7 +56,9 @@ internal static class StoreEvidence
     private static string Answer(Operation operation) => operation switch
     {
         { Function: "get" } => $"{operation.Key} holds {Value(operation.Result)}",
-        { Result: "false" } => $"{operation.Key} does not hold {Value(operation.Expected)}",
+        { Result: "false" } => $"its conditional write of {Value(operation.Argument)} to {operation.Key} is refused",
+        { Result: "true" } =>
+            $"it changed {operation.Key} from {Value(operation.Expected)} to {Value(operation.Argument)}",
         { Function: "append" } => $"its append of {Value(operation.Argument)} to {operation.Key} is done",
         _ => $"its write of {Value(operation.Argument)} to {operation.Key} is done",
     };
