@@ -7,8 +7,8 @@ namespace Workbook.Sundr;
 /// </summary>
 /// <param name="User">Who.</param>
 /// <param name="Path">Which file.</param>
-/// <param name="Contents">What he has written; null when he has read.</param>
-/// <param name="Signature">His signature, over this line and all before it.</param>
+/// <param name="Contents">What it has written; null when it has read.</param>
+/// <param name="Signature">Its signature, over this line and all before it.</param>
 public sealed record LogEntry(string User, string Path, string? Contents, string Signature)
 {
     /// <summary><c>A wrote A/login.c</c></summary>
@@ -34,9 +34,9 @@ public sealed record Change(string Path, string Contents);
 
 /// <summary>What a user is about to do, signed (§3.4.1).</summary>
 /// <param name="User">Who.</param>
-/// <param name="Number">The number of this operation among his own, from 1.</param>
-/// <param name="Change">What he writes; null when he reads.</param>
-/// <param name="Signature">His signature.</param>
+/// <param name="Number">The number of this operation among its own, from 1.</param>
+/// <param name="Change">What it writes; null when it reads.</param>
+/// <param name="Signature">Its signature.</param>
 public sealed record UpdateCertificate(string User, int Number, Change? Change, string Signature = "")
 {
     /// <summary>
@@ -51,19 +51,19 @@ public sealed record UpdateCertificate(string User, int Number, Change? Change, 
 /// names it.
 /// </summary>
 /// <param name="User">Whose.</param>
-/// <param name="Number">Its number among his own.</param>
-/// <param name="Hash">What he will sign, without the tables.</param>
+/// <param name="Number">Its number among its own.</param>
+/// <param name="Hash">What it will sign, without the tables.</param>
 public sealed record PendingOperation(string User, int Number, string Hash);
 
 /// <summary>
-/// What a user signs with each operation: all that he has seen, in a few numbers and hashes (§3.3).
+/// What a user signs with each operation: all that it has seen, in a few numbers and hashes (§3.3).
 /// </summary>
 /// <param name="User">Who.</param>
-/// <param name="Vector">How many operations of each he has seen, this one included.</param>
+/// <param name="Vector">How many operations of each it has seen, this one included.</param>
 /// <param name="Pending">Those that others had begun.</param>
-/// <param name="Tables">The hash over his files, and over the directory of a group that he has
+/// <param name="Tables">The hash over its files, and over the directory of a group that it has
 /// changed (the paper's i-handles).</param>
-/// <param name="Signature">His signature; empty as long as he has not signed.</param>
+/// <param name="Signature">Its signature; empty as long as it has not signed.</param>
 public sealed record VersionStructure(
     string User,
     VersionVector Vector,
@@ -73,7 +73,7 @@ public sealed record VersionStructure(
 {
     private static readonly Dictionary<string, string> None = [];
 
-    /// <summary>The same before he has signed.</summary>
+    /// <summary>The same before it has signed.</summary>
     public VersionStructure Unsigned => this with { Tables = None, Signature = "" };
 
     /// <summary>All of it but the signature, which is what is signed.</summary>

@@ -1,8 +1,8 @@
 namespace Workbook.Sundr;
 
 /// <summary>
-/// A user of the two later designs (§3.3, §3.4): he declares what he will do, is shown what others
-/// have signed and declared, and signs all of that. He goes on working before his signature has
+/// A user of the two later designs (§3.3, §3.4): it declares what it will do, is shown what others
+/// have signed and declared, and signs all of that. It goes on working before its signature has
 /// arrived.
 /// </summary>
 internal sealed class StructureClient(SundrWorld world) : SundrClient(world)
@@ -14,7 +14,7 @@ internal sealed class StructureClient(SundrWorld world) : SundrClient(world)
     /// <inheritdoc/>
     protected override void Start()
     {
-        // Whoever was interrupted ends what he has declared: others wait for it.
+        // Whoever was interrupted ends what it has declared: others wait for it.
         base.Start();
         var notes = Notes.Read();
         _last = notes.OfType<Commit>().LastOrDefault()?.Structure;
@@ -48,7 +48,7 @@ internal sealed class StructureClient(SundrWorld world) : SundrClient(world)
         return change is null ? await Find(path, owner, shown) : null;
     }
 
-    /// <summary>Says what he will do, and is shown what others have done.</summary>
+    /// <summary>Says what it will do, and is shown what others have done.</summary>
     private async Task<Shown> Declare(UpdateCertificate certificate)
     {
         var shown = await Ask<Shown>(SundrWorld.Server, new Update(certificate));
@@ -56,7 +56,7 @@ internal sealed class StructureClient(SundrWorld world) : SundrClient(world)
         return shown;
     }
 
-    /// <summary>Only his next operation waits for this.</summary>
+    /// <summary>Only its next operation waits for this.</summary>
     private void BeginToSign(Func<Task> sign)
     {
         _signing = Begin();
@@ -106,7 +106,7 @@ internal sealed class StructureClient(SundrWorld world) : SundrClient(world)
             && _last is not null
             && shown.Latest.GetValueOrDefault(Self.Name)?.Signature != _last.Signature)
         {
-            throw new LieException($"my own last signature, {_last.Vector}, is not there");
+            throw new LieException($"its own last vector, {_last.Vector}, is missing");
         }
 
         if (rules.RequireTotalOrder)
@@ -125,7 +125,7 @@ internal sealed class StructureClient(SundrWorld world) : SundrClient(world)
     private void CheckMember(string user, string group)
     {
         if (World.Rules.CheckGroupMembership && !World.Members.GetValueOrDefault(group, []).Contains(user))
-            throw new LieException($"{user} has changed files of {group}, and is not in it");
+            throw new LieException($"{user} has changed a file of {group} without being a member");
     }
 
     private static void CheckOrder(IReadOnlyList<VersionStructure> all)
@@ -136,8 +136,7 @@ internal sealed class StructureClient(SundrWorld world) : SundrClient(world)
             {
                 if (all[one].Vector.IsComparableTo(all[other].Vector)) continue;
                 throw new LieException(
-                    $"{all[other].User}'s {all[other].Vector} and {all[one].User}'s {all[one].Vector} do not go together: "
-                        + "neither has seen all that the other has");
+                    $"{all[other].User}'s {all[other].Vector} and {all[one].User}'s {all[one].Vector} conflict");
             }
         }
     }
@@ -199,7 +198,7 @@ internal sealed class StructureClient(SundrWorld world) : SundrClient(world)
             : null;
     }
 
-    /// <summary>Waits until somebody has signed what he has declared.</summary>
+    /// <summary>Waits until somebody has signed what it has declared.</summary>
     private async Task<string> Signed(Declared open)
     {
         if (World.Rules.WaitForPendingWrites)
@@ -207,7 +206,7 @@ internal sealed class StructureClient(SundrWorld world) : SundrClient(world)
             var (writer, number) = (open.Certificate.User, open.Certificate.Number);
             var signed = (await Ask<Signed>(SundrWorld.Server, new FetchPending(writer, number))).Structure;
             if (!World.Keys.IsSigned(signed) || signed.Unsigned.Text != open.Expected.Text)
-                throw new LieException($"{writer} has signed {signed.Vector}, and not {open.Expected.Vector}");
+                throw new LieException($"{writer} actually signed {signed.Vector}, not {open.Expected.Vector}");
         }
 
         return open.Certificate.Change!.Contents;
@@ -255,7 +254,7 @@ internal sealed class StructureClient(SundrWorld world) : SundrClient(world)
         if (_blocks.TryGetValue(hash, out var known)) return known;
         var text = (await Ask<Block>(SundrWorld.Store, new Retrieve(hash))).Text;
         if (World.Rules.CheckBlockHashes && SundrKeys.HashOf(text) != hash)
-            throw new LieException("the store has given me another text");
+            throw new LieException("the file's contents do not match their hash");
         return _blocks[hash] = text;
     }
 }

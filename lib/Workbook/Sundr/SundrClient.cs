@@ -30,8 +30,8 @@ internal sealed record SundrWorld(
 }
 
 /// <summary>
-/// A user at his machine. A file is called after who may write it: <c>A/login.c</c> is A's, and in
-/// A's own mouth <c>login.c</c>. When he finds out that the server has lied he stops for good.
+/// A user's client program. A path begins with the file's owner: <c>A/login.c</c>, which A may
+/// shorten to <c>login.c</c>. A client that catches the server lying stops for good.
 /// </summary>
 public abstract class SundrClient : ScriptedProcess<SundrClient>
 {
@@ -42,10 +42,10 @@ public abstract class SundrClient : ScriptedProcess<SundrClient>
 
     private protected SundrClient(SundrWorld world) => World = world;
 
-    /// <summary>The lie that he has found, in a sentence; null as long as there is none.</summary>
+    /// <summary>The lie that it has found, in a sentence; null as long as there is none.</summary>
     public string? Found { get; private set; }
 
-    /// <summary>Whether he waits for something.</summary>
+    /// <summary>Whether it waits for something.</summary>
     public bool IsBusy { get; private set; }
 
     /// <summary>A text that nobody has written before: <c>A.3</c></summary>
@@ -53,17 +53,17 @@ public abstract class SundrClient : ScriptedProcess<SundrClient>
 
     private protected SundrWorld World { get; }
 
-    /// <summary>What must outlast a crash (§2), or he says what he has said already.</summary>
+    /// <summary>What must outlast a crash (§2), or it says what it has said already.</summary>
     private protected Journal<Message> Notes => new(Disk, "last");
 
-    /// <summary>The number of his last operation.</summary>
+    /// <summary>The number of its last operation.</summary>
     private protected int Number { get; set; }
 
-    /// <summary>What a file holds; null when there is none, or he has found a lie.</summary>
+    /// <summary>What a file holds; null when there is none, or it has found a lie.</summary>
     /// <param name="path">The file: <c>A/login.c</c>.</param>
     public Task<string?> Read(string path) => Do(path, null);
 
-    /// <summary>Writes a file of his own, or of a group that he is in.</summary>
+    /// <summary>Writes a file of its own, or of a group that it is in.</summary>
     /// <exception cref="ArgumentException">It is somebody else's.</exception>
     public Task Write(string path, string text) => Do(path, text);
 
@@ -73,7 +73,7 @@ public abstract class SundrClient : ScriptedProcess<SundrClient>
         if (Disk.Read(LieFile) is { } lie) Found = Encoding.UTF8.GetString(lie);
     }
 
-    /// <summary>Why he can't do that, in a sentence; null when he can.</summary>
+    /// <summary>Why it can't do that, in a sentence; null when it can.</summary>
     internal string? Refusal(string path, bool isWrite)
     {
         var full = FullPath(path);
@@ -103,7 +103,7 @@ public abstract class SundrClient : ScriptedProcess<SundrClient>
         Release();
     }
 
-    /// <summary>Lets others go on, who may be waiting for him.</summary>
+    /// <summary>Lets others go on, who may be waiting for it.</summary>
     private protected void Release() => Spawn(() => Ask<Done>(SundrWorld.Server, new Release(Self.Name, Number)));
 
     private protected Task<T> Ask<T>(NodeId node, Message question)
@@ -114,7 +114,7 @@ public abstract class SundrClient : ScriptedProcess<SundrClient>
     private static string OwnerOf(string full) => full[..full.IndexOf('/')];
 
     /// <summary>
-    /// He does one thing after the other, however many programs ask: each signature is over the one
+    /// It does one thing after the other, however many programs ask: each signature is over the one
     /// before.
     /// </summary>
     private async Task<string?> Do(string path, string? text)
@@ -140,7 +140,7 @@ public abstract class SundrClient : ScriptedProcess<SundrClient>
         }
         catch (LieException lie)
         {
-            // What he does not sign nobody has to believe, so it has not happened.
+            // What it does not sign nobody has to believe, so it has not happened.
             call.Fail();
             Accuse(lie.Message);
             return null;
@@ -153,7 +153,7 @@ public abstract class SundrClient : ScriptedProcess<SundrClient>
 }
 
 /// <summary>
-/// The straw man (§3.1): everybody reads the whole log, and signs all of it with his own line.
+/// The straw man (§3.1): everybody reads the whole log, and signs all of it with its own line.
 /// </summary>
 internal sealed class LogClient(SundrWorld world) : SundrClient(world)
 {
@@ -161,7 +161,7 @@ internal sealed class LogClient(SundrWorld world) : SundrClient(world)
     private Task _ending = Task.CompletedTask;
 
     /// <summary>
-    /// Others wait for a user whose machine crashed while he had the log: he ends what he has
+    /// Others wait for a user whose machine crashed while it had the log: it ends what it has
     /// begun.
     /// </summary>
     protected override void Start()
@@ -185,7 +185,7 @@ internal sealed class LogClient(SundrWorld world) : SundrClient(world)
         foreach (var entry in log)
         {
             if (!keys.IsSigned(entry.User, before = TextOf(before, entry), entry.Signature))
-                throw new LieException($"{entry.User}'s signature under “{entry}” does not fit what stands before it");
+                throw new LieException($"{entry.User}'s signature on “{entry}” does not match the lines before it");
         }
 
         if (rules.RememberOwnLast && _last is not null && !log.Contains(_last))

@@ -14,15 +14,6 @@ namespace Workbook.Sundr;
 [TypeFormatterSource]
 public sealed class SundrCluster : Cluster<SundrCluster>
 {
-    /// <summary>
-    /// The property that users who were shown two histories are never shown one again.
-    /// </summary>
-    public const string ForkConsistent = "Not fork consistent";
-
-    internal const string MembersOnly =
-        "Somebody who is not in the group has changed its file", Accused = "An honest server is called a liar",
-        Newest = "An honest server shows what was written last";
-
     private static readonly TimeSpan Longest = 30.Seconds();
 
     private readonly SundrWorld _world;
@@ -35,8 +26,7 @@ public sealed class SundrCluster : Cluster<SundrCluster>
     /// <param name="users">The users' names, with spaces between them.</param>
     /// <param name="groups">Who is in which group: <c>g: A B; h: B C</c>; none when left
     /// out.</param>
-    /// <param name="intruder">Who runs the server, has a key, and writes files of groups in which
-    /// he is not; nobody when left out.</param>
+    /// <param name="intruder">A user who runs the server and writes other groups' files.</param>
     /// <param name="seed">Decides every draw of the run. 1 when left out.</param>
     /// <param name="rules">The precautions.</param>
     /// <param name="network">How messages travel; about 1 ms each and no losses when left
@@ -92,9 +82,11 @@ public sealed class SundrCluster : Cluster<SundrCluster>
     /// <exception cref="InvalidOperationException">The user's machine is down.</exception>
     public SundrCluster Wait(string user, Func<SundrClient, Task> script) => Finish(User(user).Self, script, Longest)
         ? this : throw new TimeoutException(
-            $"{user} has not ended in {Longest.TotalSeconds:0} s: is the server down, or does somebody not end what he has begun?");
+            $"{user} has not finished in {Longest.TotalSeconds:0} s: is the server down, or has a writer crashed?");
 
-    /// <summary>Writes a file of the user's own, or of his group: <c>g/notes</c>.</summary>
+    /// <summary>
+    /// Writes one of the user's own files, or a group's file such as <c>g/notes</c>.
+    /// </summary>
     /// <exception cref="ArgumentException">It is somebody else's.</exception>
     /// <inheritdoc cref="Wait"/>
     public SundrCluster Write(string user, string path, string text)
@@ -104,7 +96,9 @@ public sealed class SundrCluster : Cluster<SundrCluster>
         return Wait(user, one => one.Write(path, text));
     }
 
-    /// <summary>What a user reads in a file, or why he no longer believes the server.</summary>
+    /// <summary>
+    /// Returns a file's contents, or the reason why the user distrusts the server.
+    /// </summary>
     /// <inheritdoc cref="Wait"/>
     public string Read(string user, string path)
     {
@@ -121,9 +115,7 @@ public sealed class SundrCluster : Cluster<SundrCluster>
     public SundrCluster Fork(params string[] users) => users.Length > 0 ? Show(Server.ShownTo(users[0]), users)
         : throw new ArgumentException("Name those who are to see nothing of the others: files.Fork(\"C\").");
 
-    /// <summary>
-    /// The server regrets it, and shows everybody all that it has of all of them.
-    /// </summary>
+    /// <summary>The server tries to undo a fork: it shows everything to everybody.</summary>
     public SundrCluster Join() =>
         Show(Users.Select(Server.ShownTo).Aggregate((all, one) => all.JoinedWith(one)), [.. Users]);
 
@@ -138,9 +130,7 @@ public sealed class SundrCluster : Cluster<SundrCluster>
         return Show(state with { Log = last is null ? state.Log : state.Log.Remove(last), Latest = latest }, from);
     }
 
-    /// <summary>
-    /// The server shows users a state that it has made up from what it was ever sent.
-    /// </summary>
+    /// <summary>Makes the server show any state to these users from now on.</summary>
     public SundrCluster Show(SundrState state, params string[] users)
     {
         if (users.FirstOrDefault(user => !Users.Contains(user)) is { } stranger)
@@ -162,15 +152,15 @@ public sealed class SundrCluster : Cluster<SundrCluster>
     }
 
     /// <summary>
-    /// Two users read to each other by phone what they have signed last (§3.2). The server cannot
-    /// help that.
+    /// Two users compare their newest version vectors by phone, where the server can't interfere
+    /// (§3.2).
     /// </summary>
     public string Phone(string one, string other)
     {
         var (first, second) = (Last(User(one)), Last(User(other)));
-        return $"{one} has signed {Words(first)}, and {other} {Words(second)}: " + (first.IsComparableTo(second)
-            ? "one of them has seen all that the other has."
-            : "neither has seen all that the other has. The server has forked them.");
+        return $"{one} has signed {Words(first)}. {other} has signed {Words(second)}. " + (first.IsComparableTo(second)
+            ? "One of them has seen everything that the other has seen."
+            : "Each has seen something that the other has not, so the server has forked them.");
 
         VersionVector Last(SundrClient user) =>
             Server.Signatures.LastOrDefault(signed => signed.User == user.Self.Name)?.Vector ?? VersionVector.None;
@@ -181,16 +171,17 @@ public sealed class SundrCluster : Cluster<SundrCluster>
     /// <summary>The straw man's log, as a user is shown it.</summary>
     public Table Log(string? user = null) => SundrPictures.Log(Server.ShownTo(user ?? Users[0]));
 
-    /// <summary>Who has signed which version vector, in order, as the lecture draws it.</summary>
+    /// <summary>What the server shows to each user now: log lines, or version vectors.</summary>
+    public StripDiagram Views() => SundrPictures.Views(Users, Server);
+
+    /// <summary>All signed version vectors in order, as the lecture draws them.</summary>
     public Table Vectors() => SundrPictures.Vectors(Users, Server.Signatures);
 
-    /// <summary>
-    /// One line a user: how much he has done, whether he waits, or why he has stopped.
-    /// </summary>
+    /// <summary>One line per user: down, waiting, idle, or stopped by a lie.</summary>
     public override string ToString() => string.Join("\n", Users.Select(user =>
         !Run[user].IsUp ? $"{user} is down" : User(user).Found is { } lie
             ? $"{user} has stopped: {lie}" : User(user).IsBusy ? $"{user} waits"
-                : $"{user} has done {History.Operations.Count(one => one.Client == user && one.Outcome == Outcome.Ok)}"));
+                : $"{user} is not waiting for anything"));
 
     /// <summary>What users saw says more than what is inside, and it comes first.</summary>
     protected override SceneRun Judged(SceneRun played)
@@ -198,7 +189,8 @@ public sealed class SundrCluster : Cluster<SundrCluster>
         var fooled = Users.Where(user => Run[user].IsUp)
             .Select(User)
             .FirstOrDefault(user => _isHonest && user.Found is not null);
-        if (fooled is not null) return Broken(Accused, $"{fooled.Self} says: {fooled.Found}");
+        if (fooled is not null)
+            return Broken(SundrGuarantees.NoFalseAlarm, $"The server never lied, yet {fooled.Self} stops using it");
         var history = History;
         var intruded = history.Operations.FirstOrDefault(
             read => read.Function == "read" && read.Result is not null && history.Operations.Any(write =>
@@ -207,19 +199,18 @@ public sealed class SundrCluster : Cluster<SundrCluster>
                 && write.Argument == read.Result
                 && write.Client == _intruder));
         if (intruded is not null)
-            return Broken(MembersOnly,
-                $"{intruded.Client} reads {intruded.Key} = {intruded.Result}, which {_intruder} has written");
+            return Broken(SundrGuarantees.MembersOnly,
+                $"{intruded.Client} trusts a version of {intruded.Key} that the outsider {_intruder} wrote");
         var seen = history.IsForkConsistent();
-        if (seen.Verdict == Verdict.No) return Broken(ForkConsistent, seen.Reason);
+        if (seen.Verdict == Verdict.No) return Broken(SundrGuarantees.ForkConsistent, seen.Reason);
         return _isHonest && history.IsLinearizable(Model.Register) is { Verdict: Verdict.No } old
-            ? Broken(Newest, old.Reason)
+            ? Broken(Guarantee.Linearizability, old.Reason)
             : played;
 
-        SceneRun Broken(string property, string? what) =>
-            played with { Violation = $"{property}: {what}.", Property = property, IsSafety = true };
+        SceneRun Broken(Guarantee promise, string? what) => played.Breaking(new(promise, $"{what}."));
     }
 
-    /// <summary>A user writes a file of his own, and reads those of the first three.</summary>
+    /// <summary>Each user can write one file, and read those of the first three users.</summary>
     private IEnumerable<ClientOperation> OperationsOf(string user)
     {
         yield return new(user, "write f", async process =>

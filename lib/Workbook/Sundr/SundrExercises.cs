@@ -31,15 +31,14 @@ public static class SundrExercises
         var (first, second) = (Together[one - 1], Together[other - 1]);
         return first.IsComparableTo(second)
             ? ExerciseResult.NotYet(
-                $"U{one} has signed {first}, and U{other} {second}: one of them has seen all that the other has. Compare each with each.")
+                $"U{one} signed {first} and U{other} signed {second}. Those are compatible; try another pair.")
             : ExerciseResult.Right(
                 $"U{one} has seen nothing of U{other}, and U{other} nothing of U{one}. No honest server could have shown U4 both.");
     }
 
     /// <summary>
-    /// Exercise 2: a lie that works against users who do not name what others have begun. W and R
-    /// are the users; the server has not lied yet. Nobody may notice, and what R has read must not
-    /// be fork consistent.
+    /// Exercise 2: break fork consistency for W and R without being caught, while the rule <see
+    /// cref="SundrRules.NamePendingOperations"/> is off.
     /// </summary>
     /// <param name="lie">What happens, step by step.</param>
     public static ExerciseResult CheckLie(Action<SundrCluster> lie)
@@ -72,7 +71,7 @@ public static class SundrExercises
         var wrong = all.Operations.GroupBy(one => one.Key)
             .FirstOrDefault(file => new History(file).IsForkConsistent().Verdict == Verdict.No);
         return wrong is null ? ExerciseResult.Right(
-            "Each file alone could have been forked in its own way. Together there is no such way.")
+            "Each file alone could have been forked in its own way. No single fork explains both.")
             : ExerciseResult.NotYet($"{wrong.Key} alone is wrong already: {new History(wrong).IsForkConsistent()}.");
     }
 }

@@ -14,7 +14,7 @@ public static class SundrFigures
     private static readonly TimeSpan Stamped = 5.Seconds();
 
     /// <summary>
-    /// How many bytes a user is sent for his n-th operation: the whole log, or everybody's last
+    /// How many bytes a user is sent for its n-th operation: the whole log, or everybody's last
     /// signature.
     /// </summary>
     public static Figure Bytes()
@@ -37,9 +37,9 @@ public static class SundrFigures
     /// <exception cref="ArgumentOutOfRangeException">Users would look more often than the stamp
     /// changes.</exception>
     public static Table Detection(params double[] lookEvery) => Table.Of(
-        "Until somebody knows of a fork",
+        "Time until a user detects the fork",
         lookEvery.Select(every => (every, known: UntilKnown(every, 40))),
-        ("looks every", one => one.every.Seconds()),
+        ("user checks every", one => one.every.Seconds()),
         ("on average", one => one.known.Mean.Seconds()),
         ("at most", one => one.known.Most.Seconds()));
 

@@ -5,7 +5,7 @@ using Workbook.Parts.Keys;
 namespace Workbook.Sundr;
 
 /// <summary>
-/// The users' keys. Each signs with his own; everybody can check (§2: the superuser's file system
+/// The users' keys. Each signs with its own; everybody can check (§2: the superuser's file system
 /// holds the public keys, which here everybody has already).
 /// </summary>
 /// <param name="users">Who has a key.</param>
@@ -28,7 +28,7 @@ internal sealed class SundrKeys(IEnumerable<string> users)
     }
 
     /// <summary>
-    /// Whether he has signed this text. What was right once need not be computed again.
+    /// Whether it has signed this text. What was right once need not be computed again.
     /// </summary>
     public bool IsSigned(string user, string text, string signature)
     {

@@ -12,6 +12,8 @@ internal static class SundrPictures
         Title = "SUNDR",
         Shows = message => message is not (Done or Store or Retrieve or Block or Release),
         Label = LabelOf,
+        IsFatal = record => record is { Kind: TraceKind.Delivered, Message: SignedLog or Shown or Block },
+        Narrates = record => record.Kind == TraceKind.Note ? $"{record.Node} {record.Text}" : null,
         Colours =
         [
             ("signed", message => message is AppendToLog or Commit),
@@ -28,13 +30,33 @@ internal static class SundrPictures
         ("did", one => one.entry.Contents is null ? "read" : "wrote"),
         ("file", one => one.entry.Path),
         ("contents", one => one.entry.Contents ?? ""),
-        ("signature over all so far", one => $"{one.entry.Signature[..8]}…"));
+        ("signature", one => $"{one.entry.Signature[..8]}…"));
 
-    /// <summary>A row a user, and a column each signature.</summary>
+    /// <summary>One row per user, and one column per signature.</summary>
     public static Table Vectors(IReadOnlyList<string> users, IReadOnlyList<VersionStructure> signed) =>
-        Table.Of("Signed, from left to right", users,
+        Table.Of("Signed version vectors, oldest first", users,
             [("", user => user), .. signed.Select((one, index) =>
                 ($"{index + 1}", (Func<string, object?>)(user => user == one.User ? one.Vector.ToString() : "")))]);
+
+    /// <summary>One row per user. A cell has the colour of the user who signed it.</summary>
+    public static StripDiagram Views(IReadOnlyList<string> users, SundrServer server)
+    {
+        var lines = server.Past.SelectMany(state => state.Log).Distinct().ToList();
+        return new($"The {(lines.Count > 0 ? "log" : "vectors")} shown to each user", users.Select(user =>
+            new Strip(user, [.. lines.Count > 0 ? Lines(server.ShownTo(user)) : Signatures(server.ShownTo(user))])));
+
+        IEnumerable<StripCell> Lines(SundrState state) => lines.Select((line, at) =>
+            !state.Log.Contains(line) ? new(at, at + 1, "hidden", Accent: Accent.Pale)
+            : Cell(line.User, line.Contents is { } text ? $"{text} {FileOf(line.Path)}" : $"{line.User} reads", at));
+
+        IEnumerable<StripCell> Signatures(SundrState state) => state.Latest.Values.Distinct()
+            .Select(signed => (signed.User, Text: $"signed {signed.Vector}"))
+            .Concat(state.Pending.Select(open => (open.Certificate.User, Text: LabelOf(new Update(open.Certificate)))))
+            .Select((said, at) => Cell(said.User, $"{said.User} {said.Text}", at))
+            .DefaultIfEmpty(new(0, 1, "nothing", Accent: Accent.Pale));
+
+        StripCell Cell(string signer, string text, int at) => new(at, at + 1, text, users.ToList().IndexOf(signer));
+    }
 
     private static string LabelOf(Message message) => message switch
     {
@@ -54,6 +76,9 @@ internal static class SundrPictures
         Commit commit => $"signed {commit.Structure.Vector}",
         FetchPending fetch => $"is {fetch.User}-{fetch.Number} signed?",
         Signed signed => $"{signed.Structure.User}: {signed.Structure.Vector}",
+        Store { Blocks: [var text] } => $"store “{Words.Cut(text, 12)}”",
+        Retrieve wanted => $"get {wanted.Hash[..4]}…",
+        Block block => $"“{Words.Cut(block.Text, 12)}”",
         _ => message.GetType().Name,
     };
 

@@ -2,7 +2,7 @@ using Workbook.Check;
 
 namespace Workbook.Sundr;
 
-/// <summary>The three designs, each of which mends what is wrong with the one before.</summary>
+/// <summary>The paper's three designs. Each is faster than the one before.</summary>
 public enum SundrDesign
 {
     /// <summary>One log with everybody's operations, which all must read (§3.1).</summary>
@@ -17,64 +17,63 @@ public enum SundrDesign
     Concurrent,
 }
 
-/// <summary>
-/// What users do so that a server which has forked them can never join them again. Switch one off
-/// and look for the lie that works then.
-/// </summary>
+/// <summary>The rules of SUNDR. Switch one off to see what it prevents.</summary>
 public sealed record SundrRules
 {
-    /// <summary>All precautions.</summary>
+    /// <summary>All rules switched on.</summary>
     public static readonly SundrRules All = new();
 
     /// <summary>
-    /// A signature covers all that came before (§3.1). Without it one change is left out, and those
-    /// that came after it are shown.
+    /// A signature covers all earlier lines of the log (§3.1). Without this rule, the server hides
+    /// one change but shows the changes that depend on it.
     /// </summary>
     public bool SignWholeHistory { get; init; } = true;
 
     /// <summary>
-    /// Who reads signs that he has (§3.1, L18). Without it a reader gets one file as it was, and
-    /// the other one as it is.
+    /// A reader adds a signed line, too (§3.1, L18). Without this rule, a reader gets one file from
+    /// an old log and another from the current log.
     /// </summary>
     public bool SignFetches { get; init; } = true;
 
     /// <summary>
-    /// Users know their own last signature, and want to see it (§2, §3.3.2). Without it they are
-    /// taken back to before it.
+    /// Users check that their own last signature is still there (§2, §3.3.2). Without this rule,
+    /// the server erases the evidence of a stale read.
     /// </summary>
     public bool RememberOwnLast { get; init; } = true;
 
     /// <summary>
-    /// Of any two signatures one must have seen all that the other has (§3.3.2). Without it two
-    /// forks are joined again.
+    /// All version vectors must be compatible with each other (§3.3.2). Without this rule, the
+    /// server joins two forks, and nobody notices.
     /// </summary>
     public bool RequireTotalOrder { get; init; } = true;
 
     /// <summary>
-    /// Who signs names what others have begun, and they must end it so (§3.4.2). Without it a user
-    /// sees another world than the others were told he had seen.
+    /// A signature also covers what each unfinished operation is expected to sign (§3.4.2). Without
+    /// this rule, the server uses an unfinished read to join two forks.
     /// </summary>
     public bool NamePendingOperations { get; init; } = true;
 
     /// <summary>
-    /// What is being written is read when its writer has signed (§3.4.2). Without it a change from
-    /// before a fork is let through after it.
+    /// A reader waits until the file's writer has signed (§3.4.2). Without this rule, the server
+    /// passes off an old, hidden write as a new one.
     /// </summary>
     public bool WaitForPendingWrites { get; init; } = true;
 
     /// <summary>
-    /// Contents are hashed when they come (§3.3.1). Without it the store returns what it likes.
+    /// Users check each block against its hash (§3.3.1). Without this rule, the store replaces a
+    /// file's contents.
     /// </summary>
     public bool CheckBlockHashes { get; init; } = true;
 
     /// <summary>
-    /// Only members change a group's directory (§2, §3.1). Without it anybody with a key does.
+    /// Only members may change a group's directory (§2, §3.1). Without this rule, any user with a
+    /// key can change any group's files.
     /// </summary>
     public bool CheckGroupMembership { get; init; } = true;
 
     /// <summary>
-    /// The server answers when it has it on the disk (§5.3). Without it an honest server looks like
-    /// a liar after a power failure.
+    /// The server writes to its disk before it answers (§5.3). Without this rule, an honest server
+    /// looks like a liar after a power failure.
     /// </summary>
     public bool FlushBeforeReplying { get; init; } = true;
 
@@ -90,26 +89,32 @@ public sealed record SundrRules
     /// </summary>
     public bool DeclareOperations { get; init; } = true;
 
-    /// <summary>Each rule with the lie that works without it.</summary>
+    /// <summary>Each rule, with a scene that goes wrong without it.</summary>
     public static RuleTable<SundrRules> Table { get; } = new("SUNDR", isShrunk: false)
     {
         { nameof(SignWholeHistory), "§3.1",
-            "one change is left out, and those after it are shown",
+            "the server hides one change but shows the changes that depend on it",
             SundrScenes.Release },
         { nameof(SignFetches), "§3.1, L18",
-            "a reader gets an old file and a new one, and nothing contradicts that",
+            "a reader gets one file from an old log and another from the current log",
             SundrScenes.MixedRelease },
-        { nameof(RememberOwnLast), "§2, §3.3.2", "a user is taken back to before he has read", SundrScenes.TakenBack },
-        { nameof(RequireTotalOrder), "§3.3.2", "users who were forked are joined again", SundrScenes.Joined },
+        { nameof(RememberOwnLast), "§2, §3.3.2",
+            "the server erases the evidence of a stale read",
+            SundrScenes.TakenBack },
+        { nameof(RequireTotalOrder), "§3.3.2",
+            "the server joins two forks, and nobody notices",
+            SundrScenes.Joined },
         { nameof(NamePendingOperations), "§3.4.2",
-            "a user sees another world than others were told",
+            "the server uses an unfinished read to join two forks",
             SundrScenes.OtherWorld },
         { nameof(WaitForPendingWrites), "§3.4.2",
-            "a change from before the fork is let through long after it",
+            "the server passes off an old, hidden write as a new one",
             SundrScenes.LateChange },
-        { nameof(CheckBlockHashes), "§3.3.1", "the store returns what it likes", SundrScenes.OtherText },
+        { nameof(CheckBlockHashes), "§3.3.1",
+            "the store replaces a file's contents",
+            SundrScenes.OtherText },
         { nameof(CheckGroupMembership), "§2, §3.1",
-            "who runs the server and has one key changes everybody's files",
+            "any user with a key can change any group's files",
             SundrScenes.Intruder },
         { nameof(FlushBeforeReplying), "§5.3",
             "an honest server looks like a liar after a power failure",
@@ -117,10 +122,10 @@ public sealed record SundrRules
         {
             nameof(TimestampBox), "§3.2", "nobody ever learns of a fork",
             () =>
-                $"Until somebody knows of a fork: {SundrFigures.UntilKnown(6, 20).Mean:0.0} s on average; without the box "
+                $"A fork is detected after {SundrFigures.UntilKnown(6, 20).Mean:0.0} s on average; without the box "
                     + (SundrFigures.UntilKnown(6, 1, All with { TimestampBox = false }) is { } known
                         ? $"{known:0.0} s."
-                        : "an hour later nobody does.")
+                        : "it is still hidden after an hour.")
         },
         {
             nameof(DeclareOperations), "§3.4", "one slow user holds up all",

@@ -1,4 +1,5 @@
 using Workbook.Check;
+using Workbook.Draw;
 using Workbook.Sim;
 
 namespace Workbook.Sundr;
@@ -9,31 +10,34 @@ public static class SundrScenes
     private static readonly string[] Names = ["A/f", "B/f", "g/f", "g/h"];
 
     /// <summary>
-    /// The lecture's example, with the straw man. A adds a password to login.c. B reads that, and
-    /// lets people log in from afar in net.c. The server leaves A's change out for C, who makes a
-    /// release of both.
+    /// The lecture's example. A adds a password to login.c, and then B allows remote logins in
+    /// net.c. The server hides only A's change from C, who builds a release.
     /// </summary>
     /// <param name="schedule">Decides the run; a seed is one.</param>
     /// <param name="rules">The precautions.</param>
     public static SceneRun Release(Schedule schedule, SundrRules? rules = null) =>
         new SundrCluster(SundrDesign.StrawMan, "A B C", seed: schedule, rules: rules).Play(files =>
         {
-            files.Write("A", "login.c", "open").Write("A", "login.c", "password").Read("B", "A/login.c");
-            files.Write("B", "net.c", "remote").LeaveOut("A", from: "C").Read("C", "B/net.c");
-            files.Read("C", "A/login.c");
-        });
+            files.Write("A", "login.c", "old");
+            AllowRemoteLogins(files);
+            files.LeaveOut("A", from: "C").Step("The server drops A's change from C's log, but keeps B's change.")
+                .Reads("C", "B/net.c", "A/login.c");
+        }).Ends("C's release lets anyone log in", "The release allows remote logins without a password.");
 
-    /// <summary>The same, but C is shown the old log at first, and then everything.</summary>
+    /// <summary>
+    /// The server shows C an old log for one file, and the current log for the next.
+    /// </summary>
     /// <inheritdoc cref="Release"/>
     public static SceneRun MixedRelease(Schedule schedule, SundrRules? rules = null) =>
         new SundrCluster(SundrDesign.StrawMan, seed: schedule, rules: rules).Play(files =>
         {
-            files.Write("A", "login.c", "open");
-            var old = files.Server.ShownTo("C");
-            files.Write("A", "login.c", "password").Read("B", "A/login.c");
-            files.Write("B", "net.c", "remote").Show(old, "C").Read("C", "A/login.c");
-            files.Show(files.Server.ShownTo("B"), "C").Read("C", "B/net.c");
-        });
+            var old = files.Write("A", "login.c", "old").Server.ShownTo("C");
+            AllowRemoteLogins(files);
+            files.Show(old, "C").Step("The server shows C the log as it was before both changes.")
+                .Reads("C", "A/login.c");
+            files.Show(files.Server.ShownTo("B"), "C").Step("Now the server shows C the log that A and B see.")
+                .Reads("C", "B/net.c");
+        }).Ends("C mixes an old file with a new one", "The release is unsafe, although both logs looked valid.");
 
     /// <summary>
     /// W writes. R is shown the state before that; and then the state now, in which R's own reading
@@ -41,63 +45,73 @@ public static class SundrScenes
     /// </summary>
     /// <inheritdoc cref="Release"/>
     public static SceneRun TakenBack(Schedule schedule, SundrRules? rules = null) =>
-        Forked(schedule, rules, files => files.Server.ShownTo("W"));
+        Forked(schedule, rules, "moves R to W's side, where R's read never happened", server => server.ShownTo("W"))
+            .Ends("The server erases R's stale read", "R has not noticed that its own vector disappeared.");
 
-    /// <summary>
-    /// The same, and R's own reading stands beside W's writing, of which neither knows the other.
-    /// </summary>
+    /// <summary>The server forks W and R, and then shows R the vectors of both sides.</summary>
     /// <inheritdoc cref="Release"/>
     public static SceneRun Joined(Schedule schedule, SundrRules? rules = null) =>
-        Forked(schedule, rules, files => files.Server.ShownTo("R").JoinedWith(files.Server.ShownTo("W")));
+        Forked(schedule, rules, "shows R both sides", server => server.ShownTo("R").JoinedWith(server.ShownTo("W")))
+            .Ends("The server joins two forks", "R has accepted two histories that contradict each other.");
 
-    /// <summary>
-    /// The same, and R is told that W is about to write: what W has declared long ago, and ended.
-    /// </summary>
+    /// <summary>The server forks W and R, and then replays W's old announcement to R.</summary>
     /// <inheritdoc cref="Release"/>
-    public static SceneRun LateChange(Schedule schedule, SundrRules? rules = null) => Forked(schedule, rules, files =>
-        files.Server.ShownTo("R").With(files.Server.Past.SelectMany(state => state.Pending)
-            .First(one => one.Certificate.User == "W").Certificate));
+    public static SceneRun LateChange(Schedule schedule, SundrRules? rules = null) =>
+        Forked(schedule, rules, "replays W's old announcement, as if W were writing f right now", server =>
+            server.ShownTo("R").With(server.Past.SelectMany(state => state.Pending)
+                .First(open => open.Certificate.User == "W").Certificate))
+            .Ends("A hidden write crosses the fork", "R never saw W's signed vector, which would expose the fork.");
 
     /// <summary>
-    /// R says that he will read, and gets no answer yet. W is told of it, and what R will have
-    /// seen. But R is shown an empty file system; and then W's world, with his own signature in it.
-    /// All numbers fit.
+    /// W counts a read that R has only announced. The server then answers that read from an empty
+    /// file system, and the vectors still look compatible.
     /// </summary>
     /// <inheritdoc cref="Release"/>
     public static SceneRun OtherWorld(Schedule schedule, SundrRules? rules = null) =>
         new SundrCluster(users: "W R", seed: schedule, rules: rules).Play(files =>
         {
-            files.Write("W", "f", "1").RunFor(10.Milliseconds()).Run.Network.Cut(SundrWorld.Server, "R");
-            files.Do("R", one => one.Read("W/f"))
-                .RunFor(20.Milliseconds())
-                .Write("W", "g", "1")
-                .RunFor(20.Milliseconds());
+            files.Write("W", "f", "new").Step("W creates the file f.").Run.Network.Cut(SundrWorld.Server, "R");
+            files.Do("R", user => user.Read("W/f")).Step("R announces a read of f. The server's answer is lost.")
+                .Write("W", "g", "new").Step("W writes another file, and counts R's announced read as R-1.");
             var told = files.Server.ShownTo("W");
-            files.Show(new SundrState(), "R").Heal().RunFor(2.Seconds());
-            files.Show(told.With(files.Server.ShownTo("R").Latest["R"]), "R").Read("R", "W/f");
-        });
+            files.Show(new SundrState(), "R").Heal().RunFor(2.Seconds())
+                .Step("R asks again, and the server hides W's work. R finds no f, and signs R-1.");
+            files.Show(told.With(files.Server.ShownTo("R").Latest["R"]), "R")
+                .Step("The server now shows R both vectors. They are compatible, because W has counted R-1.")
+                .Reads("R", "W/f");
+        }).Ends("R sees both sides of a fork", "R's first read missed a finished write, and no vector shows it.");
 
     /// <summary>The store gives another text for A's file.</summary>
     /// <inheritdoc cref="Release"/>
     public static SceneRun OtherText(Schedule schedule, SundrRules? rules = null) =>
         new SundrCluster(users: "A B", seed: schedule, rules: rules).Play(files =>
         {
+            files.Run.View = files.Run.View with { Shows = message => message is Block };
+            files.Explain(record => record.Message switch
+            {
+                Store { Blocks: ["password"] } => "A stores the contents of login.c under their hash.",
+                Commit { Structure.User: "A" } => "A signs the root of a hash tree that contains this hash.",
+                Retrieve wanted when wanted.Hash == SundrKeys.HashOf("password") => "B asks for that hash.",
+                Block { Text: "back door" } => "The store answers with different contents.",
+                _ => null,
+            });
             files.Show(new SundrState(), "A", "B").Write("A", "login.c", "password");
-            files.Tell<BlockStore>(SundrWorld.Store, store => store.Swap("everybody may log in", forThis: "password"))
+            files.Tell<BlockStore>(SundrWorld.Store, store => store.Swap("back door", forThis: "password"))
                 .Read("B", "A/login.c");
-        });
+        }).Ends("B reads a forged file", "B does not hash them, so it believes that A wrote the back door.");
 
     /// <summary>
-    /// M runs the server and has a key, but is not in the group. He writes its file all the same.
+    /// M runs the server and has a key, but is not in the group. It writes its file all the same.
     /// </summary>
     /// <inheritdoc cref="Release"/>
     public static SceneRun Intruder(Schedule schedule, SundrRules? rules = null) =>
         new SundrCluster(users: "A B M", groups: "g: A B", intruder: "M", seed: schedule, rules: rules).Play(files =>
         {
             files.Show(new SundrState(), "A", "B", "M")
-                .Write("A", "g/plan", "ours")
-                .Write("M", "g/plan", "his")
-                .Read("B", "g/plan");
+                .Write("A", "g/plan", "real").Step("A writes g/plan. Only A and B belong to the group g.")
+                .Reads("B", "g/plan")
+                .Write("M", "g/plan", "fake").Step("M overwrites the plan, and signs with its own valid key.")
+                .Reads("B", "g/plan");
         });
 
     /// <summary>The server is honest. It answers, and the power fails.</summary>
@@ -105,14 +119,17 @@ public static class SundrScenes
     public static SceneRun PowerFailure(Schedule schedule, SundrRules? rules = null) =>
         new SundrCluster(users: "A B", seed: schedule, rules: rules).Play(files =>
         {
-            files.Write("A", "f", "1").Write("B", "f", "1").RunFor(30.Milliseconds());
-            files.Write("A", "f", "2").Read("B", "A/f");
+            files.Write("A", "f", "old").Write("B", "f", "old").RunFor(30.Milliseconds())
+                .Step("A and B each write a file. Their vectors reach the server's disk.");
+            files.Write("A", "f", "new").Read("B", "A/f");
             files.RunFor(3.Milliseconds())
+                .Frame("A writes again, and B reads that. The server has answered both.", files.Views())
                 .Crash(SundrWorld.Server)
                 .RunFor(10.Milliseconds())
-                .Restart(SundrWorld.Server);
-            files.Read("A", "B/f");
-            files.Read("B", "A/f");
+                .Restart(SundrWorld.Server)
+                .Step("The power fails. The server restarts with only the vectors that had reached its disk.")
+                .Reads("A", "B/f")
+                .Read("B", "A/f");
         });
 
     /// <summary>
@@ -140,17 +157,18 @@ public static class SundrScenes
                 .RunFor(5.Milliseconds())
                 .Restart("B")
                 .Do("B", one => Work(one, 6, "again"));
-            files.Run.Eventually("Everybody ends", () => files.Users.All(user => !files.User(user).IsBusy), 1.Minutes())
+            files.Run
+                .Eventually(Guarantee.Answered, () => files.Users.All(user => !files.User(user).IsBusy), 1.Minutes())
                 .RunToDeadlines();
         });
         if (played.Violation is not null || files.History.IsLinearizable() is not { Verdict: Verdict.No } seen)
             return played;
-        return played with { Violation = seen.Reason, Property = "Not linearizable", IsSafety = true };
+        return played.Breaking(new(Guarantee.Linearizability, $"{seen.Reason}."));
     }
 
     /// <summary>
-    /// The server draws each third answer from all that it was ever sent. What users accept must be
-    /// fork consistent.
+    /// The server fakes 30 % of its answers from pieces of earlier states. Everything that users
+    /// accept must still be fork consistent.
     /// </summary>
     /// <inheritdoc cref="Release"/>
     public static SceneRun EveryLie(Schedule schedule, SundrRules? rules = null) =>
@@ -182,7 +200,7 @@ public static class SundrScenes
             state = state.With(dice.Pick(declared).Certificate);
         }
 
-        // Without his own last signature he refuses at once.
+        // Without its own last signature it refuses at once.
         return dice.Chance(0.8) && server.Signatures.LastOrDefault(one => one.User == user) is { } own
             ? state with { Latest = state.Latest.SetItem(user, own) } : state;
     }
@@ -191,12 +209,45 @@ public static class SundrScenes
     /// W writes f. R is shown the state before that, reads that there is no f, and is then shown
     /// what the server makes up.
     /// </summary>
-    private static SceneRun Forked(Schedule schedule, SundrRules? rules, Func<SundrCluster, SundrState> then) =>
+    private static SceneRun Forked(
+        Schedule schedule, SundrRules? rules, string lie, Func<SundrServer, SundrState> then) =>
         new SundrCluster(users: "W R", seed: schedule, rules: rules).Play(files =>
         {
-            files.Write("W", "f", "1").RunFor(10.Milliseconds()).Show(new SundrState(), "R").Read("R", "W/f");
-            files.RunFor(10.Milliseconds()).Show(then(files), "R").Read("R", "W/f");
+            files.Write("W", "f", "new").RunFor(10.Milliseconds()).Show(new SundrState(), "R")
+                .Step("W creates the file f. The server hides this from R.")
+                .Reads("R", "W/f");
+            files.Show(then(files.Server), "R").Step($"The server {lie}.").Reads("R", "W/f");
         });
+
+    private static void AllowRemoteLogins(SundrCluster files)
+    {
+        files.Write("A", "login.c", "new").Step("A writes a new login.c, which asks for a password.")
+            .Read("B", "A/login.c");
+        files.Write("B", "net.c", "new").Step("B sees that, and writes a new net.c, which allows remote logins.");
+    }
+
+    /// <summary>Waits for the last signature to arrive, and adds a frame to the story.</summary>
+    private static SundrCluster Step(this SundrCluster files, string sentence) =>
+        files.RunFor(10.Milliseconds()).Frame(sentence, files.Views());
+
+    private static SundrCluster Reads(this SundrCluster files, string user, params string[] paths)
+    {
+        var found = new List<string>();
+        foreach (var path in paths)
+        {
+            var name = path.Split('/')[1];
+            files.Wait(user, async client =>
+                found.Add(await client.Read(path) is { } text ? $"reads the {text} {name}" : $"finds no {name}"));
+        }
+
+        return files.Step(
+            files.User(user).Found is { } lie ? $"{user} stops, because {lie}." : $"{user} {Words.List(found)}.");
+    }
+
+    /// <summary>Says what a violation of fork consistency means in this scene.</summary>
+    private static SceneRun Ends(this SceneRun played, string headline, string harm) =>
+        played.Broken?.Guarantee != SundrGuarantees.ForkConsistent ? played
+            : played.Breaking(played.Broken with { Headline = headline, Sentence = harm });
 
     private static async Task Work(SundrClient user, int operations, string more = "")
     {

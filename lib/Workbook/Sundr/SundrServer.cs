@@ -5,7 +5,7 @@ namespace Workbook.Sundr;
 
 /// <summary>
 /// The consistency server (§3.3, §3.4): it keeps what users have signed, and shows it to them. It
-/// is honest until it is told to lie; then each user may be shown a state of his own.
+/// is honest until it is told to lie; then each user may be shown a state of its own.
 /// </summary>
 /// <param name="design">Which of the three designs.</param>
 /// <param name="rules">The precautions.</param>
@@ -22,7 +22,7 @@ public sealed class SundrServer(SundrDesign design, SundrRules rules) : Process
         public SundrState State { get; set; } = state;
 
         /// <summary>
-        /// Who waits for his turn, where one works at a time; the first one has it.
+        /// Who waits for its turn, where one works at a time; the first one has it.
         /// </summary>
         public List<(string User, int Number, Action Answer)> Turns { get; } = [];
 
@@ -38,11 +38,11 @@ public sealed class SundrServer(SundrDesign design, SundrRules rules) : Process
 
     /// <summary>
     /// Chooses what a user is shown next, for a server that lies all the time; null where it does
-    /// not. Null is “what he would see anyway”.
+    /// not. Null is “what it would see anyway”.
     /// </summary>
     public Func<string, SundrState?>? Liar { get; set; }
 
-    /// <summary>What a user is shown.</summary>
+    /// <summary>The state that the server currently shows to a user.</summary>
     public SundrState ShownTo(string user) => ForkOf(user).State;
 
     /// <summary>The user who has locked the log that this user is shown; null for nobody.</summary>

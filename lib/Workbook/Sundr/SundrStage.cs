@@ -7,7 +7,7 @@ namespace Workbook.Sundr;
 /// <summary>Lecture 18's stage: users sign one log (§3.1), and its server lies to them.</summary>
 public sealed class SundrStage() : SystemStage<SundrCluster, SundrRules>(SundrRules.Table)
 {
-    private const string Login = "A/login", Net = "B/net", ForkConsistency = "Fork consistency";
+    private const string Login = "A/login", Net = "B/net";
 
     private readonly Dictionary<string, int> _begun = [], _written = [];
     private readonly Dictionary<(string User, string Path), string> _seen = [];
@@ -155,9 +155,9 @@ public sealed class SundrStage() : SystemStage<SundrCluster, SundrRules>(SundrRu
     protected internal override Violation? Judge()
     {
         var broken = base.Judge();
-        if (broken?.Property != SundrCluster.ForkConsistent) return broken;
+        if (broken?.Guarantee != SundrGuarantees.ForkConsistent) return broken;
         var reads = _readByC.Count > 0 ? $"C has read {string.Join(", then ", _readByC.TakeLast(3))}. " : "";
-        return new(ForkConsistency, $"{reads}The server has mixed two histories, and no signature gave it away.");
+        return new(broken.Guarantee, $"{reads}The server has mixed two histories, and no signature gave it away.");
     }
 
     private static int Hue(string owner) => owner[0] - 'A';
@@ -173,7 +173,7 @@ public sealed class SundrStage() : SystemStage<SundrCluster, SundrRules>(SundrRu
 
     private ClientOperation Lie(string name, Func<string> lie) => Button<Process>(SundrWorld.Server, name, _ => lie());
 
-    private bool IsFooled(string rule) => Without == rule && Broken?.Property == ForkConsistency;
+    private bool IsFooled(string rule) => Without == rule && Broken?.Guarantee == SundrGuarantees.ForkConsistent;
 
     private ClientOperation Write(string user, string path) => new(user, $"write {NameOf(path)}", async process =>
     {

@@ -26,7 +26,7 @@ public sealed record SundrState
 
     /// <summary>
     /// What a user will sign who is shown this (§3.4.2). Everybody can compute it: the server, the
-    /// user, and those who are shown his operation before he has signed.
+    /// user, and those who are shown its operation before it has signed.
     /// </summary>
     public static VersionStructure Expect(
         IReadOnlyDictionary<string, VersionStructure> latest,
@@ -53,7 +53,7 @@ public sealed record SundrState
     public static bool IsContained(Declared one, IReadOnlyDictionary<string, VersionStructure> latest) =>
         latest.TryGetValue(one.Certificate.Group!, out var group) && one.Expected.Vector.IsWithin(group.Vector);
 
-    /// <summary>The same after somebody has declared what he will do.</summary>
+    /// <summary>The same after somebody has declared what it will do.</summary>
     public SundrState With(UpdateCertificate certificate) =>
         this with { Pending = Pending.Add(new(certificate, Expect(Latest, Pending, certificate))) };
 

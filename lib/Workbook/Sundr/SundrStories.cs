@@ -24,23 +24,29 @@ public static class SundrStories
     }
 
     /// <summary>
-    /// Two members of a group make a file in its directory at once (Figures 6 and 7). Then a third
-    /// one looks.
+    /// Two members of a group create files in its directory at the same time (Figures 6 and 7).
     /// </summary>
     public static SundrCluster TwoCreate()
     {
-        var files = new SundrCluster(users: "u1 u2 u3", groups: "tmp: u1 u2 u3");
+        var files = new SundrCluster(users: "u1 u2 u3", groups: "tmp: u1 u2 u3").FromNow("u1", "server", "u2");
         files.Do("u1", one => one.Write("tmp/X", "1"))
             .Do("u2", one => one.Write("tmp/Y", "2"))
             .RunFor(30.Milliseconds());
-        files.Read("u3", "tmp/X");
-        files.Read("u3", "tmp/Y");
-        return files.RunFor(10.Milliseconds());
+        return files.Explain(record => record.Message switch
+        {
+            Update { Certificate: { Change: { } change } announced } =>
+                $"{announced.User} announces that it will create {change.Path}.",
+            Shown { Pending: [var other] } when record.Kind == TraceKind.Delivered =>
+                $"{record.Node} learns of {other.Certificate.User}'s operation, which is not signed yet.",
+            Commit { Structure: { Pending: [var other] } signed } =>
+                $"{signed.User} does not wait. It counts {other.User}-{other.Number} in the vector that it signs.",
+            _ => null,
+        });
     }
 
     /// <summary>
-    /// W says that he will write f, and his machine crashes before he has signed. R wants to read
-    /// f, and B reads another file.
+    /// W announces a write of f, and crashes before signing. R wants to read f, and B writes
+    /// another file.
     /// </summary>
     /// <param name="returns">Whether W's machine boots again after a second.</param>
     public static SundrCluster SilentWriter(bool returns = false)

@@ -59,7 +59,7 @@ public sealed record VersionVector(IReadOnlyDictionary<string, int> Numbers)
     }
 
     /// <summary>
-    /// Whether one of the two has seen all that the other has: otherwise they stand in two forks.
+    /// Whether the vectors are compatible: one is at least as large in every counter.
     /// </summary>
     public bool IsComparableTo(VersionVector other) => IsWithin(other) || other.IsWithin(this);
 

@@ -1,4 +1,5 @@
 using Workbook.Check;
+using Workbook.Draw;
 using Workbook.Sim;
 using Workbook.Sundr;
 
@@ -22,9 +23,9 @@ public sealed class SundrTests
         RuleChecks.FindsItsAnomaly(
             SundrRules.Table[name],
             MostSeeds,
-            SundrCluster.ForkConsistent,
-            SundrCluster.MembersOnly,
-            SundrCluster.Accused);
+            SundrGuarantees.ForkConsistent.Name,
+            SundrGuarantees.MembersOnly.Name,
+            SundrGuarantees.NoFalseAlarm.Name);
 
     [Theory]
     [MemberData(nameof(Scenes))]
@@ -85,7 +86,7 @@ public sealed class SundrTests
     [InlineData(SundrDesign.StrawMan)]
     [InlineData(SundrDesign.Serialized)]
     [InlineData(SundrDesign.Concurrent)]
-    public void A_user_who_crashes_in_the_middle_keeps_nobody_waiting_once_he_is_back(SundrDesign design)
+    public void A_user_who_crashes_in_the_middle_keeps_nobody_waiting_once_it_is_back(SundrDesign design)
     {
         for (var wait = 1; wait <= 12; wait++)
         {
@@ -187,5 +188,30 @@ public sealed class SundrTests
         Assert.True(SundrExercises.CheckHistory("|-Wx1-|  |-Wy1-|\n                  |-Rxnil-|  |-Ry1-|").IsRight);
         Assert.False(SundrExercises.CheckHistory("|-Wx1-|  |-Rx1-|").IsRight);
         Assert.False(SundrExercises.CheckLie(files => files.Write("W", "f", "1").Read("R", "W/f")).IsRight);
+    }
+
+    [Fact]
+    public void The_story_of_the_release_draws_the_hidden_line()
+    {
+        var story = SundrRules.Table.Story(nameof(SundrRules.SignWholeHistory), 1);
+        var views = Assert.IsType<StripDiagram>(story.Frames[2].Picture).Strips;
+        Assert.Equal(["new login.c", "new login.c", "hidden"], views.Select(view => view.Cells[1].Label));
+        Assert.Contains("the old login.c", story.Frames[^1].Sentence, StringComparison.Ordinal);
+        Assert.Contains("C stops", story.Frames[^1].Otherwise, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("SignFetches", "hidden (1 to 2), hidden (2 to 3)")]
+    [InlineData("RememberOwnLast", "R: W signed W-1")]
+    [InlineData("RequireTotalOrder", "R signed R-1 (0 to 1), W signed W-1")]
+    [InlineData("NamePendingOperations", "R signed R-1 (0 to 1), W signed R-1 W-2")]
+    [InlineData("WaitForPendingWrites", "W will change f")]
+    [InlineData("CheckBlockHashes", "back door")]
+    [InlineData("CheckGroupMembership", "M signed")]
+    public void The_story_of_a_missing_rule_draws_its_cause(string name, string cause)
+    {
+        var frames = SundrRules.Table.Story(name, 1).Frames;
+        Assert.InRange(frames.Count, 4, 6);
+        Assert.Contains(cause, string.Join('\n', frames.Select(frame => frame.Picture.ToMimeBundle().Plain)));
     }
 }

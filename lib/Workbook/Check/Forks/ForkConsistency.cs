@@ -5,9 +5,9 @@ namespace Workbook.Check;
 public sealed partial class History
 {
     /// <summary>
-    /// Whether clients of a server that may lie saw what a server can show that has forked them and
-    /// never joins them again (SUNDR, §3). Each client sees one order of operations, with all of
-    /// his own in it; two orders are the same up to the last operation that is in both.
+    /// Checks for fork consistency (SUNDR, §3). Each client must see one order of operations that
+    /// includes all of its own. Any two such orders must agree up to the last operation that they
+    /// share.
     /// </summary>
     /// <remarks>
     /// Functions are <c>read</c> and <c>write</c>. It is not enough to look at each file for

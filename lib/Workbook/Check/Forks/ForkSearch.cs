@@ -188,7 +188,7 @@ internal sealed class ForkSearch
             }
         }
 
-        return string.Join("; then ", left.Select(Told)) + ". Whoever was forked off never sees the others again";
+        return string.Join("; then ", left.Select(Told)) + ". No fork explains these reads";
     }
 
     private bool IsHopeless() => Search() is null && _tried <= MostSteps;
