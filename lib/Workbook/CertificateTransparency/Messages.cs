@@ -17,9 +17,7 @@ public sealed record Certificate(string Name, string Key)
     public override string ToString() => $"{Name}, the key is {Key}'s";
 }
 
-/// <summary>
-/// What stands in a log: a certificate, and when the log has promised to take it in.
-/// </summary>
+/// <summary>A certificate, with the time at which the log promised to add it.</summary>
 public sealed record LogEntry(TimeSpan Promised, Certificate Certificate)
 {
     /// <summary>The bytes that are hashed.</summary>

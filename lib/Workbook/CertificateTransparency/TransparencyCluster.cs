@@ -18,12 +18,6 @@ namespace Workbook.CertificateTransparency;
 [TypeFormatterSource]
 public sealed class TransparencyCluster : Cluster<TransparencyCluster>
 {
-    /// <summary>The property that an honest log is believed.</summary>
-    public const string Accused = "An honest log is called a liar";
-
-    /// <summary>The property that an honest log takes in what it has promised to.</summary>
-    public const string Kept = "A promise is not kept";
-
     private readonly Trick _trick;
     private readonly List<LogEntry> _promised = [];
 
@@ -41,7 +35,7 @@ public sealed class TransparencyCluster : Cluster<TransparencyCluster>
         {
             Title = "A forged certificate",
             Label = LabelOf,
-            IsFatal = record => record.Node == "browser",
+            IsFatal = record => record is { Kind: TraceKind.Delivered, Message: ServerHello },
         };
         Run.Add("log", () => new TransparencyLog(trick));
         Run.Add("browser", () => new Browser(rules));
@@ -78,7 +72,8 @@ public sealed class TransparencyCluster : Cluster<TransparencyCluster>
         if (Run.IsCutOff) return this;
         RunFor(TransparencyLog.MergeEvery + 1.Minutes());
         var lost = _promised.Find(entry => !Log.Entries.Contains(entry));
-        if (_trick == Trick.None) Run.Judge(Kept, lost is null ? null : $"{lost.Certificate} is not in the log");
+        if (_trick == Trick.None && lost is not null)
+            Run.Judge(TransparencyGuarantees.MergedInTime, $"The entry for {lost.Certificate.Name} is not in the log");
         return base.EndInPeace();
     }
 
@@ -86,6 +81,24 @@ public sealed class TransparencyCluster : Cluster<TransparencyCluster>
     public override string ToString() =>
         string.Join("\n", (string[])[Run[LogWatcher.Log].IsUp ? $"log: {Log.Entries.Count} entries" : "log: down",
             .. Watchers.Select(watcher => $"{watcher.Self}: {watcher.Found?.What ?? "nothing is wrong"}")]);
+
+    /// <summary>
+    /// The first entries and the size of the log, as each watcher would get them.
+    /// </summary>
+    internal StripDiagram Views() => new("Two views of the log", Watchers.Select(watcher =>
+    {
+        const int most = 3;
+        var entries = Log.Listed(watcher.Self);
+        var cells = entries.Take(most).Select((entry, at) => TransparencyLog.IsForged(entry)
+            ? new StripCell(at, at + 1, "forged shop", Accent: Accent.Culprit)
+            : new(at, at + 1, entry.Certificate.Name.Split('.')[0]));
+        var rest = entries.Count > most ? $"{entries.Count - most} more" : "no more";
+        return new Strip(
+            watcher.Self.Name, [.. cells, new(Math.Min(most, entries.Count), most + 1, rest, Accent: Accent.Pale)]);
+    }))
+    {
+        Note = Browser.IsFooled ? "The browser trusts the forged certificate." : "",
+    };
 
     /// <inheritdoc/>
     protected override TimeSpan Patience => 10.Minutes();
@@ -99,12 +112,7 @@ public sealed class TransparencyCluster : Cluster<TransparencyCluster>
             return played;
         }
 
-        return played with
-        {
-            Violation = $"{Accused}: {wrong.Self} says: {wrong.Found!.What}",
-            Property = Accused,
-            IsSafety = true,
-        };
+        return played.Breaking(new(TransparencyGuarantees.NoFalseAlarm, $"The {wrong.Self} says: {wrong.Found!.What}"));
     }
 
     private IEnumerable<LogWatcher> Watchers => Run.Nodes.Select(node => node.Process).OfType<LogWatcher>();
@@ -123,7 +131,7 @@ public sealed class TransparencyCluster : Cluster<TransparencyCluster>
 
     private static string LabelOf(Message message) => message switch
     {
-        AddChain add => $"take in {add.Certificate.Name}",
+        AddChain add => $"add {add.Certificate.Name}",
         Promise => "I promise",
         GetTreeHead => "your tree?",
         GetTreeHeadReply reply => $"{reply.Head.Count} entries, {reply.Head.Root}",

@@ -52,7 +52,7 @@ public sealed class TransparencyLog(Trick trick) : Process
 
     private static readonly TimeSpan StaysFor = 10.Hours();
 
-    private static readonly Certificate Harmless = new("harmless.example", "harmless.example");
+    private static readonly Certificate Harmless = new("decoy.example", "decoy.example");
 
     private readonly Dictionary<Certificate, LogEntry> _promised = [];
     private readonly List<LogEntry> _waiting = [];
@@ -120,9 +120,7 @@ public sealed class TransparencyLog(Trick trick) : Process
                 break;
             case GetEntries get:
                 var told = entries.Skip((int)get.Start).Take((int)(get.End - get.Start + 1));
-                if (trick == Trick.OtherEntries)
-                    told = told.Select(one => IsForged(one) ? one with { Certificate = Harmless } : one);
-                from.Reply(new GetEntriesReply([.. told]));
+                from.Reply(new GetEntriesReply([.. told.Select(Disguised)]));
                 break;
         }
     }
@@ -131,6 +129,15 @@ public sealed class TransparencyLog(Trick trick) : Process
 
     /// <summary>The entries that it shows to a machine.</summary>
     internal List<LogEntry> Shown(NodeId to) => _hasTwoTrees && to == "browser" ? _forVictim : _entries;
+
+    /// <summary>
+    /// The entries that a machine gets if it downloads the tree that it is shown.
+    /// </summary>
+    internal List<LogEntry> Listed(NodeId to) =>
+        [.. Shown(to).Take((int)Head(to, Shown(to)).Count).Select(entry => to == "owner" ? Disguised(entry) : entry)];
+
+    private LogEntry Disguised(LogEntry entry) =>
+        trick == Trick.OtherEntries && IsForged(entry) ? entry with { Certificate = Harmless } : entry;
 
     private TreeHead Head(NodeId to, List<LogEntry> entries)
     {

@@ -110,7 +110,7 @@ public abstract class LogWatcher(NodeId friend, TimeSpan every, TransparencyRule
     {
         var (small, large) = one.Count <= other.Count ? (one, other) : (other, one);
         if (rules.RefuseSmallerTrees && small.Count < large.Count && small.Signed > large.Signed)
-            Find($"The log had {large.Count} entries, and has signed a tree of {small.Count} after that.");
+            Find($"The log had {large.Count} entries, but later signed a tree with only {small.Count}.");
         if (small.Count == 0) return;
         var proof = small.Count == large.Count
             ? []
@@ -119,7 +119,7 @@ public abstract class LogWatcher(NodeId friend, TimeSpan every, TransparencyRule
             ? "it gives no proof"
             : HashTree.CheckProof((ulong)small.Count, (ulong)large.Count, small.Root, large.Root, proof);
         if (wrong is not null)
-            Find($"The log has signed two trees that do not go together, of {small.Count} and {large.Count} entries.");
+            Find($"The log has signed two inconsistent trees, with {small.Count} and {large.Count} entries.");
     }
 }
 
@@ -173,14 +173,14 @@ public sealed class Browser(TransparencyRules rules) : LogWatcher("owner", 6.Hou
         if (isIn)
             _promise = null;
         else if (head.Signed > entry.Promised + TransparencyLog.MergeWithin)
-            Find("The log has promised to take a certificate in, and has not.");
+            Find("The log promised to add a certificate within a day, but did not.");
     }
 
     private void Believe(ServerHello hello) => (IsFooled, _promise) = (true, hello.Promise);
 }
 
 /// <summary>
-/// The owner of a name reads the log, and looks for certificates that he has not asked for (§5.3).
+/// The owner of a name reads the log, and looks for certificates that it has not asked for (§5.3).
 /// </summary>
 /// <param name="rules">The precautions.</param>
 public sealed class Owner(TransparencyRules rules) : LogWatcher("browser", 24.Hours(), rules)
@@ -188,7 +188,7 @@ public sealed class Owner(TransparencyRules rules) : LogWatcher("browser", 24.Ho
     private readonly TransparencyRules _rules = rules;
     private readonly HashTree _tree = new();
 
-    /// <summary>Has a certificate for his name taken in.</summary>
+    /// <summary>Has a certificate for its name taken in.</summary>
     public Task<Promise> Certify() =>
         Ask<Promise>(Log, new AddChain(new Certificate(TransparencyLog.Victim, TransparencyLog.Victim)));
 
@@ -210,12 +210,12 @@ public sealed class Owner(TransparencyRules rules) : LogWatcher("browser", 24.Ho
         }
 
         if (_rules.RebuildRoot && _tree.Root != head.Root)
-            Find("The log's entries are not those that its tree was made of.");
+            Find("The log's entries do not hash to its signed root.");
     }
 }
 
-/// <summary>Can talk an authority into signing that his key is the shop's.</summary>
-/// <param name="trick">Whether he tells a log.</param>
+/// <summary>Can talk an authority into signing that its key is the shop's.</summary>
+/// <param name="trick">Whether it tells a log.</param>
 internal sealed class ThiefServer(Trick trick) : Party
 {
     private Journal<Promise> Promises => new(Disk);

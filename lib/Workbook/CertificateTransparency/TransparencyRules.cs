@@ -3,79 +3,87 @@ using Workbook.Check;
 namespace Workbook.CertificateTransparency;
 
 /// <summary>
-/// What browsers and owners of names do so that no log can hide a forgery, all on. Switch one off
-/// and look for the trick that works then.
+/// The rules of Certificate Transparency. Switch one off to see what it prevents.
 /// </summary>
 public sealed record TransparencyRules
 {
-    /// <summary>All precautions.</summary>
+    /// <summary>All rules switched on.</summary>
     public static readonly TransparencyRules All = new();
 
     /// <summary>
-    /// A browser wants a log's promise with every certificate (§5.2). Without it the forgery stands
-    /// in no log, and works.
+    /// A browser demands a log's promise (SCT) with every certificate (§5.2). Without this rule,
+    /// the browser accepts a forgery that is in no log.
     /// </summary>
     public bool RequirePromise { get; init; } = true;
 
     /// <summary>
-    /// A browser asks later whether the promise was kept (§5.4). Without it the log promises, and
-    /// does nothing.
+    /// A browser later asks for an inclusion proof (§5.4). Without this rule, the log promises to
+    /// add the forgery, but never does.
     /// </summary>
     public bool AuditPromises { get; init; } = true;
 
     /// <summary>
-    /// Each new tree must go on from the last one (§2.1.2). Without it the log takes the entry out
-    /// again.
+    /// Each new tree must extend the last one (§2.1.2). Without this rule, the log deletes the
+    /// forgery before the owner looks.
     /// </summary>
     public bool CheckConsistency { get; init; } = true;
 
     /// <summary>
-    /// An owner makes the root again from the entries (§5.3). Without it he is given other entries
-    /// than the tree has.
+    /// The owner computes the root from the entries (§5.3). Without this rule, the log sends the
+    /// owner a harmless entry in place of the forgery.
     /// </summary>
     public bool RebuildRoot { get; init; } = true;
 
     /// <summary>
-    /// Browser and owner compare what they were shown (§5). Without it there are two trees, each
-    /// without a fault.
+    /// The browser and the owner compare their tree heads (§5). Without this rule, the log shows
+    /// one tree to the browser and another to the owner.
     /// </summary>
     public bool Gossip { get; init; } = true;
 
     /// <summary>
-    /// A tree that was signed long ago is no answer (§3.5). Without it the owner is shown
-    /// yesterday's for ever.
+    /// A tree head may be at most a day old (§3.5). Without this rule, the log keeps showing the
+    /// owner a tree from before the forgery.
     /// </summary>
     public bool RefuseStaleTreeHeads { get; init; } = true;
 
     /// <summary>
-    /// A log only grows (§3): a tree that was signed later is never smaller. Without it the log
-    /// signs yesterday's tree anew.
+    /// A newer tree head never has fewer entries (§3). Without this rule, the log shows the owner
+    /// an old tree with a new date.
     /// </summary>
     public bool RefuseSmallerTrees { get; init; } = true;
 
     /// <summary>
-    /// Somebody looks for names that are his (§5.3). Without it all is public, and nobody reads it.
+    /// The owner searches the log for the site's name (§5.3). Without this rule, the forgery is
+    /// public, but nobody looks for it.
     /// </summary>
     public bool WatchNames { get; init; } = true;
 
-    /// <summary>Each rule with the scene in which its absence shows.</summary>
-    public static RuleTable<TransparencyRules> Table { get; } = new("Certificate Transparency")
+    /// <summary>Each rule, with a scene that goes wrong without it.</summary>
+    public static RuleTable<TransparencyRules> Table { get; } = new("Certificate Transparency", isShrunk: false)
     {
-        { nameof(RequirePromise), "§5.2", "the forgery stands in no log, and works", TransparencyScenes.NotLogged },
-        { nameof(AuditPromises), "§5.4", "the log promises, and does nothing", TransparencyScenes.NeverMerged },
+        { nameof(RequirePromise), "§5.2",
+            "the browser accepts a forgery that is in no log",
+            TransparencyScenes.NotLogged },
+        { nameof(AuditPromises), "§5.4",
+            "the log promises to add the forgery, but never does",
+            TransparencyScenes.NeverMerged },
         { nameof(CheckConsistency), "§2.1.2",
-            "the log takes the entry out before its owner looks",
+            "the log deletes the forgery before the owner looks",
             TransparencyScenes.TakenOut },
         { nameof(RebuildRoot), "§5.3",
-            "the owner is given other entries than the tree has",
+            "the log sends the owner a harmless entry in place of the forgery",
             TransparencyScenes.OtherEntries },
-        { nameof(Gossip), "§5", "victim and owner see two trees, each without a fault", TransparencyScenes.TwoTrees },
+        { nameof(Gossip), "§5",
+            "the log shows one tree to the browser and another to the owner",
+            TransparencyScenes.TwoTrees },
         { nameof(RefuseStaleTreeHeads), "§3.5",
-            "the owner is shown yesterday's tree for ever",
+            "the log keeps showing the owner a tree from before the forgery",
             TransparencyScenes.Yesterday },
         { nameof(RefuseSmallerTrees), "§3",
-            "the owner is shown yesterday's tree, signed anew each time",
+            "the log shows the owner an old tree with a new date",
             TransparencyScenes.SignedAnew },
-        { nameof(WatchNames), "§5.3", "all is public, and nobody reads it", TransparencyScenes.Honest },
+        { nameof(WatchNames), "§5.3",
+            "the forgery is public, but nobody looks for it",
+            TransparencyScenes.Honest },
     };
 }

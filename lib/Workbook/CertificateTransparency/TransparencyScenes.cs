@@ -9,9 +9,6 @@ namespace Workbook.CertificateTransparency;
 /// </summary>
 public static class TransparencyScenes
 {
-    /// <summary>What must not happen: a forgery is accepted, and nobody finds out.</summary>
-    public const string Hidden = "A forgery stays hidden";
-
     /// <summary>The log is honest.</summary>
     /// <param name="schedule">Decides the run; a seed is one.</param>
     /// <param name="rules">The precautions.</param>
@@ -23,17 +20,17 @@ public static class TransparencyScenes
     public static SceneRun NotLogged(Schedule schedule, TransparencyRules? rules = null) =>
         Play(schedule, rules, Trick.NotLogged);
 
-    /// <summary>The log promises, and never takes the certificate in.</summary>
+    /// <summary>The log promises, and never adds the certificate.</summary>
     /// <inheritdoc cref="Honest"/>
     public static SceneRun NeverMerged(Schedule schedule, TransparencyRules? rules = null) =>
         Play(schedule, rules, Trick.NeverMerged);
 
-    /// <summary>The log takes it in, and some hours later out again.</summary>
+    /// <summary>The log adds the forgery, and deletes it ten hours later.</summary>
     /// <inheritdoc cref="Honest"/>
     public static SceneRun TakenOut(Schedule schedule, TransparencyRules? rules = null) =>
         Play(schedule, rules, Trick.TakenOut);
 
-    /// <summary>The log tells the owner that something else stands there.</summary>
+    /// <summary>The log tells the owner that the entry is for another site.</summary>
     /// <inheritdoc cref="Honest"/>
     public static SceneRun OtherEntries(Schedule schedule, TransparencyRules? rules = null) =>
         Play(schedule, rules, Trick.OtherEntries);
@@ -49,7 +46,7 @@ public static class TransparencyScenes
         Play(schedule, rules, Trick.Yesterday);
 
     /// <summary>
-    /// The log shows the owner the tree of yesterday for ever, and signs it anew each time.
+    /// The log shows the owner the tree of yesterday for ever, and signs it again each time.
     /// </summary>
     /// <inheritdoc cref="Honest"/>
     public static SceneRun SignedAnew(Schedule schedule, TransparencyRules? rules = null) =>
@@ -58,14 +55,58 @@ public static class TransparencyScenes
     private static SceneRun Play(Schedule schedule, TransparencyRules? rules, Trick trick) =>
         new TransparencyCluster(schedule, trick, rules).Play(net =>
         {
-            var forged = 90.Minutes();
-            net.RunFor(forged).Ask(TransparencyLog.Thief, "forge a certificate");
-            net.RunFor(new Rng(schedule.Seed).Next(2.Hours(), 4.Hours()) - forged)
-                .Ask("browser", $"open {TransparencyLog.Victim}")
-                .RunFor(120.Hours());
-            net.Run.Always(() => net.Browser.IsFooled && (net.Owner.Found ?? net.Browser.Found) is null
-                ? new Violation(
-                    Hidden, "The browser has trusted a forged certificate, and after five days nobody knows.") : null);
-            net.RunFor(7.Hours());
+            var (forged, wait) = (90.Minutes(), 1.Minutes());
+            net.RunFor(forged).Ask(TransparencyLog.Thief, "forge a certificate").RunFor(wait);
+            Step("M gets a forged certificate for the shop. "
+                + (net.Log.Waiting.Any(TransparencyLog.IsForged) ? "The log promises to add it." : "No log is told."));
+            net.RunFor(new Rng(schedule.Seed).Next(2.Hours(), 4.Hours()) - forged - wait)
+                .Ask("browser", $"open {TransparencyLog.Victim}").RunFor(wait);
+            Step($"M poses as the shop, and the browser {(net.Browser.IsFooled ? "accepts" : "refuses")} the forgery.");
+            net.RunFor(12.Hours());
+            Step(Describe(trick));
+            net.RunFor(108.Hours());
+            var alarm = net.Owner.Found ?? net.Browser.Found;
+            Step(alarm is null ? "Five days later, nobody has raised the alarm."
+                : $"The {(net.Owner.Found is null ? "browser" : "owner")} raises the alarm. {alarm.What}");
+            if (net.Browser.IsFooled && alarm is null && !net.Run.IsCutOff) net.Run.Judge(Unnoticed(rules));
+
+            void Step(string sentence) => net.Frame(sentence, net.Views());
         });
+
+    private static string Describe(Trick trick) => trick switch
+    {
+        Trick.NotLogged => "Other sites add their certificates. The forgery never appears in the log.",
+        Trick.NeverMerged => "The log adds other certificates, but leaves out the forgery.",
+        Trick.TakenOut => "Ten hours after adding the forgery, the log deletes it again.",
+        Trick.OtherEntries => "The forgery is in the tree, but the log sends the owner a decoy in its place.",
+        Trick.TwoTrees => "The log grows two trees. Only the browser's tree contains the forgery.",
+        Trick.Yesterday => "The log keeps sending the owner a tree head from before the forgery.",
+        Trick.SignedAnew => "The log keeps showing the owner an old tree, each time with a fresh signature.",
+        _ => "The log is honest, and shows the forgery to anyone who asks.",
+    };
+
+    private static Violation Unnoticed(TransparencyRules? rules)
+    {
+        var (headline, reason) = rules switch
+        {
+            { RequirePromise: false } =>
+                ("M poses as the shop, unnoticed", "The browser trusted a certificate that the owner can't see."),
+            { AuditPromises: false } =>
+                ("The log gets away with an empty promise", "The browser never asked for an inclusion proof."),
+            { CheckConsistency: false } =>
+                ("The log deletes the evidence", "The browser never checked that the new tree extends the old one."),
+            { RebuildRoot: false } =>
+                ("The owner reads a decoy", "The owner never checked that the entries hash to the signed root."),
+            { Gossip: false } =>
+                ("The log keeps two sets of books", "The browser and the owner never compared their tree heads."),
+            { RefuseStaleTreeHeads: false } =>
+                ("The owner's log stands still", "The owner never checked the date of the tree head."),
+            { RefuseSmallerTrees: false } =>
+                ("An old tree passes for a new one", "Nobody checked whether a newer tree head has fewer entries."),
+            { WatchNames: false } =>
+                ("The forgery hides in plain sight", "The owner never searched the log for the shop's name."),
+            _ => (TransparencyGuarantees.Detected.Headline, "The browser trusted a forgery, and no check caught it."),
+        };
+        return new(TransparencyGuarantees.Detected, reason) { Headline = headline };
+    }
 }

@@ -6,7 +6,7 @@ using Workbook.Sim;
 
 namespace Workbook.CertificateTransparency;
 
-/// <summary>A small log whose tree can be drawn, with what proves something marked in it.</summary>
+/// <summary>A small log that can draw its Merkle tree and its proofs.</summary>
 public sealed class SmallLog
 {
     private const int Most = 16;
@@ -24,20 +24,22 @@ public sealed class SmallLog
         foreach (var entry in entries) _tree.Add(Encoding.UTF8.GetBytes(entry));
     }
 
-    /// <summary>The tree.</summary>
-    public TreeDiagram Tree() => Draw("A tree over the log", [], null);
+    /// <summary>Draws the Merkle tree.</summary>
+    public TreeDiagram Tree() => Draw("The log's Merkle tree", [], null);
 
-    /// <summary>The hashes that prove that an entry is in.</summary>
+    /// <summary>Draws the inclusion proof for an entry.</summary>
     /// <param name="index">Its place, from 0.</param>
     /// <exception cref="ArgumentOutOfRangeException">There is no such entry.</exception>
     public TreeDiagram Path(int index)
     {
         var path = _tree.Path(index);
-        return Draw($"{_entries[index]} is in", path, index);
+        return Draw($"Inclusion proof for {_entries[index]}", path, index);
     }
 
-    /// <summary>The hashes that prove that the first so many entries are still there.</summary>
-    public TreeDiagram Proof(int from) => Draw($"The first {from} are still there", _tree.Proof(from), null);
+    /// <summary>
+    /// Draws the consistency proof from an earlier size of the log to its size now.
+    /// </summary>
+    public TreeDiagram Proof(int from) => Draw($"Consistency with the first {from}", _tree.Proof(from), null);
 
     private TreeDiagram Draw(string title, IReadOnlyList<TreeHash> marked, int? entry)
     {
@@ -48,7 +50,7 @@ public sealed class SmallLog
             IsUpright = true,
             Legend = marked.Count == 0 ? [] : entry is null ? [(TreeLook.Marked, "what the log has to send")]
                 : [(TreeLook.Marked, "what the log has to send"), (TreeLook.Filled, "what you have")],
-            Note = marked.Count == 0 ? "" : $"{marked.Count} hashes; all others can be worked out, up to the root.",
+            Note = marked.Count == 0 ? "" : $"These {marked.Count} hashes let you compute the root.",
         };
 
         (string Name, double Column, int Height) Add(int start, int count, int row)
@@ -104,27 +106,26 @@ public static class TransparencyFigures
     /// <param name="entries">How many entries the log has.</param>
     public static int LongestPath(long entries) => entries <= 1 ? 0 : BitOperations.Log2((ulong)entries - 1) + 1;
 
-    /// <summary>The same for logs of many sizes.</summary>
+    /// <summary>The size of an inclusion proof, for logs of three sizes.</summary>
     public static Table Proofs() => Table.Of(
-        "Hashes that prove that an entry is in",
+        "Size of an inclusion proof",
         [1_000L, 1_000_000L, 1_000_000_000L],
         ("entries", entries => entries),
         ("hashes", entries => LongestPath(entries)),
         ("bytes", entries => LongestPath(entries) * TreeHash.Length));
 
     /// <summary>
-    /// How long after it was signed an owner knows of a forgery: he waits until it is in the tree,
-    /// and until he looks again.
+    /// How long a forgery stays unseen: the log must add it, and then the owner must check the log.
     /// </summary>
     public static Table UntilNoticed()
     {
         var random = new Rng(1);
         return Table.Of(
-            "From the forgery until its owner knows, when the log takes entries in once a day",
+            "Hours until the owner sees a forgery, if the log adds entries once a day",
             [1.0, 6.0, 24.0],
-            ("he looks every, h", every => every),
-            ("mean, h", every => Math.Round(Mean(every), 1)),
-            ("longest, h", every => 24 + every));
+            ("hours between checks", every => every),
+            ("on average", every => Math.Round(Mean(every), 1)),
+            ("at most", every => 24 + every));
 
         double Mean(double every) =>
             Enumerable.Range(0, 20_000).Average(_ => (24 * random.NextDouble()) + (every * random.NextDouble()));
@@ -153,6 +154,6 @@ public static class TransparencyExercises
         return path.Order().SequenceEqual(right.Order())
             ? ExerciseResult.NotYet("The right hashes. But begin at the leaf, and go up.")
             : ExerciseResult.NotYet(
-                "On the way from d5 to the root you need, at each step, the hash that stands beside the one you have.");
+                "On the way from d5 to the root you need, at each step, the hash of your sibling in the tree.");
     }
 }

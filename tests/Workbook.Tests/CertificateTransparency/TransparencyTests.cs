@@ -14,7 +14,7 @@ public sealed class TransparencyTests
     [Theory]
     [MemberData(nameof(Names))]
     public void Each_rule_off_lets_a_trick_work(string name) =>
-        RuleChecks.FindsItsAnomaly(TransparencyRules.Table[name], 100, TransparencyScenes.Hidden);
+        RuleChecks.FindsItsAnomaly(TransparencyRules.Table[name], 100, TransparencyGuarantees.Detected.Name);
 
     [Theory]
     [MemberData(nameof(Names))]
@@ -76,5 +76,21 @@ public sealed class TransparencyTests
         Assert.Contains(
             "begin at the leaf", TransparencyExercises.CheckPath("d0-d3", "d6", "d4").Reason, StringComparison.Ordinal);
         Assert.False(TransparencyExercises.CheckPath("d0").IsRight);
+    }
+
+    [Theory]
+    [InlineData("RequirePromise", "browser: site1 (0 to 1), site2")]
+    [InlineData("AuditPromises", "browser: site1 (0 to 1), site2")]
+    [InlineData("CheckConsistency", "browser: site1 (0 to 1), site2")]
+    [InlineData("RebuildRoot", "owner: site1 (0 to 1), decoy")]
+    [InlineData("Gossip", "owner: site1 (0 to 1), site2")]
+    [InlineData("RefuseStaleTreeHeads", "1 more (3 to 4)\nowner: site1 (0 to 1), no more")]
+    [InlineData("RefuseSmallerTrees", "1 more (3 to 4)\nowner: site1 (0 to 1), no more")]
+    [InlineData("WatchNames", "owner: site1 (0 to 1), forged shop")]
+    public void The_story_of_a_missing_rule_draws_its_cause(string name, string cause)
+    {
+        var frames = TransparencyRules.Table.Story(name, 2).Frames;
+        Assert.InRange(frames.Count, 4, 6);
+        Assert.Contains(cause, string.Join('\n', frames.Select(frame => frame.Picture.ToMimeBundle().Plain)));
     }
 }
