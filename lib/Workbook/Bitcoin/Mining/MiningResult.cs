@@ -53,7 +53,8 @@ public sealed record MiningResult : IDisplay
     /// </summary>
     public override string ToString() => string.Create(
         CultureInfo.InvariantCulture,
-        $"{(Nonce is { } nonce ? $"nonce {nonce}: {Hash} after" : "no nonce in")} {Attempts:N0} attempts, where {Mean} are the mean; {Time}, {Rate / 1e6:0.0} million hashes a second");
+        $"{(Nonce is { } nonce ? $"nonce {nonce}: {Hash} after" : "no nonce in")} {Attempts:N0} attempts "
+            + $"({Mean} on average); {Time}, {Rate / 1e6:0.0} million hashes a second");
 
     private string Mean => (1 / Chance).ToString(Chance > 1e-15 ? "N0" : "0.0e0", CultureInfo.InvariantCulture);
 

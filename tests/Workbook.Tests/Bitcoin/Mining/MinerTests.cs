@@ -82,7 +82,7 @@ public sealed class MinerTests
         Assert.True(new CompactTarget(0x1f00ffff).IsMetBy(mined.Hash!.Value));
         Assert.Equal(mined.Nonce + 1L, mined.Attempts);
         Assert.Contains($"nonce {mined.Nonce}: {mined.Hash} after", $"{mined}", StringComparison.Ordinal);
-        Assert.Contains("65,537 are the mean", $"{mined}", StringComparison.Ordinal);
+        Assert.Contains("65,537 on average", $"{mined}", StringComparison.Ordinal);
     }
 
     [Fact]
@@ -91,5 +91,13 @@ public sealed class MinerTests
         var mined = Miner.Mine(MiningHeaders.FirstBlock with { Bits = new CompactTarget(0x1f7fffff), Time = 7 });
         Assert.True(mined.Header.HasProofOfWork);
         Assert.Equal(mined.Nonce, mined.Header.Nonce);
+    }
+
+    [Fact]
+    public void The_puzzle_hashes_its_text_with_its_nonce_and_escapes_the_text()
+    {
+        var html = new HashPuzzle("<b>", 7).ToMimeBundle().Html;
+        Assert.Contains("a6a27b3dfa6e41c68e2cb48edb155441ed68abd8818e091a61202f17f3f4caf9", html);
+        Assert.DoesNotContain("<b>", html);
     }
 }
