@@ -35,15 +35,15 @@ public static class BitcoinExercises
         if (fee > mostFee)
         {
             return ExerciseResult.NotYet(
-                $"{Money.Text(fee)} are in no output. They are not lost: the miner has them. An output is spent whole, so what is "
-                    + "too much goes back in an output of your own.");
+                $"{Money.Text(fee)} are in no output, so the miner gets them. A coin is always spent whole: "
+                    + "pay the change back to yourself.");
         }
 
         if (paid + change != transaction.TotalOut)
             return ExerciseResult.NotYet(
-                "Somebody else is paid, too: the change should be for the key of whoever pays.");
+                "Somebody else is paid, too: the change should be paid to the sender's key.");
         return fee <= 0
-            ? ExerciseResult.NotYet("Nothing is left for the miner, who has then no reason to take it.")
+            ? ExerciseResult.NotYet("Nothing is left for the miner, who then has no reason to take it.")
             : ExerciseResult.Right(
                 $"The payee has {Money.Text(paid)}, {Money.Text(change)} come back, and {Money.Text(fee)} are for the miner.");
 
@@ -66,7 +66,7 @@ public static class BitcoinExercises
                 $"After {right} the chance is {Chance(right)}, after {right - 1} still {Chance(right - 1)}.");
         if (answer == DoubleSpendRace.ConfirmationsFor(attacker, risk))
             return ExerciseResult.NotYet(
-                "That is the paper's table, whose formula has the attacker too weak. What does the exact law say?");
+                "That is the paper's table, which underestimates the attacker. What does the exact formula say?");
         return ExerciseResult.NotYet(answer > right
             ? "That is safe, but fewer would do."
             : $"The chance is still {Chance(Math.Max(0, answer))}.");

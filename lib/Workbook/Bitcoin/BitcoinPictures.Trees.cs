@@ -10,20 +10,19 @@ public static partial class BitcoinPictures
     private static readonly (TreeLook, string)[] ForkLegend =
     [
         (TreeLook.Filled, "in the chain"),
-        (TreeLook.Left, "left: their work is lost"),
+        (TreeLook.Left, "stale: their work is lost"),
         (TreeLook.Faint, "no fork among these"),
     ];
 
     private static readonly (TreeLook, string)[] ProofLegend =
     [
-        (TreeLook.Marked, "what is shown, and what is computed from it"),
+        (TreeLook.Marked, "computed from the payment"),
         (TreeLook.Filled, "given by the proof"),
         (TreeLook.Usual, "not needed"),
     ];
 
     /// <summary>
-    /// From hand to hand: each payment beside the one that it spends, under the name of whoever is
-    /// paid. Two that spend the same coin are marked.
+    /// Draws how a coin changes hands. Two payments that spend the same coin are marked.
     /// </summary>
     /// <param name="payments">The payments in their order, each with its payee's name: <c>("X",
     /// t6), ("Y", t7)</c>.</param>
@@ -58,7 +57,7 @@ public static partial class BitcoinPictures
         return new TreeDiagram("Who has the coin", boxes) { Legend = [(TreeLook.Marked, "paid with the same coin")] };
     }
 
-    /// <summary>The same tree, with the blocks marked that hold one of these payments.</summary>
+    /// <summary>Draws all blocks of a run, and marks those that hold the given payments.</summary>
     /// <param name="cluster">The run.</param>
     /// <param name="payments">Payments, each with what its blocks are to say: <c>("to p2",
     /// payment)</c>.</param>
@@ -80,10 +79,7 @@ public static partial class BitcoinPictures
         };
     }
 
-    /// <summary>
-    /// All blocks that were found in a run, with who found them and when; forks below the chain of
-    /// one peer, with those who left them.
-    /// </summary>
+    /// <summary>Draws all blocks of a run, each with its miner and its time.</summary>
     /// <param name="cluster">The run.</param>
     /// <param name="observer">Whose chain is the first row; the first peer's when left out.</param>
     /// <exception cref="ArgumentException">There is no such peer, or no block was found
@@ -136,8 +132,7 @@ public static partial class BitcoinPictures
     }
 
     /// <summary>
-    /// The tree of hashes over a block's transactions (§7); with a transaction's number, what a
-    /// light client is given and what it computes (§8).
+    /// Draws a block's Merkle tree (§7), and marks the proof for one transaction (§8).
     /// </summary>
     /// <param name="block">A block of at most 64 transactions.</param>
     /// <param name="transaction">The number of the transaction that is proved, from 0; none when
@@ -184,7 +179,7 @@ public static partial class BitcoinPictures
             IsUpright = true,
             Legend = transaction is null ? [] : ProofLegend,
             Note =
-                "Of each hash the last eight digits. Where a level has an odd number of nodes, its last one is taken twice.",
+                "Each box shows the last eight digits of its hash. A node without a sibling is paired with itself.",
         };
 
         // The last node of an odd level stands beside itself.

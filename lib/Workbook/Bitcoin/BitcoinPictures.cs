@@ -3,10 +3,7 @@ using Workbook.Draw;
 
 namespace Workbook.Bitcoin;
 
-/// <summary>
-/// Bitcoin's pictures: trees of blocks, difficulty, lost work, who gets what, Merkle proofs. Those
-/// of mining and of §11's race stand with them.
-/// </summary>
+/// <summary>Pictures of forks, difficulty, stale blocks, rewards and Merkle proofs.</summary>
 public static partial class BitcoinPictures
 {
     /// <summary>How far apart blocks are averaged over in pictures of long runs.</summary>
@@ -39,25 +36,24 @@ public static partial class BitcoinPictures
         var means = history.Chain.Chunk(window).Where(chunk => chunk.Length == window)
             .Select(chunk => (chunk[^1].Time.TotalDays,
                 (chunk[^1].Time - (chunk[0].Parent?.Time ?? TimeSpan.Zero)).TotalSeconds / window));
-        return new Figure(string.Create(CultureInfo.InvariantCulture, $"Time to a block, mean of {window}"))
-            .Line(means, "time to a block")
+        return new Figure(string.Create(CultureInfo.InvariantCulture, $"Time per block, averaged over {window}"))
+            .Line(means, "time per block")
             .XAxis("time", "days")
             .YAxis("interval", "s")
             .HorizontalLine(history.Network.Interval.TotalSeconds, "wanted");
     }
 
     /// <summary>
-    /// The share of blocks that come to nothing against the interval, and what 1 - exp(-lateness /
-    /// interval) expects: one pair of lines for each network.
+    /// Plots stale blocks against the time per block, with the theory: 1 - exp(-delay / interval).
     /// </summary>
     /// <param name="networks">The name of each network, and what was measured in it.</param>
     public static Figure ForkRates(params (string Name, IReadOnlyList<ForkRate> Rates)[] networks)
     {
         ArgumentNullException.ThrowIfNull(networks);
         return networks.Aggregate(
-            new Figure("Blocks that come to nothing")
-                .XAxis("time to a block", "s", log: true)
-                .YAxis("stale blocks for one of the chain", log: true),
+            new Figure("Faster blocks mean more stale blocks")
+                .XAxis("time per block", "s", log: true)
+                .YAxis("stale blocks per block in the chain", log: true),
             (figure, network) => figure
                 .Scatter(
                     network.Rates.Where(rate => rate.Stale > 0)
@@ -81,8 +77,8 @@ public static partial class BitcoinPictures
         ArgumentOutOfRangeException.ThrowIfNegative(blocks);
         if (gammas.Count == 0) throw new ArgumentException("Give one γ or more, each from 0 to 1.", nameof(gammas));
         var powers = Enumerable.Range(0, 50).Select(percent => percent / 100.0).ToList();
-        var figure = new Figure("What keeping blocks back earns")
-            .XAxis("share of the hashing", range: (0, 0.5))
+        var figure = new Figure("When does selfish mining pay?")
+            .XAxis("share of the power", range: (0, 0.5))
             .YAxis("share of the chain", range: (0, 1))
             .Line(powers, powers, "honest")
             .Trace("line.dash", "dot");

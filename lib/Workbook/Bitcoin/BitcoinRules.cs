@@ -2,85 +2,87 @@ using Workbook.Check;
 
 namespace Workbook.Bitcoin;
 
-/// <summary>
-/// Bitcoin's precautions, all on. Switch one off and look for the run in which that goes wrong.
-/// </summary>
+/// <summary>The rules of Bitcoin. Switch one off to see what it prevents.</summary>
 public sealed record BitcoinRules
 {
-    /// <summary>All precautions.</summary>
+    /// <summary>All rules switched on.</summary>
     public static readonly BitcoinRules All = new();
 
     /// <summary>
-    /// Of two branches the one with most work counts (§4). Without it the one with most blocks
-    /// does: a branch that was let down to a low difficulty has many blocks with little work, and
-    /// wins.
+    /// Peers compare branches by their work, not by their number of blocks (§4). Without this rule,
+    /// a long branch of easy blocks replaces the real chain.
     /// </summary>
     public bool MostWorkWins { get; init; } = true;
 
     /// <summary>
-    /// An input spends only what is unspent on its own branch, and of two payments of a coin a peer
-    /// keeps the first (§2, §5). Without it: any output that was ever made will do, and the same
-    /// coin is spent twice.
+    /// A transaction may spend only outputs that are unspent on its branch (§2, §5). Without this
+    /// rule, one chain spends the same coin twice.
     /// </summary>
     public bool SpendOnlyUnspentOnThisBranch { get; init; } = true;
 
     /// <summary>
-    /// The target follows the time that blocks take (§4). Without it: blocks come the faster the
-    /// more power there is.
+    /// The difficulty follows the miners' total power (§4). Without this rule, blocks come faster
+    /// and faster as miners join.
     /// </summary>
     public bool Retarget { get; init; } = true;
 
     /// <summary>
-    /// Transactions of blocks that are no longer on the best branch go back to the memory pool.
-    /// Without it: a payment that was only in the abandoned branch vanishes.
+    /// Transactions from dropped blocks go back into the memory pool. Without this rule, a payment
+    /// vanishes when its branch loses.
     /// </summary>
     public bool ReturnOrphanedTransactions { get; init; } = true;
 
     /// <summary>
-    /// Which payment of a coin was first is settled by proof of work, not by asking peers (§4).
-    /// Without it each identity has a vote, and whoever makes up enough of them shows different
-    /// sellers different ledgers.
+    /// Proof of work decides which payment came first, not a vote among peers (§4). Without this
+    /// rule, an attacker invents voters, and two sellers accept the same coin.
     /// </summary>
     public bool CountWorkNotIdentities { get; init; } = true;
 
     /// <summary>
-    /// A seller waits until a payment is some blocks deep (§11). Without it: it takes what it has
-    /// only heard of, and the payment is undone.
+    /// A seller waits until the payment is several blocks deep (§11). Without this rule, a seller
+    /// delivers for a payment that never gets into the chain.
     /// </summary>
     public bool WaitForConfirmations { get; init; } = true;
 
     /// <summary>
-    /// A block takes far longer than it is on its way (§5). Without it: blocks are found while
-    /// others are on their way, and much of the work is lost.
+    /// Finding a block takes much longer than spreading it (§5). Without this rule, constant forks
+    /// waste much of the honest miners' work.
     /// </summary>
     public bool BlocksFarApart { get; init; } = true;
 
     /// <summary>
-    /// Miners send what they find at once (§6 hopes so). Without it: a miner with much of the
-    /// hashing that keeps its blocks back gets more than its share (Eyal and Sirer 2014).
+    /// Miners publish each block at once (§6; Eyal and Sirer, 2014). Without this rule, a big miner
+    /// earns more than its share by keeping blocks secret.
     /// </summary>
     public bool MineHonestly { get; init; } = true;
 
-    /// <summary>
-    /// The precautions of peers, wallets and miners, each with its scene. Runs of many blocks are
-    /// not made smaller: of each rule the first is shown.
-    /// </summary>
+    /// <summary>Each rule, with a scene that goes wrong without it.</summary>
     public static RuleTable<BitcoinRules> Table { get; } = new("Bitcoin", isShrunk: false)
     {
         { nameof(CountWorkNotIdentities), "§4",
-            "whoever makes up enough identities shows two sellers different ledgers",
+            "an attacker invents voters, and two sellers accept the same coin",
             BitcoinScenes.Sybil },
-        { nameof(WaitForConfirmations), "§11", "a payment that was only heard of is undone", BitcoinScenes.TwoSellers },
-        { nameof(MostWorkWins), "§4", "a branch of many blocks with little work wins", BitcoinScenes.EasyBranch },
-        { nameof(SpendOnlyUnspentOnThisBranch), "§2, §5", "the same coin is spent twice", BitcoinScenes.TwoSellers },
+        { nameof(WaitForConfirmations), "§11",
+            "a seller delivers for a payment that never gets into the chain",
+            BitcoinScenes.TwoSellers },
+        { nameof(MostWorkWins), "§4",
+            "a long branch of easy blocks replaces the real chain",
+            BitcoinScenes.EasyBranch },
+        { nameof(SpendOnlyUnspentOnThisBranch), "§2, §5",
+            "one chain spends the same coin twice",
+            BitcoinScenes.TwoSellers },
         { nameof(BlocksFarApart), "§5",
-            "blocks are found while others are on their way, and much of the work is lost",
+            "constant forks waste much of the honest miners' work",
             BitcoinScenes.ShortInterval },
-        { nameof(Retarget), "§4", "blocks come the faster the more power there is", BitcoinScenes.GrowingPower },
-        { nameof(ReturnOrphanedTransactions), "§5", "a payment of an abandoned branch vanishes", BitcoinScenes.Fork },
+        { nameof(Retarget), "§4",
+            "blocks come faster and faster as miners join",
+            BitcoinScenes.GrowingPower },
+        { nameof(ReturnOrphanedTransactions), "§5",
+            "a payment vanishes when its branch loses",
+            BitcoinScenes.Fork },
         {
             nameof(MineHonestly), "§6",
-            "a miner with much of the power that keeps its blocks back gets more than its share",
+            "a big miner earns more than its share by keeping blocks secret",
             (schedule, rules) => BitcoinScenes.SelfishMiner(schedule, rules)
         },
     };

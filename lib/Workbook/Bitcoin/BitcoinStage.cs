@@ -1,14 +1,14 @@
 using Workbook.Draw;
 using Workbook.Parts;
 using Workbook.Sim;
+using static Workbook.Bitcoin.BitcoinGuarantees;
 
 namespace Workbook.Bitcoin;
 
 /// <summary>Lecture 19's stage: one coin and two sellers. The reader decides who mines.</summary>
 public sealed class BitcoinStage() : SystemStage<BitcoinCluster, BitcoinRules>(BitcoinRules.Table)
 {
-    private const string Eve = "eve", Final = "A payment is final", OneSale = "One coin buys one thing",
-        SpentOnce = "A chain spends each coin once";
+    private const string Eve = "eve";
 
     private static readonly string[] Names = ["cafe", "shop", Eve];
 
@@ -61,7 +61,7 @@ public sealed class BitcoinStage() : SystemStage<BitcoinCluster, BitcoinRules>(B
                 10000ms shop mine — The branches are equally long. Break the tie.
                 """,
         },
-        new("buy from both sellers without any mining", () => Broken?.Property == OneSale)
+        new("buy from both sellers without any mining", () => Broken?.Guarantee == OneSale)
         {
             Hint = "While time stands still, pay both sellers. Each must hear of its own payment first.",
             Lesson = "This is double spending. Both signatures are good, and peers hear of payments in different "
@@ -75,7 +75,7 @@ public sealed class BitcoinStage() : SystemStage<BitcoinCluster, BitcoinRules>(B
                 ? "Each seller has a signed payment, but waits for blocks. A chain will take only one of the two."
                 : null,
         },
-        new("get both payments into one chain", () => Broken?.Property == SpentOnce)
+        new("get both payments into one chain", () => Broken?.Guarantee == SpentOnce)
         {
             Hint = "cafe's payment is in a block. Pay shop, and let shop mine.",
             Lesson = "A signature shows who owned a coin, but not that they still own it. "
@@ -89,7 +89,7 @@ public sealed class BitcoinStage() : SystemStage<BitcoinCluster, BitcoinRules>(B
                 ? Refusal(Cluster[record.Node], Receiver(sent.Txid))
                 : null,
         },
-        new("take the coin back after cafe has delivered", () => Broken?.Property == Final)
+        new("take the coin back after cafe has delivered", () => Broken?.Guarantee == Final)
         {
             Hint = "Peers follow the longest chain. eve needs a longer one that lacks her payment.",
             Lesson = "You let one side win the lottery again and again. To count on that, eve needs more computing "

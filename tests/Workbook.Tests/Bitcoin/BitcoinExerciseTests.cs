@@ -19,7 +19,7 @@ public sealed class BitcoinExerciseTests
     public void What_is_wrong_with_a_payment_is_said()
     {
         Assert.Contains(
-            "the miner has them", Check(Payment.Spend(Coin).Pay(Address.OfWitness(Z), 3.Bitcoins()).Sign(Y)));
+            "the miner gets them", Check(Payment.Spend(Coin).Pay(Address.OfWitness(Z), 3.Bitcoins()).Sign(Y)));
         Assert.Contains("should get 3", Check(Paid(2.Bitcoins())));
         var other = Paid(3.Bitcoins());
         var changed =

@@ -25,13 +25,13 @@ public sealed partial class BlockChain
     }
 
     /// <summary>
-    /// The block of the chain that a transaction stands in; null if it stands in none.
+    /// The block of the chain that a transaction stands in; null if it is in none.
     /// </summary>
     public KnownBlock? BlockOf(Hash256 txid) => _blockOf.GetValueOrDefault(txid);
 
     /// <summary>
-    /// How many blocks of the chain confirm a transaction: 1 when it stands in the last one, 0 when
-    /// it stands in none (§11's z is one less).
+    /// How many blocks of the chain confirm a transaction: 1 when it is in the last one, 0 when
+    /// it is in none (§11's z is one less).
     /// </summary>
     public int Confirmations(Hash256 txid) => BlockOf(txid) is { } block ? Height - block.Height + 1 : 0;
 

@@ -1,11 +1,9 @@
 namespace Workbook.Bitcoin;
 
 /// <summary>
-/// The block chain as a full peer keeps it (§5): all blocks that it knows in a tree, the branch
-/// that counts, and the outputs that are unspent on it. A block is looked at in two steps. What can
-/// be seen of it by itself and by its header's place is checked when it comes; what it spends only
-/// when its branch becomes the one that counts. If then a block is not valid, the chain stays as it
-/// was.
+/// A full peer's blockchain (§5): all known blocks, the best branch, and its unspent outputs. A
+/// block's form and header are checked on arrival. Its spending is checked when its branch becomes
+/// the best. If that check fails, the chain stays as it was.
 /// </summary>
 public sealed partial class BlockChain
 {

@@ -41,7 +41,7 @@ public sealed record BlockTemplate : IDisplay
     /// <summary>Whom the coinbase pays.</summary>
     public required Script Reward { get; init; }
 
-    /// <summary>What the block makes, in satoshis.</summary>
+    /// <summary>The new coins that the block creates, in satoshis.</summary>
     public required long Subsidy { get; init; }
 
     /// <summary>What the coinbase says, at most 80 letters.</summary>

@@ -1,8 +1,6 @@
 namespace Workbook.Bitcoin;
 
-/// <summary>
-/// The numbers of a network: what all its peers must have alike to agree on a chain.
-/// </summary>
+/// <summary>The constants that all peers of a network must share.</summary>
 public sealed partial record ChainRules
 {
     /// <summary>Halvings after which nothing is left of the subsidy.</summary>
@@ -74,7 +72,7 @@ public sealed partial record ChainRules
     public long RetargetSeconds => (long)RetargetInterval * BlockSeconds;
 
     /// <summary>
-    /// What a block at a height makes (§6), in satoshis: halved again and again, down to nothing.
+    /// The new satoshis in a block at this height. The amount halves regularly (§6).
     /// </summary>
     public long SubsidyAt(int height)
     {

@@ -26,9 +26,8 @@ public sealed record ForgeryAttempt(
     bool Wins);
 
 /// <summary>
-/// What happens when somebody changes one byte of an old block ("can an attacker modify just an
-/// existing block?"): who notices it by what, and how much work it takes until nobody does (§4:
-/// "the work to change the block would include redoing all the blocks after it").
+/// An attempt to change one byte of an old block: which checks catch it, and how much work it takes
+/// to pass them all (§4).
 /// </summary>
 [TypeFormatterSource]
 public sealed class ChangedBlock : IDisplay
@@ -46,13 +45,13 @@ public sealed class ChangedBlock : IDisplay
         _changed = Change(chain[height].Block!);
         Tell("change a byte of the coinbase", _changed, _changed);
         var rooted = WithRoot(_changed);
-        Tell("put the Merkle root in the header right", rooted, rooted);
+        Tell("fix the Merkle root", rooted, rooted);
         Redo(height, rooted);
-        Tell("do the block's proof of work again", _redone[0], _redone[0]);
+        Tell("mine the block again", _redone[0], _redone[0]);
         while (_redone.Count < chain.Height - height + 1) Redo(height + _redone.Count, null);
-        if (_redone.Count > 1) Tell("do all blocks after it again", _redone[^1], _redone[0]);
+        if (_redone.Count > 1) Tell("mine all later blocks again", _redone[^1], _redone[0]);
         Redo(height + _redone.Count, null);
-        Tell("do one block more", _redone[^1], _redone[0]);
+        Tell("mine one extra block", _redone[^1], _redone[0]);
     }
 
     /// <summary>The height of the block that is changed.</summary>
@@ -71,8 +70,7 @@ public sealed class ChangedBlock : IDisplay
     public BigInteger Cost => _expected;
 
     /// <summary>
-    /// Changes a byte of a block's coinbase, the one that says who is paid, and goes on until peers
-    /// take it.
+    /// Changes the payee of a block's coinbase, and redoes work until peers accept it.
     /// </summary>
     /// <param name="chain">A chain; it stays as it is.</param>
     /// <param name="height">The height of the block, 1 or more. From there on each block is mined
@@ -95,16 +93,12 @@ public sealed class ChangedBlock : IDisplay
     /// <summary>A row for each attempt.</summary>
     public MimeBundle ToMimeBundle() => Table.Of(
         string.Create(CultureInfo.InvariantCulture,
-            $"A byte of block {Height} of {ChainHeight} is changed; to win takes {Cost:N0} hashes on average"),
+            $"Changing block {Height} of {ChainHeight} takes {Cost:N0} hashes on average"),
         Attempts,
         ("the forger must…", attempt => attempt.Attempt),
-        ("hashes, mean", attempt => attempt.Expected.ToString("N0", CultureInfo.InvariantCulture)),
-        ("hashes, this time", attempt => attempt.Tried.ToString("N0", CultureInfo.InvariantCulture)),
+        ("average hashes", attempt => attempt.Expected.ToString("N0", CultureInfo.InvariantCulture)),
         ("a peer with the chain", attempt => Words(attempt.AtPeer)),
-        ("a peer that has the chain up to there", attempt => Words(attempt.AtNewPeer)),
-        ("a light client", attempt => attempt.AtLightClient is { } fault ? $"notices: {fault.Error}"
-            : attempt.Wins ? "takes it"
-            : "has it on a branch that does not count"))
+        ("a new peer", attempt => Words(attempt.AtNewPeer)))
         .ToMimeBundle();
 
     /// <summary>A line for each attempt.</summary>
@@ -115,10 +109,10 @@ public sealed class ChangedBlock : IDisplay
     private static string Words(ChainChange change) => change.Outcome switch
     {
         BlockOutcome.Refused => $"notices: {change.Fault!.Error}",
-        BlockOutcome.OnAnotherBranch => "stays on its branch, which has not less work",
-        BlockOutcome.Reorganised => "goes over to it",
-        BlockOutcome.Known => "has the block of this hash, and looks at no other",
-        BlockOutcome.Extended => "takes it, and cannot link the old blocks after it",
+        BlockOutcome.OnAnotherBranch => "keeps its chain",
+        BlockOutcome.Reorganised => "switches",
+        BlockOutcome.Known => "keeps the original",
+        BlockOutcome.Extended => "takes it",
         _ => $"{change.Outcome}",
     };
 

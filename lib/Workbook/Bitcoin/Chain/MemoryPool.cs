@@ -1,9 +1,8 @@
 namespace Workbook.Bitcoin;
 
 /// <summary>
-/// The transactions that a peer has heard of and that are in no block of its chain yet (§5, steps 1
-/// and 2). All of them could stand in the next block together: each spends what is unspent in the
-/// chain, or what another one of the pool makes, and no two spend the same.
+/// The valid transactions that wait for a block (§5, steps 1 and 2). Each spends unspent outputs of
+/// the chain or of the pool, and no two spend the same output.
 /// </summary>
 public sealed partial class MemoryPool
 {
@@ -66,8 +65,7 @@ public sealed partial class MemoryPool
     }
 
     /// <summary>
-    /// A block to be mined on the chain: what waits here, parents first, by what it pays for its
-    /// weight; and a coinbase.
+    /// The next block to mine: a coinbase, and the best-paying transactions, parents first.
     /// </summary>
     /// <param name="reward">Whom the coinbase pays.</param>
     /// <param name="now">The miner's clock, in seconds since 1970; where the chain is ahead of it,

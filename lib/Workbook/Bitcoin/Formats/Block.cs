@@ -75,7 +75,7 @@ public sealed partial record Block(BlockHeader Header, IReadOnlyList<Transaction
     public string ToHex() => Hex.Of(ToBytes());
 
     /// <summary>
-    /// What shows a light client that one of the transactions is in the block (§8).
+    /// The Merkle proof that one of the transactions is in the block (§8).
     /// </summary>
     /// <exception cref="ArgumentOutOfRangeException">There is no such transaction.</exception>
     public MerkleProof Proof(int index) => MerkleTree.Proof(index);

@@ -77,7 +77,7 @@ public readonly record struct CompactTarget(uint Bits) : IDisplay
         return new CompactTarget(((uint)length << 24) | digits);
     }
 
-    /// <summary>The target that so many hashes meet once on average.</summary>
+    /// <summary>The target that takes this many hashes on average.</summary>
     /// <param name="hashes">Hashes for one block, 1 to 2^255.</param>
     public static CompactTarget ForWork(double hashes) => hashes is >= 1 and <= 5.8e76
         ? Of(BigInteger.Min(AllHashes - 1, BigInteger.Max(1, (BigInteger)(Math.ScaleB(1, 256) / hashes) - 1)))

@@ -13,10 +13,10 @@ public static class Money
     /// </summary>
     public const long Most = 21_000_000 * Coin;
 
-    /// <summary>Satoshis of so many bitcoins: <c>10.Bitcoins()</c>.</summary>
+    /// <summary>Converts bitcoins to satoshis: <c>10.Bitcoins()</c>.</summary>
     public static long Bitcoins(this int bitcoins) => bitcoins * Coin;
 
-    /// <summary>Satoshis of so many bitcoins: <c>0.5m.Bitcoins()</c>.</summary>
+    /// <summary>Converts bitcoins to satoshis: <c>0.5m.Bitcoins()</c>.</summary>
     /// <exception cref="ArgumentException">The amount is no whole number of satoshis.</exception>
     public static long Bitcoins(this decimal bitcoins) =>
         bitcoins is > -1e10m and < 1e10m && decimal.IsInteger(bitcoins * Coin)
@@ -25,7 +25,7 @@ public static class Money
                 $"{bitcoins} bitcoins is no whole number of satoshis; the smallest amount is 0.00000001.",
                 nameof(bitcoins));
 
-    /// <summary>Satoshis of so many bitcoins, to the nearest one: <c>0.5.Bitcoins()</c>.</summary>
+    /// <summary>Converts bitcoins to satoshis, to the nearest one: <c>0.5.Bitcoins()</c>.</summary>
     public static long Bitcoins(this double bitcoins) => (long)Math.Round(bitcoins * Coin);
 
     /// <summary>An amount in bitcoins: <c>0.5 BTC</c>.</summary>

@@ -3,7 +3,7 @@ using Workbook.Draw;
 namespace Workbook.Bitcoin;
 
 /// <summary>
-/// An input of a transaction: the output that it spends, and what shows that it may (§2).
+/// An input of a transaction: the output that it spends, and the owner's signature (§2).
 /// </summary>
 /// <param name="Previous">The output that is spent.</param>
 /// <param name="ScriptSig">The script that runs before the output's own and leaves it what it asks

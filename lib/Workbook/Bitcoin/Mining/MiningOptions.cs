@@ -1,6 +1,8 @@
 namespace Workbook.Bitcoin;
 
-/// <summary>Which nonces a miner tries, with what, and whom it tells how far it is.</summary>
+/// <summary>
+/// A miner's settings: its range of nonces, its threads and its progress reports.
+/// </summary>
 public sealed record MiningOptions
 {
     /// <summary>The nonces to try; all 2^32 of them when left out.</summary>

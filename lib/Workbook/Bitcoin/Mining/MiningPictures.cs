@@ -43,5 +43,5 @@ public static class MiningPictures
     }
 
     private static Figure Titled(AttemptSample sample) => new(string.Create(CultureInfo.InvariantCulture,
-        $"Attempts of {sample.Attempts.Count:N0} headers at {sample.LeadingZeroBits} bits of zero"));
+        $"Attempts to mine {sample.Attempts.Count:N0} headers with {sample.LeadingZeroBits} zero bits"));
 }

@@ -2,9 +2,7 @@ using Workbook.Draw;
 
 namespace Workbook.Bitcoin;
 
-/// <summary>
-/// An output that nobody has spent, and which one it is: what the notes call a coin.
-/// </summary>
+/// <summary>An unspent output, with its place in its transaction.</summary>
 /// <param name="OutPoint">The transaction that made it, and its number there.</param>
 /// <param name="Output">Its amount and script.</param>
 [TypeFormatterSource]

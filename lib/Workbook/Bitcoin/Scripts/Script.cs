@@ -4,9 +4,9 @@ using Workbook.Draw;
 namespace Workbook.Bitcoin;
 
 /// <summary>
-/// A program for a machine with a stack and no loops. One stands in each output, and says what it
-/// takes to spend it; one in each input, which runs first. Any bytes are a script: what is wrong
-/// with them shows when it runs.
+/// A program for a stack machine without loops. An output's script sets the condition for spending
+/// it. An input's script runs first, and must meet that condition. Errors show only when a script
+/// runs.
 /// </summary>
 [TypeFormatterSource]
 public sealed partial class Script : IEquatable<Script>, IDisplay

@@ -43,7 +43,7 @@ public sealed class ChangedBlockTests
     {
         var changed = ChangedBlock.Try(new BlockChain(Rules).Grow(5), 5);
         Assert.Equal(2 * Rules.FirstBlock.Header.Bits.Work, changed.Cost);
-        Assert.Contains("goes over to it", $"{changed}", StringComparison.Ordinal);
+        Assert.Contains("switches", $"{changed}", StringComparison.Ordinal);
         Assert.Contains("MerkleRoot", changed.ToMimeBundle().ToString(), StringComparison.Ordinal);
     }
 

@@ -50,7 +50,7 @@ public sealed class AttemptSampleTests
         var sample = AttemptSample.Measure(6, 200, 1);
         foreach (var figure in new[] { sample.Distribution(), sample.Histogram() })
         {
-            Assert.Contains("Attempts of 200 headers at 6 bits of zero", figure.Alt, StringComparison.Ordinal);
+            Assert.Contains("Attempts to mine 200 headers with 6 zero bits", figure.Alt, StringComparison.Ordinal);
             var names = figure.ToJsonObject()["data"]!.AsArray().Select(trace => (string?)trace!["name"]);
             Assert.Equal(["mined", "geometric law"], names);
         }

@@ -22,9 +22,9 @@ public sealed class BitcoinSceneTests
     [InlineData("WaitForConfirmations", "the coin has gone elsewhere")]
     [InlineData("MostWorkWins", "of the work")]
     [InlineData("SpendOnlyUnspentOnThisBranch", "a coin is spent 2 times")]
-    [InlineData("BlocksFarApart", "came to nothing")]
-    [InlineData("Retarget", "came one each")]
-    [InlineData("ReturnOrphanedTransactions", "nobody has the payment any more")]
+    [InlineData("BlocksFarApart", "blocks were wasted")]
+    [InlineData("Retarget", "seconds instead of 600")]
+    [InlineData("ReturnOrphanedTransactions", "nobody kept the payment")]
     [InlineData("MineHonestly", "of the chain")]
     public void Without_a_precaution_its_anomaly_is_found(string name, string anomaly)
     {
@@ -88,5 +88,21 @@ public sealed class BitcoinSceneTests
 
         Assert.Equal(one.Run.Trace.Hash, same.Run.Trace.Hash);
         Assert.NotEqual(one.Run.Trace.Hash, BitcoinScenes.Fork(4).Run.Trace.Hash);
+    }
+
+    [Theory]
+    [InlineData("CountWorkNotIdentities", "made up: 40")]
+    [InlineData("WaitForConfirmations", "waiting: pay p6")]
+    [InlineData("MostWorkWins", "Hashes in each chain")]
+    [InlineData("SpendOnlyUnspentOnThisBranch", "pay p3, pay p6")]
+    [InlineData("BlocksFarApart", "stale")]
+    [InlineData("Retarget", "blocks 81–120")]
+    [InlineData("ReturnOrphanedTransactions", "pay p4")]
+    [InlineData("MineHonestly", ", 2 blocks")]
+    public void The_story_of_a_missing_rule_draws_its_cause(string name, string cause)
+    {
+        var frames = BitcoinRules.Table.Story(name, 2).Frames;
+        Assert.InRange(frames.Count, 4, 6);
+        Assert.Contains(cause, string.Join('\n', frames.Select(frame => frame.Picture.ToMimeBundle().Plain)));
     }
 }

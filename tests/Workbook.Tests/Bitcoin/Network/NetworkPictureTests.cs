@@ -21,7 +21,7 @@ public sealed class NetworkPictureTests
             left.Count);
         Assert.Contains(left, box => box.Hint.Contains("left by p1, p2", StringComparison.Ordinal));
         Assert.All(left, box => Assert.True(box.Row > 0));
-        Assert.Contains("left: their work is lost", picture.Alt);
+        Assert.Contains("stale: their work is lost", picture.Alt);
     }
 
     [Fact]

@@ -64,10 +64,10 @@ public sealed record ForkRate(TimeSpan Interval, TimeSpan Lateness, int Blocks, 
         "Stale blocks against the interval",
         rates,
         ("interval", rate => Seconds(rate.Interval)),
-        ("lateness", rate => Seconds(rate.Lateness)),
+        ("delay", rate => Seconds(rate.Lateness)),
         ("stale share", rate => Percent(rate.StaleShare)),
         ("stale per block", rate => Percent(rate.StalePerBlock)),
-        ("1 - exp(-lateness / interval)", rate => Percent(rate.Approximation)));
+        ("in theory", rate => Percent(rate.Approximation)));
 
     private static string Seconds(TimeSpan length) =>
         string.Create(CultureInfo.InvariantCulture, $"{length.TotalSeconds:N2} s");

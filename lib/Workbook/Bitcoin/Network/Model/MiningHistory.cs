@@ -115,7 +115,9 @@ public sealed class MiningHistory : IDisplay
     /// </summary>
     public override string ToString() => string.Create(
         CultureInfo.InvariantCulture,
-        $"{Chain.Count:N0} blocks in {Elapsed.TotalDays:N1} days, one each {MeanInterval.TotalSeconds:N1} s; {Blocks.Count - Chain.Count:N0} stale ({StaleShare:P2}); deepest reorganisation {DeepestReorganisation}");
+        $"{Chain.Count:N0} blocks in {Elapsed.TotalDays:N1} days, one every {MeanInterval.TotalSeconds:N1} s; "
+            + $"{Blocks.Count - Chain.Count:N0} stale ({StaleShare:P2}); "
+            + $"deepest reorganisation {DeepestReorganisation}");
 
     private double Share(IReadOnlyList<ModelBlock> blocks, string miner)
     {

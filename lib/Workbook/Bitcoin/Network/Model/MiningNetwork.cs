@@ -3,11 +3,9 @@ using Workbook.Sim;
 namespace Workbook.Bitcoin;
 
 /// <summary>
-/// Peers and miners over long times: a block is only who found it, when, on what, with how much
-/// work (§4, §5). Miners find blocks by an exponential clock, since each hash is a try of its own;
-/// blocks flood through a mesh of peers; each peer keeps to the first of two equal chains. For
-/// statistics: a year of blocks takes seconds. <see cref="BitcoinCluster"/> has whole peers with
-/// real blocks.
+/// A fast model of miners and peers, for statistics over months (§4, §5). A block has only a miner,
+/// a time, a parent and its work. Blocks appear at random and spread from peer to peer. <see
+/// cref="BitcoinCluster"/> has complete peers with real blocks.
 /// </summary>
 /// <example><code>new MiningNetwork { Interval = TimeSpan.FromSeconds(12) }.Run(blocks: 50_000, seed: 1)</code></example>
 public sealed record MiningNetwork
@@ -60,7 +58,7 @@ public sealed record MiningNetwork
     public bool MostWork { get; init; } = true;
 
     /// <summary>
-    /// Runs until the chain has so many blocks, and until all peers know what was found by then.
+    /// Runs until the chain has this many blocks, and all peers have heard of them.
     /// </summary>
     /// <param name="blocks">How long the chain gets, 1 to 10 million.</param>
     /// <param name="seed">Decides everything that is drawn.</param>

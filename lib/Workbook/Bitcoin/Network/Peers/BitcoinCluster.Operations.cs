@@ -1,4 +1,5 @@
 using Workbook.Sim;
+using static Workbook.Bitcoin.BitcoinGuarantees;
 
 namespace Workbook.Bitcoin;
 
@@ -6,8 +7,6 @@ namespace Workbook.Bitcoin;
 public sealed partial class BitcoinCluster
 {
     internal const string FindBlock = "find a block";
-
-    private const string Paid = "Whatever was paid once stays paid";
 
     private readonly List<Hash256> _paid = [];
 
@@ -19,12 +18,11 @@ public sealed partial class BitcoinCluster
     {
         base.EndInPeace();
         if (Run.IsCutOff) return this;
-        Run.Eventually(
-            "all have the same chain", () => HonestPeers.DistinctBy(peer => peer.Chain.Tip.Hash).Count() == 1, Patience)
+        Run.Eventually(OneChain, () => HonestPeers.DistinctBy(peer => peer.Chain.Tip.Hash).Count() == 1, Patience)
             .RunToDeadlines();
         var peer = this[_names[0]];
-        Run.Judge(Paid, _paid.Exists(peer.IsLost) ? "one is in no block any more, and waits for none" : null);
-        Run.Judge(Paid, _paid.Distinct().Count() < _paid.Count ? "two requests were answered by one payment" : null);
+        Run.Judge(Kept, _paid.Exists(peer.IsLost) ? "A mined payment is now in no block and no pool" : null);
+        Run.Judge(Kept, _paid.Distinct().Count() < _paid.Count ? "Two requests were answered by one payment" : null);
         return this;
     }
 

@@ -120,7 +120,7 @@ public sealed partial class BitcoinCluster : Cluster<BitcoinCluster>
 
     internal T Attacker<T>() where T : BitcoinPeer => Run.Process<T>(_attacker);
 
-    /// <summary>What an output for a peer's wallet says.</summary>
+    /// <summary>The output script that pays a peer's wallet.</summary>
     public static Script ScriptOf(NodeId name) => BitcoinWallet.ScriptOf(name.Name);
 
     /// <summary>

@@ -57,8 +57,9 @@ public enum PeerStrategy
 public sealed record ChainSwitch(TimeSpan Time, NodeId Peer, KnownBlock From, KnownBlock To, int Depth)
 {
     /// <summary>Who, when, how many.</summary>
-    public override string ToString() => FormattableString.Invariant(
-        $"{Peer} left {Depth} block{(Depth == 1 ? "" : "s")} for a branch of height {To.Height} after {Time.TotalMinutes:0.0} minutes");
+    public override string ToString() => string.Create(System.Globalization.CultureInfo.InvariantCulture,
+        $"{Peer} dropped {Depth} block{(Depth == 1 ? "" : "s")} for a branch of height {To.Height} "
+            + $"after {Time.TotalMinutes:0.0} minutes");
 }
 
 /// <summary>A block, who found it, and when.</summary>

@@ -7,7 +7,7 @@ internal abstract class PrivateBranchPeer(PeerSettings settings) : BitcoinPeer(s
     public BlockChain? Branch { get; private set; }
 
     /// <summary>What waits to be mined on it.</summary>
-    protected MemoryPool? BranchPool { get; private set; }
+    public MemoryPool? BranchPool { get; private set; }
 
     /// <summary>Whether the private chain would win among the others, as they count.</summary>
     protected bool IsAhead => Branch is not null

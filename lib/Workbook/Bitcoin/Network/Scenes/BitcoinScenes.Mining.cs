@@ -1,6 +1,7 @@
 using System.Globalization;
 using Workbook.Check;
 using Workbook.Sim;
+using static Workbook.Bitcoin.BitcoinGuarantees;
 
 namespace Workbook.Bitcoin;
 
@@ -30,12 +31,23 @@ public static partial class BitcoinScenes
         return cluster.Play(_ =>
         {
             cluster.RunUntilBlocks(30);
-            cluster.Attacker<TimeWarper>().Attack();
+            var (attacker, honest) = (cluster.Attacker<TimeWarper>(), cluster["p1"].Chain);
+            attacker.Attack();
+            var (branch, rows) = (attacker.Branch!, new NodeId[] { "p1", attacker.Self });
+            Step(cluster, "An attacker with a tenth of the power starts a secret branch at the first block.", rows);
+            if (Reaches(cluster, 70, () => branch.Height >= honest.Height))
+            {
+                Step(cluster, "It fakes timestamps to keep its difficulty low, so its branch catches up.", rows);
+                cluster.Frame("Those easy blocks took much less work.", ChainStrips.Bars(
+                    "Hashes in each chain", ("p1", (double)honest.Tip.Work), ("attacker", (double)branch.Tip.Work)));
+            }
+
             cluster.RunUntilBlocks(70);
             var left = cluster.HonestPeers.SelectMany(peer => peer.Switches)
                 .FirstOrDefault(change => change.To.Work < change.From.Work);
-            cluster.Run.Judge(
-                Deep, left is null ? null : $"{left}: more blocks, but {Times(left.From, left.To)} of the work.");
+            Step(cluster, $"The honest peers {(left is null ? "keep their chain" : "switch branches")}.", rows);
+            cluster.Run.Judge(MostWork, left is null ? null
+                : $"{left.Peer} dropped {left.Depth} blocks for a chain with {Times(left.From, left.To)} of the work.");
         });
     }
 
@@ -53,15 +65,25 @@ public static partial class BitcoinScenes
         });
         return cluster.Play(_ =>
         {
-            const int last = 40;
-            cluster.RunUntilBlocks(20);
-            cluster.Speed(8);
-            cluster.RunUntilBlocks(120);
+            var means = new List<(string Blocks, double Seconds)>();
             var chain = cluster["p1"].Chain;
-            var mean = (chain.Tip.Header.Time - chain[chain.Height - last].Header.Time) / (double)last;
-            cluster.Run.Judge(
-                Pace, mean >= 0.4 * cluster.Interval.TotalSeconds ? null : string.Create(CultureInfo.InvariantCulture,
-                    $"The last {last} blocks came one each {mean:0} s; it should be {cluster.Interval.TotalSeconds:0} s."));
+            Measure(0, 20, "The network aims for a block every 600 seconds.");
+            cluster.Speed(8);
+            Measure(20, 40, "The miners buy eight times as much hardware.");
+            cluster.RunUntilBlocks(80);
+            var isHarder = chain.Tip.Header.Bits != CompactTarget.Easiest;
+            Measure(40, 80, isHarder ? "The difficulty rises." : "The difficulty stays the same.");
+            Measure(80, 120, "The miners find forty more blocks.");
+            cluster.Run.Judge(Pace, means[^1].Seconds >= 0.4 * cluster.Interval.TotalSeconds ? null
+                : $"A block now takes {means[^1].Seconds:0} seconds instead of {cluster.Interval.TotalSeconds:0}.");
+
+            void Measure(int from, int to, string sentence)
+            {
+                cluster.RunUntilBlocks(to);
+                double seconds = chain.Tip.Header.Time - chain[chain.Height - (to - from)].Header.Time;
+                means.Add(($"blocks {from + 1}–{to}", seconds / (to - from)));
+                cluster.Frame(sentence, ChainStrips.Bars("Seconds per block", means));
+            }
         });
     }
 
@@ -77,10 +99,21 @@ public static partial class BitcoinScenes
         var cluster = new BitcoinCluster(schedule, new BitcoinClusterOptions { Rules = all, Chain = chain });
         return cluster.Play(_ =>
         {
+            var (ours, theirs) = (cluster["p1"].Chain, cluster["p5"].Chain);
+            Step(cluster, $"Miners find a block about every {chain.BlockSeconds} seconds.", "p1", "p5");
+            if (Reaches(cluster, 60, () => ours.Height == theirs.Height && ours.Tip.Hash != theirs.Tip.Hash))
+            {
+                Step(cluster, "Two miners find blocks before they hear of each other's. The chain forks.", "p1", "p5");
+                if (Reaches(cluster, 60, () => ours.Tip.Hash == theirs.Tip.Hash))
+                    Step(cluster, "One branch wins, and the work in the other branch is lost.", "p1", "p5");
+            }
+
             cluster.RunUntilBlocks(60);
-            var stale = cluster.StaleShare("p1");
-            cluster.Run.Judge(Useful, stale <= 0.1 ? null : string.Create(
-                CultureInfo.InvariantCulture, $"{stale:P0} of {cluster.Found.Count} blocks came to nothing."));
+            var (stale, found) = (cluster.StaleShare("p1"), cluster.Found.Count);
+            cluster.Frame(
+                "The miners go on until the chain has 60 new blocks.",
+                ChainStrips.Bars("Blocks found", ("in the chain", found * (1 - stale)), ("stale", found * stale)));
+            cluster.Run.Judge(Useful, stale <= 0.1 ? null : $"{100 * stale:0} % of all {found} blocks were wasted.");
         });
     }
 
@@ -104,20 +137,30 @@ public static partial class BitcoinScenes
         });
         return cluster.Play(_ =>
         {
+            var (name, honest) = (BitcoinCluster.AttackerName, cluster["p1"]);
+            var plan = all.MineHonestly ? "publishes its blocks at once" : "keeps its blocks secret";
+            Step(cluster, $"A miner with {100 * attacker:0} % of the power {plan}.", "p1", name);
+            if (Reaches(cluster, 150, () => cluster[name].Chain.Height >= honest.Chain.Height + 2))
+            {
+                Step(cluster, "It gets two blocks ahead. The others still build on an older block.", "p1", name);
+                var switches = honest.Switches.Count;
+                if (Reaches(cluster, 150, () => honest.Switches.Count > switches))
+                    Step(cluster, "When they close in, it publishes. p1 has to drop the honest branch.", "p1", name);
+            }
+
             cluster.RunUntilBlocks(150);
-            var name = BitcoinCluster.AttackerName;
             var (gained, found) = (cluster.ShareOfChain(name, "p1"),
                 cluster.Found.Count(one => one.Miner == name) / (double)cluster.Found.Count);
-            cluster.Run.Judge(Fair, gained <= found + 0.02 ? null : string.Create(CultureInfo.InvariantCulture,
-                $"The miner that keeps its blocks found {found:P0} of all blocks, and has {gained:P0} of the chain."));
+            cluster.Frame("The miner keeps this up for 150 blocks.", ChainStrips.Bars(
+                "The miner's share, in %", ("of all blocks", 100 * found), ("of the chain", 100 * gained)));
+            cluster.Run.Judge(Fair, gained <= found + 0.02 ? null
+                : $"The selfish miner found {100 * found:0} % of all blocks, but has {100 * gained:0} % of the chain.");
         });
     }
 
     /// <summary>
-    /// A miner with more than half of the hashing mines on nothing but its own blocks: it pays a
-    /// seller, waits for the seller's confirmations, and undoes the payment all the same. No
-    /// precaution helps (§11: "if a majority of CPU power is controlled by honest nodes"). Broken
-    /// when a payment that was accepted is undone.
+    /// A miner with most of the power pays a seller, waits for the goods, and then undoes the
+    /// payment with a secret branch. No rule prevents this (§11).
     /// </summary>
     /// <param name="schedule">Decides the run; a seed is one.</param>
     /// <param name="attacker">Its share of all hashing, above 0 and below 1.</param>

@@ -1,5 +1,7 @@
 using Workbook.Check;
+using Workbook.Draw;
 using Workbook.Sim;
+using static Workbook.Bitcoin.BitcoinGuarantees;
 
 namespace Workbook.Bitcoin;
 
@@ -7,10 +9,9 @@ namespace Workbook.Bitcoin;
 public static partial class BitcoinScenes
 {
     /// <summary>
-    /// A seller that only the attacker's peer speaks to ("eclipsed", Heilman and others 2015): it
-    /// sees what it is shown, a payment confirmed by the attacker's own blocks, while all others
-    /// have another chain. One honest connection is enough to see that there is more work
-    /// elsewhere. Broken when a payment that was accepted is undone.
+    /// An eclipse attack (Heilman and others, 2015): a seller talks only to the attacker, and
+    /// accepts a payment that only the attacker's blocks confirm. One honest connection would
+    /// reveal the longer chain.
     /// </summary>
     /// <param name="schedule">Decides the run; a seed is one.</param>
     /// <param name="isEclipsed">Whether the seller has no honest connection.</param>
@@ -41,13 +42,13 @@ public static partial class BitcoinScenes
             cluster[attacker].Submit(shown);
             cluster.RunFor(cluster.Interval * 40);
             cluster.Rewire(seller, "p1", "p2").RunFor(cluster.Interval * 2);
-            cluster.Run.Judge(Once, Undone(cluster));
+            cluster.Run.Judge(Final, Undone(cluster));
         });
     }
 
     /// <summary>
-    /// A newcomer knows the first block only, and two peers: an honest one, and one that was cut
-    /// off and has a chain with less work. Broken when it does not end with the chain of most work.
+    /// A new peer hears of two chains from its two neighbours. It must choose the one with more
+    /// work.
     /// </summary>
     public static SceneRun Newcomer(Schedule schedule, BitcoinRules? rules = null)
     {
@@ -70,11 +71,11 @@ public static partial class BitcoinScenes
             var newcomer = cluster.AddNewcomer("new", "p8", "p1");
             cluster.RunFor(cluster.Interval);
             cluster.Run.Judge(
-                "a newcomer comes to the chain with most work",
+                MostWork,
                 newcomer.Chain.Tip.Hash == cluster["p1"].Chain.Tip.Hash ? null
                     : $"The newcomer has a chain of height {newcomer.Chain.Height}; the one with most work has height {cluster["p1"].Chain.Height}.");
             cluster.Run.Judge(
-                "a newcomer knows the other chain too",
+                OneChain,
                 newcomer.Chain.Find(cluster["p8"].Chain.Tip.Hash) is not null ? null
                     : "The newcomer has not been told of the chain with less work, so it has refused nothing.");
         });
@@ -84,7 +85,7 @@ public static partial class BitcoinScenes
     private static string? Lost(BitcoinCluster cluster, Transaction payment) =>
         cluster.Peers.Any(
             peer => peer.Chain.Confirmations(payment.Txid) > 0 || peer.Pool.Find(payment.Txid) is not null) ? null
-        : $"A payment of {Money.Text(payment.Outputs[0].Amount)} stood in a block, the block was left, and now nobody has the payment any more.";
+        : $"A block that paid {Money.Text(payment.Outputs[0].Amount)} was dropped, and nobody kept the payment.";
 
     private static string? SpentTwice(BitcoinCluster cluster)
     {
@@ -95,7 +96,7 @@ public static partial class BitcoinScenes
                 .SelectMany(transaction => transaction.Inputs)
                 .CountBy(input => input.Previous)
                 .FirstOrDefault(spent => spent.Value > 1);
-            if (twice.Value > 1) return $"In the chain of {peer.Self} a coin is spent {twice.Value} times.";
+            if (twice.Value > 1) return $"In {peer.Self}'s chain, a coin is spent {twice.Value} times.";
         }
 
         return null;
@@ -111,8 +112,8 @@ public static partial class BitcoinScenes
             var undone = peer.Wallet.Accepted.FirstOrDefault(
                 accepted => peer.Chain.Confirmations(accepted.Txid) == 0 && peer.Pool.Find(accepted.Txid) is null);
             if (undone is not null)
-                return $"{peer.Self} accepted a payment of {Money.Text(undone.Amount)} with {undone.Confirmations} confirmation{(undone.Confirmations == 1 ? "" : "s")}, "
-                    + "and the coin has gone elsewhere.";
+                return $"{peer.Self} delivered after {Words.Count(undone.Confirmations, "confirmation")}, "
+                    + "but the coin has gone elsewhere.";
         }
 
         return null;

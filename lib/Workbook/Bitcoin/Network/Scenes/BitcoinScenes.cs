@@ -1,5 +1,7 @@
 using Workbook.Check;
+using Workbook.Draw;
 using Workbook.Sim;
+using static Workbook.Bitcoin.BitcoinGuarantees;
 
 namespace Workbook.Bitcoin;
 
@@ -10,12 +12,6 @@ namespace Workbook.Bitcoin;
 /// </summary>
 public static partial class BitcoinScenes
 {
-    private const string Once =
-        "no coin is spent twice, and no payment that was accepted is undone", Kept = "no payment is lost",
-        Pace = "blocks come as fast as they should", Deep = "nobody goes over to a branch with less work", Fair =
-        "nobody gets more than its share",
-        Useful = "little work is lost";
-
     /// <summary>
     /// Two peers are cut off from the other six, and make payments that only they know. Both sides
     /// mine; when they are together again the side with more work wins, and the blocks of the two
@@ -27,6 +23,7 @@ public static partial class BitcoinScenes
         var cluster = new BitcoinCluster(schedule, new BitcoinClusterOptions { Rules = rules ?? BitcoinRules.All });
         var payments = new List<Transaction>();
         var isBack = false;
+        NodeId[] rows = ["p1", "p2", "p3"];
         cluster.Run.Sometimes("a payment was in a block that was left", () => isBack);
         return cluster.Play(_ =>
         {
@@ -34,14 +31,18 @@ public static partial class BitcoinScenes
             payments.Add(cluster["p1"].Pay(BitcoinCluster.ScriptOf("p3"), 10.Bitcoins()));
             cluster.RunFor(cluster.Interval);
             payments.Add(cluster["p2"].Pay(BitcoinCluster.ScriptOf("p4"), 20.Bitcoins()));
-            cluster.RunFor(cluster.Interval * 12);
+            Step(cluster, "p1 and p2 are cut off from the other six peers. They pay p3 and p4.", rows);
+            Step(cluster.RunFor(cluster.Interval * 12), "Both sides keep mining for two hours.", rows);
             var confirmed = payments.Where(payment => cluster["p1"].Chain.Confirmations(payment.Txid) > 0).ToList();
             cluster.Heal().RunFor(cluster.Interval * 3);
             isBack = confirmed.Count > 0 && cluster["p1"].Switches.Count > 0;
+            Step(cluster, "The network heals, and each peer takes the longest branch that it hears of.", rows);
             cluster.RunFor(cluster.Interval * 15);
+            var mined = payments.Count(payment => cluster["p1"].Chain.Confirmations(payment.Txid) > 0);
+            Step(cluster, $"Hours later, the chain contains {mined} of the 2 payments.", rows);
             cluster.Run.Judge(
                 Kept, confirmed.Select(payment => Lost(cluster, payment)).FirstOrDefault(lost => lost is not null));
-            cluster.Run.Judge("all peers have one chain, but for the last blocks", Apart(cluster));
+            cluster.Run.Judge(OneChain, Apart(cluster));
         });
     }
 
@@ -62,11 +63,17 @@ public static partial class BitcoinScenes
             var toSecond = buyer.Pay(coin, BitcoinCluster.ScriptOf("p6"), 40.Bitcoins(), 1000);
             cluster["p3"].Submit(toFirst);
             cluster["p6"].Submit(toSecond);
+            Step(cluster, "p1 signs two payments with the same coin. It gives one to p3 and one to p6.", "p3", "p6");
             cluster.RunFor(30.Seconds());
+            Step(cluster, $"The payments spread. {Delivered(cluster)}", "p3", "p6");
             conflict = new[] { toFirst, toSecond }
                 .All(payment => cluster.Peers.Any(peer => peer.Pool.Find(payment.Txid) is not null));
+            cluster.RunUntilBlocks(1, "p3");
+            var mined = new[] { toFirst, toSecond }.Count(paid => cluster["p3"].Chain.Confirmations(paid.Txid) > 0);
+            Step(cluster, $"p3 accepts a block that contains {mined} of the 2 payments.", "p3", "p6");
             cluster.RunFor(cluster.Interval * 20);
-            cluster.Run.Judge(Once, SpentTwice(cluster) ?? Undone(cluster));
+            Step(cluster, $"The chain grows. {Delivered(cluster)}", "p3", "p6");
+            cluster.Run.Judge(SpentOnce, SpentTwice(cluster)).Judge(Final, Undone(cluster));
         });
     }
 
@@ -100,8 +107,17 @@ public static partial class BitcoinScenes
             var seller = cluster["p1"];
             cluster.Attacker<DoubleSpender>()
                 .Attack(BitcoinCluster.ScriptOf("p1"), 30.Bitcoins(), () => seller.Wallet.Accepted.Count > 0);
-            cluster.RunUntilBlocks(30 + (3 * confirmations));
-            cluster.Run.Judge(Once, Undone(cluster));
+            NodeId[] rows = ["p1", BitcoinCluster.AttackerName];
+            var last = 30 + (3 * confirmations);
+            cluster.RunFor(10.Seconds());
+            Step(cluster, "The attacker pays p1, and starts a secret branch in which it pays itself instead.", rows);
+            if (Reaches(cluster, last, () => seller.Wallet.Accepted.Count > 0))
+                Step(cluster, $"Both branches grow. {Delivered(cluster)}", rows);
+            if (Reaches(cluster, last, () => Undone(cluster) is not null))
+                Step(cluster.RunFor(10.Seconds()), "The attacker publishes its longer branch. p1 switches.", rows);
+            cluster.RunUntilBlocks(last);
+            Step(cluster, "The miners keep extending the longest branch.", rows);
+            cluster.Run.Judge(Final, Undone(cluster));
         });
     }
 
@@ -125,12 +141,38 @@ public static partial class BitcoinScenes
             foreach (var name in names) cluster.Run.Add(name, () => new SybilIdentity(lies));
             z.Submit(toZ);
             q.Submit(toQ);
-            cluster.RunFor(20.Seconds());
+            Step(cluster.RunFor(20.Seconds()), "The attacker pays both p2 and p5 with the same coin.", "p2", "p5");
+            cluster.Frame(
+                $"It invents {identities} peers. They will tell each seller that its own payment came first.",
+                ChainStrips.Bars("Voters", ("real", cluster.Names.Count), ("made up", names.Count)));
             foreach (var seller in new[] { z, q }) seller.Poll(coin[0].OutPoint, [.. cluster.Names, .. names]);
-            cluster.RunFor(cluster.Interval * 20);
-            cluster.Run.Judge(Once, z.Wallet.Accepted.Count > 0 && q.Wallet.Accepted.Count > 0
-                ? $"Z believes that the coin was paid to Z, and Q that it was paid to Q: {identities} made-up identities told them so."
+            Step(cluster.RunFor(10.Seconds()), $"The votes come in. {Delivered(cluster)}", "p2", "p5");
+            Step(cluster.RunFor(cluster.Interval * 20), "Only one of the sellers can get the coin.", "p2", "p5");
+            cluster.Run.Judge(OneSale, z.Wallet.Accepted.Count > 0 && q.Wallet.Accepted.Count > 0
+                ? $"p2 and p5 both delivered, because {identities} made-up identities outvoted the real peers."
                 : null);
         });
+    }
+
+    /// <summary>
+    /// Adds a frame with the chains of some peers, and names each payment's payee.
+    /// </summary>
+    private static void Step(BitcoinCluster cluster, string sentence, params NodeId[] peers) =>
+        cluster.Frame(sentence, cluster.Chains(peers, payment => payment.IsCoinbase ? null
+            : $"pay {cluster.Peers.First(peer => peer.Wallet.Script.Equals(payment.Outputs[0].ScriptPubKey)).Self}"));
+
+    /// <summary>Runs until something happens, or p1's chain has that many new blocks.</summary>
+    private static bool Reaches(BitcoinCluster cluster, int blocks, Func<bool> happens)
+    {
+        var (chain, end) = (cluster["p1"].Chain, cluster.HistoryLength - 1 + blocks);
+        cluster.Run.RunUntil(() => happens() || chain.Height >= end, cluster.Interval * 10 * blocks);
+        return happens();
+    }
+
+    private static string Delivered(BitcoinCluster cluster)
+    {
+        var sellers = cluster.HonestPeers.Where(peer => peer.Wallet.Accepted.Count > 0)
+            .Select(peer => peer.Self.Name).DefaultIfEmpty("Nobody").ToList();
+        return $"{Words.List(sellers)} {(sellers.Count == 1 ? "has" : "have")} handed over the goods.";
     }
 }
