@@ -20,8 +20,8 @@ public sealed partial class BlockstackCluster
         var lost = _told.FirstOrDefault(
             told => _bitcoin.Names.Any(peer => Server(peer).Lookup(told.Name)?.Owner.Equals(told.Owner) != true));
         Run.Judge(
-            BlockstackScenes.Stable,
-            lost.Name is null ? null : $"{OwnerOf(lost.Owner)} was told that it has {lost.Name}, and has it no more");
+            BlockstackGuarantees.Stable,
+            lost.Name is null ? null : $"{OwnerOf(lost.Owner)} was told that it owns {lost.Name}, but has lost it");
         return this;
     }
 

@@ -81,6 +81,9 @@ public sealed partial class BlockstackCluster : Cluster<BlockstackCluster>
 
     internal BlockstackRules Rules { get; }
 
+    /// <summary>The transactions that pictures name: <c>p1 preorders</c>.</summary>
+    internal Dictionary<Hash256, string> Labels { get; } = [];
+
     /// <summary>How many blocks confirm what servers look at.</summary>
     public int Confirmations { get; }
 
@@ -91,7 +94,7 @@ public sealed partial class BlockstackCluster : Cluster<BlockstackCluster>
     public BitcoinPeer this[NodeId peer] => _bitcoin[peer];
 
     /// <summary>
-    /// All operations in the chain of p1, in their order, and what its server has made of them.
+    /// All name operations in p1's chain, and whether its name server accepted them.
     /// </summary>
     public Table Operations
     {
@@ -114,7 +117,7 @@ public sealed partial class BlockstackCluster : Cluster<BlockstackCluster>
     public BnsServer Server(NodeId peer) => Run.Process<BnsServer>(ServerOf(peer));
 
     /// <summary>
-    /// Lets the run go on until p1 has so many blocks more, and all have heard of them.
+    /// Runs until p1's chain has grown by this many blocks, and they have spread.
     /// </summary>
     public BlockstackCluster RunBlocks(int blocks)
     {
@@ -124,9 +127,7 @@ public sealed partial class BlockstackCluster : Cluster<BlockstackCluster>
         return RunFor(20.Seconds());
     }
 
-    /// <summary>
-    /// Says that somebody wants a name, without saying which, and burns its price.
-    /// </summary>
+    /// <summary>Burns the price of a name, and publishes a hash that hides the name.</summary>
     /// <param name="peer">Whose wallet pays.</param>
     /// <param name="name">The name, such as <c>rtm.id</c>.</param>
     /// <exception cref="ArgumentException">That cannot be a name.</exception>
@@ -152,16 +153,17 @@ public sealed partial class BlockstackCluster : Cluster<BlockstackCluster>
         return claim;
     }
 
-    /// <summary>Takes the name. The preorder must stand in an earlier block.</summary>
+    /// <summary>Reveals and claims the name. The preorder must be in an earlier block.</summary>
     /// <param name="claim">What <see cref="Preorder(NodeId, string)"/> has given.</param>
     /// <param name="zoneFile">The file that says where the owner's data is; none when left
     /// out.</param>
-    /// <exception cref="InvalidOperationException">The preorder stands in no block yet.</exception>
+    /// <exception cref="InvalidOperationException">The preorder is in no block yet.</exception>
     public NameClaim Register(NameClaim claim, string zoneFile = "") =>
         this[claim.Peer].Chain.Confirmations(claim.Txid) > 0
             ? Register(claim, zoneFile, null, Fee)
             : throw new InvalidOperationException(
-                $"The preorder of {claim.Name} stands in no block yet; let the run go on before you register: names.RunBlocks({Confirmations + 1}).");
+                $"The preorder of {claim.Name} is in no block yet; "
+                    + $"let the run go on before you register: names.RunBlocks({Confirmations + 1}).");
 
     internal NameClaim Register(NameClaim claim, string zoneFile, Coin? coin, long fee)
     {
@@ -286,6 +288,7 @@ public sealed partial class BlockstackCluster : Cluster<BlockstackCluster>
         if (price > 0) payment = payment.Pay(NameTable.Burn, price);
         var transaction = payment.Change(Address.Of(peer.Wallet.Script, BitcoinNetwork.Regtest), fee)
             .Sign(peer.Wallet.Key, claim.Owner);
+        Labels[transaction.Txid] = $"{claim.Peer} {operation.Kind.ToString().ToLowerInvariant()}s";
         return peer.Submit(transaction) is { } fault ? throw fault : claim with { Transaction = transaction };
     }
 }

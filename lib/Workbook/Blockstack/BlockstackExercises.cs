@@ -19,10 +19,11 @@ public static class BlockstackExercises
         return chance >= 0.01 ? ExerciseResult.NotYet(
             $"The pool undoes it in {BlockstackFigures.Percent(chance)} of all cases.")
             : confirmations > NameTable.RecentBlocks ? ExerciseResult.NotYet(
-                $"Safe, but what an operation says it has seen is {confirmations} blocks old when it is mined, and {NameTable.RecentBlocks} are allowed: "
+                $"Safe, but an operation's consensus hash is {confirmations} blocks old when it is mined, "
+                    + $"and {NameTable.RecentBlocks} are allowed: "
                 + "servers refuse them all.")
             : ExerciseResult.Right(
-                $"{BlockstackFigures.Percent(chance)}. And an operation that is mined soon is not too old yet.");
+                $"{BlockstackFigures.Percent(chance)}. And the consensus hash is still recent enough.");
     }
 
     /// <summary>Exercise 2: the bytes that register a name, without a zone file.</summary>
@@ -37,8 +38,9 @@ public static class BlockstackExercises
         return wrong >= 0 ? ExerciseResult.NotYet(
             $"Byte {wrong} is {bytes[wrong]:x2}, and should be {right[wrong]:x2}.")
             : bytes.Length != right.Length ? ExerciseResult.NotYet(
-                $"There are {bytes.Length} bytes. The name is filled up with zeros to {NameOperation.LongestName}, so there should be {right.Length}.")
-            : ExerciseResult.Right("Put them into an output to nobody, and every server reads them as you mean them.");
+                $"There are {bytes.Length} bytes. The name is padded to {NameOperation.LongestName} bytes, "
+                    + $"so there should be {right.Length}.")
+            : ExerciseResult.Right("Every name server would read these bytes as your registration.");
     }
 
     /// <summary>
@@ -48,8 +50,8 @@ public static class BlockstackExercises
     public static ExerciseResult CheckTickKey(string key) => key switch
     {
         "to-do list" => ExerciseResult.Right(
-            "The owner's key signs the profile once; there stands the application's key, and that one signs the ticks."),
-        "owner" => ExerciseResult.NotYet("Then every application must have it, and each could give your name away."),
+            "The owner's key signs the profile once. The profile lists the app's key, which signs the ticks."),
+        "owner" => ExerciseResult.NotYet("Then every app would need that key, and could give your name away."),
         "storage" => ExerciseResult.NotYet("Then the provider could tick your items."),
         _ => ExerciseResult.NotYet("Answer with “owner”, “to-do list” or “storage”."),
     };

@@ -4,9 +4,7 @@ using Workbook.Sim;
 
 namespace Workbook.Blockstack;
 
-/// <summary>
-/// What names cost, how long they take, and what somebody with much of the hashing can do.
-/// </summary>
+/// <summary>Prices of names, waiting times, and the chances of a big miner.</summary>
 public static class BlockstackFigures
 {
     /// <summary>
@@ -14,15 +12,13 @@ public static class BlockstackFigures
     /// How likely could it undo a name?
     /// </summary>
     public static Table Undone() => Table.Of(
-        "The chance to undo a name",
+        "Chance of undoing a registration",
         [0.3, 0.35, 0.6],
-        ("share of the hashing", share => Percent(share)),
+        ("share of the power", share => Percent(share)),
         ("after 6 blocks", share => Percent(DoubleSpendRace.ExactSuccess(share, 6))),
         ("after 10", share => Percent(DoubleSpendRace.ExactSuccess(share, 10))));
 
-    /// <summary>
-    /// How long it takes to have a name: preorder and register, each with so many confirmations.
-    /// </summary>
+    /// <summary>The time from a preorder to a confirmed registration.</summary>
     public static Table Waiting() => Table.Of("From the preorder to the name", [6, 10],
         ("confirmations", each => each), ("blocks", each => 2 * each), ("minutes on average", each => 20 * each),
         ("over 4 hours", each => Percent(Fewer(2 * each, 24))));
@@ -89,8 +85,7 @@ public static class BlockstackFigures
 }
 
 /// <summary>
-/// A miner who sees a register leaves it out of his own blocks, and preorders and registers the
-/// name himself. Preorders do not protect against who decides what is mined.
+/// A miner that ignores a user's registration, and mines its own preorder and registration instead.
 /// </summary>
 public static class PatientMiner
 {
@@ -113,11 +108,11 @@ public static class PatientMiner
 
     /// <summary>Measured and as expected, for some shares.</summary>
     public static Figure Draw(params double[] shares) => new Figure("A miner wants your name")
-        .XAxis("his share of the hashing")
-        .YAxis("he gets it")
+        .XAxis("the miner's share of the power")
+        .YAxis("chance of stealing the name")
         .Line(shares, shares.Select(share => Measure(share)), "measured")
         .Line(shares, shares.Select(share => Chance(share)), "as expected: share × share")
-        .Line(shares, shares.Select(share => Chance(share, 12)), "if a register had to come 12 blocks later");
+        .Line(shares, shares.Select(share => Chance(share, 12)), "with a required gap of 12 blocks");
 
     private static bool Wins(double share, Rng random)
     {

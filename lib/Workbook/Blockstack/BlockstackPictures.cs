@@ -1,3 +1,4 @@
+using Workbook.Draw;
 using Workbook.Sim;
 
 namespace Workbook.Blockstack;
@@ -10,23 +11,35 @@ internal static class BlockstackPictures
     /// <summary>What messages are called.</summary>
     public static TraceView View { get; } = new()
     {
-        Title = "On the way to a file",
+        Title = "From a name to a file",
         Shows = message => LabelOf(message) is not null,
         Label = message => LabelOf(message) ?? message.GetType().Name,
-        Colours = [("the file itself", message => message is GetFileReply or PutFile)],
+        Mark = _ => null,
+        IsFatal = record => record is { Kind: TraceKind.Delivered, Message: GetFileReply },
+        Narrates = record => record.Message switch
+        {
+            Lookup lookup => $"{record.Node} asks {record.Peer} who owns {lookup.Name}",
+            GetZoneFile => $"{record.Node} asks {record.Peer} for the zone file",
+            GetFile get => $"{record.Node} asks {record.Peer} for the file “{get.Name}”",
+            PutFileReply reply => $"{record.Node} {(reply.IsKept ? "accepts" : "refuses")} the write",
+            null when record.Text?.StartsWith("gives up", StringComparison.Ordinal) == true =>
+                $"{record.Node} {record.Text}",
+            _ => null,
+        },
+        Colours = [("a signed file", message => message is GetFileReply or PutFile)],
     };
 
     private static string? LabelOf(Message message) => message switch
     {
         Lookup lookup => $"{lookup.Name}?",
         LookupReply { Owner: "" } => "nobody's",
-        LookupReply reply => $"{reply.ZoneFileHash}    "[..4] + "…",
-        GetZoneFile get => $"{get.Hash[..4]}…?",
+        LookupReply reply => $"hash {reply.ZoneFileHash,-4}"[..9] + "…",
+        GetZoneFile get => $"zone file {get.Hash[..4]}…?",
         ZoneFileReply reply => ZoneFile.Parse(reply.Text) is { } zone ? $"see {zone.Hub}" : "unknown",
         GetFile get => $"{get.Name}?",
-        GetFileReply { File: { } file } => file.Text.Split((char[])[' ', '\n'])[0] + "…",
+        GetFileReply { File: { } file } => Words.Cut(file.Text.Trim().Replace("\n", ", "), 14),
         GetFileReply => "no such file",
-        PutFile put => $"{put.Name}, version {put.File.Version}",
+        PutFile put => $"v{put.File.Version}: {Words.Cut(put.File.Text, 14)}",
         PutFileReply reply => reply.IsKept ? "ok" : "refused",
         PushZoneFile => "zone file",
         PushReply reply => reply.IsKept ? "ok" : "not now",

@@ -2,66 +2,62 @@ using Workbook.Check;
 
 namespace Workbook.Blockstack;
 
-/// <summary>
-/// The precautions of Blockstack's servers and of its users' programs, all on. Switch one off and
-/// look for the run in which that goes wrong.
-/// </summary>
+/// <summary>The rules of Blockstack. Switch one off to see what it prevents.</summary>
 public sealed record BlockstackRules
 {
-    /// <summary>All precautions.</summary>
+    /// <summary>All rules switched on.</summary>
     public static readonly BlockstackRules All = new();
 
     /// <summary>
-    /// Whoever wants a name says so first, without saying which (§4.4). Without it others read the
-    /// name before it is mined, and pay more.
+    /// A claim begins with a preorder, which hides the name (§4.4). Without this rule, a thief sees
+    /// the waiting claim, and takes the name with a higher fee.
     /// </summary>
     public bool PreorderFirst { get; init; } = true;
 
     /// <summary>
-    /// The preorder stands in an earlier block than the register. Without it a thief has both in
-    /// the block in which the owner's register is.
+    /// The preorder must be in an earlier block than the registration. Without this rule, a thief
+    /// preorders and registers at the last minute, and wins.
     /// </summary>
     public bool PreorderInEarlierBlock { get; init; } = true;
 
     /// <summary>
-    /// A user names an owner's address that nobody has seen yet. Without it the preorder's hash can
-    /// be guessed.
+    /// The preorder's hash includes an address that nobody has seen yet. Without this rule, a thief
+    /// guesses the name behind a preorder's hash.
     /// </summary>
     public bool FreshOwnerAddress { get; init; } = true;
 
     /// <summary>
-    /// Servers wait until a block is some blocks deep. Without it a name changes its owner, and
-    /// nobody has transferred it.
+    /// Servers ignore a block until it has enough confirmations. Without this rule, an owner loses
+    /// a name when a fork ends.
     /// </summary>
     public bool WaitForConfirmations { get; init; } = true;
 
     /// <summary>
-    /// An operation says which names its sender has seen (§4.5). Without it half of a swap survives
-    /// when the chain leaves blocks.
+    /// An operation names the history that its sender saw (§4.5). Without this rule, a user gives a
+    /// name away and gets nothing in return.
     /// </summary>
     public bool CheckConsensusHash { get; init; } = true;
 
     /// <summary>
-    /// A zone file must have the hash that stands in the chain (§4.3.3). Without it visitors are
-    /// sent to another locker.
+    /// A zone file must match the hash in the chain (§4.3.3). Without this rule, an old zone file
+    /// sends readers to storage that a thief controls.
     /// </summary>
     public bool CheckZoneFileHash { get; init; } = true;
 
     /// <summary>
-    /// Files must be signed by who the name says (§4.3.4). Without it the provider writes in your
-    /// name.
+    /// Readers check each file's signature (§4.3.4). Without this rule, the storage provider forges
+    /// a user's file.
     /// </summary>
     public bool CheckSignatures { get; init; } = true;
 
     /// <summary>
-    /// A version older than one seen before is no answer (§4.3.4). Without it what was changed
-    /// comes back.
+    /// Readers refuse a version that is older than one they have seen (§4.3.4). Without this rule,
+    /// the storage provider rolls a file back to an old version.
     /// </summary>
     public bool RememberVersions { get; init; } = true;
 
     /// <summary>
-    /// Each application has a key of its own (lecture 20). Without it a game writes into your to-do
-    /// list.
+    /// Each app has its own key (L20). Without this rule, a game overwrites the to-do list.
     /// </summary>
     public bool KeyPerApplication { get; init; } = true;
 
@@ -82,31 +78,38 @@ public sealed record BlockstackRules
     /// </summary>
     public bool OnlyAnnouncedZoneFiles { get; init; } = true;
 
-    /// <summary>
-    /// Each rule with the scene in which its absence shows. Runs of many blocks are not made
-    /// smaller: of each rule the first is shown.
-    /// </summary>
+    /// <summary>Each rule, with a scene that goes wrong without it.</summary>
     public static RuleTable<BlockstackRules> Table { get; } = new("Blockstack", isShrunk: false)
     {
         { nameof(PreorderFirst), "§4.4",
-            "whoever sees a claim waiting takes the name with a higher fee",
+            "a thief sees the waiting claim, and takes the name with a higher fee",
             BlockstackScenes.FrontRunner },
         { nameof(PreorderInEarlierBlock), "wire format",
-            "a thief's preorder and register get into the owner's block",
+            "a thief preorders and registers at the last minute, and wins",
             BlockstackScenes.FrontRunner },
-        { nameof(FreshOwnerAddress), "wire format", "the preorder's hash is guessed", BlockstackScenes.Dictionary },
+        { nameof(FreshOwnerAddress), "wire format",
+            "a thief guesses the name behind a preorder's hash",
+            BlockstackScenes.Dictionary },
         { nameof(WaitForConfirmations), "white paper, §4.1",
-            "a name changes its owner, and nobody has transferred it",
+            "an owner loses a name when a fork ends",
             BlockstackScenes.Reorganisation },
-        { nameof(CheckConsensusHash), "§4.5", "half of a swap of two names survives", BlockstackScenes.HalfSwap },
+        { nameof(CheckConsensusHash), "§4.5",
+            "a user gives a name away and gets nothing in return",
+            BlockstackScenes.HalfSwap },
         { nameof(CheckZoneFileHash), "§4.3.3",
-            "visitors are sent to a locker that its owner has left",
+            "an old zone file sends readers to storage that a thief controls",
             BlockstackScenes.LostPhone },
-        { nameof(CheckSignatures), "§4.3.4", "the storage provider writes in your name", BlockstackScenes.ForgedFile },
-        { nameof(RememberVersions), "§4.3.4", "ticked items come back", BlockstackScenes.OldFile },
-        { nameof(KeyPerApplication), "L20", "a game writes into the to-do list", BlockstackScenes.GreedyGame },
-        { nameof(BurnPrice), "§4.4.1", "one user has every name of three letters", BlockstackFigures.AllShortNames },
-        { nameof(ExpireNames), "§4.4", "names of lost keys are gone for good", BlockstackFigures.LostNames },
+        { nameof(CheckSignatures), "§4.3.4",
+            "the storage provider forges a user's file",
+            BlockstackScenes.ForgedFile },
+        { nameof(RememberVersions), "§4.3.4",
+            "the storage provider rolls a file back to an old version",
+            BlockstackScenes.OldFile },
+        { nameof(KeyPerApplication), "L20",
+            "a game overwrites the to-do list",
+            BlockstackScenes.GreedyGame },
+        { nameof(BurnPrice), "§4.4.1", "one user grabs every three-letter name", BlockstackFigures.AllShortNames },
+        { nameof(ExpireNames), "§4.4", "a lost key blocks its name forever", BlockstackFigures.LostNames },
         { nameof(OnlyAnnouncedZoneFiles), "§4.3.3",
             "every Atlas peer stores everybody's rubbish",
             BlockstackFigures.Rubbish },

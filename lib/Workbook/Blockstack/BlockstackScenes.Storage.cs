@@ -1,6 +1,7 @@
 using Workbook.Bitcoin;
 using Workbook.Check;
 using Workbook.Sim;
+using static Workbook.Blockstack.BlockstackGuarantees;
 
 namespace Workbook.Blockstack;
 
@@ -9,16 +10,7 @@ namespace Workbook.Blockstack;
 /// </summary>
 public static partial class BlockstackScenes
 {
-    /// <summary>The property that nobody writes in another one's name.</summary>
-    public const string Honest = "a file is from who the name says";
-
-    /// <summary>The property that time does not go back.</summary>
-    public const string Newest = "versions never go back";
-
-    /// <summary>The property that applications cannot write for each other.</summary>
-    public const string Separate = "an application writes only its own files";
-
-    private const string List = "todo", Items = "items";
+    private const string List = "todo", Items = "items", Advert = "buy coins";
 
     /// <summary>
     /// rtm's phone is stolen. He moves to another provider, with new keys, and the chain says so.
@@ -28,14 +20,14 @@ public static partial class BlockstackScenes
     /// <param name="schedule">Decides the run; a seed is one.</param>
     /// <param name="rules">The precautions.</param>
     public static SceneRun LostPhone(Schedule schedule, BlockstackRules? rules = null) =>
-        Store(schedule, rules, Trick.OldZoneFile, Honest);
+        Store(schedule, rules, Trick.OldZoneFile, Authentic);
 
     /// <summary>
     /// The provider writes something else into rtm's to-do list. Broken when a visitor believes it.
     /// </summary>
     /// <inheritdoc cref="LostPhone"/>
     public static SceneRun ForgedFile(Schedule schedule, BlockstackRules? rules = null) =>
-        Store(schedule, rules, Trick.Forged, Honest);
+        Store(schedule, rules, Trick.Forged, Authentic);
 
     /// <summary>
     /// The provider answers a visitor's third look with an old version, honestly signed. Broken
@@ -43,7 +35,7 @@ public static partial class BlockstackScenes
     /// </summary>
     /// <inheritdoc cref="LostPhone"/>
     public static SceneRun OldFile(Schedule schedule, BlockstackRules? rules = null) =>
-        Store(schedule, rules, Trick.OldVersion, Newest);
+        Store(schedule, rules, Trick.OldVersion, Monotonic);
 
     /// <summary>
     /// rtm plays a game, which has got a key from him. It writes into his to-do list. Broken when a
@@ -51,9 +43,9 @@ public static partial class BlockstackScenes
     /// </summary>
     /// <inheritdoc cref="LostPhone"/>
     public static SceneRun GreedyGame(Schedule schedule, BlockstackRules? rules = null) =>
-        Store(schedule, rules, Trick.Game, Separate);
+        Store(schedule, rules, Trick.Game, Isolated);
 
-    private static SceneRun Store(Schedule schedule, BlockstackRules? rules, Trick trick, string property)
+    private static SceneRun Store(Schedule schedule, BlockstackRules? rules, Trick trick, Guarantee property)
     {
         var names = new BlockstackCluster(
             new BitcoinCluster(schedule, new BitcoinClusterOptions { Peers = 2 }),
@@ -66,11 +58,16 @@ public static partial class BlockstackScenes
         {
             var (rtm, ann) = (names.AddUser("rtm", "p1"), names.AddUser("ann", "p2"));
             var claim = Settle(names, rtm, "p1", Wanted, List, "game");
+            names.Run.View = names.Run.View with
+            {
+                Shows = sent => sent is GetFile or GetFileReply || (trick == Trick.Game && sent is PutFileReply),
+            };
+            names.FromNow().Explain(record => Explain(record, trick));
             string[] versions = ["milk", "milk, bread"];
             foreach (var version in versions) names.Ask(rtm.Self, one => one.Save(List, Items, version));
             if (trick == Trick.OldZoneFile) LosePhone(names, rtm, claim, versions[^1]);
             if (trick == Trick.Game)
-                names.Ask(rtm.Self, one => one.Write(one.KeyOf("game"), Items, "coins for the game", one.KeyOf(List)));
+                names.Ask(rtm.Self, one => one.Write(one.KeyOf("game"), Items, Advert, one.KeyOf(List)));
             for (var look = 1; look <= 3; look++)
             {
                 names.RunFor(10.Minutes());
@@ -78,12 +75,28 @@ public static partial class BlockstackScenes
                 if (seen.Text is null) continue;
                 looks++;
                 names.Run.Judge(property, seen.Text == versions[^1] ? null
-                    : $"rtm's list says “{versions[^1]}”, and at look {look} ann reads “{seen.Text}”.");
+                    : $"ann's app shows “{seen.Text}”, but rtm's real list says “{versions[^1]}”.");
             }
         });
     }
 
-    /// <summary>Gives a user a name, and puts his profile where the name leads.</summary>
+    private static string? Explain(TraceRecord record, Trick trick) => record.Kind != TraceKind.Delivered ? null
+        : (record.Node.Name, record.Peer.Name, record.Message) switch
+        {
+            (_, "thief", PutFile { File.Version: > 2 }) => "A thief uses the old phone's key to write to gaia1.",
+            ("gaia2", _, PutFile { Name: Items }) => "rtm loses a phone, and moves the list to gaia2 with new keys.",
+            (_, _, PutFile { File.Text: Advert }) => "A game on rtm's phone tries its key on the to-do list.",
+            (_, "rtm", PutFile { Name: Items, File: var file }) when trick != Trick.OldZoneFile =>
+                $"rtm signs and saves version {file.Version} of the list: “{file.Text}”.",
+            ("ann", var atlas, ZoneFileReply reply)
+                when trick == Trick.OldZoneFile && ZoneFile.Parse(reply.Text)?.Hub == "gaia1" =>
+                $"{atlas} gives ann the old zone file, which points to gaia1. Its hash no longer matches the chain.",
+            ("ann", var hub, GetFileReply { File: { } file }) when !file.Text.Contains(List) =>
+                $"{hub} sends ann “{file.Text}” as version {file.Version}.",
+            _ => null,
+        };
+
+    /// <summary>Gives a user a name, and puts the profile where the name leads.</summary>
     internal static NameClaim Settle(
         BlockstackCluster names, BlockstackUser user, NodeId peer, string name, params string[] applications)
     {

@@ -1,6 +1,7 @@
 using Workbook.Bitcoin;
 using Workbook.Check;
 using Workbook.Sim;
+using static Workbook.Blockstack.BlockstackGuarantees;
 
 namespace Workbook.Blockstack;
 
@@ -10,28 +11,21 @@ namespace Workbook.Blockstack;
 /// </summary>
 public static partial class BlockstackScenes
 {
-    /// <summary>The property that a claim is not overtaken.</summary>
-    public const string Copied = "nobody gets a name that it read in the pool";
-
-    /// <summary>The property that owners stay.</summary>
-    public const string Stable = "a name changes its owner only by transfer or expiry";
-
-    /// <summary>The property that a swap is whole.</summary>
-    public const string Swap = "both transfers or none";
-
     private const string Wanted = "rtm.id";
     private const long Fee = 1000, HighFee = 10 * Fee;
 
     /// <summary>
-    /// p1 registers a name. A thief at p5 reads that in the pool, and sends a preorder and a
-    /// register of his own at once, with ten times the fee. Broken when he gets the name.
+    /// p1 registers a name. A thief at p5 sees the waiting transaction, and claims the same name
+    /// with ten times the fee.
     /// </summary>
     /// <param name="schedule">Decides the run; a seed is one.</param>
     /// <param name="rules">The precautions.</param>
     public static SceneRun FrontRunner(Schedule schedule, BlockstackRules? rules = null)
     {
         var names = new BlockstackCluster(schedule, rules);
-        return names.Play(_ => JudgeOwner(names, Overtake(names)));
+        return names.Play(_ => JudgeOwner(names, Overtake(names), names.Rules.PreorderFirst
+            ? "p5's last-minute preorder counted, so p1's earlier preorder was no protection."
+            : "p1 asked first, but p5 copied the name and jumped the queue."));
     }
 
     /// <summary>
@@ -47,22 +41,28 @@ public static partial class BlockstackScenes
         return names.Play(_ =>
         {
             var claim = names.Preorder("p1", Wanted);
-            names.RunFor(20.Seconds());
+            Step(names.RunFor(20.Seconds()), "p1 sends a preorder: a hash of the name and the owner's address.");
             var (chain, sender) = (names["p5"].Chain, names["p1"].Wallet.Script);
             NameOperation.Read(claim.Bytes.Span, out var seen);
             var known = chain.Blocks.SelectMany(block => block.Block!.Transactions).SelectMany(one => one.Outputs)
                 .Select(output => output.ScriptPubKey).Distinct().ToList();
             var guessed = words.FirstOrDefault(
                 word => known.Any(owner => NameOperation.Claim(word, sender, owner) == seen.NameHash));
+            Step(names, $"p5 hashes likely names with every address in the chain, and finds {guessed ?? "no match"}.");
             if (guessed is not null)
             {
                 var copy = names.Preorder("p5", guessed, HighFee);
                 names.Run.RunUntil(() => chain.Confirmations(copy.Txid) > 0, 10.Hours());
                 names.Register(copy);
+                Step(names.RunFor(20.Seconds()), "p5 preorders and registers while p1 still waits for confirmations.");
+
+                // The last frame has room only for the registrations.
+                names.Labels.Remove(claim.Txid);
+                names.Labels.Remove(copy.Txid);
             }
 
             claim = names.Confirm(claim).Register(claim);
-            JudgeOwner(names.Confirm(claim), claim);
+            JudgeOwner(names.Confirm(claim), claim, "p1's hash hid nothing, because p5 could guess all of its inputs.");
         });
     }
 
@@ -80,26 +80,27 @@ public static partial class BlockstackScenes
         {
             NameClaim[] claims = [names.Preorder("p1", Wanted), names.Preorder("p5", Wanted)];
             foreach (var claim in claims) names.Confirm(claim);
-            names.Partition("p1", "p2", "p3", "p4");
+            Step(names.Partition("p1", "p2", "p3", "p4"), $"p1 and p5 both preorder {Wanted}. The network splits.");
             claims = [.. claims.Select(claim => names.Register(claim))];
+            Step(names, "Each registers the name on its own side.");
             var last = names["p1"].Chain.Height + 4;
             names.Run.RunUntil(
                 () => claims.All(IsMined) || claims.Any(claim => names[claim.Peer].Chain.Height >= last), 20.Hours());
             isTold = claims.All(IsMined);
             NodeId[] told = [.. claims.Where(claim => HasName(names, claim)).Select(claim => claim.Peer)];
-            names.Heal().RunBlocks(names.Confirmations + 6);
+            Step(names, $"Both sides mine. {Owner(names, "p1")} {Owner(names, "p5")}");
+            Step(names.Heal().RunBlocks(names.Confirmations + 6), "The network heals, and the longer branch wins.");
             var loser = claims.FirstOrDefault(claim => told.Contains(claim.Peer) && !HasName(names, claim));
             names.Run.Judge(Stable, loser is null ? null
-                : $"{loser.Peer}'s server said that {Wanted} is {loser.Peer}'s. Now it is another one's, and nobody has transferred it.");
+                : $"{loser.Peer} was told that it owns {Wanted}, but has lost the name without a transfer.");
 
             bool IsMined(NameClaim claim) => names[claim.Peer].Chain.Confirmations(claim.Txid) > 0;
         });
     }
 
     /// <summary>
-    /// p1 gives x.id to p2, and p2 gives y.id for it as soon as it has seen that. But the two were
-    /// cut off, and on the other side p1 has spent the coin of its transfer elsewhere. That side
-    /// wins. Servers look at each block at once here. Broken when one of the transfers is left.
+    /// p1 and p2 swap names while they are cut off. The other branch wins, and p1's transfer is
+    /// invalid there. Servers do not wait for confirmations in this scene.
     /// </summary>
     /// <inheritdoc cref="FrontRunner"/>
     public static SceneRun HalfSwap(Schedule schedule, BlockstackRules? rules = null)
@@ -111,28 +112,26 @@ public static partial class BlockstackScenes
             var (given, back) = Exchange(names);
             isLeft = names["p1"].Chain.Confirmations(given.Txid) == 0;
             var (hasX, hasY) = (HasName(names, given), HasName(names, back));
+            Step(names, $"The network heals, and the longer branch wins. {Owner(names, "p1", "y.id")}");
             names.Run.Judge(Swap, hasX == hasY ? null
-                : $"p1 has {(hasY ? "y.id, and still x.id" : "neither")}; p2 has {(hasX ? "both" : "nothing")}.");
+                : $"{(hasY ? "p1" : "p2")} now has both names, and {(hasY ? "p2" : "p1")} has neither.");
         });
     }
 
     internal static NameClaim Overtake(BlockstackCluster names)
     {
-        const string thief = "p5";
-        if (!names.Rules.PreorderFirst)
-        {
-            var hasty = names.Register(names.Want("p1", Wanted), "", null, Fee);
-            names.RunFor(20.Seconds()).Register(names.Want(thief, Wanted), "", null, HighFee);
-            names.Confirm(hasty);
-            return hasty;
-        }
+        var isPreordered = names.Rules.PreorderFirst;
+        var claim = isPreordered ? names.Preorder("p1", Wanted) : names.Want("p1", Wanted);
+        if (isPreordered) names.Confirm(claim);
+        Step(names, isPreordered ? $"p1 preorders {Wanted}, hidden behind a hash." : $"p1 wants the name {Wanted}.");
+        claim = names.Register(claim, "", null, Fee);
+        Step(names.RunFor(20.Seconds()), "p1 sends its registration. Every peer can read the name in it.");
+        var copy = isPreordered ? names.Preorder("p5", Wanted, HighFee) : names.Want("p5", Wanted);
 
-        var claim = names.Preorder("p1", Wanted);
-        claim = names.Confirm(claim).Register(claim);
-        var copy = names.RunFor(20.Seconds()).Preorder(thief, Wanted, HighFee);
-
-        // The register spends the change of the preorder, so that both can stand in one block.
-        names.Register(copy, "", Coin.Of(copy.Transaction, copy.Transaction.Outputs.Count - 1), HighFee);
+        // The registration spends the preorder's change, so that both fit into one block.
+        var change = isPreordered ? Coin.Of(copy.Transaction, copy.Transaction.Outputs.Count - 1) : null;
+        names.Register(copy, "", change, HighFee);
+        Step(names, "p5 claims the same name, and offers the miners ten times the fee.");
         names.Confirm(claim);
         return claim;
     }
@@ -140,17 +139,22 @@ public static partial class BlockstackScenes
     internal static (NameClaim Given, NameClaim Back) Exchange(BlockstackCluster names)
     {
         var (x, y) = (names.Own("p1", "x.id"), names.Own("p2", "y.id"));
+        names.Labels.Clear();
         names["p1"].Connect("p2");
         names["p2"].Connect("p1");
         names.Partition("p1", "p2");
         var (given, wallet) = (names.Transfer(x, "p2"), names["p1"].Wallet);
-        names["p5"].Submit(Payment.Spend(Coin.Of(x.Transaction, 1)).Pay(wallet.Script, Payment.Dust / 2).Sign(x.Owner));
-        names.Confirm(given);
-        var back = names.Transfer(y, "p1");
+        var rival = Payment.Spend(Coin.Of(x.Transaction, 1)).Pay(wallet.Script, Payment.Dust / 2).Sign(x.Owner);
+        names.Labels[rival.Txid] = "p1 spends the coin";
+        names["p5"].Submit(rival);
+        Step(names, "p1 and p2 are cut off. p1 transfers x.id to p2, but spends the same coin on p5's side.");
+        var back = names.Confirm(given).Transfer(y, "p1");
+        Step(names.RunFor(5.Seconds()), "p2 sees p1's transfer in a block, and transfers y.id in return.");
 
         // The two stop mining, so that the others get ahead.
         foreach (var peer in (NodeId[])["p1", "p2"]) names[peer].HashRate = 0;
         names.Run.RunUntil(() => names["p5"].Chain.Height > names["p1"].Chain.Height, 20.Hours());
+        Step(names, "The branch on p5's side is longer, and p1's transfer can never be part of it.");
         names.Heal().RunBlocks(6);
         return (given, back);
     }
@@ -158,7 +162,18 @@ public static partial class BlockstackScenes
     private static bool HasName(BlockstackCluster names, NameClaim claim) =>
         names.Server(claim.Peer).Lookup(claim.Name)?.Owner.Equals(claim.OwnerScript) == true;
 
-    private static void JudgeOwner(BlockstackCluster names, NameClaim claim) =>
-        names.Run.Judge(Copied, HasName(names, claim) ? null
-            : $"{claim.Peer} wanted {claim.Name}, and somebody who read that has it.");
+    private static void JudgeOwner(BlockstackCluster names, NameClaim claim, string harm)
+    {
+        Step(names, $"Both claims are mined. {Owner(names, claim.Peer)}");
+        names.Run.Judge(FirstCome, HasName(names, claim) ? null : harm);
+    }
+
+    private static string Owner(BlockstackCluster names, NodeId peer, string name = Wanted)
+    {
+        var owner = names.Server(peer).Lookup(name) is { } known ? names.OwnerOf(known.Owner) : "nobody";
+        return $"{peer}'s server says that {owner} owns {name}.";
+    }
+
+    private static void Step(BlockstackCluster names, string sentence) =>
+        names.Frame(sentence, names.Bitcoin.Chains(["p1", "p5"], sent => names.Labels.GetValueOrDefault(sent.Txid)));
 }

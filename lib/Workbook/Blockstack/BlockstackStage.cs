@@ -1,6 +1,7 @@
 using Workbook.Bitcoin;
 using Workbook.Parts;
 using Workbook.Sim;
+using static Workbook.Blockstack.BlockstackGuarantees;
 
 namespace Workbook.Blockstack;
 
@@ -11,7 +12,6 @@ namespace Workbook.Blockstack;
 public sealed class BlockstackStage() : SystemStage<BlockstackCluster, BlockstackRules>(BlockstackRules.Table)
 {
     private const string Name = "pizza.id", Ann = "ann", Eve = "eve";
-    private const string Fair = "Nobody gets a name by copying a claim", Stable = "An owner keeps its name";
 
     private static readonly string[] People = [Ann, Eve, "bob"];
 
@@ -73,7 +73,7 @@ public sealed class BlockstackStage() : SystemStage<BlockstackCluster, Blockstac
                 24000ms bob mine — Confirm that block.
                 """,
         },
-        new("let eve steal the name by copying ann's claim", () => Broken?.Property == Fair)
+        new("let eve steal the name by copying ann's claim", () => Broken?.Guarantee == FirstCome)
         {
             Hint = "eve can read ann's waiting claim. Let eve register. When bob has it, mine twice.",
             Lesson = "This is front-running: eve read the name and paid the miner more. So Blockstack demands a "
@@ -89,7 +89,7 @@ public sealed class BlockstackStage() : SystemStage<BlockstackCluster, Blockstac
                 ? "eve's register is in the chain, but it does not count: she has no preorder in an earlier block."
                 : null,
         },
-        new("take the name away from its owner", () => Broken?.Property == Stable)
+        new("take the name away from its owner", () => Broken?.Guarantee == Stable)
         {
             Hint = "eve is cut off. Let her register and mine until her chain is the longest. Then reconnect her.",
             Lesson = "A name is only as safe as the chain under it. Blockstack left Namecoin for Bitcoin "
@@ -256,6 +256,6 @@ public sealed class BlockstackStage() : SystemStage<BlockstackCluster, Blockstac
         var height = Cluster.Server(peer.Self).Lookup(Name)!.Height;
         var hasPreordered = _sent.Values.Any(
             claim => claim.Peer.Name == Eve && IsPreorder(claim) && peer.Chain.BlockOf(claim.Txid)?.Height < height);
-        return hasPreordered ? null : new(Fair, $"ann asked for {Name} first, but eve has overtaken her and owns it.");
+        return hasPreordered ? null : new(FirstCome, $"ann asked for {Name} first, but eve overtook her and owns it.");
     }
 }

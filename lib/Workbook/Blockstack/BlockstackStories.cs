@@ -16,7 +16,7 @@ public static class BlockstackStories
     }
 
     /// <summary>
-    /// p1 gives x.id for p2's y.id, and the chain leaves the block with the first half.
+    /// p1 swaps x.id for p2's y.id, and then the block with p1's transfer is dropped.
     /// </summary>
     /// <param name="rules">The precautions.</param>
     public static BlockstackCluster HalfSwap(BlockstackRules? rules = null)
@@ -26,9 +26,7 @@ public static class BlockstackStories
         return names;
     }
 
-    /// <summary>
-    /// p1 has rtm.id, and p5 wants it too: he preorders it, registers it, and has lost its price.
-    /// </summary>
+    /// <summary>p5 pays for a name that p1 already owns, and loses the money.</summary>
     public static BlockstackCluster Taken()
     {
         var names = new BlockstackCluster(7);
@@ -63,13 +61,12 @@ public static class BlockstackStories
             "Consensus hashes",
             names.Server("p1").Names.Blocks.Zip(old.Names.Blocks).Where(pair => pair.First.Height >= first),
             ("block", pair => $"{pair.First.Height}"),
-            ("all others", pair => pair.First.ConsensusHash[..8]),
-            ("old", pair => pair.Second.ConsensusHash[..8]));
+            ("other servers", pair => pair.First.ConsensusHash[..8]),
+            ("outdated server", pair => pair.Second.ConsensusHash[..8]));
     }
 
     /// <summary>
-    /// Names that are the same for everybody, that people can read, and that nobody gives out: who
-    /// has which (Zooko's triangle).
+    /// Zooko's triangle: which kinds of names are unique, readable and decentralized.
     /// </summary>
     public static Table ZookoTable() => Table.Of(
         "Three wishes for a name",
@@ -78,15 +75,14 @@ public static class BlockstackStories
             ("your contact list", false, true, true), ("Blockstack", true, true, true),
         ],
         ("", one => one.Item1),
-        ("global", one => one.Item2),
+        ("unique", one => one.Item2),
         ("readable", one => one.Item3),
-        ("free", one => one.Item4));
+        ("decentralized", one => one.Item4));
 }
 
 /// <summary>
-/// The lecture's to-do list, shared by rtm and ann without a server of its own: each has a file of
-/// items and a file of ticks in a locker of theirs, and each one's program reads both people's
-/// files.
+/// The lecture's to-do list, which rtm and ann share without a server. Each user stores a file of
+/// items and a file of ticks, and the app merges all four.
 /// </summary>
 public sealed class TodoList
 {
@@ -111,10 +107,10 @@ public sealed class TodoList
     /// <summary>Somebody adds an item.</summary>
     public TodoList Add(NodeId user, string item) => Append(user, Items, item);
 
-    /// <summary>Somebody ticks an item, whoever has added it.</summary>
+    /// <summary>A user ticks an item from either user's file.</summary>
     public TodoList Tick(NodeId user, string item) => Append(user, Ticks, item);
 
-    /// <summary>What each of the two sees.</summary>
+    /// <summary>The list as each user's app shows it.</summary>
     public Table Screens()
     {
         var screens = Users.Select(ScreenOf).ToList();
@@ -123,7 +119,7 @@ public sealed class TodoList
                 ($"{user}'s screen", (Func<int, object?>)(row => screens[index].ElementAtOrDefault(row))))]);
     }
 
-    /// <summary>The same, drawn.</summary>
+    /// <summary>Draws the messages with which ann's app finds another user's items.</summary>
     public SpaceTimeDiagram SpaceTime(string name)
     {
         Names.RunFor(10.Seconds()).FromNow("ann", "s2", "a1", "gaia1");

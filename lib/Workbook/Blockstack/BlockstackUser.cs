@@ -22,7 +22,7 @@ public sealed record Visit(string Name, string? Text, IReadOnlyList<VisitStep> P
     /// <summary>Which version it is; 0 for none.</summary>
     public long Version { get; init; }
 
-    /// <summary>Whom one had to trust, step by step.</summary>
+    /// <summary>Each step of the lookup, with the reason to believe its answer.</summary>
     public Table Steps() => Table.Of(
         $"The way to {Name}'s file",
         Path,
@@ -155,10 +155,10 @@ public sealed class BlockstackUser : ScriptedProcess<BlockstackUser>
         var found = (await Insist<GetFileReply>(zone.Hub, new GetFile(locker, file), AskAgain)).File;
         if (found is null) return Nothing(zone.Hub, "there is no such file");
         if (rules.CheckSignatures && !(found.Signer == key && found.IsSigned(locker, file)))
-            return Nothing(zone.Hub, $"{application} has not signed this file");
+            return Nothing(zone.Hub, $"the {application} app has not signed this file");
         var seen = Seen[$"{name} {locker} {file}"];
         if (rules.RememberVersions && found.Version < seen)
-            return Nothing(zone.Hub, $"this is version {found.Version}, and you have seen version {seen}");
+            return Nothing(zone.Hub, $"this is version {found.Version}, but version {seen} exists");
         Seen[$"{name} {locker} {file}"] = Math.Max(seen, found.Version);
         Step(zone.Hub, $"the file, version {found.Version}", "signed with that key; is it the newest?");
         return new Visit(name, found.Text, path) { Version = found.Version };
@@ -167,6 +167,7 @@ public sealed class BlockstackUser : ScriptedProcess<BlockstackUser>
 
         Visit Nothing(NodeId asked, string why)
         {
+            Note($"gives up, because {why}");
             Step(asked, "nothing", why);
             return new Visit(name, null, path);
         }

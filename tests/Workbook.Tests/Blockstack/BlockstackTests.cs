@@ -1,6 +1,7 @@
 using Workbook.Blockstack;
 using Workbook.Parts.Keys;
 using Workbook.Sim;
+using static Workbook.Blockstack.BlockstackGuarantees;
 
 namespace Workbook.Tests.Blockstack;
 
@@ -17,8 +18,8 @@ public sealed class BlockstackTests
     [Theory]
     [MemberData(nameof(Names))]
     public void Each_rule_off_finds_its_anomaly(string name) => RuleChecks.FindsItsAnomaly(
-        BlockstackRules.Table[name], 30, BlockstackScenes.Copied, BlockstackScenes.Stable, BlockstackScenes.Swap,
-        BlockstackScenes.Honest, BlockstackScenes.Newest, BlockstackScenes.Separate);
+        BlockstackRules.Table[name], 30, FirstCome.Name, Stable.Name, Swap.Name,
+        Authentic.Name, Monotonic.Name, Isolated.Name);
 
     [Theory]
     [MemberData(nameof(Scenes))]
@@ -122,5 +123,21 @@ public sealed class BlockstackTests
             StringComparison.Ordinal);
         Assert.True(BlockstackExercises.CheckTickKey("to-do list").IsRight);
         Assert.False(BlockstackExercises.CheckTickKey("owner").IsRight);
+    }
+
+    [Theory]
+    [InlineData("PreorderFirst", "p5 registers, p1 registers")]
+    [InlineData("PreorderInEarlierBlock", "p5 preorders, p5 registers")]
+    [InlineData("FreshOwnerAddress", "waiting: p5 registers")]
+    [InlineData("WaitForConfirmations", "waiting: p1 registers")]
+    [InlineData("CheckConsensusHash", "p2 transfers")]
+    [InlineData("CheckZoneFileHash", "see gaia1")]
+    [InlineData("RememberVersions", "milk: gaia1 → ann")]
+    [InlineData("KeyPerApplication", "v3: buy coins")]
+    public void The_story_of_a_missing_rule_draws_its_cause(string name, string cause)
+    {
+        var frames = BlockstackRules.Table.Story(name, 2).Frames;
+        Assert.InRange(frames.Count, 4, 6);
+        Assert.Contains(cause, string.Join('\n', frames.Select(frame => frame.Picture.ToMimeBundle().Plain)));
     }
 }

@@ -19,7 +19,7 @@ public sealed class NameOperationTests
         var claim = names.Preorder("p1", "rtm.id");
         Assert.Equal(39, claim.Bytes.Length);
         Assert.Contains(
-            "stands in no block yet",
+            "is in no block yet",
             Assert.Throws<InvalidOperationException>(() => names.Register(claim)).Message,
             StringComparison.Ordinal);
 

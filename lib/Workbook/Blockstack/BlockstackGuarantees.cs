@@ -1,0 +1,29 @@
+using Workbook.Sim;
+
+namespace Workbook.Blockstack;
+
+/// <summary>The promises of Blockstack, for names and for files.</summary>
+internal static class BlockstackGuarantees
+{
+    public static Guarantee FirstCome { get; } = new(
+        "First come, first served",
+        "Nobody gets a name by copying somebody else's claim.",
+        "A front-runner steals the name");
+
+    public static Guarantee Stable { get; } = new(
+        "Stable ownership", "A name changes its owner only by transfer or expiry.", "An owner loses a name");
+
+    public static Guarantee Swap { get; } = new(
+        "No half swaps", "A transfer counts only in the history that its sender saw.", "Only half of a swap happens");
+
+    public static Guarantee Authentic { get; } = new(
+        "Authenticity", "A reader accepts only files that the name's owner wrote.", "A reader accepts a forged file");
+
+    public static Guarantee Monotonic { get; } = new(
+        "Monotonic reads",
+        "A reader never goes back to an older version of a file.",
+        "An old version of a file comes back");
+
+    public static Guarantee Isolated { get; } = new(
+        "App isolation", "An app can write only its own files.", "One app overwrites another app's file");
+}
