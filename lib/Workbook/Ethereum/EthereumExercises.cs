@@ -17,13 +17,13 @@ public static class EthereumExercises
             var world = new World(nodes: 1);
             var bank = world.Alice.Deploy(Assembly.Parse("Bank", source));
             if (!world.Alice.Call(bank, "deposit", pay: 10.Ethers()).Succeeded)
-                return ExerciseResult.NotYet("alice cannot bring her money any more: deposit() fails.");
+                return ExerciseResult.NotYet("alice cannot deposit her money any more: deposit() fails.");
             var thief = world.Mallory.Deploy(Contracts.Thief);
             world.Mallory.Call(thief, "attack", bank, pay: 1.Ethers());
             if (world.State.BalanceOf(thief.Address) > 1.Ethers())
             {
                 return ExerciseResult.NotYet(
-                    $"mallory has brought 1 ether, and has {Ether.Text(world.State.BalanceOf(thief.Address))}. "
+                    $"mallory deposited 1 ether, and now has {Ether.Text(world.State.BalanceOf(thief.Address))}. "
                         + "Her second call comes before her balance is 0, so every check says yes.");
             }
 
@@ -36,7 +36,7 @@ public static class EthereumExercises
                     $"alice has 10 ether in the bank, and gets {Ether.Text(paid)}: her balance is 0 already when it is paid out. Keep the sum somewhere.");
             return world.Alice.Call(bank, "withdraw").Succeeded
                 ? ExerciseResult.NotYet("alice can take her money out twice.")
-                : ExerciseResult.Right("alice gets her 10 ether, once, and mallory no more than she has brought.");
+                : ExerciseResult.Right("alice gets her 10 ether, once, and mallory gets only her own deposit.");
         }
         catch (Exception exception) when (exception is FormatException or ArgumentException or EthereumException)
         {
@@ -45,8 +45,7 @@ public static class EthereumExercises
     }
 
     /// <summary>
-    /// Exercise 2: what must stand in the hash by which somebody asks for a name, so that nobody
-    /// can take it from her?
+    /// Exercise 2: which values must a commitment hash, so that nobody can steal the name?
     /// </summary>
     /// <param name="parts">Some of "name", "secret" and "owner".</param>
     public static ExerciseResult CheckCommitment(params IReadOnlyList<string> parts)
@@ -57,7 +56,7 @@ public static class EthereumExercises
         return !parts.Contains("name") ? ExerciseResult.NotYet(
             "Then alice can wait, and choose the name when others have shown theirs.")
             : !parts.Contains("secret")
-                ? ExerciseResult.NotYet("There are not so many good names. mallory hashes them all, and finds alice's.")
+                ? ExerciseResult.NotYet("Good names are few. mallory hashes them all, and finds alice's.")
             : !parts.Contains("owner") ? ExerciseResult.NotYet(
                 "mallory has seen the hash, and sent the same. When alice shows name and secret, mallory does so, too, and pays more.")
             : ExerciseResult.Right(
@@ -75,7 +74,7 @@ public static class EthereumExercises
             : gas < most ? ExerciseResult.NotYet(
                 "10 tokens are a small number. Look at the bytes of a larger one: each that is not 0 costs 12 gas more.")
             : gas > most + 1000
-                ? ExerciseResult.NotYet("That is enough, and what is not used comes back. But it can be said better.")
+                ? ExerciseResult.NotYet("That is enough, and unused gas is refunded. But a lower limit would do.")
             : ExerciseResult.Right($"{most:N0}: a new holder, and an amount of 32 bytes none of which is 0.");
     }
 }

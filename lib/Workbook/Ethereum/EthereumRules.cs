@@ -2,69 +2,78 @@ using Workbook.Check;
 
 namespace Workbook.Ethereum;
 
-/// <summary>
-/// Ethereum's precautions, all on. Switch one off and look for the run in which that goes wrong.
-/// </summary>
+/// <summary>The rules of Ethereum. Switch one off to see what it prevents.</summary>
 public sealed record EthereumRules
 {
-    /// <summary>All precautions.</summary>
+    /// <summary>All rules switched on.</summary>
     public static readonly EthereumRules All = new();
 
     /// <summary>
-    /// Each transaction has its sender's next number (§4 of the white paper). Without it: one
-    /// signed payment is repeated until the account is empty.
+    /// Each transaction carries its sender's next sequence number. Without this rule, anyone can
+    /// replay a signed payment again and again.
     /// </summary>
     public bool AccountNonces { get; init; } = true;
 
     /// <summary>
-    /// A transaction names its chain (EIP-155). Without it: what is paid on one side of a split is
-    /// paid on the other, too.
+    /// A transaction names its chain (EIP-155). Without this rule, after a split, a payment on one
+    /// chain is replayed on the other.
     /// </summary>
     public bool ChainId { get; init; } = true;
 
     /// <summary>
-    /// Each step costs gas, of which a block has a limit. Without it: one call stops every node.
+    /// Each instruction costs gas, and a block's gas is limited. Without this rule, one endless
+    /// loop freezes every node.
     /// </summary>
     public bool ChargeGas { get; init; } = true;
 
     /// <summary>
-    /// All gas that may be used is paid before anything runs. Without it: nodes work for somebody
-    /// who cannot pay.
+    /// The sender pays for the whole gas limit in advance. Without this rule, the nodes work for a
+    /// sender who can't pay.
     /// </summary>
     public bool PayFirst { get; init; } = true;
 
     /// <summary>
-    /// A call that fails leaves nothing behind. Without it: half a transfer is made, and money
-    /// vanishes.
+    /// A call that fails is undone completely. Without this rule, a transfer stops halfway, and
+    /// tokens vanish.
     /// </summary>
     public bool RevertOnFailure { get; init; } = true;
 
     /// <summary>
-    /// A node runs each block itself, and compares the 32 bytes. Without it: a miner writes itself
-    /// a balance.
+    /// Each node runs every block and checks its state root. Without this rule, a miner invents a
+    /// balance, and can prove it to a phone.
     /// </summary>
     public bool CheckStateRoot { get; init; } = true;
 
-    /// <summary>
-    /// Each precaution with the scene in which its absence shows; the last ones are those of a
-    /// contract's author.
-    /// </summary>
+    /// <summary>Each rule, with a scene that goes wrong without it.</summary>
     public static RuleTable<EthereumRules> Table { get; } = new("Ethereum", isShrunk: false)
     {
-        { nameof(AccountNonces), "white paper", "one signed payment empties an account",
+        { nameof(AccountNonces), "white paper",
+            "anyone can replay a signed payment again and again",
             EthereumScenes.RepeatedPayment },
         { nameof(ChainId), "EIP-155",
-            "what is paid on one side of a split is paid on the other, too",
+            "after a split, a payment on one chain is replayed on the other",
             EthereumScenes.Split },
-        { nameof(ChargeGas), "white paper", "one call stops every node", EthereumScenes.EndlessCall },
-        { nameof(PayFirst), "yellow paper, §6", "nodes work for somebody who cannot pay", EthereumScenes.EmptyPurse },
-        { nameof(RevertOnFailure), "L21", "half a transfer is made, and tokens are gone", EthereumScenes.HalfTransfer },
+        { nameof(ChargeGas), "white paper",
+            "one endless loop freezes every node",
+            EthereumScenes.EndlessCall },
+        { nameof(PayFirst), "yellow paper, §6",
+            "the nodes work for a sender who can't pay",
+            EthereumScenes.EmptyPurse },
+        { nameof(RevertOnFailure), "L21",
+            "a transfer stops halfway, and tokens vanish",
+            EthereumScenes.HalfTransfer },
         { nameof(CheckStateRoot), "white paper",
-            "a miner writes itself a balance, and can prove it",
+            "a miner invents a balance, and can prove it to a phone",
             EthereumScenes.LyingMiner },
-        { "balance to 0 before the call", "L21", "the bank is empty (the DAO, 2016)", EthereumScenes.Drain },
-        { "draw after the bet", "L21", "the casino always loses", EthereumScenes.Casino },
-        { "commit before asking", "L21", "a name goes to whoever has read what waits", EthereumScenes.FrontRunning },
+        { "balance to 0 before the call", "L21",
+            "a thief withdraws one deposit until the bank is empty (the DAO, 2016)",
+            EthereumScenes.Drain },
+        { "draw after the bet", "L21",
+            "a player sees the result before betting, and never loses",
+            EthereumScenes.Casino },
+        { "commit before asking", "L21",
+            "a thief copies a waiting request, and gets the name first",
+            EthereumScenes.FrontRunning },
         { "uncles are paid for", "white paper", "large miners earn more for the same work", UncleRewards.Cost },
     };
 }

@@ -1,5 +1,7 @@
 using Workbook.Check;
+using Workbook.Draw;
 using Workbook.Sim;
+using static Workbook.Ethereum.EthereumGuarantees;
 
 namespace Workbook.Ethereum;
 
@@ -15,13 +17,17 @@ public static class EthereumScenes
         Play(new World(schedule, Nodes, rules), world =>
         {
             var payment = world.Alice.Sign(world.Bob.Address, [], 1.Ethers());
-            for (var time = 0; time < 51; time++) Try(world, payment);
+            var ledger = new Ledger(world, "Balances", () => [Money(world.Alice), Money(world.Bob), Waiting(world)]);
+            ledger.Step("alice signs one payment of 1 ether to bob.");
+            world.Send(payment);
+            ledger.Step("The payment is mined. Anyone can now copy its signed bytes.");
+            var taken = Enumerable.Range(0, 50).Count(_ => Try(world, payment));
+            ledger.Step($"bob sends the same bytes 50 more times, and the node accepts {taken} copies.");
             world.RunFor(World.Interval * 10);
+            ledger.Step("More blocks are mined.");
             var paid = world[world.Nodes[0]].Tree.Head.Chain.Sum(
                 block => block.Block.Transactions.Count(one => one.Hash == payment.Hash));
-            world.Run.Judge(
-                "Each transaction happens once",
-                paid <= 1 ? null : $"alice has signed one payment, and it is in the chain {paid} times.");
+            world.Run.Judge(Once, paid <= 1 ? null : $"alice signed once, but has paid {paid} times.");
         });
 
     /// <summary>
@@ -32,12 +38,17 @@ public static class EthereumScenes
         Play(new World(schedule, 4, rules, chainOf: ChainOf), world =>
         {
             var payment = world.Alice.Sign(world.Bob.Address, [], 10.Ethers());
-            world.Submit(payment);
-            Try(world, payment, "n3");
+            var ledger = new Ledger(world, "bob's balance", () =>
+                [("chain 1", Ether.Text(world.Bob.Balance)), ("chain 2", Ether.Text(Other()))]);
+            ledger.Step("The chain has split for good. Every account exists on both chains, with the same key.");
+            world.Partition("n1", "n2").Submit(payment).RunFor(World.Interval * 10);
+            ledger.Step("alice pays bob 10 ether on chain 1.");
+            ledger.Step($"bob copies the signed payment to chain 2, which {Verdict(Try(world, payment, "n3"))} it.");
             world.RunFor(World.Interval * 15);
-            var other = world["n3"].State.BalanceOf(world.Bob.Address);
-            world.Run.Judge("Paid on one chain only", other <= 1000.Ethers() ? null
-                : $"alice has paid on the first chain only, and on the second bob has {Ether.Text(other)}, too.");
+            ledger.Step("Both chains grow.");
+            world.Run.Judge(OwnChain, Other() <= 1000.Ethers() ? null : "alice has now paid bob on both chains.");
+
+            UInt256 Other() => world["n3"].State.BalanceOf(world.Bob.Address);
         });
 
     /// <summary>mallory calls a program that never ends.</summary>
@@ -46,10 +57,17 @@ public static class EthereumScenes
         Play(new World(schedule, Nodes, rules), world =>
         {
             var loop = world.Mallory.Deploy(Contracts.Loop);
-            world.Submit(world.Mallory.Prepare(loop, "run", gasLimit: 100_000)).RunFor(World.Interval * 20);
-            world.Run.Judge(
-                "Blocks keep coming",
-                world.Up.Any() ? null : "All nodes run a program that never ends. No block comes any more.");
+            var ledger = new Ledger(world, "Nodes", () =>
+                [.. world.Nodes.Select(node => (node.Name, world.Run[node].IsUp ? "mining" : "stuck"))]);
+            ledger.Step("mallory deploys a contract with an endless loop.");
+            var call = world.Mallory.Prepare(loop, "run", gasLimit: 100_000);
+            world.Submit(call);
+            ledger.Step("She calls it. Her transaction spreads to every node.");
+            world.Run.RunUntil(() => world.Up.Count() < Nodes || world.ReceiptOf(call) is not null, 20.Minutes());
+            ledger.Step($"A miner runs it, and it {(world.Up.Count() < Nodes ? "never ends" : "runs out of gas")}.");
+            world.RunFor(World.Interval * 20);
+            ledger.Step("The other nodes run the same call.");
+            world.Run.Judge(Ends, world.Up.Any() ? null : "Every node is stuck in the loop, so no more blocks come.");
         });
 
     /// <summary>mallory has 1,000 wei left, and lets all nodes work for millions of gas.</summary>
@@ -59,12 +77,16 @@ public static class EthereumScenes
         {
             var mallory = world.Mallory;
             var loop = mallory.Deploy(Contracts.Loop);
+            var ledger = new Ledger(world, "Balances", () => [Money(mallory), Waiting(world)]);
+            ledger.Step("mallory deploys a contract that burns all the gas it gets.");
             mallory.Pay(world.Bob, mallory.Balance - (mallory.GasPrice * 21_000) - 1000, gasLimit: 21_000);
+            ledger.Step("She moves nearly all of her money to another account.");
             var call = mallory.Prepare(loop, "run", gasLimit: 2_000_000);
-            Try(world, call);
+            ledger.Step($"She sends a call whose gas she can't afford. The node {Verdict(Try(world, call))} it.");
             world.RunFor(World.Interval * 10);
-            world.Run.Judge("Work is paid for", world.ReceiptOf(call) is not { } receipt ? null
-                : $"All nodes have worked for {receipt.GasUsed:N0} gas, and got 1,000 wei for it.");
+            ledger.Step("More blocks are mined.");
+            world.Run.Judge(PaidFor, world.ReceiptOf(call) is not { } receipt ? null
+                : $"Every node did {receipt.GasUsed:N0} gas of work, but mallory had only 1,000 wei to pay for it.");
         });
 
     /// <summary>
@@ -75,11 +97,21 @@ public static class EthereumScenes
         Play(new World(schedule, Nodes, rules), world =>
         {
             var token = world.Alice.Deploy(Contracts.Token);
+            var ledger = new Ledger(world, "Tokens", () =>
+                [("alice", Tokens(world.Alice)), ("bob", Tokens(world.Bob)), Waiting(world)]);
+            ledger.Step("A token's transfer has two steps: subtract from the sender, then add to the receiver.");
             world.Alice.Call(token, "mint", 1000);
-            world.Alice.Call(token, "transfer", world.Bob, 10, gasLimit: 35_000);
-            var (alice, bob) = (world.Call(token, "balanceOf", world.Alice), world.Call(token, "balanceOf", world.Bob));
-            world.Run.Judge("No token is lost", (alice, bob) == ("1000", "0") ? null
-                : $"There were 1,000 tokens. Now alice has {alice}, and bob {bob}.");
+            ledger.Step("alice gets 1,000 tokens.");
+            var transfer = world.Alice.Prepare(token, "transfer", world.Bob, 10, gasLimit: 35_000);
+            world.Submit(transfer);
+            ledger.Step("She sends 10 tokens to bob, with only enough gas for the first step.");
+            world.Await(transfer);
+            var (alice, bob) = (Tokens(world.Alice), Tokens(world.Bob));
+            ledger.Step($"The call runs out of gas, and the subtraction {(alice == "1000" ? "is undone" : "stays")}.");
+            world.Run.Judge(Atomic, (alice, bob) == ("1000", "0") ? null
+                : $"Of 1,000 tokens, alice now has {alice} and bob has {bob}.");
+
+            string Tokens(Wallet holder) => world.Call(token, "balanceOf", holder);
         });
 
     /// <summary>
@@ -94,11 +126,27 @@ public static class EthereumScenes
             schedule, Nodes, rules, lie: state => state.SetBalance(world!.Mallory.Address, 1_000_000.Ethers()));
         return Play(world, _ =>
         {
+            var tree = world[world.Nodes[0]].Tree;
+            var ledger = new Ledger(world, "State root at n1", () =>
+            [
+                ("in the block", EthereumNode.Short(tree.Head.Block.Header.StateRoot)),
+                ("computed", EthereumNode.Short(tree.Head.State.Root)),
+            ]);
+            Mine("n1");
+            ledger.Step("n1 mines an honest block. Its state root is the hash of all accounts.");
+            Mine("n2");
+            ledger.Step("n2 mines the next block. n1 runs it, and computes the same root.");
+            Mine("n3");
+            ledger.Step($"n3 mines a block whose root makes mallory rich. n1 {Verdict(Lie() is not null)} it.");
             world.RunFor(World.Interval * 15);
-            var lie = world[world.Nodes[0]].Tree.Head.Chain.FirstOrDefault(
+            ledger.Step("The chain grows.");
+            world.Run.Judge(TrueState, Lie() is not { } lie ? null
+                : $"With the root of block {lie.Number}, mallory can prove a million ether that she never received.");
+
+            void Mine(NodeId miner) => world.Tell<EthereumNode>(miner, node => node.FindBlock()).RunFor(0.6.Seconds());
+
+            KnownBlock? Lie() => tree.Head.Chain.LastOrDefault(
                 block => block.State.Root != block.Block.Header.StateRoot);
-            world.Run.Judge("The 32 bytes are true", lie is null ? null
-                : $"By the 32 bytes of block {lie.Number} mallory can prove a million ether. Nobody who runs it finds them.");
         });
     }
 
@@ -110,12 +158,20 @@ public static class EthereumScenes
     public static SceneRun Drain(Schedule schedule, bool isSafe) => Play(new World(schedule, Nodes), world =>
     {
         var bank = world.Alice.Deploy(isSafe ? Contracts.SafeBank : Contracts.Bank);
+        var thief = world.Mallory.Deploy(Contracts.Thief);
+        var ledger = new Ledger(world, "Balances", () => [Money(world, bank), Money(world, thief)]);
+        ledger.Step($"The bank sets a customer's balance to 0 {(isSafe ? "before" : "after")} it pays out.");
         world.Alice.Call(bank, "deposit", pay: 10.Ethers());
-        world.Mallory.Call(world.Mallory.Deploy(Contracts.Thief), "attack", bank, pay: 1.Ethers());
+        ledger.Step("alice deposits 10 ether.");
+        var attack = world.Mallory.Prepare(thief, "attack", bank, pay: 1.Ethers());
+        world.Frame(
+            "mallory's contract deposits 1 ether and withdraws it. Whenever it is paid, it calls withdraw again.",
+            world.Calls(attack).Nesting());
+        world.Send(attack);
+        ledger.Step("All of this happens in one transaction.");
         var left = world.State.BalanceOf(bank.Address);
         world.Run.Judge(
-            "The bank has what it owes",
-            left >= 10.Ethers() ? null : $"The bank owes alice 10 ether, and has {Ether.Text(left)}.");
+            Solvent, left >= 10.Ethers() ? null : $"The bank owes alice 10 ether, but has {Ether.Text(left)}.");
     });
 
     /// <summary>mallory plays for an ether whenever her program lets her.</summary>
@@ -125,9 +181,21 @@ public static class EthereumScenes
     {
         var casino = world.Alice.Deploy(isLater ? Contracts.LaterCasino : Contracts.Casino, pay: 0);
         world.Alice.Call(casino, "fill", pay: 100.Ethers());
-        var (won, lost) =
-            isLater ? EthereumStories.PlayLater(world, casino, 12) : EthereumStories.Cheat(world, casino, 12);
-        world.Run.Judge("Nobody always wins", lost > 0 ? null : $"mallory has won {won} times, and never lost.");
+        var (won, lost) = (0, 0);
+        var ledger = new Ledger(world, "mallory's bets", () =>
+            [("won", $"{won}"), ("lost", $"{lost}"), Money(world, casino)]);
+        ledger.Step($"The casino takes its random number from {(isLater ? "a later block" : "the block of the bet")}.");
+        Bet(isLater ? "mallory has to bet blindly." : "mallory's contract reads that number before it bets.");
+        Bet("She tries four more times.");
+        Bet("She stops after twelve tries.");
+        world.Run.Judge(FairOdds, lost > 0 ? null : $"mallory has won {Words.Count(won, "bet")} and lost none.");
+
+        void Bet(string sentence)
+        {
+            var bets = isLater ? EthereumStories.PlayLater(world, casino, 4) : EthereumStories.Cheat(world, casino, 4);
+            (won, lost) = (won + bets.Won, lost + bets.Lost);
+            ledger.Step(sentence);
+        }
     });
 
     /// <summary>
@@ -140,24 +208,36 @@ public static class EthereumScenes
         {
             var owner = EthereumStories.AskForGold(world, isCommitted);
             world.Run.Judge(
-                "Who asks first owns it",
-                owner == world.Alice.Address ? null : "alice has asked first, and mallory owns the name.");
+                FirstCome,
+                owner == world.Alice.Address ? null : "alice asked first, but mallory owns the name.");
         });
 
     private static ulong ChainOf(int node) => node <= 2 ? 1UL : 2;
 
     private static SceneRun Play(World world, Action<World> story) => world.Play(story) with { IsSafety = false };
 
+    private static (string, string) Money(Wallet owner) => (owner.Name, Ether.Text(owner.Balance));
+
+    private static (string, string) Money(World world, DeployedContract owner) =>
+        (owner.Contract.Name, Ether.Text(world.State.BalanceOf(owner.Address)));
+
+    private static (string, string) Waiting(World world) =>
+        ("waiting", Words.Count(world[world.Nodes[0]].Pool.Count, "transaction"));
+
+    private static string Verdict(bool isAccepted) => isAccepted ? "accepts" : "refuses";
+
     /// <summary>A node may refuse it; that is what the precaution is for.</summary>
-    private static void Try(World world, Transaction transaction, NodeId? node = null)
+    private static bool Try(World world, Transaction transaction, NodeId? node = null)
     {
         try
         {
             world.Submit(transaction, node);
+            return true;
         }
         catch (EthereumException)
         {
             world.RunFor(TimeSpan.FromSeconds(1));
+            return false;
         }
     }
 }

@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Numerics;
 using Workbook.Parts;
 using Workbook.Sim;
+using static Workbook.Ethereum.EthereumGuarantees;
 
 namespace Workbook.Ethereum;
 
@@ -9,8 +10,6 @@ namespace Workbook.Ethereum;
 public sealed class EthereumStage() : SystemStage<World, EthereumRules>(EthereumRules.Table)
 {
     private const string Alice = "alice", Mallory = "mallory", ZeroFirst = "ZeroBeforePaying";
-    private const string Ends = "Every call ends", TrueState = "A block's state hash is true",
-        Solvent = "The bank has what it owes";
 
     /// <summary>High enough, in wei, that a fee shows in a balance with two decimals.</summary>
     private const ulong GasPrice = 1_000_000_000_000;
@@ -70,7 +69,7 @@ public sealed class EthereumStage() : SystemStage<World, EthereumRules>(Ethereum
                 1000ms m1 mine — Watch her balance.
                 """,
         },
-        new("freeze a miner with a single call", () => Broken?.Property == Ends)
+        new("freeze a miner with a single call", () => Broken?.Guarantee == Ends)
         {
             Hint = "Anybody may write a program, and mallory has one that never ends. Get a miner to run it.",
             Lesson = "No node can tell in general whether a program will end. So each step costs gas, "
@@ -84,7 +83,7 @@ public sealed class EthereumStage() : SystemStage<World, EthereumRules>(Ethereum
                 ? "Each step costs gas, and mallory has paid for 30,000 gas. When that was used up, her loop stopped."
                 : null,
         },
-        new("make an honest node accept a forged block", () => Broken?.Property == TrueState)
+        new("make an honest node accept a forged block", () => Broken?.Guarantee == TrueState)
         {
             Hint = "A miner can write any result into its own block. Let mallory try.",
             Lesson = "Mining decides only the order of calls, not their results. "
@@ -94,7 +93,7 @@ public sealed class EthereumStage() : SystemStage<World, EthereumRules>(Ethereum
                 ? $"A node never believes a miner. It runs the block itself, and compares the state hashes."
                 : null,
         },
-        new("steal alice's deposit", () => Broken?.Property == Solvent)
+        new("steal alice's deposit", () => Broken?.Guarantee == Solvent)
         {
             Hint = "Whenever the bank pays mallory's program, that program calls “withdraw” again. Get it mined.",
             Lesson = "This is a re-entrancy bug, and it cost the DAO 3.6 million ether in 2016. The nodes ran the "

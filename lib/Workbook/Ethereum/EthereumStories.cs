@@ -2,12 +2,12 @@ using Workbook.Draw;
 
 namespace Workbook.Ethereum;
 
-/// <summary>What the lecture tells of contracts, to be run.</summary>
+/// <summary>The lecture's examples of contracts, ready to run.</summary>
 public static class EthereumStories
 {
     /// <summary>
-    /// alice has 10 ether in a bank. mallory brings 1, and takes it out again, by a program that
-    /// takes out more when it is paid.
+    /// A reentrancy attack. alice has 10 ether in a bank. mallory's contract deposits 1, and calls
+    /// withdraw again whenever it is paid.
     /// </summary>
     /// <param name="bank">The bank: <see cref="Contracts.Bank"/>, or a better one.</param>
     public static CallTree Drain(Contract bank)
@@ -42,7 +42,7 @@ public static class EthereumStories
         }
 
         var blocks = Enumerable.Range(1, rounds).Select(round => (double)round).ToList();
-        return new Figure("Double or nothing, for an ether a block")
+        return new Figure("Double or nothing, for 1 ether per block")
             .XAxis("block")
             .YAxis("won so far", "ether")
             .Line(blocks, bob, "bob plays")
@@ -67,8 +67,7 @@ public static class EthereumStories
     }
 
     /// <summary>
-    /// The lecture's question: a contract writes 1 into its storage, and calls another one, which
-    /// runs out of gas. What holds its storage then?
+    /// A contract writes 1 to its storage, and then calls a contract that runs out of gas.
     /// </summary>
     /// <param name="catches">Whether it goes on when the call has failed.</param>
     public static CallTree CalleeFails(bool catches)
@@ -79,10 +78,7 @@ public static class EthereumStories
         return Told(world, call, () => $"The caller's storage holds {world.Call(caller, "read")}");
     }
 
-    /// <summary>
-    /// A contract passes all calls on to another one, whose address can be changed: the code stays,
-    /// and what it does does not.
-    /// </summary>
+    /// <summary>Tries four versions of a counter behind one proxy contract.</summary>
     public static Table Upgrade()
     {
         var world = new World(nodes: 1);
@@ -93,9 +89,9 @@ public static class EthereumStories
         Use(Contracts.Counter(slot: 0, step: 1), "counts in slot 0, where the address is");
         Use(Contracts.Counter(slot: 1, step: 1), "is the first one again");
         return Table.Of(
-            "One address, and what is behind it",
+            "Four versions behind one proxy",
             rows,
-            ("a program that", row => row.What),
+            ("this version", row => row.What),
             ("first call", row => row.First),
             ("second call", row => row.Second));
 
@@ -111,13 +107,12 @@ public static class EthereumStories
             var receipt = world.Alice.Call(counts, "count");
             return receipt.Output.Length == 0 ? "no answer"
                 : UInt256.Read(receipt.Output) is { BitLength: < 32 } number ? number.ToString()
-                : "an address, and 1 more";
+                : "an address plus 1";
         }
     }
 
     /// <summary>
-    /// alice asks for the name "gold". mallory reads what waits for a block, and asks for it as
-    /// well, for more money.
+    /// mallory copies alice's waiting request for a name, with a higher gas price.
     /// </summary>
     public static Table FrontRunning()
     {
@@ -125,11 +120,11 @@ public static class EthereumStories
         AskForGold(world, isCommitted: false);
         var block = world[world.Nodes[0]].Tree.Head.Chain.First(block => block.Block.Transactions.Count > 1);
         return Table.Of(
-            "The block, in its order",
+            "The order in the block",
             block.Block.Transactions.Zip(block.Receipts),
             ("who", row => world.NameOf(row.First.Sender()!.Value)),
             ("asks for", _ => "gold"),
-            ("pays for a gas", row => $"{row.First.MaxFee / 1_000_000_000} gwei"),
+            ("gas price", row => $"{row.First.MaxFee / 1_000_000_000} gwei"),
             ("gets it", row => row.Second.Succeeded));
     }
 
@@ -140,15 +135,24 @@ public static class EthereumStories
         byte[] committed =
             [.. Contract.Word("gold").ToBytes(), .. Contract.Word("secret").ToBytes(), .. alice.Address.Word.ToBytes()];
         if (isCommitted) alice.Call(names, "commit", Keccak256.Hash(committed));
+        var ledger = new Ledger(world, "The name “gold”", () =>
+            [("owner", world.NameOf(Owner()) ?? "nobody"), Offer(alice), Offer(mallory)]);
+        ledger.Step(isCommitted ? "alice first commits to a hash of her request." : "The name is free for anyone.");
         var asks = alice.Prepare(names, "register", "gold", "secret");
         world.Submit(asks);
-
-        // Everybody sees it now. mallory sends the same bytes with her own signature, and her price
-        // is higher.
+        ledger.Step("alice asks for it. Everyone can read her transaction while it waits for a block.");
         mallory.GasPrice = alice.GasPrice * 2;
         world.Submit(mallory.Sign(names.Address, asks.Data));
+        ledger.Step("mallory copies the request, and offers twice the gas price.");
         world.Await(asks);
-        return new Address(UInt256.Read(world.Ask(names, "ownerOf", "gold")));
+        ledger.Step("The miner runs the better-paying transaction first.");
+        return Owner();
+
+        Address Owner() => new(UInt256.Read(world.Ask(names, "ownerOf", "gold")));
+
+        (string, string) Offer(Wallet sender) => ($"{sender.Name} offers", world[world.Nodes[0]].Pool
+            .Where(waiting => waiting.Sender() == sender.Address)
+            .Select(waiting => $"{waiting.MaxFee / 1_000_000_000} gwei").FirstOrDefault("nothing"));
     }
 
     /// <summary>

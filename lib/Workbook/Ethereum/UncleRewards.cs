@@ -5,7 +5,7 @@ using Workbook.Sim;
 namespace Workbook.Ethereum;
 
 /// <summary>
-/// What short intervals do to small miners, and what paying for stale blocks mends (white paper,
+/// Fast blocks favour big miners, and paying for stale blocks reduces that advantage (white paper,
 /// "Modified GHOST").
 /// </summary>
 /// <param name="Delay">How long a block takes to all others, in seconds.</param>
@@ -54,16 +54,14 @@ public sealed record UncleRewards(
             rewards[0] / LargeShare / (rewards.Skip(1).Sum() / (1 - LargeShare)) - 1;
     }
 
-    /// <summary>
-    /// What the large miner has more for the same work, by how long blocks are on their way.
-    /// </summary>
+    /// <summary>Plots a big miner's advantage against the network's delay.</summary>
     /// <param name="delays">In seconds.</param>
     public static Figure Draw(params IReadOnlyList<double> delays)
     {
         var runs = delays.Select(delay => Run(delay, 20_000)).ToList();
-        return new Figure("What a miner with 30 % gets more for the same work")
-            .XAxis("how long a block is on its way", "s")
-            .YAxis("more than the small ones", "%")
+        return new Figure("The advantage of a miner with 30 % of the power")
+            .XAxis("network delay", "s")
+            .YAxis("extra reward per hash", "%")
             .Line(delays, runs.Select(run => 100 * run.Advantage), "only the chain is paid")
             .Line(delays, runs.Select(run => 100 * run.AdvantageWithUncles), "uncles are paid, too");
     }
@@ -72,7 +70,7 @@ public sealed record UncleRewards(
     {
         var run = Run(6, 20_000);
         return string.Create(CultureInfo.InvariantCulture,
-            $"When blocks are 6 s on their way, a miner with 30 % gets {run.AdvantageWithUncles:P0} more for the same work than a small one; without {run.Advantage:P0}.");
+            $"At a delay of 6 s, a big miner earns {run.AdvantageWithUncles:P0} extra; without {run.Advantage:P0}.");
     }
 
     /// <summary>The highest block that a miner knows; of two the one that it knew first.</summary>

@@ -1,12 +1,11 @@
 using Workbook.Sim;
+using static Workbook.Ethereum.EthereumGuarantees;
 
 namespace Workbook.Ethereum;
 
 /// <summary>What people can ask of their nodes while the network runs.</summary>
 public sealed partial class World
 {
-    private const string Paid = "Whatever was paid once stays paid";
-
     private readonly List<Transaction> _paid = [];
 
     /// <summary>
@@ -18,14 +17,14 @@ public sealed partial class World
         base.EndInPeace();
         if (Run.IsCutOff) return this;
         Run.Eventually(
-            "all have the same chain",
+            OneChain,
             () => _nodes.DistinctBy(node => this[node].Tree.Head.Block.Hash).Count() == 1,
             Patience).RunToDeadlines();
         var isLost = _paid.Exists(payment => ReceiptOf(payment) is null
             && !this[_nodes[0]].Pool.Any(waiting => waiting.Hash == payment.Hash));
-        Run.Judge(Paid, isLost ? "one is in no block any more, and waits for none" : null);
+        Run.Judge(Kept, isLost ? "A mined payment is now in no block and no pool" : null);
         var areOne = _paid.DistinctBy(payment => payment.Hash).Count() < _paid.Count;
-        Run.Judge(Paid, areOne ? "two requests were answered by one payment" : null);
+        Run.Judge(Kept, areOne ? "Two requests were answered by one payment" : null);
         return this;
     }
 

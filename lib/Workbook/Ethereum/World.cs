@@ -88,13 +88,13 @@ public sealed partial class World : Cluster<World>
     /// <summary>How long a block takes, on average.</summary>
     public static TimeSpan Interval { get; } = TimeSpan.FromSeconds(12);
 
-    /// <summary>Her key is 32 bytes of 01.</summary>
+    /// <summary>A user who starts with 1,000 ether. Her key is 32 bytes of 01.</summary>
     public Wallet Alice { get; }
 
-    /// <summary>His key is 32 bytes of 02.</summary>
+    /// <summary>Another user with 1,000 ether. His key is 32 bytes of 02.</summary>
     public Wallet Bob { get; }
 
-    /// <summary>Her key is 32 bytes of 03.</summary>
+    /// <summary>The attacker, also with 1,000 ether. Her key is 32 bytes of 03.</summary>
     public Wallet Mallory { get; }
 
     /// <summary>The nodes' names.</summary>
@@ -103,7 +103,7 @@ public sealed partial class World : Cluster<World>
     /// <summary>All accounts, as the first node knows them.</summary>
     public WorldState State => this[_nodes[0]].State;
 
-    /// <summary>32 bytes for all accounts.</summary>
+    /// <summary>The 32-byte hash of all accounts, in hexadecimal.</summary>
     public string StateRoot => Hex(State.Root);
 
     internal ulong ChainId { get; set; } = 1;
@@ -112,7 +112,7 @@ public sealed partial class World : Cluster<World>
     public EthereumNode this[NodeId node] => Run.Process<EthereumNode>(node);
 
     /// <summary>
-    /// Asks a contract, without a transaction: one node answers from what it has, and nobody pays.
+    /// Calls a contract on one node, without a transaction. Nothing changes, and nobody pays.
     /// </summary>
     /// <returns>The answer: as a text if it looks like one, else as a number.</returns>
     /// <exception cref="EthereumException">The call fails.</exception>
@@ -154,7 +154,7 @@ public sealed partial class World : Cluster<World>
     }
 
     /// <summary>
-    /// A proof of an account's balance, for somebody who has no node, and knows the 32 bytes only.
+    /// A Merkle proof of an account's balance, for a client that knows only the state root.
     /// </summary>
     public AccountProof Prove(IHasAddress account)
     {
@@ -266,7 +266,7 @@ public sealed partial class World : Cluster<World>
 /// <param name="Nodes">The nodes, from the root on.</param>
 public sealed record AccountProof(Address Address, IReadOnlyList<byte[]> Nodes)
 {
-    /// <summary>What the proof says of the account's money.</summary>
+    /// <summary>Checks the proof against a state root, and returns the balance in words.</summary>
     /// <param name="stateRoot">The 32 bytes that all nodes agree on, in hexadecimal.</param>
     /// <exception cref="FormatException">The proof is not of this state.</exception>
     public string Verify(string stateRoot)

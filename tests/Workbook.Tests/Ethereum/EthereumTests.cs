@@ -14,15 +14,15 @@ public sealed class EthereumTests
     {
         RuleChecks.FindsItsAnomaly(EthereumRules.Table[name], 5, name switch
         {
-            nameof(EthereumRules.AccountNonces) => "Each transaction happens once",
-            nameof(EthereumRules.ChainId) => "Paid on one chain only",
-            nameof(EthereumRules.ChargeGas) => "Blocks keep coming",
-            nameof(EthereumRules.PayFirst) => "Work is paid for",
-            nameof(EthereumRules.RevertOnFailure) => "No token is lost",
-            nameof(EthereumRules.CheckStateRoot) => "The 32 bytes are true",
-            "balance to 0 before the call" => "The bank has what it owes",
-            "draw after the bet" => "Nobody always wins",
-            _ => "Who asks first owns it",
+            nameof(EthereumRules.AccountNonces) => EthereumGuarantees.Once.Name,
+            nameof(EthereumRules.ChainId) => EthereumGuarantees.OwnChain.Name,
+            nameof(EthereumRules.ChargeGas) => EthereumGuarantees.Ends.Name,
+            nameof(EthereumRules.PayFirst) => EthereumGuarantees.PaidFor.Name,
+            nameof(EthereumRules.RevertOnFailure) => EthereumGuarantees.Atomic.Name,
+            nameof(EthereumRules.CheckStateRoot) => EthereumGuarantees.TrueState.Name,
+            "balance to 0 before the call" => EthereumGuarantees.Solvent.Name,
+            "draw after the bet" => EthereumGuarantees.FairOdds.Name,
+            _ => EthereumGuarantees.FirstCome.Name,
         });
         RuleChecks.FindsNothing(EthereumRules.Table[name], Seeds.Count(3));
     }
@@ -57,7 +57,7 @@ public sealed class EthereumTests
         var played = world.Play(_ => world.Partition("n1", "n2").Ask("n1", "alice pays bob 1 ether").Submit(other, "n5")
             .RunFor(World.Interval * 30).EndInPeace());
         Assert.Equal("done", world.Run.Requests[0].Answer);
-        Assert.Contains("stays paid", played.Violation, StringComparison.Ordinal);
+        Assert.Equal(EthereumGuarantees.Kept, played.Broken?.Guarantee);
     }
 
     [Fact]
@@ -122,7 +122,8 @@ public sealed class EthereumTests
         Assert.False(EthereumStories.FlashLoan(returns: false).Receipt!.Succeeded);
         var upgrades = EthereumStories.Upgrade().ToText();
         Assert.Matches(
-            @"by 1, in slot 1 +1 +2\n.*by 2, in slot 1 +4 +6\n.*an address, and 1 more +no answer\n.*again +no answer +no answer",
+            @"by 1, in slot 1 +1 +2\n.*by 2, in slot 1 +4 +6\n.*an address plus 1 +no answer\n"
+                + @".*again +no answer +no answer",
             upgrades);
         Assert.Matches(
             @"mallory +gold +20 gwei +yes\nalice +gold +10 gwei +no", EthereumStories.FrontRunning().ToText());
@@ -142,5 +143,21 @@ public sealed class EthereumTests
             (string[] parts) => Assert.False(EthereumExercises.CheckCommitment(parts).IsRight));
         Assert.True(EthereumExercises.CheckTransferGas(51_342).IsRight);
         Assert.All([21_000, 50_970, 100_000], gas => Assert.False(EthereumExercises.CheckTransferGas(gas).IsRight));
+    }
+
+    [Theory]
+    [InlineData("AccountNonces", "→ 50 transactions")]
+    [InlineData("ChainId", "chain 2: 1,000 ether → 1,010 ether")]
+    [InlineData("ChargeGas", "mining → stuck")]
+    [InlineData("PayFirst", "→ 1000 wei")]
+    [InlineData("RevertOnFailure", "alice: 1000 → 990")]
+    [InlineData("balance to 0 before the call", "depth 5: Thief → Bank.withdraw")]
+    [InlineData("draw after the bet", "Casino: 100 ether →")]
+    [InlineData("commit before asking", "nothing → 20 gwei")]
+    public void The_story_of_a_missing_rule_draws_its_cause(string name, string cause)
+    {
+        var frames = EthereumRules.Table.Story(name, 1).Frames;
+        Assert.InRange(frames.Count, 4, 6);
+        Assert.Contains(cause, string.Join('\n', frames.Select(frame => frame.Picture.ToMimeBundle().Plain)));
     }
 }

@@ -75,7 +75,7 @@ public sealed class Assembly
         return new Contract(name, source.Trim('\n'), assembly.Bytes, assembly.Functions, assembly.LineOf);
     }
 
-    /// <summary>The instructions of a program, one a row, whoever wrote it.</summary>
+    /// <summary>Lists the instructions of any EVM program, one per row.</summary>
     public static Table Disassemble(Code code)
     {
         ArgumentNullException.ThrowIfNull(code);

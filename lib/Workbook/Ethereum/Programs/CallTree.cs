@@ -33,7 +33,11 @@ public sealed class CallTree : IDisplay
 
     private Table Table => Draw.Table.Of(
         $"{Count} calls, {Depth} deep", _rows, ("depth", row => row.Depth), ("who calls", row => row.Call),
-        ("with", row => row.Value), ("ends", row => row.Ending)).Rows(MostRows);
+        ("sends", row => row.Value), ("result", row => row.Ending)).Rows(MostRows);
+
+    /// <summary>The first calls, each indented under the call that waits for it.</summary>
+    internal StripDiagram Nesting() => new($"The first of {Count} calls", _rows.Take(7).Select(row =>
+        new Strip($"depth {row.Depth}", [new(row.Depth, 20, $"{row.Call} {row.Value}".TrimEnd())])));
 
     internal void Add(Call call, int depth, CallResult? result)
     {
@@ -44,8 +48,8 @@ public sealed class CallTree : IDisplay
             {
                 Ending = ended.Ending switch
                 {
-                    Ending.Stopped => "well",
-                    Ending.Reverted => "taken back",
+                    Ending.Stopped => "ok",
+                    Ending.Reverted => "reverted",
                     _ => "out of gas",
                 },
             };

@@ -7,7 +7,7 @@ namespace Workbook.Ethereum;
 public static class Contracts
 {
     /// <summary>
-    /// L21: one text that everybody sees, written by whoever pays more than the last one.
+    /// One public message, which anyone can replace by outbidding its writer (L21).
     /// </summary>
     public static Contract Billboard { get; } = Assembly.Parse("Billboard", """
         message = 0; price = 1
@@ -49,8 +49,7 @@ public static class Contracts
         """);
 
     /// <summary>
-    /// Keeps what people bring, and gives it back. With a mistake that cost 3.6 million ether in
-    /// 2016.
+    /// A bank with the reentrancy bug that cost the DAO 3.6 million ether in 2016.
     /// </summary>
     public static Contract Bank { get; } = Assembly.Parse("Bank", """
         on deposit():

@@ -11,10 +11,7 @@ namespace Workbook.Ethereum;
 /// <param name="Right">How many of them we have as well.</param>
 public sealed record PublishedTest(string Group, string Name, int Results, int Right);
 
-/// <summary>
-/// The tests by which all who write an Ethereum node check that theirs is the same machine. A small
-/// selection of them, from <c>data/ethereum</c>, travels inside the library.
-/// </summary>
+/// <summary>A sample of Ethereum's official tests for the EVM, from <c>data/ethereum</c>.</summary>
 public static partial class PublishedTests
 {
     /// <summary>
