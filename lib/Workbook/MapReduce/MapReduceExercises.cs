@@ -19,13 +19,13 @@ public static class MapReduceExercises
     ];
 
     /// <summary>
-    /// Exercise 1: for each word length, how many different words have it. One line a length, such
-    /// as <c>3 6</c>.
+    /// Exercise 1: for each word length, how many different words have it. One line per length,
+    /// such as <c>3 6</c>.
     /// </summary>
     public static ExerciseResult CheckWordLengths(Job job) => CheckLines(
         job,
         Words().Distinct().GroupBy(word => word.Length).Select(words => $"{words.Key} {words.Count()}"),
-        "Each length has its number of different words, also when a worker dies on the way.");
+        "All counts are right, even though a worker crashed during the job.");
 
     /// <summary>
     /// Exercise 2: the mean length of the words that begin with each letter, with a combiner that
@@ -54,8 +54,8 @@ public static class MapReduceExercises
                 if (Math.Abs(mean - wanted) > 1e-6)
                 {
                     return ExerciseResult.NotYet(
-                        $"With the input in {files} files the mean for “{line[0]}” is {mean:0.####}; it is {wanted:0.####}. "
-                            + "The mean of means is not the mean: what must travel so that any two partial results can be put together?");
+                        $"Your mean for “{line[0]}” is {mean:0.####}, but it should be {wanted:0.####}. "
+                            + "The mean of means is not the mean. Which two numbers can you safely add up?");
                 }
             }
 
@@ -77,7 +77,7 @@ public static class MapReduceExercises
     /// <param name="answer">The reader's answer.</param>
     public static ExerciseResult CheckExecutions(int maps, int total, int answer) => answer == maps + total
         ? ExerciseResult.Right(
-            $"All {total} run once, and the {maps} whose output went with the dead worker once more.")
+            $"All {total} run once, and the {maps} whose output was lost run a second time.")
         : answer == total
             ? ExerciseResult.NotYet(
                 "Where was the output of the finished maps? On the local disk of the worker that died.")
@@ -91,7 +91,7 @@ public static class MapReduceExercises
         if (wanted.Except(got).FirstOrDefault() is { } missing)
             return ExerciseResult.NotYet($"The line “{missing}” is missing; the output is: {string.Join(", ", got)}.");
         if (got.Except(wanted).FirstOrDefault() is { } extra)
-            return ExerciseResult.NotYet($"The line “{extra}” is too much.");
+            return ExerciseResult.NotYet($"The line “{extra}” should not be there.");
         return ExerciseResult.Right(praise);
     }
 

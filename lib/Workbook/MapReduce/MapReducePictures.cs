@@ -6,31 +6,54 @@ using Workbook.Sim;
 namespace Workbook.MapReduce;
 
 /// <summary>
-/// MapReduce's pictures: Gantt charts of tasks over workers, the rate curves of the paper's Figures
-/// 2 and 3, space-time diagrams.
+/// MapReduce's pictures: Gantt charts of tasks over workers, and the rate curves of the paper's
+/// Figures 2 and 3.
 /// </summary>
 public static class MapReducePictures
 {
+    internal const int MapHue = 0, ReduceHue = 1, ShuffleHue = 3;
+
+    private const int BackupHue = 2, LostHue = 5, WastedHue = 6;
     private const int MostRows = 60;
 
-    /// <summary>Tasks over this machine's cores, in real time.</summary>
-    public static Figure Gantt(this JobResult result) => new Figure("Tasks over cores")
+    /// <summary>Draws which core of this machine ran which task, in real time.</summary>
+    public static Figure Gantt(this JobResult result) => new Figure("Which core ran which task")
         .Gantt(
             result.Tasks.Select(task => new GanttBar(
-                $"core {task.Worker + 1}", task.Start, task.End, Name(task.Kind), $"{Name(task.Kind)} {task.Number}")),
+                $"core {task.Worker + 1}", task.Start, task.End, Name(task.Kind), $"{Name(task.Kind)} {task.Number}")
+            {
+                Hue = Hue(task.Kind),
+            }),
             Enumerable.Range(1, result.Workers).Select(worker => $"core {worker}"))
         .XAxis("time", "s").YAxis("worker").Height(120 + 40 * result.Workers);
 
     /// <summary>
-    /// Tasks over the cluster's workers, in virtual time; backups, executions in vain and lost ones
-    /// in colours of their own.
+    /// Draws which worker ran which task, in virtual time. Waits are pale, wasted work is hatched,
+    /// and a crash ends its worker's bars at a dashed line.
     /// </summary>
-    public static Figure Gantt(this MapReduceCluster cluster) => Gantt(
-        "Tasks over workers", cluster.Coordinator.Attempts, cluster.Workers, cluster.Run.Now);
+    public static Figure Gantt(this MapReduceCluster cluster)
+    {
+        var crashes = cluster.Run.Trace.Records.Where(record => record.Text == "crash").ToList();
+        var chart = Gantt("Which worker ran which task", cluster.Coordinator.Attempts, cluster.Workers, BarsOf);
+        return crashes.Aggregate(
+            chart, (figure, crash) => figure.VerticalLine(crash.Time.SinceStart.TotalSeconds, $"{crash.Node} crashes"));
+
+        IEnumerable<GanttBar> BarsOf(TaskAttempt attempt)
+        {
+            var end = attempt.End ?? cluster.Run.Now;
+            var crash = crashes.FindIndex(
+                record => record.Node == attempt.Worker && attempt.Start <= record.Time && record.Time < end);
+            if (crash >= 0) return Bars(attempt, crashes[crash].Time, AttemptOutcome.Lost);
+
+            // The coordinator may give a task to a worker that is already dead.
+            var isDead = crashes.Count(record => record.Node == attempt.Worker && record.Time < attempt.Start)
+                >= attempt.Session;
+            return isDead ? [] : Bars(attempt, end, attempt.Outcome);
+        }
+    }
 
     /// <summary>
-    /// Tasks over the workers of a large cluster; of thousands of workers an even choice is drawn,
-    /// the slowest among them.
+    /// Draws the tasks of a large cluster: a sample of its workers, including the last to finish.
     /// </summary>
     public static Figure Gantt(this ModelRun run)
     {
@@ -42,11 +65,11 @@ public static class MapReducePictures
             .Take(3);
         var chosen = workers.Where((_, index) => index % step == 0).Union(last).ToHashSet();
         var title = chosen.Count < workers.Count
-            ? $"{run.Workload.Name}: tasks over {chosen.Count} of {workers.Count:N0} workers"
-            : $"{run.Workload.Name}: tasks over workers";
+            ? $"{run.Workload.Name}: the tasks of {chosen.Count} of {workers.Count:N0} workers"
+            : $"{run.Workload.Name}: the tasks of all workers";
         var attempts = run.Attempts.Where(attempt => chosen.Contains(attempt.Worker));
-        return Gantt(title, [.. attempts], [.. workers.Where(chosen.Contains)], Instant.Start + run.Elapsed)
-            .Height(520);
+        return Gantt(title, attempts, [.. workers.Where(chosen.Contains)],
+            attempt => Bars(attempt, attempt.End ?? Instant.Start + run.Elapsed, attempt.Outcome)).Height(520);
     }
 
     /// <summary>
@@ -63,16 +86,6 @@ public static class MapReducePictures
             runs.Max(other => other.Run.Elapsed),
             span: 10))]);
 
-    /// <summary>
-    /// How the cluster's messages are drawn; pings and the small change of asking are left out.
-    /// </summary>
-    internal static TraceView View { get; } = new()
-    {
-        Title = "A MapReduce job",
-        Shows =
-            message => message is RunMap or RunReduce or MapFinished or ReduceFinished or FetchedSegment or JobIsDone,
-    };
-
     private static Figure Rates(ModelRun run, string title, TimeSpan until, int span) => Figure.Stack(
         title,
         Rate("input", run.Bytes.Input, until, span),
@@ -88,25 +101,45 @@ public static class MapReducePictures
     }
 
     private static Figure Gantt(
-        string title, IReadOnlyList<TaskAttempt> attempts, IReadOnlyList<NodeId> workers, Instant now) =>
+        string title,
+        IEnumerable<TaskAttempt> attempts,
+        IReadOnlyList<NodeId> workers,
+        Func<TaskAttempt, IEnumerable<GanttBar>> bars) =>
         new Figure(title)
             .Gantt(
-                attempts.Select(attempt => new GanttBar(
-                    $"{attempt.Worker} {Name(attempt.Kind)}",
-                    attempt.Start.SinceStart,
-                    (attempt.End ?? now).SinceStart,
-                    KindOf(attempt),
-                    $"{Name(attempt.Kind)} {attempt.Task}: {attempt.Outcome}")),
+                attempts.SelectMany(bars).OrderBy(bar => bar.Hue),
                 workers.SelectMany(worker => new[] { $"{worker} map", $"{worker} reduce" }))
-            .XAxis("time", "s").Height(Math.Clamp(160 + 28 * workers.Count, 240, 700));
+            .XAxis("time", "s").Height(Math.Clamp(220 + 44 * workers.Count, 240, 700));
 
-    private static string KindOf(TaskAttempt attempt) => attempt.Outcome switch
+    private static IEnumerable<GanttBar> Bars(TaskAttempt attempt, Instant end, AttemptOutcome outcome)
     {
-        AttemptOutcome.Lost => "lost with its worker",
-        AttemptOutcome.OutputLost => "output lost",
-        AttemptOutcome.TooLate => "in vain",
-        _ => attempt.IsBackup ? "backup" : Name(attempt.Kind),
-    };
+        var (row, task) = ($"{attempt.Worker} {Name(attempt.Kind)}", $"{Name(attempt.Kind)} {attempt.Task}");
+        var (kind, hue) = outcome switch
+        {
+            AttemptOutcome.Lost or AttemptOutcome.OutputLost => ("lost with its worker", LostHue),
+            AttemptOutcome.TooLate => ("finished second", WastedHue),
+            _ => attempt.IsBackup ? ("backup", BackupHue) : (Name(attempt.Kind), Hue(attempt.Kind)),
+        };
+        var start = attempt.Start;
+        if (attempt.Kind == TaskKind.Reduce)
+        {
+            start = attempt.InputAt is { } input && input < end ? input : end;
+            yield return new(row, attempt.Start.SinceStart, start.SinceStart, "reduce waits for input", task)
+            {
+                Hue = ReduceHue,
+                IsPale = true,
+            };
+        }
+
+        if (start == end) yield break;
+        yield return new(row, start.SinceStart, end.SinceStart, kind, task)
+        {
+            Hue = hue,
+            IsHatched = hue is LostHue or WastedHue,
+        };
+    }
+
+    private static int Hue(TaskKind kind) => kind == TaskKind.Map ? MapHue : ReduceHue;
 
     private static string Name(TaskKind kind) => kind == TaskKind.Map ? "map" : "reduce";
 }

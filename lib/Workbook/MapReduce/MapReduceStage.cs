@@ -162,7 +162,8 @@ public sealed class MapReduceStage() : SystemStage<MapReduceCluster, MapReduceRu
             PerJob(Run.Process<DataWorker>(record.Node).Input?.Maps < Files.Length
                 ? "A reduce task starts to add up, although it lacks the pairs of some map tasks."
                 : "Once a reduce task has its pairs from all three map tasks, it adds up the ones for each word."),
-        { Kind: TraceKind.Note, Text: { } note } when record.Node == MapReduceCluster.CoordinatorId => Noticed(note),
+        { Kind: TraceKind.Note, Text: { } note } when note.Contains(" dead ", StringComparison.Ordinal) =>
+            Noticed(note),
         { Kind: TraceKind.State, Text: "done" } => Finished(),
         { Kind: TraceKind.Fault, Text: "restart" } when record.Node == MapReduceCluster.CoordinatorId =>
             "A new coordinator knows nothing of earlier work, so the job starts from the beginning.",
@@ -266,7 +267,7 @@ public sealed class MapReduceStage() : SystemStage<MapReduceCluster, MapReduceRu
         _survivors = Cluster.Workers.Count(
             worker => Run[worker].IsUp && Run.Network.Connects(worker, MapReduceCluster.CoordinatorId));
         if (counts == RightCounts) return $"The job is done: {counts}. A single machine would have counted the same.";
-        Broken ??= new("The output is that of one machine", $"The job counted {counts}, instead of {RightCounts}.");
+        Broken ??= new(MapReduceGuarantees.SequentialOutput, $"The job counted {counts}, instead of {RightCounts}.");
         return "The job is done, and nobody has reported an error.";
     }
 

@@ -72,12 +72,15 @@ public sealed partial record Figure
                 .With("width", BarHeight);
         if (bars.TrueForAll(bar => bar.IsHatched))
             members = members.With(asOutline ? "fillpattern.shape" : "marker.pattern.shape", "/");
+        if (bars.TrueForAll(bar => bar.IsPale)) members = members.With("opacity", 0.3);
+        var colourPath = asOutline ? "fillcolor" : "marker.color";
+        if (bars[0].Hue is { } hue) members = members.With(colourPath, Palette.Colour(hue));
         var time = Extent.Of(bars.SelectMany(bar => new[] { bar.Start, bar.End }));
         var rows = bars.Select(bar => bar.Row).Distinct().Count();
         var text = $"{Words.Count(bars.Count, "bar")} in {Words.Count(rows, "row")}, "
             + $"from {Words.Number(time.Min)} to {Words.Number(time.Max)} s, "
             + $"{Words.Number(bars.Average(bar => bar.End - bar.Start))} s on average";
-        return new(SeriesKind.Gantt, kind, members, time, Extent.Empty, text, asOutline ? "fillcolor" : "marker.color");
+        return new(SeriesKind.Gantt, kind, members, time, Extent.Empty, text, colourPath);
     }
 
     /// <summary>

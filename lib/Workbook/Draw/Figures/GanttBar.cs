@@ -9,8 +9,17 @@ namespace Workbook.Draw;
 /// <param name="Label">What the bar says under the pointer; without one, the kind.</param>
 public sealed record GanttBar(string Row, double Start, double End, string Kind = "task", string? Label = null)
 {
-    /// <summary>Work that came to nothing: a kind of which all bars are so is hatched.</summary>
+    /// <summary>Wasted work. A kind is hatched when all its bars are wasted.</summary>
     public bool IsHatched { get; init; }
+
+    /// <summary>A wait. A kind is drawn pale when all its bars are waits.</summary>
+    public bool IsPale { get; init; }
+
+    /// <summary>
+    /// A colour of the <see cref="Palette"/>, so that a kind looks the same in every chart. The
+    /// kind's first bar decides. Without it, kinds get their colours in order of appearance.
+    /// </summary>
+    public int? Hue { get; init; }
 
     /// <summary>The same with lengths of time since the start of the run.</summary>
     public GanttBar(string row, TimeSpan start, TimeSpan end, string kind = "task", string? label = null)

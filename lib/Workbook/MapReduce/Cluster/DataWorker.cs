@@ -109,7 +109,7 @@ public class DataWorker(WorkerSettings settings) : MapReduceWorker(settings.Coor
 
     /// <summary>
     /// Fetches the task's segment of every map, as the maps finish. A segment that cannot be had is
-    /// asked for again, and so is the list: the coordinator has lost maps run anew elsewhere. Null
+    /// asked for again, and so is the list: the coordinator runs lost maps again elsewhere. Null
     /// when the worker has gone home meanwhile.
     /// </summary>
     private async Task<IReadOnlyList<ReadOnlyMemory<byte>>?> Gather(RunReduce order)
@@ -164,6 +164,7 @@ public class DataWorker(WorkerSettings settings) : MapReduceWorker(settings.Coor
     {
         var final = $"mr-out-{order.Reduce}";
         var file = Rules.AtomicRename ? $"{final}.{Self.Name.Replace(':', '-')}.{Session}.{order.Attempt}" : final;
+        Note($"writes {(Rules.AtomicRename ? "a temporary file" : final)}");
         _files.Create(file);
         var chunk = Math.Max(1, (output.Length + settings.Costs.Chunks - 1) / settings.Costs.Chunks);
         for (var from = 0; from < output.Length; from += chunk)

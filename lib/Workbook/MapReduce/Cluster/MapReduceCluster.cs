@@ -12,7 +12,7 @@ public sealed record ClusterOptions
     /// <summary>How many workers; they are called w1, w2…</summary>
     public int Workers { get; init; } = 3;
 
-    /// <summary>R.</summary>
+    /// <summary>The number of reduce tasks, which the paper calls R.</summary>
     public int Reducers { get; init; } = 2;
 
     /// <summary>The size of a split, in bytes; each input file is at least one.</summary>
@@ -67,7 +67,7 @@ public sealed class MapReduceCluster : Cluster<MapReduceCluster>
         Job? job = null, IReadOnlyList<InputFile>? inputs = null, Schedule? seed = null, ClusterOptions? options = null)
         : base(new Simulation(seed ?? 1UL, (options ?? new ClusterOptions()).Network))
     {
-        Run.View = MapReducePictures.View;
+        Run.View = MapReduceView.Of(Run);
         (_job, _inputs) = (job ?? MapReduceScenes.Count, inputs ?? MapReduceScenes.ThreeInputs);
         _options = options ?? new ClusterOptions();
         if (_options.Workers < 1)
@@ -99,7 +99,7 @@ public sealed class MapReduceCluster : Cluster<MapReduceCluster>
     /// <summary>The global file system with input and output.</summary>
     public GlobalFilesInMemory Files { get; }
 
-    /// <summary>The coordinator, for looking at; it stays as it was when it has crashed.</summary>
+    /// <summary>The coordinator. After a crash, this still shows its last state.</summary>
     public MapReduceCoordinator Coordinator { get; private set; } = null!;
 
     /// <summary>The names of the workers.</summary>
@@ -108,7 +108,7 @@ public sealed class MapReduceCluster : Cluster<MapReduceCluster>
     /// <summary>The rules that are on.</summary>
     public MapReduceRules Rules => _options.Rules;
 
-    /// <summary>How the job stands: running, done, or failed and why.</summary>
+    /// <summary>The job's state: running, done, or failed and why.</summary>
     public string Status => Coordinator.Failure is { } reason ? $"failed: {reason}"
         : Coordinator.IsDone ? "done"
         : Run[CoordinatorId].IsUp ? "running"
@@ -121,6 +121,9 @@ public sealed class MapReduceCluster : Cluster<MapReduceCluster>
     /// <summary>The output lines of all files, in order.</summary>
     public IReadOnlyList<string> Lines =>
         [.. Output.SelectMany(file => Encoding.UTF8.GetString(file ?? []).Split('\n')[..^1])];
+
+    /// <summary>The output of the sequential program, which the job must match.</summary>
+    internal SequentialResult Sequential => field ??= _job.RunSequentially(_inputs, _options.Reducers);
 
     /// <summary>
     /// Lets the run go on until the job is done or has failed, or for that much virtual time (10
@@ -136,7 +139,7 @@ public sealed class MapReduceCluster : Cluster<MapReduceCluster>
     public override MapReduceCluster EndInPeace()
     {
         base.EndInPeace();
-        if (Status == "done") Run.Judge("the output is the sequential program's", Difference());
+        if (Status == "done") Run.Judge(MapReduceGuarantees.SequentialOutput, Difference());
         return this;
     }
 
@@ -149,12 +152,12 @@ public sealed class MapReduceCluster : Cluster<MapReduceCluster>
         var missing = Enumerable.Range(0, _options.Reducers).FirstOrDefault(reduce => Output[reduce] is null, -1);
         return missing >= 0
             ? $"mr-out-{missing} is not there."
-            : _job.RunSequentially(_inputs, _options.Reducers).DifferenceFrom([.. Output.Select(file => file!)]);
+            : Sequential.DifferenceFrom([.. Output.Select(file => file!)]);
     }
 
-    /// <summary>How the job stands, in one line.</summary>
+    /// <summary>The job's state, in one line.</summary>
     public override string ToString() =>
-        $"{Status} at {Run.Now}: {Coordinator.MapsDone} maps and {Coordinator.ReducesDone} reduces done";
+        $"{Status} at {Draw.Words.Time(Run.Now.SinceStart)}: {Coordinator}";
 
     /// <summary>
     /// A worker that was given a task by a message that was lost asks again after a while.

@@ -28,7 +28,7 @@ public sealed partial class MapReduceCoordinator
             return worker;
         }
 
-        if (worker is { IsDead: false }) TakeForDead(worker, "restarted");
+        if (worker is { IsDead: false }) PresumeDead(worker, "restarted");
         worker = new WorkerState(node, session) { LastHeard = Now };
         _workers.RemoveAll(old => old.Node == node);
         _workers.Add(worker);
@@ -41,7 +41,7 @@ public sealed partial class MapReduceCoordinator
         if (IsDone || Failure is not null) return;
         foreach (var worker in _workers.ToArray())
         {
-            if (!worker.IsDead && Now - worker.LastHeard > _settings.WorkerTimeout) TakeForDead(worker, "silent");
+            if (!worker.IsDead && Now - worker.LastHeard > _settings.WorkerTimeout) PresumeDead(worker, "silent");
             Send(worker.Node, new Ping());
         }
 
@@ -50,10 +50,10 @@ public sealed partial class MapReduceCoordinator
         After(_settings.PingEvery, PingWorkers);
     }
 
-    private void TakeForDead(WorkerState worker, string why)
+    private void PresumeDead(WorkerState worker, string why)
     {
         worker.IsDead = true;
-        Note($"{worker.Node} is taken for dead ({why})");
+        Note($"{worker.Node} is presumed dead ({why})");
         foreach (var attempt in worker.Current) TakeBack(attempt);
         RerunLostMaps();
         Assign();

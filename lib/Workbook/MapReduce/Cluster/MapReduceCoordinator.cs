@@ -12,7 +12,7 @@ public sealed record CoordinatorSettings(JobDescription Description)
     /// <summary>How often workers are asked whether they are there.</summary>
     public TimeSpan PingEvery { get; init; } = 1.Seconds();
 
-    /// <summary>A worker that has been silent for that long is taken for dead.</summary>
+    /// <summary>A worker that has been silent for that long is presumed dead.</summary>
     public TimeSpan WorkerTimeout { get; init; } = 3.Seconds();
 
     /// <summary>
@@ -164,6 +164,7 @@ public sealed partial class MapReduceCoordinator : Process
 
         var isFirst = !_maps.IsCompleted(finished.Map);
         End(attempt, isFirst ? AttemptOutcome.Completed : AttemptOutcome.TooLate);
+        if (!isFirst) Note($"{(Rules.FirstCompletionOnly ? "ignores" : "accepts")} the duplicate");
         if (!isFirst && Rules.FirstCompletionOnly) return;
 
         _outputs.Add(new MapOutput(finished.Map, from, finished.Session));
@@ -180,7 +181,7 @@ public sealed partial class MapReduceCoordinator : Process
     {
         Hear(from, input.Session);
         if (Given(TaskKind.Reduce, input.Reduce, input.Attempt, from, input.Session) is { } attempt)
-            attempt.HasInput = true;
+            attempt.InputAt ??= Now;
     }
 
     private void Receive(ReduceFinished finished, Sender from)

@@ -19,14 +19,14 @@ public sealed record MapReduceRules
     public bool AtomicRename { get; init; } = true;
 
     /// <summary>
-    /// Only the first completion of a map task counts (§3.3). Without it: what it emitted is
+    /// Only the first completion of a map task counts (§3.3). Without it: its pairs are
     /// counted twice.
     /// </summary>
     public bool FirstCompletionOnly { get; init; } = true;
 
     /// <summary>
     /// Finished map tasks of a dead worker run again, because their output was on its disk (§3.3).
-    /// Without it: reducers wait for ever.
+    /// Without it: reducers wait forever.
     /// </summary>
     public bool RerunCompletedMaps { get; init; } = true;
 
@@ -55,27 +55,31 @@ public sealed record MapReduceRules
     public bool Locality { get; init; } = true;
 
     /// <summary>
-    /// Each rule with its scene, and two that are the program's to keep; of the last two it is
-    /// measured what they save.
+    /// Each rule with a scene that shows its purpose. The last two rules only save time, so the
+    /// table measures their cost.
     /// </summary>
     public static RuleTable<MapReduceRules> Table { get; } = new("MapReduce", MapReduceScenes.WordCount)
     {
         { nameof(AtomicRename), "§3.3",
-            "two executions of a reduce task write into one file",
+            "two workers write the same output file at once, and garble it",
             MapReduceScenes.WordCount },
-        { nameof(FirstCompletionOnly), "§3.3", "what a map task emitted is counted twice", MapReduceScenes.WordCount },
+        { nameof(FirstCompletionOnly), "§3.3",
+            "a map task finishes twice, and its words are counted twice",
+            MapReduceScenes.WordCount },
         { nameof(RerunCompletedMaps), "§3.3",
-            "reducers wait for ever for what lay on the disk of a dead worker",
+            "a reduce task waits forever for map output that was on a dead worker's disk",
             MapReduceScenes.WordCount },
         { nameof(ReduceWaitsForAllMaps), "§3.1",
-            "records of the last map tasks are missing",
+            "a reduce task starts too early, and misses the words of the last map tasks",
             MapReduceScenes.WordCount },
-        { nameof(SamePartitionEverywhere), "§4.1", "a key appears in two output files", MapReduceScenes.WordCount },
+        { nameof(SamePartitionEverywhere), "§4.1",
+            "workers send the same word to different reduce tasks, so it gets two counts",
+            MapReduceScenes.WordCount },
         { "a deterministic map", "§3.3",
-            "different reduce tasks see different executions of one map task",
+            "a map task runs again with a different result, and the output mixes both runs",
             MapReduceScenes.Lots },
         { "an associative combiner", "§4.3",
-            "the answer depends on which pairs were combined first",
+            "the job computes a mean of means, which is not the mean",
             MapReduceScenes.MeanLength },
         { nameof(BackupTasks), "§3.6", "one slow machine holds up the whole job", CostOfStragglers },
         { nameof(Locality), "§3.4", "the input crosses the network", CostOfDistance },
@@ -90,8 +94,8 @@ public sealed record MapReduceRules
         var cluster = Clusters.Osdi2004 with { Machines = 175, StragglerShare = 0.02 };
         var sort = Workloads.Sort with { InputBytes = 1e11, Maps = 1500, Reducers = 400 };
         var (with, without) = (cluster.Run(sort).Elapsed, cluster.Run(sort, All with { BackupTasks = false }).Elapsed);
-        return Said(
-            $"A sort of 100 GB on 175 machines, one of fifty of them slow, takes {without.TotalSeconds:N0} s instead of {with.TotalSeconds:N0} s.");
+        return "A sort of 100 GB on 175 machines, one in fifty of them slow, "
+            + Said($"takes {without.TotalSeconds:N0} s instead of {with.TotalSeconds:N0} s.");
     }
 
     private static string CostOfDistance()

@@ -40,9 +40,8 @@ public static class MapReduceScenes
         .Reduce((_, ones) => ones.Sum());
 
     /// <summary>
-    /// Counts words on three to five workers that crash, come back, are cut off for a while, and of
-    /// which one may be slow, all drawn from the seed. Broken when the output is not the sequential
-    /// program's, or the job is not done two minutes later.
+    /// Counts words on three to five workers. The seed decides which workers are slow, crash, or
+    /// are cut off. The job must finish within two minutes, with the right output.
     /// </summary>
     /// <param name="schedule">Decides the run; a seed is one.</param>
     /// <param name="rules">The precautions.</param>
@@ -60,14 +59,20 @@ public static class MapReduceScenes
         cluster.Run.Plan(profile.Draw(schedule.Seed, cluster.Workers));
         foreach (var (sign, holds) in Signs)
             cluster.Run.SometimesInTheEnd(sign, () => cluster.Coordinator.Attempts.Any(holds));
-        return Judge(cluster, () => KeyInTwoFiles(cluster) ?? cluster.Difference());
+        return JudgeCounts(cluster);
     }
 
     /// <summary>
-    /// A map function that is not a function: what it emits depends on how often it has run. Each
-    /// input line gets one lot, sent to every reducer; when the map runs again between two
-    /// reducers' fetches, they see different lots, as if the input had been two things at once
-    /// (§3.3).
+    /// Two workers count the lecture's three inputs, with one reduce task. Nothing fails. Both
+    /// workers become idle when only map 2 is left, so both run it.
+    /// </summary>
+    /// <inheritdoc cref="WordCount" path="/param"/>
+    public static SceneRun TwoWorkers(Schedule schedule, MapReduceRules? rules = null) => JudgeCounts(
+        new(Count, ThreeInputs, schedule, new() { Workers = 2, Reducers = 1, Rules = rules ?? MapReduceRules.All }));
+
+    /// <summary>
+    /// Each map task draws a number, its lot, and sends a copy to every reducer. If the draw is not
+    /// deterministic and the task runs again, two reducers can see different numbers (§3.3).
     /// </summary>
     /// <param name="schedule">Decides the run; a seed is one.</param>
     /// <param name="deterministic">Off: the map looks at state outside its arguments.</param>
@@ -85,7 +90,13 @@ public static class MapReduceScenes
         var cluster = Cluster(job, Inputs(schedule.Seed), schedule);
         var faults = new FaultProfile { Until = 15.Seconds(), CrashEvery = 5.Seconds(), RestartAfter = 1.Seconds() };
         cluster.Run.Plan(faults.Draw(schedule.Seed, ["w1", "w2", "w3"]));
-        return Judge(cluster, () => DifferentLots(cluster));
+        return Judge(cluster, Mixed, evidence => evidence.TwoRuns(DifferentLots(cluster)?.Map ?? -1));
+
+        Violation? Mixed() => DifferentLots(cluster) is not var (map, lots) ? null
+            : new(MapReduceGuarantees.SequentialOutput, $"Map {map} emits one number, yet the output has both {lots}.")
+            {
+                Headline = "The output mixes two runs of one map task",
+            };
     }
 
     /// <summary>
@@ -104,8 +115,13 @@ public static class MapReduceScenes
             : Job.Map((Line line, Emit<string, double> emit) => EmitLengths(line, (key, length) => emit(key, length)))
                 .Combine((a, b) => (a + b) / 2)
                 .Reduce((_, means) => Math.Round(means.Average(), 6));
-        var cluster = Cluster(job, Inputs(schedule.Seed, wordsPerFile: 12), schedule);
-        return Judge(cluster, cluster.Difference);
+        var inputs = Inputs(schedule.Seed, wordsPerFile: 12);
+        var cluster = Cluster(job, inputs, schedule);
+        return Judge(cluster,
+            () => MapReduceGuarantees.WrongOutput(cluster, "mean"), evidence => evidence.MeansOfMeans(Lengths));
+
+        IReadOnlyList<int> Lengths(int map, string letter) => [.. Encoding.UTF8.GetString(inputs[map].Bytes).Split()
+            .Where(word => word.StartsWith(letter, StringComparison.Ordinal)).Select(word => word.Length)];
     }
 
     private static MapReduceCluster Cluster(
@@ -120,44 +136,31 @@ public static class MapReduceScenes
         });
     }
 
-    private static SceneRun Judge(MapReduceCluster cluster, Func<string?> difference) => cluster.Play(_ =>
+    private static SceneRun JudgeCounts(MapReduceCluster cluster) =>
+        Judge(cluster, () => MapReduceGuarantees.WrongOutput(cluster, "count"), evidence => evidence.MissingRule());
+
+    private static SceneRun Judge(MapReduceCluster cluster, Func<Violation?> wrong, Action<MapReduceEvidence> explain)
     {
-        cluster.RunToEnd(Deadline);
-        cluster.Run.Judge(cluster.Status switch
+        var played = cluster.Play(_ => cluster.Run.Judge(cluster.RunToEnd(Deadline).Status switch
         {
-            "done" => difference() is { } wrong ? new Violation("Wrong output", wrong) : null,
-            "running" =>
-                new("Not done", $"The job is not done after {Deadline.TotalMinutes:0} minutes: {Waiting(cluster)}."),
-            var failed => new("Not done", $"The job {failed}."),
-        });
-    });
-
-    private static string Waiting(MapReduceCluster cluster) =>
-        $"{cluster.Coordinator.MapsDone} maps count as done, and of the reduces {cluster.Coordinator.ReducesDone}";
-
-    private static string? KeyInTwoFiles(MapReduceCluster cluster)
-    {
-        var seen = new Dictionary<string, int>();
-        for (var reduce = 0; reduce < cluster.Output.Count; reduce++)
-        {
-            foreach (var line in Encoding.UTF8.GetString(cluster.Output[reduce] ?? []).Split('\n')[..^1])
-            {
-                var key = line.Split(' ')[0];
-                if (seen.TryGetValue(key, out var other) && other != reduce)
-                    return $"The key {key} is in mr-out-{other} and in mr-out-{reduce}.";
-                seen[key] = reduce;
-            }
-        }
-
-        return null;
+            "done" => wrong(),
+            "running" => new(MapReduceGuarantees.Finishes,
+                $"The job is not done after {Deadline.TotalMinutes:0} minutes, because a reduce task still waits."),
+            var failed => new(MapReduceGuarantees.Finishes, $"The job {failed}."),
+        }));
+        if (played.Broken is null || !cluster.Run.Trace.IsOn) return played;
+        var evidence = new MapReduceEvidence(cluster);
+        explain(evidence);
+        cluster.Run.View = evidence.View;
+        return played;
     }
 
-    /// <summary>All copies of one line must have drawn the same lot.</summary>
-    private static string? DifferentLots(MapReduceCluster cluster)
+    /// <summary>The first map task whose copies differ in the output, and their lots.</summary>
+    private static (int Map, string Lots)? DifferentLots(MapReduceCluster cluster)
     {
         var lots = cluster.Lines.Select(line => line.Split('-', ' ')).GroupBy(parts => parts[0], parts => parts[^1]);
-        return lots.FirstOrDefault(line => line.Distinct().Count() > 1) is { } mixed
-            ? $"The copies of “{mixed.Key}” have different lots: {string.Join(", ", mixed)}. Reducers saw different runs of one map."
+        return lots.FirstOrDefault(file => file.Distinct().Count() > 1) is { } mixed
+            ? (mixed.Key[^1] - '1', string.Join(" and ", mixed.Distinct()))
             : null;
     }
 

@@ -14,7 +14,7 @@ public enum AttemptOutcome
     /// <summary>Another execution of the same task was faster.</summary>
     TooLate,
 
-    /// <summary>Its worker was taken for dead.</summary>
+    /// <summary>Its worker was presumed dead.</summary>
     Lost,
 
     /// <summary>It finished, but what it had written went with its worker.</summary>
@@ -56,7 +56,10 @@ public sealed class TaskAttempt
 
     internal long Session { get; }
 
-    internal bool HasInput { get; set; }
+    /// <summary>When a reduce task had fetched all its input; null until then.</summary>
+    internal Instant? InputAt { get; set; }
+
+    internal bool HasInput => InputAt is not null;
 
     internal bool IsReported =>
         Outcome is AttemptOutcome.Completed or AttemptOutcome.TooLate or AttemptOutcome.OutputLost;
@@ -178,7 +181,7 @@ internal sealed class TaskBoard
 }
 
 /// <summary>
-/// A worker as the coordinator knows it: one process, from its start until it is taken for dead.
+/// A worker as the coordinator knows it: one process, from its start until it is presumed dead.
 /// </summary>
 internal sealed class WorkerState(NodeId node, long session)
 {

@@ -23,11 +23,11 @@ public sealed class RulesTests
 
     public static TheoryData<string, string> RulesOff => new()
     {
-        { nameof(MapReduceRules.AtomicRename), "should be" },
-        { nameof(MapReduceRules.FirstCompletionOnly), "should be" },
+        { nameof(MapReduceRules.AtomicRename), "is garbled" },
+        { nameof(MapReduceRules.FirstCompletionOnly), "A count is too large" },
         { nameof(MapReduceRules.RerunCompletedMaps), "not done" },
-        { nameof(MapReduceRules.ReduceWaitsForAllMaps), "should be" },
-        { nameof(MapReduceRules.SamePartitionEverywhere), "is in mr-out-" },
+        { nameof(MapReduceRules.ReduceWaitsForAllMaps), "A count is too small" },
+        { nameof(MapReduceRules.SamePartitionEverywhere), "One word gets two results" },
     };
 
     [Theory]
@@ -49,7 +49,7 @@ public sealed class RulesTests
             Explore.Seeds(Seeds.Count(200), seed => MapReduceScenes.Lots(seed, deterministic: true)).Violations);
         var found = Explore.Seeds(Seeds.Count(200), seed => MapReduceScenes.Lots(seed, deterministic: false));
         TestContext.Current.TestOutputHelper!.WriteLine(found.ToString());
-        Assert.Contains(found.Violations, one => one.Violation.Contains("have different lots"));
+        Assert.Contains(found.Violations, one => one.Violation.Contains("mixes two runs"));
     }
 
     [Fact]

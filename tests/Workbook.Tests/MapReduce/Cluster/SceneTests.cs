@@ -173,7 +173,7 @@ public sealed class SceneTests
         cluster.Run.Network.Hold(null);
         cluster.Run.Network.ReleaseAll();
         Assert.Null(cluster.RunToEnd().Difference());
-        Assert.Single(cluster.Run.Trace.Records, record => record.Text == "w1 is taken for dead (restarted)");
+        Assert.Single(cluster.Run.Trace.Records, record => record.Text == "w1 is presumed dead (restarted)");
     }
 
     [Fact]

@@ -1,0 +1,70 @@
+using System.Text.Json.Nodes;
+using Workbook.Draw;
+using Workbook.MapReduce;
+using Workbook.MapReduce.Cluster;
+using Workbook.Sim;
+
+namespace Workbook.Tests.MapReduce.Cluster;
+
+/// <summary>The picture of a job shows why the job went as it did.</summary>
+public sealed class PictureTests
+{
+    [Theory]
+    [InlineData(nameof(MapReduceRules.AtomicRename), "empties the same file")]
+    [InlineData(nameof(MapReduceRules.FirstCompletionOnly), "accepts the second report")]
+    [InlineData(nameof(MapReduceRules.RerunCompletedMaps), "but still counts map")]
+    [InlineData(nameof(MapReduceRules.ReduceWaitsForAllMaps), "without waiting for the rest")]
+    [InlineData(nameof(MapReduceRules.SamePartitionEverywhere), "hash function sends")]
+    [InlineData("a deterministic map", "draws a different number")]
+    [InlineData("an associative combiner", "two at a time")]
+    public void The_story_of_a_rule_names_the_cause(string rule, string cause)
+    {
+        var story = MapReduceRules.Table.Story(rule, 60);
+
+        Assert.Contains(cause, story.ToString());
+        Assert.InRange(story.Frames.Count, 4, 6);
+    }
+
+    [Fact]
+    public void The_second_report_of_map_2_is_the_culprit_unless_it_is_ignored()
+    {
+        var twice = MapReduceScenes.TwoWorkers(1, new() { FirstCompletionOnly = false });
+        var reports = twice.SpaceTime().Arrows.Where(arrow => arrow.Label == "map 2 is done");
+
+        Assert.Contains("“a” should be 2, but the job says 3", twice.Violation);
+        Assert.Equal(Accent.Culprit, reports.OrderBy(arrow => arrow.Ended).ElementAt(1).Accent);
+        Assert.Null(MapReduceScenes.TwoWorkers(1).Violation);
+    }
+
+    [Fact]
+    public void A_reducer_that_does_not_wait_misses_map_2()
+    {
+        var story = MapReduceScenes.TwoWorkers(1, new() { ReduceWaitsForAllMaps = false }).Story().ToString();
+
+        Assert.Contains("ready: map 0 and map 1.", story);
+        Assert.Contains("“a” should be 2, but the job says 1", story);
+    }
+
+    [Fact]
+    public void Captions_follow_the_tasks_of_a_crashed_worker_and_no_others()
+    {
+        var crashed = new MapReduceCluster(seed: 7).RunFor(0.5.Seconds()).Crash("w2").RunToEnd();
+
+        Assert.Contains("still needs map 0, so it gives that task to w1", crashed.SpaceTime().ToText());
+        Assert.Empty(new MapReduceCluster(seed: 7).RunToEnd().SpaceTime().Callouts);
+    }
+
+    [Fact]
+    public void A_bar_ends_at_its_crash_and_each_kind_has_a_fixed_colour()
+    {
+        var chart = new MapReduceCluster(seed: 7).RunFor(0.5.Seconds()).Crash("w2").RunToEnd().Gantt().ToJson();
+        var kinds = JsonNode.Parse(chart)!["data"]!.AsArray().ToDictionary(kind => $"{kind!["name"]}", kind => kind!);
+        var (lost, waits) = (kinds["lost with its worker"], kinds["reduce waits for input"]);
+
+        Assert.Contains("w2 crashes", chart);
+        Assert.Equal(0.5, (double)lost["base"]![0]! + (double)lost["x"]![0]!, 3);
+        Assert.Equal(Palette.Colour(0), $"{kinds["map"]["marker"]!["color"]}");
+        Assert.All([waits, kinds["reduce"]], kind => Assert.Equal(Palette.Colour(1), $"{kind["marker"]!["color"]}"));
+        Assert.True((double)waits["opacity"]! < 1);
+    }
+}
