@@ -49,21 +49,7 @@ public sealed class RpcCluster : StoreCluster<RpcCluster>
         Delay? handling = null)
         : base(new Simulation(seed ?? 1UL, network ?? new NetworkOptions { Delay = Delay.Constant(10.Milliseconds()) }))
     {
-        Run.View = new TraceView
-        {
-            Title = "Calls of a server",
-            Label = message => StoreWords.Of(message is RpcRequest request ? request.Body : message),
-            Colours =
-            [
-                ("first call", message => message is RpcRequest { Body.Sequence: 1 }),
-                ("second call", message => message is RpcRequest { Body.Sequence: 2 }),
-                ("third call", message => message is RpcRequest { Body.Sequence: 3 }),
-            ],
-            ColourBy = message => (message as RpcRequest)?.Body.Sequence,
-            Mark = text => !text.StartsWith("slow to", StringComparison.Ordinal) ? text
-                : text.EndsWith(" 0ms", StringComparison.Ordinal) ? null
-                : "slow",
-        };
+        Run.View = RpcPictures.View;
         Run.Add(Server, () => new RpcServer(rules ?? RpcRules.All, handling ?? Delay.Constant(1.Milliseconds())));
         AddClients(clients, () => new RpcClient(Server, clientId: rules is { OwnClientId: false } ? "c" : null));
     }

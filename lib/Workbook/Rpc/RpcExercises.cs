@@ -25,12 +25,12 @@ public static class RpcExercises
                 $"There is nothing to forget yet: the call is answered after {answered.TotalMilliseconds:0} ms.");
         if (moment < heard)
             return ExerciseResult.NotYet(
-                "The reply was sent, and lost. When the call comes again the server would take it for a new one, and append again.");
+                "That reply is lost. The repeated call would look new, and the server would append again.");
         if (moment < told) return ExerciseResult.NotYet("The client has the reply now. But how does the server know?");
         return moment >= told + 1.Milliseconds()
-            ? ExerciseResult.NotYet("That is safe, but the server knew before that it could.")
+            ? ExerciseResult.NotYet("That is safe, but the server could have discarded it earlier.")
             : ExerciseResult.Right(
-                "Then the client's next call is there, and says that it has the reply to the first.");
+                "At that moment call #2 arrives, and tells the server that c1 has the reply to call #1.");
 
         TimeSpan First(TraceKind kind, Func<Message, bool> picks) =>
             records.First(

@@ -10,8 +10,7 @@ public static class RpcFigures
     private static readonly double[] Losses = [0, 0.1, 0.2, 0.3, 0.4, 0.5];
 
     /// <summary>
-    /// How many calls are done more than once where each message is lost with some probability,
-    /// beside the formula.
+    /// Measures how many calls are executed more than once as the network loses more messages.
     /// </summary>
     /// <param name="calls">How many calls for each point.</param>
     public static Figure DoneAgain(int calls = 2_000)
@@ -19,10 +18,10 @@ public static class RpcFigures
         var atMostOnce = Measure(RpcRules.All);
         var bestEffort = Measure(RpcRules.All with { FilterDuplicates = false });
         var lost = Losses.Select(loss => 100 * loss).ToList();
-        return new Figure("Calls that are done more than once")
-            .Line(lost, lost, "as reckoned")
-            .Scatter(lost, bestEffort, "the server does what it is asked")
-            .Scatter(lost, atMostOnce, "the server knows its calls")
+        return new Figure("Calls that are executed more than once")
+            .Line(lost, lost, "predicted")
+            .Scatter(lost, bestEffort, "at least once")
+            .Scatter(lost, atMostOnce, "at most once")
             .XAxis("messages lost", "%")
             .YAxis("calls", "%");
 

@@ -3,8 +3,8 @@ using Workbook.Check;
 namespace Workbook.Rpc;
 
 /// <summary>
-/// What makes a call that is sent again happen only once, all on. Switch one off and look for the
-/// run in which it happens twice.
+/// The rules that make a repeated call take effect only once. Switch one off to see a call happen
+/// twice.
 /// </summary>
 public sealed record RpcRules
 {
@@ -12,7 +12,7 @@ public sealed record RpcRules
     public static readonly RpcRules All = new();
 
     /// <summary>
-    /// The server knows a call that comes again (L2). Without it a late copy of an old put undoes a
+    /// The server recognises duplicate calls (L2). Without it a late copy of an old put undoes a
     /// newer one.
     /// </summary>
     public bool FilterDuplicates { get; init; } = true;
@@ -24,8 +24,8 @@ public sealed record RpcRules
     public bool MarkPending { get; init; } = true;
 
     /// <summary>
-    /// Replies are on the disk as soon as their effects are (L2). Without it a server that has
-    /// booted again does again what it had done.
+    /// The server writes a call's reply to disk together with its effect (L2). Without it, a
+    /// rebooted server executes the call again.
     /// </summary>
     public bool PersistTableWithData { get; init; } = true;
 
@@ -48,30 +48,32 @@ public sealed record RpcRules
     public bool OwnClientId { get; init; } = true;
 
     /// <summary>
-    /// Of a put that was sent twice and finds another version its client says <em>maybe</em> (lab 2
-    /// of 2025). Without it the client is told that it failed, though it may have been done.
+    /// When a repeated put finds the wrong version, the client reports <em>maybe</em> (lab 2 of
+    /// 2025). Without it, the client reports a failure although the first copy may have succeeded.
     /// </summary>
     public bool SayMaybe { get; init; } = true;
 
     /// <summary>Each rule with the scene in which its absence shows.</summary>
-    public static RuleTable<RpcRules> Table { get; } = new("Remote procedure calls")
+    public static RuleTable<RpcRules> Table { get; } = new("Remote procedure calls", isShrunk: false)
     {
-        { nameof(FilterDuplicates), "L2", "a late copy of an old call undoes what came after it", RpcScenes.Troubles },
+        { nameof(FilterDuplicates), "L2", "a late copy of an old put overwrites a newer value", RpcScenes.LatePut },
         { nameof(MarkPending), "L2",
-            "a call that comes again while it is being done is done twice",
-            RpcScenes.Troubles, 100 },
+            "a duplicate arrives while the call is still running, and the server executes both",
+            RpcScenes.SlowHandler },
         { nameof(PersistTableWithData), "L2",
-            "after a boot the server has the effect but not the reply, and does it again",
-            RpcScenes.Troubles, 100 },
+            "the server forgets its replies in a crash, and executes a call again",
+            RpcScenes.ServerRestarts },
         { nameof(IgnoreForgotten), "L2",
-            "a late copy of a call whose reply was forgotten is done again",
-            RpcScenes.Troubles, 100 },
-        { nameof(KeepUntilSeen), "L2", "a call whose reply was lost is done again", RpcScenes.ForgottenTooEarly },
+            "the server has discarded an old reply, so it executes a late copy of that call",
+            RpcScenes.LatePut },
+        { nameof(KeepUntilSeen), "L2",
+            "a reply is lost, and the server executes the call again",
+            RpcScenes.ForgottenTooEarly },
         { nameof(OwnClientId), "L2",
-            "a client is told the reply to another one's call, and its own is never done",
+            "a client gets another client's reply, and its own call is never executed",
             RpcScenes.TwoClientsOneId },
         { nameof(SayMaybe), "lab 2, 2025",
-            "a client is told that its put failed though it was done, and nobody gets the lock any more",
-            RpcScenes.Lock, 100 },
+            "a client holds a lock without knowing it, so nobody can ever get that lock again",
+            RpcScenes.LockWithLostReply },
     };
 }

@@ -5,12 +5,16 @@ using Workbook.Sim;
 namespace Workbook.Rpc;
 
 /// <summary>
-/// What may happen to a call: the lecture's examples as scripts, and all at once, drawn from a
-/// seed.
+/// The ways in which a call can fail: the lecture's examples as scripts, and random mixes of them.
 /// </summary>
 public static class RpcScenes
 {
     private static readonly TimeSpan Until = 800.Milliseconds();
+
+    private static readonly NetworkOptions Steady = new() { Delay = Delay.Constant(10.Milliseconds()) };
+
+    private static readonly Guarantee HonestFailure = new(
+        "Definite failure", "A put that is reported as failed has not happened.", "A client locks itself out");
 
     private static readonly StoreWorkload Load = new()
     {
@@ -39,101 +43,123 @@ public static class RpcScenes
     }
 
     /// <summary>
-    /// The lecture's example: c1 puts 10, which is late and sent again, then 20. Both are answered;
-    /// then the late copy arrives, and c1 gets the value.
+    /// The lecture's example. c1 puts 10, but the request is slow, so c1 sends it again. Then c1
+    /// puts 20. Finally the slow copy arrives, and c1 reads the key.
     /// </summary>
-    /// <param name="filterDuplicates">Off: the server does whatever it is asked, as often as it is
-    /// asked.</param>
-    public static SceneRun LatePut(bool filterDuplicates = true)
-    {
-        var store = new RpcCluster(1, rules: RpcRules.All with { FilterDuplicates = filterDuplicates });
-        return store.Play(_ =>
+    /// <inheritdoc cref="Troubles" path="/param"/>
+    public static SceneRun LatePut(Schedule schedule, RpcRules? rules = null) =>
+        Script(new(1, schedule, rules), rules, "An old put overwrites a newer one", expected: "20", store =>
         {
             store.Run.Network.Slow("c1", RpcCluster.Server, 240.Milliseconds());
             store.Run.At(50.Milliseconds(), () => store.Run.Network.Slow("c1", RpcCluster.Server, -240.Milliseconds()));
-            store.Put("k", "10").Put("k", "20").RunFor(150.Milliseconds()).Get("k");
+            store.Put("k", "10").Put("k", "20").RunFor(150.Milliseconds());
         });
-    }
 
     /// <summary>
-    /// c1 appends to a key. It is done, the reply is lost, and the server crashes and boots again
-    /// before the call comes for the second time.
+    /// c1 appends to a key, and the reply is lost. The server reboots before c1 asks again.
     /// </summary>
-    /// <param name="durableTable">Off: the replies are in the server's memory only.</param>
-    public static SceneRun ServerRestarts(bool durableTable = true)
-    {
-        var store = new RpcCluster(1, rules: RpcRules.All with { PersistTableWithData = durableTable });
-        return store.Play(_ =>
+    /// <inheritdoc cref="Troubles" path="/param"/>
+    public static SceneRun ServerRestarts(Schedule schedule, RpcRules? rules = null) =>
+        Script(new(1, schedule, rules), rules, "The server appends again after a crash", expected: "a", store =>
         {
-            store.Run.Network.Cut(RpcCluster.Server, "c1");
-            store.Run.At(50.Milliseconds(), () => store.Crash(RpcCluster.Server));
-            store.Run.At(60.Milliseconds(), () => store.Heal().Restart(RpcCluster.Server));
-            store.Append("k", "a").Get("k");
+            LoseReplies(store.Run, from: TimeSpan.Zero);
+            store.Run.At(60.Milliseconds(), () => store.Crash(RpcCluster.Server));
+            store.Run.At(80.Milliseconds(), () => store.Restart(RpcCluster.Server));
+            store.Append("k", "a");
         });
-    }
 
-    /// <summary>
-    /// c1 appends to a key. It is done, the reply is lost, and the call comes for the second time.
-    /// </summary>
-    /// <param name="schedule">Decides the run; a seed is one.</param>
-    /// <param name="rules">The precautions.</param>
-    public static SceneRun ForgottenTooEarly(Schedule schedule, RpcRules? rules = null)
-    {
-        var store = new RpcCluster(1, schedule, rules);
-        return store.Play(_ =>
+    /// <summary>c1 appends to a key. The reply is lost, so c1 sends the call again.</summary>
+    /// <inheritdoc cref="Troubles" path="/param"/>
+    public static SceneRun ForgottenTooEarly(Schedule schedule, RpcRules? rules = null) =>
+        Script(new(1, schedule, rules), rules, "A lost reply makes the server append twice", expected: "a", store =>
         {
-            store.Run.Network.Cut(RpcCluster.Server, "c1");
-            store.Run.At(50.Milliseconds(), () => store.Heal());
-            store.Append("k", "a").Get("k");
+            LoseReplies(store.Run, from: TimeSpan.Zero);
+            store.Append("k", "a");
         });
-    }
 
-    /// <summary>
-    /// c1 puts 1 under a key, then c2 puts 2 there, each in its first call; then c1 reads it.
-    /// </summary>
-    /// <inheritdoc cref="ForgottenTooEarly"/>
-    public static SceneRun TwoClientsOneId(Schedule schedule, RpcRules? rules = null)
-    {
-        var store = new RpcCluster(2, schedule, rules);
-        return store.Play(_ => store.Put("k", "1").Put("k", "2", client: "c2").Get("k"));
-    }
+    /// <summary>c1 appends to a key, and asks again while the handler is still running.</summary>
+    /// <inheritdoc cref="Troubles" path="/param"/>
+    public static SceneRun SlowHandler(Schedule schedule, RpcRules? rules = null) => Script(
+        new(1, schedule, rules, handling: Delay.Constant(150.Milliseconds())),
+        rules, "A slow append runs twice", expected: "a", store => store.Append("k", "a").RunFor(100.Milliseconds()));
+
+    /// <summary>c1 puts 1, and c2 puts 2, each in its first call. Then c1 reads the key.</summary>
+    /// <inheritdoc cref="Troubles" path="/param"/>
+    public static SceneRun TwoClientsOneId(Schedule schedule, RpcRules? rules = null) => Script(
+        new(2, schedule, rules),
+        rules, "c2's put is lost", expected: "2", store => store.Put("k", "1").Put("k", "2", client: "c2"));
 
     /// <summary>
     /// Two clients want a lock, which is a key with versions. One message in ten is lost.
     /// </summary>
-    /// <inheritdoc cref="ForgottenTooEarly"/>
-    public static SceneRun Lock(Schedule schedule, RpcRules? rules = null)
+    /// <inheritdoc cref="Troubles" path="/param"/>
+    public static SceneRun Lock(Schedule schedule, RpcRules? rules = null) =>
+        Lock(new Simulation(schedule, Steady with { Loss = 0.1 }), rules, ["c1", "c2"]);
+
+    /// <summary>c1 takes a lock by a put with a version, and the reply is lost.</summary>
+    /// <inheritdoc cref="Troubles" path="/param"/>
+    public static SceneRun LockWithLostReply(Schedule schedule, RpcRules? rules = null)
     {
-        NodeId[] clients = ["c1", "c2"];
-        var run = new Simulation(schedule, new NetworkOptions { Delay = Delay.Constant(10.Milliseconds()), Loss = 0.1 })
+        var run = new Simulation(schedule, Steady);
+        LoseReplies(run, from: 25.Milliseconds());
+        return Lock(run, rules, ["c1"]);
+    }
+
+    private static SceneRun Lock(Simulation run, RpcRules? rules, NodeId[] clients)
+    {
+        run.View = RpcPictures.View with
         {
-            View = new TraceView { Title = "A lock with versions", Label = Words },
+            Title = "A lock with versions",
+            Nodes = [.. clients.Append(RpcCluster.Server).Select(node => node.Name)],
+            Explains = record => RpcPictures.ExplainLock(run, record),
         };
         run.Add(RpcCluster.Server, () => new VersionServer());
         foreach (var client in clients) run.Add(client, () => new LockClient(RpcCluster.Server, rules ?? RpcRules.All));
-        run.Always(() => clients.Where(IsWrong).Select(
-            client => new Violation("Locked out by itself", $"{client} has the lock, and thinks that its put failed."))
+        run.Always(() => clients.Where(IsWrong).Select(client => new Violation(
+            HonestFailure, $"{client} holds the lock but thinks that its put failed, so it will never release it."))
             .FirstOrDefault());
-        return SceneRun.Play(run, _ => run.Eventually("everybody has had the lock", Waiting, 10.Seconds()));
+        return SceneRun.Play(run, _ => run.Eventually(Guarantee.Answered, Waiting, 10.Seconds()));
 
         bool IsWrong(NodeId client) =>
             run.Process<LockClient>(client).IsRefused
             && run.Process<VersionServer>(RpcCluster.Server)[LockClient.Key] == client.Name;
 
-        string? Waiting()
-        {
-            var waiting = clients.Where(client => !run.Process<LockClient>(client).IsDone).ToList();
-            return waiting.Count == 0 ? null
-                : $"{string.Join(" and ", waiting)} {(waiting.Count == 1 ? "waits" : "wait")} for it";
-        }
-
-        static string Words(Message message) => message switch
-        {
-            GetVersion get => $"get {get.Key}",
-            PutVersion put => $"put {put.Key} “{put.Value}” for version {put.Version}",
-            VersionReply { Result: PutResult.WrongVersion } => "wrong version",
-            VersionReply reply => $"“{reply.Value}”, version {reply.Version}",
-            _ => message.GetType().Name,
-        };
+        string? Waiting() => clients.Where(client => !run.Process<LockClient>(client).IsDone)
+            .Select(client => $"{client} still waits for the lock").FirstOrDefault();
     }
+
+    private static void LoseReplies(Simulation run, TimeSpan from)
+    {
+        run.At(from, () => run.Network.Cut(RpcCluster.Server, "c1"));
+        run.At(50.Milliseconds(), run.Network.HealAll);
+    }
+
+    /// <summary>
+    /// Plays the writes, lets c1 read k, and puts the checker's verdict in words.
+    /// </summary>
+    private static SceneRun Script(
+        RpcCluster store, RpcRules? rules, string headline, string expected, Action<RpcCluster> writes)
+    {
+        string? found = null;
+        store.FromNow([.. store.Clients, RpcCluster.Server]);
+        var played = store.Explain(record => RpcPictures.ExplainCall(store.Run, record)).Play(_ =>
+        {
+            writes(store);
+            found = store.Get("k");
+        });
+        if (played.Broken is not { } broken) return played;
+        var sentence = $"c1 reads “{found}” instead of “{expected}”{Because(rules)}.";
+        return played.Breaking(new(broken.Guarantee, sentence) { Headline = headline });
+    }
+
+    private static string Because(RpcRules? rules) => rules switch
+    {
+        { FilterDuplicates: false } => ", because the server executes every copy of a call",
+        { KeepUntilSeen: false } => ", because the server discarded its reply before c1 had it",
+        { PersistTableWithData: false } => ", because the data was on disk, but the saved reply was not",
+        { IgnoreForgotten: false } => ", because the server had discarded its reply, and didn't check the call's age",
+        { MarkPending: false } => ", because the second copy arrived before the first had a saved reply",
+        { OwnClientId: false } => ", because both clients use one ID, so c2's call looked like a duplicate",
+        _ => "",
+    };
 }

@@ -52,7 +52,12 @@ public sealed class RpcServer(RpcRules rules, Delay handling) : Process
     {
         var (line, xid) = (LineOf(request.Body), request.Body.Sequence);
         line.Forget(request.SeenUpTo);
-        if (rules.IgnoreForgotten && xid <= line.ForgottenUpTo) return false;
+        if (rules.IgnoreForgotten && xid <= line.ForgottenUpTo)
+        {
+            Note("ignores an old call");
+            return false;
+        }
+
         if (line.Replies.TryGetValue(xid, out var reply))
         {
             Note($"answers again");
@@ -89,7 +94,7 @@ public sealed class RpcServer(RpcRules rules, Delay handling) : Process
     private ClientLine LineOf(KeyValueRequest call) =>
         _kept.Clients.TryGetValue(call.ClientId, out var line) ? line : _kept.Clients[call.ClientId] = new ClientLine();
 
-    /// <summary>What stands on the disk.</summary>
+    /// <summary>The state that survives a crash.</summary>
     private sealed record Kept
     {
         public Dictionary<string, string?> Data { get; init; } = [];

@@ -8,6 +8,9 @@ public sealed class RpcStage() : SystemStage<RpcCluster, RpcRules>(RpcRules.Tabl
 {
     private const string Key = "x";
 
+    private static readonly Guarantee AtMostOnce = new(
+        "At most once", "The server never executes a call twice, however often it arrives.", "A call runs twice");
+
     /// <summary>Each client's latest call, how often it was sent, and when it last was.</summary>
     private readonly Dictionary<NodeId, (KeyValueRequest Call, int Tries, Instant Sent)> _sent = [];
 
@@ -180,7 +183,7 @@ public sealed class RpcStage() : SystemStage<RpcCluster, RpcRules>(RpcRules.Tabl
         if (_executedBy.TryAdd(call, Server))
             return $"The server executes {Name(call)}{(IsSaved(call) ? " and saves the reply" : "")}. x is {Value}.";
         if (call is Get) return $"The server executes {Name(call)} again. That is harmless: a read changes nothing.";
-        Broken ??= new("At most once", $"The server has executed {Name(call)} twice, and x is now {Value}.");
+        Broken ??= new(AtMostOnce, $"The server has executed {Name(call)} twice, and x is now {Value}.");
         return $"The server has no saved reply to {Name(call)}, so it treats the call as new.";
     }
 

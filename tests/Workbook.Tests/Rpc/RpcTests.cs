@@ -23,7 +23,7 @@ public sealed class RpcTests
     [Fact]
     public void A_late_copy_of_an_old_put_undoes_a_newer_one_unless_it_is_known()
     {
-        var (without, with) = (RpcScenes.LatePut(filterDuplicates: false), RpcScenes.LatePut());
+        var (without, with) = (RpcScenes.LatePut(1, new() { FilterDuplicates = false }), RpcScenes.LatePut(1));
 
         Assert.Equal(("10", "20"), (Last(without), Last(with)));
         Assert.Equal(StoreJudge.Linearizable, without.Property);
@@ -33,7 +33,9 @@ public sealed class RpcTests
     [Fact]
     public void A_server_that_forgot_its_replies_appends_twice() =>
         Assert.Equal(
-            ("aa", "a"), (Last(RpcScenes.ServerRestarts(durableTable: false)), Last(RpcScenes.ServerRestarts())));
+            ("aa", "a"),
+            (Last(RpcScenes.ServerRestarts(1, new() { PersistTableWithData = false })),
+                Last(RpcScenes.ServerRestarts(1))));
 
     [Fact]
     public void A_lost_reply_is_given_again_and_the_call_is_done_once()
@@ -58,6 +60,36 @@ public sealed class RpcTests
     [MemberData(nameof(Scenes))]
     public void All_rules_on_find_nothing_in_the_same_scene(string name) =>
         RuleChecks.FindsNothing(RpcRules.Table[name], Seeds.Count(200));
+
+    [Theory]
+    [InlineData(nameof(RpcRules.FilterDuplicates))]
+    [InlineData(nameof(RpcRules.MarkPending))]
+    [InlineData(nameof(RpcRules.PersistTableWithData))]
+    [InlineData(nameof(RpcRules.IgnoreForgotten))]
+    [InlineData(nameof(RpcRules.SayMaybe))]
+    public void Random_faults_find_the_anomaly_too_and_nothing_with_the_rule_on(string name)
+    {
+        Func<Schedule, RpcRules?, SceneRun> scene = name == "SayMaybe" ? RpcScenes.Lock : RpcScenes.Troubles;
+        var scripted = RpcRules.Table[name];
+        var rule = scripted with { Scene = (seed, isOn) => scene(seed, isOn ? null : scripted.Without) };
+
+        RuleChecks.FindsItsAnomaly(rule, 100, StoreJudge.Once, StoreJudge.Linearizable, Anomalies["SayMaybe"]);
+        RuleChecks.FindsNothing(rule, Seeds.Count(200));
+    }
+
+    [Theory]
+    [InlineData(nameof(RpcRules.FilterDuplicates), "executes it, too. Now k is “10”")]
+    [InlineData(nameof(RpcRules.IgnoreForgotten), "executes it, too. Now k is “10”")]
+    [InlineData(nameof(RpcRules.MarkPending), "executes it, too. Now k is “aa”")]
+    [InlineData(nameof(RpcRules.PersistTableWithData), "The server crashes")]
+    [InlineData(nameof(RpcRules.KeepUntilSeen), "its reply is lost")]
+    [InlineData(nameof(RpcRules.OwnClientId), "has a saved reply for this client ID")]
+    [InlineData(nameof(RpcRules.SayMaybe), "the first copy has changed the version")]
+    public void A_story_shows_its_cause_and_no_call_runs_twice_with_the_rule(string name, string cause)
+    {
+        Assert.Contains(cause, RpcRules.Table.Story(name, 1).ToString());
+        Assert.DoesNotContain("executes it, too", RpcRules.Table[name].Scene!(1, true).Story().ToString());
+    }
 
     [Fact]
     public void Every_rule_stands_in_the_table() => RuleChecks.HasAll(RpcRules.Table);
@@ -94,7 +126,7 @@ public sealed class RpcTests
     [InlineData(12, "lost")]
     [InlineData(125, "how does the server know")]
     [InlineData(130, "✓")]
-    [InlineData(200, "knew before")]
+    [InlineData(200, "earlier")]
     public void A_reply_may_be_forgotten_when_the_server_knows_that_it_was_heard(int moment, string reason) =>
         Assert.Contains(reason, RpcExercises.CheckForget(moment.Milliseconds()).ToString(), StringComparison.Ordinal);
 
