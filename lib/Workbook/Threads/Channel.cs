@@ -32,7 +32,7 @@ public sealed class Channel<T> : SharedObject
         });
         if (HasRoom(place)) return;
         await Threads.Step("has sent to", this, thread => Learn(thread, place), wait: new(
-            () => HasRoom(place), () => $"somebody who receives from {this}"));
+            () => HasRoom(place), () => $"a receiver on {this}"));
     }
 
     /// <summary>Waits until there is something, and takes it.</summary>
@@ -42,7 +42,7 @@ public sealed class Channel<T> : SharedObject
         thread.Clock.Learn(parcel.Sender);
         _received[_taken++] = thread.Clock.Copy();
         return parcel.Item;
-    }, wait: new(() => _parcels.Count > 0, () => $"somebody who sends to {this}"));
+    }, wait: new(() => _parcels.Count > 0, () => $"a sender on {this}"));
 
     private bool HasRoom(int place) => place < _taken + _capacity;
 

@@ -18,8 +18,7 @@ public sealed class Mutex : SharedObject
     internal string Held => $"{this}, which {_owner} holds";
 
     /// <summary>
-    /// Waits until nobody has the lock, and takes it. Whoever takes it twice waits for himself, for
-    /// ever.
+    /// Waits until the lock is free, and takes it. A thread that takes it twice waits forever.
     /// </summary>
     public Task Lock() => Threads.Step("locks", this, Take, wait: new(() => IsFree, () => Held));
 
@@ -45,8 +44,9 @@ public sealed class Mutex : SharedObject
 }
 
 /// <summary>
-/// A place to wait for a change of what a lock protects; Go's <c>sync.Cond</c>, .NET's
-/// <c>Monitor.Wait</c> and <c>Pulse</c>. A signal that nobody waits for is gone.
+/// A condition variable: threads sleep here until the data under a lock changes. It is Go's
+/// <c>sync.Cond</c>, .NET's <c>Monitor.Wait</c> and <c>Pulse</c>. A signal that nobody waits for is
+/// gone.
 /// </summary>
 public sealed class Condition : SharedObject
 {
@@ -56,14 +56,14 @@ public sealed class Condition : SharedObject
     internal Condition(ThreadGroup threads, Mutex mutex, string name) : base(threads, name) => _mutex = mutex;
 
     /// <summary>
-    /// Gives the lock back and waits for a signal, in one step; then takes the lock again, for
-    /// which others may be faster: look again at what was waited for.
+    /// Releases the lock and sleeps until a signal, then takes the lock again. Another thread may
+    /// get the lock first, so check the condition again afterwards.
     /// </summary>
     /// <exception cref="InvalidOperationException">The thread does not have the lock.</exception>
     public async Task Wait()
     {
         var waiter = new Waiter();
-        await Threads.Step($"waits for {this}, without", _mutex, thread =>
+        await Threads.Step($"waits on {this} and frees", _mutex, thread =>
         {
             _mutex.Release(thread, $"waits for {this} under");
             _waiting.Enqueue(waiter);
@@ -74,7 +74,7 @@ public sealed class Condition : SharedObject
             thread.Clock.Learn(waiter.Signal!);
             return _mutex.Take(thread);
         }, wait: new(() => waiter.Signal is not null && _mutex.IsFree, () =>
-            waiter.Signal is null ? $"a signal of {this}" : _mutex.Held));
+            waiter.Signal is null ? $"a signal on {this}" : _mutex.Held));
     }
 
     /// <summary>Wakes the thread that has waited longest, if any does.</summary>
@@ -112,8 +112,7 @@ public sealed class WaitGroup : SharedObject
     }
 
     /// <summary>
-    /// So much more is to be done. Say it before starting who does it: a count that is still 0
-    /// keeps nobody waiting.
+    /// Adds to the count. Call it before you start a thread, because nobody waits for a count of 0.
     /// </summary>
     public Task Add(int count) => Threads.Step("adds to", this, _ => _count += count);
 

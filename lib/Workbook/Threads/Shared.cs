@@ -31,12 +31,12 @@ public sealed class Shared<T> : SharedObject
     internal Shared(ThreadGroup threads, string name, T value) : base(threads, name) => Value = value;
 
     /// <summary>
-    /// What it holds, for looking at from outside, before or after a run: threads use
+    /// The value, for use before or after a run. Threads must use
     /// <see cref="Read()"/>.
     /// </summary>
     public T Value { get; private set; }
 
-    /// <summary>Reads it.</summary>
+    /// <summary>Reads the variable, in one step.</summary>
     public Task<T> Read() => Read(value => value);
 
     /// <summary>
@@ -50,7 +50,7 @@ public sealed class Shared<T> : SharedObject
         return part(Value);
     }, changes: false);
 
-    /// <summary>Writes it.</summary>
+    /// <summary>Writes the variable, in one step.</summary>
     public Task Write(T value) => Threads.Step("writes", this, thread => Written(thread, value));
 
     /// <summary>

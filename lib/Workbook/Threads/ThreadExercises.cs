@@ -37,7 +37,7 @@ public sealed class Ballot
     /// <summary>A lock.</summary>
     public Mutex Lock { get; }
 
-    /// <summary>A place to wait under the lock for a vote to be counted.</summary>
+    /// <summary>A condition variable: signal it when a vote has been counted.</summary>
     public Condition Counted { get; }
 
     /// <summary>Waits until this thread's server has said yes.</summary>
@@ -64,7 +64,7 @@ public sealed class PageTree
     public ThreadGroup Threads { get; } = new();
 
     /// <summary>
-    /// A channel with room for three: who sends takes a place, and who receives gives one back.
+    /// A channel with room for three: sending takes a place, and receiving gives one back.
     /// </summary>
     public Channel<string> Places { get; }
 
@@ -110,12 +110,12 @@ public static class ThreadExercises
         var slow = new Ballot(apart: 9.Milliseconds());
         var run = Play(slow);
         if (slow.Threads.Races is [var race, ..])
-            return ExerciseResult.NotYet($"Here a vote can be lost, or not be seen. {race}");
+            return ExerciseResult.NotYet($"There is a race, so a vote can be lost or missed. {race}");
         if (run.Violation is { } always) return ExerciseResult.NotYet(always);
         var found = Explore.Seeds(orders, schedule => Play(new Ballot(schedule)));
         if (found.Smallest is { } wrong)
             return ExerciseResult.NotYet(
-                $"Wrong in {found.Violations.Count} of {orders} orders, for example so: {wrong.Violation}");
+                $"Wrong in {found.Violations.Count} of {orders} orders. For example: {wrong.Violation}");
 
         var (time, steps) = (slow.Threads.Time.TotalMilliseconds, slow.Threads.Steps);
         if (time > 2 * fifth)
@@ -123,15 +123,15 @@ public static class ThreadExercises
                 $"Right, but it takes {time:0} ms instead of {fifth}: the votes come one after the other. Who holds the lock meanwhile?");
         if (steps > 1_000)
             return ExerciseResult.NotYet(
-                $"Right, but it keeps a processor busy: {steps:N0} steps, nearly all of them looks at the count.");
+                $"Right, but it keeps a processor busy: {steps:N0} steps, mostly to check the count.");
         if (time > fifth + 1)
             return ExerciseResult.NotYet(
                 $"Right, but late: the fifth vote comes after {fifth} ms, and the candidate goes on after {time:0}.");
         return ExerciseResult.Right(
-            $"In {orders} orders; at once when the fifth vote is there; and with {steps} steps in all.");
+            $"Right in {orders} orders. The candidate continues at the fifth vote, after only {steps} steps.");
 
         SceneRun Play(Ballot ballot) => ballot.Ask(vote).Play(
-            "Too early",
+            ThreadGuarantees.ConditionHolds,
             () => ballot.Votes.Value < Ballot.Needed ? $"The candidate goes on with {ballot.Votes.Value}." : null,
             () => wait(ballot));
     }
@@ -145,7 +145,7 @@ public static class ThreadExercises
         const int best = 500;
         var tree = new PageTree();
         if (tree.Threads.Play(() => crawl(tree, "/")).Violation is { } wrong)
-            return ExerciseResult.NotYet($"{wrong} Who has a place keeps it while he waits for others, who need one.");
+            return ExerciseResult.NotYet($"{wrong} Does a thread keep its place while its children need one?");
         var time = tree.Threads.Time.TotalMilliseconds;
         if (tree.Fetched != PageTree.Pages)
             return ExerciseResult.NotYet(

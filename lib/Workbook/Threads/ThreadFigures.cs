@@ -4,7 +4,7 @@ using Workbook.Sim;
 
 namespace Workbook.Threads;
 
-/// <summary>What can be measured of threads: who finds a race, and what waiting costs.</summary>
+/// <summary>Measures how often tests find a race, and what waiting costs.</summary>
 public static class ThreadFigures
 {
     private static readonly ThreadRules Open = ThreadRules.All with { LockSharedData = false };
@@ -52,14 +52,13 @@ public static class ThreadFigures
     }
 
     /// <summary>
-    /// What it costs to wait for five votes: asking all the time, asking now and then, and being
-    /// woken.
+    /// Compares three ways to wait for five votes: a busy loop, polling, and a condition variable.
     /// </summary>
     public static Table WaysToWait() => Table.Of(
-        "A candidate waits for five votes, of which the fifth comes after 45 ms",
+        "A candidate waits for five votes; the fifth comes after 45 ms",
         [
-            Measured("look all the time", ballot => LookEvery(ballot, TimeSpan.Zero)),
-            Measured("look every 50 ms", ballot => LookEvery(ballot, 50.Milliseconds())),
+            Measured("check all the time", ballot => LookEvery(ballot, TimeSpan.Zero)),
+            Measured("check every 50 ms", ballot => LookEvery(ballot, 50.Milliseconds())),
             Measured("wait for a signal", async ballot =>
             {
                 await ballot.Lock.Lock();
@@ -69,7 +68,7 @@ public static class ThreadFigures
         ],
         ("how", way => way.How),
         ("steps of all threads", way => way.Ballot.Threads.Steps),
-        ("goes on after", way => way.Ballot.Threads.Time));
+        ("continues after", way => way.Ballot.Threads.Time));
 
     private static (string How, Ballot Ballot) Measured(string how, Func<Ballot, Task> wait)
     {

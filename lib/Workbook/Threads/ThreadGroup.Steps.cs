@@ -57,21 +57,23 @@ public sealed partial class ThreadGroup
         {
             if (Steps > MostSteps)
                 Simulation.Judge(new Violation(
-                    "Endless", $"After {MostSteps:N0} steps there is no end: somebody asks again and again."));
+                    ThreadGuarantees.Termination, $"The program is still running after {MostSteps:N0} steps."));
         }
 
         // With somebody's turn still to come the run was cut off.
         IsOver = isOver();
         var isStuck = !IsOver && !_threads.Exists(thread => thread.Next is { IsPlanned: true });
-        Simulation.Judge(isStuck
-            ? new Violation("Deadlock", $"Nobody can go on: {string.Join("; ", Waiting())}.")
-            : null);
+        Simulation.Judge(isStuck ? Deadlock() : null);
         return this;
     }
 
-    private IEnumerable<string> Waiting() =>
-        _threads.Where(thread => thread.Next is not null)
-            .Select(thread => $"{thread} waits for {thread.Next!.WaitsFor}");
+    private Violation Deadlock()
+    {
+        var stuck = _threads.FindAll(thread => thread.Next is not null);
+        foreach (var thread in stuck) Simulation.Record(TraceKind.Note, thread.Name, "is stuck");
+        var waits = stuck.Select(thread => $"{thread} waits for {thread.Next!.WaitsFor}");
+        return new(ThreadGuarantees.NoDeadlock, $"No thread can continue, because {string.Join("; ", waits)}.");
+    }
 
     /// <summary>
     /// Starts what is to be started, and plans the steps of all who need not wait.

@@ -4,9 +4,8 @@ using Workbook.Sim;
 namespace Workbook.Threads;
 
 /// <summary>
-/// Threads and the memory they share, in virtual time. They are <c>async</c> methods on one real
-/// thread; whatever they do to something shared is a step, and the schedule chooses whose step
-/// comes next: the same seed, the same run.
+/// Threads that share memory, in virtual time. Each access to something shared is a step, and the
+/// schedule decides which thread takes the next step. The same seed gives the same run.
 /// </summary>
 /// <example><code>
 /// var threads = new ThreadGroup(seed: 1);
@@ -20,7 +19,7 @@ public sealed partial class ThreadGroup
     // More than that is a loop that asks for ever, not a run.
     private const int MostSteps = 200_000;
 
-    // Exponential, so that whoever is ready is equally likely to be next, however long he has been.
+    // Exponential, so that every ready thread is equally likely to be next.
     private static readonly Delay StepTime = Delay.Exponential(TimeSpan.Zero, TimeSpan.FromMicroseconds(1));
 
     private readonly List<GroupThread> _threads = [];
@@ -58,8 +57,7 @@ public sealed partial class ThreadGroup
     public bool IsOver { get; private set; }
 
     /// <summary>
-    /// Accesses to one variable that nothing orders, one for each two threads: also those that did
-    /// no harm in this run.
+    /// The data races of this run, including harmless ones: one per variable and pair of threads.
     /// </summary>
     public IReadOnlyList<Race> Races => _races;
 
@@ -113,26 +111,27 @@ public sealed partial class ThreadGroup
     }
 
     /// <summary>
-    /// Runs the threads as a scene, which can be explored: a thread that throws, a deadlock, and
-    /// what is wrong in the end are what it shows.
+    /// Runs the threads as a scene that can be explored. The scene fails on an exception, a
+    /// deadlock, or a wrong result.
     /// </summary>
-    /// <param name="property">What would be wrong in the end, in a few words: <c>An addition is
-    /// lost</c>.</param>
+    /// <param name="property">The promise that must hold in the end.</param>
     /// <param name="wrong">Says in one sentence with a full stop what is wrong in the end; null
     /// when nothing is.</param>
     /// <param name="main">The main thread, with which the run ends; when left out it ends with the
     /// last of those that were started.</param>
-    public SceneRun Play(string property, Func<string?> wrong, Func<Task>? main = null) =>
+    public SceneRun Play(Guarantee property, Func<string?> wrong, Func<Task>? main = null) =>
         SceneRun.Play(Simulation, run =>
         {
             _ = main is null ? Run() : Run(main);
             if (IsOver && wrong() is { } sentence) run.Judge(new Violation(property, sentence));
         });
 
-    /// <summary>The same where it is enough that everybody comes to his end.</summary>
+    /// <summary>
+    /// Runs the threads as a scene that fails only on a deadlock or an exception.
+    /// </summary>
     /// <param name="main">The main thread, with which the run ends; when left out it ends with the
     /// last of those that were started.</param>
-    public SceneRun Play(Func<Task>? main = null) => Play("All come to their end", () => null, main);
+    public SceneRun Play(Func<Task>? main = null) => Play(ThreadGuarantees.Termination, () => null, main);
 
     /// <summary>Lets that much time pass; the others go on meanwhile.</summary>
     public Task Sleep(TimeSpan length) => Ask(new ThreadStep<object?>(

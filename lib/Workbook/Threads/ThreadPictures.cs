@@ -6,11 +6,65 @@ using Workbook.Sim;
 
 namespace Workbook.Threads;
 
-/// <summary>A run of threads as a table: a column a thread, a row a step.</summary>
+/// <summary>Pictures of threads: their steps as a table or as strips, and a crawl.</summary>
 public static class ThreadPictures
 {
     private const int Most = 60;
     private const int MostItems = 8;
+
+    /// <summary>Runs two threads that add 1 to n in the order you choose, and draws them.</summary>
+    /// <param name="order">Which thread takes each step: <c>1212</c>. A thread's steps alternate
+    /// between reading n and writing it. Spaces are ignored.</param>
+    /// <exception cref="ArgumentException">The order has other characters, or is empty.</exception>
+    public static StripDiagram Interleaving(string order)
+    {
+        var turns = order.Replace(" ", "");
+        if (turns.Length == 0 || turns.Any(turn => turn is not ('1' or '2')))
+            throw new ArgumentException("Write the order as the digits 1 and 2, such as “1212”.", nameof(order));
+        var (reads, writes) = turns.Length > 6 ? ("r", "w") : ("reads ", "writes ");
+        List<StripCell>[] steps = [[], []];
+        List<StripCell> values = [];
+        var (n, seen) = (0, new int[2]);
+        foreach (var (at, thread) in turns.Select(turn => turn - '1').Index())
+        {
+            var isRead = steps[thread].Count % 2 == 0;
+            var accent = !isRead && seen[thread] != n ? Accent.Culprit : Accent.Normal;
+            if (isRead) seen[thread] = n;
+            else n = seen[thread] + 1;
+            steps[thread].Add(new(at, at + 1, $"{(isRead ? reads : writes)}{n}", thread, accent));
+            values.Add(new(at, at + 1, $"{n}"));
+        }
+
+        var title = $"After {Words.Count(steps.Sum(own => own.Count / 2), "addition")}, n is {n}";
+        return new(title, [new("T1", steps[0]), new("T2", steps[1]), new("n", values)])
+        {
+            Ticks = [(turns.Length, "time →")],
+            Note = steps.Any(own => own.Exists(step => step.Accent == Accent.Culprit))
+                ? "A red write is based on an outdated read."
+                : "",
+        };
+    }
+
+    /// <summary>Crawls the lecture's web, and draws which links led to a fetch.</summary>
+    public static BoxDiagram TutorialCrawl()
+    {
+        var crawl = new WebCrawl(Web.Tutorial);
+        crawl.Run();
+        var fetchers = crawl.Threads.Simulation.Trace.Records
+            .Where(step => step.Text?.StartsWith("changes", StringComparison.Ordinal) == true)
+            .Select(step => step.Node.Name).ToHashSet();
+        DiagramBox[] pages =
+        [
+            new("/", 1, 0, "start"), new("pkg", 1, 3),
+            new("fmt", 0, 1.5), new("os", 2, 1.5), new("cmd", 3.5, 1.5, "missing"),
+        ];
+        var links = Web.Tutorial.SelectMany(page => Web.Tutorial.Links(page)!.Select(link =>
+            new DiagramLink(page, link, Accent: fetchers.Contains($"{page}→{link}") ? Accent.Strong : Accent.Pale)));
+        return new("Five pages and their links", pages, links)
+        {
+            Note = "A thick link leads the crawler to a new page. A faint link leads to a page that it already knows.",
+        };
+    }
 
     /// <summary>
     /// The steps of a run, a column for each thread that took one. Of a long run the last ones are
@@ -32,6 +86,18 @@ public static class ThreadPictures
     public static Table Steps(this Exploration found) =>
         found.Smallest is null ? Steps(found.Shown.Run, "Nothing went wrong. The first run") : Steps(found.Smallest);
 
+    /// <summary>One frame of a story: a row per thread, and its steps up to this one.</summary>
+    internal static StripDiagram UpTo(List<TraceRecord> steps, int now)
+    {
+        var accent = now == steps.Count - 1 ? Accent.Culprit : Accent.Strong;
+        var rows = steps.Index().GroupBy(step => step.Item.Node.Name).Select((own, row) => new Strip(own.Key,
+        [
+            .. own.Where(step => step.Index <= now).Select(step => new StripCell(
+                step.Index, step.Index + 1, Brief(step.Item.Text!), row, step.Index == now ? accent : Accent.Normal)),
+        ]));
+        return new("The steps so far", rows) { Ticks = [(steps.Count, "time →")] };
+    }
+
     /// <summary>A value as a person would say it.</summary>
     internal static string Said(object value) => value switch
     {
@@ -40,6 +106,16 @@ public static class ThreadPictures
         IEnumerable items => Said([.. items.Cast<object>().Take(MostItems + 1)]),
         IFormattable number => number.ToString(null, CultureInfo.InvariantCulture),
         _ => value.ToString() ?? "",
+    };
+
+    private static string Brief(string step) => step.Split(' ') switch
+    {
+        ["reads" or "takes", .., var value] words => $"{words[0]} {(value == "nothing" ? "none" : value)}",
+        ["changes", ..] => "adds",
+        ["sleeps", ..] => "fetches",
+        ["has", "waited", ..] => "returns",
+        ["is", "stuck"] => "stuck",
+        var words => words[0],
     };
 
     private static string Said(object[] items) =>

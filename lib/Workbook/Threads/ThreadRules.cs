@@ -3,8 +3,7 @@ using Workbook.Check;
 namespace Workbook.Threads;
 
 /// <summary>
-/// What threads that share memory must mind, all on. Switch one off and look for the order in which
-/// that goes wrong.
+/// The rules for threads that share memory. Switch one off, and look for an order that goes wrong.
 /// </summary>
 public sealed record ThreadRules
 {
@@ -25,13 +24,13 @@ public sealed record ThreadRules
 
     /// <summary>
     /// A worker answers whatever happens (L2). Without it the coordinator waits for the links of a
-    /// missing page, for ever.
+    /// missing page, forever.
     /// </summary>
     public bool AnswerAlways { get; init; } = true;
 
     /// <summary>
-    /// Who was woken looks again (2020). Without it he goes on though another took what he waited
-    /// for.
+    /// A thread checks its condition again after waking up (2020). Without it, the thread continues
+    /// although another has taken its item.
     /// </summary>
     public bool LookAgainAfterWait { get; init; } = true;
 
@@ -56,26 +55,26 @@ public sealed record ThreadRules
     public static RuleTable<ThreadRules> Table { get; } = new("Threads")
     {
         {
-            nameof(LockSharedData), "L2", "two threads both find a page not fetched, and fetch it twice",
+            nameof(LockSharedData), "L2", "two threads both see that a page is new, and both fetch it",
             (schedule, rules) => ThreadScenes.Crawl(schedule, Web.Diamond, rules, TimeSpan.Zero), 100
         },
         {
             nameof(CountBeforeStart), "L2",
-            "a thread waits for nobody, since its children have not counted themselves yet",
+            "the crawler ends early, because its child threads haven't been counted yet",
             (schedule, rules) => ThreadScenes.Crawl(schedule, Web.Tutorial, rules)
         },
         {
-            nameof(AnswerAlways), "L2", "the coordinator waits for ever for the links of a missing page",
+            nameof(AnswerAlways), "L2", "the coordinator waits forever for the links of a missing page",
             (schedule, rules) => ThreadScenes.CrawlByChannel(schedule, Web.Tutorial, rules)
         },
         { nameof(LookAgainAfterWait), "2020",
-            "who was woken goes on though another took what it waited for",
+            "a thread wakes up and takes from a queue that another thread has just emptied",
             ThreadScenes.TwoTakers, 300 },
         { nameof(ChangeUnderLock), "2020",
-            "the last vote is counted between look and wait, and its signal wakes nobody",
+            "the signal comes just before a thread goes to sleep, so the thread sleeps forever",
             ThreadScenes.Votes, 300 },
         { nameof(CallWithoutLock), "L2",
-            "two servers that call each other hold what the other needs",
+            "two servers call each other, and each waits forever for the other's lock",
             ThreadScenes.TwoServers, 100 },
         { nameof(FetchWithoutLock), "L2", "pages are fetched one at a time", ThreadScenes.CostOfFetchingUnderLock },
     };

@@ -29,8 +29,8 @@ public static class ThreadScenes
             : null);
 
     /// <summary>
-    /// In how many of all orders each sum comes out when threads add 1 without a lock; of the first
-    /// 100,000, where there are more.
+    /// Counts how many orders lead to each sum when threads add 1 without a lock. It tries at most
+    /// 100,000 orders.
     /// </summary>
     /// <inheritdoc cref="Add(Schedule, int, int, ThreadRules?, int?)"/>
     public static Table Sums(int threads = 2, int additions = 3)
@@ -74,10 +74,10 @@ public static class ThreadScenes
     {
         var threads = new ThreadGroup(schedule);
         var fetched = new HashSet<string>();
-        return threads.Play("Pages are missing", Missing, () => Serial("/"));
+        return threads.Play(ThreadGuarantees.EachPageOnce, Missing, () => Serial("/"));
 
         string? Missing() => fetched.Count < 5
-            ? $"Only {fetched.Count} of 5 pages: the main thread has ended, and all others with it."
+            ? $"Only {fetched.Count} of 5 pages were fetched when the main thread ended the program."
             : null;
 
         async Task Serial(string url)
@@ -106,7 +106,7 @@ public static class ThreadScenes
     }
 
     /// <summary>
-    /// Two threads wait for something to take from a queue, into which two things are put.
+    /// Two threads each wait for an item from a queue, and a third thread adds two items.
     /// </summary>
     /// <param name="schedule">Decides the run; a seed is one.</param>
     /// <param name="rules">The precautions.</param>
@@ -116,9 +116,13 @@ public static class ThreadScenes
         var queue = threads.Shared("queue", new Queue<string>());
         var mutex = threads.Mutex();
         var filled = threads.Condition(mutex, "filled");
-        return threads.Go("T1", Take).Go("T2", Take).Go("P", Put).Play();
+        string? loser = null;
+        return threads.Go("T1", () => Take("T1")).Go("T2", () => Take("T2")).Go("P", Put)
+            .Play(ThreadGuarantees.ConditionHolds, () => loser is null ? null : $"{loser} takes from an empty queue.")
+            .Explained(step => ThreadEvidence.EmptyQueue(step, loser!), "A thread wakes up, and its item is gone",
+                "the thread checks the queue again, and goes back to sleep");
 
-        async Task Take()
+        async Task Take(string name)
         {
             await mutex.Lock();
             while (await queue.Read(items => items.Count) == 0)
@@ -127,7 +131,7 @@ public static class ThreadScenes
                 if (rules?.LookAgainAfterWait == false) break;
             }
 
-            await queue.Take(items => items.Dequeue());
+            if (await queue.Take(items => items.TryDequeue(out var item) ? item : "nothing") == "nothing") loser = name;
             await mutex.Unlock();
         }
 
@@ -159,7 +163,8 @@ public static class ThreadScenes
             await mutex.Lock();
             while (await votes.Read(names => names.Count) < 3) await counted.Wait();
             await mutex.Unlock();
-        });
+        }).Explained(step => ThreadEvidence.LostSignal(step, threads.Simulation), "A wake-up signal is lost",
+            "a voter needs the lock, so it can't come between the candidate's check and its sleep");
 
         async Task Vote(string server)
         {
@@ -179,7 +184,9 @@ public static class ThreadScenes
     {
         var threads = new ThreadGroup(schedule);
         var (a, b) = (threads.Mutex("lock of A"), threads.Mutex("lock of B"));
-        return threads.Go("A", () => Tell(a, b)).Go("B", () => Tell(b, a)).Play();
+        return threads.Go("A", () => Tell(a, b)).Go("B", () => Tell(b, a)).Play()
+            .Explained(ThreadEvidence.CrossedCalls, "Two servers wait for each other",
+                "a server releases its lock before it calls");
 
         async Task Tell(Mutex own, Mutex other)
         {
@@ -210,7 +217,7 @@ public static class ThreadScenes
         var n = threads.Shared("n", 0);
         var mutex = threads.Mutex();
         for (var thread = 0; thread < count; thread++) threads.Go(AddOnes);
-        return threads.Play("An addition is lost", () => wrong(n.Value));
+        return threads.Play(ThreadGuarantees.Atomicity, () => wrong(n.Value));
 
         async Task AddOnes()
         {

@@ -21,7 +21,7 @@ public enum CrawlStyle
     Channel,
 }
 
-/// <summary>What a crawl came to.</summary>
+/// <summary>The result of a crawl.</summary>
 /// <param name="Style">How it was done.</param>
 /// <param name="Fetches">How many pages were fetched, each as often as it was.</param>
 /// <param name="Time">How long it took, in virtual time, to the millisecond.</param>
@@ -86,7 +86,21 @@ public sealed class WebCrawl
     }
 
     /// <summary>Crawls as a scene that can be explored: every page is to be fetched once.</summary>
-    public SceneRun Play() => Threads.Play("Not every page once", Wrong, Main);
+    public SceneRun Play()
+    {
+        var played = Threads.Play(ThreadGuarantees.EachPageOnce, Wrong, Main);
+        if (_style == CrawlStyle.Channel)
+        {
+            return played.Explained(step => ThreadEvidence.Unanswered(step, _web),
+                "The coordinator waits forever", "a worker whose page is missing sends an empty list");
+        }
+
+        return Repeated().Key is { } page
+            ? played.Explained(step => ThreadEvidence.FetchedTwice(step, page),
+                "A page is fetched twice", "one thread checks and adds under the lock, so the other finds the page")
+            : played.Explained(ThreadEvidence.Uncounted,
+                "The crawler stops too early", "a parent counts each child before starting it, and so has to wait");
+    }
 
     private Task Main() => _style switch
     {
@@ -156,11 +170,14 @@ public sealed class WebCrawl
         return _web.Links(url);
     }
 
+    private KeyValuePair<string, int> Repeated() =>
+        _fetches.CountBy(page => page).FirstOrDefault(page => page.Value > 1);
+
     private string? Wrong()
     {
         var pages = _web.Reachable();
-        var (again, times) = _fetches.CountBy(page => page).FirstOrDefault(page => page.Value > 1);
-        if (times > 1) return $"{again} was fetched {times} times.";
+        var (again, times) = Repeated();
+        if (times > 1) return $"Page {again} was fetched {times} times.";
         return _fetches.Count < pages.Count ? $"Only {_fetches.Count} of {pages.Count} pages were fetched." : null;
     }
 }

@@ -79,7 +79,7 @@ public sealed class ThreadExercisesTests
     [Theory]
     [InlineData("around the fetch", "✓ Thirteen pages in 500 ms")]
     [InlineData("never", "9 pages are fetched at a time")]
-    [InlineData("around all", "✗ Deadlock")]
+    [InlineData("around all", "✗ The program hangs")]
     public void A_place_is_kept_for_the_fetch_and_no_longer(string keeps, string sentence)
     {
         Says(sentence, ThreadExercises.CheckLimit(Crawl));
@@ -104,7 +104,7 @@ public sealed class ThreadExercisesTests
         var table = ThreadFigures.WaysToWait().ToText();
 
         Assert.Matches(@"wait for a signal\W+\d{2}\W+45", table);
-        Assert.Matches(@"look every 50 ms\W+\d{2,3}\W+50", table);
+        Assert.Matches(@"check every 50 ms\W+\d{2,3}\W+50", table);
     }
 
     [Fact]

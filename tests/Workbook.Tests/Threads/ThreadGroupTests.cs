@@ -151,7 +151,8 @@ public sealed class ThreadGroupTests
 
         Assert.True(explored.IsComplete);
         Assert.Equal(
-            "Deadlock: Nobody can go on: A waits for “lock of B”, which B holds; B waits for “lock of A”, which A holds.",
+            "Two servers wait for each other: No thread can continue, because "
+                + "A waits for “lock of B”, which B holds; B waits for “lock of A”, which A holds.",
             explored.Smallest!.Violation);
     }
 
@@ -163,7 +164,7 @@ public sealed class ThreadGroupTests
         Assert.True(explored.IsComplete);
         Assert.Equal(explored.Runs, explored.Violations.Count);
         Assert.Contains(
-            "main waits for somebody who receives from “lists”",
+            "main waits for a receiver on “lists”",
             explored.Smallest!.Violation!,
             StringComparison.Ordinal);
     }

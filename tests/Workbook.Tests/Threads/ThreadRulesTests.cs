@@ -9,10 +9,10 @@ public sealed class ThreadRulesTests
     {
         ["LockSharedData"] = "fetched 2 times",
         ["CountBeforeStart"] = "Only 1 of 5 pages",
-        ["AnswerAlways"] = "main waits for somebody who sends",
-        ["LookAgainAfterWait"] = "Queue empty",
+        ["AnswerAlways"] = "main waits for a sender",
+        ["LookAgainAfterWait"] = "takes from an empty queue",
         ["ChangeUnderLock"] = "main waits for a signal",
-        ["CallWithoutLock"] = "Deadlock",
+        ["CallWithoutLock"] = "Freedom from deadlock",
     };
 
     public static TheoryData<string> Names => RuleChecks.Names(ThreadRules.Table);
