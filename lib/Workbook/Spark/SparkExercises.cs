@@ -35,7 +35,7 @@ public static class SparkExercises
             var right = group.Average(record => record.Value);
             if (Math.Abs(mine[0].Value - right) <= 1e-9) continue;
             return ExerciseResult.NotYet($"The mean of {group.Key} is {right:0.####}; yours is {mine[0].Value:0.####}. "
-                + "The mean of two means is not the mean: what can be added up in any order, so that the mean follows at the end?");
+                + "The mean of two means is not the mean. Which two numbers can you safely add up?");
         }
 
         if (found.Length > Cities.Length)
@@ -43,10 +43,10 @@ public static class SparkExercises
         var shuffled = spark.Jobs.Sum(job => job.ShuffledRecords);
         return shuffled <= Cities.Length * Parts
             ? ExerciseResult.Right(
-                $"All means are right, and of {Records:N0} records {shuffled} went through the shuffle: one a key and partition.")
+                $"All means are right, and only {shuffled} of {Records:N0} records went through the shuffle.")
             : ExerciseResult.NotYet(
                 $"The means are right, but {shuffled:N0} records went through the shuffle. {Cities.Length} cities in {Parts} partitions "
-                    + $"need {Cities.Length * Parts}: add up before the shuffle what can be added up.");
+                    + $"need {Cities.Length * Parts}: add up within each partition first.");
     }
 
     /// <summary>Exercise 2: how many shuffles a dataset needs when nothing is kept.</summary>
@@ -66,7 +66,7 @@ public static class SparkExercises
             ? ExerciseResult.Right(
                 $"Shuffles of this lineage: {list}. Everything else is computed partition by partition.")
             : ExerciseResult.NotYet(answer > wide.Count
-                ? "Fewer. An operation that needs all records of a key together needs no shuffle if they are together already: which partitioner has its parent?"
+                ? "Fewer. Records that are already partitioned by the right key need no shuffle."
                 : "More. Which operations need records of every partition of their parent, to make one of theirs?");
     }
 

@@ -1,5 +1,7 @@
 using Workbook.Draw;
+using Workbook.Sim;
 using Workbook.Spark.Apps;
+using Workbook.Spark.Cluster;
 
 namespace Workbook.Spark;
 
@@ -9,9 +11,29 @@ namespace Workbook.Spark;
 /// </summary>
 public static class SparkPictures
 {
+    /// <summary>Draws tasks and their results. Heartbeats and fetches are left out.</summary>
+    internal static TraceView View { get; } = new()
+    {
+        Title = "A Spark cluster",
+        Shows = message => message is LaunchTask or Report,
+        Label = message => message switch
+        {
+            LaunchTask task => $"partition {task.Partition}",
+            TaskFinished report => $"partition {report.Launch.Partition} done",
+            FetchFailed => "input is missing",
+            _ => message.GetType().Name,
+        },
+        Narrates = record => record.Message switch
+        {
+            LaunchTask task => $"the driver asks {record.Peer} for {Work(task)}",
+            TaskFinished report => $"{record.Node} finishes {Work(report.Launch)}",
+            FetchFailed => $"{record.Node} can't fetch the input of its task",
+            _ => record.Kind == TraceKind.Note ? $"the driver decides that {record.Text}" : null,
+        },
+    };
+
     /// <summary>
-    /// What a dataset is computed from, the stages that a job would have if nothing were kept, and
-    /// what is to be kept.
+    /// Draws a dataset's lineage, with its stages and its cached datasets.
     /// </summary>
     public static LineageGraph Lineage(this Rdd rdd)
     {
@@ -42,8 +64,7 @@ public static class SparkPictures
     }
 
     /// <summary>
-    /// A job's tasks over the threads or workers that ran them; attempts that came to nothing are
-    /// hatched.
+    /// Draws which thread or worker ran which task. Failed attempts are grey and hatched.
     /// </summary>
     public static Figure Gantt(this JobReport job)
     {
@@ -69,7 +90,7 @@ public static class SparkPictures
     /// <summary>How long each round took: one line for each way to run the same program.</summary>
     /// <inheritdoc cref="ShuffledBytes"/>
     public static Figure Times(params (string Name, IReadOnlyList<IterationReport> Rounds)[] runs) =>
-        PerRound("Time per iteration", "time", "s", runs.Select(
+        PerRound("Time per round", "time", "s", runs.Select(
             run => (run.Name, run.Rounds.Select(round => round.Elapsed.TotalSeconds))));
 
     /// <summary>
@@ -134,12 +155,13 @@ public static class SparkPictures
         var stages = jobs.Select(job => job.Stages.Count).DefaultIfEmpty().Max();
         var bars = from job in jobs
                    from task in job.Tasks
-                   let kind = task.Succeeded ? Stages(task.Stage, stages) : "in vain"
+                   let kind = task.Succeeded ? Stages(task.Stage, stages) : "failed"
                    orderby task.Succeeded descending, task.Stage
                    select new GanttBar(task.Machine, task.Start, task.End, kind,
                        $"job {job.Number}, stage {task.Stage}, partition {task.Partition}")
                    {
                        IsHatched = !task.Succeeded,
+                       Hue = task.Succeeded ? null : Palette.Count - 1,
                    };
         return new Figure(title)
             .Gantt(bars, machines)
@@ -149,8 +171,8 @@ public static class SparkPictures
     }
 
     /// <summary>
-    /// As many stages in one kind as it takes for each kind to have a colour of its own, and "in
-    /// vain" another.
+    /// As many stages in one kind as it takes for each kind to have a colour of its own, and
+    /// "failed" another.
     /// </summary>
     private static string Stages(int stage, int stages)
     {
@@ -162,8 +184,11 @@ public static class SparkPictures
     private static Figure PerRound(
         string title, string what, string unit, IEnumerable<(string Name, IEnumerable<double> Values)> runs) =>
         runs.Aggregate(
-            new Figure(title).XAxis("iteration").YAxis(what, unit).Layout("yaxis.rangemode", "tozero"),
+            new Figure(title).XAxis("round").YAxis(what, unit).Layout("yaxis.rangemode", "tozero"),
             (figure, run) => figure.Line(run.Values.Select((value, index) => (index + 1, value)), run.Name));
+
+    private static string Work(LaunchTask task) =>
+        $"partition {task.Partition} of {(task.Task.Stage.Rdd.Name is { } name ? $"“{name}”" : "a dataset")}";
 
     private static string Name(Rdd rdd) => rdd.Name ?? $"dataset {rdd.Id}";
 

@@ -4,8 +4,8 @@ using Workbook.Spark.Apps;
 namespace Workbook.Spark;
 
 /// <summary>
-/// The precautions of Spark itself; those of a program (persist, partition alike, checkpoint) are
-/// with it. Switch one off to see what it prevents.
+/// Spark's own rules. Switch one off to see what it prevents. A program's rules, such as caching,
+/// are in <see cref="PageRankRules"/>.
 /// </summary>
 public sealed record SparkRules
 {
@@ -13,9 +13,8 @@ public sealed record SparkRules
     public static SparkRules All { get; } = new();
 
     /// <summary>
-    /// What a function tells an accumulator while it works on a partition counts once, however
-    /// often the partition is computed. Off, every attempt that ends counts, and the sum is too
-    /// large after a failure.
+    /// An accumulator counts each partition's updates once, however often the partition is
+    /// computed. Without it, the sum is too large after a failure.
     /// </summary>
     public bool CountUpdatesOnce { get; init; } = true;
 
@@ -34,11 +33,11 @@ public sealed record SparkRules
     /// </summary>
     public bool EvictOtherDatasets { get; init; } = true;
 
-    /// <summary>Each rule with its scene, and those that are a program's to keep.</summary>
+    /// <summary>Each rule with its scene, including the rules for programs.</summary>
     public static RuleTable<SparkRules> Table { get; } = new("Spark", SparkScenes.Ranks)
     {
         { "deterministic functions", "§2.1",
-            "a partition that was lost is another one when it is computed again",
+            "a lost partition comes back with different records",
             SparkScenes.Lots },
         {
             nameof(PageRankRules.PersistLinks), "§2.2", "every round reads and groups the links again",
@@ -49,15 +48,15 @@ public sealed record SparkRules
             (schedule, isOn) => SparkScenes.Loop(schedule, PageRankRules.Default with { CoPartition = isOn })
         },
         {
-            nameof(SkipNeedlessShuffles), "§5.1", "what is in its place already is moved nevertheless",
+            nameof(SkipNeedlessShuffles), "§5.1", "a join shuffles records that are already in the right partitions",
             (schedule, rules) => SparkScenes.Loop(schedule, PageRankRules.Default, rules)
         },
         { "a checkpoint every third round", "§5.4",
-            "one lost worker may have all rounds run again",
+            "one lost worker makes all earlier rounds run again",
             SparkScenes.LongLoop },
-        { nameof(CountUpdatesOnce), "", "what a task counts is counted again when the task is", SparkScenes.Counter },
+        { nameof(CountUpdatesOnce), "", "a task that runs twice adds to a counter twice", SparkScenes.Counter },
         { nameof(EvictOtherDatasets), "§5.3",
-            "a dataset larger than memory throws out each partition just before it is wanted",
+            "a dataset larger than memory evicts each partition just before it is needed",
             SparkScenes.TooLarge },
         { nameof(PageRankRules.KeepAllMass), "", "rank leaks at pages without links", SparkScenes.Mass },
     };

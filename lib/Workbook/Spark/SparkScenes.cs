@@ -30,10 +30,12 @@ public static class SparkScenes
             var expected =
                 Of(new SparkContext(new SparkOptions { Threads = 1, Partitions = spark.Options.Partitions }));
             var found = Of(spark);
-            if (found.Length != expected.Length)
-                return $"The cluster has ranks of {found.Length} pages, and one machine of {expected.Length}.";
-            return found.Zip(expected).Where(pair => pair.First != pair.Second)
-                .Select(pair => $"The cluster says {pair.First}, and one machine {pair.Second}.").FirstOrDefault();
+            var wrong = found.Length != expected.Length
+                ? $"The cluster ranks {found.Length} pages, but one machine ranks {expected.Length}."
+                : found.Zip(expected).Where(pair => pair.First != pair.Second)
+                    .Select(pair => $"The cluster says {pair.First}, but one machine says {pair.Second}.")
+                    .FirstOrDefault();
+            return wrong is null ? null : new(SparkGuarantees.FaultTolerance, wrong);
         });
 
         (int Key, double Value)[] Of(SparkContext spark) =>
@@ -61,9 +63,14 @@ public static class SparkScenes
             var before = lots.Collect();
             _ = cluster.RunFor(4.Seconds());
             var after = lots.Collect();
-            return Enumerable.Range(0, before.Length).Where(at => before[at] != after[at]).Select(at =>
-                $"Record {at} was {before[at]} in the first job and is {after[at]} in the second: its partition was lost, and computed again it is another one.")
-                .FirstOrDefault();
+            var at = before.AsSpan().CommonPrefixLength(after);
+            if (at == before.Length) return null;
+            new SparkEvidence(cluster.Run).Repeated(
+                report => report.Launch.Partition == at / 3 && SparkEvidence.Computes(lots)(report),
+                report => $"computes partition {at / 3}, and draws {string.Join(", ", (long[])report.Result!)}",
+                "There is no copy of the partition, so the driver has the function run again.");
+            return new(
+                SparkGuarantees.Immutability, $"The same record was {before[at]} before, and is {after[at]} now.");
         });
 
     /// <summary>
@@ -77,16 +84,21 @@ public static class SparkScenes
         {
             const int records = 240;
             var seen = spark.Accumulator(0L);
-            var sums = spark.Range(0, records, 12).Map(number =>
+            var counted = spark.Range(0, records, 12).Map(number =>
             {
                 seen.Add(1);
                 return (Key: number % 10, Value: number);
-            }).ReduceByKey((a, b) => a + b).Cache();
+            });
+            var sums = counted.ReduceByKey((a, b) => a + b).Cache();
             _ = sums.Count();
             _ = cluster.RunFor(4.Seconds());
             _ = sums.Count();
-            return seen.Value == records ? null
-                : $"{records} records were counted as {seen.Value}: what was computed again was counted again.";
+            if (seen.Value == records) return null;
+            new SparkEvidence(cluster.Run).Repeated(
+                SparkEvidence.Computes(counted),
+                report => $"computes partition {report.Launch.Partition}, and adds {records / 12} to the counter",
+                "The lost sums need input from every partition, so the driver runs that task again.");
+            return new(SparkGuarantees.CountedOnce, $"There are {records} records, but the counter says {seen.Value}.");
         });
 
     /// <summary>
@@ -102,7 +114,6 @@ public static class SparkScenes
             const int most = 4;
             var rounds = new List<Rdd<(long Key, long Value)>> { spark.Range(0, 120)
                 .Map(number => (Key: number % 40, Value: number)) };
-            string? violation = null;
             for (var round = 1; round <= 12; round++)
             {
                 var next = rounds[^1].Map(sum => (Key: sum.Key * 3 % 40, sum.Value))
@@ -114,11 +125,16 @@ public static class SparkScenes
                 _ = next.Count();
                 var oldest = Enumerable.Range(1, round)
                     .First(each => spark.LastJob.ComputedPartitions(rounds[each]) > 0);
-                if (round - oldest > most)
-                    violation ??= $"To compute round {round}, all rounds from {oldest} on ran again.";
+                if (round - oldest <= most) continue;
+                new SparkEvidence(cluster.Run).Repeated(
+                    SparkEvidence.Computes(rounds[oldest]),
+                    report => $"computes partition {report.Launch.Partition} of round {oldest}",
+                    "A lost partition needs the whole round before it, which has lost partitions too, and so on.");
+                return new(SparkGuarantees.ShortRecovery,
+                    $"To compute round {round}, all rounds back to round {oldest} ran again.");
             }
 
-            return violation;
+            return null;
         });
 
     /// <summary>
@@ -135,11 +151,19 @@ public static class SparkScenes
             foreach (var round in PageRank.Run(spark.Parallelize(links), 6, program, eachIteration: true).Iterations
                 .Skip(1))
             {
-                if (round.SourceBytes > 0) return $"Round {round.Number} read the links again, and grouped them again.";
+                if (round.SourceBytes > 0) return ReadAgain(cluster, round);
                 var shuffles =
                     round.Jobs.Sum(job => job.Stages.Count(stage => stage is { EndsInShuffle: true, Tasks: > 0 }));
-                if (shuffles > 1)
-                    return $"Round {round.Number} moved {round.ShuffledBytes} bytes through {shuffles} shuffles; the contributions need one.";
+                if (shuffles <= 1) continue;
+                new SparkEvidence(cluster.Run).Repeated(
+                    report => report.Launch.Task.Stage is { Shuffle: not null, Rdd.Name: "links" },
+                    report => $"sends partition {report.Launch.Partition} of the links through a shuffle",
+                    program is { CoPartition: false }
+                        ? "A Map may have changed the keys, so the next join can't rely on where the links are."
+                        : "The links are already in the right partitions, but the next join doesn't check that.");
+                return new(SparkGuarantees.ControlledPartitioning,
+                    $"Round {round.Number} moves {round.ShuffledBytes} bytes "
+                        + $"in {shuffles} shuffles, where one would do.");
             }
 
             return null;
@@ -158,8 +182,15 @@ public static class SparkScenes
             var numbers = spark.Range(0, 4_000, partitions).Cache();
             _ = numbers.Count();
             _ = numbers.Count();
-            return spark.LastJob.ComputedPartitions(numbers) < partitions ? null
-                : "Memory has room for most of the partitions, and the second pass found none.";
+            if (spark.LastJob.ComputedPartitions(numbers) < partitions) return null;
+            new SparkEvidence(cluster.Run).Repeated(
+                SparkEvidence.Computes(numbers),
+                report => $"computes partition {report.Launch.Partition}, and caches it",
+                "The second pass starts with the evicted partitions. Each will evict one that is needed soon.");
+            return new(SparkGuarantees.Reuse, "Most partitions fit in memory, yet the second pass found none there.")
+            {
+                Headline = "The cache never helps",
+            };
         }, memory: 6_000);
 
     /// <summary>
@@ -175,18 +206,28 @@ public static class SparkScenes
         var pages = links.SelectMany(link => new[] { link.From, link.To }).Distinct().Count();
         return Play(schedule, DrawFaults(schedule.Seed), null, (spark, cluster) =>
         {
-            var sum = PageRank.Run(spark.Parallelize(links), 5, new PageRankRules { KeepAllMass = keepAllMass }).Result
-                .Values()
-                .Sum();
-            return Math.Abs(sum - pages) < 1e-9 * pages ? null : $"The ranks of {pages} pages sum to {sum:0.###}.";
+            var ranks = PageRank.Run(spark.Parallelize(links), 5, new() { KeepAllMass = keepAllMass }).Result;
+            var sum = ranks.Values().Sum();
+            if (Math.Abs(sum - pages) < 1e-9 * pages) return null;
+            new SparkEvidence(cluster.Run).Leaks(ranks, links);
+            return new(SparkGuarantees.RankIsConserved, $"The ranks of {pages} pages sum to {sum:0.###}, not {pages}.");
         });
+    }
+
+    private static Violation ReadAgain(SparkCluster cluster, IterationReport round)
+    {
+        new SparkEvidence(cluster.Run).Repeated(
+            report => report.Context.Metrics.SourceBytes > 0,
+            report => $"reads partition {report.Launch.Partition} of the input",
+            "The next round needs the links, too. They were not cached, so the driver starts over from the input.");
+        return new(SparkGuarantees.Reuse, $"Round {round.Number} has to read the links again, and group them again.");
     }
 
     private static SceneRun Play(
         Schedule schedule,
         IReadOnlyList<PlannedFault> faults,
         SparkRules? rules,
-        Func<SparkContext, SparkCluster, string?> program,
+        Func<SparkContext, SparkCluster, Violation?> program,
         long memory = 1 << 30)
     {
         var cluster = new SparkCluster(Workers.Length, schedule, Slow);
@@ -203,10 +244,9 @@ public static class SparkScenes
                     .Any(task => task.Count() > 1)));
         }
 
-        return cluster.Play(
-            _ => cluster.Run.Judge(Broken() is { } sentence ? new Violation("Not as promised", sentence) : null));
+        return cluster.Play(_ => cluster.Run.Judge(Broken()));
 
-        string? Broken()
+        Violation? Broken()
         {
             try
             {
@@ -214,7 +254,7 @@ public static class SparkScenes
             }
             catch (SparkException exception)
             {
-                return exception.Message;
+                return new(SparkGuarantees.FaultTolerance, exception.Message);
             }
         }
     }

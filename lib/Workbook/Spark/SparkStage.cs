@@ -228,7 +228,7 @@ public sealed class SparkStage() : SystemStage<SparkCluster, SparkRules>(SparkRu
         if (_firstAnswers.TryAdd(dataset, answer)) return;
         _hasShuffledAgain |= _hasFault && job.ShuffledRecords > 0;
         if (_firstAnswers[dataset] is var first && first != answer)
-            _changed = new("A dataset never changes", $"The same dataset was {first} before, and is {answer} now.");
+            _changed = new(SparkGuarantees.Immutability, $"The same dataset was {first} before, and is {answer} now.");
     }
 
     private void Follow(TraceRecord record)

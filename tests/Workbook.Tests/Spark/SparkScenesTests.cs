@@ -26,7 +26,7 @@ public sealed class SparkScenesTests
     public void Functions_that_are_not_deterministic_give_another_partition_for_a_lost_one() => OffAndOn(
         seed => SparkScenes.Lots(seed, deterministic: false),
         seed => SparkScenes.Lots(seed),
-        "computed again it is another one",
+        "The same record was",
         faults: 1);
 
     [Fact]
@@ -39,13 +39,13 @@ public sealed class SparkScenesTests
     public void Links_and_ranks_that_are_not_partitioned_alike_are_shuffled_in_every_round() => OffAndOn(
         seed => SparkScenes.Loop(seed, new PageRankRules { CoPartition = false }),
         seed => SparkScenes.Loop(seed),
-        "the contributions need one");
+        "where one would do");
 
     [Fact]
     public void Needless_shuffles_move_what_is_in_its_place() => OffAndOn(
         seed => SparkScenes.Loop(seed, rules: All with { SkipNeedlessShuffles = false }),
         seed => SparkScenes.Loop(seed),
-        "the contributions need one");
+        "where one would do");
 
     [Fact]
     public void Without_a_checkpoint_one_lost_worker_may_have_all_rounds_run_again() => OffAndOn(
@@ -58,7 +58,7 @@ public sealed class SparkScenesTests
     public void Updates_of_a_task_that_is_done_twice_count_twice_without_their_rule() => OffAndOn(
         seed => SparkScenes.Counter(seed, All with { CountUpdatesOnce = false }),
         seed => SparkScenes.Counter(seed),
-        "was counted again",
+        "the counter says",
         faults: 1);
 
     [Fact]
@@ -77,8 +77,8 @@ public sealed class SparkScenesTests
         var text = SparkRules.Table.Explore(15).ToString();
         foreach (var anomaly in new[]
         {
-            "another one", "read the links again", "need one", "ran again", "was counted again", "found none",
-            "pages sum to",
+            "The same record was", "read the links again", "one would do", "ran again", "the counter says",
+            "found none", "pages sum to",
         })
         {
             Assert.Contains(anomaly, text);
@@ -86,6 +86,18 @@ public sealed class SparkScenesTests
 
         Assert.Contains("nothing", text);
     }
+
+    [Theory]
+    [InlineData("deterministic functions", "There is no copy of the partition")]
+    [InlineData(nameof(PageRankRules.PersistLinks), "They were not cached")]
+    [InlineData(nameof(PageRankRules.CoPartition), "A Map may have changed the keys")]
+    [InlineData(nameof(SparkRules.SkipNeedlessShuffles), "already in the right partitions")]
+    [InlineData("a checkpoint every third round", "needs the whole round before it")]
+    [InlineData(nameof(SparkRules.CountUpdatesOnce), "runs that task again")]
+    [InlineData(nameof(SparkRules.EvictOtherDatasets), "memory is full, so it evicts")]
+    [InlineData(nameof(PageRankRules.KeepAllMass), "here: page")]
+    public void The_story_of_a_rule_names_the_cause(string rule, string cause) =>
+        Assert.Contains(cause, SparkRules.Table.Story(rule, 4).ToString());
 
     private static void OffAndOn(
         Func<Schedule, SceneRun> off, Func<Schedule, SceneRun> on, string anomaly, int faults = 0)

@@ -92,6 +92,9 @@ internal abstract record Report(long Attempt) : Message
 [InProcess]
 internal sealed record TaskFinished(long Attempt) : Report(Attempt)
 {
+    /// <summary>The order that it answers, so that pictures can name the task.</summary>
+    internal required LaunchTask Launch { get; init; }
+
     internal required TaskContext Context { get; init; }
 
     internal required object? Result { get; init; }

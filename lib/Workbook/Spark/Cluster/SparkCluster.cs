@@ -15,9 +15,8 @@ namespace Workbook.Spark.Cluster;
 /// var spark = new SparkContext(cluster);
 /// var numbers = spark.Range(0, 1_000_000).Cache();
 /// numbers.Count();
-/// numbers.Sum();                           // on the way, w2 is lost, and its partitions are made anew
-/// spark.LastJob.ComputedPartitions(numbers)
-/// </code></example>
+/// numbers.Sum();                           // on the way, w2 is lost, and its partitions are
+/// computed again spark.LastJob.ComputedPartitions(numbers) </code></example>
 [TypeFormatterSource]
 public sealed class SparkCluster : Cluster<SparkCluster>
 {
@@ -38,7 +37,7 @@ public sealed class SparkCluster : Cluster<SparkCluster>
         : base(new Simulation(
             seed with { Trace = seed.Trace ?? TraceLimit.Newest(10_000) }, (options ?? new ClusterOptions()).Network))
     {
-        Run.View = new TraceView { Title = "A Spark cluster" };
+        Run.View = SparkPictures.View;
         Options = options ?? new ClusterOptions();
         Options.Check(workers);
         Workers = [.. Enumerable.Range(1, workers).Select(number => $"w{number}")];

@@ -152,6 +152,7 @@ internal sealed class SparkWorker(SparkCluster cluster, SparkOptions spark) : Pr
 
         return new TaskFinished(launch.Attempt)
         {
+            Launch = launch,
             Context = context,
             Result = shuffle is null ? result : null,
             Changes = changes,

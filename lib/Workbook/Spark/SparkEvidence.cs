@@ -1,0 +1,85 @@
+using Workbook.Draw;
+using Workbook.Sim;
+using Workbook.Spark.Cluster;
+
+namespace Workbook.Spark;
+
+/// <summary>Finds the tasks that explain a broken promise, and gives each a caption.</summary>
+internal sealed class SparkEvidence(Simulation run)
+{
+    private readonly Dictionary<long, string> _captions = [];
+
+    /// <summary>Picks the tasks that computed a partition of the dataset.</summary>
+    public static Func<TaskFinished, bool> Computes(Rdd dataset) =>
+        report => report.Context.Metrics.Computed.Any(partition => partition.Rdd == dataset.Id);
+
+    /// <summary>Follows one partition whose work is done twice.</summary>
+    /// <param name="picks">Which tasks do that work.</param>
+    /// <param name="does">What such a task does, after the worker's name.</param>
+    /// <param name="why">Why the driver asks for the work again.</param>
+    public void Repeated(Func<TaskFinished, bool> picks, Func<TaskFinished, string> does, string why)
+    {
+        var twice = Reports(picks).GroupBy(record => Report(record).Launch.Partition)
+            .FirstOrDefault(reports => reports.Count() > 1);
+        if (twice?.ToList() is not [var first, var again, ..]) return;
+        Tell(first, $"{first.Peer} {does(Report(first))}.");
+        foreach (var record in run.Trace.Records.Where(record => record.Index < again.Index))
+        {
+            if (record.Index > first.Index && Loss(record, twice.Key) is { } loss) Tell(record, loss);
+        }
+
+        if (_captions.Count == 1) Tell(Order(first), $"The driver asks {first.Peer} for partition {twice.Key}.");
+        Tell(Order(again), why);
+        Tell(again, $"The second time, {again.Peer} {does(Report(again))}.");
+    }
+
+    /// <summary>Names the pages at which PageRank loses rank.</summary>
+    public void Leaks(Rdd ranks, (int From, int To)[] links)
+    {
+        var (sources, targets) = (links.Select(link => link.From), links.Select(link => link.To));
+        TellFirst("links", "groups the links by page. Each page that has links starts with rank 1");
+        TellFirst("ranks 1", $"computes round 1. A page that nobody links to drops out ({Pages(sources, targets)})");
+        TellFirst("ranks 2", $"computes round 2. A page without links passes no rank on ({Pages(targets, sources)})");
+        foreach (var last in Reports(Computes(ranks)).TakeLast(1)) Tell(last, $"{last.Peer} finishes the last round.");
+
+        void TellFirst(string name, string does)
+        {
+            var dataset = SparkContext.Lineage(ranks).First(dataset => dataset.Name == name);
+            foreach (var report in Reports(Computes(dataset)).Take(1)) Tell(report, $"{report.Peer} {does}.");
+        }
+
+        static string Pages(IEnumerable<int> pages, IEnumerable<int> except) =>
+            $"here: {Words.List(pages.Except(except).Order().Select(page => $"page {page}").DefaultIfEmpty("none"))}";
+    }
+
+    private static string? Loss(TraceRecord record, int partition) => record switch
+    {
+        { Text: "crash" } => $"{record.Node} crashes, and loses everything in its memory.",
+        { Kind: TraceKind.Note } when record.Text!.Split(' ') is [var worker, "is", "lost"] =>
+            $"The driver has lost touch with {worker}, and gives up the partitions there.",
+        { Kind: TraceKind.Delivered, Message: TaskFinished report }
+            when report.Changes.Any(change => !change.IsKept && change.Partition == partition) =>
+            $"{record.Peer}'s memory is full, so it evicts partition {partition} to make room for another.",
+        _ => null,
+    };
+
+    /// <summary>The event that is told last is the fatal one.</summary>
+    private void Tell(TraceRecord told, string caption)
+    {
+        _captions[told.Index] = caption;
+        run.View = run.View with
+        {
+            Explains = record => _captions.GetValueOrDefault(record.Index),
+            IsFatal = record => record.Index == told.Index,
+        };
+    }
+
+    private IEnumerable<TraceRecord> Reports(Func<TaskFinished, bool> picks) => run.Trace.Records
+        .Where(record => record is { Kind: TraceKind.Delivered, Message: TaskFinished report } && picks(report))
+        .DistinctBy(record => Report(record).Attempt);
+
+    private TraceRecord Order(TraceRecord report) => run.Trace.Records.FirstOrDefault(
+        record => record.Message is LaunchTask task && task.Attempt == Report(report).Attempt, report);
+
+    private static TaskFinished Report(TraceRecord record) => (TaskFinished)record.Message!;
+}
