@@ -27,8 +27,8 @@ public static class Lab1
     /// <summary>All seven tests.</summary>
     public static LabPart<LabMapReduce> All { get; } = new("1", nameof(Lab1), LabMapReduce.Library,
     [
-        Script(nameof(TestWordCount), "words are counted as by the sequential program", WordCount, Finish),
-        Script(nameof(TestIndexer), "so is the index: which word is in which files", Index, Finish),
+        Script(nameof(TestWordCount), "the word counts match the sequential program's", WordCount, Finish),
+        Script(nameof(TestIndexer), "the index lists the right files for each word", Index, Finish),
         Script(
             nameof(TestMapParallelism),
             "several workers map at the same time",
@@ -46,7 +46,7 @@ public static class Lab1
         Script(nameof(TestJobCount), "while all workers live, each file is mapped once", SlowMap, JobCount),
         Script(
             nameof(TestEarlyExit),
-            "nobody ends before all output is there, and then everybody does",
+            "all workers exit, but only after the output is complete",
             SlowReduce,
             async bench =>
             {
@@ -55,12 +55,12 @@ public static class Lab1
             }),
         Script(
             nameof(TestCrash),
-            "workers crash, or stand still for seconds, and the output is right",
+            "workers crash or stall, and the output is still right",
             Index with { Crashes = 0.1 },
             bench => bench.Finish(110.Seconds())),
     ]);
 
-    /// <summary>Words are counted as by the sequential program.</summary>
+    /// <summary>The word counts match the sequential program's.</summary>
     /// <param name="seed">Decides the run.</param>
     /// <param name="parts">Coordinator and worker; the library's own when left out.</param>
     /// <param name="expression">The parts, as they were written; the compiler fills it in.</param>
@@ -68,7 +68,7 @@ public static class Lab1
         ulong seed, LabMapReduce? parts = null, [CallerArgumentExpression(nameof(parts))] string expression = "") =>
         Play(seed, parts, expression);
 
-    /// <summary>So is the index: which word is in which files.</summary>
+    /// <summary>The index lists the right files for each word.</summary>
     /// <inheritdoc cref="TestWordCount" path="/param"/>
     public static LabRun TestIndexer(
         ulong seed, LabMapReduce? parts = null, [CallerArgumentExpression(nameof(parts))] string expression = "") =>
@@ -92,13 +92,13 @@ public static class Lab1
         ulong seed, LabMapReduce? parts = null, [CallerArgumentExpression(nameof(parts))] string expression = "") =>
         Play(seed, parts, expression);
 
-    /// <summary>Nobody ends before all output is there, and then everybody does.</summary>
+    /// <summary>All workers exit, but only after the output is complete.</summary>
     /// <inheritdoc cref="TestWordCount" path="/param"/>
     public static LabRun TestEarlyExit(
         ulong seed, LabMapReduce? parts = null, [CallerArgumentExpression(nameof(parts))] string expression = "") =>
         Play(seed, parts, expression);
 
-    /// <summary>Workers crash, or stand still for seconds, and the output is right.</summary>
+    /// <summary>Workers crash or stall, and the output is still right.</summary>
     /// <inheritdoc cref="TestWordCount" path="/param"/>
     public static LabRun TestCrash(
         ulong seed, LabMapReduce? parts = null, [CallerArgumentExpression(nameof(parts))] string expression = "") =>

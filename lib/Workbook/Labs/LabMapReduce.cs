@@ -4,8 +4,8 @@ using Workbook.Sim;
 namespace Workbook.Labs;
 
 /// <summary>
-/// The two parts of lab 1 that a reader writes. Each is the library's own where the reader gives
-/// none, but they must speak the same language.
+/// The coordinator and the worker of lab 1. Each defaults to the library's own, but both must use
+/// the same messages.
 /// </summary>
 /// <example><code>
 /// Lab1.All.Run(new() { Coordinator = (files, reducers) => new MyCoordinator(files, reducers), Worker = () => new MyWorker() })
@@ -32,8 +32,8 @@ public sealed record LabMapReduce
 }
 
 /// <summary>
-/// Lab 1's coordinator, on the node <c>coordinator</c>: it hands out tasks. Workers ask it by
-/// messages of the reader's own.
+/// Lab 1's coordinator, on the node <c>coordinator</c>: it hands out tasks. You define the messages
+/// that workers send to it.
 /// </summary>
 public abstract class LabCoordinator : Process
 {
@@ -60,17 +60,17 @@ public abstract class LabWorker : Process
     private MapReduceBench Bench =>
         _bench ?? throw new InvalidOperationException("A worker works in a test of lab 1, and has no files elsewhere.");
 
-    /// <summary>The worker's whole life: it goes home when this completes.</summary>
+    /// <summary>The worker's whole life: it exits when this completes.</summary>
     protected abstract Task Work();
 
     /// <summary>The file's text; the empty text where there is no such file.</summary>
     protected string Read(string file) => Bench.Files.GetValueOrDefault(file, "");
 
-    /// <summary>Adds to the end of a file; one that is not there is made.</summary>
+    /// <summary>Appends to a file, and creates the file if necessary.</summary>
     protected void Append(string file, string text) => Bench.Files[file] = Read(file) + text;
 
     /// <summary>
-    /// Gives a file another name, in one step, in the place of a file that had it.
+    /// Renames a file atomically, and replaces any file that has the new name.
     /// </summary>
     protected void Rename(string file, string newName)
     {
@@ -109,7 +109,7 @@ public abstract class LabWorker : Process
     {
         await Work();
         HasLeft = true;
-        Became("gone home");
+        Became("exits");
         Bench.Exit($"{Self}");
     });
 

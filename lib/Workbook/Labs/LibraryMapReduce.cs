@@ -45,7 +45,7 @@ internal sealed class LibraryCoordinator(IReadOnlyList<string> files, int reduce
     }
 
     /// <summary>
-    /// Reduce tasks need the output of all map tasks. Who finds no task free is told later.
+    /// Reduce tasks need the output of all map tasks. If no task is free, the reply waits.
     /// </summary>
     private void Give(Sender worker)
     {
@@ -116,14 +116,17 @@ internal class LibraryWorker : LabWorker
 }
 
 /// <summary>
-/// The same with a mistake: others see its output before it is whole, and whoever does the task
-/// again adds to it.
+/// A worker with a mistake: it appends straight to the output file, so a second attempt adds to the
+/// lines of the first.
 /// </summary>
 internal sealed class CarelessWorker : LibraryWorker
 {
     protected override async Task DoReduce(LabTask task)
     {
         foreach (var (key, values) in ValuesOf(task))
+        {
             Append($"mr-out-{task.Number}", $"{key} {await Reduce(key, values)}\n");
+            Note($"appends “{key}”");
+        }
     }
 }

@@ -17,7 +17,7 @@ internal sealed record LabApp(
     public Delay ReduceTakes { get; init; } = Delay.Constant(1.Milliseconds());
 
     /// <summary>
-    /// The chance that the worker crashes in a call; and, as often, that it stands still for up to
+    /// The chance that the worker crashes in a call; and, as often, that it stalls for up to
     /// ten seconds.
     /// </summary>
     public double Crashes { get; init; }
@@ -42,6 +42,7 @@ public sealed class MapReduceBench : Bench
         : base(setting)
     {
         (_parts, App, _script) = (parts, app, script);
+        Run.View = Lab1View.Of(Run);
         Servers = [Coordinator, "w1", "w2", "w3"];
         string[] words = ["the", "fox", "and", "the", "dog", "saw", "a", "cat", "that", "saw", "them"];
         _inputs = [.. Enumerable.Range(1, 8).Select(number => $"pg-{number}.txt")];
@@ -77,10 +78,10 @@ public sealed class MapReduceBench : Bench
         if (!await Until(() => IsDone, atMost))
         {
             var gone = Servers.Skip(1).Where(HasLeft).Select(worker => worker.Name).ToList();
-            Fail(
-                "Not done",
-                $"the job is not done after {atMost.TotalSeconds:0} s: the coordinator's IsDone is false, after {Maps} calls of the map function and {_calls.Count - Maps} of reduce"
-                    + $"{(gone.Count > 0 ? $", and {Words.List(gone)} had ended by then: a worker for whom there is nothing to do yet asks again later" : "")}.");
+            var hint = gone.Count == 0 ? ""
+                : $" {Words.List(gone)} had ended by then, but an idle worker must ask again later.";
+            Fail("Not done", $"the job is not done after {atMost.TotalSeconds:0} s. IsDone is still false, "
+                + $"after {Maps} calls of Map and {_calls.Count - Maps} calls of Reduce.{hint}");
         }
 
         Exit("the coordinator");
@@ -91,12 +92,12 @@ public sealed class MapReduceBench : Bench
         var (wanted, found) = (right.ElementAtOrDefault(line), mine.ElementAtOrDefault(line));
         if (found is not null && !right.Contains(found))
             Fail("Wrong output",
-                $"line {line + 1} of all mr-out files, sorted, should be “{wanted ?? "the end"}”, and is “{found}”.");
+                $"line {line + 1} of all mr-out files, sorted, should be “{wanted ?? "the end"}”, but is “{found}”.");
         else if (wanted is null || mine.Contains(wanted))
             Fail("Wrong output",
-                $"“{found}” stands in the mr-out files {mine.Count(one => one == found)} times, and should stand there once.");
+                $"“{found}” is in the mr-out files {mine.Count(other => other == found)} times instead of once.");
         else
-            Fail("Wrong output", $"“{wanted}” stands in no mr-out file.");
+            Fail("Wrong output", $"“{wanted}” is in no mr-out file.");
     }
 
     /// <summary>Two workers must have been in the same function at the same time.</summary>
@@ -125,7 +126,7 @@ public sealed class MapReduceBench : Bench
                 $"{workers.First(worker => !HasLeft(worker))} still works 40 s after the job was done: let it end when the coordinator has no more tasks, or is gone.");
         if (_firstExit is { } first && first.Output != Output)
             Fail("Early exit",
-                $"{first.Who} has ended before all output was there: whoever waits for it reads half of it.");
+                $"{first.Who} exited before the output was complete. Exit only when all reduce tasks are done.");
     }
 
     /// <summary>Somebody has gone home: by then all output must be there.</summary>
@@ -148,7 +149,7 @@ public sealed class MapReduceBench : Bench
             await sleep(1.Seconds());
         }
         else if (fate < 2 * App.Crashes
-            && Step(1_000_000 + call, $"{worker} stands still in {(isMap ? "map" : "reduce")}({what})"))
+            && Step(1_000_000 + call, $"{worker} stalls in {(isMap ? "map" : "reduce")}({what})"))
         {
             time += random.Next(TimeSpan.Zero, 10.Seconds());
         }

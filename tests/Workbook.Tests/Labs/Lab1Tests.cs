@@ -53,9 +53,9 @@ public sealed class Lab1Tests
     public void A_line_that_is_there_twice_or_not_at_all_is_quoted()
     {
         Assert.Matches(
-            "“a [0-9]+” stands in the mr-out files 2 times",
+            "“a [0-9]+” is in the mr-out files 2 times",
             Lab1.TestWordCount(0, Edited(lines => [lines[0], .. lines])).Sentence);
-        Assert.Matches("“a [0-9]+” stands in no mr-out file", Lab1.TestWordCount(
+        Assert.Matches("“a [0-9]+” is in no mr-out file", Lab1.TestWordCount(
             0, Edited(lines => [.. lines.Where(line => !line.StartsWith("a ", StringComparison.Ordinal))])).Sentence);
 
         static LabMapReduce Edited(Func<string[], string[]> edit) => new() { Worker = () => new Editor(edit) };
@@ -69,6 +69,14 @@ public sealed class Lab1Tests
     public void A_worker_that_throws_is_quoted() =>
         Assert.Contains(
             "threw a NotSupportedException", Lab1.TestWordCount(0, new() { Worker = () => new Thrower() }).Sentence);
+
+    [Fact]
+    public void The_picture_of_a_careless_worker_shows_the_line_that_is_appended_twice()
+    {
+        var failure = Lab1.All.Run(LabMapReduce.Careless, seeds: 5)[nameof(Lab1.TestCrash)].Smallest!;
+
+        Assert.Matches("(?s)hands out reduce . again.*a second time", failure.SpaceTime().ToText());
+    }
 
     private static void IsPassed([CallerMemberName] string test = "")
     {
