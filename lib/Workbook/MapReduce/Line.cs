@@ -13,7 +13,7 @@ public readonly struct Line
         Bytes = bytes;
     }
 
-    /// <summary>The file it stands in, as it was named to the job.</summary>
+    /// <summary>The name of the line's file, as it was given to the job.</summary>
     public string File { get; }
 
     /// <summary>

@@ -29,9 +29,8 @@ public sealed class MapStep<TKey, TValue>
     internal Codec<TValue>? ValueCodec { get; private init; }
 
     /// <summary>
-    /// Lets a map task fold values of the same key before they travel (§4.3). The function must be
-    /// associative, and reducing what it returns must give what reducing the values would have:
-    /// sums will do, means will not.
+    /// Lets each map task merge the values of a key before it sends them (§4.3). The function must
+    /// be associative, and must not change the job's result: sums work, but means don't.
     /// </summary>
     public MapStep<TKey, TValue> Combine(Func<TValue, TValue, TValue> combine) =>
         new(this) { Combiner = Guarded(combine) };
@@ -48,7 +47,7 @@ public sealed class MapStep<TKey, TValue>
     /// <summary>Sets how values are written as bytes, for types that are not built in.</summary>
     public MapStep<TKey, TValue> WithValueCodec(Codec<TValue> codec) => new(this) { ValueCodec = codec };
 
-    /// <summary>Makes the job whole with a reduce function that gives one result a key.</summary>
+    /// <summary>Completes the job with a reduce function that gives one result per key.</summary>
     /// <exception cref="MapReduceException">The type of keys, values or results has no
     /// codec.</exception>
     public Job<TKey, TValue, TResult> Reduce<TResult>(
@@ -56,7 +55,7 @@ public sealed class MapStep<TKey, TValue>
         new(this, (key, values, write) => write(reduce(key, values)), codec);
 
     /// <summary>
-    /// Makes the job whole with a reduce function that writes any number of results a key.
+    /// Completes the job with a reduce function that writes any number of results per key.
     /// </summary>
     /// <exception cref="MapReduceException">The type of keys, values or results has no
     /// codec.</exception>
@@ -65,7 +64,7 @@ public sealed class MapStep<TKey, TValue>
         new(this, reduce, codec);
 
     /// <summary>
-    /// Makes the job whole with the identity: each value is written as it came, sorted by key.
+    /// Completes the job with the identity: each value is written as it came, sorted by key.
     /// </summary>
     /// <exception cref="MapReduceException">The type of keys or values has no codec.</exception>
     public Job<TKey, TValue, TValue> Identity() => new(this, WriteAll, ValueCodec);

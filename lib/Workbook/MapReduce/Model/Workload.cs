@@ -1,8 +1,7 @@
 namespace Workbook.MapReduce.Model;
 
 /// <summary>
-/// A job as far as its running time goes: how many bytes go in, through and out, and what they
-/// cost.
+/// A job's size for the cluster model: how many bytes it reads, shuffles and writes.
 /// </summary>
 /// <param name="Name">What it is called in pictures.</param>
 /// <param name="InputBytes">Bytes of input.</param>

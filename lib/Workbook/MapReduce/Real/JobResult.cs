@@ -34,10 +34,10 @@ public sealed record JobResult(
     string Folder, IReadOnlyList<string> Files, IReadOnlyList<TaskTiming> Tasks, int Workers, TimeSpan Elapsed)
     : IDisplay
 {
-    /// <summary>What all map tasks together read and wrote.</summary>
+    /// <summary>The total input and output of the map tasks.</summary>
     public TaskCounters Maps => Total(TaskKind.Map);
 
-    /// <summary>What all reduce tasks together read and wrote.</summary>
+    /// <summary>The total input and output of the reduce tasks.</summary>
     public TaskCounters Reduces => Total(TaskKind.Reduce);
 
     /// <summary>Megabytes (10⁶ bytes) of input in a second, output included.</summary>
