@@ -25,7 +25,7 @@ public sealed record TaskReport(
     public bool Succeeded => Metrics is not null;
 }
 
-/// <summary>What an action has cost.</summary>
+/// <summary>The stages, tasks and costs of the job that an action ran.</summary>
 /// <param name="Number">The number of the job in its context, from 0.</param>
 /// <param name="Action">The action that asked for it: <c>collect</c>, <c>count</c>.</param>
 /// <param name="Rdd">The dataset that it was called on.</param>
@@ -58,8 +58,7 @@ public sealed record JobReport(
     public long Records => Sum(metrics => metrics.Records);
 
     /// <summary>
-    /// How many partitions of a dataset were computed, those of attempts that came to nothing not
-    /// counted.
+    /// How many partitions of a dataset were computed, not counting failed attempts.
     /// </summary>
     public int ComputedPartitions(Rdd rdd) =>
         Tasks.Sum(task => task.Metrics?.Computed.Count(each => each.Rdd == rdd.Id) ?? 0);

@@ -9,7 +9,8 @@ namespace Workbook.Spark;
 public static partial class PairRdd
 {
     /// <summary>
-    /// A record for every two records of the same key; keys that only one side has are left out.
+    /// Pairs up the records of two datasets that have the same key. Keys that only one side has are
+    /// left out.
     /// </summary>
     /// <param name="left">The side whose order is kept, and whose partitioner is taken if it has
     /// one.</param>

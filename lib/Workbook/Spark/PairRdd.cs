@@ -23,7 +23,7 @@ public static partial class PairRdd
     public static Rdd<TValue> Values<TKey, TValue>(this Rdd<(TKey Key, TValue Value)> pairs) =>
         pairs.Map("values", pair => pair.Value);
 
-    /// <summary>Another value for each; keys and their places stay.</summary>
+    /// <summary>Transforms each value. The keys and the partitioner stay the same.</summary>
     public static Rdd<(TKey Key, TResult Value)> MapValues<TKey, TValue, TResult>(
         this Rdd<(TKey Key, TValue Value)> pairs, Func<TValue, TResult> map)
     {
@@ -75,8 +75,8 @@ public static partial class PairRdd
     }
 
     /// <summary>
-    /// One value of each key, by a function that is associative and commutative. Map tasks combine
-    /// what they have before anything is moved.
+    /// Combines the values of each key into one, with a function that is associative and
+    /// commutative. Map tasks combine what they have before anything is moved.
     /// </summary>
     public static Rdd<(TKey Key, TValue Value)> ReduceByKey<TKey, TValue>(
         this Rdd<(TKey Key, TValue Value)> pairs, Func<TValue, TValue, TValue> reduce, int? partitions = null) =>

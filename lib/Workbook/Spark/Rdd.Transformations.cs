@@ -8,10 +8,10 @@ namespace Workbook.Spark;
 /// <see cref="PairRdd"/>.</content>
 public abstract partial class Rdd<T>
 {
-    /// <summary>One record for each.</summary>
+    /// <summary>Turns each record into one new record.</summary>
     public Rdd<TResult> Map<TResult>(Func<T, TResult> map) => Map("map", map);
 
-    /// <summary>The records that a predicate holds for.</summary>
+    /// <summary>Keeps the records that pass a test.</summary>
     public Rdd<T> Filter(Func<T, bool> predicate)
     {
         ArgumentNullException.ThrowIfNull(predicate);
@@ -19,7 +19,7 @@ public abstract partial class Rdd<T>
             this, "filter", (source, site) => new FilterReader<T>(source, predicate, site), keepsPartitioner: true);
     }
 
-    /// <summary>Any number of records for each.</summary>
+    /// <summary>Turns each record into any number of records.</summary>
     public Rdd<TResult> FlatMap<TResult>(Func<T, IEnumerable<TResult>> map)
     {
         ArgumentNullException.ThrowIfNull(map);
@@ -28,7 +28,7 @@ public abstract partial class Rdd<T>
     }
 
     /// <summary>
-    /// Any number of records for each, handed over one by one: <c>FlatMap&lt;(string,
+    /// Turns each record into any number of records, handed over one by one: <c>FlatMap&lt;(string,
     /// int)&gt;((line, emit) => …)</c>.
     /// </summary>
     public Rdd<TResult> FlatMap<TResult>(Action<T, Action<TResult>> map)
@@ -70,7 +70,7 @@ public abstract partial class Rdd<T>
     }
 
     /// <summary>
-    /// Every record once, though it be there often. A shuffle brings equal records together.
+    /// Removes duplicates. A shuffle brings equal records together.
     /// </summary>
     /// <param name="partitions">How many partitions; without a number as many as this dataset
     /// has.</param>

@@ -29,8 +29,7 @@ public sealed partial class SparkContext
     }
 
     /// <summary>
-    /// The numbers from <paramref name="start"/> up to, and not with, <paramref name="end"/>, made
-    /// where they are wanted.
+    /// The numbers from <paramref name="start"/> up to, but not including, <paramref name="end"/>.
     /// </summary>
     public Rdd<long> Range(long start, long end, int? partitions = null)
     {

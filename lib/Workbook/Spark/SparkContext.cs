@@ -57,10 +57,10 @@ public sealed partial class SparkContext
     /// <summary>How it runs its jobs.</summary>
     public SparkOptions Options { get; }
 
-    /// <summary>What the jobs so far have cost, oldest first.</summary>
+    /// <summary>A report on each job so far, oldest first.</summary>
     public IReadOnlyList<JobReport> Jobs => _jobs;
 
-    /// <summary>What the last job has cost.</summary>
+    /// <summary>The report on the latest job.</summary>
     /// <exception cref="SparkException">There was none: transformations run nothing.</exception>
     public JobReport LastJob => _jobs is [.., var last]
         ? last : throw new SparkException(

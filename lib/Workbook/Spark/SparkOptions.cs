@@ -22,7 +22,7 @@ public sealed record SparkOptions
     public long Memory { get; init; } = 2L << 30;
 
     /// <summary>
-    /// What precautions are taken; all of them, unless one is to be seen missing.
+    /// The rules that are switched on. The default is all of them.
     /// </summary>
     public SparkRules Rules { get; init; } = SparkRules.All;
 

@@ -1,6 +1,6 @@
 namespace Workbook.Spark.Apps;
 
-/// <summary>What a program that goes round has come to, and what each round has cost.</summary>
+/// <summary>The result of an iterative program, and the cost of each round.</summary>
 /// <param name="Result">What it has computed.</param>
 /// <param name="Iterations">The rounds that ran jobs, in order. None if the program only said what
 /// is to be computed.</param>

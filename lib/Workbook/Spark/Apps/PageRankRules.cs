@@ -1,7 +1,7 @@
 namespace Workbook.Spark.Apps;
 
 /// <summary>
-/// What a program for PageRank takes care of, beside the precautions of Spark itself
+/// The rules for a PageRank program, in addition to Spark's own
 /// (<see cref="SparkRules"/>). Switch one off to see what it saves.
 /// </summary>
 public sealed record PageRankRules
@@ -21,9 +21,8 @@ public sealed record PageRankRules
     public bool CoPartition { get; init; } = true;
 
     /// <summary>
-    /// The ranks of every so many rounds are written where no failure reaches them (§5.4), those of
-    /// the last round excepted; 0 writes none. Without it a machine that fails late may have all
-    /// rounds computed again.
+    /// The number of rounds between checkpoints (§5.4), or 0 for none. The last round never gets
+    /// one. Without checkpoints, a late failure can make all rounds run again.
     /// </summary>
     public int CheckpointEvery { get; init; } = 10;
 

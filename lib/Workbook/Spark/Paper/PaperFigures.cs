@@ -12,7 +12,7 @@ public sealed record LostMachineFigure(string Source, string Name, string About,
 
 /// <summary>
 /// Figures 7, 8, 10, 11 and 12 (§6), run on the simulated cluster. The same seed gives the same
-/// figure. What is calibrated on which bar stands at <see cref="PaperMachines"/>.
+/// figure. For the tuned numbers, see <see cref="PaperMachines"/>.
 /// </summary>
 public static class PaperFigures
 {
@@ -53,8 +53,8 @@ public static class PaperFigures
                    Later(new(time.Program, time.System, at.Machines, seed) { Iterations = 2 })),
         ],
         Reason =
-            "A Hadoop task with three others beside it takes about twice as long as Figure 9 has for one alone, which we follow; so on few machines, where tasks "
-                + "count for more than the start of a job, ours is too fast.",
+            "We use Figure 9's time for a task that runs alone. The paper's tasks share a machine, "
+                + "and seem to take twice as long. So our Hadoop is too fast on few machines.",
     };
 
     /// <summary>Figure 10: an iteration of PageRank on 30 and on 60 machines.</summary>
@@ -71,8 +71,8 @@ public static class PaperFigures
                select new PaperNumber("", time.System, $"{at.Machines} machines", at.Seconds, ours),
         ],
         Reason =
-            "With twice the machines the paper's Spark is 2.6 times as fast: on 30 machines something more than work was short, probably memory for the shuffle, "
-                + "and here a shuffle never runs out of it.",
+            "The paper's Spark is 2.6 times as fast on twice the machines, "
+                + "so its 30 machines probably lacked memory for the shuffle. Ours never do.",
     };
 
     /// <summary>
@@ -90,7 +90,8 @@ public static class PaperFigures
             Quantity = Time,
             Unit = "s",
             Reason =
-                "400 tasks on 300 cores are two rounds of 33 s here, as Figure 7 has them; the paper's tasks must have been faster in this run, or not equally long.",
+                "Our 400 tasks run on 300 cores in two waves of 33 s, the time from Figure 7. "
+                    + "The paper's tasks must have been faster in this run, or of unequal length.",
         };
     }
 
@@ -122,7 +123,7 @@ public static class PaperFigures
     /// <summary>The figures of §6 that are not reproduced, and why.</summary>
     public static Comparison LeftOut { get; } = new Comparison(Source, "Figures 9, 13 and 14")
         .LeftOut("Figure 9: an iteration by where its input is", "15.4, 8.4 and 2.9 s for 256 MB",
-            "It goes in: the model takes its task times from here.")
+            "The model takes its task times from this figure, so it would only repeat them.")
         .LeftOut("Figure 13: a traffic model", "1,521 s on 20 machines to 422 s on 80",
             "The paper does not describe its data and functions closely enough to run them.")
         .LeftOut("Figure 14: queries by hand on 1 TB", "5 to 7 s a query",
