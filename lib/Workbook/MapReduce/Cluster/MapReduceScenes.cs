@@ -144,8 +144,13 @@ public static class MapReduceScenes
         var played = cluster.Play(_ => cluster.Run.Judge(cluster.RunToEnd(Deadline).Status switch
         {
             "done" => wrong(),
+            // Shrinking may remove every restart. A job without workers breaks no promise.
+            "running" when !cluster.Workers.Any(worker => cluster.Run[worker].IsUp) => null,
             "running" => new(MapReduceGuarantees.Finishes,
-                $"The job is not done after {Deadline.TotalMinutes:0} minutes, because a reduce task still waits."),
+                $"The job is not done after {Deadline.TotalMinutes:0} minutes, because a reduce task still waits.")
+            {
+                IsLiveness = true,
+            },
             var failed => new(MapReduceGuarantees.Finishes, $"The job {failed}."),
         }));
         if (played.Broken is null || !cluster.Run.Trace.IsOn) return played;

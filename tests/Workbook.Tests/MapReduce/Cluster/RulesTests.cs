@@ -40,6 +40,16 @@ public sealed class RulesTests
         Assert.Contains(found.Violations, one => one.Violation.Contains(anomaly));
         TestContext.Current.TestOutputHelper!.WriteLine(found.ToString());
         Assert.NotNull(found.Smallest!.Violation);
+        Assert.Null(MapReduceScenes.WordCount(found.Smallest.Run.Schedule).Violation);
+    }
+
+    [Fact]
+    public void A_job_whose_workers_all_stay_down_is_not_blamed_on_a_rule()
+    {
+        var run = MapReduceScenes.WordCount("seed 76 faults 2-4", new() { RerunCompletedMaps = false });
+
+        Assert.Single(run.Run.Nodes, node => node.IsUp);
+        Assert.Null(run.Violation);
     }
 
     [Fact]
