@@ -75,7 +75,7 @@ public sealed class LogGridTests
             new("s3", []) { IsDown = true },
         ];
         var grid = new LogGrid("t", rows);
-        Assert.Contains("indexes 28 to 31; those from 1 on are left out", grid.Alt);
+        Assert.Contains("indexes 28 to 31; earlier ones are not shown", grid.Alt);
         Assert.Equal("s1  ~  ~  ~  2   (snapshot up to 30)", grid.ToText().Split('\n')[2]);
     }
 
@@ -84,7 +84,7 @@ public sealed class LogGridTests
     {
         var grid = new LogGrid("t", LogRow.Of("s1", string.Join(' ', Enumerable.Repeat("1", 100))));
         Assert.Equal(LogGrid.MostIndexes, Texts(XElement.Parse(grid.ToSvg()), "wb-lg-term").Count());
-        Assert.Contains("indexes 61 to 100; those from 1 on are left out", grid.Alt);
+        Assert.Contains("indexes 61 to 100; earlier ones are not shown", grid.Alt);
     }
 
     [Fact]
@@ -164,7 +164,7 @@ public sealed class LogGridTests
             Assert.Throws<ArgumentException>(() => new LogGrid("t", LogRow.Of("s1", "1", -1))).Message);
         Assert.Contains("snapshot reaches to 3", Assert.Throws<ArgumentException>(
             () => new LogGrid("t", LogRow.Of("s1", "1", 3) with { Snapshot = 3 })).Message);
-        Assert.Contains("'x' is no entry", Assert.Throws<FormatException>(() => LogRow.Of("s1", "1 x")).Message);
+        Assert.Contains("'x' is not a log entry", Assert.Throws<FormatException>(() => LogRow.Of("s1", "1 x")).Message);
     }
 
     private static string? Class(XElement part) => (string?)part.Attribute("class");

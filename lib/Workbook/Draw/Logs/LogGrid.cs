@@ -26,7 +26,7 @@ public sealed record LogGrid : IDisplay
         if (Rows.FirstOrDefault(row => row.Cells.Count > 0 && row.Snapshot >= row.First) is { } doubled)
             throw new ArgumentException(
                 $"The log of {doubled.Name} begins at index {doubled.First}, but its snapshot reaches to {doubled.Snapshot}; "
-                    + "an entry is in the one or in the other.", nameof(rows));
+                    + "an entry cannot be in both.", nameof(rows));
     }
 
     /// <summary>Stands above the grid, and begins its text alternative.</summary>
@@ -63,7 +63,7 @@ public sealed record LogGrid : IDisplay
     public string Alt =>
         $"{(Title[^1] is '.' or '?' or '!' ? Title : Title + ".")} Logs of {Words.Count(Names.Count, "server")} ({Words.List(Names)}), "
             + FormattableString.Invariant(
-                $"indexes {First} to {Last}{(First > Begin ? $"; those from {Begin} on are left out" : "")}.")
+                $"indexes {First} to {Last}{(First > Begin ? "; earlier ones are not shown" : "")}.")
             + (Note.Length > 0 ? $" {Note}" : "");
 
     private List<string> Names => [.. Rows.Select(row => row.Name).Distinct()];
@@ -86,7 +86,7 @@ public sealed record LogGrid : IDisplay
     /// The grid as one SVG element that stands by itself, light or dark as the page or the reader's
     /// system is.
     /// </summary>
-    public string ToSvg() => new LogGridSvg(this).ToString();
+    public string ToSvg() => new LogGridSvg(this, Svg.PageWidth).ToString();
 
     /// <summary>The logs as lines of text, index under index, under the text alternative.</summary>
     public string ToText()
@@ -107,7 +107,8 @@ public sealed record LogGrid : IDisplay
     }
 
     /// <inheritdoc/>
-    public MimeBundle ToMimeBundle() => MimeBundle.Drawing(Title, ToSvg(), ToText(), Note);
+    public MimeBundle ToMimeBundle() =>
+        Fitting.Bundle(Title, room => new LogGridSvg(this, room).ToString(), ToText(), Note);
 
     public override string ToString() => Alt;
 

@@ -5,73 +5,105 @@ namespace Workbook.Draw;
 
 /// <summary>
 /// Draws one log grid: names at the left, indexes above, cells, notes at the right, marks under
-/// their row.
+/// their row. Indexes that do not fit the room continue in another block below.
 /// </summary>
 internal sealed class LogGridSvg
 {
     private const double Height = 40;
     private const double MarkHeight = 30;
     private const double Gap = 4;
-
-    // As wide as a phone shows it; a longer legend has more lines.
-    private const double Narrowest = 330;
+    private const int LongestLabel = 16;
 
     private readonly LogGrid _grid;
     private readonly double _left;
     private readonly double _cellWidth;
     private readonly double _width;
+    private readonly int _columns;
     private readonly bool _hasCommitted;
     private readonly List<object?> _parts = [];
+    private long[] _block = [];
     private double _y;
 
-    public LogGridSvg(LogGrid grid)
+    public LogGridSvg(LogGrid grid, double room)
     {
         _grid = grid;
-        var labels =
-            grid.Rows.SelectMany(row => row.Cells).Select(cell => (cell.Label ?? "").Length).DefaultIfEmpty().Max();
-        _cellWidth = Math.Clamp(labels * Svg.Character + 12, 38, 76);
-        _left = 14 + grid.Rows.Max(row => row.Name.Length) * Svg.BoldCharacter + 12;
+        _left = 26 + grid.Rows.Max(row => row.Name.Length) * 8.6;
         _hasCommitted = grid.Rows.Any(row => row.Committed > 0);
-        var columns = (grid.Last - grid.First + 1) * (_cellWidth + Gap);
-        var notes = grid.Rows.Max(row => row.Note.Length + (row.IsDown ? 7 : 0)) * Svg.Character;
-        _width = new[] { Narrowest, _left + columns + notes + 24, grid.Title.Length * 8.6 + 24 }.Max();
+        var labels = grid.Rows.SelectMany(row => grid.Range().Select(index => row[index]?.Label?.Length ?? 0)).Max();
+        var least = Math.Max(Math.Min(labels, LongestLabel) * Svg.Character + 10, $"{grid.Last}".Length * 8.5);
+        var (count, free) = (grid.Range().Count(), room - _left - 2);
+        _cellWidth = Math.Max(least, Math.Clamp(Math.Floor(free / count) - Gap, 17, 38));
+        _columns = Math.Clamp((int)(free / (_cellWidth + Gap)), 1, count);
+        var cells = _left + _columns * (_cellWidth + Gap) + 2;
+        _width = Fitting.Width(Math.Max(cells, Math.Min(room, cells + grid.Rows.Max(NoteWidth))), grid.Title, room);
     }
 
     public override string ToString()
     {
-        _parts.Add(Svg.Text("wb-lg-title", 12, 24, _grid.Title));
-        _y = 58;
-        foreach (var index in _grid.Range())
-            _parts.Add(
-                Svg.Text("wb-lg-soft", Middle(index), _y, index.ToString(CultureInfo.InvariantCulture), "middle"));
-        _y += 8;
-        foreach (var row in _grid.Rows) Draw(row);
+        _parts.Add(Fitting.Title("wb-lg-title", _grid.Title, _width, out _y));
+        _y -= 14;
+        foreach (var block in _grid.Range().Chunk(_columns))
+        {
+            _block = block;
+            foreach (var index in block)
+                _parts.Add(Svg.Text("wb-lg-soft", Middle(index), _y + 18, $"{index}", "middle"));
+            _y += 26;
+            foreach (var row in _grid.Rows) Draw(row);
+        }
+
         Legend();
-        return Whole(_y + 8);
+        var (text, size) = (_grid.ToText(), (_width, _y + 8));
+        return Svg.Drawing(
+            "wb-lg", $"lg-{FigureHtml.Hash($"{text}{_width:0}")}", "log-grid.css", size, _grid.Title, text, _parts);
     }
 
-    private double X(long index) => _left + (index - _grid.First) * (_cellWidth + Gap);
+    private double X(long index) => _left + (index - _block[0]) * (_cellWidth + Gap);
 
     private double Middle(long index) => X(index) + _cellWidth / 2;
 
+    private static string Note(LogRow row) =>
+        row.IsDown ? $"{row.Note}{(row.Note.Length > 0 ? ", " : "")}down" : row.Note;
+
+    private static double NoteWidth(LogRow row) => Note(row).Length * Svg.Character + 10;
+
     private void Draw(LogRow row)
     {
-        if (row.Heading.Length > 0)
+        if (row.Heading.Length > 0) _parts.Add(Below("wb-lg-name", row.Heading));
+        var content = Name(row);
+        if (row.Snapshot >= _block[0]) content.Add(Snapshot(row));
+        content.AddRange(_block.Where(index => row[index] is not null).Select(index => Cell(row, index)));
+        content.AddRange(Rings(row));
+        var (end, middle) = (X(_block[^1] + 1), _y + 25);
+        _y += Height + 6;
+        if (row.Marks.Any(mark => _block.Contains(mark.Index))) Mark(row);
+        if (Note(row).Length > 0 && _block[^1] == _grid.Last)
         {
-            _parts.Add(Svg.Text("wb-lg-name", 12, _y + 16, row.Heading));
-            _y += 24;
+            content.AddRange(end + NoteWidth(row) <= _width
+                ? [Svg.Text("wb-lg-label", end + 4, middle, Note(row))]
+                : Below("wb-lg-label", $"{row.Name}: {Note(row)}"));
         }
 
-        var content = new List<object?> { Svg.Text("wb-lg-name", _left - 12, _y + 25, row.Name, "end") };
-        if (row.Snapshot >= _grid.First) content.Add(Snapshot(row));
-        foreach (var index in _grid.Range().Where(index => index >= row.First && index <= row.Last))
-            content.Add(Cell(row, index));
-        content.AddRange(Rings(row));
-        var note = row.IsDown ? $"{row.Note}{(row.Note.Length > 0 ? ", " : "")}down" : row.Note;
-        if (note.Length > 0) content.Add(Svg.Text("wb-lg-label", X(_grid.Last + 1) + 8, _y + 25, note));
         _parts.Add(Svg.Group(row.IsDown ? "wb-lg-row wb-lg-dead" : "wb-lg-row", content));
-        _y += Height + 6;
-        if (row.Marks.Any(mark => mark.Index >= _grid.First)) Mark(row);
+    }
+
+    /// <summary>A text on lines of its own.</summary>
+    private List<XElement> Below(string cssClass, string text)
+    {
+        _y += 12;
+        var lines = Fitting.Lines(cssClass, text, (12, _width - 12), ref _y, Svg.BoldCharacter);
+        _y -= 10;
+        return lines;
+    }
+
+    private List<XElement> Name(LogRow row)
+    {
+        var x = _left / 2;
+        if (row.LeaderTerm is not { } term) return [Svg.Text("wb-lg-name", x, _y + 25, row.Name, "middle")];
+        return
+        [
+            LeaderSign.Disc(x, _y + Height / 2, _left - 13, 30, (int)(term % Palette.Count)),
+            Svg.Text("wb-lg-name wb-lg-leader", x, _y + 25, row.Name, "middle"),
+        ];
     }
 
     private XElement Cell(LogRow row, long index)
@@ -94,14 +126,15 @@ internal sealed class LogGridSvg
             _y + (hasLabel ? 19 : 26),
             cell.Term.ToString(CultureInfo.InvariantCulture),
             "middle"));
-        if (hasLabel) body.Add(Svg.Text("wb-lg-small", Middle(index), _y + 34, Cut(cell.Label), "middle"));
+        if (hasLabel)
+            body.Add(Svg.Text("wb-lg-small", Middle(index), _y + 34, Words.Cut(cell.Label, LongestLabel), "middle"));
         return body;
     }
 
     /// <summary>Ringed places that lie side by side have one ring.</summary>
     private IEnumerable<XElement> Rings(LogRow row)
     {
-        var shown = row.Ringed.Where(index => index >= _grid.First).Order().ToList();
+        var shown = row.Ringed.Intersect(_block).Order().ToList();
         foreach (var run in shown.Select((index, at) => (index, Start: index - at))
             .GroupBy(place => place.Start, place => place.index))
         {
@@ -112,7 +145,7 @@ internal sealed class LogGridSvg
 
     private XElement Snapshot(LogRow row)
     {
-        var (from, to) = (X(_grid.First), X(row.Snapshot) + _cellWidth);
+        var (from, to) = (X(_block[0]), X(Math.Min(row.Snapshot, _block[^1])) + _cellWidth);
         var stripes = new List<object?>
         {
             Svg.Title(FormattableString.Invariant($"in a snapshot up to index {row.Snapshot}")),
@@ -132,14 +165,16 @@ internal sealed class LogGridSvg
     /// <summary>Arrows from below; two at one index share it.</summary>
     private void Mark(LogRow row)
     {
-        foreach (var group in row.Marks.Where(mark => mark.Index >= _grid.First).GroupBy(mark => mark.Index))
+        foreach (var group in row.Marks.Where(mark => _block.Contains(mark.Index)).GroupBy(mark => mark.Index))
         {
             var (x, top) = (Middle(group.Key), _y - 3);
+            var label = string.Join(", ", group.Select(mark => mark.Label));
+            var half = Math.Min(label.Length * Svg.BoldCharacter, _width) / 2;
             _parts.Add(Svg.Group(
                 "wb-lg-mark",
                 Svg.Line("wb-lg-stem", x, top + 5, x, top + 14),
                 Svg.Path("wb-lg-head", $"M{x} {top}L{x - 5.0} {top + 8}L{x + 5.0} {top + 8}Z"),
-                Svg.Text("wb-lg-label", x, top + 26, string.Join(", ", group.Select(mark => mark.Label)), "middle")));
+                Svg.Text("wb-lg-label", Math.Clamp(x, half, _width - half), top + 26, label, "middle")));
         }
 
         _y += MarkHeight;
@@ -160,7 +195,7 @@ internal sealed class LogGridSvg
                 : Svg.Group(
                     cssClass, new XAttribute("style", "--hue:#808080"), Svg.Rect("wb-lg-box", x, _y + 6, 18, 14)));
             _parts.Add(Svg.Text("wb-lg-label", x + 24, _y + 17, text));
-            x += length + 18;
+            x += length + 14;
         }
 
         if (x > 14) _y += 26;
@@ -177,14 +212,4 @@ internal sealed class LogGridSvg
             entries.Add(("wb-lg-ring", _grid.Ring));
         return entries;
     }
-
-    private string Cut(string text)
-    {
-        var fits = Math.Max(1, (int)((_cellWidth - 6) / Svg.Character));
-        return text.Length <= fits ? text : text[..Math.Max(1, fits - 1)] + "…";
-    }
-
-    private string Whole(double height) => Svg.Drawing(
-        "wb-lg", $"lg-{FigureHtml.Hash(_grid.ToText())}", "log-grid.css", (_width, height), _grid.Title, _grid.ToText(),
-        _parts);
 }

@@ -16,7 +16,10 @@ public sealed record LogRow(string Name, IReadOnlyList<LogCell> Cells, long Firs
     /// </summary>
     public long Snapshot { get; init; }
 
-    /// <summary>A few words at the end of the row: <c>leader of term 6</c>.</summary>
+    /// <summary>
+    /// A few words at the end of the row. A note like <c>leader of term 6</c> also puts the
+    /// server's name in a filled disc.
+    /// </summary>
     public string Note { get; init; } = "";
 
     /// <summary>Whether the server is down; its row is then pale.</summary>
@@ -71,6 +74,11 @@ public sealed record LogRow(string Name, IReadOnlyList<LogCell> Cells, long Firs
     public static LogRow Of(string name, string entries, long first = 1) =>
         new(name, [.. entries.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries).Select(Cell)], first);
 
+    /// <summary>A leader's term, from its note or its last entry; null for other servers.</summary>
+    internal long? LeaderTerm => IsDown || !LeaderSign.IsFor(Note) ? null
+        : long.TryParse(Note.Split("term ")[^1].Split(' ', ',')[0], out var term) ? term
+        : this[Last]?.Term ?? 0;
+
     /// <summary>The entry at the index; null when the row has none.</summary>
     internal LogCell? this[long index] => index >= First && index <= Last ? Cells[(int)(index - First)] : null;
 
@@ -80,7 +88,7 @@ public sealed record LogRow(string Name, IReadOnlyList<LogCell> Cells, long Firs
         return long.TryParse(parts[0], NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var term)
             ? new(term, parts.Length > 1 ? parts[1] : "")
             : throw new FormatException(
-                $"'{entry}' is no entry of a log; write its term, and its label behind a colon: 3:x=1.");
+                $"'{entry}' is not a log entry; write its term, a colon and its label: 3:x=1.");
     }
 }
 

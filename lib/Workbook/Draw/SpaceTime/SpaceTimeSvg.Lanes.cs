@@ -128,12 +128,22 @@ internal sealed partial class SpaceTimeSvg
                 var label = isOlder && stretch.Label.Length == 0 ? "cut off" : stretch.Label;
                 yield return Beside(x, y + 10, label, "wb-st-bold", isNeeded: true);
             }
-            else if (stretch.Kind == StretchKind.State && !isOlder)
+            else if (stretch.Kind == StretchKind.State)
             {
-                yield return Beside(x, y + 5, stretch.Label, "wb-st-soft");
+                if (!isOlder) yield return Beside(x, y + 5, stretch.Label, "wb-st-soft");
+                if (Leadership(stretch) is not { } leads) continue;
+                yield return LeaderSign.Disc(x, Y(leads.At), 16, 16, stretch.Hue);
+                if (leads.At < _window.From) yield return Beside(x, y, leads.Label, "wb-st-soft");
             }
         }
     }
+
+    /// <summary>When the node began to lead during this state; null if it did not.</summary>
+    private Mark? Leadership(Stretch state) => _diagram.Marks
+        .Where(mark => mark.Kind == MarkKind.Change && state.Nodes.Contains(mark.Node))
+        .Where(mark => mark.At >= state.From && mark.At <= _window.To && (state.To is null || mark.At < state.To))
+        .Prepend(new(null, state.From, state.Label, MarkKind.Change))
+        .FirstOrDefault(mark => LeaderSign.IsFor(mark.Label));
 
     private XElement Draw(Mark mark)
     {
