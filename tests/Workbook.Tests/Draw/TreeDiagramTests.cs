@@ -16,8 +16,8 @@ public sealed class TreeDiagramTests
     public void The_text_tells_of_every_box() => Assert.Equal("""
         Two at once. 3 boxes: 1 in the chain, 1 given up.
         a
-        p1: 5 min; in the chain; on a
-        c: left by p2; given up; on a
+        p1: 5 min; in the chain; linked to a
+        c: left by p2; given up; linked to a
         """.ReplaceLineEndings("\n"), Fork().ToText());
 
     [Fact]
@@ -36,7 +36,7 @@ public sealed class TreeDiagramTests
     {
         Complains("name each box once", [new("a", 0, 0), new("a", 1, 0)]);
         Complains("linked to 'x'", [new("a", 0, 0) { From = ["x"] }]);
-        Complains("stands outside", [new("a", -1, 0)]);
+        Complains("is outside", [new("a", -1, 0)]);
         Complains("give at most 400", [.. Enumerable.Range(0, 401).Select(at => new TreeBox($"{at}", 0, 0))]);
         Assert.Contains("Nothing to draw", new TreeDiagram("t", []).ToSvg());
 

@@ -27,10 +27,10 @@ public enum TreeLook
 /// <param name="Row">Its place from the top, in boxes; 0 or more.</param>
 public sealed record TreeBox(string Name, double Column, double Row)
 {
-    /// <summary>A line in bold, of at most ten letters or so; longer ones are cut.</summary>
+    /// <summary>A word or two in bold.</summary>
     public string Label { get; init; } = "";
 
-    /// <summary>A second line.</summary>
+    /// <summary>A few words below the label.</summary>
     public string Detail { get; init; } = "";
 
     /// <summary>What stands under the pointer, and in the text form.</summary>

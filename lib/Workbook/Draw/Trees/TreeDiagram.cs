@@ -2,7 +2,7 @@ namespace Workbook.Draw;
 
 /// <summary>
 /// Boxes at places that are given, and links between them: a chain with its forks, which grows to
-/// the right, or a tree that stands on its leaves.
+/// the right, or a tree that grows up from its leaves. A tree that is too wide is turned.
 /// </summary>
 [TypeFormatterSource]
 public sealed record TreeDiagram : IDisplay
@@ -19,20 +19,20 @@ public sealed record TreeDiagram : IDisplay
         Title = Figure.Wanted(title, "a title");
         Boxes = [.. boxes];
         if (Boxes.Count > MostShown)
-            throw new ArgumentException($"A tree of {Boxes.Count} boxes cannot be read; give at most {MostShown}.");
+            throw new ArgumentException($"A tree of {Boxes.Count} boxes is too large; give at most {MostShown}.");
         if (Boxes.GroupBy(box => box.Name).FirstOrDefault(group => group.Count() > 1) is { } twice)
             throw new ArgumentException($"The box '{twice.Key}' is named twice; name each box once.");
         if (Boxes.FirstOrDefault(
             box => box.Column is not (>= 0 and <= MostShown) || box.Row is not (>= 0 and <= MostShown)) is { } outside)
         {
             throw new ArgumentException(
-                $"The box '{outside.Name}' stands outside; columns and rows are 0 to {MostShown}.");
+                $"The box '{outside.Name}' is outside the picture; columns and rows are 0 to {MostShown}.");
         }
 
         var names = Boxes.Select(box => box.Name).ToHashSet();
         if (Boxes.SelectMany(box => box.From).FirstOrDefault(name => !names.Contains(name)) is { } missing)
             throw new ArgumentException(
-                $"A box is linked to '{missing}', which is not among those given; add it to them.");
+                $"A box is linked to '{missing}', but no box has that name; add one.");
     }
 
     /// <summary>Stands above the drawing, and begins its text alternative.</summary>
@@ -67,13 +67,14 @@ public sealed record TreeDiagram : IDisplay
     /// The drawing as one SVG element that stands by itself, light or dark as the page or the
     /// reader's system is.
     /// </summary>
-    public string ToSvg() => new TreeSvg(this).ToString();
+    public string ToSvg() => new TreeSvg(this, Svg.PageWidth).ToString();
 
     /// <summary>The boxes, one line each, under the text alternative.</summary>
     public string ToText() => string.Join('\n', Boxes.Select(Line).Prepend(Alt));
 
     /// <inheritdoc/>
-    public MimeBundle ToMimeBundle() => MimeBundle.Drawing(Title, ToSvg(), ToText(), Note);
+    public MimeBundle ToMimeBundle() =>
+        Fitting.Bundle(Title, room => new TreeSvg(this, room).ToString(), ToText(), Note);
 
     public override string ToString() => Alt;
 
@@ -86,7 +87,7 @@ public sealed record TreeDiagram : IDisplay
             box.Detail,
             box.Hint,
             meaning ?? "",
-            box.From.Count > 0 ? $"on {Words.List(box.From.Select(LabelOf))}" : "",
+            box.From.Count > 0 ? $"linked to {Words.List(box.From.Select(LabelOf))}" : "",
         ];
         var text = string.Join("; ", said.Where(part => part.Length > 0));
         return text.Length == 0 ? Named(box) : $"{Named(box)}: {text}";
@@ -94,5 +95,5 @@ public sealed record TreeDiagram : IDisplay
 
     private string LabelOf(string name) => Named(Boxes.First(box => box.Name == name));
 
-    private static string Named(TreeBox box) => box.Label.Length > 0 ? box.Label : box.Name;
+    internal static string Named(TreeBox box) => box.Label.Length > 0 ? box.Label : box.Name;
 }

@@ -3,103 +3,66 @@ using System.Xml.Linq;
 namespace Workbook.Draw;
 
 /// <summary>Draws one tree: links, boxes, legend.</summary>
-internal sealed class TreeSvg(TreeDiagram tree)
+internal sealed class TreeSvg(TreeDiagram tree, double room)
 {
     private const double Margin = 12;
-    private const double Top = 44;
-    private const double BoxHeight = 40;
-    private const double RowHeight = 64;
-    private const double Narrowest = 300;
-    private const int LongestTitle = 80;
 
-    /// <summary>
-    /// More columns than this are narrow ones, so that a page holds the whole of them.
-    /// </summary>
-    private const int MostWide = 7;
-
-    private bool IsNarrow { get; } = tree.Boxes.Any(box => box.Column >= MostWide);
-
-    private double BoxWidth => IsNarrow ? 66 : 100;
-
-    private double Gap => IsNarrow ? 13 : 22;
-
-    private int LongestLabel => IsNarrow ? 8 : 11;
-
-    /// <summary>Where a box stands.</summary>
-    private LabelSpace.Box Place(TreeBox box) =>
-        new(Margin + (box.Column * (BoxWidth + Gap)), Top + (box.Row * RowHeight), BoxWidth, BoxHeight);
+    private readonly TreeLayout _layout = TreeLayout.Of(tree, room);
+    private double _top;
 
     public override string ToString()
     {
-        var parts = new List<object?> { Svg.Text("wb-ln-title", Margin, 24, Words.Cut(tree.Title, LongestTitle)) };
-        if (tree.Boxes.Count == 0)
-        {
-            parts.Add(Svg.Text("wb-ln-label", Margin, 52, "Nothing to draw."));
-            return Whole(parts, 70);
-        }
-
+        var width = Fitting.Width(_layout.Width, tree.Title, room);
+        var parts = new List<object?> { Fitting.Title("wb-ln-title", tree.Title, width, out _top) };
+        if (tree.Boxes.Count == 0) parts.Add(Svg.Text("wb-ln-label", Margin, _top + 8, "Nothing to draw."));
         var byName = tree.Boxes.ToDictionary(box => box.Name);
         parts.Add(
             Svg.Group("wb-ln-lines", tree.Boxes.SelectMany(box => box.From.Select(from => Link(byName[from], box)))));
         parts.Add(Svg.Group("wb-ln-boxes", tree.Boxes.Select(Draw)));
-        var y = tree.Boxes.Max(box => Place(box).Top) + BoxHeight + 26;
+        var y = tree.Boxes.Select(Place).Select(place => place.Top + place.Height).Append(_top).Max() + 26;
         foreach (var (look, meaning) in tree.Legend.Where(entry => tree.Boxes.Any(box => box.Look == entry.Look)))
         {
-            var rect = Svg.Rect("wb-ln-box", Margin, y - 11, 22, 14);
-            parts.Add(Svg.Group(Class(look), rect, Svg.Text("wb-ln-label", Margin + 30, y, meaning)));
-            y += 20;
+            parts.Add(Svg.Group(
+                Class(look),
+                Svg.Rect("wb-ln-box", Margin, y - 11, 22, 13),
+                Fitting.Lines("wb-ln-label", meaning, (Margin + 30, width - Margin), ref y)));
         }
 
-        return Whole(parts, y);
+        var id = $"td-{FigureHtml.Hash($"{tree.ToText()}{width:0}")}";
+        return Svg.Drawing("wb-ln", id, "lineage.css", (width, y), tree.Title, tree.Alt, parts);
     }
 
-    /// <summary>
-    /// To the right from the middle of a side to the middle of a side; or up from the top of what a
-    /// box is made of.
-    /// </summary>
+    private LabelSpace.Box Place(TreeBox box) => _layout.Place(box, _top);
+
+    /// <summary>Joins the two sides that face each other.</summary>
     private XElement Link(TreeBox from, TreeBox to)
     {
-        var (a, b) = (Place(from), Place(to));
         var strength = to.Look is TreeLook.Marked && from.Look is TreeLook.Marked or TreeLook.Filled ? "wb-ln-strong"
             : to.Look == TreeLook.Left ? "wb-ln-faint"
             : "wb-ln-edge";
-        if (tree.IsUpright)
+        var (a, b) = tree.IsUpright ? (Place(to), Place(from)) : (Place(from), Place(to));
+        if (_layout.LinksAreVertical)
         {
-            var (x, y, endX, endY) = (a.Left + (BoxWidth / 2), a.Top, b.Left + (BoxWidth / 2), b.Top + BoxHeight);
+            var (x, y, endX) = (a.Left + a.Width / 2, a.Top + a.Height, b.Left + b.Width / 2);
             return Svg.Group(
-                strength, Svg.Path("wb-ln-line", $"M{x} {y}C{x} {y - 14} {endX} {endY + 14} {endX} {endY}"));
+                strength, Svg.Path("wb-ln-line", $"M{x} {y}C{x} {y + 14} {endX} {y + 10} {endX} {y + 24}V{b.Top}"));
         }
 
-        var (left, top, right, bottom) = (a.Left + BoxWidth, a.Top + (BoxHeight / 2), b.Left, b.Top + (BoxHeight / 2));
-        var middle = Math.Min(20, (right - left) / 2);
-        return Svg.Group(strength, Svg.Path("wb-ln-line",
-            $"M{left} {top}C{left + middle} {top} {left} {bottom} {left + middle} {bottom}L{right} {bottom}"));
+        var (left, top, end) = (a.Left + a.Width, a.Top + a.Height / 2, b.Top + b.Height / 2);
+        var bend = Math.Min(left + 30, b.Left);
+        return Svg.Group(
+            strength, Svg.Path("wb-ln-line", $"M{left} {top}C{bend} {top} {left} {end} {bend} {end}H{b.Left}"));
     }
 
     private XElement Draw(TreeBox box)
     {
-        var place = Place(box);
+        var (place, lines) = (Place(box), _layout.Lines(box));
         var rect = Svg.Rect("wb-ln-box", place.Left, place.Top, place.Width, place.Height);
         rect.Add(Svg.Attribute("rx", 5));
-        var middle = place.Left + (BoxWidth / 2);
-        var group = Svg.Group(Class(box.Look), Svg.Title(tree.Line(box)), rect,
-            Svg.Text(
-                "wb-ln-name",
-                middle,
-                place.Top + (box.Detail.Length > 0 ? 17 : 25),
-                Words.Cut(box.Label.Length > 0 ? box.Label : box.Name, LongestLabel),
-                "middle"));
-        if (box.Detail.Length > 0)
-        {
-            group.Add(Svg.Text(
-                "wb-ln-soft",
-                middle,
-                place.Top + 32,
-                Words.Cut(box.Detail, LongestLabel + (IsNarrow ? 2 : 3)),
-                "middle"));
-        }
-
-        return group;
+        var x = place.Left + place.Width / 2;
+        var y = place.Top + (place.Height - lines.Count * TreeLayout.LineHeight) / 2 + 12;
+        return Svg.Group(Class(box.Look), Svg.Title(tree.Line(box)), rect, lines.Select((line, at) => Svg.Text(
+            line.IsBold ? "wb-ln-name" : "wb-ln-soft", x, y + at * TreeLayout.LineHeight, line.Text, "middle")));
     }
 
     private static string Class(TreeLook look) => look switch
@@ -110,15 +73,4 @@ internal sealed class TreeSvg(TreeDiagram tree)
         TreeLook.Faint => "wb-ln-fold",
         _ => "wb-ln-usual",
     };
-
-    private string Whole(List<object?> parts, double height)
-    {
-        var columns = tree.Boxes.Select(box => Place(box).Left + BoxWidth).DefaultIfEmpty().Max();
-        var legend = tree.Legend.Select(entry => 60 + (entry.Meaning.Length * Svg.Character)).DefaultIfEmpty().Max();
-        var width = new[] { Narrowest, columns + Margin, legend, (2 * Margin)
-            + (Words.Cut(tree.Title, LongestTitle).Length * 8.6) }.Max();
-        return Svg.Drawing(
-            "wb-ln", $"td-{FigureHtml.Hash(tree.ToText())}", "lineage.css", (width, height), tree.Title, tree.Alt,
-            parts);
-    }
 }
