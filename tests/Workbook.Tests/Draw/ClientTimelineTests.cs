@@ -22,13 +22,13 @@ public sealed class ClientTimelineTests
 
     [Fact]
     public void The_text_tells_the_story_line_by_line() => Assert.Equal("""
-        no order. Timeline of 5 clients (C1, C2, C3, C4 and C5), 6 operations, 2 of them without a reply. Order: Wx1. Standing out: Rx2, Wx2, Rx1. Wx2 before Rx2 (value). Rx2 before Rx1 (time). Rx1 before Wx2 (value). A circle.
+        no order. Timeline of 5 clients (C1, C2, C3, C4 and C5), 6 operations, 2 of them without a reply. Order: Wx1. Highlighted: Rx2, Wx2, Rx1. Wx2 before Rx2 (value). Rx2 before Rx1 (time). Rx1 before Wx2 (value). A circle.
             1.  C1: Wx1, 2 to 8
                 C4: Wx3?, from 3 on, no reply
                 C5: Wx4?, 3 to 5, no reply
-                C2: Rx2, 4 to 12 (stands out)
-                C1: Wx2, 10 to 16 (stands out)
-                C3: Rx1, 14 to 20 (stands out); from a cache
+                C2: Rx2, 4 to 12 (highlighted)
+                C1: Wx2, 10 to 16 (highlighted)
+                C3: Rx1, 14 to 20 (highlighted); from a cache
         """.ReplaceLineEndings("\n"), Story().ToText());
 
     [Fact]
@@ -118,7 +118,7 @@ public sealed class ClientTimelineTests
     {
         var timeline = new ClientTimeline(
             "t", [new("a", 0, 1, "first") { Place = 2 }, new("b", 5, 6, "second") { Place = 1 }]);
-        var layout = new TimelineLayout(timeline, TimelineWindow.Of(timeline));
+        var layout = TimelineLayout.Of(timeline, Svg.PageWidth);
         Assert.All([0, 1], bar => Assert.InRange(layout.Point(bar)!.Value, layout[bar].Left, layout[bar].Right));
     }
 
@@ -164,7 +164,7 @@ public sealed class ClientTimelineTests
     public void Bad_input_is_refused_with_what_to_do()
     {
         Refused("'Wx1' of a returns at 1, before it is called at 2.", () => new("t", [new("a", 2, 1, "Wx1")]));
-        Refused("'Wx1' of a has a time that is no finite number.", () => new("t", [new("a", double.NaN, 1, "Wx1")]));
+        Refused("'Wx1' of a has a time that is not a finite number.", () => new("t", [new("a", double.NaN, 1, "Wx1")]));
         Refused(
             "An arrow runs from bar 0 to bar 1, but the bars are 0 to 0.",
             () => new("t", [new("a", 0, 1, "Wx1")], [new(0, 1, TimelineArrowKind.Time)]));
@@ -202,7 +202,7 @@ public sealed class ClientTimelineTests
             .ToDictionary(effect => effect.Item, effect => effect.Index + 1);
         var timeline = new ClientTimeline("by chance", bars.Select(bar => bar.Bar with { Place = places[bar.Effect] }));
         return (
-            timeline, operations <= ClientTimeline.UsuallyShown ? new(timeline, TimelineWindow.Of(timeline)) : null!);
+            timeline, operations <= ClientTimeline.UsuallyShown ? TimelineLayout.Of(timeline, Svg.PageWidth) : null!);
     }
 
     private static string Class(XElement part) => (string?)part.Attribute("class") ?? "";

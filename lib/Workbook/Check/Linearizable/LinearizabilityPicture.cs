@@ -3,8 +3,8 @@ using Workbook.Draw;
 namespace Workbook.Check;
 
 /// <summary>
-/// A verdict as a timeline of the clients: for a yes the order, for a no what makes it impossible
-/// and how far an order got.
+/// A verdict as a timeline of the clients: the order if there is one, or else the operations that
+/// rule it out.
 /// </summary>
 internal static class LinearizabilityPicture
 {
@@ -24,8 +24,7 @@ internal static class LinearizabilityPicture
         var numbers = new Dictionary<Operation, int>(ReferenceEqualityComparer.Instance);
         foreach (var (number, operation) in bars.Index()) numbers.TryAdd(operation, number);
         var places = new Dictionary<Operation, int>(ReferenceEqualityComparer.Instance);
-        foreach (var (place, operation) in (verdict.Verdict == Verdict.No ? verdict.Longest : verdict.Order).Index())
-            places.TryAdd(operation, place + 1);
+        foreach (var (place, operation) in verdict.Order.Index()) places.TryAdd(operation, place + 1);
         var core = Core(verdict).ToHashSet(ReferenceEqualityComparer.Instance);
         var origin = Origin(shown);
         var arrows = verdict.Cycle.Where(
@@ -123,6 +122,7 @@ internal static class LinearizabilityPicture
             said.Split(": ", 2) is [_, var rest] ? (verdict.Verdict == Verdict.Yes ? $"Order: {rest}" : rest) : said;
         if (text.Length > 0 && text[^1] is not ('.' or ')')) text += ".";
         return shown == all ? text
-            : $"{text} Drawn: {Words.Number(shown)} of {Words.Count(all, "operation")}{(verdict.Key is { } key ? $", those of key {key}" : "")}.";
+            : $"{text} Drawn: {Words.Number(shown)} of {Words.Count(all, "operation")}"
+                + $"{(verdict.Key is { } key ? $", all on key {key}" : "")}.";
     }
 }

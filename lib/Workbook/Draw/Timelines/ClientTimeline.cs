@@ -74,13 +74,14 @@ public sealed record ClientTimeline : IDisplay
     /// The drawing as one SVG element that stands by itself, light or dark as the page or the
     /// reader's system is.
     /// </summary>
-    public string ToSvg() => new TimelineSvg(this).ToString();
+    public string ToSvg() => new TimelineSvg(this, Svg.PageWidth).ToString();
 
     /// <summary>The operations shown, one readable line each, under the text alternative.</summary>
     public string ToText() => TimelineAlt.Lines(this, TimelineWindow.Of(this));
 
     /// <inheritdoc/>
-    public MimeBundle ToMimeBundle() => MimeBundle.Drawing(Title, ToSvg(), ToText(), Note);
+    public MimeBundle ToMimeBundle() =>
+        Fitting.Bundle(Title, room => new TimelineSvg(this, room).ToString(), ToText(), Note);
 
     public override string ToString() => Alt;
 
@@ -89,7 +90,7 @@ public sealed record ClientTimeline : IDisplay
         foreach (var bar in Bars)
         {
             if (!double.IsFinite(bar.From) || !double.IsFinite(bar.To ?? 0))
-                throw new ArgumentException($"'{bar.Label}' of {bar.Client} has a time that is no finite number.");
+                throw new ArgumentException($"'{bar.Label}' of {bar.Client} has a time that is not a finite number.");
             if (bar.To < bar.From)
                 throw new ArgumentException($"'{bar.Label}' of {bar.Client} returns at {Words.Number(bar.To.Value)}, "
                     + $"before it is called at {Words.Number(bar.From)}.");
@@ -108,8 +109,7 @@ public sealed record ClientTimeline : IDisplay
 /// <param name="Client">Who called it.</param>
 /// <param name="From">When it was called.</param>
 /// <param name="To">When it returned; null when it never did.</param>
-/// <param name="Label">A few characters in the bar; a longer label is cut, and stands whole under
-/// the pointer.</param>
+/// <param name="Label">A few words in the bar. They are wrapped where room is short.</param>
 public sealed record TimelineBar(string Client, double From, double? To, string Label)
 {
     /// <summary>

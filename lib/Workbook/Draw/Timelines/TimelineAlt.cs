@@ -19,9 +19,8 @@ internal static class TimelineAlt
                 + (open > 0 ? $", {Words.Number(open)} of them without a reply." : "."));
         var placed = bars.Where(bar => bar.Place is not null).OrderBy(bar => bar.Place).ToList();
         if (placed.Count > 0) text.Append($" Order: {InOrder(placed)}.");
-        if (bars.Any(bar => bar.StandsOut))
-            text.Append(
-                $" Standing out: {string.Join(", ", bars.Where(bar => bar.StandsOut).Take(MostInOrder).Select(bar => bar.Label))}.");
+        var highlighted = bars.FindAll(bar => bar.StandsOut);
+        if (highlighted.Count > 0) text.Append($" Highlighted: {InOrder(highlighted)}.");
         foreach (var arrow in window.Arrows.Take(MostInOrder)) text.Append($" {Of(timeline, arrow)}.");
         if (window.Note.Length > 0) text.Append($" Shown: {window.Note}.");
         if (timeline.Note.Length > 0) text.Append($" {timeline.Note}");
@@ -36,7 +35,7 @@ internal static class TimelineAlt
             text.Append(CultureInfo.InvariantCulture,
                 $"\n{(bar.Place is { } place ? $"{place}." : ""),6}  {bar.Client}: {bar.Label}, ");
             text.Append(When(timeline, bar))
-                .Append(bar.StandsOut ? " (stands out)" : "")
+                .Append(bar.StandsOut ? " (highlighted)" : "")
                 .Append(bar.Detail.Length > 0 ? $"; {bar.Detail}" : "");
         }
 
@@ -53,9 +52,10 @@ internal static class TimelineAlt
 
     public static string Kind(TimelineArrow arrow) => arrow.Kind == TimelineArrowKind.Time ? "time" : "value";
 
-    private static string InOrder(List<TimelineBar> placed) => placed.Count <= MostInOrder
-        ? string.Join(", ", placed.Select(bar => bar.Label))
-        : $"{string.Join(", ", placed.Take(MostInOrder).Select(bar => bar.Label))} and {Words.Number(placed.Count - MostInOrder)} more";
+    private static string InOrder(List<TimelineBar> bars) => bars.Count <= MostInOrder
+        ? string.Join(", ", bars.Select(bar => bar.Label))
+        : $"{string.Join(", ", bars.Take(MostInOrder).Select(bar => bar.Label))} "
+            + $"and {Words.Number(bars.Count - MostInOrder)} more";
 
     private static string When(ClientTimeline timeline, TimelineBar bar) => bar.To is { } to
         ? $"{Time(timeline, bar.From)} to {Time(timeline, to)}{(bar.GaveUp ? ", no reply" : "")}"

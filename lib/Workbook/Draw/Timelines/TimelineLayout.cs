@@ -8,28 +8,48 @@ namespace Workbook.Draw;
 /// </summary>
 internal sealed class TimelineLayout
 {
-    private const int LongestLabel = 26;
+    private const int LongestLabel = 60;
     private const double LeastGap = 13;
     private const double LargestGap = 120;
     private const double OpenEnd = 34;
-    private const double Page = 900;
+    private const double Page = 640;
     private const double Spread = 21;
     private const double Inside = 5;
 
     private readonly ClientTimeline _timeline;
+    private readonly int _letters;
     private readonly Dictionary<int, (double Left, double Right)> _spans = [];
     private readonly Dictionary<int, double> _points = [];
 
-    public TimelineLayout(ClientTimeline timeline, TimelineWindow window)
+    private TimelineLayout(ClientTimeline timeline, TimelineWindow window, int letters, double stretch)
     {
-        _timeline = timeline;
+        (_timeline, Window, _letters) = (timeline, window, letters);
         var moments = TimelineMoment.Of(timeline, window.Bars);
         var order = new TimelineOrder(timeline, window.Bars, moments);
-        Width = Place(moments, order);
+        Width = Place(moments, order, stretch * Scale(moments));
         foreach (var bar in window.Bars.Where(bar => timeline.Bars[bar].To is null))
             _spans[bar] = (_spans[bar].Left, Width);
         PlacePoints(order);
     }
+
+    /// <summary>
+    /// Fits the room by squeezing time, then by wrapping labels, then by drawing only the bars that
+    /// stand out. A long history without such bars has to be scrolled.
+    /// </summary>
+    public static TimelineLayout Of(ClientTimeline timeline, double room)
+    {
+        var all = TimelineWindow.Of(timeline);
+        return Fitting.First(
+            from window in (TimelineWindow[])[all, all.StandingOut(timeline)]
+            from letters in (int[])[36, 20, 12, 8]
+            from stretch in (double[])[1, 0.7, 0.4, 0.2, 0]
+            select new TimelineLayout(timeline, window, letters, stretch),
+            layout => layout.Width,
+            room);
+    }
+
+    /// <summary>The operations that are drawn.</summary>
+    public TimelineWindow Window { get; }
 
     /// <summary>From the left edge of the first bar to the right edge of the last.</summary>
     public double Width { get; }
@@ -42,18 +62,19 @@ internal sealed class TimelineLayout
     /// </summary>
     public double? Point(int bar) => _points.TryGetValue(bar, out var x) ? x : null;
 
-    public static string Label(TimelineBar bar) =>
-        bar.Label.Length <= LongestLabel ? bar.Label : bar.Label[..(LongestLabel - 1)].TrimEnd() + "…";
+    /// <summary>The lines of a bar's label.</summary>
+    public List<string> Label(TimelineBar bar) => Fitting.Wrap(Words.Cut(bar.Label, LongestLabel), _letters);
 
-    private static double Least(TimelineBar bar) => Math.Max(30, Label(bar).Length * Svg.Character + 16);
+    /// <summary>The width that a bar needs for its label.</summary>
+    public double Least(TimelineBar bar) =>
+        Label(bar).Select(line => line.Length).Append(2).Max() * (bar.StandsOut ? 8 : Svg.Character) + 16;
 
     /// <summary>
     /// Goes through the moments from left to right; each stands as far right as any rule wants it.
     /// Gives the right edge of all.
     /// </summary>
-    private double Place(List<TimelineMoment> moments, TimelineOrder order)
+    private double Place(List<TimelineMoment> moments, TimelineOrder order, double scale)
     {
-        var scale = Scale(moments);
         var (x, reach) = (0.0, 0.0);
         for (var at = 0; at < moments.Count; at++)
         {

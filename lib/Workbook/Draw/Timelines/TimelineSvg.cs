@@ -8,9 +8,8 @@ namespace Workbook.Draw;
 /// </summary>
 internal sealed partial class TimelineSvg
 {
-    private const double BarHeight = 26;
+    private const double LineHeight = 15;
     private const double Margin = 12;
-    private const double Narrowest = 300;
     private const double Wide = 1200;
     private const int MostChained = 24;
 
@@ -26,21 +25,21 @@ internal sealed partial class TimelineSvg
     private readonly int _rowCount;
     private double _top;
 
-    public TimelineSvg(ClientTimeline timeline)
+    public TimelineSvg(ClientTimeline timeline, double room)
     {
         _timeline = timeline;
-        _window = TimelineWindow.Of(timeline);
-        _layout = new(timeline, _window);
+        var name = timeline.Bars.Select(bar => bar.Client.Length).Append(2).Max();
+        _left = Margin + Math.Min(name, 14) * Svg.BoldCharacter + 12;
+        _layout = TimelineLayout.Of(timeline, room - _left - Margin);
+        _window = _layout.Window;
         _rowCount = Arrange();
-        _left = Margin + Math.Clamp(
-            _clients.Select(client => Words.Cut(client.Client, 14).Length * Svg.BoldCharacter).DefaultIfEmpty(0).Max()
-                + 12, 30, 120);
-        _width = Math.Max(
-            Narrowest,
-            Math.Max(_left + _layout.Width + 2 * Margin, 2 * Margin + Words.Cut(timeline.Title, 60).Length * 8.6));
-        _pitch =
-            _window.Arrows.Count > 0 ? 66 : _window.Bars.Any(bar => timeline.Bars[bar].Place is not null) ? 54 : 40;
+        _width = Fitting.Width(_left + _layout.Width + Margin, timeline.Title, room);
+        var bars = _window.Bars.Select(bar => timeline.Bars[bar]).ToList();
+        BarHeight = 11 + LineHeight * bars.Select(bar => _layout.Label(bar).Count).Append(1).Max();
+        _pitch = BarHeight + (_window.Arrows.Count > 0 ? 40 : bars.Exists(bar => bar.Place is not null) ? 28 : 14);
     }
+
+    private double BarHeight { get; }
 
     private bool Steps => _window.Bars.Any(bar => _timeline.Bars[bar].StandsOut);
 
@@ -48,8 +47,7 @@ internal sealed partial class TimelineSvg
     {
         var header = Header();
         foreach (var bar in _window.Bars)
-            _words.Take(
-                new(X(bar).Left + 6, Y(bar) - 8, TimelineLayout.Label(_timeline.Bars[bar]).Length * Svg.Character, 16));
+            _words.Take(new(X(bar).Left, Y(bar) - BarHeight / 2, _layout.Least(_timeline.Bars[bar]), BarHeight));
         List<object?> body = [Rows(), Chain(), Bars(), Places(), Arrows()];
         var bottom = _top + _rowCount * _pitch;
         body.AddRange(Legend(ref bottom));
@@ -99,19 +97,17 @@ internal sealed partial class TimelineSvg
     }
 
     private string Whole(List<object?> content, double height) =>
-        Svg.Drawing("wb-tl", $"tl-{FigureHtml.Hash(TimelineAlt.Lines(_timeline, _window))}",
+        Svg.Drawing("wb-tl", $"tl-{FigureHtml.Hash(TimelineAlt.Lines(_timeline, _window))}-{_width:0}",
             "client-timeline.css", (_width, height), _timeline.Title, TimelineAlt.Of(_timeline, _window), content);
 
     private List<object?> Header()
     {
-        var header = new List<object?> { Svg.Text("wb-tl-title", Margin, 24, Words.Cut(_timeline.Title, 60)) };
-        _top = 34;
-        if (_window.Note.Length > 0)
-        {
-            header.Add(Svg.Text("wb-tl-soft", Margin, 42, _window.Note));
-            _top = 48;
-        }
-
+        List<object?> header =
+        [
+            Fitting.Title("wb-tl-title", _timeline.Title, _width, out var y),
+            Fitting.Lines("wb-tl-soft", _window.Note, (Margin, _width - Margin), ref y),
+        ];
+        _top = y - 10;
         return header;
     }
 
@@ -183,14 +179,16 @@ internal sealed partial class TimelineSvg
         }
         else
         {
-            var solid = Math.Min(to - 14, from + TimelineLayout.Label(bar).Length * Svg.Character + 16);
+            var solid = Math.Min(to - 14, from + _layout.Least(bar));
             var (over, under) = (y - BarHeight / 2, y + BarHeight / 2);
             group.Add(Svg.Path("wb-tl-bar",
                 $"M{solid} {over}L{from + 4} {over}Q{from} {over} {from} {over + 4}L{from} {under - 4}Q{from} {under} {from + 4} {under}L{solid} {under}"));
             group.Add(Svg.Path("wb-tl-tail", $"M{solid} {over}L{to} {over}M{solid} {under}L{to} {under}"));
         }
 
-        group.Add(Svg.Text("wb-tl-label", from + 8, y + 4, TimelineLayout.Label(bar)));
+        var lines = _layout.Label(bar);
+        var first = y + 4 - (lines.Count - 1) * LineHeight / 2;
+        group.Add(lines.Select((line, at) => Svg.Text("wb-tl-label", from + 8, first + at * LineHeight, line)));
         return group;
     }
 

@@ -24,6 +24,15 @@ internal sealed record TimelineWindow(IReadOnlyList<int> Bars, IReadOnlyList<Tim
             : $"operations {Words.Number(first + 1)}–{Words.Number(first + shown.Count)} of {Words.Number(all)}";
         return new(shown, [.. arrows], note);
     }
+
+    /// <summary>Only the bars that stand out or have an arrow; all if none stands out.</summary>
+    public TimelineWindow StandingOut(ClientTimeline timeline)
+    {
+        var linked = Arrows.SelectMany(arrow => (int[])[arrow.From, arrow.To]).ToHashSet();
+        var kept = Bars.Where(bar => timeline.Bars[bar].StandsOut || linked.Contains(bar)).ToList();
+        if (kept.Count == Bars.Count || !kept.Exists(bar => timeline.Bars[bar].StandsOut)) return this;
+        return new(kept, Arrows, $"only the key operations: {kept.Count} of {Words.Number(timeline.Bars.Count)}");
+    }
 }
 
 /// <summary>

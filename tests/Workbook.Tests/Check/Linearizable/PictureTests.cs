@@ -33,7 +33,7 @@ public sealed class PictureTests
             var verdict = History.Parse(drawing).IsLinearizable();
             var picture = verdict.Drawing();
             Assert.Contains(picture.Bars, bar => bar.StandsOut);
-            Assert.Equal(verdict.Longest.Count, picture.Bars.Count(bar => bar.Place is not null));
+            Assert.All(picture.Bars, bar => Assert.Null(bar.Place));
             Assert.Equal(verdict.Cycle.Count, picture.Arrows.Count);
         }
     }
@@ -53,7 +53,7 @@ public sealed class PictureTests
         Assert.All(picture.Bars, bar => Assert.Contains("k1", bar.Label));
         Assert.Contains(picture.Bars, bar => bar is { Label: "get(k1) = 7", StandsOut: true });
         Assert.InRange(picture.Bars.Count, 1, ClientTimeline.UsuallyShown);
-        Assert.EndsWith($"Drawn: {picture.Bars.Count} of 4,000 operations, those of key k1.", picture.Note);
+        Assert.EndsWith($"Drawn: {picture.Bars.Count} of 4,000 operations, all on key k1.", picture.Note);
     }
 
     [Fact]
