@@ -30,14 +30,16 @@ internal static class Words
         unit.Length == 0 ? Number(value) : $"{Number(value)} {unit}";
 
     /// <summary>
-    /// A length of time in the unit that keeps it short: <c>1.2 s</c>, <c>35 ms</c>, <c>800 µs</c>.
+    /// A length of time in the unit that keeps it short: <c>1.2 s</c>, <c>35 ms</c>, <c>5 days</c>.
     /// </summary>
     public static string Time(TimeSpan time) => Math.Abs(time.TotalSeconds) switch
     {
         0 => "0 s",
         < 1e-3 => $"{Number(time.TotalMicroseconds)} µs",
         < 1 => $"{Number(time.TotalMilliseconds)} ms",
-        _ => $"{Number(time.TotalSeconds)} s",
+        < 2 * TimeSpan.SecondsPerHour => $"{Number(time.TotalSeconds)} s",
+        < 2 * TimeSpan.SecondsPerDay => $"{Number(Math.Round(time.TotalHours, 1))} hours",
+        _ => $"{Number(Math.Round(time.TotalDays, 1))} days",
     };
 
     /// <summary><c>a, b and c</c>; from the seventh on only how many more there are.</summary>

@@ -20,6 +20,8 @@ public sealed class WordsTests
     [InlineData(0.0000012, "1.2 µs")]
     [InlineData(0.035, "35 ms")]
     [InlineData(1.25, "1.25 s")]
+    [InlineData(9000, "2.5 hours")]
+    [InlineData(430_000, "5 days")]
     public void Times_choose_their_unit(double seconds, string text) =>
         Assert.Equal(text, Words.Time(TimeSpan.FromSeconds(seconds)));
 

@@ -37,6 +37,7 @@ internal static class FigureTheme
         .With("showline", true)
         .With("ticks", "outside")
         .With("tickcolor", Frame)
+        .With("exponentformat", "SI")
         .With("automargin", true)
         .With("title.standoff", 10)
         .With("minor.tickcolor", Frame);

@@ -44,16 +44,9 @@ internal sealed record Axis(string Title, string Unit, bool IsLog, (double From,
     /// names twos and fives, too.</param>
     public Members ToMembers(Extent data)
     {
-        var members = Members.None;
+        var members = AxisTicks.Of(this, data);
         if (Caption.Length > 0) members = members.With("title.text", Markup.Literal(Caption));
-        if (IsLog)
-        {
-            var (from, to) = Range ?? (data.Min, data.Max);
-            members = members.With("type", "log")
-                .With("dtick", from > 0 && to / from < 50 ? "D2" : 1)
-                .With("minor.ticks", "inside");
-        }
-
+        if (IsLog) members = members.With("type", "log").With("minor.ticks", "inside").With("minor.dtick", "D1");
         if (Range is { } range)
             members = members.With(
                 "range", IsLog ? [Math.Log10(range.From), Math.Log10(range.To)] : new[] { range.From, range.To });

@@ -106,6 +106,12 @@ internal sealed class SpaceTimeScale
 
     private static string Label(double seconds, double step, double end)
     {
+        if (seconds >= 2 * TimeSpan.SecondsPerDay)
+        {
+            var (days, rest) = (Math.Floor(seconds / TimeSpan.SecondsPerDay), seconds % TimeSpan.SecondsPerDay);
+            return $"{Words.Number(days)} days + {Label(rest, step, end)}";
+        }
+
         var (scale, unit) = end >= 1 ? (1, "s") : end >= 1e-3 ? (1e3, "ms") : (1e6, "µs");
         var decimals = Math.Max(0, (int)-Math.Floor(Math.Log10(step * scale) + 1e-9));
         // Adding zero turns a negative zero, which rounding up to the first tick can give, into
