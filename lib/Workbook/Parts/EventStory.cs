@@ -1,4 +1,5 @@
 using System.Reflection;
+using Workbook.Check;
 using Workbook.Draw;
 using Workbook.Sim;
 
@@ -14,14 +15,14 @@ namespace Workbook.Parts;
 internal sealed record EventStory(NodeId? Node, string What, Message? Message = null, MethodInfo? Timer = null)
 {
     /// <summary>What the script does between two events.</summary>
-    public static readonly EventStory Outside = new(null, "the script goes on");
+    public static readonly EventStory Outside = new(null, "the script continues");
 
     public static EventStory Of(SimEvent next) => next switch
     {
         Delivery delivery => new(delivery.To.Id, "", delivery.Message),
         AlarmEvent alarm => new(alarm.Node?.Id, "", Timer: alarm.Timer.Action.Method),
-        PendingCall => new(next.Node?.Id, "waits no longer for a reply"),
-        { Node: { } node } => new(node.Id, "goes on"),
+        PendingCall => new(next.Node?.Id, "stops waiting for a reply"),
+        { Node: { } node } => new(node.Id, "continues"),
         _ => Outside,
     };
 
@@ -32,10 +33,11 @@ internal sealed record EventStory(NodeId? Node, string What, Message? Message = 
             : Timer is not null ? ReplayKind.Timer : ReplayKind.Other;
 
     /// <summary>One line: the event, and the faults it brought with it.</summary>
-    public string Line(List<TraceRecord> records)
+    public string Line(List<TraceRecord> records, Simulation run)
     {
-        var faults = records.Where(record => record.Kind == TraceKind.Fault).Select(Fault).ToList();
-        string[] own = Message is not null && records.Count > 0 ? [Arrival(records[0])]
+        var faults =
+            records.Where(record => record.Kind == TraceKind.Fault).Select(fault => Fault(fault, run)).ToList();
+        string[] own = Message is not null && records.Count > 0 ? [Arrival(records[0], run.View)]
             : Timer is not null ? [$"{Node}: {TimerLine(records)}"]
             : faults.Count > 0 ? []
             : [Node is null ? What : $"{Node} {What}"];
@@ -57,24 +59,23 @@ internal sealed record EventStory(NodeId? Node, string What, Message? Message = 
         return SourceLines.Of(SourceLines.Handler(process.GetType(), Message.GetType()));
     }
 
-    private static string Fault(TraceRecord record) => record.Text switch
+    private static string Fault(TraceRecord record, Simulation run) => record.Text switch
     {
         "crash" => $"{record.Node} crashes",
         "restart" => $"{record.Node} restarts",
-        var text => record.Node.Name is null ? $"{text}" : $"{record.Node}: {text}",
+        var text when record.Node.Name is null => new TraceWords(run).Label(record) ?? $"{text}",
+        var text => $"{record.Node}: {text}",
     };
 
-    private static string Arrival(TraceRecord record)
+    private static string Arrival(TraceRecord record, TraceView view)
     {
-        var label = record.Message?.GetType().Name;
+        var label = record.Message is { } message ? view.Label(message) : null;
+        if (label != record.Message?.GetType().Name) label = $"“{label}”";
         return record.Kind == TraceKind.Delivered
             ? $"{record.Node} receives {label} from {record.Peer}"
             : $"{label} from {record.Peer} to {record.Node} is lost: {record.Text}";
     }
 
-    private string TimerLine(List<TraceRecord> records)
-    {
-        if (records.FirstOrDefault(record => record.Kind == TraceKind.Timer).Text is { } name) return $"timer {name}";
-        return Timer!.Name.Contains('<') ? "a timer goes off" : $"a timer goes off: {Timer.Name}";
-    }
+    private static string TimerLine(List<TraceRecord> records) =>
+        records.Find(record => record.Kind == TraceKind.Timer).Text is { } name ? $"timer {name}" : "a timer goes off";
 }

@@ -118,7 +118,7 @@ public sealed class ReplayRecorder
             .Select(record => record.MessageId)
             .ToHashSet();
         var nodes = _run.Nodes;
-        _steps.Add(new ReplayStep(time.SinceStart, "the run as it begins", null, ReplayKind.Start)
+        _steps.Add(new ReplayStep(time.SinceStart, "the run begins", null, ReplayKind.Start)
         {
             Changes = [.. nodes.SelectMany(Changes)],
             Sent = [.. Sent(records.Where(record => !ended.Contains(record.MessageId)))],
@@ -148,7 +148,7 @@ public sealed class ReplayRecorder
             .ToList();
         var step = new ReplayStep(
             At(records).SinceStart,
-            story.Line(records),
+            story.Line(records, _run),
             story.Node?.Name ?? faults.FirstOrDefault().Node.Name,
             story.Kind(records))
         {
@@ -205,7 +205,7 @@ public sealed class ReplayRecorder
         {
             if (record is not { Kind: TraceKind.Sent, Message: { } message } || !_sent.Add(record.MessageId)) continue;
             yield return new ReplayMessage(
-                record.MessageId, record.Node.Name, record.Peer.Name, message.GetType().Name, message.ToString());
+                record.MessageId, record.Node.Name, record.Peer.Name, _run.View.Label(message), message.ToString());
         }
     }
 

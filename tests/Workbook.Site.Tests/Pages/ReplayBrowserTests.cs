@@ -4,7 +4,7 @@ using Xunit;
 
 namespace Workbook.Site.Tests.Pages;
 
-public sealed class ReplayBrowserTests(SiteInBrowser site)
+public sealed partial class ReplayBrowserTests(SiteInBrowser site)
 {
     private const string One = "#replay-a-toy-election";
     private const string Two = "#replay-vote-once";
@@ -14,7 +14,7 @@ public sealed class ReplayBrowserTests(SiteInBrowser site)
     [Fact]
     public async Task Stepping_shows_what_each_step_says_and_the_state_it_leads_to()
     {
-        await using var open = await site.OpenAsync("03-pictures.html");
+        await using var open = await site.OpenAsync($"03-pictures.html{One}-1");
         for (var step = 1; step <= 40; step++)
         {
             await open.Page.ClickAsync($"{One} [aria-label='step forward']");
@@ -103,12 +103,13 @@ public sealed class ReplayBrowserTests(SiteInBrowser site)
     {
         await using var open = await site.OpenAsync("03-pictures.html");
         await open.Page.ClickAsync("text=its twin's");
-        Assert.Equal((0, 6), (await Position(open), await Position(open, $"{One}-2")));
+        Assert.Equal((FirstElection, 6), (await Position(open), await Position(open, $"{One}-2")));
         await open.Page.ClickAsync("text=Step 42");
         Assert.Equal((41, 6), (await Position(open), await Position(open, $"{One}-2")));
-        Assert.Equal(0, await Position(open, Two));
+        var difference = Pictures.Pair().FirstDifference;
+        Assert.Equal(difference, await Position(open, Two));
         await open.Page.PressAsync($"{Two} .rp-slider", "ArrowRight");
-        await open.Page.WaitForFunctionAsync($"location.hash === '{Two}-2'");
+        await open.Page.WaitForFunctionAsync($"location.hash === '{Two}-{difference + 2}'");
         Assert.Equal((41, 6), (await Position(open), await Position(open, $"{One}-2")));
     }
 
@@ -125,11 +126,11 @@ public sealed class ReplayBrowserTests(SiteInBrowser site)
         Assert.NotEmpty(wanted);
         foreach (var step in wanted)
         {
-            await open.Page.ClickAsync($"{One} [aria-label='next of these']");
+            await open.Page.ClickAsync($"{One} [aria-label='next match']");
             Assert.Equal(step, await Position(open));
         }
 
-        await open.Page.ClickAsync($"{One} [aria-label='next of these']");
+        await open.Page.ClickAsync($"{One} [aria-label='next match']");
         Assert.Equal(wanted[^1], await Position(open));
         Assert.Equal("There is none after this step.", await Text(open, $"{One} .rp-said"));
     }
@@ -139,6 +140,7 @@ public sealed class ReplayBrowserTests(SiteInBrowser site)
     {
         var pair = Pictures.Pair();
         await using var open = await site.OpenAsync("03-pictures.html");
+        await open.Page.PressAsync($"{Two} .rp-slider", "Home");
         await open.Page.ClickAsync($"{Two} .rp-difference button");
         Assert.Equal(pair.FirstDifference, await Position(open, Two));
         Assert.Equal(2, await open.Page.Locator($"{Two} .rp-panel").CountAsync());
@@ -166,8 +168,8 @@ public sealed class ReplayBrowserTests(SiteInBrowser site)
     {
         await using var open = await site.OpenAsync("03-pictures.html");
         await open.Page.SelectOptionAsync($"{Two} [aria-label='what to look for']", "property broken");
-        await open.Page.ClickAsync($"{Two} [aria-label='next of these']");
-        Assert.Equal("✗ One leader a term is broken", await Text(open, $"{Two} .rp-broken"));
+        await open.Page.ClickAsync($"{Two} [aria-label='next match']");
+        Assert.Equal("✗ Broken promise: One leader a term", await Text(open, $"{Two} .rp-broken"));
 
         var crash = Run.Steps.Index().First(step => step.Item.Crashed.Contains("s2")).Index;
         await open.Page.EvaluateAsync($"document.querySelector('{One}').replay.go({crash})");
@@ -212,7 +214,7 @@ public sealed class ReplayBrowserTests(SiteInBrowser site)
             """, Run.ToMimeBundle().Html);
         await open.Page.PressAsync($"{One} .rp-slider", "ArrowRight");
 
-        Assert.Contains(Run.Steps[1].Text, await Text(open, $"{One} .rp-line"));
+        Assert.Contains(Run.Steps[FirstElection + 1].Text, await Text(open, $"{One} .rp-line"));
         Assert.Empty(open.Complaints);
         Assert.Empty(open.RequestsElsewhere);
     }

@@ -208,7 +208,7 @@ public sealed class ReplayTests
     {
         Refused("at least one node and one step");
         Refused("named twice", ["a", "a"], new ReplayStep(default, "x"));
-        Refused("before the step in front of it", ["a"], new(ReplaySamples.Ms(2), "x"), new(ReplaySamples.Ms(1), "y"));
+        Refused("earlier than the previous step", ["a"], new(ReplaySamples.Ms(2), "x"), new(ReplaySamples.Ms(1), "y"));
         Refused("'b', which is not among the nodes", ["a"], new ReplayStep(default, "x", "b"));
         Refused(
             "'b', which is not among the nodes", ["a"], new ReplayStep(default, "x") { Changes = [new("b", "f", 1)] });

@@ -39,6 +39,17 @@ public sealed class ReplayRecorderTests
     }
 
     [Fact]
+    public void Messages_have_the_same_names_as_in_the_other_pictures()
+    {
+        var (run, recorder) = ToyServer.Cluster(2);
+        run.View = new TraceView { Label = _ => "hello" };
+        run.RunFor(1100.Milliseconds());
+        var steps = recorder.ToReplay("t").Steps;
+        Assert.Equal(["hello"], steps.SelectMany(step => step.Sent).Select(message => message.Label).Distinct());
+        Assert.Contains("receives “hello”", steps.First(step => step.Kind == ReplayKind.Delivery).Text);
+    }
+
+    [Fact]
     public void Messages_are_in_flight_from_their_sending_to_their_end()
     {
         var (run, recorder) = ToyServer.Cluster(2);
@@ -62,7 +73,7 @@ public sealed class ReplayRecorderTests
         Assert.Contains(stands.Changes, change => change is { Field: "role", View: ReplayText { Value: "Candidate" } });
         Assert.Matches("^s\\d is candidate in term 1$", Assert.Single(stands.Remarks));
         Assert.Contains(
-            steps, step => step.Text is "partition “s1 alone”: s1 | the rest" && step.Kind == ReplayKind.Fault);
+            steps, step => step.Text is "s1 is cut off" && step.Kind == ReplayKind.Fault);
         Assert.Contains(steps, step => step.Text == "s2 crashes" && step.Crashed.SequenceEqual(["s2"]));
         var back = Assert.Single(steps, step => step.Text == "s2 restarts");
         Assert.Contains(

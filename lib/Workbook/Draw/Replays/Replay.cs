@@ -4,8 +4,9 @@ namespace Workbook.Draw;
 
 /// <summary>
 /// A recorded run to step through in a page, forward and back: the nodes' state, the messages in
-/// flight, what happened, which properties hold and the code that ran. It is plain data; who
-/// records a run makes it. <see cref="Beside"/> puts two runs side by side.
+/// flight, what happened, which properties hold and the code that ran. <see cref="Beside"/> puts
+/// two runs side by side. A run without messages shows only state. If it has two nodes and no step
+/// belongs to just one of them, the values in which they differ are marked.
 /// </summary>
 [TypeFormatterSource]
 public sealed record Replay : IDisplay
@@ -53,6 +54,15 @@ public sealed record Replay : IDisplay
     /// numbers alone.
     /// </summary>
     internal bool IsTimed => Steps[^1].Time > TimeSpan.Zero;
+
+    /// <summary>
+    /// The index of the step that a reader sees first: the one before a property breaks, or else
+    /// the first landmark, or else the first that sends a message.
+    /// </summary>
+    internal int Opening => Math.Max(0, First(step => step.Verdicts.Any(verdict => !verdict.Holds)) - 1
+        ?? First(step => step.Landmarks.Count > 0) ?? First(step => step.Sent.Count > 0) ?? 0);
+
+    private int? First(Predicate<ReplayStep> picks) => Steps.ToList().FindIndex(picks) is >= 0 and var at ? at : null;
 
     /// <summary>What the run shows, in words.</summary>
     public string Alt => ReplayAlt.Of(Last(MostSteps));

@@ -19,11 +19,11 @@ internal static class ReplayCheck
         {
             if (step.Time < now)
                 throw new ArgumentException(
-                    $"Step {at + 1} is at {Words.Time(step.Time)}, before the step in front of it; give the steps in order of time.");
+                    $"Step {at + 1} is at {Words.Time(step.Time)}, earlier than the previous step; sort them by time.");
             now = step.Time;
             if (Named(step).FirstOrDefault(node => !known.Contains(node)) is { } unknown)
                 throw new ArgumentException(
-                    $"Step {at + 1} names the node '{unknown}', which is not among the nodes given; add it to them.");
+                    $"Step {at + 1} names the node '{unknown}', which is not among the nodes; add it.");
             if (step.Sent.FirstOrDefault(message => !sent.Add(message.Id)) is { } again)
                 throw new ArgumentException(
                     $"Message {again.Id} is sent again in step {at + 1}; give each message a number of its own.");

@@ -117,7 +117,7 @@ internal sealed class ReplayDeltas
     {
         long[] numbers = view switch
         {
-            ReplayText text => [0, _texts[text.Value], text.Hue ?? -1],
+            ReplayText text => [0, _texts[text.Value], text.Hue ?? -1, text.IsLeader ? 1 : 0],
             ReplayNumber number => [1, number.Value],
             ReplayList list => [2, .. list.Items.Select(item => (long)_texts[item])],
             ReplayTable table => [3, table.Columns.Length, .. table.Columns.Select(column => (long)_texts[column]),

@@ -28,7 +28,7 @@ internal static class ReplayHtml
             <style>{{Style.Value}}</style>
             <div class="wb-replay" id="replay-{{id}}" data-replay="{{hash}}" role="group" aria-label="{{WebUtility.HtmlEncode(title)}}">
             <p>{{WebUtility.HtmlEncode(alt)}}</p>
-            <noscript><p>Stepping through the run needs JavaScript. This is the state it began and ended with.</p></noscript>
+            <noscript><p>Stepping through the run needs JavaScript. Here are its first and last states.</p></noscript>
             {{string.Join('\n', states.Select(table => table.ToHtml()))}}
             <script type="application/json">{{json}}</script>
             </div>

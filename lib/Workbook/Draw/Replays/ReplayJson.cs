@@ -44,6 +44,7 @@ internal static class ReplayJson
         json.WriteStartObject();
         json.WriteString("name", name);
         json.WriteNumber("leftOut", run.LeftOut);
+        json.WriteNumber("opening", run.Opening);
         Write(json, "nodes", numbers.Nodes);
         Write(json, "times", numbers.Times);
         Write(json, "places", numbers.Places);

@@ -13,7 +13,7 @@ public sealed record ReplayPair : IDisplay
         Figure.Wanted(right.Name, "the name of the right run");
         if (Math.Max(left.Run.Steps.Count, right.Run.Steps.Count) is var most and > Replay.MostSteps)
             throw new ArgumentException(
-                $"One of the runs has {most:N0} steps; side by side each may have {Replay.MostSteps:N0}: end them earlier.");
+                $"One of the runs has {most:N0} steps; the limit is {Replay.MostSteps:N0}, so end them earlier.");
         (Left, Right, Id, FirstDifference) = (left, right, Replay.Slug(title), Compare(left.Run, right.Run));
     }
 

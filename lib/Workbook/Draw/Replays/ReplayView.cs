@@ -14,14 +14,15 @@ public abstract record ReplayView
 
     /// <summary>
     /// A word or two; with a colour of <see cref="Palette"/> it also colours the node in the
-    /// drawing: its role, say. Null is shown as none.
+    /// drawing: its role, say. A coloured <c>leader</c> or <c>primary</c> fills the node's disc.
+    /// Null is shown as none.
     /// </summary>
     public static ReplayView Text(string? text, int? hue = null) => new ReplayText(text ?? "none", hue);
 
     /// <summary>A number.</summary>
     public static ReplayView Number(long value) => new ReplayNumber(value);
 
-    /// <summary>Several names: votes, members of a configuration.</summary>
+    /// <summary>Several names. A field called <c>votes</c> is also drawn as dots.</summary>
     public static ReplayView List(params IEnumerable<string> items) => new ReplayList([.. items]);
 
     /// <summary>A small table, such as a leader's next and match indexes.</summary>
@@ -62,6 +63,8 @@ public abstract record ReplayView
 
 internal sealed record ReplayText(string Value, int? Hue) : ReplayView
 {
+    public bool IsLeader { get; init; } = Hue is not null && LeaderSign.IsFor(Value);
+
     public override string ToString() => Value;
 }
 

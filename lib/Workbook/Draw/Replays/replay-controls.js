@@ -26,12 +26,12 @@ class ReplayControls {
     const steps = element("span", "rp-group", this.button(icon("first"), "first step", () => widget.first()), this.button(icon("back"), "step back", () => widget.goBy(-1)),
       this.button(icon("forward"), "step forward", () => widget.goBy(1)), this.button(icon("last"), "last step", () => widget.last()));
     const jumps = element("span", "rp-group", element("span", "rp-small", "Jump to"), this.mark, element("span", "rp-small", "on"), this.node,
-      this.button(icon("previous"), "previous of these", () => widget.previous()), this.button(icon("next"), "next of these", () => widget.next()));
-    const link = this.button("link", "link: copy the address of this step", () => this.copyAddress());
+      this.button(icon("previous"), "previous match", () => widget.previous()), this.button(icon("next"), "next match", () => widget.next()));
+    const link = this.button("Copy link", "Copy link to this step", () => this.copyAddress());
     link.classList.add("rp-link-button");
     const head = element("div", "rp-head", element("h3", "rp-title", title), link);
-    this.root = element("div", "rp-controls", head, this.difference(), element("div", "rp-track", this.strip(), this.slider), this.place,
-      element("div", "rp-buttons", steps, jumps, this.said), this.keys(), this.voice);
+    this.root = element("div", "rp-controls", head, this.difference(), element("div", "rp-track", this.strip(), this.slider),
+      element("div", "rp-buttons", steps, this.place, jumps, this.said), this.voice);
   }
 
   button(sign, name, action) {
@@ -65,7 +65,7 @@ class ReplayControls {
     const jump = element("button", "", `step ${counted(widget.differsAt + 1)}`);
     jump.type = "button";
     jump.addEventListener("click", () => widget.difference());
-    return element("p", "rp-difference", "The runs first differ in ", jump, `${this.time(" (", Math.min, widget.differsAt, ")")}.`);
+    return element("p", "rp-difference", "The runs first differ in ", jump, `${this.time(" (", widget.differsAt, ")")}.`);
   }
 
   // At most a few hundred strokes a kind, whatever the length of the run.
@@ -95,10 +95,10 @@ class ReplayControls {
   }
 
   keys() {
-    const keys = [["← →", "one step"], ["Page ↑ ↓", "10 steps"], ["Shift Page", "100"], ["Home End", "ends"], ["n p", "next, previous of the kind chosen"]];
+    const keys = [["← →", "one step"], ["Page ↑ ↓", "10 steps"], ["Shift Page", "100 steps"], ["Home End", "first or last step"], ["n p", "next or previous match"]];
     if (this.widget.differsAt >= 0) keys.push(["d", "first difference"]);
     const list = keys.flatMap(([key, what]) => [element("kbd", "", key), ` ${what} `]);
-    return element("details", "rp-keys", element("summary", "", "Keys"), ...list);
+    return element("details", "rp-keys", element("summary", "", "Keyboard shortcuts"), ...list);
   }
 
   async copyAddress() {
@@ -106,7 +106,7 @@ class ReplayControls {
     writeAddress(this.widget);
     try {
       await navigator.clipboard.writeText(address);
-      this.say("The address is copied.");
+      this.say("Link copied.");
     } catch { this.say(addressOf(this.widget)); }
   }
 
@@ -115,15 +115,15 @@ class ReplayControls {
   say(text) { this.said.textContent = this.voice.textContent = text; }
 
   // When the runs have come there: nothing where no time goes on.
-  time(before, choose, at, after = "") {
+  time(before, at, after = "") {
     const { runs, steps } = this.widget;
-    return runs.some(run => run.isTimed) ? before + seconds(choose(...runs.map((run, side) => run.times[steps[side][at]]))) + after : "";
+    return runs.some(run => run.isTimed) ? before + seconds(Math.max(...runs.map((run, side) => run.times[steps[side][at]]))) + after : "";
   }
 
   show(at) {
     const { widget } = this;
-    const left = widget.runs[0].data.leftOut, before = left > 0 ? `, after ${counted(left)} that are left out` : "";
-    const text = `step ${counted(at + 1)} of ${counted(widget.count)}${before}${this.time(" · ", Math.max, at)}`;
+    const left = widget.runs[0].data.leftOut, before = left > 0 ? ` (${counted(left)} earlier steps not shown)` : "";
+    const text = `step ${counted(at + 1)} of ${counted(widget.count)}${before}${this.time(" · ", at)}`;
     this.slider.value = at;
     this.slider.setAttribute("aria-valuetext", text);
     this.place.textContent = text;

@@ -62,12 +62,14 @@ function tableChange(name, value, before) {
   return said.length > 3 ? name : said.join(", ");
 }
 
-function drawValue(value, window, isFresh) {
+const isEmpty = value => (value.items ?? value.cells)?.length === 0 && !(value.first > 1);
+
+function drawValue(value, window, isFresh, other) {
   if (value.kind === kindOfView.list) return drawList(value);
-  if (value.kind === kindOfView.table) return drawTable(value);
+  if (value.kind === kindOfView.table) return drawTable(value, other);
   if (value.kind === kindOfView.log) return drawLog(value, window, isFresh);
   if (value.hue < 0) return element("b", "rp-plain", value.text);
-  const word = element("b", "rp-word", value.text);
+  const word = element("b", value.isLeader ? "rp-word rp-leader" : "rp-word", value.text);
   word.style.setProperty("--hue", hue(value.hue));
   return word;
 }
@@ -77,9 +79,11 @@ function drawList(value) {
   return element("span", "rp-list", ...value.items.flatMap(item => [element("b", "rp-item", item), " "]));
 }
 
-function drawTable(value) {
+function drawTable(value, other) {
   const head = element("tr", "", element("td", "", ""), ...value.columns.map(column => element("th", "", column)));
-  const rows = value.rows.map(row => element("tr", "", element(row.name === "" ? "td" : "th", "", row.name), ...row.cells.map(cell => element("td", "", String(cell)))));
+  const cell = (number, others) => element("td", others !== undefined && others !== number ? "rp-unequal" : "", String(number));
+  const rows = value.rows.map((row, at) => element("tr", "", element(row.name === "" ? "td" : "th", "", row.name),
+    ...row.cells.map((number, column) => cell(number, other?.rows?.[at]?.cells[column]))));
   return element("table", "rp-table", element("thead", "", head), element("tbody", "", ...rows));
 }
 
@@ -101,7 +105,7 @@ function drawLog(log, window, isFresh) {
       row.append(made);
     }
   }
-  const earlier = Math.min(window.first - 1, last), note = last < window.first && last > 0 ? `ends at ${last}` : earlier > 0 ? `${counted(earlier)} before` : "";
+  const earlier = Math.min(window.first - 1, last), note = last < window.first && last > 0 ? `ends at ${last}` : earlier > 0 ? `${counted(earlier)} earlier` : "";
   const whole = element("span", "rp-logline", row);
   if (note) whole.append(element("small", "rp-note", note));
   if (last < log.first) whole.append(element("small", "rp-note", log.first > 1 ? `empty after ${log.first - 1}` : "empty"));

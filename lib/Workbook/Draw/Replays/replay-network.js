@@ -4,29 +4,27 @@ const mostArrows = 40;
 class ReplayNetwork {
   constructor(run) {
     this.run = run;
-    const count = run.nodes.length, [width, height] = count < 3 ? [320, 120] : [320, 230];
-    const radius = count > 8 ? 15 : 21, middle = [width / 2, height / 2];
-    this.radius = radius;
-    this.at = run.nodes.map((_, node) => {
+    this.picture = svg("svg", { class: "rp-network", role: "img" });
+    this.arrange(320);
+  }
+
+  // In a narrow space the nodes move closer, so that their names keep their size.
+  arrange(space) {
+    const count = this.run.nodes.length, [width, height] = [space < 260 ? 180 : 320, count < 3 ? 100 : 230];
+    const radius = this.radius = count > 8 || space < 260 ? 16 : 21;
+    this.at = this.run.nodes.map((_, node) => {
       const angle = count < 3 ? Math.PI * (1 + node) : 2 * Math.PI * node / count - Math.PI / 2;
-      return [middle[0] + (width / 2 - radius - 34) * Math.cos(angle), middle[1] + (height / 2 - radius - 8) * Math.sin(angle)];
+      return [width / 2 + 0.34 * width * Math.cos(angle), height / 2 + (height / 2 - radius - 20) * Math.sin(angle)];
     });
-    this.links = svg("g", {});
-    this.arrows = svg("g", {});
-    this.circles = run.nodes.map((name, node) => this.circle(name, node));
-    this.picture = svg("svg", { class: "rp-network", viewBox: `0 0 ${width} ${height}`, role: "img" }, this.links, this.arrows, ...this.circles.map(own => own.group));
+    [this.links, this.arrows, this.nodes] = [svg("g", {}), svg("g", {}), svg("g", {})];
+    this.picture.setAttribute("viewBox", `0 0 ${width} ${height}`);
+    this.picture.replaceChildren(this.links, this.arrows, this.nodes);
+    this.middle = height / 2;
     this.cuts = null;
   }
 
-  circle(name, node) {
-    const [x, y] = this.at[node], disc = svg("circle", { cx: x, cy: y, r: this.radius });
-    const label = svg("text", { x, y: y + 4, "text-anchor": "middle" }, name.length > 6 ? name.slice(0, 5) + "…" : name);
-    const group = svg("g", { class: "rp-node" }, svg("title", {}, name), disc, label);
-    return { group, look: "" };
-  }
-
   show(state, step, messages) {
-    this.run.nodes.forEach((_, node) => this.showNode(state, step, node));
+    this.nodes.replaceChildren(...this.run.nodes.map((_, node) => this.node(state, step, node)));
     if (this.cuts !== state.cuts) this.showLinks(this.cuts = state.cuts);
     const now = this.run.times[step], drawn = messages.slice(-mostArrows);
     this.arrows.replaceChildren(...drawn.map(message => this.arrow(message, step, now)));
@@ -34,14 +32,28 @@ class ReplayNetwork {
     this.picture.setAttribute("aria-label", `${this.run.nodes.length} nodes, ${words}`);
   }
 
-  showNode(state, step, node) {
-    const own = this.circles[node], coloured = [...state.fields[node].values()].find(slot => slot.value.kind === kindOfView.text && slot.value.hue >= 0);
-    const isDown = state.down[node] >= 0, isHere = this.run.place(step) === node;
-    const look = `${isDown}|${isHere}|${coloured ? coloured.value.hue : ""}`;
-    if (look === own.look) return;
-    own.look = look;
-    own.group.setAttribute("class", `rp-node${isDown ? " rp-dead" : ""}${isHere ? " rp-here" : ""}`);
-    own.group.style.setProperty("--hue", coloured && !isDown ? hue(coloured.value.hue) : "var(--stroke)");
+  // As on a stage, a leader is a filled disc and a candidate has a thick ring. The node that acts has a halo.
+  node(state, step, node) {
+    const name = this.run.nodes[node], [x, y] = this.at[node], { radius } = this, isDown = state.down[node] >= 0;
+    const fields = isDown ? new Map() : state.fields[node], values = [...fields.values()].map(slot => slot.value);
+    const colour = values.find(value => value.hue >= 0), votes = fields.get("votes")?.value.items;
+    const look = isDown ? "rp-dead" : values.some(value => value.isLeader) ? "rp-leader" : votes ? "rp-candidate" : "";
+    const role = isDown ? "down" : fields.get("role")?.value.text ?? "";
+    return svg("g", { class: `rp-node ${look}`, style: `--hue:${colour ? hue(colour.hue) : "var(--stroke)"}` },
+      svg("title", {}, name),
+      this.run.place(step) === node ? svg("circle", { class: "rp-here", cx: x, cy: y, r: radius + 7 }) : "",
+      svg("circle", { class: "rp-disc", cx: x, cy: y, r: radius }),
+      svg("text", { class: "rp-label", x, y: y + (votes ? 1 : 4) }, name.length > 6 ? name.slice(0, 5) + "…" : name),
+      svg("text", { class: "rp-role", x, y: y < this.middle - 1 ? y - radius - 7 : y + radius + 15 }, role),
+      ...votes ? this.ballots(state, votes.length, x, y + radius / 3) : []);
+  }
+
+  // One dot for each node that has a role. The dots fill up as the votes come in.
+  ballots(state, votes, x, y) {
+    const voters = Math.max(votes, state.fields.filter(fields => fields.has("role")).length);
+    const pitch = Math.min(8, 1.5 * this.radius / voters);
+    return Array.from({ length: voters }, (_, at) =>
+      svg("circle", { class: at < votes ? "rp-ballot rp-vote" : "rp-ballot", cx: x + (at - (voters - 1) / 2) * pitch, cy: y, r: 0.36 * pitch }));
   }
 
   showLinks(cuts) {

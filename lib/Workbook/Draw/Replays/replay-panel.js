@@ -9,41 +9,48 @@ class ReplayPanel {
     this.also = element("ul", "rp-also");
     this.flight = element("ul", "rp-flight");
     this.flightHead = element("p", "rp-small");
-    this.properties = element("ul", "rp-properties");
-    this.properties.setAttribute("aria-label", "properties");
+    this.verdict = element("summary", "");
+    this.holding = element("ul", "");
+    this.properties = element("details", "rp-properties", this.verdict, this.holding);
+    this.contents = element("code", "");
+    this.opened = element("details", "rp-contents", element("summary", "", "Inside the message"), this.contents);
     this.rows = run.nodes.map(name => this.row(name));
     this.nodes = element("div", "rp-nodes", ...this.rows.map(row => row.root));
     this.code = element("pre", "rp-code");
     this.codePlace = element("summary", "");
     this.source = element("details", "rp-source", this.codePlace, this.code);
     this.source.open = true;
-    const now = element("div", "rp-now", this.line, this.also), messages = element("div", "rp-messages", this.flightHead, this.flight);
+    const now = element("div", "rp-now", this.line, this.also, this.opened);
+    const messages = this.messages = element("div", "rp-messages", this.flightHead, this.flight);
     for (const [box, name] of [[now, "what happened"], [messages, "messages in flight"]]) {
       box.tabIndex = 0;
       box.setAttribute("role", "group");
       box.setAttribute("aria-label", name);
     }
     const head = run.name ? [element("h4", "rp-name", run.name)] : [];
-    this.root = element("section", "rp-panel", ...head, this.properties, element("div", "rp-scene", this.network.picture, element("div", "rp-words", now, messages)), this.nodes, this.source);
+    const scene = element("div", "rp-scene", run.isSilent ? "" : this.network.picture, element("div", "rp-words", now, messages));
+    const below = run.isSilent ? [this.source, this.nodes] : [this.nodes, this.source];
+    this.root = element("section", run.isSilent ? "rp-panel rp-silent" : "rp-panel", ...head, this.properties, scene, ...below);
     this.root.style.setProperty("--rows", head.length + 3 + this.rows.length);
     this.shownSource = undefined;
-    this.shownVerdicts = "";
   }
 
   row(name) {
     const down = element("span", "rp-down", "down"), fields = element("span", "rp-fields"), wide = element("div", "rp-wide");
     const root = element("div", "rp-row", element("div", "rp-row-head", element("strong", "", name), down, fields), wide);
-    return { root, fields, wide, slots: new Map(), isDown: null };
+    return { root, fields, wide, slots: new Map() };
   }
 
-  // Shows the state after the step; values that differ from the other run's are marked.
+  // Shows the state after the step; values that differ from the other run's, or from a twin's, are marked.
   show(step, other, windows) {
     const state = this.run.seek(step), messages = this.run.messagesAt(step);
     this.network.show(state, step, messages);
     this.showLine(state, step, messages);
     this.showFlight(messages, step);
     this.showProperties(state, step);
-    this.rows.forEach((row, node) => this.showRow(row, state, node, other?.run.state.fields[other.run.nodes.indexOf(this.run.nodes[node])], windows));
+    const compared = node => other ? other.run.state.fields[other.run.nodes.indexOf(this.run.nodes[node])]
+      : this.run.hasTwins ? state.fields[1 - node] : undefined;
+    this.rows.forEach((row, node) => this.showRow(row, state, node, compared(node), windows));
     this.showSource(this.run.source(step));
   }
 
@@ -51,14 +58,17 @@ class ReplayPanel {
     this.line.replaceChildren(...(this.run.isTimed ? [element("time", "", seconds(this.run.times[step])), " "] : []), this.run.line(step));
     this.line.className = `rp-line rp-kind-${this.run.data.kinds[step]}`;
     const items = (this.run.remarks.get(step) ?? []).map(remark => element("li", "rp-remark", remark));
-    for (const message of messages.filter(message => message.end === step))
-      if (message.detail) items.push(element("li", "", element("code", "", message.detail), message.lost && message.sent === step ? ` lost: ${message.lost}` : ""));
-    const changes = this.changes(state, step);
+    const ended = messages.filter(message => message.end === step);
+    this.contents.textContent = ended.filter(message => message.sent < step).map(message => message.detail).join(" ");
+    this.opened.hidden = this.contents.textContent === "";
+    for (const { label, to, lost } of ended.filter(message => message.lost && message.sent === step))
+      items.push(element("li", "", `“${label}” to ${this.run.nodes[to]} is lost (${lost})`));
+    const changes = this.run.isSilent ? [] : this.changes(state, step);
     if (changes.length > 0) items.push(element("li", "rp-changed", changes.join("; ")));
     const sent = new Map();
     for (const message of messages.filter(message => message.sent === step && message.end !== step))
       sent.set(message.label, [...sent.get(message.label) ?? [], this.run.nodes[message.to]]);
-    for (const [label, to] of sent) items.push(element("li", "", `sends ${label} to ${[...new Set(to)].join(", ")}`));
+    for (const [label, to] of sent) items.push(element("li", "", `sends “${label}” to ${[...new Set(to)].join(", ")}`));
     this.also.replaceChildren(...items);
   }
 
@@ -72,30 +82,32 @@ class ReplayPanel {
 
   showFlight(messages, step) {
     const flying = messages.filter(message => message.end !== step), shown = flying.slice(-mostMessages).reverse();
-    this.flightHead.textContent = flying.length === 0 ? "No message in flight" : flying.length === 1 ? "1 message in flight" : `${counted(flying.length)} messages in flight`;
+    this.messages.hidden = flying.length === 0;
+    this.flightHead.textContent = flying.length === 1 ? "1 message in flight" : `${counted(flying.length)} messages in flight`;
     const items = shown.map(message => {
-      const item = element("li", message.sent === step ? "rp-sent" : "", element("b", "", `${this.run.nodes[message.from]} → ${this.run.nodes[message.to]}`), ` ${message.detail || message.label}`);
-      if (message.end < 0) item.append(element("small", "", " still under way when the run ends"));
+      const item = element("li", message.sent === step ? "rp-sent" : "", element("b", "", `${this.run.nodes[message.from]} → ${this.run.nodes[message.to]}`), ` ${message.label}`);
+      item.title = message.detail;
       return item;
     });
     if (shown.length < flying.length) items.push(element("li", "rp-small", `and ${counted(flying.length - shown.length)} older ones`));
     this.flight.replaceChildren(...items);
   }
 
+  // One line names what is broken or about to break. The properties that hold are folded behind it.
   showProperties(state, step) {
-    const look = [...state.verdicts].map(([name, { holds, since }]) => `${name} ${holds} ${!holds && since === step}`).join("|");
-    if (look === this.shownVerdicts) return;
-    this.shownVerdicts = look;
-    this.properties.replaceChildren(...[...state.verdicts].map(([name, { holds, since }]) => {
-      const item = element("li", holds ? "rp-holds" : since === step ? "rp-broken rp-new" : "rp-broken", holds ? "✓ " : "✗ ", name);
-      item.append(element("span", "rp-unseen", holds ? " holds" : " is broken"));
-      return item;
-    }));
+    const names = holds => [...state.verdicts].filter(([, verdict]) => verdict.holds === holds).map(([name]) => name);
+    const [kept, broken] = [names(true), names(false)], next = kept.filter(name => this.run.breaks.get(name) === step + 1);
+    this.properties.hidden = state.verdicts.size === 0;
+    [this.verdict.className, this.verdict.textContent] = broken.length > 0 ? ["rp-broken", `✗ Broken promise: ${broken.join(", ")}`]
+      : next.length > 0 ? ["rp-warning", `The next step breaks a promise: ${next.join(", ")}`]
+      : ["rp-holds", "✓ No promise is broken"];
+    this.holding.replaceChildren(...broken.map(name => element("li", "", `✗ ${name}`)), ...kept.map(name => element("li", "rp-holds", `✓ ${name}`)));
   }
 
   showRow(row, state, node, otherFields, windows) {
     const isDown = state.down[node] >= 0, fields = state.fields[node];
-    if (isDown !== row.isDown) row.root.classList.toggle("rp-dead", row.isDown = isDown);
+    row.root.className = `rp-row${isDown ? " rp-dead" : ""}${this.run.place(state.step) === node ? " rp-acts" : ""}`;
+    row.root.hidden = fields.size === 0;
     for (const [name, shown] of row.slots) {
       if (fields.has(name)) continue;
       shown.root.remove();
@@ -113,13 +125,14 @@ class ReplayPanel {
         row.slots.set(name, shown);
         (isWide ? row.wide : row.fields).append(shown.root);
       }
-      const differs = otherFields !== undefined && !isSameValue(otherFields.get(name)?.value, slot.value);
-      const look = `${slot.since}|${isNew}|${differs}|${window ? `${window.first} ${window.size}` : ""}`;
+      const other = otherFields?.get(name)?.value, differs = otherFields !== undefined && !isSameValue(other, slot.value);
+      const look = `${slot.since}|${isNew}|${differs && otherFields.get(name)?.since}|${window ? `${window.first} ${window.size}` : ""}`;
       if (look === shown.look) continue;
       shown.look = look;
       shown.root.className = `rp-field${isNew ? " rp-new" : ""}${differs ? " rp-differs" : ""}`;
-      shown.root.title = differs ? "differs from the other run" : "";
-      shown.root.replaceChildren(element("span", "rp-key", name), drawValue(slot.value, window, isNew));
+      shown.root.title = differs ? "differs from the other side" : "";
+      shown.root.hidden = isEmpty(slot.value) && !differs;
+      shown.root.replaceChildren(element("span", "rp-key", name), drawValue(slot.value, window, isNew, other));
     }
   }
 
@@ -130,7 +143,8 @@ class ReplayPanel {
     const name = source ? source.file.lastIndexOf("/") + 1 : 0;
     this.codePlace.replaceChildren(...(source
       ? [element("b", "", source.file.slice(name) + (source.line ? `:${source.line}` : "")), " ", element("small", "", source.file.slice(0, name))]
-      : [element("span", "rp-none", "no source is known for this step")]));
+      : []));
+    this.source.hidden = !source;
     const lines = source?.excerpt ? source.excerpt.split("\n") : [];
     this.code.hidden = lines.length === 0;
     this.code.replaceChildren(...lines.map((line, at) => element("span", "", element("i", "", String(source.line + at)), line, "\n")));
@@ -139,7 +153,7 @@ class ReplayPanel {
 
 // Which indexes the logs of one name show: the newest that fit, the same for all nodes of all runs.
 function windowsOf(runs, space) {
-  const lasts = new Map(), size = Math.max(4, Math.floor((space - 110) / 50));
+  const lasts = new Map(), size = Math.max(2, Math.floor((space - 110) / 50));
   for (const fields of runs.flatMap(run => run.state.fields)) {
     for (const [name, { value }] of fields)
       if (value.kind === kindOfView.log) lasts.set(name, Math.max(lasts.get(name) ?? 0, value.first + value.cells.length - 1));

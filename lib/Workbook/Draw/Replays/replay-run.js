@@ -6,7 +6,7 @@ const kindOfView = { text: 0, number: 1, list: 2, table: 3, log: 4 };
 
 function decodeView(texts, numbers) {
   const [kind, ...rest] = numbers;
-  if (kind === kindOfView.text) return { kind, text: texts[rest[0]], hue: rest[1] };
+  if (kind === kindOfView.text) return { kind, text: texts[rest[0]], hue: rest[1], isLeader: rest[2] === 1 };
   if (kind === kindOfView.number) return { kind, text: String(rest[0]), hue: -1 };
   if (kind === kindOfView.list) return { kind, items: rest.map(item => texts[item]) };
   const width = rest[0], columns = rest.slice(1, 1 + width).map(column => texts[column]), rows = [];
@@ -29,6 +29,8 @@ class ReplayRun {
     this.kept = [];
     this.readMessages();
     this.readMarks();
+    this.isSilent = this.messages.length === 0;
+    this.hasTwins = this.isSilent && this.nodes.length === 2 && data.places.every(place => place < 0);
     this.state = this.empty();
     this.seek(0);
   }

@@ -24,11 +24,11 @@ class ReplayWidget {
     this.steps = positionsOf(this.runs, data.difference);
     this.count = this.steps[0].length;
     this.differsAt = data.difference < 0 ? -1 : this.firstPosition(data.difference);
-    this.position = 0;
+    this.position = this.differsAt < 0 ? data.runs[0].opening : this.differsAt;
     this.panels = this.runs.map(run => new ReplayPanel(run));
     this.controls = new ReplayControls(this, data.title);
     const panels = element("div", `rp-panels${this.runs.length > 1 ? " rp-two" : ""}`, ...this.panels.map(panel => panel.root));
-    root.replaceChildren(this.controls.root, panels);
+    root.replaceChildren(this.controls.root, panels, this.controls.keys());
     root.tabIndex = 0;
     listenToKeys(this);
     this.show();
@@ -89,6 +89,7 @@ class ReplayWidget {
     const space = this.panels[0].root.clientWidth;
     if (space === this.space) return;
     this.space = space;
+    for (const panel of this.panels) panel.network.arrange(space);
     this.show();
   }
 

@@ -54,7 +54,10 @@ public sealed record MachineLook(string Status, Emphasis Emphasis = Emphasis.Non
 
     /// <summary>The same as fields of a replay.</summary>
     internal IEnumerable<(string Field, ReplayView View)> ToFields() =>
-        Rows.Select(row => (row.Name, ReplayView.List(row.Chips.Select(chip => $"{chip}")))).Prepend(("state", Status));
+        Rows.Select(row => (row.Name, ReplayView.List(row.Chips.Select(chip => $"{chip}")))).Prepend(("state", State));
+
+    private ReplayText State =>
+        new(Status, Emphasis == Emphasis.None ? null : Hue) { IsLeader = Emphasis == Emphasis.Leader };
 
     public override string ToString() => string.Join("; ", ToFields().Select(field => $"{field.Field} {field.View}"));
 }
