@@ -19,11 +19,15 @@ public sealed record GlossaryTerm(
     string From,
     IReadOnlyList<string> Also,
     IReadOnlyList<string> See,
-    bool IsQuiet);
+    bool IsQuiet)
+{
+    /// <summary>Whether the word has this meaning only in the notebooks about it.</summary>
+    public bool IsLocal { get; init; }
+}
 
 /// <summary>
 /// The words of the course, made of one text: a part for each term, with its definition, and a list
-/// of <c>from:</c>, <c>also:</c>, <c>see:</c> and <c>quiet</c>.
+/// of <c>from:</c>, <c>also:</c>, <c>see:</c>, <c>local</c> and <c>quiet</c>.
 /// </summary>
 /// <param name="Terms">The terms, by the alphabet.</param>
 /// <param name="Failure">One sentence when the text cannot be used; then there are no
@@ -46,7 +50,7 @@ public sealed partial record Glossary(IReadOnlyList<GlossaryTerm> Terms, string?
             var (term, wrong) = Term(part, ids);
             if (term is null) return Broken($"{File}, line {part.Line}: {wrong}");
             if (!names.Add(part.Name))
-                return Broken($"{File}, line {part.Line}: “{part.Name}” stands there twice; keep one of them.");
+                return Broken($"{File}, line {part.Line}: “{part.Name}” is defined twice; keep one of them.");
             terms.Add(term);
         }
 
@@ -59,11 +63,11 @@ public sealed partial record Glossary(IReadOnlyList<GlossaryTerm> Terms, string?
 
     private static (GlossaryTerm? Term, string Wrong) Term(CoursePart part, PageIds ids)
     {
-        if (part.Name.Length == 0) return (null, "a term has no name; write it behind the two #.");
+        if (part.Name.Length == 0) return (null, "a term has no name; write it after the ##.");
         if (part.Html.Length == 0) return (null, $"“{part.Name}” has no definition; write a sentence or two below it.");
         var from = "";
         List<string> also = [], see = [];
-        var isQuiet = false;
+        var (isQuiet, isLocal) = (false, false);
         foreach (var item in part.Items)
         {
             var list = item.Text.Split(
@@ -82,16 +86,18 @@ public sealed partial record Glossary(IReadOnlyList<GlossaryTerm> Terms, string?
                 case "quiet" when item.Text.Length == 0:
                     isQuiet = true;
                     break;
+                case "local" when item.Text.Length == 0:
+                    isLocal = true;
+                    break;
                 default:
                     var line = item.Text.Length > 0 ? $"{item.Name}: {item.Text}" : item.Name;
-                    return (null, $"“{part.Name}” has the line “{line}”; write from: …, also: …, see: … or quiet.");
+                    return (null,
+                        $"“{part.Name}” has the line “{line}”; write from: …, also: …, see: …, local or quiet.");
             }
         }
 
-        return (
-            new GlossaryTerm(
-                ids.Take(part.Name), part.Name, part.Plain, NoLinks().Replace(part.Html, ""), from, also, see, isQuiet),
-            "");
+        var (id, html) = (ids.Take(part.Name), NoLinks().Replace(part.Html, ""));
+        return (new(id, part.Name, part.Plain, html, from, also, see, isQuiet) { IsLocal = isLocal }, "");
     }
 
     /// <summary>Definitions have no links of their own: where a term is used is computed.</summary>

@@ -8,8 +8,8 @@ public sealed record TermUse(LectureCard Lecture, IReadOnlyList<(PlaceInLecture 
 
 /// <summary>A term, and where it is used.</summary>
 /// <param name="Term">The term.</param>
-/// <param name="Uses">The pages that use it, in reading order; those that are about it are among
-/// them.</param>
+/// <param name="Uses">The pages that use it, in reading order. Only pages about the term list
+/// their headings, and a quiet term lists no other pages.</param>
 public sealed record GlossaryEntry(GlossaryTerm Term, IReadOnlyList<TermUse> Uses);
 
 /// <summary>The terms with one letter.</summary>
@@ -50,9 +50,10 @@ public sealed record GlossaryPage(IReadOnlyList<GlossaryLetter> Letters, string?
         foreach (var (lecture, mentions) in lectures)
         {
             var places = mentions.Where(mention => mention.Term == term.Id).ToList();
-            if (places.Count == 0 && !term.See.Contains(lecture.Name)) continue;
+            var isAbout = term.See.Count == 0 || term.See.Contains(lecture.Name);
+            if (places.Count == 0 || (term.IsQuiet && !isAbout)) continue;
             var headings = places.Where(mention => mention.Id.Length > 0 && mention.Heading != lecture.Title)
-                .Take(MostPlaces);
+                .Take(isAbout ? MostPlaces : 0);
             yield return new TermUse(
                 lecture, [.. headings.Select(mention => (new PlaceInLecture(lecture, mention.Id), mention.Heading))]);
         }

@@ -40,6 +40,10 @@ public sealed class GlossaryWords
     /// <summary>The glossary.</summary>
     public Glossary Glossary { get; }
 
+    /// <summary>The same without the terms that mean something else in this notebook.</summary>
+    internal GlossaryWords For(string notebook) =>
+        new(Glossary with { Terms = [.. Glossary.Terms.Where(term => !term.IsLocal || term.See.Contains(notebook))] });
+
     /// <summary>The terms in a text, in their order, each with its place.</summary>
     internal IEnumerable<(GlossaryTerm Term, int Start, int Length)> In(string text) =>
         _words is null ? [] : _words.Matches(text).Select(match => (_terms[match.Value], match.Index, match.Length));

@@ -104,7 +104,7 @@ public static class LectureReader
         var search = new SearchRecords(card.Href, card.Title);
         using var highlighter = new CodeHighlighter(Path.GetDirectoryName(Path.GetFullPath(notebook.Path))!, symbols);
         var links = new PageLinks(lectures.ToHashSet(StringComparer.Ordinal));
-        var markdown = new MarkdownText(ids, highlighter, links, search, words);
+        var markdown = new MarkdownText(ids, highlighter, links, search, words?.For(card.Name));
         var shared = new SharedParts();
         var outputs = new OutputReader(ids, text => markdown.ToHtml(text, isOutput: true), shared.Take);
         var toRun = notebook.CellsToRun();
