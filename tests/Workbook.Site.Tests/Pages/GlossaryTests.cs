@@ -60,7 +60,7 @@ public sealed class GlossaryTests
     [InlineData("", "has no terms")]
     [InlineData("# Only a title\n\ntext", "has no terms")]
     [InlineData("## lonely\n\n## other\n\nText.", "line 1: “lonely” has no definition")]
-    [InlineData("## one\n\nText.\n\n## One\n\nText.", "line 5: “One” stands there twice")]
+    [InlineData("## one\n\nText.\n\n## One\n\nText.", "line 5: “One” is defined twice")]
     [InlineData("## one\n\nText.\n\n- form: lecture 7", "“one” has the line “form: lecture 7”; write from: …")]
     [InlineData("## \n\nText.", "a term has no name")]
     public async Task A_malformed_glossary_is_one_sentence_in_its_page(string text, string sentence)
@@ -125,6 +125,21 @@ public sealed class GlossaryTests
         Assert.Equal("01-sample.html#two", use.Places[0].Place.Href);
     }
 
+    [Theory]
+    [InlineData("10-chain", "The tail answers.", 1)]
+    [InlineData("10-chain", "The last server answers.", 0)]
+    [InlineData("19-bitcoin", "The curve has a long tail.", 0)]
+    public async Task A_local_term_is_linked_and_listed_only_where_a_page_says_it_and_means_it(
+        string notebook, string text, int uses)
+    {
+        var glossary = Glossary.Of(CourseText.Parse("## tail\n\nThe last server.\n\n- see: 10-chain\n- local"));
+        var lecture = Notebook(notebook, (Text($"# T\n\n{text}"), null));
+        var page = Page(lecture, glossary);
+
+        Assert.Equal(uses, Linked(await HtmlAsync(lecture, glossary)).Count());
+        Assert.Equal(uses, GlossaryPage.Of(glossary, [(page.Card, page.Mentions)]).Letters[0].Entries[0].Uses.Count);
+    }
+
     [Fact]
     public void Our_own_glossary_is_well_formed_and_its_notebooks_exist()
     {
@@ -132,12 +147,13 @@ public sealed class GlossaryTests
         var glossary = Glossary.Of(CourseText.Parse(File.ReadAllText(Path.Combine(root, Glossary.File))));
 
         Assert.Null(glossary.Failure);
-        Assert.True(glossary.Terms.Count >= 120, $"{glossary.Terms.Count} terms");
+        Assert.True(glossary.Terms.Count >= 280, $"{glossary.Terms.Count} terms");
         var notebooks = Directory.GetFiles(Path.Combine(root, "notebooks"), "*.ipynb")
             .Select(Path.GetFileNameWithoutExtension)
             .ToHashSet();
         Assert.All(glossary.Terms, term => Assert.All(term.See, name => Assert.Contains(name, notebooks)));
         Assert.All(glossary.Terms, term => Assert.NotEmpty(term.From));
+        Assert.All(glossary.Terms, term => Assert.NotEmpty(term.See));
         Assert.All(glossary.Terms, term => Assert.InRange(Regex.Count(term.Definition, @"[.!?](\s|$)"), 1, 4));
     }
 
