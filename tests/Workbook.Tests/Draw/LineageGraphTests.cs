@@ -89,7 +89,7 @@ public sealed class LineageGraphTests
             ["Stage 1 (skipped)", "Stage 2", "Stage 3"], svg.Descendants().Where(part => Class(part) == "wb-ln-heading")
                 .Select(part => part.Nodes().OfType<XText>().Single().Value).Order(StringComparer.Ordinal));
         Assert.Equal(
-            ["narrow: partition to partition", "wide: from all to all", "cached", "skipped: not run"],
+            ["narrow: partition to partition", "wide: needs a shuffle", "cached", "skipped: not run"],
             Legend(LineageSamples.Figure5()));
     }
 
@@ -143,7 +143,7 @@ public sealed class LineageGraphTests
             }
 
             var missing = LineageWindow.Of(graph).Lines.Count(line => line.Label.Length > 0) - words.Count;
-            Assert.Equal(missing > 0, svg.Value.Contains("left out for want of room"));
+            Assert.Equal(missing > 0, svg.Value.Contains($"No room for {missing} label"));
         }
     }
 
@@ -189,7 +189,7 @@ public sealed class LineageGraphTests
     public void What_is_wrong_is_refused_with_a_sentence()
     {
         Refused("The dataset 'a' is named twice; name each dataset once.", () => new("t", [new("a"), new("a")], []));
-        Refused("A dataset has no name; give each one of its own.", () => new("t", [new(" ")], []));
+        Refused("A dataset has no name; give each a unique name.", () => new("t", [new(" ")], []));
         Refused(
             "'b' is made from 'a', but 'b' is not among the datasets given; add it to them.",
             () => new("t", [new("a")], [new("a", "b")]));
@@ -199,16 +199,19 @@ public sealed class LineageGraphTests
         Refused(
             "'a' cannot have been computed -1 times; give 0 or more.", () => new("t", [new("a") { Times = -1 }], []));
         Refused(
-            "Datasets depend on each other in a circle: 'a' → 'b' → 'c' → 'a'; one of them must be made without the others.",
+            "Datasets depend on each other in a cycle: 'a' → 'b' → 'c' → 'a'; "
+                + "one of them must be made without the others.",
             () => new(
                 "t",
                 [new("x"), new("a"), new("b"), new("c")],
                 [new("x", "a"), new("a", "b"), new("b", "c"), new("c", "a")]));
         Refused(
-            "Datasets depend on each other in a circle: 'a' → 'a'; one of them must be made without the others.",
+            "Datasets depend on each other in a cycle: 'a' → 'a'; "
+                + "one of them must be made without the others.",
             () => new("t", [new("a")], [new("a", "a")]));
         Refused(
-            "Groups need each other in a circle: 'One' → 'Two' → 'One'; put each dataset into the group that makes it first.",
+            "Groups need each other in a cycle: 'One' → 'Two' → 'One'; "
+                + "put each dataset into the group that makes it first.",
             () => new(
                 "t",
                 [new("a") { Group = 0 }, new("b") { Group = 1 }, new("c") { Group = 0 }],

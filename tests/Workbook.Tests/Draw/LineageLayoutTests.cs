@@ -9,7 +9,8 @@ public sealed class LineageLayoutTests
 {
     private static readonly Lazy<List<(LineageGraph Graph, LineageWindow Window, LineageLayout Layout)>> All = new(() =>
         [.. LineageSamples.All()
-            .Select(graph => (graph, LineageWindow.Of(graph), new LineageLayout(graph, LineageWindow.Of(graph))))]);
+            .Select(graph =>
+                (graph, LineageWindow.Of(graph), new LineageLayout(graph, LineageWindow.Of(graph), 24)))]);
 
     private static List<(LineageGraph Graph, LineageWindow Window, LineageLayout Layout)> Drawn() => All.Value;
 
@@ -109,7 +110,7 @@ public sealed class LineageLayoutTests
             var edges = graph.Edges.ToArray();
             new Rng(1).Shuffle(edges.AsSpan());
             var told = new LineageGraph(graph.Title, graph.Nodes, edges, graph.Groups);
-            var again = new LineageLayout(told, LineageWindow.Of(told));
+            var again = new LineageLayout(told, LineageWindow.Of(told), 24);
             Assert.Equal(layout.Places, again.Places);
             Assert.Equal(layout.Lines, again.Lines);
             Assert.Equal(graph.ToSvg(), new LineageGraph(graph.Title, graph.Nodes, graph.Edges, graph.Groups).ToSvg());
@@ -129,8 +130,21 @@ public sealed class LineageLayoutTests
     [Fact]
     public void Ten_iterations_fit_the_width_of_a_phone()
     {
-        var graph = LineageSamples.PageRank(10);
-        Assert.InRange(new LineageLayout(graph, LineageWindow.Of(graph)).Width, 100, 366);
+        var svg = new LineageSvg(LineageSamples.PageRank(10), Svg.PhoneWidth).ToString();
+        Assert.Contains("viewBox=\"0 0 350 ", svg);
+    }
+
+    [Fact]
+    public void A_tall_lineage_continues_in_a_second_column_with_its_lines_unbroken()
+    {
+        var graph = LineageSamples.PageRank(4);
+        var window = LineageWindow.Of(graph);
+        var (one, two) = (new LineageLayout(graph, window, 24), new LineageLayout(graph, window, 24, mayWrap: true));
+
+        Assert.InRange(two.Height, 0.4 * one.Height, 0.7 * one.Height);
+        Assert.All(two.Places, place => Assert.Single(two.Places, place.Meets));
+        Assert.All(two.Lines.Where(line => line.End < 0),
+            line => Assert.Contains(two.Lines, next => (next.Node, next.X1, next.Y1) == (line.Node, line.X2, line.Y2)));
     }
 
     [Fact]

@@ -1,27 +1,41 @@
 namespace Workbook.Draw;
 
 /// <summary>The texts of a dataset's box, line by line, and the room they take.</summary>
-internal sealed record LineageBox(IReadOnlyList<LineageBox.Line> Lines, double Width, double Height)
+internal sealed record LineageBox(IReadOnlyList<List<LineageBox.Part>> Lines, double Width, double Height)
 {
+    /// <summary>The space between two texts on one line.</summary>
+    public const double Gap = 12;
+
     private const double LineHeight = 15;
     private const double Narrowest = 64;
-    private const double Widest = 190;
 
     /// <summary>One text, and the end of the class of its style.</summary>
-    public readonly record struct Line(string Style, string Text);
-
-    public static LineageBox Of(LineageNode node)
+    public readonly record struct Part(string Style, string Text)
     {
-        List<Line> lines =
-            [new("name", node.Name), new("label", node.Label), new("soft", node.Detail), new("mark", Remark(node))];
-        lines.RemoveAll(line => line.Text.Length == 0);
-        var width = Math.Clamp(lines.Max(line => line.Text.Length * Character(line.Style)) + 20, Narrowest, Widest);
-        return new(
-            [.. lines.Select(
-                line => line with { Text = Words.Cut(line.Text, (int)((width - 14) / Character(line.Style))) })],
-            Math.Ceiling(width),
-            lines.Count * LineHeight + 11);
+        public double Width => Text.Length * (Style == "soft" ? Svg.Character : 7.6);
     }
+
+    /// <summary>Texts share a line as long as it has at most that many letters.</summary>
+    public static LineageBox Of(LineageNode node, int letters)
+    {
+        Part[] texts =
+            [new("name", node.Name), new("label", node.Label), new("soft", node.Detail), new("mark", Remark(node))];
+        var parts = from text in texts
+                    from line in Fitting.Wrap(Words.Cut(text.Text, 60), letters)
+                    select text with { Text = line };
+        List<List<Part>> lines = [];
+        foreach (var part in parts)
+        {
+            if (lines is [.., var last] && last.Sum(other => other.Text.Length + 2) + part.Text.Length <= letters)
+                last.Add(part);
+            else lines.Add([part]);
+        }
+
+        var width = lines.Select(line => WidthOf(line) + 16).Append(Narrowest).Max();
+        return new(lines, Math.Ceiling(width), lines.Count * LineHeight + 11);
+    }
+
+    public static double WidthOf(List<Part> line) => line.Sum(part => part.Width + Gap) - Gap;
 
     /// <summary>
     /// What is said of a dataset besides what the caller says: where it is kept, and how often it
@@ -44,6 +58,4 @@ internal sealed record LineageBox(IReadOnlyList<LineageBox.Line> Lines, double W
         2 => "computed twice",
         _ => $"computed {Words.Number(times)} times",
     };
-
-    private static double Character(string style) => style is "name" or "mark" ? Svg.BoldCharacter : Svg.Character;
 }

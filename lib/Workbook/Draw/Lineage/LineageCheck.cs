@@ -11,19 +11,19 @@ internal static class LineageCheck
         var edges = graph.Edges.Select(edge => (places[edge.From], places[edge.To])).ToList();
         if (LineageOrder.Circle(graph.Nodes.Count, edges) is { Count: > 0 } circle)
             throw new ArgumentException(
-                $"Datasets depend on each other in a circle: {Round(circle.Select(node => graph.Nodes[node].Name))}; "
+                $"Datasets depend on each other in a cycle: {Round(circle.Select(node => graph.Nodes[node].Name))}; "
                     + "one of them must be made without the others.");
         var (homes, between) = Blocks(graph, edges);
         if (LineageOrder.Circle(homes.Count, between) is { Count: > 0 } tangle)
             throw new ArgumentException(
-                $"Groups need each other in a circle: {Round(tangle.Select(home => homes[home]))}; "
+                $"Groups need each other in a cycle: {Round(tangle.Select(home => homes[home]))}; "
                     + "put each dataset into the group that makes it first.");
     }
 
     private static void Names(LineageGraph graph)
     {
         if (graph.Nodes.FirstOrDefault(node => string.IsNullOrWhiteSpace(node.Name)) is not null)
-            throw new ArgumentException("A dataset has no name; give each one of its own.");
+            throw new ArgumentException("A dataset has no name; give each a unique name.");
         if (graph.Nodes.GroupBy(node => node.Name).FirstOrDefault(group => group.Count() > 1) is { } twice)
             throw new ArgumentException($"The dataset '{twice.Key}' is named twice; name each dataset once.");
         var known = graph.Nodes.Select(node => node.Name).ToHashSet();

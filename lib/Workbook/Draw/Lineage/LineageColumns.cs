@@ -42,6 +42,7 @@ internal sealed class LineageColumns
             }
         }
 
+        Confine(layers);
         LineageStraightener.Straighten(layers);
         var left = layers.Layers.SelectMany(layer => layer).Min(block => Extent(block).Left);
         foreach (var item in layers.Rows.SelectMany(row => row)) item.X -= left;
@@ -53,6 +54,22 @@ internal sealed class LineageColumns
         var padding = block.Group >= 0 ? Padding : 0;
         return (block.Items.Min(item => item.X - item.Width / 2) - padding,
             block.Items.Max(item => item.X + item.Width / 2) + padding);
+    }
+
+    /// <summary>Pulls back layers that drift sideways, so that the whole can fit a phone.</summary>
+    private static void Confine(LineageLayers layers)
+    {
+        var spans = layers.Layers
+            .Select(layer =>
+                (Left: layer.Min(block => Extent(block).Left), Right: layer.Max(block => Extent(block).Right)))
+            .ToList();
+        var width = Math.Max(Svg.PhoneWidth - 3 * Padding, spans.Max(span => span.Right - span.Left));
+        var left = (spans.Average(span => span.Left + span.Right) - width) / 2;
+        foreach (var (layer, span) in layers.Layers.Zip(spans))
+        {
+            var shift = Math.Max(0, left - span.Left) - Math.Max(0, span.Right - left - width);
+            foreach (var item in layer.SelectMany(block => block.Items)) item.X += shift;
+        }
     }
 
     private void Arrange(LineageBlock block, bool above, bool below)

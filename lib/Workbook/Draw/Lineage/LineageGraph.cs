@@ -27,7 +27,7 @@ public sealed record LineageGraph : IDisplay
     /// <param name="groups">The groups that <see cref="LineageNode.Group"/> counts, the first being
     /// 0.</param>
     /// <exception cref="ArgumentException">A dataset is named twice, an edge or a group is not
-    /// among those given, or datasets or groups depend on each other in a circle.</exception>
+    /// among those given, or datasets or groups depend on each other in a cycle.</exception>
     public LineageGraph(string title, IEnumerable<LineageNode> nodes, IEnumerable<LineageEdge> edges,
         IEnumerable<LineageGroup>? groups = null)
     {
@@ -70,13 +70,13 @@ public sealed record LineageGraph : IDisplay
         first >= 0 && last >= 0 && (long)first + last is >= 1 and <= MostShown
             ? this with { Kept = (first, last) }
             : throw new ArgumentException($"Cannot draw the first {first} and the last {last} datasets; "
-                + $"give two numbers of at least 0 that are together 1 to {MostShown}.");
+                + $"give two numbers of at least 0 whose sum is 1 to {MostShown}.");
 
     /// <summary>
     /// The drawing as one SVG element that stands by itself, light or dark as the page or the
     /// reader's system is.
     /// </summary>
-    public string ToSvg() => new LineageSvg(this).ToString();
+    public string ToSvg() => new LineageSvg(this, Svg.PageWidth).ToString();
 
     /// <summary>
     /// The datasets shown, one readable line each, parents before children, under the text
@@ -85,7 +85,8 @@ public sealed record LineageGraph : IDisplay
     public string ToText() => LineageAlt.Lines(this, LineageWindow.Of(this));
 
     /// <inheritdoc/>
-    public MimeBundle ToMimeBundle() => MimeBundle.Drawing(Title, ToSvg(), ToText(), Note);
+    public MimeBundle ToMimeBundle() =>
+        Fitting.Bundle(Title, room => new LineageSvg(this, room).ToString(), ToText(), Note);
 
     public override string ToString() => Alt;
 }

@@ -13,14 +13,15 @@ internal sealed class LineageLayout
     private const double MostGap = 54;
     private const double PortGap = 14;
     private const double PortRoom = 12;
+    private const double TallestColumn = 480;
 
     private readonly LineageLayers _layers;
     private readonly double[] _tops;
     private readonly double[] _bottoms;
 
-    public LineageLayout(LineageGraph graph, LineageWindow window)
+    public LineageLayout(LineageGraph graph, LineageWindow window, int letters, bool mayWrap = false)
     {
-        Boxes = [.. window.Nodes.Select(LineageBox.Of)];
+        Boxes = [.. window.Nodes.Select(node => LineageBox.Of(node, letters))];
         _layers =
             new(window, node => Boxes[node].Width, group => Heading(graph, window, group).Length * Svg.BoldCharacter);
         LineageSweeps.Sort(_layers);
@@ -34,6 +35,7 @@ internal sealed class LineageLayout
             .Where(block => block.Group >= 0)
             .Select(block => Surround(graph, window, block))];
         Lines = Connect();
+        if (mayWrap && Height > TallestColumn && _layers.Layers.Count > 1) Wrap();
     }
 
     /// <summary>A region around all drawn datasets of a group and no others.</summary>
@@ -45,20 +47,57 @@ internal sealed class LineageLayout
     /// <c>End</c> is the dataset whose box it enters, or -1 when it goes on.
     /// </summary>
     public readonly record struct Line(
-        int Node, int End, DependencyKind Kind, double X1, double Y1, double Bend1, double Bend2, double X2, double Y2);
+        int Node, int End, DependencyKind Kind, double X1, double Y1, double Bend1, double Bend2, double X2, double Y2)
+    {
+        /// <summary>Where the line runs up between two columns; null for most lines.</summary>
+        public double? Gutter { get; init; }
+    }
 
     public IReadOnlyList<LineageBox> Boxes { get; }
 
     /// <summary>Where each dataset's box stands.</summary>
-    public IReadOnlyList<LabelSpace.Box> Places { get; }
+    public IReadOnlyList<LabelSpace.Box> Places { get; private set; }
 
-    public IReadOnlyList<Region> Regions { get; }
+    public IReadOnlyList<Region> Regions { get; private set; }
 
-    public IReadOnlyList<Line> Lines { get; }
+    public IReadOnlyList<Line> Lines { get; private set; }
 
-    public double Width { get; }
+    public double Width { get; private set; }
 
-    public double Height { get; }
+    public double Height { get; private set; }
+
+    /// <summary>Moves the lower half into a second column, as a newspaper does.</summary>
+    private void Wrap()
+    {
+        var half = Enumerable.Range(1, _layers.Layers.Count - 1)
+            .MinBy(layer => Math.Abs(_tops[_layers.Start(layer)] - Height / 2));
+        var cut = _tops[_layers.Start(half)];
+        var edge =
+            _layers.Layers.Take(half).SelectMany(layer => layer).Max(block => LineageColumns.Extent(block).Right);
+        var lower = _layers.Layers.Skip(half).SelectMany(layer => layer).Select(LineageColumns.Extent).ToList();
+        var crossing = Lines.Where(line => line.Y1 < cut && line.Bend2 >= cut)
+            .OrderByDescending(line => (line.X1, line.X2))
+            .ToList();
+        var gap = PortGap * (crossing.Count + 1);
+        var (right, down) = (edge + gap - lower.Min(block => block.Left), gap - cut);
+        Places = [.. Places.Select(Moved)];
+        Regions = [.. Regions.Select(region => region with { Box = Moved(region.Box) })];
+        Lines = [.. Lines.Select(line => line.Y1 >= cut ? Shifted(line) : line.Bend2 >= cut ? Around(line) : line)];
+        (Width, Height) = (lower.Max(block => block.Right) + right, Math.Max(cut - LeastGap + gap, Height + down));
+
+        LabelSpace.Box Moved(LabelSpace.Box box) =>
+            box.Top < cut ? box : box with { Left = box.Left + right, Top = box.Top + down };
+
+        Line Shifted(Line line) => new(line.Node, line.End, line.Kind,
+            line.X1 + right, line.Y1 + down, line.Bend1 + down, line.Bend2 + down, line.X2 + right, line.Y2 + down);
+
+        Line Around(Line line)
+        {
+            var lane = PortGap * (crossing.IndexOf(line) + 1);
+            var start = line with { Bend1 = line.Bend1 + lane, Gutter = edge + lane };
+            return start with { Bend2 = lane, X2 = line.X2 + right, Y2 = line.Y2 + down };
+        }
+    }
 
     private static string Heading(LineageGraph graph, LineageWindow window, int group) =>
         Short(graph.Groups[group].Heading)

@@ -36,6 +36,12 @@ internal sealed partial class LineageSvg
     {
         var (x1, x2, bend1, bend2) = (_left + line.X1, _left + line.X2, _top + line.Bend1, _top + line.Bend2);
         var end = _top + line.Y2 - (line.End >= 0 ? HeadLength - 1 : 0);
+        if (line.Gutter is { } gutter)
+        {
+            return FormattableString.Invariant(
+                $"M{x1:0.#} {_top + line.Y1:0.#}V{bend1:0.#}H{_left + gutter:0.#}V{bend2:0.#}H{x2:0.#}V{end:0.#}");
+        }
+
         bend2 = Math.Min(bend2, end);
         var middle = (bend1 + bend2) / 2;
         return Math.Abs(x1 - x2) < 0.5
@@ -81,7 +87,7 @@ internal sealed partial class LineageSvg
         }
 
         var lines = new LineSpace();
-        foreach (var line in layout.Lines)
+        foreach (var line in layout.Lines.Where(line => line.Gutter is null))
         {
             lines.Add(new(_left + line.X1, _top + line.Y1), new(_left + line.X1, _top + line.Bend1));
             lines.Add(new(_left + line.X1, _top + line.Bend1), new(_left + line.X2, _top + line.Bend2));

@@ -9,42 +9,37 @@ namespace Workbook.Draw;
 internal sealed partial class LineageSvg
 {
     private const double Margin = 12;
-    private const double Narrowest = 300;
-    private const int LongestTitle = 60;
+
+    /// <summary>Letters per line of a box. Wide, flat boxes keep a lineage short.</summary>
+    private static readonly int[] LineLengths = [70, 44, 34, 24, 17, 12];
 
     private readonly LineageGraph _graph;
     private readonly LineageWindow _window;
     private readonly LineageLayout? _layout;
     private readonly double _width;
     private readonly double _left;
-    private double _top = 40;
+    private double _top;
 
-    public LineageSvg(LineageGraph graph)
+    public LineageSvg(LineageGraph graph, double room)
     {
         _graph = graph;
         _window = LineageWindow.Of(graph);
-        _layout = _window.Nodes.Count > 0 ? new(graph, _window) : null;
+        var layouts = from mayWrap in (bool[])[true, false]
+                      from letters in LineLengths
+                      where !mayWrap || (room > Svg.PhoneWidth && letters >= 17)
+                      select new LineageLayout(graph, _window, letters, mayWrap);
+        _layout = _window.Nodes.Count > 0 ? Fitting.First(layouts, layout => layout.Width + 2 * Margin, room) : null;
         var inside = _layout?.Width ?? 0;
-        _width = Math.Max(
-            Math.Max(Narrowest, inside + 2 * Margin), Words.Cut(graph.Title, LongestTitle).Length * 8.6 + 2 * Margin);
-        _left = Math.Max(Margin, (Math.Min(_width, Narrowest) - inside) / 2);
+        _width = Fitting.Width(inside + 2 * Margin, graph.Title, room);
+        _left = (_width - inside) / 2;
     }
 
     public override string ToString()
     {
-        var parts = new List<object?> { Svg.Text("wb-ln-title", Margin, 24, Words.Cut(_graph.Title, LongestTitle)) };
-        if (_layout is null)
-        {
-            parts.Add(Svg.Text("wb-ln-label", Margin, 52, "No datasets."));
-            return Whole(parts, 70);
-        }
-
-        if (_window.Note.Length > 0)
-        {
-            parts.Add(Svg.Text("wb-ln-soft", Margin, 42, _window.Note));
-            _top = 56;
-        }
-
+        var parts = new List<object?> { Fitting.Title("wb-ln-title", _graph.Title, _width, out _top) };
+        var note = _layout is null ? "No datasets." : _window.Note;
+        parts.Add(Fitting.Lines("wb-ln-soft", note, (Margin, _width - Margin), ref _top));
+        if (_layout is null) return Whole(parts, _top);
         parts.AddRange([Regions(_layout), Lines(_layout), Boxes(_layout), Labels(_layout), Headings(_layout)]);
         var bottom = _top + _layout.Height;
         parts.AddRange(Legend(ref bottom));
@@ -87,11 +82,15 @@ internal sealed partial class LineageSvg
             Rounded(Svg.Rect("wb-ln-box", x, y, place.Width, place.Height), 7));
         if (what.Mark == DatasetMark.Checkpointed)
             group.Add(Rounded(Svg.Rect("wb-ln-inner", x + 3, y + 3, place.Width - 6, place.Height - 6), 5));
-        var line = y + 18;
-        foreach (var (style, text) in layout.Boxes[node].Lines)
+        foreach (var (row, line) in layout.Boxes[node].Lines.Index())
         {
-            group.Add(Svg.Text($"wb-ln-{style}", x + place.Width / 2, line, text, "middle"));
-            line += 15;
+            var left = x + (place.Width - LineageBox.WidthOf(line)) / 2;
+            foreach (var part in line)
+            {
+                group.Add(
+                    Svg.Text($"wb-ln-{part.Style}", left + part.Width / 2, y + 18 + 15 * row, part.Text, "middle"));
+                left += part.Width + LineageBox.Gap;
+            }
         }
 
         return group;
@@ -104,7 +103,7 @@ internal sealed partial class LineageSvg
         if (_window.Lines.Any(line => line.Kind == DependencyKind.Narrow))
             entries.Add((Sample(DependencyKind.Narrow), "narrow: partition to partition"));
         if (_window.Lines.Any(line => line.Kind == DependencyKind.Wide))
-            entries.Add((Sample(DependencyKind.Wide), "wide: from all to all"));
+            entries.Add((Sample(DependencyKind.Wide), "wide: needs a shuffle"));
         if (_window.Nodes.Any(node => node.Mark == DatasetMark.Cached))
             entries.Add((Svg.Group("wb-ln-cached", Rounded(Svg.Rect("wb-ln-box", 2, -11, 20, 14), 4)), "cached"));
         if (_window.Nodes.Any(node => node.Mark == DatasetMark.Checkpointed))
@@ -114,7 +113,7 @@ internal sealed partial class LineageSvg
             entries.Add((Rounded(Svg.Rect("wb-ln-region wb-ln-skipped", 2, -11, 20, 14), 4), "skipped: not run"));
         if (_window.Fold >= 0)
             entries.Add(
-                (Svg.Group("wb-ln-fold", Rounded(Svg.Rect("wb-ln-box", 2, -11, 20, 14), 4)), "what is not drawn"));
+                (Svg.Group("wb-ln-fold", Rounded(Svg.Rect("wb-ln-box", 2, -11, 20, 14), 4)), "not shown"));
         var items = new List<object?>();
         var x = Margin;
         y += 30;
@@ -132,7 +131,7 @@ internal sealed partial class LineageSvg
 
         if (_unlabelled > 0)
             items.Add(Svg.Text(
-                "wb-ln-soft", Margin, y += 22, $"{Words.Count(_unlabelled, "label")} left out for want of room"));
+                "wb-ln-soft", Margin, y += 22, $"No room for {Words.Count(_unlabelled, "label")}."));
         return items;
     }
 
@@ -142,8 +141,7 @@ internal sealed partial class LineageSvg
         return rect;
     }
 
-    /// <summary>What must be scrolled anyway need not be made smaller.</summary>
     private string Whole(List<object?> content, double height) => Svg.Drawing(
-        "wb-ln", $"ln-{FigureHtml.Hash(LineageAlt.Lines(_graph, _window))}", "lineage.css", (_width, height),
-        _graph.Title, LineageAlt.Of(_graph, _window), content);
+        "wb-ln", $"ln-{FigureHtml.Hash(LineageAlt.Lines(_graph, _window))}-{_width:0}", "lineage.css",
+        (_width, height), _graph.Title, LineageAlt.Of(_graph, _window), content);
 }
