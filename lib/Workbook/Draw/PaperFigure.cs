@@ -61,7 +61,7 @@ public record PaperFigure(string Source, string Name, string About) : IDisplay
         Numbers.Where(number => (number.Panel, number.Category, number.Series) == (panel, category, series))
             .ToList() is [var one] ? one
             : throw new ArgumentException(
-                $"{Title} has no number '{panel}', '{category}', '{series}': {nameof(Numbers)} has the names of all.");
+                $"{Title} has no number '{panel}', '{category}', '{series}': {nameof(Numbers)} lists the valid names.");
 
     /// <summary>
     /// Adds a curve: ours is drawn as a line, the paper's as points on it or beside it.
@@ -85,7 +85,8 @@ public record PaperFigure(string Source, string Name, string About) : IDisplay
         List<double?> published = [.. paper ?? places.Select(_ => (double?)null)];
         if (all.Count != places.Count || published.Count != places.Count)
             throw new ArgumentException(
-                $"“{series}” has {places.Count} places, {all.Count} numbers of ours and {published.Count} of the paper's; give as many of each.");
+                $"“{series}” has {places.Count} places, {all.Count} numbers of ours "
+                    + $"and {published.Count} of the paper's; give the same number of each.");
         return this with
         {
             Numbers = [.. Numbers, .. places.Select((place, at) =>

@@ -8,7 +8,7 @@ public sealed class FigureBadInputTests
 
     [Fact]
     public void Series_of_different_lengths_are_refused_by_name() => Refused(
-        "'rate' has 2 x values but 1 y value; give as many of the one as of the other.",
+        "'rate' has 2 x values but 1 y value; give the same number of each.",
         () => Empty.Line([1, 2], [1], "rate"));
 
     [Fact]
@@ -32,21 +32,21 @@ public sealed class FigureBadInputTests
 
     [Fact]
     public void A_line_at_no_place_is_refused() => Refused(
-        "A line or a note cannot stand at NaN; give a finite number.", () => Empty.VerticalLine(double.NaN));
+        "A line or a note cannot be placed at NaN; give a finite number.", () => Empty.VerticalLine(double.NaN));
 
     [Fact]
     public void A_gantt_bar_that_ends_before_it_starts_is_refused() => Refused(
-        "The bar 'map 3' of w1 runs from 5 s to 4 s; give it an end not before its start.",
+        "The bar 'map 3' of w1 runs from 5 s to 4 s; its end must not be before its start.",
         () => Empty.Gantt([new("w1", 5.0, 4.0, "map", "map 3")]));
 
     [Fact]
     public void A_gantt_bar_in_no_row_is_refused() => Refused(
-        "The bar 'map' lies in row 'w2', which is not among the rows given; add that row.",
+        "The bar 'map' is in row 'w2', which is not among the rows given; add that row.",
         () => Empty.Gantt([new("w2", 1.0, 2.0, "map")], rows: ["w1"]));
 
     [Fact]
     public void Frames_with_other_series_are_refused() => Refused(
-        "Frame '2' has other series than frame '1'; give every frame the same ones in the same order.",
+        "Frame '2' has different series from frame '1'; give every frame the same ones in the same order.",
         () => Figure.Animate("t", "step", [("1", Empty.Line([1], [1])), ("2", Empty.Bars(["a"], [1]))]));
 
     [Fact]
@@ -64,7 +64,7 @@ public sealed class FigureBadInputTests
 
     [Fact]
     public void A_path_that_is_none_is_refused() => Refused(
-        "'marker..size' is no path of a member; write it as Plotly does, like \"marker.size\". (Parameter 'path')",
+        "'marker..size' is not a member path; write it as Plotly does, like \"marker.size\". (Parameter 'path')",
         () => Empty.Layout("marker..size", 1));
 
     [Theory]

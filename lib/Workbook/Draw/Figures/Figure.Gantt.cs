@@ -52,10 +52,10 @@ public sealed partial record Figure
         if (!double.IsFinite(bar.Start) || !double.IsFinite(bar.End) || bar.End < bar.Start)
             throw new ArgumentException(
                 $"The bar '{bar.Label ?? bar.Kind}' of {bar.Row} runs from {bar.Start} s to {bar.End} s; "
-                    + "give it an end not before its start.");
+                    + "its end must not be before its start.");
         if (!places.ContainsKey(bar.Row))
             throw new ArgumentException(
-                $"The bar '{bar.Label ?? bar.Kind}' lies in row '{bar.Row}', which is not among the rows given; "
+                $"The bar '{bar.Label ?? bar.Kind}' is in row '{bar.Row}', which is not among the rows given; "
                     + "add that row.");
     }
 

@@ -43,7 +43,7 @@ public sealed partial record Figure
             || columns.Any(column => !column.Moments.IsEmpty || column.Panels.Any(panel => panel.Column > 0)))
         {
             throw new ArgumentException("Columns are made of figures or of stacks of figures, at least one; "
-                + "animations and other columns cannot stand in them.");
+                + "animations and other columns cannot go in them.");
         }
 
         return new(title)
@@ -72,7 +72,7 @@ public sealed partial record Figure
         if (moments.FirstOrDefault(moment => !moment.Figure.Traces.Select(trace => trace.Kind).SequenceEqual(kinds))
             is { Figure: not null } odd)
         {
-            throw new ArgumentException($"Frame '{odd.Name}' has other series than frame '{moments[0].Name}'; "
+            throw new ArgumentException($"Frame '{odd.Name}' has different series from frame '{moments[0].Name}'; "
                 + "give every frame the same ones in the same order.");
         }
 

@@ -24,7 +24,7 @@ public sealed partial record Figure
 
     private static double Placed(double value) => double.IsFinite(value)
         ? value
-        : throw new ArgumentException($"A line or a note cannot stand at {value}; give a finite number.");
+        : throw new ArgumentException($"A line or a note cannot be placed at {value}; give a finite number.");
 }
 
 internal enum ReferenceKind

@@ -123,7 +123,7 @@ public sealed partial record Figure
             : throw new ArgumentException(
                 $"{(name is null ? "The series" : $"'{name}'")} has {Words.Count(xs.Count, "x value")} "
                 + $"but {Words.Count(ys.Count, "y value")}; "
-                + "give as many of the one as of the other.");
+                + "give the same number of each.");
     }
 
     private static List<T> SameCount<T>(List<T> items, int count, string what, string than) => items.Count == count

@@ -23,7 +23,7 @@ internal sealed class Members
     {
         if (string.IsNullOrWhiteSpace(path) || path.Split('.').Any(string.IsNullOrWhiteSpace))
             throw new ArgumentException(
-                $"'{path}' is no path of a member; write it as Plotly does, like \"marker.size\".", nameof(path));
+                $"'{path}' is not a member path; write it as Plotly does, like \"marker.size\".", nameof(path));
         return new(_set.Add((path, Frozen(value))));
     }
 
