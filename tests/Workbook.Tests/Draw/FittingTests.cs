@@ -41,6 +41,10 @@ public sealed class FittingTests
         "T28: read x = 0, write y = 1", "T29", "2 of 30");
 
     [Fact]
+    public void A_transaction_is_wrapped_between_its_operations() => Assert.Contains(">read x = 0,<",
+        new ClientTimeline("t", [new("c1", 0, 1, "T1: read x = 0, read y = 0, write x = 1")]).ToSvg());
+
+    [Fact]
     public void A_lineage_is_shorter_where_it_may_be_wider()
     {
         var graph = new LineageGraph(

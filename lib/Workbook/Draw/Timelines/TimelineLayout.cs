@@ -62,8 +62,11 @@ internal sealed class TimelineLayout
     /// </summary>
     public double? Point(int bar) => _points.TryGetValue(bar, out var x) ? x : null;
 
-    /// <summary>The lines of a bar's label.</summary>
-    public List<string> Label(TimelineBar bar) => Fitting.Wrap(Words.Cut(bar.Label, LongestLabel), _letters);
+    /// <summary>The lines of a bar's label. A list breaks at its commas first.</summary>
+    public List<string> Label(TimelineBar bar) => bar.Label.Length <= _letters
+        ? [bar.Label]
+        : [.. Words.Cut(bar.Label, LongestLabel).Replace(", ", ",\n").Replace(": ", ":\n").Split('\n')
+            .SelectMany(part => Fitting.Wrap(part, _letters))];
 
     /// <summary>The width that a bar needs for its label.</summary>
     public double Least(TimelineBar bar) =>

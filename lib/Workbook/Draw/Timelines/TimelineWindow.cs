@@ -31,7 +31,7 @@ internal sealed record TimelineWindow(IReadOnlyList<int> Bars, IReadOnlyList<Tim
         var linked = Arrows.SelectMany(arrow => (int[])[arrow.From, arrow.To]).ToHashSet();
         var kept = Bars.Where(bar => timeline.Bars[bar].StandsOut || linked.Contains(bar)).ToList();
         if (kept.Count == Bars.Count || !kept.Exists(bar => timeline.Bars[bar].StandsOut)) return this;
-        return new(kept, Arrows, $"only the key operations: {kept.Count} of {Words.Number(timeline.Bars.Count)}");
+        return new(kept, Arrows, $"the {kept.Count} of {Words.Number(timeline.Bars.Count)} operations that matter");
     }
 }
 
