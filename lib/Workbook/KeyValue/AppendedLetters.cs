@@ -44,7 +44,7 @@ internal sealed class AppendedLetters
     /// <summary>Finds a letter that a server's x holds more often than it was appended.</summary>
     public Violation? Doubled(NodeId server, string? value) =>
         value is [.., var last] && value.AsSpan().Count(last) > _sent.AsSpan().Count(last)
-            ? new(StoreJudge.Once, $"A client appended {last} once, but {server} now has x = “{value}”.")
+            ? new(StoreJudge.ExactlyOnce, $"A client appended {last} once, but {server} now has x = “{value}”.")
             : null;
 
     private async Task<string> AppendNext(StoreClient client)

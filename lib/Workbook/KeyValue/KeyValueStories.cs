@@ -185,7 +185,7 @@ public static class KeyValueStories
     }
 
     private static void Answered(KeyValueCluster store) =>
-        store.Run.Eventually("every client is answered", store.Unanswered, within: TimeSpan.Zero);
+        store.Run.Eventually(Guarantee.Answered, store.Unanswered, within: TimeSpan.Zero);
 
     private static void CutOff(KeyValueCluster store, NodeId one, NodeId other)
     {

@@ -198,7 +198,7 @@ public sealed class RaftCluster : Cluster<RaftCluster>
         if (Run.IsCutOff) return this;
         var lost = _acknowledged.Find(
             command => !Up.Any(server => server.Log.Entries.Any(entry => entry.Command == command)));
-        Run.Judge("committed commands are kept", lost is null ? null : $"no log has {lost}");
+        Run.Judge(RaftGuarantees.Durability, lost is null ? null : $"{lost} was committed, but no log has it");
         return this;
     }
 

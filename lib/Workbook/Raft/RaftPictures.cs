@@ -95,6 +95,7 @@ public static class RaftPictures
         Title = "A Raft group",
         Shows = IsWorthDrawing,
         Label = LabelOf,
+        Narrates = record => record.Message is null ? NarrateChange(record) : NarrateMessage(record),
         ColourBy = TermOf,
         State = StateOf,
         Lifelines = ["log"],
@@ -106,15 +107,40 @@ public static class RaftPictures
 
     private static string LabelOf(Message message) => message switch
     {
-        RequestVote request => request.IsPreVote ? "PreVote?" : "RequestVote",
+        RequestVote request => $"{(request.IsPreVote ? "pre-vote" : "vote")}? term {request.Term}",
         RequestVoteReply reply => reply.VoteGranted ? "yes" : "no",
         AppendEntries { Entries.Count: 0 } => "heartbeat",
         AppendEntries { Entries.Count: 1 } append => $"entry {append.PrevLogIndex + 1}",
         AppendEntries append => $"entries {append.PrevLogIndex + 1} to {append.PrevLogIndex + append.Entries.Count}",
-        AppendEntriesReply reply => reply.Success ? $"has {reply.MatchIndex}" : $"not {reply.PrevLogIndex}",
+        AppendEntriesReply reply => reply.Success ? $"has {reply.MatchIndex}" : $"refuses {reply.PrevLogIndex}",
         InstallSnapshot install => $"snapshot to {install.LastIncludedIndex}",
         InstallSnapshotReply reply => $"has {reply.LastIncludedIndex}",
         _ => message.GetType().Name,
+    };
+
+    private static string? NarrateMessage(TraceRecord sent) => sent.Message switch
+    {
+        RequestVote request => $"{sent.Node} asks {sent.Peer} for its vote in term {request.Term}",
+        RequestVoteReply { VoteGranted: true } reply => $"{sent.Node} votes for {sent.Peer} in term {reply.Term}",
+        RequestVoteReply => $"{sent.Node} refuses to vote for {sent.Peer}",
+        AppendEntries { Entries.Count: 0 } => $"{sent.Node} sends a heartbeat to {sent.Peer}",
+        AppendEntries append => $"{sent.Node} sends {LabelOf(append)} to {sent.Peer}",
+        AppendEntriesReply { Success: true } reply =>
+            $"{sent.Node} tells {sent.Peer} that it has the log up to entry {reply.MatchIndex}",
+        AppendEntriesReply => $"{sent.Node} refuses {sent.Peer}'s AppendEntries",
+        InstallSnapshot install => $"{sent.Node} sends {sent.Peer} a snapshot up to entry {install.LastIncludedIndex}",
+        InstallSnapshotReply => $"{sent.Node} answers {sent.Peer}'s snapshot",
+        _ => null,
+    };
+
+    private static string? NarrateChange(TraceRecord record) => record.Text?.Split(' ') switch
+    {
+        ["leader", "of", "term", var term] => $"{record.Node} wins term {term}",
+        ["candidate", "of", "term", var term] => $"{record.Node} starts term {term} and votes for itself",
+        ["election", "timeout"] => $"{record.Node} hears no leader and times out",
+        ["snapshot", "up", "to", var index] => $"{record.Node} takes a snapshot up to entry {index}",
+        ["installed", "snapshot", .., var index] => $"{record.Node} installs the snapshot up to entry {index}",
+        _ => null,
     };
 
     private static bool IsWorthDrawing(Message message) => message switch

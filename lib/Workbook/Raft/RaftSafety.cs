@@ -1,4 +1,5 @@
 using Workbook.Sim;
+using static Workbook.Raft.RaftGuarantees;
 
 namespace Workbook.Raft;
 
@@ -13,7 +14,7 @@ public sealed class RaftSafety
     private readonly List<Seen> _seen = [];
     private readonly Dictionary<long, NodeId> _leaders = [];
     private readonly Dictionary<(long Index, long Term), (long PreviousTerm, LogEntry Entry)> _entries = [];
-    private readonly List<(LogEntry Entry, long InTerm)> _committed = [];
+    private readonly List<Commitment> _committed = [];
     private readonly List<LogEntry?> _applied = [];
 
     /// <summary>
@@ -64,8 +65,8 @@ public sealed class RaftSafety
     /// </summary>
     public static IReadOnlyList<string> Properties { get; } =
     [
-        "Election Safety", "Leader Append-Only", "Log Matching", "Leader Completeness", "State Machine Safety",
-        "Match Index", "Commit Index",
+        ElectionSafety.Name, LeaderAppendOnly.Name, LogMatching.Name, LeaderCompleteness.Name, StateMachineSafety.Name,
+        MatchIndex.Name, CommitIndex.Name,
     ];
 
     /// <summary>The property that was broken first, and how; null while all hold.</summary>
@@ -78,8 +79,7 @@ public sealed class RaftSafety
     public long Committed => _committed.Count;
 
     /// <summary>The entry that was committed at that index first; null when none was.</summary>
-    public LogEntry? CommittedAt(long index) =>
-        index >= 1 && index <= _committed.Count ? _committed[(int)index - 1].Entry : null;
+    public LogEntry? CommittedAt(long index) => CommitmentAt(index)?.Entry;
 
     /// <summary>
     /// Looks at all servers, and says what is broken; null while all properties hold.
@@ -124,9 +124,9 @@ public sealed class RaftSafety
     {
         (seen.Term, seen.Role) = (server.CurrentTerm, server.Role);
         if (server.Role != Role.Leader) return;
-        if (!_leaders.TryAdd(server.CurrentTerm, server.Self) && _leaders[server.CurrentTerm] != server.Self)
-            Break("Election Safety",
-                $"{_leaders[server.CurrentTerm]} and {server.Self} both lead term {server.CurrentTerm}.");
+        if (!_leaders.TryAdd(seen.Term, server.Self) && _leaders[seen.Term] is var first && first != server.Self)
+            Break(ElectionSafety, $"{first} and {server.Self} both lead term {seen.Term}.",
+                Evidence.TwoLeaders(first, server.Self, seen.Term));
 
         for (var index = 1L; index <= _committed.Count; index++) LookAtCompleteness(server, index);
         seen.Rewrites = server.Log.Rewrites;
@@ -137,13 +137,14 @@ public sealed class RaftSafety
     /// </summary>
     private void LookAtCompleteness(RaftServer leader, long index)
     {
-        var (entry, inTerm) = _committed[(int)index - 1];
-        if (inTerm >= leader.CurrentTerm || index <= leader.Log.SnapshotIndex) return;
-        if (leader.Log.Has(index) && leader.Log[index] == entry) return;
+        var commit = _committed[(int)index - 1];
+        if (commit.InTerm >= leader.CurrentTerm || index <= leader.Log.SnapshotIndex) return;
+        if (leader.Log.Has(index) && leader.Log[index] == commit.Entry) return;
         Break(
-            "Leader Completeness",
-            $"{entry} was committed at index {index} in term {inTerm}, and {leader.Self}, which leads term {leader.CurrentTerm}, "
-                + (leader.Log.Has(index) ? $"has {leader.Log[index]} there." : "does not have it."));
+            LeaderCompleteness,
+            $"Entry {index} from term {commit.Entry.Term} is committed, but {leader.Self}, which leads term "
+                + $"{leader.CurrentTerm}, does not have it and will overwrite it.",
+            Evidence.LostEntry(leader, commit));
     }
 
     private void LookAtLog(Seen seen, RaftServer server)
@@ -151,8 +152,7 @@ public sealed class RaftSafety
         var log = server.Log;
         var isRewritten = seen.Rewrites != log.Rewrites;
         if (isRewritten && seen.Role == Role.Leader && seen.Rewrites >= 0)
-            Break("Leader Append-Only",
-                $"{server.Self} leads term {server.CurrentTerm} and has taken entries away from its own log.");
+            Break(LeaderAppendOnly, $"{server.Self} leads term {server.CurrentTerm} and has shortened its log.", []);
 
         for (var index = isRewritten ? log.FirstIndex : Math.Max(seen.LastIndex + 1, log.FirstIndex);
             index <= log.LastIndex;
@@ -176,9 +176,9 @@ public sealed class RaftSafety
         if (_entries.TryAdd((index, entry.Term), (previousTerm, entry))) return;
         var (knownPrevious, known) = _entries[(index, entry.Term)];
         if (known == entry && knownPrevious == previousTerm) return;
-        Break("Log Matching", known == entry
-            ? $"Two logs have {entry} at index {index}, one after an entry of term {knownPrevious}, that of {server.Self} after one of term {previousTerm}."
-            : $"Index {index} has {known} in one log, and {entry} in that of {server.Self}: same index, same term, another command.");
+        var difference = known == entry ? "the entries before it differ" : "with different commands";
+        Break(LogMatching, $"{server.Self} and another server have entry {index} from term {entry.Term}, "
+            + $"but {difference}.", Evidence.WrongEntry(server, CommitmentAt(index - 1)));
     }
 
     /// <summary>What a server has taken for committed stays in its log.</summary>
@@ -187,16 +187,16 @@ public sealed class RaftSafety
         for (var index = server.Log.FirstIndex; index <= Math.Min(seen.CommitIndex, _committed.Count); index++)
         {
             if (server.Log.Has(index) && server.Log[index] == CommittedAt(index)) continue;
-            Break("Commit Index", $"{server.Self} had {CommittedAt(index)} committed at index {index}, and has "
-                + (server.Log.Has(index) ? $"{server.Log[index]} there now." : "taken it away again."));
+            Break(CommitIndex, $"{server.Self} knew that entry {index} was committed, and has now deleted it.",
+                Evidence.MissingCopy(server.Self, index));
         }
     }
 
     private void LookAtCommitted(Seen seen, RaftServer server)
     {
         if (server.CommitIndex < seen.CommitIndex)
-            Break("Commit Index",
-                $"The commit index of {server.Self} went back from {seen.CommitIndex} to {server.CommitIndex}.");
+            Break(CommitIndex, $"{server.Self} had executed the log up to entry {seen.CommitIndex}, and falls back "
+                + $"to entry {server.CommitIndex}.", Evidence.MissingCopy(server.Self, seen.CommitIndex));
 
         for (var index = seen.CommitIndex + 1; index <= server.CommitIndex; index++)
         {
@@ -204,8 +204,7 @@ public sealed class RaftSafety
             if (index == _committed.Count + 1)
                 Commit(server, index);
             else if (index <= _committed.Count && CommittedAt(index) != server.Log[index])
-                Break("State Machine Safety",
-                    $"Index {index} was committed as {CommittedAt(index)}, and {server.Self} takes {server.Log[index]} for committed there.");
+                Disagree(server, index, CommittedAt(index)!);
         }
 
         seen.CommitIndex = server.CommitIndex;
@@ -213,7 +212,7 @@ public sealed class RaftSafety
 
     private void Commit(RaftServer server, long index)
     {
-        _committed.Add((server.Log[index], server.CurrentTerm));
+        _committed.Add(new(index, server.Log[index], server.Self, server.CurrentTerm, _nodes[0].Simulation.Now));
         foreach (var seen in _seen)
         {
             if (seen.Up is { Role: Role.Leader } leader) LookAtCompleteness(leader, index);
@@ -223,17 +222,14 @@ public sealed class RaftSafety
     private void LookAtApplied(Seen seen, RaftServer server)
     {
         if (server.LastApplied < seen.LastApplied)
-            Break("State Machine Safety",
-                $"{server.Self} had applied entries up to {seen.LastApplied} and went back to {server.LastApplied}.");
+            Break(StateMachineSafety, $"{server.Self} will execute entry {seen.LastApplied} a second time.", []);
 
         for (var index = seen.LastApplied + 1; index <= server.LastApplied; index++)
         {
             if (!server.Log.Has(index)) continue;
             while (_applied.Count < index) _applied.Add(null);
             var known = _applied[(int)index - 1] ??= server.Log[index];
-            if (known != server.Log[index])
-                Break("State Machine Safety",
-                    $"Index {index} was applied as {known}, and {server.Self} applies {server.Log[index]} there.");
+            if (known != server.Log[index]) Disagree(server, index, known);
         }
 
         seen.LastApplied = server.LastApplied;
@@ -254,10 +250,11 @@ public sealed class RaftSafety
             }
 
             if (server.Log.TermAt(follower.MatchIndex) == leader.Log.TermAt(follower.MatchIndex)) continue;
-            Break(
-                "Match Index",
-                $"{leader.Self} leads term {leader.CurrentTerm} and believes that {follower.Id} has its entries up to {follower.MatchIndex}; "
-                    + $"its log is “{server.Log}”.");
+            var truth = server.Log.LastIndex == 0 ? "is empty"
+                : server.Log.Has(follower.MatchIndex) ? "has another entry there"
+                : $"ends at entry {server.Log.LastIndex}";
+            Break(MatchIndex, $"{leader.Self} believes that {follower.Id} has entry {follower.MatchIndex}, "
+                + $"but {follower.Id}'s log {truth}.", Evidence.MissingCopy(follower.Id, follower.MatchIndex));
         }
     }
 
@@ -271,5 +268,17 @@ public sealed class RaftSafety
         return null;
     }
 
-    private void Break(string property, string sentence) => Violation ??= new Violation(property, sentence);
+    private RaftEvidence Evidence => new(_nodes[0].Simulation);
+
+    private Commitment? CommitmentAt(long index) =>
+        index >= 1 && index <= _committed.Count ? _committed[(int)index - 1] : null;
+
+    private void Disagree(RaftServer server, long index, LogEntry known) => Break(
+        StateMachineSafety,
+        $"At index {index}, {server.Self} executes an entry from term {server.Log[index].Term}, "
+            + $"but another server has executed one from term {known.Term}.",
+        Evidence.WrongEntry(server, CommitmentAt(index)));
+
+    private void Break(Guarantee promise, string sentence, IEnumerable<Clue?> clues) =>
+        Violation ??= new(promise, sentence) { Explains = Clue.Captions(clues) };
 }

@@ -86,8 +86,19 @@ public static partial class RaftScenes
             cluster.RunUntilLeader().RunFor(0.2.Seconds());
             if (cluster.Leader is not { } leader) throw new TimeoutException("There is no leader.");
             removed = leader.Self == "s5" ? "s4" : "s5";
-            leader.ChangeServers(cluster.Servers.Where(server => server != removed));
             var term = leader.CurrentTerm;
+            cluster.FromNow().Explain(record => record switch
+            {
+                { Kind: TraceKind.Delivered, Message: AppendEntries { Entries: [{ Kind: EntryKind.Configuration }] } } =>
+                    $"The leader removes {removed} from the group, and stops sending to it.",
+                { Text: "election timeout" } when record.Node == removed =>
+                    $"{removed} hears no more heartbeats, so it starts an election.",
+                { Kind: TraceKind.Delivered, Message: RequestVote } when record.Node == leader.Self =>
+                    $"A request with a later term reaches the leader, {leader.Self}.",
+                { Kind: TraceKind.State } when record.Node == leader.Self => $"{leader.Self} steps down.",
+                _ => null,
+            });
+            leader.ChangeServers(cluster.Servers.Where(server => server != removed));
             cluster.RunFor(5.Seconds());
             cluster.Run.Judge(LeaderChanged(cluster, term, removed));
         });
@@ -121,8 +132,8 @@ public static partial class RaftScenes
     private static Violation? LeaderChanged(RaftCluster cluster, long term, NodeId by)
     {
         var now = cluster.Up.Where(server => server.Self != by).Max(server => server.CurrentTerm);
-        return now == term ? null : new("A leader deposed for nothing",
-            $"None of the others failed, and they went from term {term} to term {now} because of {by}.")
+        return now == term ? null : new(RaftGuarantees.StableLeader,
+            $"No other server failed, yet {by} has pushed the group from term {term} to term {now}.")
         {
             IsLiveness = true,
         };

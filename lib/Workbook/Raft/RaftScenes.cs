@@ -1,4 +1,5 @@
 using Workbook.Check;
+using Workbook.Draw;
 using Workbook.Sim;
 
 namespace Workbook.Raft;
@@ -96,17 +97,32 @@ public static partial class RaftScenes
     {
         var cluster = RaftCluster.WithLogs(["1 1", "1", "1", "1", "1", "1 1", "1 1", "1 1", "1 1"], schedule, rules);
         for (var number = 6; number <= 9; number++) cluster.Crash($"s{number}");
-        cluster.FromNow("s1", "s2", "s3", "s4", "s5");
+        var timer = rules?.ResetTimerSparingly == false ? "restarts its own timer" : "lets its own timer run on";
+        cluster.FromNow("s1", "s2", "s3", "s4", "s5").Explain(record => record switch
+        {
+            { Kind: TraceKind.Delivered, Node.Name: "s1", Message: RequestVote { Term: 2 } } =>
+                "A server with a short log times out. It needs all five votes, and asks s1.",
+            { Kind: TraceKind.Sent, Node.Name: "s1", Message: RequestVoteReply { Term: < 5, VoteGranted: false } no } =>
+                $"s1 refuses its vote in term {no.Term}, because its log is longer. It {timer}.",
+            _ => null,
+        });
         return Expect(cluster, Elected).Play(
-            _ => cluster.Run.Eventually("there is a leader", () => NoLeader(cluster), within: 2.Seconds()));
+            _ => cluster.Run.Eventually(RaftGuarantees.Election, () => NoLeader(cluster), within: 2.Seconds()));
     }
 
     /// <summary>Five servers boot at once. Broken when nobody leads after ten seconds.</summary>
     public static SceneRun FirstElection(Schedule schedule, RaftRules? rules = null, RaftOptions? options = null)
     {
-        var cluster = new RaftCluster(5, schedule, rules, options);
+        var cluster = new RaftCluster(5, schedule, rules, options).Explain(record => record switch
+        {
+            { Node.Name: "s1" or "s2", Text: "candidate of term 1" or "candidate of term 2" } =>
+                $"At {Words.Time(record.Time.SinceStart)}, {RaftPictures.View.Narrates(record)}.",
+            { Kind: TraceKind.Sent, Node.Name: "s2", Peer.Name: "s1", Message: RequestVoteReply(1, false, _) } =>
+                "s2 refuses s1, because it has already voted.",
+            _ => null,
+        });
         return Expect(cluster, Elected).Play(
-            _ => cluster.Run.Eventually("there is a leader", () => NoLeader(cluster), within: 10.Seconds()));
+            _ => cluster.Run.Eventually(RaftGuarantees.Election, () => NoLeader(cluster), within: 10.Seconds()));
     }
 
     /// <summary>
@@ -185,7 +201,7 @@ public static partial class RaftScenes
         cluster.Run.Network.Options = new NetworkOptions();
         foreach (var server in cluster.Servers) cluster.Restart(server);
         var proposed = 0L;
-        cluster.Run.Eventually("the group agrees on one more command", HasAgreed, within: 3.Seconds()).RunToDeadlines();
+        cluster.Run.Eventually(RaftGuarantees.Progress, HasAgreed, within: 3.Seconds()).RunToDeadlines();
 
         // A run that is cut off has not come so far.
         if (!AllHaveTheLastOne(cluster)) return;
@@ -193,8 +209,7 @@ public static partial class RaftScenes
             .Select(server => Commands(cluster, server))
             .ToList();
         if (lists.Any(list => !list.SequenceEqual(lists[0])))
-            cluster.Run.Judge(
-                new Violation("State Machine Safety", "In the end the servers have executed different commands."));
+            cluster.Run.Judge(RaftGuarantees.StateMachineSafety, "The servers end with different lists of commands.");
 
         bool HasAgreed()
         {
@@ -230,7 +245,7 @@ public static partial class RaftScenes
 
     private static string? NoLeader(RaftCluster cluster) =>
         cluster.Leader is not null ? null
-            : $"nobody leads, and the latest term is {cluster.Up.Max(server => server.CurrentTerm)}";
+            : $"The servers have reached term {cluster.Up.Max(server => server.CurrentTerm)} without a winner";
 
     private static IReadOnlyList<PlannedFault> DrawFaults(ulong seed, int servers)
     {

@@ -9,8 +9,6 @@ namespace Workbook.Raft;
 /// </summary>
 public abstract class ThreeServerStage : SystemStage<RaftCluster, RaftRules>
 {
-    private const string MatchIndex = "Match Index";
-
     private readonly Dictionary<(long Index, long Term), string> _letters = [];
     private readonly Dictionary<NodeId, Remembered> _before = [];
 
@@ -95,7 +93,7 @@ public abstract class ThreeServerStage : SystemStage<RaftCluster, RaftRules>
         if (ServerOf(record) is not { } server) return null;
         var before = _before[server.Self];
         Remember(server);
-        if (Broken?.Property is null or MatchIndex) Broken = Miscount() ?? Broken;
+        if (Broken is null || Broken.Guarantee == RaftGuarantees.MatchIndex) Broken = Miscount() ?? Broken;
         if (Broken is not null) Broken = Broken with { Sentence = Harm(server) ?? Broken.Sentence };
         if (before.Server != server) return Reboot(server, before);
         return NewLog(server, before) ?? NewRole(server, before)
@@ -237,7 +235,8 @@ public abstract class ThreeServerStage : SystemStage<RaftCluster, RaftRules>
             var server = _before[follower.Id].Server;
             if (server.CurrentTerm > leader.CurrentTerm || server.Log.LastIndex >= follower.MatchIndex) continue;
             var letter = leader.Log[follower.MatchIndex].Command;
-            return new(MatchIndex, $"{leader.Self} relies on {follower.Id}'s copy of {letter}, but there is none.");
+            return new(RaftGuarantees.MatchIndex,
+                $"{leader.Self} relies on {follower.Id}'s copy of {letter}, but there is none.");
         }
 
         return null;

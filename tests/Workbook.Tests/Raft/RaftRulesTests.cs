@@ -16,13 +16,13 @@ public sealed class RaftRulesTests
         ["ConsistencyCheck"] = ["Log Matching", "State Machine Safety"],
         ["TruncateOnlyOnConflict"] = ["Match Index", "Commit Index"],
         ["IgnoreOldReplies"] = ["Match Index"],
-        ["RandomizedTimeouts"] = ["there is a leader"],
-        ["ResetTimerSparingly"] = ["there is a leader"],
+        ["RandomizedTimeouts"] = ["Leader election"],
+        ["ResetTimerSparingly"] = ["Leader election"],
         ["IgnoreOldSnapshots"] = ["Commit Index", "Match Index", "State Machine Safety"],
         ["PersistSnapshotWithLog"] = ["Match Index", "Leader Completeness", "Commit Index"],
         ["JointConsensus"] = ["Leader Completeness", "State Machine Safety", "Election Safety"],
         ["CommitBeforeChange"] = ["Leader Completeness", "State Machine Safety", "Election Safety"],
-        ["DenyVotesWhileLeaderIsHeard"] = ["A leader deposed for nothing"],
+        ["DenyVotesWhileLeaderIsHeard"] = ["Stable leadership"],
     };
 
     public static TheoryData<string> Names => RuleChecks.Names(RaftRules.Table);

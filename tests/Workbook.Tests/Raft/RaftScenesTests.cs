@@ -60,7 +60,9 @@ public sealed class RaftScenesTests
         Assert.True(keeps.Violations.Count == 0, keeps.ToString());
         Assert.Empty(keeps.NeverMet);
         Assert.StartsWith(
-            "Election Safety: s1 and s2 both lead term 1.", forgets.Smallest?.Violation, StringComparison.Ordinal);
+            "Two leaders in one term: s1 and s2 both lead term 1.",
+            forgets.Smallest?.Violation,
+            StringComparison.Ordinal);
     }
 
     [Fact]
@@ -166,7 +168,7 @@ public sealed class RaftScenesTests
     [Fact]
     public void Figure_8_d_without_the_rule_a_committed_entry_is_lost() =>
         Assert.StartsWith(
-            "Leader Completeness: c2.2 (term 2) was committed at index 2 in term 4, and s5",
+            "The new leader lacks a committed entry: Entry 2 from term 2 is committed, but s5",
             RaftStories.Figure8(commitOnlyOwnTerm: false).Violation,
             StringComparison.Ordinal);
 

@@ -1,0 +1,169 @@
+using Workbook.Draw;
+using Workbook.Sim;
+
+namespace Workbook.Raft;
+
+/// <summary>An event that helps to explain a failure, with its caption.</summary>
+internal sealed record Clue(TraceRecord Record, string Sentence)
+{
+    /// <summary>Makes captions of clues. Nobody looks for them until a picture asks.</summary>
+    public static Func<TraceRecord, string?> Captions(IEnumerable<Clue?> clues)
+    {
+        var found = new Lazy<List<Clue>>(() => [.. clues.OfType<Clue>()]);
+        return record => found.Value.Find(clue => clue.Record.Index == record.Index)?.Sentence;
+    }
+}
+
+/// <summary>The moment when an entry was first committed.</summary>
+internal readonly record struct Commitment(long Index, LogEntry Entry, NodeId Leader, long InTerm, Instant At);
+
+/// <summary>Searches the trace of a broken run for the few events that explain it.</summary>
+internal sealed class RaftEvidence(Simulation run)
+{
+    /// <summary>Two majorities share a server, so that server has voted twice.</summary>
+    public IEnumerable<Clue?> TwoLeaders(NodeId first, NodeId second, long term)
+    {
+        yield return Election(term, "", first);
+        var votes = run.Trace.Records.Where(record => Choice(record) == first || Choice(record) == second)
+            .DistinctBy(record => (record.Node, Choice(record)))
+            .GroupBy(record => record.Node)
+            .LastOrDefault(voter => voter.Count() == 2);
+        if (votes?.ToList() is not [var early, var late]) yield break;
+        yield return new(early, $"{early.Node} votes for {Name(early)} in term {term}.");
+        yield return Last(
+            early.Node,
+            record => record.Text == "restart" && record.Index > early.Index && record.Index < late.Index
+                ? $"{early.Node} has crashed, and restarts from its disk."
+                : null);
+        yield return new(late, $"{late.Node} votes again in term {term}, now for {Name(late)}.");
+
+        string Name(TraceRecord vote) => vote.Peer.Name ?? "itself";
+
+        NodeId? Choice(TraceRecord record) => record.Text == $"candidate of term {term}" ? record.Node
+            : record.Kind == TraceKind.Sent && record.Message == new RequestVoteReply(term, true) ? record.Peer
+            : (NodeId?)null;
+    }
+
+    /// <summary>How an entry was committed, and how a server won without it.</summary>
+    public IEnumerable<Clue?> LostEntry(RaftServer leader, Commitment commit)
+    {
+        var changes = GroupChanges().TakeLast(2).ToList();
+        foreach (var clue in changes.Count > 0 ? changes : Authors(leader, commit)) yield return clue;
+        yield return Committed(commit);
+        yield return Last(leader.Self, record => record is { Kind: TraceKind.Sent, Message: RequestVote request }
+            && leader.Votes.Contains(record.Peer)
+                ? $"{leader.Self} asks for votes in term {request.Term}. Its log " + (request.LastLogIndex == 0
+                    ? "is empty."
+                    : $"ends with entry {request.LastLogIndex}, from term {request.LastLogTerm}.")
+                : null);
+        var group = changes.Count > 0 ? $", a majority of the group that it knows ({leader.Configuration})" : "";
+        var voters = Words.List(leader.Votes.Select(voter => voter.Name).Order());
+        yield return Last(leader.Self, record => record is
+        { Kind: TraceKind.Delivered, Message: RequestVoteReply { VoteGranted: true } }
+            ? $"{leader.Self} wins with the votes of {voters}{group}."
+            : null);
+    }
+
+    /// <summary>How two leaders filled one index, and how a server kept the wrong entry.</summary>
+    public IEnumerable<Clue?> WrongEntry(RaftServer server, Commitment? commit)
+    {
+        if (commit is { } known)
+        {
+            foreach (var clue in Authors(server, known).Append(Committed(known))) yield return clue;
+        }
+
+        yield return Last(server.Self, record => record is { Kind: TraceKind.Delivered, Message: AppendEntries append }
+            && record.Time == run.Now && server.Log.TermAt(append.PrevLogIndex) is { } own && own != append.PrevLogTerm
+                ? $"{record.Peer} says that entry {append.PrevLogIndex} is from term {append.PrevLogTerm}. "
+                    + $"{server.Self}'s is from term {own}, yet {server.Self} accepts the message."
+                : null);
+    }
+
+    /// <summary>How a server lost an entry that it had confirmed, or never confirmed it.</summary>
+    public IEnumerable<Clue?> MissingCopy(NodeId server, long index)
+    {
+        var arrival = run.Trace.Records.LastOrDefault(record => record.Kind == TraceKind.Delivered);
+        if (arrival.Time == run.Now && arrival.Peer == server && Confirmed(arrival.Message) < index)
+        {
+            yield return Last(arrival.Node, record => record.Kind == TraceKind.Sent && record.Peer == server
+                && record.Message is AppendEntries append && append.PrevLogIndex < index && End(append) >= index
+                    ? $"{arrival.Node} sends entry {index} to {server}."
+                    : null);
+            yield return new(arrival, $"{server}'s reply to an earlier request arrives. "
+                + $"It confirms the log up to entry {Confirmed(arrival.Message)}.");
+            yield break;
+        }
+
+        var stored = Last(server, record => record.Kind == TraceKind.Sent && Confirmed(record.Message) >= index
+            ? $"{server} tells {record.Peer} that it has the log up to entry {Confirmed(record.Message)}."
+            : null);
+        yield return stored;
+        var restart = Last(server, record => record.Text == "restart" && record.Index > stored?.Record.Index
+            ? $"{server} restarts with what its disk holds."
+            : null);
+        foreach (var clue in restart is null ? LateMessage(server, index) : Crash(restart)) yield return clue;
+    }
+
+    private IEnumerable<Clue?> Crash(Clue restart)
+    {
+        var server = restart.Record.Node;
+        yield return Last(server, record => record.Text?.Split("snapshot up to ") is [_, var index]
+            ? $"{server} replaces its log up to entry {index} with a snapshot."
+            : null);
+        yield return Last(server, record => record.Text == "crash" ? $"{server} crashes." : null);
+        yield return restart;
+    }
+
+    private IEnumerable<Clue?> LateMessage(NodeId server, long index)
+    {
+        var late = Last(server, record => record.Kind == TraceKind.Delivered && End(record.Message) < index
+            ? $"{record.Peer}'s old {Kind(record)} arrives late. It ends at entry {End(record.Message)}."
+            : null);
+        if (late is null) yield break;
+        yield return Last(late.Record.Peer, record => record.MessageId == late.Record.MessageId
+            ? $"{record.Node} sends its {Kind(record)} to {server}. The network delays it."
+            : null);
+        yield return late;
+
+        static string Kind(TraceRecord record) => record.Message is InstallSnapshot ? "snapshot" : "AppendEntries";
+    }
+
+    private IEnumerable<Clue?> Authors(RaftServer rival, Commitment commit) =>
+        new[] { commit.Entry.Term, rival.Log.TermAt(commit.Index) }.OfType<long>()
+            .Where(term => rival.Role != Role.Leader || term != rival.CurrentTerm)
+            .Select(term => Election(term, $" In this term it writes its own entry {commit.Index}."));
+
+    private IEnumerable<Clue?> GroupChanges() =>
+        (from record in run.Trace.Records
+         where record.Kind == TraceKind.Delivered
+         from entry in (record.Message as AppendEntries)?.Entries ?? []
+         where entry.Kind == EntryKind.Configuration
+         select (record, entry))
+        .DistinctBy(change => change.entry)
+        .Select(change => new Clue(change.record,
+            $"{change.record.Peer} tells {change.record.Node} that the group is now ({change.entry.Command})."));
+
+    private Clue? Committed(Commitment commit) => Last(commit.Leader, record =>
+        record.Kind == TraceKind.Delivered && record.Time == commit.At
+            ? $"{record.Peer} confirms its copy. {commit.Leader}, the leader of term {commit.InTerm}, counts a majority "
+                + $"and commits entry {commit.Index}"
+                + (commit.Entry.Term < commit.InTerm ? $", which is from term {commit.Entry.Term}." : ".")
+            : null);
+
+    private Clue? Election(long term, string remark, NodeId? winner = null) => Last(winner, record =>
+        record.Text == $"leader of term {term}" ? $"{record.Node} wins term {term}.{remark}" : null);
+
+    /// <summary>The last event that has a caption, on one server or on any.</summary>
+    private Clue? Last(NodeId? server, Func<TraceRecord, string?> caption) => run.Trace.Records
+        .Where(record => server is null || record.Node == server)
+        .Select(record => caption(record) is { } sentence ? new Clue(record, sentence) : null)
+        .LastOrDefault(clue => clue is not null);
+
+    private static long? End(Message? request) => request is AppendEntries append
+        ? append.PrevLogIndex + append.Entries.Count
+        : (request as InstallSnapshot)?.LastIncludedIndex;
+
+    private static long? Confirmed(Message? reply) => reply is AppendEntriesReply { Success: true } append
+        ? append.MatchIndex
+        : (reply as InstallSnapshotReply)?.LastIncludedIndex;
+}
