@@ -67,7 +67,7 @@ public sealed class RaftCluster : Cluster<RaftCluster>
         Run.View = RaftPictures.View;
         Safety = new RaftSafety(_servers);
         for (var index = 0; index < disks.Count; index++) AddServer(_group[index], _group, disks[index]);
-        Run.Always(Safety.Look);
+        Run.Always(() => Safety.Look() is { } broken && StopsWhenBroken ? broken : null);
         if (service is null) Run.Operations = [.. _group.Select(Operation)];
         if ((trace ?? schedule.Trace ?? TraceLimit.Whole) == TraceLimit.Whole)
             Recorder = RaftPictures.Record(Run).Watch(Safety);
@@ -75,6 +75,9 @@ public sealed class RaftCluster : Cluster<RaftCluster>
 
     /// <summary>The watch over Figure 3's properties.</summary>
     public RaftSafety Safety { get; }
+
+    /// <summary>Off lets a run go on after a broken promise, so that the damage shows.</summary>
+    internal bool StopsWhenBroken { get; set; } = true;
 
     /// <summary>The names of the servers.</summary>
     public IReadOnlyList<NodeId> Servers => [.. _servers.Select(server => server.Id)];
@@ -92,7 +95,7 @@ public sealed class RaftCluster : Cluster<RaftCluster>
     }
 
     /// <summary>
-    /// The server that leads the latest term, of those that are up; null while there is none.
+    /// The running leader with the latest term; null while there is none.
     /// </summary>
     public RaftServer? Leader
     {
@@ -127,8 +130,7 @@ public sealed class RaftCluster : Cluster<RaftCluster>
         new([.. logs.Select(log => OnDisk(log, term))], seed ?? 1UL, rules, options, network, null, trace);
 
     /// <summary>
-    /// Lets the run go on until there is a leader that a majority follows, or for that much virtual
-    /// time (10 s when left out).
+    /// Runs until a majority follows a leader, or until the time is up (10 s by default).
     /// </summary>
     public RaftCluster RunUntilLeader(TimeSpan? atMost = null)
     {
@@ -155,7 +157,7 @@ public sealed class RaftCluster : Cluster<RaftCluster>
     }
 
     /// <summary>
-    /// Lets a server stand for election now, as if its election timeout had elapsed.
+    /// Makes a server start an election now, as if its election timeout had elapsed.
     /// </summary>
     public RaftCluster Stand(NodeId server)
     {
@@ -182,13 +184,13 @@ public sealed class RaftCluster : Cluster<RaftCluster>
         return this;
     }
 
-    /// <summary>One line a server: name, role, term, log, how far it is committed.</summary>
+    /// <summary>One line per server: name, role, term, log, how far it is committed.</summary>
     public override string ToString() =>
         string.Join("\n", _servers.Select(server => server.Process is Replica { Raft: RaftServer raft }
             ? $"{raft,-26} log {(raft.Log.LastIndex == 0 ? "empty" : raft.Log)}, committed up to {raft.CommitIndex}"
             : $"{server.Id}, down"));
 
-    /// <summary>The servers' logs, and who leads; as text the same in a line a server.</summary>
+    /// <summary>The servers' logs, and who leads; as text, one line per server.</summary>
     public override MimeBundle ToMimeBundle() => new(Run.Logs().ToMimeBundle().Html, ToString());
 
     /// <summary>Each command that was called committed must still be in a log.</summary>

@@ -5,17 +5,30 @@ using Workbook.Sim;
 namespace Workbook.Raft;
 
 /// <summary>
-/// Rafts with a precaution missing, for readers who are to find out which. What is missing stands
-/// at the end of this file.
+/// Rafts that each lack one rule, for the reader to diagnose. The answers are in this file.
 /// </summary>
 public static class RaftMysteries
 {
-    /// <summary>A run of the numbered Raft.</summary>
+    /// <summary>Runs the numbered Raft under random faults.</summary>
     /// <param name="number">1 to 8 are those of lecture 8; 9 and 10 are exercises.</param>
     /// <param name="schedule">Decides the run; a seed is one.</param>
     public static SceneRun Run(int number, Schedule schedule) => Of(number).Run(schedule);
 
-    /// <summary>Whether that precaution is the one that is missing.</summary>
+    /// <summary>The same mistake, staged by hand in a few messages.</summary>
+    /// <param name="number">1 to 4, 7 or 8.</param>
+    /// <exception cref="ArgumentException">That mystery needs a longer run.</exception>
+    public static SceneRun Staged(int number) => number switch
+    {
+        1 => RaftMistakes.ForgottenVote(new() { PersistVote = false }),
+        2 => RaftMistakes.LateAppend(new() { TruncateOnlyOnConflict = false }),
+        3 => RaftMistakes.MisreadReply(new() { IgnoreOldReplies = false }),
+        4 => RaftMistakes.OutdatedCandidate(new() { ElectionRestriction = false }),
+        7 => RaftMistakes.LostSnapshot(new() { PersistSnapshotWithLog = false }),
+        8 => RaftMistakes.LateSnapshot(new() { IgnoreOldSnapshots = false }),
+        _ => throw new ArgumentException($"Mystery {number} is not staged; explore RaftMysteries.Run({number}, seed)."),
+    };
+
+    /// <summary>Checks your guess at the missing rule.</summary>
     /// <param name="number">1 to 8 are those of lecture 8; 9 and 10 are exercises.</param>
     /// <param name="answer">The name of a member of <see cref="RaftRules"/>.</param>
     public static ExerciseResult Check(int number, string answer)
@@ -42,11 +55,11 @@ public static class RaftMysteries
             schedule => RaftScenes.VotersCrash(schedule, RaftRules.All with { PersistVote = false })),
         (
             nameof(RaftRules.TruncateOnlyOnConflict),
-            "A late, shorter AppendEntries took back entries that were in conflict with nothing.",
+            "A late, shorter AppendEntries took back entries that did not conflict with it.",
             schedule => RaftScenes.Chaos(schedule, RaftRules.All with { TruncateOnlyOnConflict = false })),
         (
             nameof(RaftRules.IgnoreOldReplies),
-            "The leader took an old answer for one to its latest request, and counted entries that the follower does not have.",
+            "The leader mistook an old reply for a reply to its latest request.",
             schedule => RaftScenes.Chaos(schedule, RaftRules.All with { IgnoreOldReplies = false })),
         (nameof(RaftRules.ElectionRestriction), "Servers voted for a candidate whose log lacked what they had.",
             schedule => RaftScenes.Chaos(schedule, RaftRules.All with { ElectionRestriction = false })),
@@ -56,11 +69,11 @@ public static class RaftMysteries
             schedule => RaftScenes.Figure8(schedule, RaftRules.All with { CommitOnlyOwnTerm = false })),
         (
             nameof(RaftRules.ResetTimerSparingly),
-            "Whoever could win began to wait anew with each request that it refused.",
+            "The only server that could win restarted its timer whenever it refused a vote.",
             schedule => RaftScenes.OneCanWin(schedule, RaftRules.All with { ResetTimerSparingly = false })),
         (
             nameof(RaftRules.PersistSnapshotWithLog),
-            "The log was cut before the snapshot that stands for it was on the disk.",
+            "The server discarded its log before the snapshot was on disk.",
             schedule => RaftScenes.CrashAfterSnapshot(schedule, RaftRules.All with { PersistSnapshotWithLog = false })),
         (
             nameof(RaftRules.IgnoreOldSnapshots),

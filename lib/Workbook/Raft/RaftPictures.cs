@@ -5,37 +5,40 @@ using Workbook.Sim;
 
 namespace Workbook.Raft;
 
-/// <summary>Raft's pictures. One colour a term, in all of them.</summary>
+/// <summary>Raft's pictures. A term has the same colour in all of them.</summary>
 public static class RaftPictures
 {
     /// <summary>
-    /// Who was what, when: a row for each server, a bar for each time as candidate or leader.
+    /// The roles over time: one row per server, and one bar per term as candidate or leader.
     /// </summary>
-    public static Figure Roles(this RaftCluster cluster)
+    public static StripDiagram Roles(this Simulation run)
     {
-        var bars = new List<GanttBar>();
-        var since = new Dictionary<NodeId, (TimeSpan From, string State)>();
-        foreach (var record in cluster.Run.Trace.Records)
+        var end = (run.Failure?.Time ?? run.Now).SinceStart;
+        var changes = run.Trace.Records
+            .Where(record => record.Kind == TraceKind.State || record.Text is "crash" or "restart")
+            .ToLookup(record => record.Node.Name, record => (At: record.Time.SinceStart, Text: record.Text!));
+        var names = run.View.Nodes.Count > 0 ? run.View.Nodes : run.Nodes.Select(node => node.Id.Name);
+        return new("Who is a candidate, and who leads", names.Select(name => new Strip(name, [.. Bars(name)])))
         {
-            var isCrash = record is { Kind: TraceKind.Fault, Text: "crash" };
-            if (record.Kind != TraceKind.State && !isCrash) continue;
-            End(record.Node, record.Time.SinceStart);
-            if (!isCrash) since[record.Node] = (record.Time.SinceStart, record.Text!);
-        }
+            Ticks = [(0, "0"), (0.5, Words.Time(end / 2)), (1, Words.Time(end))],
+            Note = "“3?” is a candidate in term 3, and a thick outline is a leader. Followers have no bar.",
+        };
 
-        foreach (var server in cluster.Servers) End(server, cluster.Run.Now.SinceStart);
-        return new Figure("Roles")
-            .Gantt(bars, cluster.Servers.Select(server => server.Name))
-            .XAxis("time", "s")
-            .Height(110 + 34 * cluster.Servers.Count);
-
-        void End(NodeId server, TimeSpan now)
-        {
-            if (!since.Remove(server, out var old) || old.State.StartsWith("follower", StringComparison.Ordinal))
-                return;
-            bars.Add(new GanttBar(server.Name, old.From, now, old.State.Split(' ')[0], old.State));
-        }
+        IEnumerable<StripCell> Bars(string name) => changes[name]
+            .Zip(changes[name].Skip(1).Select(next => next.At).Append(end))
+            .Select(pair => Bar(pair.First.Text, pair.First.At / end, pair.Second / end))
+            .OfType<StripCell>();
     }
+
+    /// <summary>An election of a few milliseconds is too short to draw.</summary>
+    private static StripCell? Bar(string state, double from, double to) => (state.Split(' ')[0], StateOf(state)) switch
+    {
+        _ when !(to > from) => null,
+        ("crash", _) => new(from, to, "down", Accent: Accent.Pale),
+        ("leader", var (_, term)) => new(from, to, to - from > 0.15 ? $"leads term {term}" : "", term, Accent.Strong),
+        ("candidate", var (_, term)) when to - from > 0.02 => new(from, to, $"{term}?", term),
+        _ => null,
+    };
 
     /// <summary>Records a run for stepping through.</summary>
     /// <param name="run">The run.</param>
@@ -170,9 +173,8 @@ public static class RaftPictures
             : null;
 
     /// <summary>
-    /// The servers' logs under each other, an entry a tile with its term and command. Ringed is
-    /// where a log is not as that of the leader of the latest term; or, with the logs of
-    /// <paramref name="before"/>, what has changed since.
+    /// Draws all logs, one tile per entry. A ring marks where a log differs from the latest
+    /// leader's, or what has changed since <paramref name="before"/>.
     /// </summary>
     /// <param name="run">A run with Raft servers in it: <c>cluster.Run.Logs()</c>.</param>
     /// <param name="before">The same servers' logs at an earlier time, drawn above.</param>
@@ -199,9 +201,8 @@ public static class RaftPictures
     }
 
     /// <summary>
-    /// Lecture 7's roll-back: s1 has another log than s2, which leads term 6. There is an arrow for
-    /// each AppendEntries until the two logs are the same: it stands under the entry that s1 must
-    /// have for it, and is numbered in the order of sending.
+    /// Lecture 7's roll-back: s1 has another log than s2, which leads term 6. Each numbered arrow
+    /// is one AppendEntries, and points at the entry that it checks.
     /// </summary>
     /// <param name="follower">S1's log, as its terms: <c>4 5 5</c>, <c>4 4 4</c> or <c>4</c> in the
     /// lecture.</param>
@@ -210,9 +211,9 @@ public static class RaftPictures
     {
         var model = LogRow.Of("s2", leader) with { Note = "leader of term 6" };
         var other = LogRow.Of("s1", follower).ComparedTo(model);
-        return new LogGrid("Which entries does the leader ask for?", model,
+        return new LogGrid("Which entries does s2 check?", model,
             other with { Heading = "one entry at a time", Marks = Asked(fast: false) },
-            other with { Heading = "s1 says where that term begins", Marks = Asked(fast: true) });
+            other with { Heading = "one term at a time", Marks = Asked(fast: true) });
 
         IReadOnlyList<(long, string)> Asked(bool fast) =>
             [.. RaftStories.SentToS1(follower, leader, fast)
@@ -221,24 +222,23 @@ public static class RaftPictures
     }
 
     /// <summary>
-    /// Who is who: a client asks the service, Raft puts the command into all logs, and each Raft
-    /// hands it up to its own service.
+    /// A replicated state machine: Raft copies a client's command into every log, and every server
+    /// executes its own log.
     /// </summary>
-    public static TreeDiagram Parts() => new("A command on its way through three servers",
-    [
-        new("client", 0, 0.5) { Label = "client", Detail = "put x=1" },
-        new("service 1", 1, 0.5) { Label = "service", Detail = "on s1", From = ["client"] },
-        new("raft 1", 2, 0.5) { Label = "Raft", Detail = "leader, log", Look = TreeLook.Filled, From = ["service 1"] },
-        new("raft 2", 3, 0) { Label = "Raft", Detail = "on s2, log", Look = TreeLook.Filled, From = ["raft 1"] },
-        new("raft 3", 3, 1) { Label = "Raft", Detail = "on s3, log", Look = TreeLook.Filled, From = ["raft 1"] },
-        new("service 2", 4, 0) { Label = "service", Detail = "x is 1", From = ["raft 2"] },
-        new("service 3", 4, 1) { Label = "service", Detail = "x is 1", From = ["raft 3"] },
-    ])
-    {
-        Legend =
+    public static BoxDiagram Parts() => new(
+        "The same log gives the same state",
         [
-            (TreeLook.Filled, "Raft: sees to it that all logs become the same"),
-            (TreeLook.Usual, "what stands above it, and who asks"),
+            new("client", 1, 0),
+            .. new[] { "s2, follower", "s1, leader", "s3, follower" }.SelectMany((server, column) => new DiagramBox[]
+            {
+                new($"log {column}", column, 1, "x=1, y=5, x=2", 1) { Label = "log", Group = server },
+                new($"state {column}", column, 2, "x is 2, y is 5") { Label = "state", Group = server },
+            }),
         ],
-    };
+        [
+            new("client", "log 1", "1. x=2", Accent.Strong),
+            new("log 1", "log 0", "2. copy", Accent.Strong),
+            new("log 1", "log 2", "2. copy", Accent.Strong),
+            .. Enumerable.Range(0, 3).Select(column => new DiagramLink($"log {column}", $"state {column}", "3. execute")),
+        ]);
 }

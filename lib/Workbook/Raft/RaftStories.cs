@@ -1,16 +1,14 @@
-using Workbook.Check;
 using Workbook.Sim;
 
 namespace Workbook.Raft;
 
 /// <summary>
-/// The examples of the paper and of lectures 5 and 7, as they stand there: their outcome does not
-/// depend on the seed.
+/// The examples from the paper and from lectures 5 and 7. Their outcomes do not depend on a seed.
 /// </summary>
-public static class RaftStories
+public static partial class RaftStories
 {
     /// <summary>Figure 2 and nothing more; elections are called by the story.</summary>
-    private static readonly RaftOptions Scripted = new()
+    internal static readonly RaftOptions Scripted = new()
     {
         ElectionTimeoutMin = 100.Seconds(),
         ElectionTimeoutMax = 200.Seconds(),
@@ -20,7 +18,7 @@ public static class RaftStories
     /// <summary>
     /// Every message takes as long, so that what is counted does not hang on chance.
     /// </summary>
-    private static readonly NetworkOptions Even = new() { Delay = Delay.Constant(1.Milliseconds()) };
+    internal static readonly NetworkOptions Even = new() { Delay = Delay.Constant(1.Milliseconds()) };
 
     /// <summary>The logs of Figure 7: the leader on top, then the followers a to f.</summary>
     public static IReadOnlyList<string> Figure7Logs { get; } =
@@ -48,11 +46,11 @@ public static class RaftStories
     }
 
     /// <summary>
-    /// Boots servers with these logs and lets one of them stand for election; then there is time
-    /// for all logs to become the leader's.
+    /// Boots servers with these logs, starts an election, and gives the winner time to repair the
+    /// other logs.
     /// </summary>
     /// <param name="logs">As the lecture writes them; the first is that of s1.</param>
-    /// <param name="candidate">Who stands.</param>
+    /// <param name="candidate">The server that starts the election.</param>
     /// <param name="term">The latest term that all have seen.</param>
     /// <param name="rules">The precautions; Figure 2 alone when left out.</param>
     public static RaftCluster Elect(IReadOnlyList<string> logs, NodeId candidate, long term, RaftRules? rules = null) =>
@@ -93,64 +91,26 @@ public static class RaftStories
     }
 
     /// <summary>
-    /// Figure 8, step by step from (c): s1 leads term 4 and has brought the entry of term 2 to a
-    /// majority. Then (d) s1 crashes, and s5 with its entry of term 3 is elected; or (e) s1's own
-    /// entry of term 4 reaches the majority first, and s5 cannot win.
-    /// </summary>
-    /// <param name="commitOnlyOwnTerm">Off: s1 takes the entry of term 2 for committed as soon as
-    /// three servers hold it.</param>
-    /// <param name="ownEntryReachesMajority">The figure's (e) instead of (d).</param>
-    public static SceneRun Figure8(bool commitOnlyOwnTerm = true, bool ownEntryReachesMajority = false)
-    {
-        var options =
-            Scripted with { MostEntries = 1, Rules = Scripted.Rules with { CommitOnlyOwnTerm = commitOnlyOwnTerm } };
-        var cluster = RaftCluster.WithLogs(["1 2", "1 2", "1", "1", "1 3"], options: options, term: 3).Crash("s5");
-        var played = cluster.Play(_ =>
-        {
-            BringOldEntryToMajority(cluster, ownEntryReachesMajority);
-            cluster.Crash("s1").Heal().Restart("s5").Stand("s5").RunFor(20.Milliseconds()).Stand("s5").RunFor(
-                0.5.Seconds());
-        });
-        return played.Violation is not null ? played : played with
-        {
-            Met =
-            [
-                $"s5 is {(cluster["s5"].Role == Role.Leader ? "elected" : "not elected")}; s2 has “{cluster["s2"].Log}”",
-            ],
-        };
-    }
-
-    /// <summary>
-    /// A follower is away while the others go on and put their logs into snapshots; when it comes
-    /// back, the leader no longer has the entries it needs (§7).
+    /// A follower is cut off while the others take snapshots. When it returns, the leader no longer
+    /// has the entries that it needs (§7).
     /// </summary>
     /// <param name="seed">Decides the run.</param>
     public static RaftCluster LaggingFollower(ulong seed = 1)
     {
-        var cluster = new RaftCluster(3, seed, service: _ => new CommandList(snapshotEvery: 10)).RunUntilLeader();
+        var cluster = new RaftCluster(3, seed, options: Scripted, service: _ => new CommandList(snapshotEvery: 10))
+            .Stand("s1").RunUntilLeader().Start("c1").RunFor(10.Milliseconds());
         var lagging = cluster.Servers.First(server => server != cluster.Leader!.Self);
         cluster.Partition(lagging);
-        for (var command = 1; command <= 35; command++) cluster.Start($"c{command}").RunFor(10.Milliseconds());
-        return cluster.Heal().RunFor(1.Seconds());
-    }
-
-    /// <summary>
-    /// Figure 8 (a) to (c): elected with the votes of s2 and s3, s1 sends s3 the entry of term 2;
-    /// nobody hears of its own entry yet.
-    /// </summary>
-    private static void BringOldEntryToMajority(RaftCluster cluster, bool ownEntryToo)
-    {
-        var network = cluster.Run.Network;
-        network.Cut("s1", "s4");
-        cluster.Stand("s1");
-        cluster.Run.RunUntil(() => cluster["s1"].Role == Role.Leader, 1.Seconds());
-        cluster.Run.RunUntil(() => cluster["s3"].Log.LastIndex == 2, 1.Seconds());
-        if (!ownEntryToo)
+        for (var command = 2; command <= 35; command++) cluster.Start($"c{command}").RunFor(10.Milliseconds());
+        cluster.FromNow(cluster.Leader!.Self, lagging).Explain(record => (record.Kind, record.Message) switch
         {
-            network.Cut("s1", "s2");
-            network.Cut("s1", "s3");
-        }
-
-        cluster.Start("c3").RunFor(0.2.Seconds());
+            (TraceKind.Delivered, AppendEntriesReply { Success: false } reply) =>
+                $"{lagging} is back. It refuses a heartbeat, because its log ends at entry {reply.XLen}.",
+            (TraceKind.Delivered, InstallSnapshot install) =>
+                $"{record.Peer} has discarded its entries up to {install.LastIncludedIndex}, so it sends the snapshot.",
+            (TraceKind.Delivered, AppendEntries { Entries.Count: > 0 }) => "The newer entries follow as usual.",
+            _ => null,
+        });
+        return cluster.Heal().RunFor(0.1.Seconds());
     }
 }

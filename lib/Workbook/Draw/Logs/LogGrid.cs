@@ -39,7 +39,7 @@ public sealed record LogGrid : IDisplay
     public string Note { get; init; } = "";
 
     /// <summary>What a ring means.</summary>
-    internal string Ring { get; private init; } = "different or missing";
+    internal string Ring { get; init; } = "different or missing";
 
     /// <summary>
     /// These logs below those of an earlier time, with what has changed since ringed.
