@@ -58,10 +58,12 @@ internal sealed class RaftEvidence(Simulation run)
                 : null);
         var group = changes.Count > 0 ? $", a majority of the group that it knows ({leader.Configuration})" : "";
         var voters = Words.List(leader.Votes.Select(voter => voter.Name).Order());
-        yield return Last(leader.Self, record => record is
-        { Kind: TraceKind.Delivered, Message: RequestVoteReply { VoteGranted: true } }
-            ? $"{leader.Self} wins with the votes of {voters}{group}."
-            : null);
+        yield return Last(leader.Self, record => (record.Kind, record.Message) switch
+        {
+            (TraceKind.Delivered, RequestVoteReply { VoteGranted: true }) =>
+                $"{leader.Self} wins with the votes of {voters}{group}.",
+            _ => null,
+        });
     }
 
     /// <summary>How two leaders filled one index, and how a server kept the wrong entry.</summary>
@@ -89,7 +91,11 @@ internal sealed class RaftEvidence(Simulation run)
                 && record.Message is AppendEntries append && append.PrevLogIndex < index && End(append) >= index
                     ? $"{arrival.Node} sends entry {index} to {server}."
                     : null);
-            yield return new(arrival, $"{server}'s reply to an earlier request arrives. "
+            yield return Last(server, record => record.Kind == TraceKind.Delivered
+                && End(record.Message) == Confirmed(arrival.Message)
+                    ? $"{server} receives the log up to entry {End(record.Message)}, and replies."
+                    : null);
+            yield return new(arrival, $"{server}'s reply arrives. "
                 + $"It confirms the log up to entry {Confirmed(arrival.Message)}.");
             yield break;
         }
@@ -145,8 +151,8 @@ internal sealed class RaftEvidence(Simulation run)
 
     private Clue? Committed(Commitment commit) => Last(commit.Leader, record =>
         record.Kind == TraceKind.Delivered && record.Time == commit.At
-            ? $"{record.Peer} confirms its copy. {commit.Leader}, the leader of term {commit.InTerm}, counts a majority "
-                + $"and commits entry {commit.Index}"
+            ? $"{record.Peer} confirms its copy. {commit.Leader}, the leader of term {commit.InTerm}, "
+                + $"counts a majority and commits entry {commit.Index}"
                 + (commit.Entry.Term < commit.InTerm ? $", which is from term {commit.Entry.Term}." : ".")
             : null);
 

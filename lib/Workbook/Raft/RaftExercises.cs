@@ -40,7 +40,8 @@ public static class RaftExercises
         }
 
         return ExerciseResult.Right(
-            "Patient enough for a lost heartbeat, quick enough after a crash, and random enough that one candidate wins before the next one starts.");
+            "Patient enough for a lost heartbeat, quick enough after a crash, "
+                + "and random enough that one candidate wins before the next one starts.");
     }
 
     /// <summary>
@@ -82,7 +83,7 @@ public static class RaftExercises
             var terms = logs.Where(log => log.Has(index)).Select(log => log[index].Term).Distinct().ToList();
             if (terms.Count > 1)
                 return ExerciseResult.Right(
-                    $"At index {index} the logs have entries of terms {string.Join(" and ", terms.Order())}. Only one can survive.");
+                    $"At index {index} the logs have terms {string.Join(" and ", terms.Order())}. One must go.");
         }
 
         return ExerciseResult.NotYet(
@@ -91,5 +92,5 @@ public static class RaftExercises
 
     private static ExerciseResult NoLeader(string when, ulong seed, int seconds) =>
         ExerciseResult.NotYet(string.Create(CultureInfo.InvariantCulture,
-            $"Seed {seed}: no leader {when}, {seconds} s long. A candidate must get its votes, two messages away, before the next one starts."));
+            $"Seed {seed}: no leader {when} ({seconds} s). A candidate needs a round trip before a rival times out."));
 }

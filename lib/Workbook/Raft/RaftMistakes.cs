@@ -1,4 +1,5 @@
 using Workbook.Check;
+using Workbook.Draw;
 using Workbook.Sim;
 
 namespace Workbook.Raft;
@@ -12,11 +13,14 @@ public static class RaftMistakes
     /// <summary>Enough time for a request and its reply.</summary>
     private static readonly TimeSpan Pause = 3.Milliseconds();
 
+    /// <summary>Keeps two faults apart in a picture.</summary>
+    private static readonly TimeSpan Gap = 1.Milliseconds();
+
     /// <summary>s2 votes for s1 and reboots. Then s3 asks for its vote in the same term.</summary>
     public static SceneRun ForgottenVote(RaftRules rules) => Boot(rules).Play(cluster =>
     {
-        cluster.Partition("s3").RunFor(Pause).Stand("s1").RunFor(2 * Pause);
-        Reboot(cluster).RunFor(Pause).Heal().RunFor(Pause).Stand("s3").RunFor(Pause);
+        cluster.Partition("s3").RunFor(Gap).Stand("s1").RunFor(Pause + Gap);
+        Reboot(cluster).RunFor(Gap).Heal().RunFor(Gap).Stand("s3").RunFor(Pause);
     });
 
     /// <summary>s2 confirms an entry, and reboots.</summary>
@@ -32,23 +36,23 @@ public static class RaftMistakes
     });
 
     /// <summary>s1 sends entry 2 just before s2's reply about entry 1 arrives.</summary>
-    public static SceneRun MisreadReply(RaftRules rules) => Led(rules).FromNow("s1", "s2")
-        .Play(cluster => cluster.Start("A").RunFor(Pause / 2).Start("B").RunFor(Pause));
+    public static SceneRun MisreadReply(RaftRules rules) => Led(rules).FromNow("s1", "s2").Play(cluster =>
+    {
+        cluster.Start("A").RunFor(Gap);
+        foreach (var follower in cluster.Servers) cluster.Run.Network.SetDelay("s1", follower, Delay.Constant(Pause));
+        cluster.Start("B").RunFor(2 * Pause);
+    });
 
     /// <summary>s3 misses a committed entry, and then starts an election.</summary>
     public static SceneRun OutdatedCandidate(RaftRules rules) => Led(rules).FromNow().Play(cluster =>
     {
-        Commit(cluster.Partition("s3").RunFor(Pause), "A");
-        cluster.Crash("s1").RunFor(Pause).Heal().RunFor(Pause).Stand("s3").RunFor(Pause);
+        Commit(cluster.Partition("s3").RunFor(Gap), "A");
+        cluster.Crash("s1").RunFor(Gap).Heal().RunFor(Gap).Stand("s3").RunFor(Pause);
     });
 
     /// <summary>s2 reboots right after it has replaced its log with a snapshot.</summary>
-    public static SceneRun LostSnapshot(RaftRules rules) => Led(rules, snapshotEvery: 2).Play(cluster =>
-    {
-        Commit(Commit(cluster, "A").FromNow("s1", "s2"), "B");
-        cluster.Run.RunUntil(() => cluster["s2"].Log.SnapshotIndex > 0, 1.Seconds());
-        Reboot(cluster.RunFor(Pause)).RunFor(Pause);
-    });
+    public static SceneRun LostSnapshot(RaftRules rules) => Led(rules, snapshotEvery: 2)
+        .Play(cluster => Reboot(Commit(Commit(cluster, "A", "B").FromNow("s1", "s2"), "C")).RunFor(Pause));
 
     /// <summary>s1 sends a snapshot twice. The first copy arrives after s2 has moved on.</summary>
     public static SceneRun LateSnapshot(RaftRules rules) => Led(rules, snapshotEvery: 2).Play(cluster =>
@@ -67,13 +71,63 @@ public static class RaftMistakes
     {
         Commit(cluster, "A").Partition("s2", "s3").Tell("s1", leader => leader.ChangeServers(cluster.Servers));
         cluster.Run.RunUntil(() => cluster["s1"].Log.LastIndex == 2, 1.Seconds());
-        cluster.FromNow("s4", "s5", "s1", "s2", "s3").RunFor(Pause).Stand("s2").RunFor(Pause);
+        cluster.FromNow("s4", "s5", "s1", "s2", "s3").RunFor(Pause + Gap).Stand("s2").RunFor(Pause);
     });
 
-    private static RaftCluster Boot(RaftRules rules, int snapshotEvery = 0)
+    /// <summary>s1 and s3 cannot hear each other, and both ask s2 for its vote.</summary>
+    private static SceneRun SecondVote(RaftRules rules) => Boot(rules).Play(cluster =>
+    {
+        cluster.Run.Network.Cut("s1", "s3");
+        cluster.Run.Network.Cut("s3", "s1");
+        cluster.RunFor(Gap).FromNow().Stand("s1").RunFor(Pause).Stand("s3").RunFor(Pause);
+    });
+
+    /// <summary>s1 and s2 each write an entry 1. Then s1 hears from a third leader.</summary>
+    private static SceneRun ConflictingEntry(RaftRules rules) => Led(rules).Play(cluster =>
+    {
+        Commit(cluster.Partition("s1"), "A").Stand("s2").RunFor(2 * Pause);
+        Commit(cluster, "B").RunFor(20 * Pause).Stand("s3").RunFor(Pause).Heal().RunFor(20 * Pause);
+    });
+
+    /// <summary>In a group of four, s1 begins to add s5. s2 takes over and removes s1.</summary>
+    private static SceneRun RivalChanges(RaftRules rules) => Boot(rules, servers: 4).Add("s5").Play(cluster =>
+    {
+        cluster.Stand("s1").RunFor(2 * Pause).FromNow().Partition("s1", "s5");
+        cluster.Tell("s1", leader => leader.ChangeServers(cluster.Servers)).RunFor(2 * Pause);
+        cluster.Stand("s2").RunFor(2 * Pause).Heal().Partition("s2", "s3");
+        cluster.Tell("s2", leader => leader.ChangeServers(["s2", "s3", "s4"])).RunFor(20 * Pause);
+        cluster.Stand("s1").RunFor(Pause);
+    });
+
+    /// <summary>Tells what goes wrong without a rule; null where that takes a random run.</summary>
+    internal static Story? Tell(string rule) => rule == nameof(RaftRules.CommitOnlyOwnTerm)
+        ? RaftStories.Figure8Logs(commitOnlyOwnTerm: false)
+        : Scene(rule, isOn: false)?.Story(Scene(rule, isOn: true));
+
+    internal static SceneRun? Scene(string rule, bool isOn)
+    {
+        var rules = isOn ? RaftRules.All : RaftRules.Table[rule].Without!;
+        return rule switch
+        {
+            nameof(rules.ElectionRestriction) => OutdatedCandidate(rules),
+            nameof(rules.OneVotePerTerm) => SecondVote(rules),
+            nameof(rules.PersistVote) => ForgottenVote(rules),
+            nameof(rules.PersistLog) => ForgottenEntry(rules),
+            nameof(rules.ConsistencyCheck) => ConflictingEntry(rules),
+            nameof(rules.TruncateOnlyOnConflict) => LateAppend(rules),
+            nameof(rules.IgnoreOldReplies) => MisreadReply(rules),
+            nameof(rules.IgnoreOldSnapshots) => LateSnapshot(rules),
+            nameof(rules.PersistSnapshotWithLog) => LostSnapshot(rules),
+            nameof(rules.JointConsensus) => TwoMajorities(rules),
+            nameof(rules.CommitBeforeChange) => RivalChanges(rules),
+            _ => null,
+        };
+    }
+
+    private static RaftCluster Boot(RaftRules rules, int snapshotEvery = 0, int servers = 3)
     {
         var figure2 = rules with { DenyVotesWhileLeaderIsHeard = false, NoOpAtTermStart = false };
-        return new(3, 1, figure2, RaftStories.Scripted, RaftStories.Even, _ => new CommandList(snapshotEvery));
+        return new(servers, 1, figure2, RaftStories.Scripted, RaftStories.Even, _ => new CommandList(snapshotEvery));
     }
 
     private static RaftCluster Led(RaftRules rules, int snapshotEvery = 0) =>
@@ -88,6 +142,7 @@ public static class RaftMistakes
     private static RaftCluster Reboot(RaftCluster cluster)
     {
         cluster.Run["s2"].Disk.CrashLoss = CrashLoss.All;
-        return cluster.Crash("s2").RunFor(Pause).Restart("s2");
+        cluster.Crash("s2").Run.At(cluster.Run.Now.SinceStart + Gap, () => cluster.Restart("s2"));
+        return cluster.RunFor(Gap);
     }
 }

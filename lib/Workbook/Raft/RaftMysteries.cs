@@ -15,18 +15,10 @@ public static class RaftMysteries
     public static SceneRun Run(int number, Schedule schedule) => Of(number).Run(schedule);
 
     /// <summary>The same mistake, staged by hand in a few messages.</summary>
-    /// <param name="number">1 to 4, 7 or 8.</param>
+    /// <param name="number">1 to 10, except 5 and 6.</param>
     /// <exception cref="ArgumentException">That mystery needs a longer run.</exception>
-    public static SceneRun Staged(int number) => number switch
-    {
-        1 => RaftMistakes.ForgottenVote(new() { PersistVote = false }),
-        2 => RaftMistakes.LateAppend(new() { TruncateOnlyOnConflict = false }),
-        3 => RaftMistakes.MisreadReply(new() { IgnoreOldReplies = false }),
-        4 => RaftMistakes.OutdatedCandidate(new() { ElectionRestriction = false }),
-        7 => RaftMistakes.LostSnapshot(new() { PersistSnapshotWithLog = false }),
-        8 => RaftMistakes.LateSnapshot(new() { IgnoreOldSnapshots = false }),
-        _ => throw new ArgumentException($"Mystery {number} is not staged; explore RaftMysteries.Run({number}, seed)."),
-    };
+    public static SceneRun Staged(int number) => RaftMistakes.Scene(Of(number).Name, isOn: false)
+        ?? throw new ArgumentException($"Mystery {number} is not staged; explore RaftMysteries.Run({number}, seed).");
 
     /// <summary>Checks your guess at the missing rule.</summary>
     /// <param name="number">1 to 8 are those of lecture 8; 9 and 10 are exercises.</param>

@@ -228,7 +228,7 @@ public static class RaftPictures
     public static BoxDiagram Parts() => new(
         "The same log gives the same state",
         [
-            new("client", 1, 0),
+            new("client", 1, 0, "sends x=2"),
             .. new[] { "s2, follower", "s1, leader", "s3, follower" }.SelectMany((server, column) => new DiagramBox[]
             {
                 new($"log {column}", column, 1, "x=1, y=5, x=2", 1) { Label = "log", Group = server },
@@ -236,9 +236,9 @@ public static class RaftPictures
             }),
         ],
         [
-            new("client", "log 1", "1. x=2", Accent.Strong),
-            new("log 1", "log 0", "2. copy", Accent.Strong),
-            new("log 1", "log 2", "2. copy", Accent.Strong),
-            .. Enumerable.Range(0, 3).Select(column => new DiagramLink($"log {column}", $"state {column}", "3. execute")),
+            new("client", "log 1", "", Accent.Strong),
+            new("log 1", "log 0", "copy", Accent.Strong),
+            new("log 1", "log 2", "copy", Accent.Strong),
+            .. Enumerable.Range(0, 3).Select(column => new DiagramLink($"log {column}", $"state {column}", "execute")),
         ]);
 }

@@ -30,8 +30,8 @@ public sealed record RaftRules
     public bool OneVotePerTerm { get; init; } = true;
 
     /// <summary>
-    /// Term and vote are on the disk before they are told (Figure 2). Without it: a server votes
-    /// twice in one term, and there are two leaders.
+    /// Term and vote are on disk before the server sends them (Figure 2). Without it: a server
+    /// votes twice in one term, and there are two leaders.
     /// </summary>
     public bool PersistVote { get; init; } = true;
 
@@ -61,15 +61,15 @@ public sealed record RaftRules
     public bool IgnoreOldReplies { get; init; } = true;
 
     /// <summary>
-    /// Election timeouts are drawn anew each time (§5.2). Without it: servers stand for election
-    /// together, again and again, and votes are split.
+    /// Election timeouts are chosen at random each time (§5.2). Without it: servers stand for
+    /// election together, again and again, and votes are split.
     /// </summary>
     public bool RandomizedTimeouts { get; init; } = true;
 
     /// <summary>
-    /// The election timer starts again only for a vote granted, the current leader, or an election
-    /// of one's own (Students' Guide). Without it: any request for a vote starts it again, and a
-    /// server that cannot win keeps those from standing that could.
+    /// A server restarts its election timer only when it grants a vote, hears the current leader,
+    /// or starts an election. Without it: hopeless candidates keep the possible winners from timing
+    /// out.
     /// </summary>
     public bool ResetTimerSparingly { get; init; } = true;
 
@@ -128,7 +128,7 @@ public sealed record RaftRules
     /// The rules whose absence shows in Raft alone, each with its scene. What only clients can see,
     /// the reads, is in the key/value store's table.
     /// </summary>
-    public static RuleTable<RaftRules> Table { get; } = new("Raft")
+    public static RuleTable<RaftRules> Table { get; } = new("Raft", staged: RaftMistakes.Tell)
     {
         { nameof(CommitOnlyOwnTerm), "§5.4.2",
             "a committed entry from an earlier term is overwritten (Figure 8)",
@@ -157,7 +157,7 @@ public sealed record RaftRules
         },
         { nameof(ResetTimerSparingly), "Students' Guide",
             "hopeless candidates keep the only possible winner from timing out",
-            RaftScenes.OneCanWin },
+            RaftScenes.OneCanWin, 100 },
         { nameof(IgnoreOldSnapshots), "§7",
             "a late snapshot rolls a follower back to an older state",
             RaftScenes.LateSnapshots },

@@ -238,10 +238,12 @@ public sealed class RaftSafety
     /// <summary>A leader does not think that a server has more of its log than it has.</summary>
     private void LookAtMatches(Seen ofLeader, RaftServer leader)
     {
+        var hasCounted = ofLeader.Matches != leader.Matches;
         ofLeader.Matches = leader.Matches;
         foreach (var follower in leader.Followers)
         {
-            if (follower.MatchIndex == 0 || SeenOf(follower.Id)?.Server is not { } server) continue;
+            var seen = SeenOf(follower.Id);
+            if (follower.MatchIndex == 0 || (seen?.Up ?? seen?.Server) is not { } server) continue;
             if (server.CurrentTerm > leader.CurrentTerm
                 || !leader.Log.Has(follower.MatchIndex)
                 || follower.MatchIndex <= server.Log.SnapshotIndex)
@@ -253,8 +255,12 @@ public sealed class RaftSafety
             var truth = server.Log.LastIndex == 0 ? "is empty"
                 : server.Log.Has(follower.MatchIndex) ? "has another entry there"
                 : $"ends at entry {server.Log.LastIndex}";
-            Break(MatchIndex, $"{leader.Self} believes that {follower.Id} has entry {follower.MatchIndex}, "
-                + $"but {follower.Id}'s log {truth}.", Evidence.MissingCopy(follower.Id, follower.MatchIndex));
+            Break(
+                MatchIndex,
+                $"{leader.Self} relies on {follower.Id}'s copy of entry {follower.MatchIndex}, "
+                    + $"but {follower.Id}'s log {truth}.",
+                Evidence.MissingCopy(follower.Id, follower.MatchIndex),
+                hasCounted ? null : $"{follower.Id} loses an entry that it had confirmed");
         }
     }
 
@@ -279,6 +285,10 @@ public sealed class RaftSafety
             + $"but another server has executed one from term {known.Term}.",
         Evidence.WrongEntry(server, CommitmentAt(index)));
 
-    private void Break(Guarantee promise, string sentence, IEnumerable<Clue?> clues) =>
-        Violation ??= new(promise, sentence) { Explains = Clue.Captions(clues) };
+    private void Break(Guarantee promise, string sentence, IEnumerable<Clue?> clues, string? headline = null) =>
+        Violation ??= new(promise, sentence)
+        {
+            Headline = headline ?? promise.Headline,
+            Explains = Clue.Captions(clues),
+        };
 }

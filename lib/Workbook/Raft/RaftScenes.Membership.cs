@@ -89,7 +89,7 @@ public static partial class RaftScenes
             var term = leader.CurrentTerm;
             cluster.FromNow().Explain(record => record switch
             {
-                { Kind: TraceKind.Delivered, Message: AppendEntries { Entries: [{ Kind: EntryKind.Configuration }] } } =>
+                { Kind: TraceKind.Delivered, Message: AppendEntries { Entries.Count: > 0 } } =>
                     $"The leader removes {removed} from the group, and stops sending to it.",
                 { Text: "election timeout" } when record.Node == removed =>
                     $"{removed} hears no more heartbeats, so it starts an election.",

@@ -21,10 +21,9 @@ public static partial class RaftScenes
     private static readonly TimeSpan FaultsUntil = 7.Seconds();
 
     /// <summary>
-    /// Ten seconds of five servers that take commands while servers crash, come back and are cut
-    /// off, and messages are lost, doubled and overtaken; nothing fails in the last three. Broken
-    /// when one of Figure 3's properties is, or when the group has not agreed on one more command
-    /// at the end.
+    /// Five servers take commands for seven seconds of crashes, partitions and unreliable messages.
+    /// Figure 3 must hold throughout, and the group must then commit a command within three
+    /// seconds.
     /// </summary>
     public static SceneRun Chaos(Schedule schedule, RaftRules? rules = null)
     {
@@ -55,8 +54,7 @@ public static partial class RaftScenes
     }
 
     /// <summary>
-    /// What leads to Figure 8: leaders crash again and again when they have sent an entry to some,
-    /// and entries travel one at a time.
+    /// Invites Figure 8: leaders keep crashing when only some followers have their latest entry.
     /// </summary>
     public static SceneRun Figure8(Schedule schedule, RaftRules? rules = null)
     {
@@ -90,8 +88,8 @@ public static partial class RaftScenes
     }
 
     /// <summary>
-    /// Nine servers of which five are up, and only one of these has a log that can win. Broken when
-    /// there is no leader after two seconds.
+    /// Five of nine servers are up, and only s1 can win. The run fails if nobody leads in 2
+    /// seconds.
     /// </summary>
     public static SceneRun OneCanWin(Schedule schedule, RaftRules? rules = null)
     {
@@ -162,9 +160,8 @@ public static partial class RaftScenes
     }
 
     /// <summary>
-    /// Three servers of which two stand for election at the same moment, and the third may crash
-    /// and boot at once; no timeout elapses. So small that every order of what happens can be
-    /// tried.
+    /// s1 and s2 start an election at the same moment, and s3 may reboot. The scene is small enough
+    /// to try every order of its events.
     /// </summary>
     /// <param name="schedule">Decides the run; a seed is one.</param>
     /// <param name="rules">The precautions.</param>

@@ -46,7 +46,8 @@ public static partial class RaftStories
             : ("Still, s1 does not commit A, which is from an earlier term.", "No client was promised A.");
         return new(isCommitted ? "A is committed, and then overwritten" : "A is overwritten, but was never committed",
         [
-            new("s1 leads term 2. It puts A at index 2, but reaches only s2.", new LogGrid("(a) Two copies of A", logs[0])),
+            new("s1 leads term 2. It puts A at index 2, but reaches only s2.",
+                new LogGrid("(a) Two copies of A", logs[0])),
             new("s1 crashes. s3 and s4 elect s5, which puts B at index 2 and reaches nobody.",
                 new LogGrid("(b) A rival from term 3", logs[1])),
             new($"s5 crashes. s1 returns, wins term 4, copies A to s3 and adds C. Three of five have A. {decision}",
@@ -86,7 +87,10 @@ public static partial class RaftStories
         Logs();
         cluster.Crash("s1").Heal();
         Return("s5");
-        return [.. moments, Logs()];
+        return [.. moments, [.. Logs().Select(WithVote)]];
+
+        LogRow WithVote(LogRow row) => row.IsDown || row.Name == "s5" ? row
+            : row with { Note = cluster[row.Name].VotedFor?.Name == "s5" ? "votes for s5" : "refuses s5" };
 
         // The server has missed a term, so its first election only brings it up to date.
         RaftCluster Return(NodeId server) =>

@@ -1,0 +1,64 @@
+using Workbook.Draw;
+using Workbook.Raft;
+using Workbook.Sim;
+
+namespace Workbook.Tests.Raft;
+
+/// <summary>A picture of a failure shows its cause.</summary>
+public sealed class RaftMistakesTests
+{
+    [Theory]
+    [InlineData("ElectionRestriction", "Leader Completeness", "Its log is empty")]
+    [InlineData("OneVotePerTerm", "Election Safety", "s2 votes again in term 1")]
+    [InlineData("PersistVote", "Election Safety", "s2 has crashed")]
+    [InlineData("PersistLog", "Match Index", "s2 restarts")]
+    [InlineData("ConsistencyCheck", "State Machine Safety", "yet s1 accepts")]
+    [InlineData("TruncateOnlyOnConflict", "Match Index", "old AppendEntries arrives late")]
+    [InlineData("IgnoreOldReplies", "Match Index", "It confirms the log up to entry 1")]
+    [InlineData("IgnoreOldSnapshots", "Commit Index", "old snapshot arrives late")]
+    [InlineData("PersistSnapshotWithLog", "Match Index", "s2 replaces its log")]
+    [InlineData("JointConsensus", "Leader Completeness", "the group that it knows (s1 s2 s3)")]
+    [InlineData("CommitBeforeChange", "Leader Completeness", "the group is now (s2 s3 s4)")]
+    public void A_staged_mistake_fails_only_without_its_rule_and_shows_why(string rule, string promise, string cause)
+    {
+        var (broken, story) = (RaftMistakes.Scene(rule, isOn: false)!, RaftRules.Table.Story(rule));
+
+        Assert.Equal(promise, broken.Property);
+        Assert.Null(RaftMistakes.Scene(rule, isOn: true)!.Violation);
+        Assert.Contains(cause, broken.SpaceTime().ToText());
+        Assert.Contains(cause, story.ToString());
+        Assert.InRange(story.Frames.Count, 4, 6);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Figure_8_has_the_papers_logs_and_only_the_commit_depends_on_the_rule(bool rule)
+    {
+        var story = RaftStories.Figure8Logs(rule);
+        var grids = story.Frames.Select(frame => ((LogGrid)frame.Picture).Rows).ToList();
+
+        Assert.Equal(
+            ["12 12 1 1 1", "12 12 1 1 13", "124 12 12 1 13", "124 13 13 13 13", "124 124 124 1 13"],
+            grids.Select(rows => string.Join(' ', rows.Select(Terms))));
+        Assert.Equal(rule, grids[2][0].Committed < 2);
+        Assert.Equal(rule, story.SmallPrint == "");
+        Assert.Equal(["s2", "s3"], grids[3].Where(row => row.Ringed.Count > 0).Select(row => row.Name));
+        Assert.Equal(["s2", "s3"], grids[4].Where(row => row.Note == "refuses s5").Select(row => row.Name));
+        Assert.Equal(3, grids[4][0].Committed);
+
+        static string Terms(LogRow row) => string.Concat(row.Cells.Select(cell => cell.Term));
+    }
+
+    [Fact]
+    public void The_roles_show_that_a_polite_server_never_gets_its_turn()
+    {
+        var polite = RaftScenes.OneCanWin(130, new() { ResetTimerSparingly = false });
+        var healthy = RaftScenes.OneCanWin(130).Run.RunFor(1.Seconds());
+
+        Assert.Equal("Nobody leads", polite.Headline);
+        Assert.Empty(polite.Run.Roles().Strips[0].Cells);
+        Assert.True(polite.Run.Roles().Strips.Sum(strip => strip.Cells.Count) > 5);
+        Assert.StartsWith("leads term", healthy.Roles().Strips[0].Cells[^1].Label);
+    }
+}
