@@ -13,9 +13,9 @@ namespace Workbook.KeyValue;
 public static class KeyValueExercises
 {
     /// <summary>
-    /// From the requests in a group's log, in their order, what stands under each key in the end?
+    /// From the requests in a group's log, in their order, what value does each key end with?
     /// The logs come from twenty runs in which messages are lost and doubled and leaders crash, so
-    /// that many a request stands in the log twice.
+    /// that many requests are in the log twice.
     /// </summary>
     public static ExerciseResult CheckReplay(
         Func<IReadOnlyList<KeyValueRequest>, IReadOnlyDictionary<string, string>> replay)
@@ -32,9 +32,10 @@ public static class KeyValueExercises
                     .First(same => same.Count() > 1)
                     .First();
                 return ExerciseResult.NotYet(mine.Length > value.Length
-                    ? $"Seed {seed}: {key} is too long. The request {twice.ClientId}#{twice.Sequence} stands in that log more than once, and so do others; "
-                        + "each is to be done once."
-                    : $"Seed {seed}: {key} is “{End(mine)}”, and on the servers it is “{End(value)}”. Something was left out that is there only once.");
+                    ? $"Seed {seed}: {key} is too long. The request {twice.ClientId}#{twice.Sequence} "
+                        + "is in that log more than once, and so are others. Execute each only once."
+                    : $"Seed {seed}: {key} is “{End(mine)}”, and on the servers it is “{End(value)}”. "
+                        + "A request was left out, although it is no duplicate.");
             }
 
             if (found.Keys.Except(data.Keys).FirstOrDefault() is { } extra)
@@ -60,14 +61,14 @@ public static class KeyValueExercises
                 $"{most.TotalMilliseconds:0.#} ms: when the slowest clock has counted that, the fastest has counted {timeout.TotalMilliseconds:0.#} ms."));
 
         return ExerciseResult.NotYet(answer < most
-            ? "That is safe, and gives away time in which the leader could answer."
+            ? "That is safe, but wastes time in which the leader could answer."
             : answer >= timeout
                 ? "By then a follower whose clock is right may have voted for somebody else, and the leader does not know."
                 : "Let the leader's clock be as slow as it may be. How much time has really passed when it has counted that?");
     }
 
     /// <summary>
-    /// Bring a store to answer a get with what is stale. Its only missing precaution is that gets
+    /// Make a store answer a get with a stale value. Its only missing precaution is that gets
     /// are confirmed: make it with <c>rules: KeyValueRules.All with { ConfirmGets = false }</c>,
     /// and drive it with partitions, puts and gets.
     /// </summary>
@@ -77,7 +78,7 @@ public static class KeyValueExercises
             || store.Options.Raft.Rules != RaftRules.All)
         {
             return ExerciseResult.NotYet(
-                "Other precautions are off too; then it is no art. Switch off ConfirmGets alone.");
+                "Other precautions are off too; that makes it too easy. Switch off ConfirmGets alone.");
         }
 
         var history = store.History;

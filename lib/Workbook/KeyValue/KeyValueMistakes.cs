@@ -1,4 +1,5 @@
 using Workbook.Check;
+using Workbook.Draw;
 using Workbook.Parts;
 using Workbook.Raft;
 using Workbook.Sim;
@@ -13,8 +14,32 @@ public static class KeyValueMistakes
 {
     private static readonly TimeSpan Pause = 5.Milliseconds(), Retry = 100.Milliseconds();
 
+    /// <summary>Tells what goes wrong without a rule; null for an unknown name.</summary>
+    internal static Story? Tell(string rule) => Scene(rule, isOn: false)?.Story(Scene(rule, isOn: true));
+
+    internal static SceneRun? Scene(string rule, bool isOn)
+    {
+        var rules = (isOn ? null : RuleTable<KeyValueRules>.Without(rule)) ?? KeyValueRules.All;
+        var raft = (isOn ? null : RuleTable<RaftRules>.Without(rule)) ?? RaftRules.All;
+        return rule switch
+        {
+            nameof(rules.ReplyAfterCommit) => EarlyReply(rules),
+            nameof(rules.CheckEntryIsMine) => TakenIndex(rules),
+            nameof(rules.SameSequenceOnRetry) or nameof(rules.DuplicateTable) => RepeatedAppend(rules),
+            nameof(rules.DuplicateTableInSnapshot) => RepeatedAppend(rules, reboots: true),
+            nameof(rules.RememberReply) => RepeatedGet(rules),
+            nameof(rules.CheckWhenApplied) => TwiceInLog(rules),
+            nameof(raft.NoOpAtTermStart) => UninformedLeader(raft),
+            nameof(rules.ConfirmGets) => StaleRead(ReadMode.Log, rules, raft),
+            nameof(raft.ConfirmBeforeRead) => StaleRead(ReadMode.ReadIndex, rules, raft),
+            nameof(raft.DenyVotesWhileLeaderIsHeard) => StaleRead(ReadMode.Lease, rules, raft),
+            nameof(RaftOptions.ClockDriftBound) => StaleRead(ReadMode.Lease, rules, raft, slow: isOn ? 0.1 : 0.4),
+            _ => null,
+        };
+    }
+
     /// <summary>s1 takes a put while it is cut off, and crashes. Then c2 reads.</summary>
-    public static SceneRun EarlyReply(Schedule schedule, KeyValueRules rules) => Play(schedule, Options(rules), store =>
+    private static SceneRun EarlyReply(KeyValueRules rules) => Play(Options(rules), store =>
     {
         store.Explain(record => record is { Kind: TraceKind.Delivered, Message: Put }
             ? "c1 asks s1 to set x to “new”. s1 adds the put to its log, but cannot copy it."
@@ -24,13 +49,13 @@ public static class KeyValueMistakes
     });
 
     /// <summary>Two leaders give the same index to the puts of two clients.</summary>
-    public static SceneRun TakenIndex(Schedule schedule, KeyValueRules rules) => Play(schedule, Options(rules), store =>
+    private static SceneRun TakenIndex(KeyValueRules rules) => Play(Options(rules), store =>
     {
         store.Explain(record => (record.Kind, record.Node.Name, record.Message) switch
         {
-            (TraceKind.Delivered, "s1", Put) => "c1 asks s1 to set x to “mine”. s1 logs the put, and waits at its index.",
+            (TraceKind.Delivered, "s1", Put) => "c1 asks s1 to set x to “mine”. s1 logs the put and waits for it.",
             (TraceKind.Delivered, "s1", AppendEntries { Entries.Count: > 0 }) =>
-                "The network has healed. s2 overwrites that index with c2's put, and s1 executes it.",
+                "The network has healed. s2 overwrites that entry with c2's put, and s1 executes it.",
             (TraceKind.Delivered, "s2", Put { Value: "other" }) =>
                 "s1 and c1 are cut off, and s2 now leads. c2 asks s2 to set x to “other”.",
             (_, "c1", _) => Caption(record),
@@ -41,11 +66,10 @@ public static class KeyValueMistakes
     });
 
     /// <summary>The reply to c1's append is lost, so c1 sends the append again.</summary>
-    /// <param name="schedule">Decides the run; a seed is one.</param>
     /// <param name="rules">The store's rules.</param>
     /// <param name="reboots">Whether all servers restart from snapshots in between.</param>
-    public static SceneRun RepeatedAppend(Schedule schedule, KeyValueRules rules, bool reboots = false) =>
-        Play(schedule, Options(rules) with { MaxRaftState = reboots ? 1 : null }, store =>
+    public static SceneRun RepeatedAppend(KeyValueRules rules, bool reboots = false) =>
+        Play(Options(rules) with { MaxRaftState = reboots ? 1 : null }, store =>
         {
             LoseReply(store, client => client.Append("x", "!"));
             if (reboots)
@@ -58,11 +82,11 @@ public static class KeyValueMistakes
         });
 
     /// <summary>The reply to c1's get is lost, so c1 asks again.</summary>
-    public static SceneRun RepeatedGet(Schedule schedule, KeyValueRules rules) =>
-        Play(schedule, Options(rules), store => LoseReply(store, client => client.Get("x")).RunFor(Retry));
+    private static SceneRun RepeatedGet(KeyValueRules rules) =>
+        Play(Options(rules), store => LoseReply(store, client => client.Get("x")).RunFor(Retry));
 
     /// <summary>c1 repeats an append that s1 has logged, but could not commit yet.</summary>
-    public static SceneRun TwiceInLog(Schedule schedule, KeyValueRules rules) => Play(schedule, Options(rules), store =>
+    private static SceneRun TwiceInLog(KeyValueRules rules) => Play(Options(rules), store =>
     {
         store.Explain(record => record is { Kind: TraceKind.Delivered, Message: AppendEntries { Entries.Count: 2 } }
             ? "The network has healed. s1's log holds the append twice, and both entries get committed."
@@ -72,36 +96,35 @@ public static class KeyValueMistakes
     });
 
     /// <summary>s1 commits a put and crashes before the followers learn of the commit.</summary>
-    public static SceneRun UninformedLeader(Schedule schedule, bool beginsWithNoOp) => Play(
-        schedule,
-        Options(new(), new() { NoOpAtTermStart = beginsWithNoOp, DenyVotesWhileLeaderIsHeard = false })
-            with { Reads = ReadMode.ReadIndex },
-        store => ElectS2(store
-            .Explain(record => Caption(record, "Its log has the put, but s2 does not know that the put is committed."))
-            .Put("x", "new", "c1")
-            .Crash("s1")).Get("x", "c2"));
+    private static SceneRun UninformedLeader(RaftRules rules) =>
+        Play(Options(new(), rules) with { Reads = ReadMode.ReadIndex }, store =>
+        {
+            store.Explain(record => record is { Kind: TraceKind.Delivered, Node.Name: "c1" }
+                ? "c1 sets x to “new”. s1 commits the put, and answers “done”."
+                : Caption(record, "It has the put, but does not know that the put is committed."));
+            ElectS2(store.Put("x", "new", "c1").Crash("s1").RunFor(2 * Retry)).Get("x", "c2");
+        });
 
     /// <summary>s1 is cut off with c1. s2 takes over, c2 writes there, and then c1 reads.</summary>
     /// <param name="schedule">Decides the run; a seed is one.</param>
-    /// <param name="reads">How a leader answers gets.</param>
-    /// <param name="rules">The store's rules.</param>
-    /// <param name="raftRules">Raft's rules.</param>
-    /// <param name="slow">How slow s1's clock is: at 0.4 it counts 60 ms while 100 ms pass.</param>
-    public static SceneRun StaleRead(
-        Schedule schedule, ReadMode reads, KeyValueRules? rules = null, RaftRules? raftRules = null, double slow = 0)
+    private static SceneRun StaleRead(ReadMode reads, KeyValueRules rules, RaftRules raftRules, double slow = 0)
     {
-        var options = Options(rules ?? new(), raftRules ?? new()) with { Reads = reads, RetryAfter = 2 * Pause };
-        return Play(schedule, options, store =>
+        var options = Options(rules, raftRules) with { Reads = reads, RetryAfter = 2 * Pause };
+        return Play(options, store =>
         {
             if (slow > 0) store.Run["s1"].Clock.SetDrift(-slow);
-            store.Partition("s1", "c1");
-            while (store.Leader!.Self == "s1" && !store.Run.IsCutOff) ElectS2(store);
+            store.Partition("s1", "c1").RunFor(Pause);
+            if (raftRules.DenyVotesWhileLeaderIsHeard) store.RunFor(options.Raft.ElectionTimeoutMin);
+            ElectS2(store);
             var belief = reads != ReadMode.Lease || !store.Raft["s1"].HasLease ? "s1 does not hear of it."
                 : slow > 0 ? "By s1's slow clock, s1's lease is still running."
                 : "s3 has voted at once, although s1's lease is still running.";
-            store.Explain(record => record is { Kind: TraceKind.Delivered, Node.Name: "s1", Message: Get }
-                ? "c1 asks s1 for x. s1 still believes that it leads."
-                : Caption(record, belief));
+            store.Explain(record => (record.Kind, record.Node.Name, record.Message) switch
+            {
+                (TraceKind.Delivered, "c2", _) => "c2 sets x to “new”. s2 commits the put, and answers “done”.",
+                (TraceKind.Delivered, "s1", Get) => "c1 asks s1 for x. s1 still believes that it leads.",
+                _ => Caption(record, belief),
+            });
             store.Put("x", "new", "c2").Do("c1", client => client.Get("x")).RunFor(Pause);
         });
     }
@@ -115,11 +138,11 @@ public static class KeyValueMistakes
         Rest = TimeSpan.Zero,
     };
 
-    private static SceneRun Play(Schedule schedule, KeyValueOptions options, Action<KeyValueCluster> story) =>
-        new KeyValueCluster(3, 2, schedule, options, network: RaftStories.Even).Play(store =>
+    private static SceneRun Play(KeyValueOptions options, Action<KeyValueCluster> story) =>
+        new KeyValueCluster(3, 2, 1, options, network: RaftStories.Even).Play(store =>
         {
             store.Raft.Stand("s1").RunFor(Pause);
-            store.Put("x", "old", "c1").Get("x", "c2");
+            store.Put("x", "old", "c2").Put("x", "old", "c1");
             store.Run.View = store.Run.View with { Shows = message => message is not RaftMessage };
             story(store.RunFor(Pause).FromNow("c1", "s1", "s2", "c2"));
         });
@@ -141,9 +164,10 @@ public static class KeyValueMistakes
     {
         not { Kind: TraceKind.Delivered, Peer.Name: "c1" } => null,
         { Message: KeyValueRequest request } when record.Time.SinceStart < store.Run.View.Begins + Retry =>
-            $"c1 sends request number {request.Sequence}: {StoreWords.Of(request)}.",
-        { Message: KeyValueRequest request } when record.Node == "s1" || request is Get =>
-            $"c1 has heard nothing. It sends the request again, as number {request.Sequence}.",
+            $"c1 sends a request: {StoreWords.Of(request)}.",
+        { Node.Name: "s1" } => "c1's retry reaches s1, which does not recognize it and logs the append again.",
+        { Message: KeyValueRequest } => "c1 has heard nothing. It sends the request again, with "
+            + (store.Options.Rules.SameSequenceOnRetry ? "the same number." : "a new number."),
         _ => null,
     };
 
@@ -152,12 +176,13 @@ public static class KeyValueMistakes
         { Text: "restart" } => "All servers crash, and restart from their snapshots.",
         { Node.Name: "s2", Text: { } state } when state.StartsWith("leader", StringComparison.Ordinal) =>
             $"s2 becomes the new leader. {election}",
-        { Text: { } fault } when fault.StartsWith("partition", StringComparison.Ordinal) && record.Message is null =>
+        { Text: { } fault } when fault.StartsWith("partition", StringComparison.Ordinal) =>
             "s1 and c1 are cut off from the others.",
         { Kind: TraceKind.Dropped, Message: KeyValueReply } => $"{record.Peer} executes it, but the reply is lost.",
-        { Kind: TraceKind.Delivered, Message: KeyValueReply { Err: Err.Ok } reply } =>
-            $"{record.Peer} tells {record.Node} that "
-                + (reply.Value is { } value ? $"x is “{value}”." : "its request is done."),
+        { Kind: TraceKind.Delivered, Message: KeyValueReply { Value: { } value } } =>
+            $"{record.Peer} tells {record.Node} that x is “{value}”.",
+        { Kind: TraceKind.Delivered, Message: KeyValueReply { Err: Err.Ok } } =>
+            $"{record.Peer} answers {record.Node} with “done”.",
         _ => null,
     };
 }

@@ -16,6 +16,7 @@ public static class KeyValuePictures
     {
         Title = "A key/value store",
         Lifelines = [],
+        Narrates = record => StoreWords.Narrate(record) ?? RaftPictures.View.Narrates(record),
         Label = message => message switch
         {
             KeyValueRequest or KeyValueReply => StoreWords.Of(message),

@@ -42,14 +42,14 @@ public sealed record KeyValueRules
 
     /// <summary>
     /// The table is looked at when a command is applied, not only when a request comes in. Without
-    /// it: a request that comes again before the first one is applied stands in the log twice, and
+    /// it: a request that comes again before the first one is applied is in the log twice, and
     /// is done twice.
     /// </summary>
     public bool CheckWhenApplied { get; init; } = true;
 
     /// <summary>
     /// The table holds the reply too. Without it: a request that comes again is told that it was
-    /// done, but not what came of it.
+    /// done, but not its result.
     /// </summary>
     public bool RememberReply { get; init; } = true;
 
@@ -61,67 +61,68 @@ public sealed record KeyValueRules
 
     /// <summary>
     /// A get passes through the log, or the leader first makes sure that it still is the leader
-    /// (§8). Without it: a deposed leader answers with what is stale.
+    /// (§8). Without it: a deposed leader answers with a stale value.
     /// </summary>
     public bool ConfirmGets { get; init; } = true;
 
     /// <summary>
-    /// Each rule with its scene; then what reads that do not pass through the log rest on, which
-    /// are Raft's rules.
+    /// The store's rules with their scenes, followed by Raft's rules for reads that bypass the log.
     /// </summary>
-    public static RuleTable<KeyValueRules> Table { get; } = new("Key/value store")
+    public static RuleTable<KeyValueRules> Table { get; } = new("Key/value store", staged: KeyValueMistakes.Tell)
     {
         { nameof(ReplyAfterCommit), "lab 3",
-            "what was acknowledged is lost with the leader",
+            "a client hears “done”, and its write dies with the leader",
             (schedule, rules) => KeyValueScenes.Workload(schedule, rules) },
         {
-            nameof(CheckEntryIsMine), "lab 3", "a client whose command was overwritten gets somebody else's answer",
+            nameof(CheckEntryIsMine), "lab 3", "a client whose entry was overwritten gets another client's answer",
             (schedule, rules) => KeyValueScenes.Workload(schedule, rules), 120
         },
         {
             nameof(SameSequenceOnRetry), "lecture 7",
-            "to the servers a repeated request is another one, and it is done twice",
+            "a retry looks like a new request, and is executed again",
             (schedule, rules) => KeyValueScenes.Appends(schedule, rules)
         },
         { nameof(DuplicateTable), "lecture 7",
-            "a request that is sent again is done twice",
+            "the servers do not recognize a retry, and execute it again",
             (schedule, rules) => KeyValueScenes.Appends(schedule, rules) },
         {
             nameof(CheckWhenApplied), "lecture 7",
-            "a request that comes again before it is applied stands in the log twice, and is done twice",
+            "a request enters the log twice, and both entries are executed",
             (schedule, rules) => KeyValueScenes.Appends(schedule, rules)
         },
         {
             nameof(RememberReply), "lecture 7",
-            "a request that comes again is told that it was done, and not what came of it",
+            "a repeated get is answered without its value",
             (schedule, rules) => KeyValueScenes.Workload(schedule, rules)
         },
         {
-            nameof(DuplicateTableInSnapshot), "lab 3B", "a server that starts from a snapshot does things again",
+            nameof(DuplicateTableInSnapshot), "lab 3B",
+            "a server restarts from a snapshot, and executes a retry again",
             (schedule, rules) => KeyValueScenes.Snapshots(schedule, rules)
         },
         { nameof(ConfirmGets), "§8",
-            "a deposed leader answers with what is stale",
+            "a get bypasses the log, and a deposed leader answers with a stale value",
             (schedule, rules) => KeyValueScenes.Reads(schedule, ReadMode.Log, rules) },
         {
-            nameof(RaftRules.ConfirmBeforeRead), "§8", "a deposed leader answers from its own state, which is stale",
+            nameof(RaftRules.ConfirmBeforeRead), "§8",
+            "a deposed leader skips its round of heartbeats, and answers with a stale value",
             (schedule, isOn) => KeyValueScenes.Reads(
                 schedule, ReadMode.ReadIndex, raftRules: RaftRules.All with { ConfirmBeforeRead = isOn })
         },
         {
             nameof(RaftRules.NoOpAtTermStart), "§8",
-            "a new leader that does not know what is committed answers without it",
+            "a new leader answers a get before it has executed the last committed write",
             (schedule, isOn) => KeyValueScenes.Reads(
                 schedule, ReadMode.ReadIndex, raftRules: RaftRules.All with { NoOpAtTermStart = isOn })
         },
         {
             nameof(RaftRules.DenyVotesWhileLeaderIsHeard), "lecture 7",
-            "another leader is elected while a lease still holds, and reads by lease are stale",
+            "a new leader writes while the old leader still reads under its lease",
             (schedule, isOn) => KeyValueStories.BrokenPromise(schedule, denyVotes: isOn)
         },
         {
             nameof(RaftOptions.ClockDriftBound), "lecture 7",
-            "a leader with a slow clock believes in its lease for too long",
+            "a leader with a slow clock trusts its lease for too long",
             (schedule, isOn) => KeyValueStories.SlowClock(schedule, withinBound: isOn)
         },
     };

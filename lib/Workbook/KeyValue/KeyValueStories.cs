@@ -9,9 +9,8 @@ namespace Workbook.KeyValue;
 public static class KeyValueStories
 {
     /// <summary>
-    /// A get in a deposed leader. The leader and client c1 are cut off with one more server; the
-    /// other three elect a new leader, and c2 puts <c>new</c> where <c>old</c> stood. Then c1 asks
-    /// the old leader, which does not know. Broken when it answers with what is stale.
+    /// Reads from a deposed leader. The leader, one follower and c1 are cut off. The other three
+    /// elect a new leader, and c2 changes x from <c>old</c> to <c>new</c>. Then c1 reads x.
     /// </summary>
     /// <param name="reads">How gets are answered.</param>
     /// <param name="confirmGets">Off: the server answers from its own table because it believes to

@@ -30,7 +30,7 @@ public sealed class KeyValueExerciseTests
     {
         var result = KeyValueExercises.CheckReplay(log => Replay(log, (_, _) => true));
         Assert.False(result.IsRight);
-        Assert.Contains("stands in that log more than once", result.Reason);
+        Assert.Contains("is in that log more than once", result.Reason);
     }
 
     [Fact]
@@ -62,7 +62,7 @@ public sealed class KeyValueExerciseTests
         Assert.Contains("after the new one has acknowledged", KeyValueExercises.CheckStaleGet(store).Reason);
         store.Put("x", "new", "c2").Get("x", "c1");
         Assert.True(KeyValueExercises.CheckStaleGet(store).IsRight);
-        Assert.Contains("no art", KeyValueExercises.CheckStaleGet(
+        Assert.Contains("too easy", KeyValueExercises.CheckStaleGet(
             new KeyValueCluster(rules: rules with { ReplyAfterCommit = false })).Reason);
     }
 }

@@ -24,7 +24,7 @@ public sealed class KeyValueRulesTests
     [MemberData(nameof(Names))]
     public void Each_rule_off_finds_its_anomaly(string name) =>
         RuleChecks.FindsItsAnomaly(
-            KeyValueRules.Table[name], MostSeeds, Repeated.Contains(name) ? "Appended twice" : "Not linearizable");
+            KeyValueRules.Table[name], MostSeeds, Repeated.Contains(name) ? "Exactly once" : "Linearizability");
 
     [Fact]
     public void The_table_looks_at_enough_runs_for_the_rarest_anomaly() => Assert.All(

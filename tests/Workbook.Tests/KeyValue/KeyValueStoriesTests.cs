@@ -24,7 +24,7 @@ public sealed class KeyValueStoriesTests
     public void A_get_in_a_deposed_leader_is_stale_when_nothing_confirms_it()
     {
         var story = KeyValueStories.DeposedLeader(confirmGets: false);
-        Assert.StartsWith("Not linearizable", story.Violation);
+        Assert.Equal("Linearizability", story.Property);
         Assert.EndsWith("answered “old”", Assert.Single(story.Met));
     }
 
@@ -34,7 +34,7 @@ public sealed class KeyValueStoriesTests
         var story = KeyValueStories.RememberedReply();
         Assert.Equal("c2 got “10”", Assert.Single(story.Met));
         Assert.Equal(Verdict.Yes, story.History!.IsLinearizable().Verdict);
-        Assert.StartsWith("Not linearizable", KeyValueStories.RememberedReply(rememberReply: false).Violation);
+        Assert.Equal("Linearizability", KeyValueStories.RememberedReply(rememberReply: false).Property);
     }
 
     [Fact]
@@ -44,7 +44,7 @@ public sealed class KeyValueStoriesTests
         Assert.Null(story.Violation);
         Assert.Contains("sent c1 away", Assert.Single(story.Met));
         var without = KeyValueStories.OtherEntryAtMyIndex(checkEntryIsMine: false);
-        Assert.StartsWith("Not linearizable", without.Violation);
+        Assert.Equal("Linearizability", without.Property);
         Assert.Contains("told c1 that its put is done", Assert.Single(without.Met));
     }
 
