@@ -137,8 +137,10 @@ public abstract partial class Bench
     /// <param name="kind">What was broken, in a word or two.</param>
     /// <param name="sentence">What was seen, and on which server; the time comes by itself.</param>
     /// <param name="isCertain">Whether it is wrong whatever the test did before.</param>
-    internal void Report(string kind, string sentence, bool isCertain = true) =>
-        _failure ??= new LabFailure(kind, $"At {Seconds(Run.Now)} s: {sentence}", isCertain);
+    /// <param name="verdict">A checker's verdict, whose headline and evidence the picture
+    /// shows.</param>
+    internal void Report(string kind, string sentence, bool isCertain = true, Violation? verdict = null) =>
+        _failure ??= new LabFailure(kind, $"At {Seconds(Run.Now)} s: {sentence}", isCertain) { Verdict = verdict };
 
     /// <summary>
     /// Notes something that the test came across: a <em>sometimes</em> property that came true.
@@ -239,6 +241,7 @@ public abstract partial class Bench
         var scene = new SceneRun(failure?.Sentence, Run)
         {
             Property = failure?.Kind,
+            Broken = failure?.ToViolation(test),
             IsSafety = failure?.IsCertain == true,
             Met = Met,
             Faults = [.. _steps],

@@ -102,7 +102,7 @@ public abstract class ClerkBench : GroupBench
     protected sealed override async Task Script()
     {
         await Test();
-        if (LookAtHistory() is { } seen) Fail(seen.Kind, seen.Sentence, isCertain: true);
+        AtTheEnd();
     }
 
     /// <inheritdoc/>
@@ -120,18 +120,18 @@ public abstract class ClerkBench : GroupBench
     /// <inheritdoc/>
     protected override void AtTheEnd()
     {
-        if (LookAtHistory() is { } seen) Report(seen.Kind, seen.Sentence);
+        if (LookAtHistory() is { } seen) Report(seen.Property, seen.ToString(), verdict: seen);
     }
 
     /// <summary>
     /// Whatever clerks saw must have been possible at a single machine that does one thing at a
     /// time; the labs ask Porcupine.
     /// </summary>
-    private (string Kind, string Sentence)? LookAtHistory()
+    private Violation? LookAtHistory()
     {
         var (violation, gaveUp) = StoreJudge.Judge(History);
         if (gaveUp) Came("the checker gave up");
-        return violation is null ? null : (violation.Property, violation.ToString());
+        return violation;
     }
 
     private sealed class OpenRequest(string what, Instant since)

@@ -1,3 +1,4 @@
+using Workbook.Draw;
 using Workbook.KeyValue;
 using Workbook.Parts;
 using Workbook.Raft;
@@ -68,6 +69,7 @@ public abstract class GroupBench : Bench
     /// </summary>
     public async Task<NodeId> CheckOneLeader()
     {
+        var since = Run.Now;
         for (var attempt = 0; attempt < 10; attempt++)
         {
             await Sleep(Random.Next(450.Milliseconds(), 550.Milliseconds()));
@@ -77,8 +79,8 @@ public abstract class GroupBench : Bench
             if (leaders.Count > 0) return leaders.MaxBy(one => one.State.Term).Server;
         }
 
-        Fail("No leader",
-            $"none of {Names(Connected)} has led for 5 s, although they are {(Connected.Count() == _servers.Length ? "all" : "a majority, and")} connected ({Terms()}).");
+        Fail("No leader", $"the test waited {Words.Time(Run.Now - since)} and found no leader, "
+            + $"although {Names(Connected)} are connected ({Terms()}).");
         return default;
     }
 
@@ -110,7 +112,7 @@ public abstract class GroupBench : Bench
         foreach (var safety in _safety) _broken ??= safety.Look();
         if (_broken is null) return;
         _brokenAt = Run.Events;
-        if (Setting.Figure3 == Figure3Watch.Required) Report(_broken.Property, _broken.ToString());
+        if (Setting.Figure3 == Figure3Watch.Required) Report(_broken.Property, _broken.ToString(), verdict: _broken);
     }
 
     /// <summary>
@@ -153,7 +155,10 @@ public abstract class GroupBench : Bench
         }
 
         if (_leaders[inGroup] == server) return;
-        Report("Two leaders",
-            $"{server} says that it leads term {term}, which {_leaders[inGroup]} has led already: a term has one leader at the most.");
+        var sentence = $"{server} says that it leads term {term}, which {_leaders[inGroup]} has led already.";
+        Report("Two leaders", sentence, verdict: new(RaftGuarantees.ElectionSafety, sentence)
+        {
+            Explains = Clue.Captions(new RaftEvidence(Run).TwoLeaders(_leaders[inGroup], server, term)),
+        });
     }
 }

@@ -11,7 +11,7 @@ public static partial class Lab2
     [
         Script(
             nameof(TestInitialElection),
-            "one leader, the same term everywhere, and both stay",
+            "one leader is elected, and it keeps its term",
             3,
             InitialElection,
             agrees: false),

@@ -11,14 +11,14 @@ public static partial class Lab2
     [
         Script(
             nameof(TestBasicAgree), "three commands at indices 1, 2, 3, and none before it was given", 3, BasicAgree),
-        Script(nameof(TestRPCBytes), "each 5,000 byte command crosses to each server once", 3, RPCBytes),
+        Script(nameof(TestRPCBytes), "each 5,000 byte command is sent to each server once", 3, RPCBytes),
         Script(nameof(TestFollowerFailure), "progress with one follower cut off, none with two", 3, FollowerFailure),
         Script(nameof(TestLeaderFailure), "progress with one leader cut off, none with two", 3, LeaderFailure),
         Script(nameof(TestFailAgree), "a follower that was cut off catches up", 3, FailAgree),
         Script(nameof(TestFailNoAgree), "nothing is committed while 3 of 5 are cut off", 5, FailNoAgree),
         Script(nameof(TestConcurrentStarts), "five commands given at once are all committed", 3, ConcurrentStarts),
         Script(nameof(TestRejoin), "a leader that was cut off comes back with entries nobody else has", 3, Rejoin),
-        Script(nameof(TestBackup), "logs that are wrong for 50 entries are soon right, with few requests", 5, Backup),
+        Script(nameof(TestBackup), "logs that are wrong for 50 entries are repaired with few requests", 5, Backup),
         Script(nameof(TestCount), "not many more requests than needed", 3, Count),
     ];
 
@@ -30,7 +30,7 @@ public static partial class Lab2
         [CallerArgumentExpression(nameof(make))] string expression = "") =>
         Play(B, seed, make, expression);
 
-    /// <summary>Each command crosses to each server once.</summary>
+    /// <summary>Each command is sent to each server once.</summary>
     /// <inheritdoc cref="TestReElection" path="/param"/>
     public static LabRun TestRPCBytes(
         ulong seed,

@@ -29,7 +29,7 @@ public static partial class Lab2
             Figure8Unreliable),
         Script(
             nameof(TestReliableChurn),
-            "three clients while servers crash, restart and are cut off: what was agreed stays",
+            "three clients while servers crash, restart and are cut off: committed commands survive",
             5,
             ReliableChurn),
         Script(

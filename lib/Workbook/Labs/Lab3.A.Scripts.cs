@@ -114,7 +114,7 @@ public static partial class Lab3
             {
                 bench.Fail(
                     "Out of order",
-                    $"{clerk.Name}'s “{value}” stands under {key} before what it had appended earlier.",
+                    $"{clerk.Name}'s “{value}” comes before its earlier appends in key {key}.",
                     isCertain: true);
             }
 
@@ -125,7 +125,7 @@ public static partial class Lab3
         {
             bench.Fail(
                 "Wrong value",
-                $"under {key} stands more than {clerk.Name}, the only one to write there, has appended: “{ClerkBench.Short(found)}”.",
+                $"key {key} holds more than its only writer, {clerk.Name}, appended: “{ClerkBench.Short(found)}”.",
                 isCertain: true);
         }
     }

@@ -21,12 +21,12 @@ public static partial class Lab3
             UnreliableOneKey),
         Script(
             nameof(TestOnePartition),
-            "progress in a majority, none in a minority, and what was begun there ends once all is whole again",
+            "progress in a majority, none in a minority, and all requests finish after the partition",
             5,
             OnePartition),
         Script(
             nameof(TestManyPartitionsOneClient),
-            "servers are divided another way each second",
+            "a new partition every second",
             new StoreLoad { Clients = 1, IsPartitioned = true }),
         Script(
             nameof(TestManyPartitionsManyClients),
@@ -42,9 +42,9 @@ public static partial class Lab3
             new StoreLoad { Clients = 5, Crashes = true, IsUnreliable = true }),
         Script(
             nameof(TestPersistPartition),
-            "crashes and divisions",
+            "crashes and partitions",
             new StoreLoad { Clients = 5, Crashes = true, IsPartitioned = true }),
-        Script(nameof(TestPersistPartitionUnreliable), "crashes, divisions and losses",
+        Script(nameof(TestPersistPartitionUnreliable), "crashes, partitions and losses",
             new StoreLoad { Clients = 5, Crashes = true, IsPartitioned = true, IsUnreliable = true }),
         Script(
             nameof(TestPersistPartitionUnreliableLinearizable),
@@ -104,13 +104,13 @@ public static partial class Lab3
         ulong seed, LabStore? store = null, [CallerArgumentExpression(nameof(store))] string expression = "") =>
         Play(A, seed, store, expression);
 
-    /// <summary>One client, while the servers are divided another way each second.</summary>
+    /// <summary>One client, while the a new partition every second.</summary>
     /// <inheritdoc cref="TestOnePartition" path="/param"/>
     public static LabRun TestManyPartitionsOneClient(
         ulong seed, LabStore? store = null, [CallerArgumentExpression(nameof(store))] string expression = "") =>
         Play(A, seed, store, expression);
 
-    /// <summary>Five clients, while the servers are divided another way each second.</summary>
+    /// <summary>Five clients, while the a new partition every second.</summary>
     /// <inheritdoc cref="TestOnePartition" path="/param"/>
     public static LabRun TestManyPartitionsManyClients(
         ulong seed, LabStore? store = null, [CallerArgumentExpression(nameof(store))] string expression = "") =>
@@ -143,7 +143,7 @@ public static partial class Lab3
         Play(A, seed, store, expression);
 
     /// <summary>
-    /// Five clients; divisions, crashes, and a network that loses one message in ten.
+    /// Five clients; partitions, crashes, and a network that loses one message in ten.
     /// </summary>
     /// <inheritdoc cref="TestOnePartition" path="/param"/>
     public static LabRun TestPersistPartitionUnreliable(

@@ -35,7 +35,7 @@ public static partial class Lab3
             nameof(TestSnapshotUnreliableRecover),
             "the same with crashes",
             new StoreLoad { Clients = 5, IsUnreliable = true, Crashes = true, MaxRaftState = MostLog }),
-        Script(nameof(TestSnapshotUnreliableRecoverConcurrentPartition), "the same with crashes and divisions",
+        Script(nameof(TestSnapshotUnreliableRecoverConcurrentPartition), "the same with crashes and partitions",
             new StoreLoad
             {
                 Clients = 5,

@@ -1,3 +1,5 @@
+using Workbook.Sim;
+
 namespace Workbook.Labs;
 
 /// <summary>Why a test failed.</summary>
@@ -11,6 +13,33 @@ internal sealed record LabFailure(string Kind, string Sentence, bool IsCertain)
 {
     /// <summary>Off for what would leave another thread behind.</summary>
     public bool CanBeRepeated { get; init; } = true;
+
+    /// <summary>A checker's own verdict, with its evidence; null where the test judges.</summary>
+    public Violation? Verdict { get; init; }
+
+    /// <summary>Most kinds are their own headline.</summary>
+    private string Headline => Kind switch
+    {
+        "No leader" => "Nobody leads",
+        "No agreement" => "A command is not committed in time",
+        "No answer" => Guarantee.Answered.Headline,
+        "Exception" => "A server throws an exception",
+        "Standstill" => "A server never returns from its own code",
+        "Circles" => "The servers never come to rest",
+        "Silence" => "Nothing happens any more",
+        "120 s" => "The test runs out of time",
+        "Different commands" => "Two servers apply different commands",
+        "Back in time" => "A server falls back to an older snapshot",
+        "Wrong value" => "A client reads a wrong value",
+        _ => Kind,
+    };
+
+    /// <summary>The failure as pictures tell it. The promise is the test's own demand.</summary>
+    public Violation ToViolation(LabTest test) => Verdict
+        ?? new(new Guarantee(test.Name, $"The test checks: {test.Asks}.", Headline), Sentence)
+        {
+            IsLiveness = !IsCertain,
+        };
 }
 
 /// <summary>Ends the test's own code once it has failed.</summary>

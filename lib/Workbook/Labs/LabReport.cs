@@ -18,9 +18,6 @@ public sealed record LabReport(string Title, IReadOnlyList<LabOutcome> Outcomes)
     // runs smaller and to draw them takes long, and nobody looks.
     private const int MostDrawn = 2;
 
-    // So many events lead to the failure.
-    private const int MostEvents = 60;
-
     /// <summary>Whether all tests were passed from every seed.</summary>
     public bool Passed => Outcomes.All(outcome => outcome.Passed);
 
@@ -60,7 +57,7 @@ public sealed record LabReport(string Title, IReadOnlyList<LabOutcome> Outcomes)
             html.Append(CultureInfo.InvariantCulture, $"<p class=\"wb-lab\">{WebUtility.HtmlEncode(Said(failed))}</p>");
             var first = failed[0].Smallest!;
             var trace = first.Scene.Run.Trace;
-            if (trace.Kept > 0) html.Append(first.Pictures(MostEvents));
+            if (trace.Kept > 0) html.Append(first.Pictures());
             var more = trace.IsOn ? "" : $"\nThis draws it: {failed[0].Repeat}.Shrunk()";
             html.Append(CultureInfo.InvariantCulture,
                 $"<details><summary>The lines that repeat it</summary>{MimeBundle.Text(Repeated(failed) + more).Html}</details>");
@@ -84,7 +81,7 @@ public sealed record LabReport(string Title, IReadOnlyList<LabOutcome> Outcomes)
     private static string Said(IReadOnlyList<LabOutcome> failed)
     {
         var others = failed.Count > 1
-            ? $" The same stopped {Words.List(failed.Skip(1).Select(outcome => outcome.Test.Name))}."
+            ? $" The same failure stopped {Words.List(failed.Skip(1).Select(outcome => outcome.Test.Name))}."
             : "";
         return $"✗ {failed[0].Test.Name}. {failed[0].Sentence}{others}";
     }
@@ -100,7 +97,7 @@ public sealed record LabReport(string Title, IReadOnlyList<LabOutcome> Outcomes)
         $"{Title}: {Outcomes.Count(outcome => outcome.Passed)} of {Outcomes.Count} tests passed",
         Outcomes,
         ("test", outcome => $"{(outcome.Passed ? "✓" : "✗")} {outcome.Test.Name}"),
-        ("asks for", outcome => outcome.Test.Asks),
+        ("what it checks", outcome => outcome.Test.Asks),
         ("passed", outcome => outcome.IsCrowdedOut
             ? outcome.Sentence
             : FormattableString.Invariant($"{outcome.Runs - outcome.Failed:N0} of {outcome.Runs:N0} runs")));

@@ -1,6 +1,7 @@
 using Workbook.Check;
 using Workbook.Draw;
 using Workbook.Parts;
+using Workbook.Sim;
 
 namespace Workbook.Labs;
 
@@ -12,9 +13,12 @@ namespace Workbook.Labs;
 public sealed record LabRun(string Name, ulong Seed, SceneRun Scene) : IDisplay
 {
     /// <summary>
-    /// Who waits in vain asks the same again and again: the last of it says enough.
+    /// A failure is shown with this many events. <see cref="SpaceTime"/> draws more.
     /// </summary>
     private const int FewEvents = 40;
+
+    private static readonly Guarantee Repeatable =
+        new("Determinism", "The same seed gives the same run.", "The run cannot be repeated");
 
     /// <summary>Whether the test was passed.</summary>
     public bool Passed => Scene.Violation is null;
@@ -36,15 +40,13 @@ public sealed record LabRun(string Name, ulong Seed, SceneRun Scene) : IDisplay
     public static implicit operator SceneRun(LabRun run) => run.Scene;
 
     /// <summary>
-    /// The same failure with as few crashes, disconnections and rounds as still lead to it, and,
-    /// where it lies in what the servers did, with as few messages. A run that was passed is
-    /// itself.
+    /// Removes the faults, rounds and messages that the failure does not need. A run that passed is
+    /// returned unchanged.
     /// </summary>
     public LabRun Shrunk() => Passed || Scene.WithFaults is null ? this : this with { Scene = Shrink.Run(Scene) };
 
     /// <summary>
-    /// The run to step through, event by event, with what each server is: of a reader's own, its
-    /// fields.
+    /// Lets you step through the run, and shows your servers' fields after each event.
     /// </summary>
     public Replay Replay() => Scene.Replay();
 
@@ -56,24 +58,22 @@ public sealed record LabRun(string Name, ulong Seed, SceneRun Scene) : IDisplay
     public SpaceTimeDiagram SpaceTime(bool all = false) => Last(TracePictures.ManyEvents, all);
 
     private SpaceTimeDiagram Last(int events, bool all = false) =>
-        Scene.Run.SpaceTime($"{Name}, seed {Seed}", all).Last(events, Scene.Run);
+        Passed ? Scene.Run.SpaceTime($"{Name}, seed {Seed}", all).Last(events, Scene.Run) : Scene.Ending(events, all);
 
     /// <inheritdoc/>
     public MimeBundle ToMimeBundle() => Passed || Scene.Run.Trace.Kept == 0
         ? MimeBundle.Text(ToString())
         : new MimeBundle(
-            $"{MimeBundle.Text(ToString()).Html}\n{Pictures()}", $"{ToString()}\n\n{Last(Telling).ToText()}");
-
-    private int Telling => Scene.IsSafety ? TracePictures.ManyEvents : FewEvents;
+            $"{MimeBundle.Text(ToString()).Html}\n{Pictures()}", $"{ToString()}\n\n{Last(FewEvents).ToText()}");
 
     /// <summary>
     /// What clients saw, where there are any and no single machine could have answered so; then who
     /// said what to whom. As HTML.
     /// </summary>
-    /// <param name="events">How many events are drawn at the most: the last.</param>
-    internal string Pictures(int events = TracePictures.ManyEvents)
+    internal string Pictures()
     {
-        var last = Last(Math.Min(events, Telling)).ToMimeBundle().Html;
+        // The sentence is already printed above the pictures.
+        var last = (Last(FewEvents) with { Note = "" }).ToMimeBundle().Html;
         return Scene.History is { } history && StoreJudge.Verdict(history) is { Verdict: Verdict.No } verdict
             ? $"{verdict.ToMimeBundle().Html}\n{last}"
             : last;
@@ -93,9 +93,10 @@ public sealed record LabRun(string Name, ulong Seed, SceneRun Scene) : IDisplay
         var sentence =
             $"{first} But played again from the same seed it {(Passed ? "passed" : $"failed otherwise ({Sentence})")}: something in the servers does not come from the run. "
                 + "Use Now, Random and Sleep; not DateTime, System.Random, Guid, threads, static fields, or the order of a HashSet or Dictionary.";
+        var broken = new Violation(Repeatable, sentence) { IsLiveness = true };
         return this with
         {
-            Scene = Scene with { Violation = sentence, WithFaults = null, WithSchedule = null },
+            Scene = Scene with { Violation = sentence, Broken = broken, WithFaults = null, WithSchedule = null },
             Failure = new LabFailure("Not repeatable", sentence, IsCertain: false),
         };
     }

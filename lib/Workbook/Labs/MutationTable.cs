@@ -9,7 +9,7 @@ namespace Workbook.Labs;
 /// test it.
 /// </summary>
 /// <param name="Seeds">How many seeds each test was run from.</param>
-/// <param name="Rows">A row a rule.</param>
+/// <param name="Rows">One row per rule.</param>
 [TypeFormatterSource]
 public sealed record MutationTable(int Seeds, IReadOnlyList<Mutation> Rows) : IDisplay
 {
@@ -52,15 +52,13 @@ public sealed record MutationTable(int Seeds, IReadOnlyList<Mutation> Rows) : ID
 
     private Table Table() => Draw.Table.Of(
         string.Create(
-            CultureInfo.InvariantCulture, $"Who notices that a rule is missing? {Words.Count(Seeds, "seed")} each"),
+            CultureInfo.InvariantCulture, $"Which tests notice a missing rule? {Words.Count(Seeds, "seed")} each"),
         Rows,
         ("without", row => row.Rule),
-        ("source", row => row.Source),
-        ("what is broken first", row => row.Property is null
+        ("first broken promise", row => row.Property is null
             ? "nothing seen"
             : $"{row.Property}, {Percent(row.Share)} of {row.Where}"),
-        ("events of the smallest run", row => row.Events),
-        ("tests of the lab that fail", row => Tests(row)));
+        ("lab tests that fail", row => Tests(row)));
 
     private static string Tests(Mutation row) => row.Caught.Count == 0
         ? "none"

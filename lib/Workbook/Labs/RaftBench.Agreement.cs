@@ -197,7 +197,8 @@ public sealed partial class RaftBench
             : place <= _agreed.Count && _agreed[(int)place - 1].Command == command ? $"only {Names(have)}"
             : $"another command is there; nobody";
         Fail("No agreement",
-            $"“{Short(command)}” should have been applied by {servers} servers within {time}, and {who} applied it; {leader}, connected are {Names(Connected)}.");
+            $"{servers} servers should have applied “{Short(command)}” within {time}, but {who} applied it "
+                + $"({leader}; connected: {Names(Connected)}).");
     }
 
     private static string Short(string? command) =>

@@ -20,7 +20,13 @@ public sealed partial class RaftBench : GroupBench
         Func<IReadOnlyList<NodeId>, RaftPeer> make,
         Func<RaftBench, Task> script,
         bool snapshots)
-        : base(setting, servers) => (_make, _script, Snapshots) = (make, script, snapshots);
+        : base(setting, servers)
+    {
+        (_make, _script, Snapshots) = (make, script, snapshots);
+
+        // Where the test's own question finds the failure, no earlier message is to blame.
+        Run.View = Run.View with { IsFatal = record => record.Time == Run.Now };
+    }
 
     /// <summary>Whether the services take a snapshot after every tenth command (lab 2D).</summary>
     public bool Snapshots { get; }

@@ -34,7 +34,7 @@ public sealed class StoreClerk
         {
             _bench.Fail(
                 "Wrong value",
-                $"{Name} got “{ClerkBench.Short(found)}” under {key}, where “{ClerkBench.Short(value)}” must stand.",
+                $"{Name} got “{ClerkBench.Short(found)}” for key {key}, but should get “{ClerkBench.Short(value)}”.",
                 isCertain: true);
         }
     }

@@ -1,3 +1,4 @@
+using Workbook.Draw;
 using Workbook.Labs;
 using Workbook.Raft;
 using Workbook.Sim;
@@ -70,11 +71,26 @@ public sealed class ShrinkingTests
         // All three fail because nobody leads: that is said once, and each has its line.
         var html = report.ToMimeBundle().Html;
         Assert.Single(System.Text.RegularExpressions.Regex.Matches(html, "<details"));
-        Assert.Contains("The same stopped TestReElection and TestManyElections.", html);
+        Assert.Contains("The same failure stopped TestReElection and TestManyElections.", html);
         Assert.Equal(3, System.Text.RegularExpressions.Regex.Count(html, "Repeat: "));
         var run = Lab2.C.Test("TestPersist1", servers => new Forgetful(servers)).Explore(5).Outcomes[0].Smallest!;
         Assert.Contains("<svg", run.ToMimeBundle().Html);
         Assert.Contains("s2: leader", run.SpaceTime().ToText());
+    }
+
+    [Fact]
+    public void A_failed_run_has_a_headline_and_draws_the_vote_that_broke_it()
+    {
+        var options = RaftOptions.Lab with
+        {
+            Rules = new() { OneVotePerTerm = false, RandomizedTimeouts = false, DenyVotesWhileLeaderIsHeard = false },
+        };
+
+        var picture = Lab2.TestInitialElection(0, servers => new RaftServer(servers, options)).SpaceTime();
+
+        Assert.Equal("Two leaders in one term", picture.Title);
+        Assert.Equal("yes", Assert.Single(picture.Arrows, arrow => arrow.Accent == Accent.Culprit).Label);
+        Assert.Contains(picture.Callouts, callout => $"{callout}".Contains("votes again", StringComparison.Ordinal));
     }
 
     [Fact]

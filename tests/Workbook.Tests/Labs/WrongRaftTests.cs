@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using Workbook.Draw;
 using Workbook.Labs;
 using Workbook.Raft;
 using Workbook.Sim;
@@ -41,9 +42,16 @@ public sealed class WrongRaftTests
         Assert.Contains("the function that makes them returned null", Play("TestInitialElection", _ => null!).Sentence);
 
     [Fact]
-    public void One_that_never_answers_has_no_leader() => Assert.Equal(
-        "none of s1, s2 and s3 has led for 5 s, although they are all connected (s1 in term 0, s2 in term 0, s3 in term 0).",
-        After(Play("TestInitialElection", _ => new Silent()).Sentence));
+    public void One_that_never_answers_has_no_leader()
+    {
+        var run = Play("TestInitialElection", _ => new Silent());
+
+        Assert.Equal(
+            $"the test waited {Words.Time(run.Scene.Run.Now.SinceStart)} and found no leader, "
+                + "although s1, s2 and s3 are connected (s1 in term 0, s2 in term 0, s3 in term 0).",
+            After(run.Sentence));
+        Assert.Equal("Nobody leads", run.SpaceTime().Title);
+    }
 
     [Fact]
     public void One_that_loops_without_awaiting_is_given_up()
@@ -157,7 +165,7 @@ public sealed class WrongRaftTests
     [Fact]
     public void One_that_lets_all_lead_is_told() =>
         Assert.Matches(
-            @"s\d says that it leads term 1, which s\d has led already: a term has one leader at the most\.",
+            @"s\d says that it leads term 1, which s\d has led already\.",
             Play("TestInitialElection", _ => new Anarchist()).Sentence);
 
     [Fact]

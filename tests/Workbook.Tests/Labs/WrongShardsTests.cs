@@ -31,7 +31,7 @@ public sealed class WrongShardsTests
 
     [Fact]
     public void A_server_that_answers_before_it_knows_and_again_after_is_told_what_it_said() => Assert.Matches(
-        "c1 got “” under 0, where “0:.*” must stand",
+        "c1 got “” for key 0, but should get “0:.*”",
         Play(
             "TestStaticShards",
             Server((message, from) => message is not KeyValueRequest || Answer(from, new KeyValueReply(Err.Ok)))));
