@@ -116,7 +116,7 @@ public static class KeyValueScenes
         more?.Watch(store.Run);
         store.ExpectTrouble().Run
             .SometimesInTheEnd(
-                "a command that stood in the log twice", () => store.Up.Any(server => server.Repeats > 0))
+                "a command that was in the log twice", () => store.Up.Any(server => server.Repeats > 0))
             .SometimesInTheEnd(
                 "a client sent away because another entry was applied at its index",
                 () => store.Up.Any(server => server.Displaced > 0))

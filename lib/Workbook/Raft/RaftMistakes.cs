@@ -36,9 +36,9 @@ public static class RaftMistakes
     });
 
     /// <summary>s1 sends entry 2 just before s2's reply about entry 1 arrives.</summary>
-    public static SceneRun MisreadReply(RaftRules rules) => Led(rules).FromNow("s1", "s2").Play(cluster =>
+    public static SceneRun MisreadReply(RaftRules rules) => Boot(rules).FromNow("s1", "s2").Play(cluster =>
     {
-        cluster.Start("A").RunFor(Gap);
+        cluster.Stand("s1").RunFor(Pause + Gap).Start("A").RunFor(Gap);
         foreach (var follower in cluster.Servers) cluster.Run.Network.SetDelay("s1", follower, Delay.Constant(Pause));
         cluster.Start("B").RunFor(2 * Pause);
     });
@@ -89,6 +89,14 @@ public static class RaftMistakes
         Commit(cluster, "B").RunFor(20 * Pause).Stand("s3").RunFor(Pause).Heal().RunFor(20 * Pause);
     });
 
+    /// <summary>Figure 8 with three servers: s1 and s3 are cut off in turn, and s2 votes.</summary>
+    private static SceneRun OldEntry(RaftRules rules) => Led(rules).Play(cluster =>
+    {
+        Commit(cluster.Partition("s1"), "A").Stand("s3").RunFor(2 * Pause);
+        Commit(cluster.Heal().Partition("s3"), "B").RunFor(20 * Pause).Stand("s1").RunFor(3 * Pause);
+        cluster.Heal().Partition("s1").RunFor(20 * Pause).Stand("s3").RunFor(Pause);
+    });
+
     /// <summary>In a group of four, s1 begins to add s5. s2 takes over and removes s1.</summary>
     private static SceneRun RivalChanges(RaftRules rules) => Boot(rules, servers: 4).Add("s5").Play(cluster =>
     {
@@ -102,13 +110,38 @@ public static class RaftMistakes
     /// <summary>Tells what goes wrong without a rule; null where that takes a random run.</summary>
     internal static Story? Tell(string rule) => rule == nameof(RaftRules.CommitOnlyOwnTerm)
         ? RaftStories.Figure8Logs(commitOnlyOwnTerm: false)
-        : Scene(rule, isOn: false)?.Story(Scene(rule, isOn: true));
+        : Tell(isOn => Scene(rule, isOn), Cure(rule));
+
+    /// <summary>Ends the story with the cure. Without one, it shows where the runs part.</summary>
+    internal static Story? Tell(Func<bool, SceneRun?> scene, string? cure)
+    {
+        var story = scene(false)?.Story(cure is null ? scene(true) : null);
+        return story is null || cure is null ? story : story with
+        {
+            Frames = [.. story.Frames.SkipLast(1), story.Frames[^1] with { Otherwise = $"With the rule, {cure}." }],
+        };
+    }
+
+    /// <summary>What a rule does inside a server, where no message shows it.</summary>
+    private static string? Cure(string rule) => rule switch
+    {
+        nameof(RaftRules.PersistLog) => "s2 writes the entry to disk before it replies",
+        nameof(RaftRules.ConsistencyCheck) => "s1 refuses, and the leader replaces s1's entry",
+        nameof(RaftRules.TruncateOnlyOnConflict) => "s2 finds no conflict, and keeps entry 2",
+        nameof(RaftRules.IgnoreOldReplies) => "s1 counts only entry 1, which this reply is about",
+        nameof(RaftRules.IgnoreOldSnapshots) => "s2 ignores the old snapshot",
+        nameof(RaftRules.PersistSnapshotWithLog) => "the old log stays on disk until the snapshot is there",
+        nameof(RaftRules.JointConsensus) => "s1 cannot commit the change without s2 or s3",
+        nameof(RaftRules.CommitBeforeChange) => "a leader must first commit an entry of its term in the old group",
+        _ => null,
+    };
 
     internal static SceneRun? Scene(string rule, bool isOn)
     {
         var rules = isOn ? RaftRules.All : RaftRules.Table[rule].Without!;
         return rule switch
         {
+            nameof(rules.CommitOnlyOwnTerm) => OldEntry(rules),
             nameof(rules.ElectionRestriction) => OutdatedCandidate(rules),
             nameof(rules.OneVotePerTerm) => SecondVote(rules),
             nameof(rules.PersistVote) => ForgottenVote(rules),

@@ -15,7 +15,7 @@ public static class RaftMysteries
     public static SceneRun Run(int number, Schedule schedule) => Of(number).Run(schedule);
 
     /// <summary>The same mistake, staged by hand in a few messages.</summary>
-    /// <param name="number">1 to 10, except 5 and 6.</param>
+    /// <param name="number">1 to 10, except 6.</param>
     /// <exception cref="ArgumentException">That mystery needs a longer run.</exception>
     public static SceneRun Staged(int number) => RaftMistakes.Scene(Of(number).Name, isOn: false)
         ?? throw new ArgumentException($"Mystery {number} is not staged; explore RaftMysteries.Run({number}, seed).");

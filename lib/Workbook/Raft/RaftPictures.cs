@@ -30,12 +30,12 @@ public static class RaftPictures
             .OfType<StripCell>();
     }
 
-    /// <summary>An election of a few milliseconds is too short to draw.</summary>
+    /// <summary>Times are shares of the run. A quick election is too short to draw.</summary>
     private static StripCell? Bar(string state, double from, double to) => (state.Split(' ')[0], StateOf(state)) switch
     {
         _ when !(to > from) => null,
         ("crash", _) => new(from, to, "down", Accent: Accent.Pale),
-        ("leader", var (_, term)) => new(from, to, to - from > 0.15 ? $"leads term {term}" : "", term, Accent.Strong),
+        ("leader", var (_, term)) => new(from, to, to - from > 0.15 ? $"leads term {term}" : $"{term}", term, Accent.Strong),
         ("candidate", var (_, term)) when to - from > 0.02 => new(from, to, $"{term}?", term),
         _ => null,
     };

@@ -51,6 +51,13 @@ public sealed class RaftMistakesTests
     }
 
     [Fact]
+    public void Three_servers_are_enough_for_the_mistake_of_Figure_8()
+    {
+        Assert.Contains("commits entry 1, which is from term 1", RaftMysteries.Staged(5).Story().ToString());
+        Assert.Null(RaftMistakes.Scene("CommitOnlyOwnTerm", isOn: true)!.Violation);
+    }
+
+    [Fact]
     public void The_roles_show_that_a_polite_server_never_gets_its_turn()
     {
         var polite = RaftScenes.OneCanWin(130, new() { ResetTimerSparingly = false });
