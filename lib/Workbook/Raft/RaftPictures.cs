@@ -229,10 +229,10 @@ public static class RaftPictures
         "The same log gives the same state",
         [
             new("client", 1, 0, "sends x=2"),
-            .. new[] { "s2, follower", "s1, leader", "s3, follower" }.SelectMany((server, column) => new DiagramBox[]
+            .. new[] { "follower", "leader", "follower" }.SelectMany((role, column) => new DiagramBox[]
             {
-                new($"log {column}", column, 1, "x=1, y=5, x=2", 1) { Label = "log", Group = server },
-                new($"state {column}", column, 2, "x is 2, y is 5") { Label = "state", Group = server },
+                new($"log {column}", column, 1, "log:\nx=1\ny=5\nx=2", 1) { Label = role },
+                new($"state {column}", column, 2, "x is 2\ny is 5") { Label = "state" },
             }),
         ],
         [
