@@ -57,8 +57,16 @@ public sealed record LabRun(string Name, ulong Seed, SceneRun Scene) : IDisplay
     /// <param name="all">Draws them too.</param>
     public SpaceTimeDiagram SpaceTime(bool all = false) => Last(TracePictures.ManyEvents, all);
 
-    private SpaceTimeDiagram Last(int events, bool all = false) =>
-        Passed ? Scene.Run.SpaceTime($"{Name}, seed {Seed}", all).Last(events, Scene.Run) : Scene.Ending(events, all);
+    private SpaceTimeDiagram Last(int events, bool all = false)
+    {
+        if (Passed) return Scene.Run.SpaceTime($"{Name}, seed {Seed}", all).Last(events, Scene.Run);
+
+        // A test notices a wrong value, but only the checker knows which answers prove it wrong.
+        var broken = Scene is { Broken: { IsLiveness: false, Explains: null } plain, History: { } history }
+            ? plain with { Explains = StoreJudge.Violation(history)?.Explains }
+            : Scene.Broken;
+        return (Scene with { Broken = broken }).Ending(events, all);
+    }
 
     /// <inheritdoc/>
     public MimeBundle ToMimeBundle() => Passed || Scene.Run.Trace.Kept == 0

@@ -27,7 +27,8 @@ internal sealed class RaftEvidence(Simulation run)
         var votes = run.Trace.Records.Where(record => Choice(record) == first || Choice(record) == second)
             .DistinctBy(record => (record.Node, Choice(record)))
             .GroupBy(record => record.Node)
-            .LastOrDefault(voter => voter.Count() == 2);
+            .Where(voter => voter.Count() == 2)
+            .MaxBy(voter => voter.Last().Index);
         if (votes?.ToList() is not [var early, var late]) yield break;
         yield return new(early, $"{early.Node} votes for {Name(early)} in term {term}.");
         yield return Last(

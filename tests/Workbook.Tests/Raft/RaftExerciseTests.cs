@@ -23,7 +23,7 @@ public sealed class RaftExerciseTests
             "run out of patience", RaftExercises.CheckTiming(new RaftOptions()).Reason, StringComparison.Ordinal);
         var slow = patient with { ElectionTimeoutMin = 8.Seconds(), ElectionTimeoutMax = 9.Seconds() };
         Assert.Contains(
-            "no leader after the crash, 5 s long", RaftExercises.CheckTiming(slow).Reason, StringComparison.Ordinal);
+            "no leader after the crash (5 s)", RaftExercises.CheckTiming(slow).Reason, StringComparison.Ordinal);
     }
 
     [Theory]
@@ -51,7 +51,7 @@ public sealed class RaftExerciseTests
         old.Start("reaches nobody");
         cluster.RunFor(1.Seconds()).Start("another");
         Assert.Equal(
-            $"At index 1 the logs have entries of terms {old.CurrentTerm} and {cluster.Leader!.CurrentTerm}. Neither can be committed yet.",
+            $"At index 1 the logs have terms {old.CurrentTerm} and {cluster.Leader!.CurrentTerm}. One must go.",
             RaftExercises.CheckDiverged(cluster).Reason);
     }
 
