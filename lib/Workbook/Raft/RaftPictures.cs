@@ -35,7 +35,8 @@ public static class RaftPictures
     {
         _ when !(to > from) => null,
         ("crash", _) => new(from, to, "down", Accent: Accent.Pale),
-        ("leader", var (_, term)) => new(from, to, to - from > 0.15 ? $"leads term {term}" : $"{term}", term, Accent.Strong),
+        ("leader", var (_, term)) =>
+            new(from, to, to - from > 0.15 ? $"leads term {term}" : $"{term}", term, Accent.Strong),
         ("candidate", var (_, term)) when to - from > 0.02 => new(from, to, $"{term}?", term),
         _ => null,
     };
