@@ -119,7 +119,6 @@ public static class KeyValueMistakes
         });
 
     /// <summary>s1 is cut off with c1. s2 takes over, c2 writes there, and then c1 reads.</summary>
-    /// <param name="schedule">Decides the run; a seed is one.</param>
     private static SceneRun StaleRead(ReadMode reads, KeyValueRules rules, RaftRules raftRules, double slow = 0)
     {
         var options = Options(rules, raftRules) with { Reads = reads, RetryAfter = 2 * Pause };

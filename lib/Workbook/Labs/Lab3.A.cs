@@ -104,13 +104,13 @@ public static partial class Lab3
         ulong seed, LabStore? store = null, [CallerArgumentExpression(nameof(store))] string expression = "") =>
         Play(A, seed, store, expression);
 
-    /// <summary>One client, while the a new partition every second.</summary>
+    /// <summary>One client, and a new partition every second.</summary>
     /// <inheritdoc cref="TestOnePartition" path="/param"/>
     public static LabRun TestManyPartitionsOneClient(
         ulong seed, LabStore? store = null, [CallerArgumentExpression(nameof(store))] string expression = "") =>
         Play(A, seed, store, expression);
 
-    /// <summary>Five clients, while the a new partition every second.</summary>
+    /// <summary>Five clients, and a new partition every second.</summary>
     /// <inheritdoc cref="TestOnePartition" path="/param"/>
     public static LabRun TestManyPartitionsManyClients(
         ulong seed, LabStore? store = null, [CallerArgumentExpression(nameof(store))] string expression = "") =>
