@@ -84,7 +84,8 @@ internal sealed record HistoryAnswer(Verdict Verdict, string Text, IDisplay Pict
         var (verdict, sessions) =
             (history.IsCausal(), history.Operations.Select(step => step.Session).Distinct().Count());
         var what = $"{Count(history.Operations.Count, "operation")} of {Count(sessions, "session")}, {Causal}";
-        var said = verdict.Verdict == Verdict.Yes ? "yes" : $"no: {verdict.Anomaly}\n{verdict.Reason}";
+        var said = verdict.Verdict == Verdict.Yes ? "yes"
+            : $"no: {verdict.Headline} ({verdict.Anomaly})\n{verdict.Reason}";
         return new(verdict.Verdict, Said(said, what), verdict) { Smallest = () => $"{history.Smallest()}\n" };
     }
 
@@ -142,7 +143,8 @@ internal sealed record HistoryAnswer(Verdict Verdict, string Text, IDisplay Pict
     private static string Anomaly(Serializability no)
     {
         var sentences = no.Cycle.Count > 0 ? no.Cycle.Select(step => step.Sentence) : [no.Reason];
-        return string.Join('\n', [no.Anomaly, .. sentences, .. no.Core.OrderBy(one => one.Line)
+        var headline = $"{no.Headline} ({no.Anomaly})";
+        return string.Join('\n', [headline, .. sentences, .. no.Core.OrderBy(one => one.Line)
             .Select(transaction => $"line {transaction.Line}: {transaction}")]);
     }
 

@@ -33,7 +33,13 @@ public sealed class AuroraClient(NodeId control, NodeId first, AuroraOptions opt
 /// <param name="keys">Keys that are written to meanwhile; none is ever deleted.</param>
 internal sealed class AuroraAuditor(IReadOnlyList<NodeId> databases, IReadOnlyList<string> keys) : Process
 {
-    internal const string Money = "Money is not all there", Found = "A key that was there is not found";
+    internal static readonly Guarantee Money = new(
+        "Consistent reads",
+        "A read sees the database at one moment, between two mini-transactions.",
+        "The accounts do not add up");
+
+    internal static readonly Guarantee Found = new(
+        "Intact B-tree", "A key that was stored can always be found again.", "A key vanishes");
 
     private readonly Dictionary<(NodeId, string), long> _known = [];
 
@@ -75,7 +81,7 @@ internal sealed class AuroraAuditor(IReadOnlyList<NodeId> databases, IReadOnlyLi
             account => int.Parse(seen.Values[account] ?? "0", CultureInfo.InvariantCulture)).ToList();
         if (balances.Sum() != Page.Total)
             Wrong = new(Money,
-                $"{asked} has found {balances[0]} in one account and {balances[1]} in the other, and together they hold {Page.Total}.");
+                $"{asked} shows balances of {balances[0]} and {balances[1]}, but the total must be {Page.Total}.");
         foreach (var (key, value) in seen.Values)
         {
             if (value is not null)

@@ -1,3 +1,4 @@
+using Workbook.Check;
 using Workbook.Draw;
 using Workbook.Parts;
 using Workbook.Sim;
@@ -15,11 +16,15 @@ public sealed class AuroraCluster : StoreCluster<AuroraCluster>
     /// <summary>The name of the control plane.</summary>
     public static readonly NodeId Control = "control";
 
-    /// <summary>The property that what a replica has shown is not taken back.</summary>
-    public const string TakenBack = "What was shown is gone";
+    /// <summary>A replica shows only changes that survive a crash.</summary>
+    public static readonly Guarantee TakenBack = new(
+        "Durable reads",
+        "A replica shows only changes that survive a crash.",
+        "A crash takes back what a replica has shown");
 
-    /// <summary>The property that no two records have the same number.</summary>
-    public const string OneRecord = "Two records have one number";
+    /// <summary>A record number means the same change on every storage node.</summary>
+    public static readonly Guarantee OneRecord = new(
+        "One log", "A record number means the same change on every storage node.", "Two records have the same number");
 
     private readonly HashSet<int> _writers = [];
     private readonly Dictionary<long, (LogRecord Record, NodeId Node)> _records = [];
@@ -96,6 +101,33 @@ public sealed class AuroraCluster : StoreCluster<AuroraCluster>
         return this;
     }
 
+    /// <summary>Adds the servers' side of the story to the evidence of a violation.</summary>
+    protected override SceneRun Judged(SceneRun played)
+    {
+        var judged = base.Judged(played);
+        if (judged.Broken is not { } broken) return judged;
+        var causes = Clues.Captions(Run, trace =>
+        {
+            var end = judged.SeenBy?.Invoke() ?? Run.Now.SinceStart;
+            trace.RemoveAll(record => record.Time.SinceStart > end);
+            var own = trace.FindAll(record => Servers.Contains(record.Node));
+            var remarks = own.Remarks().Reverse().OnePerVerb().Take(2);
+            return [.. remarks, .. own.Crashes().TakeLast(1), .. Proof(trace, broken)];
+        });
+        return judged.Breaking(broken with { Explains = record => causes(record) ?? broken.Explains?.Invoke(record) });
+    }
+
+    /// <summary>The two records that clash, or the audit and the last record that it saw.</summary>
+    private static IEnumerable<TraceRecord> Proof(List<TraceRecord> trace, Violation broken)
+    {
+        var writes = trace.Arrivals(message => message is WriteRecords { Records.Count: > 0 });
+        if (broken.Guarantee == OneRecord) return writes.Reverse().DistinctBy(write => write.Peer);
+        var audit = trace.FindLast(record => record.Message is Seen);
+        return broken.Guarantee == AuroraAuditor.Money && audit.Message is Seen seen
+            ? [audit, .. writes.Where(write => ((WriteRecords)write.Message!).Records[^1].Lsn == seen.At).Take(1)]
+            : [];
+    }
+
     private Violation? Look()
     {
         if (Run.LastRan is { Process: AuroraAuditor { Wrong: { } wrong } }) return wrong;
@@ -104,7 +136,7 @@ public sealed class AuroraCluster : StoreCluster<AuroraCluster>
         _shown = Math.Max(_shown, database.Shown);
         return !database.IsWriter || !_writers.Add(database.Epoch) || _shown <= database.Point.Lsn ? null
             : new(TakenBack,
-                $"A replica has shown update {_shown}, and {database.Self} goes on from {database.Point.Lsn}.");
+                $"A replica has shown record {_shown}, but {database.Self} ends the log at {database.Point.Lsn}.");
     }
 
     private Violation? SameNumber(StorageNode node)
@@ -120,7 +152,7 @@ public sealed class AuroraCluster : StoreCluster<AuroraCluster>
                 && RecordText.Of(known.Record.Change) != RecordText.Of(record.Change))
             {
                 return new(
-                    OneRecord, $"Number {record.Lsn} is one change on {node.Self}, and another one on {known.Node}.");
+                    OneRecord, $"{node.Self} and {known.Node} hold different changes as record {record.Lsn}.");
             }
         }
 

@@ -173,6 +173,9 @@ public sealed partial class AuroraDatabase
         {
             var isDurable = one.Lsn <= Point.Lsn || (!rules.WaitForVdl && _marks.HasCopies(one.Group, one.Lsn));
             if (!isDurable || (one.IsRead && !mayRead)) continue;
+            if (one.Lsn > Point.Lsn) Note($"confirms record {one.Lsn}, although {_marks.Complete + 1} is missing");
+            if (one.IsRead && Now >= _leaseUntil) Note("answers from its cache, although its lease has expired");
+            if (!one.IsRead && rules.Quorum < 4) Note($"settles for {rules.Quorum} copies of record {one.Lsn}");
             _waiting.Remove(one);
             one.Answer();
         }
@@ -206,6 +209,7 @@ public sealed partial class AuroraDatabase
         if (Epoch != epoch) return;
         var crossed = states.SelectMany(state => state.Annulled).Distinct().ToList();
         var (end, records) = FindEnd(states, crossed);
+        NoteRecovery(states, end, records);
         var last = crossed.Select(range => range.To).Append(end.Lsn).Max();
         _annulled = [.. crossed, new LsnRange(end.Lsn + 1, last + options.Allocation, epoch)];
         Forget();

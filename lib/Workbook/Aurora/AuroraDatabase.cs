@@ -166,6 +166,7 @@ public sealed partial class AuroraDatabase(
         {
             if (_cache.Count <= options.CachedPages) return;
             if (IsWriter && rules.EvictOnlyDurablePages && _cache[number].Lsn > Point.Lsn) continue;
+            if (IsWriter && _cache[number].Lsn > Point.Lsn) Note($"evicts page {number} before its change is durable");
             _cache.Remove(number);
             _used.Remove(number);
         }
@@ -174,4 +175,13 @@ public sealed partial class AuroraDatabase(
     /// <summary><c>db1, writer 2, durable up to 14, 3 pages in memory</c></summary>
     public override string ToString() =>
         $"{Self}, {(IsWriter ? "writer" : "replica")} {Epoch}, durable up to {Point.Lsn}, {_cache.Count} pages in memory";
+
+    private void NoteRecovery(List<LogState> states, ReadPoint end, List<LogRecord> records)
+    {
+        if (Epoch > 1) Note($"recovers from {states.Count} nodes, and ends the log at {end.Lsn}");
+        if (records is not [.., var last]) return;
+        if (!last.IsCpl) Note("keeps half of a mini-transaction");
+        var copies = states.Count(state => state.Copies[last.Group].Records.Any(record => record.Lsn == last.Lsn));
+        if (!rules.RepairBeforeServing && copies < states.Count) Note($"leaves record {last.Lsn} on too few nodes");
+    }
 }

@@ -20,12 +20,12 @@ public static class AuroraExercises
             return ExerciseResult.NotYet("There are five copies: give numbers from 1 to 5.");
         if (write + read <= copies)
             return ExerciseResult.NotYet(
-                $"The {write} that have a write and the {read} that are read may be different ones: the read misses it.");
+                $"{write} copies may have the write while a read asks {read} others, and misses it.");
         if (write > copies - 2)
             return ExerciseResult.NotYet($"With two dead copies {copies - 2} are left, and a write wants {write}.");
         return read > copies - 2
             ? ExerciseResult.NotYet($"With two dead copies {copies - 2} are left, and a read wants {read}.")
-            : ExerciseResult.Right("Every three of five have one in common with every other three.");
+            : ExerciseResult.Right("Any two sets of three out of five copies overlap.");
     }
 
     /// <summary>
@@ -35,10 +35,10 @@ public static class AuroraExercises
     /// <param name="last">The last record that counts.</param>
     public static ExerciseResult CheckEnd(long last) => last switch
     {
-        3 => ExerciseResult.Right("4 is there, but the database is in the middle of something after it."),
+        3 => ExerciseResult.Right("Record 4 is there, but its mini-transaction is incomplete."),
         4 => ExerciseResult.NotYet(
             "Nothing is missing up to 4. But its mini-transaction goes on: half of it would stay."),
-        6 => ExerciseResult.NotYet("5 is missing, and what 6 changes may stand on it."),
+        6 => ExerciseResult.NotYet("5 is missing, and record 6 may depend on it."),
         5 => ExerciseResult.NotYet("5 is on no copy at all."),
         _ => ExerciseResult.NotYet("More than that is there: recovery keeps all that it safely can."),
     };

@@ -27,9 +27,9 @@ public static class AuroraFigures
             ("a zone and a disk", 1, 1),
             ("a zone and two disks", 1, 2),
         ];
-        return Table.Of("What still works", cases, ("dead", dead => dead.Name),
-            ("six copies, 4 write and 3 read", dead => Works(6 - (2 * dead.Zones) - dead.More, 4, 3)),
-            ("three copies, 2 write and 2 read", dead => Works(3 - dead.Zones - dead.More, 2, 2)));
+        return Table.Of("What still works", cases, ("lost", dead => dead.Name),
+            ("with six copies", dead => Works(6 - (2 * dead.Zones) - dead.More, 4, 3)),
+            ("with three copies", dead => Works(3 - dead.Zones - dead.More, 2, 2)));
 
         static string Works(int alive, int write, int read) =>
             alive >= write ? "everything" : alive >= read ? "reading" : "nothing";

@@ -1,4 +1,5 @@
 using Workbook.Check;
+using Workbook.Draw;
 
 namespace Workbook.Aurora;
 
@@ -7,117 +8,127 @@ namespace Workbook.Aurora;
 /// </summary>
 public sealed record AuroraRules
 {
-    /// <summary>All precautions.</summary>
+    /// <summary>All rules switched on.</summary>
     public static readonly AuroraRules All = new();
 
     /// <summary>
-    /// Four copies make a record count (§2.1). With three a recovery that hears the other three
-    /// does not know of it.
+    /// A record counts only when four nodes have it (§2.1). Otherwise recovery asks the three nodes
+    /// that lack a record, and a commit is lost.
     /// </summary>
     public bool WriteQuorumOfFour { get; init; } = true;
 
     /// <summary>
-    /// A commit counts when nothing before it is missing (§4.2.2). Without it a gap in the log
-    /// takes it away in the next recovery.
+    /// A commit waits until no earlier record is missing (§4.2.2). Otherwise recovery ends the log
+    /// at a gap, and a later commit is lost.
     /// </summary>
     public bool WaitForVdl { get; init; } = true;
 
     /// <summary>
-    /// A recovery cuts the log at the end of a mini-transaction (§4.1). Without it half a split
-    /// survives, and keys cannot be found any more.
+    /// Recovery ends the log at the end of a mini-transaction (§4.1). Otherwise half of a transfer
+    /// survives a crash.
     /// </summary>
     public bool TruncateAtConsistencyPoint { get; init; } = true;
 
     /// <summary>
-    /// The numbers that were cut off are never used again (§4.3). Without it an old record turns up
-    /// late, under the number of a new one.
+    /// A new writer never reuses the record numbers that recovery cut off (§4.3). Otherwise an old
+    /// record and a new one have the same number.
     /// </summary>
     public bool AnnulLateRecords { get; init; } = true;
 
     /// <summary>
-    /// Storage does not listen to an old writer (2018). Without it that one says "done" for what
-    /// has been crossed out.
+    /// Storage nodes ignore a writer from an older epoch (2018). Otherwise a replaced writer says
+    /// “done” for a write that nobody will see.
     /// </summary>
     public bool RefuseOldEpoch { get; init; } = true;
 
     /// <summary>
-    /// A new writer first brings what it found to four copies (ours). Without it a value is read
-    /// after one crash, and gone after the next.
+    /// A new writer first copies the records that it found to four nodes (ours). Otherwise a value
+    /// is read after one crash and is gone after the next.
     /// </summary>
     public bool RepairBeforeServing { get; init; } = true;
 
     /// <summary>
-    /// A page is read from a copy that lacks nothing (§4.2.3). Without it one that missed a record
-    /// shows an old page.
+    /// A node serves a page only if it has all the records for it (§4.2.3). Otherwise a node that
+    /// missed a record serves an old page.
     /// </summary>
     public bool ReadWhereComplete { get; init; } = true;
 
     /// <summary>
-    /// A page leaves the cache when its last change is durable (§4.2.3). Without it the writer
-    /// reads it back without that change.
+    /// A page stays in the cache until its last change is durable (§4.2.3). Otherwise the writer
+    /// reads a page back without its own latest change.
     /// </summary>
     public bool EvictOnlyDurablePages { get; init; } = true;
 
     /// <summary>
-    /// Storage keeps the versions that somebody still reads (§4.2.3). Without it a long read mixes
-    /// two moments.
+    /// Storage keeps the page versions that a replica still reads (§4.2.3). Otherwise a long read
+    /// mixes pages from two moments.
     /// </summary>
     public bool KeepVersionsInUse { get; init; } = true;
 
     /// <summary>
-    /// Replicas show only what is durable (§4.2.4). Without it they show what a crash takes back.
+    /// A replica shows only durable records (§4.2.4). Otherwise a replica shows a change that the
+    /// next crash takes back.
     /// </summary>
     public bool ReplicaStopsAtVdl { get; init; } = true;
 
     /// <summary>
-    /// Replicas apply whole mini-transactions (§4.2.4). Without it they show half a transfer, or
-    /// look for a key in the middle of a split.
+    /// A replica applies only whole mini-transactions (§4.2.4). Otherwise a replica shows half of a
+    /// transfer.
     /// </summary>
     public bool WholeMiniTransactions { get; init; } = true;
 
     /// <summary>
-    /// A writer answers only while the control plane's word holds (ours). Without it a deposed one
-    /// answers reads from its cache.
+    /// A writer answers reads only while its lease lasts (ours). Otherwise a replaced writer serves
+    /// old values from its cache.
     /// </summary>
     public bool LeaseForReads { get; init; } = true;
 
     /// <summary>
-    /// Nobody waits for the fifth and sixth copy (§2.1, §3.1). Without it every commit waits for
-    /// the slowest disk.
+    /// A commit does not wait for the fifth and sixth node (§2.1, §3.1). Otherwise every commit
+    /// waits for the slowest disk.
     /// </summary>
     public bool FourAreEnough { get; init; } = true;
 
     internal int Quorum => !FourAreEnough ? 6 : WriteQuorumOfFour ? 4 : 3;
 
-    /// <summary>Each rule with the scene in which its absence shows.</summary>
-    public static RuleTable<AuroraRules> Table { get; } = new("Aurora")
+    /// <summary>Each rule, with a scene that goes wrong without it.</summary>
+    public static RuleTable<AuroraRules> Table { get; } = new("Aurora", staged: Staged)
     {
         { nameof(WriteQuorumOfFour), "§2.1",
-            "a recovery hears the other three copies, and a commit is lost",
+            "recovery asks the three nodes that lack a record, and a commit is lost",
             AuroraScenes.ThreeCopies },
-        { nameof(WaitForVdl), "§4.2.2", "a gap before a commit takes it away in the next recovery", AuroraScenes.Gap },
-        { nameof(TruncateAtConsistencyPoint), "§4.1", "half a mini-transaction survives", AuroraScenes.HalfATransfer },
+        { nameof(WaitForVdl), "§4.2.2",
+            "recovery ends the log at a gap, and a later commit is lost",
+            AuroraScenes.Gap },
+        { nameof(TruncateAtConsistencyPoint), "§4.1",
+            "half of a transfer survives a crash",
+            AuroraScenes.HalfATransfer },
         { nameof(AnnulLateRecords), "§4.3",
-            "an old record turns up late, under the number of a new one",
+            "an old record and a new one have the same number",
             AuroraScenes.LateRecord },
         { nameof(RefuseOldEpoch), "2018",
-            "a deposed writer says “done” for what has been crossed out",
+            "a replaced writer says “done” for a write that nobody will see",
             AuroraScenes.OldWriter },
         { nameof(RepairBeforeServing), "ours",
-            "a value is read after one crash, and gone after the next",
+            "a value is read after one crash and is gone after the next",
             AuroraScenes.CrashAfterCrash },
-        { nameof(ReadWhereComplete), "§4.2.3", "a copy that missed a record shows an old page", AuroraScenes.Losses },
+        { nameof(ReadWhereComplete), "§4.2.3", "a node that missed a record serves an old page", AuroraScenes.Losses },
         { nameof(EvictOnlyDurablePages), "§4.2.3",
-            "the writer does not find its own change again",
+            "the writer reads a page back without its own latest change",
             AuroraScenes.Losses },
-        { nameof(KeepVersionsInUse), "§4.2.3",
-            "a long read mixes two moments, and money appears or is gone",
-            AuroraScenes.Losses },
+        { nameof(KeepVersionsInUse), "§4.2.3", "a long read mixes pages from two moments", AuroraScenes.Losses },
         { nameof(ReplicaStopsAtVdl), "§4.2.4",
-            "a replica shows what the next crash takes back",
+            "a replica shows a change that the next crash takes back",
             AuroraScenes.HalfATransfer },
-        { nameof(WholeMiniTransactions), "§4.2.4", "a replica shows half a transfer", AuroraScenes.Losses },
-        { nameof(LeaseForReads), "ours", "a deposed writer answers from its cache", AuroraScenes.OldWriter },
+        { nameof(WholeMiniTransactions), "§4.2.4", "a replica shows half of a transfer", AuroraScenes.Losses },
+        { nameof(LeaseForReads), "ours", "a replaced writer serves old values from its cache", AuroraScenes.OldWriter },
         { nameof(FourAreEnough), "§2.1, §3.1", "every commit waits for the slowest disk", AuroraFigures.CostOfSix },
+    };
+
+    private static Story? Staged(string rule) => rule switch
+    {
+        nameof(RefuseOldEpoch) => Table.Tell(rule, AuroraStories.OldWriter),
+        nameof(WaitForVdl) => AuroraStories.Gap(Table[rule].Without),
+        _ => null,
     };
 }

@@ -7,7 +7,9 @@ namespace Workbook.Aurora;
 /// <summary>Aurora's stage: the log goes to six copies in three zones (§2, §4).</summary>
 public sealed class AuroraStage() : SystemStage<AuroraCluster, AuroraRules>(AuroraRules.Table)
 {
-    private const string Durability = "Durability";
+    private static readonly Guarantee Durability = new(
+        "Durability", "A write that was acknowledged survives a crash.", "A finished put is lost");
+
     private const int ReadQuorum = 3;
 
     private static readonly int PageOfX = Page.First(Page.Root).LeafOf("x");
@@ -72,7 +74,7 @@ public sealed class AuroraStage() : SystemStage<AuroraCluster, AuroraRules>(Auro
                 + "So the database can move on after four answers, and never has to look after the slow nodes.",
             Solution = "seed 1; 0.1ms cut db1 B1 — B1 will miss the next record.; 0.2ms c1 put x — Who will tell B1?",
         },
-        new("read an old x from storage", () => Broken is { Property: not Durability })
+        new("read an old x from storage", () => Broken is not null && Broken.Guarantee != Durability)
         {
             Hint = "Zone C has missed a put, and now all storage is down. Restart C1, press “forget x”, then “get x”.",
             Lesson = "Aurora reads from a single node, not from a quorum. That is safe only because the database "
@@ -89,7 +91,7 @@ public sealed class AuroraStage() : SystemStage<AuroraCluster, AuroraRules>(Auro
                 ? $"db1 said which log record the page must include. {record.Peer} lacks that record, so it refused."
                 : null,
         },
-        new("make db1 lose a put that is done", () => Broken?.Property == Durability)
+        new("make db1 lose a put that is done", () => Broken?.Guarantee == Durability)
         {
             Hint = "A put has reached only A1, A2 and B1, and then the power failed. "
                 + "Restart the three storage nodes that have missed the put, and db1.",
@@ -128,7 +130,7 @@ public sealed class AuroraStage() : SystemStage<AuroraCluster, AuroraRules>(Auro
         var aurora = new AuroraCluster(1, 1, schedule, rules, options, network);
         aurora.RunFor(2.1.Milliseconds()).Put("x", "0");
         aurora.Run.Always(() => HasRecoveredBefore(_answeredUpTo)
-            ? new Violation(Durability, "A put is lost. db1 had said “done”, but finds it in none of the logs it got.")
+            ? new Violation(Durability, "db1 had said “done”, but finds the put in none of the logs it got.")
             : null);
         return aurora;
     }

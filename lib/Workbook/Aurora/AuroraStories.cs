@@ -1,4 +1,7 @@
+using Workbook.Check;
 using Workbook.Draw;
+using Workbook.Parts;
+using Workbook.Sim;
 
 namespace Workbook.Aurora;
 
@@ -6,8 +9,7 @@ namespace Workbook.Aurora;
 public static class AuroraStories
 {
     /// <summary>
-    /// §4.1's example, a hundred times smaller: records up to 10 are on four copies, and
-    /// mini-transactions end at 9, 10 and 11.
+    /// Computes how far a log is complete, and how much of it recovery keeps (§4.1).
     /// </summary>
     /// <param name="complete">Up to which record four copies are complete.</param>
     /// <param name="ends">Where mini-transactions end.</param>
@@ -18,13 +20,12 @@ public static class AuroraStories
             marks.Issue(new LogRecord(lsn, lsn - 1, 0, new SetKey("", null), ends.Contains(lsn)));
         foreach (var node in AuroraCluster.Storage.Take(4)) marks.Hear(node, 0, complete);
         (string, long)[] rows =
-            [("nothing is missing up to (VCL)", marks.Complete), ("the database is whole at (VDL)", marks.Durable.Lsn)];
+            [("nothing is missing up to (VCL)", marks.Complete), ("recovery keeps up to (VDL)", marks.Durable.Lsn)];
         return Table.Of("Marks on the log", rows, ("", row => row.Item1), ("record", row => row.Item2));
     }
 
     /// <summary>
-    /// The root and the leaves in the middle of a split, as they are when a recovery cuts the log
-    /// after each of its records.
+    /// Lists the keys that a search finds if the log ends in the middle of a split.
     /// </summary>
     public static Table Split()
     {
@@ -33,9 +34,17 @@ public static class AuroraStories
         var before = db["db1"].Cache.ToDictionary();
         db.Put("bb", "1");
         var split = db.Log.SkipWhile(record => record.Change is not FillLeaf).ToList();
-        return Table.Of("A key more than a leaf can hold", Enumerable.Range(0, split.Count + 1),
-            ("log ends after", at => at == 0 ? "the record before" : split[at - 1].Change.GetType().Name),
+        return Table.Of("Inserting bb into a full leaf", Enumerable.Range(0, split.Count + 1),
+            ("last record in the log", at => at == 0 ? "nothing yet" : Step(split[at - 1].Change)),
             ("keys that are found", at => string.Join(" ", Found(before, split.Take(at)))));
+
+        static string Step(PageChange change) => change switch
+        {
+            FillLeaf => "copy half to a new leaf",
+            CutLeaf => "shorten the old leaf",
+            AddLeaf => "point the root at the new leaf",
+            _ => "insert the key",
+        };
 
         static IEnumerable<string> Found(Dictionary<int, Page> pages, IEnumerable<LogRecord> records)
         {
@@ -46,4 +55,70 @@ public static class AuroraStories
                 .Where(key => now.GetValueOrDefault(now[Page.Root].LeafOf(key))?.Keys.ContainsKey(key) == true);
         }
     }
+
+    /// <summary>A client writes once before zone C fails, and once after.</summary>
+    public static Story ZoneFails()
+    {
+        var db = Started(null);
+        var before = Write("old", "All zones are up.");
+        db.CrashZone("C");
+        return new("Four copies are enough", [before, Write("new", "Zone C burns down.")]);
+
+        StoryFrame Write(string value, string scene)
+        {
+            var began = db.Run.Now;
+            var took = (db.Put("a", value).Run.Now - began).TotalMilliseconds;
+            return Frame(db.RunFor(2.Milliseconds()), $"{scene} A write takes {took:0.0} ms.");
+        }
+    }
+
+    /// <summary>One record is lost, the next reaches all copies, and the writer crashes.</summary>
+    /// <param name="rules">The precautions.</param>
+    public static Story Gap(AuroraRules? rules = null)
+    {
+        var db = Started(rules).Put("a", "old").Put("e", "old").RunFor(2.Milliseconds());
+        List<StoryFrame> frames = [Frame(db, "The keys a and e are both “old”, and all six nodes have both records.")];
+        db.Run.Network.Hold(held => held.Message is WriteRecords { Group: 0 } && held.From == "db1");
+        db.Do("c1", client => client.Put("a", "new")).RunFor(3.Milliseconds());
+        frames.Add(Frame(db, $"c1 writes a. Its record {db.Log.Last().Lsn} is stuck in the network."));
+        db.Do("c2", client => client.Put("e", "new")).RunFor(8.Milliseconds());
+        var isDone = db.History.Operations[^1].Outcome != Outcome.Unknown;
+        var answer = isDone ? "c2 is told “done”" : "c2 still has to wait";
+        frames.Add(Frame(db, $"c2 writes e = new. Its record reaches all six nodes, and {answer}."));
+        var read = db.Crash("db1").Crash("c1").Crash("c2").Restart("c2").Get("e", "c2");
+        frames.Add(Frame(db, $"The database crashes. Recovery ends the log at the gap, and c2 reads e = {read}."));
+        return isDone && read != "new"
+            ? new("c2's write is lost", frames) { SmallPrint = Guarantee.Linearizability.SmallPrint }
+            : new("No finished write is lost", frames);
+    }
+
+    /// <summary>db2 takes over while db1 is still alive, and c2 still writes to db1.</summary>
+    /// <param name="rules">The precautions.</param>
+    public static SceneRun OldWriter(AuroraRules? rules = null) => Started(rules).Play(db =>
+    {
+        db.Put("x", "old").Run.Network.Cut("db1", AuroraCluster.Control);
+        db.Run.Network.Cut("c1", "db1");
+        db.Put("x", "old").RunFor(5.Milliseconds()).FromNow("c2", "db1", "A1", "db2", "c1");
+        db.Explain(record => (record.Kind, record.Node.Name, record.Message) switch
+        {
+            (TraceKind.Sent, "c2", Put) => "c2 has not heard of db2, and sends “new” to db1.",
+            (TraceKind.Sent, "A1", WriteRecordsReply) => "A1 and the other nodes acknowledge the old writer's record.",
+            (TraceKind.Delivered, "c2", KeyValueReply) => "db1 has its quorum, and says “done”.",
+            (TraceKind.Delivered, "c1", KeyValueReply) => "c1 reads from db2, whose log does not contain the write.",
+            _ => null,
+        });
+        db.Do("c2", client => client.Put("x", "new")).RunFor(8.Milliseconds()).Get("x");
+    });
+
+    /// <summary>A cluster whose writer has already cached the page of the key a.</summary>
+    private static AuroraCluster Started(AuroraRules? rules)
+    {
+        var even = new NetworkOptions { Delay = Delay.Constant(1.Milliseconds()) };
+        var options = new AuroraOptions { KeepsWholeLog = true, CachedPages = 100 };
+        var db = new AuroraCluster(rules: rules, options: options, network: even);
+        db.Get("a");
+        return db;
+    }
+
+    private static StoryFrame Frame(AuroraCluster db, string sentence) => new(sentence, AuroraPictures.Copies(db));
 }

@@ -33,7 +33,7 @@ public sealed record WriteRecordsReply(long Complete) : Message;
 /// older.</param>
 public sealed record ReadPoint(long Lsn, IReadOnlyList<long> Tails);
 
-/// <summary>Whoever does not have a page asks one copy for it, as it was at that point.</summary>
+/// <summary>A database asks one storage node for a page, as it was at that point.</summary>
 public sealed record ReadPage(int Page, ReadPoint Point) : Message;
 
 /// <summary>The page; null when this copy cannot say.</summary>

@@ -56,12 +56,13 @@ public sealed class StorageNode(IReadOnlyList<NodeId> others, AuroraRules rules,
         {
             case WriteRecords write:
                 if (write.Epoch < Epoch && rules.RefuseOldEpoch) break;
+                if (write.Epoch < Epoch) Note($"accepts epoch {write.Epoch} after epoch {Epoch}");
                 Keep(write.Group, write.Records, write.Annulled, write.Epoch);
                 if (!options.KeepsWholeLog) _copies[write.Group].Fold(write.MinReadPoint);
                 from.Reply(new WriteRecordsReply(_copies[write.Group].Complete));
                 break;
             case ReadPage read:
-                from.Reply(new ReadPageReply(_copies[LogRecord.GroupOf(read.Page)].Read(read.Page, read.Point)));
+                from.Reply(new ReadPageReply(Serve(read)));
                 break;
             case ReadLogState read when read.Epoch >= Epoch:
                 Keep(0, [], [], read.Epoch);
@@ -111,4 +112,14 @@ public sealed class StorageNode(IReadOnlyList<NodeId> others, AuroraRules rules,
     /// <summary><c>A1, complete to 12 and 11</c></summary>
     public override string ToString() =>
         $"{Self}, complete to {string.Join(" and ", _copies.Select(copy => copy.Complete))}";
+
+    private Page? Serve(ReadPage read)
+    {
+        var group = LogRecord.GroupOf(read.Page);
+        var (copy, needed) = (_copies[group], read.Point.Tails[group]);
+        if (copy.Read(read.Page, read.Point) is not { } page) return null;
+        if (copy.Complete < needed) Note($"serves page {read.Page}, although it lacks records up to {needed}");
+        if (page.Lsn > read.Point.Lsn) Note($"serves page {read.Page} as of {page.Lsn} instead of {read.Point.Lsn}");
+        return page;
+    }
 }

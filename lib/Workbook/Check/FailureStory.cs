@@ -32,7 +32,8 @@ internal sealed class FailureStory(SceneRun scene, SceneRun? withRule)
         var end = _fatal ?? (IsExplained ? _explained[^1].Record : _records.LastOrDefault(IsDrawn, _records[^1]));
         var parting = withRule is null ? null : Parting.Find(_run, withRule.Run, record => record.Index <= end.Index
             && (!IsExplained || _explained.Exists(moment => AreOne(moment.Record, record))));
-        var last = Moment.Culprit(_run, _fatal).FirstOrDefault()?.Record ?? end;
+        var last = end.Kind == TraceKind.Note && Caption(end) is not null ? end
+            : Moment.Culprit(_run, _fatal).FirstOrDefault()?.Record ?? end;
         var events = Choose(last, end, parting);
         var state = _run.View.Lifelines.Count > 0 ? scene.Recorded?.Invoke(scene.Headline) : null;
         var frames = events.Select((record, index) =>

@@ -42,6 +42,10 @@ internal sealed record Parting(TraceRecord Record, string Otherwise)
         var same = ours.Zip(theirs).TakeWhile(pair => pair.First.Clause == pair.Second.Clause).Count();
         return (ours.ElementAtOrDefault(same), theirs.ElementAtOrDefault(same)) switch
         {
+            // A remark that only one run makes describes the mistake itself.
+            ({ Record.Kind: TraceKind.Note } our, var their)
+                when their is not { IsAction: true } || their.Clause == ours.ElementAtOrDefault(same + 1)?.Clause =>
+                new(our.Record, "The rule prevents this."),
             ({ IsAction: true } our, { IsAction: true } their) => new(our.Record, $"With the rule, {their.Clause}."),
             ({ IsAction: true } our, _) => new(our.Record, $"With the rule, {our.Record.Node} does not do that now."),
             (_, { IsAction: true } their) when same > 0 && their.Record.Time == theirs[same - 1].Record.Time =>

@@ -71,7 +71,12 @@ public sealed class CopsClient : ScriptedProcess<CopsClient>
     public Task MoveTo(string datacenter) => InTurn(async () =>
     {
         Datacenter = _places.Known(datacenter);
-        if (!_rules.CheckContextAfterMove) return true;
+        if (!_rules.CheckContextAfterMove)
+        {
+            Note($"moves to {datacenter} without waiting for its context");
+            return true;
+        }
+
         foreach (var needed in _nearest.ToList()) await Ask<There>(needed.Key, new IsThere(needed));
         return true;
     });
@@ -117,13 +122,20 @@ public sealed class CopsClient : ScriptedProcess<CopsClient>
         var until = Now + _options.KeepOldFor;
         var newest = await Task.WhenAll(keys.Select(key => Ask<Found>(key, new GetByVersion(key, null))));
         var found = newest.Select(reply => reply.Stored).ToArray();
-        for (var at = 0; isTogether && _rules.SecondRound && at < keys.Count; at++)
+        for (var at = 0; isTogether && at < keys.Count; at++)
         {
             // What was read of the other keys may depend on a newer version of this one. That is
             // here already, or the others would not be seen.
             var versions = found.SelectMany(stored => stored.Needs).Where(needed => needed.Key == keys[at]);
             var latest = versions.Select(needed => needed.Version).Append(found[at].Version).Max()!;
             if (latest == found[at].Version) continue;
+            if (!_rules.SecondRound)
+            {
+                Note($"does not read {keys[at]} again, although another result needs a newer one");
+                continue;
+            }
+
+            if (!_rules.ExactVersion) Note($"asks for the newest {keys[at]} instead of version {latest.Time}");
             var server = _places.ServerOf(keys[at], Datacenter);
             var request = new GetByVersion(keys[at], _rules.ExactVersion ? latest : null);
             var (tries, reply) = (new Tries(), (Found?)null);

@@ -48,8 +48,7 @@ public sealed record CopsPlaces(IReadOnlyList<string> Datacenters, int Servers)
 }
 
 /// <summary>
-/// Datacenters that are far from each other, each with all keys, and clients who use the nearest
-/// one, in virtual time.
+/// Simulated data centers that each store all keys, with clients that use the nearest one.
 /// </summary>
 /// <example><code>
 /// var cops = new CopsCluster(datacenters: 3, servers: 2, seed: 7);    // c1 is in A, c2 in B, c3 in C
@@ -58,14 +57,6 @@ public sealed record CopsPlaces(IReadOnlyList<string> Datacenters, int Servers)
 [TypeFormatterSource]
 public sealed class CopsCluster : Cluster<CopsCluster>
 {
-    /// <summary>
-    /// The property that nobody sees an effect without its cause, and all see changes of a key in
-    /// one order.
-    /// </summary>
-    public const string Causal = "Not causal+";
-
-    internal const string Agree = "All datacenters agree";
-
     private static readonly TimeSpan Longest = 20.Seconds();
 
     private readonly List<CausalOperation> _history = [];
@@ -181,20 +172,15 @@ public sealed class CopsCluster : Cluster<CopsCluster>
     public override CopsCluster EndInPeace()
     {
         if (!Mend(Clients.Concat(Places.All))) return this;
-        Run.Eventually(Agree, Unfinished, 3.Seconds()).RunToDeadlines();
+        Run.Eventually(Guarantee.Answered, Waiting, 3.Seconds());
+        Run.Eventually(CopsPromises.Convergence, Unfinished, 3.Seconds()).RunToDeadlines();
 
         // The clients of a scene look by themselves.
         return Run.Requests.Count > 0 ? base.EndInPeace() : this;
     }
 
     /// <summary>What clients saw says more than what is inside, and it comes first.</summary>
-    protected override SceneRun Judged(SceneRun played)
-    {
-        var seen = History.IsCausal();
-        return seen.Verdict == Verdict.Yes ? played
-            : played with
-            { Violation = $"{Causal}, {seen.Anomaly}: {seen.Reason}", Property = Causal, IsSafety = true };
-    }
+    protected override SceneRun Judged(SceneRun played) => CopsPromises.Judge(played, History.IsCausal());
 
     private static IEnumerable<ClientOperation> OperationsOf(NodeId client) =>
     [
@@ -223,17 +209,19 @@ public sealed class CopsCluster : Cluster<CopsCluster>
             .SelectMany(server => Run.Process<CopsServer>(server).Values)
             .OrderBy(one => one.Key, StringComparer.Ordinal);
 
+    private string? Waiting() =>
+        Clients.Where(client => Client(client).IsBusy).Select(client => $"{client} is still waiting").FirstOrDefault();
+
     private string? Unfinished()
     {
-        if (Clients.FirstOrDefault(client => Client(client).IsBusy) is { Name: not null } busy)
-            return $"{busy} still waits";
-        if (Places.All.Any(server => Run.Process<CopsServer>(server).Unsent > 0)) return "a write is not everywhere";
+        if (Waiting() is { } waiting) return waiting;
+        if (Places.All.Any(server => Run.Process<CopsServer>(server).Unsent > 0)) return "Some writes are still hidden";
         foreach (var (key, version) in _acknowledged)
         {
             foreach (var server in Places.Datacenters.Select(datacenter => Places.ServerOf(key, datacenter)))
             {
                 if (Run.Process<CopsServer>(server).VersionOf(key).CompareTo(version) < 0)
-                    return $"{server} does not have {key} as it was written";
+                    return $"{server} never shows the winning write of {key}";
             }
         }
 

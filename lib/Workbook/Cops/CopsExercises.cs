@@ -21,7 +21,7 @@ public static class CopsExercises
             return ExerciseResult.NotYet(
                 $"z was put after {implied} was read. Wherever z can be seen, {implied} is there already.");
         return keys.Contains("z") && keys.Contains("u")
-            ? ExerciseResult.Right("The last put stands for everything before it, and what was read since is added.")
+            ? ExerciseResult.Right("z implies everything before it, and c1 has read u since.")
             : ExerciseResult.NotYet(
                 $"Without {(keys.Contains("z") ? "u" : "z")} something may be missing that c1 had seen.");
     }

@@ -16,9 +16,9 @@ public static class CopsFigures
     public static PaperFigure Figure9(int keys = 512)
     {
         double[] rates = [1, 10, 50, 100];
-        return new PaperFigure(Paper, "Figure 9b", "on how much a write depends")
+        return new PaperFigure(Paper, "Figure 9b", "dependencies per write")
         {
-            Axis = "writes a second of one client",
+            Axis = "writes per second and client",
             Quantity = "dependencies",
             Decimals = 0,
             Reason =
@@ -40,7 +40,7 @@ public static class CopsFigures
         return new PaperFigure(Paper, "Figure 12", "with more servers in each datacenter")
         {
             Axis = "servers",
-            Quantity = "thousand operations a second",
+            Quantity = "thousand operations per second",
             Decimals = 0,
             Reason =
                 "Two numbers are fitted: what an operation costs, on one server, and what a question to another server costs, on sixteen.",

@@ -1,4 +1,5 @@
 using Workbook.Check;
+using Workbook.Draw;
 
 namespace Workbook.Cops;
 
@@ -8,99 +9,121 @@ namespace Workbook.Cops;
 /// </summary>
 public sealed record CopsRules
 {
-    /// <summary>All precautions.</summary>
+    /// <summary>All rules switched on.</summary>
     public static readonly CopsRules All = new();
 
     /// <summary>
-    /// A write from elsewhere is shown when all that it depends on is here (§4.4). Without it the
-    /// list is there, and its photo is not.
+    /// A server hides a remote write until its dependencies have arrived (§4.4). Otherwise a write
+    /// is visible before its cause, like an album without its photo.
     /// </summary>
     public bool CheckDependencies { get; init; } = true;
 
     /// <summary>
-    /// Exactly the version that is needed must be here (ours; §4.4 leaves it open). Without it a
-    /// later one stands in, whose writer knew less.
+    /// A dependency check waits for exactly the version that is needed (§4.4). Otherwise an
+    /// unrelated later version passes the check, and earlier causes are missing.
     /// </summary>
     public bool CheckExactVersion { get; init; } = true;
 
     /// <summary>
-    /// A write depends on what its writer has read, too (§4.3). Without it the answer is there, and
-    /// the question is not.
+    /// A write also depends on the values that its client has read (§4.3). Otherwise an answer is
+    /// visible before its question.
     /// </summary>
     public bool DependOnGets { get; init; } = true;
 
     /// <summary>
-    /// Versions count on from the highest one that was met (§4.4, L17). Without it a clock that is
-    /// fast wins against all who come later.
+    /// A version number is higher than any that the server has seen (§4.4, L17). Otherwise a write
+    /// from a fast clock beats the writes that follow it.
     /// </summary>
     public bool LamportTime { get; init; } = true;
 
     /// <summary>
-    /// A new version is above all that the writer has seen, of other keys, too (§3.3). Without it
-    /// readers disagree on the order.
+    /// A write's version is higher than those of its dependencies (§3.3). Otherwise an effect gets
+    /// a lower version than its cause, and readers disagree on the order.
     /// </summary>
     public bool ClockFromDependencies { get; init; } = true;
 
     /// <summary>
-    /// Of two versions with one number the server's name decides (§4.4). Without it datacenters
-    /// keep different values for ever.
+    /// The server's name decides between equal version numbers (§4.4). Otherwise two data centers
+    /// pick different winners for the same key.
     /// </summary>
     public bool BreakTies { get; init; } = true;
 
     /// <summary>
-    /// A write is sent again until it is acknowledged (§4.2). Without it one lost message hides all
-    /// that depends on it.
+    /// A server resends a write until it is acknowledged (§4.2). Otherwise one lost write hides all
+    /// the writes that depend on it.
     /// </summary>
     public bool RepeatWrites { get; init; } = true;
 
     /// <summary>
-    /// Whoever moves waits until all that he has seen is there (ours). Without it he does not find
-    /// his own photo.
+    /// A client that moves waits until the new data center has its context (ours). Otherwise a user
+    /// who travels no longer finds what they have already seen.
     /// </summary>
     public bool CheckContextAfterMove { get; init; } = true;
 
     /// <summary>
-    /// Who reads several keys asks again for what came too old (§4.6). Without it he sees the
-    /// private album with the old, open list.
+    /// A get transaction reads again the keys that came back too old (§4.6). Otherwise a client
+    /// gets a new value together with an old version of its cause.
     /// </summary>
     public bool SecondRound { get; init; } = true;
 
     /// <summary>
-    /// He asks for exactly the version that is needed (§4.6). Without it it may depend on something
-    /// newer than the rest.
+    /// The second round asks for exactly the version that is needed (§4.6). Otherwise the second
+    /// round returns a value that is too new for the others.
     /// </summary>
     public bool ExactVersion { get; init; } = true;
 
     /// <summary>
-    /// A value is stored with all that it depends on (§4.3). Without it nobody sees that something
-    /// in between is missing.
+    /// A value is stored with all its dependencies, also the indirect ones (§4.3). Otherwise a get
+    /// transaction overlooks an indirect dependency.
     /// </summary>
     public bool AllDependencies { get; init; } = true;
 
     /// <summary>
-    /// Old versions are kept for some seconds (§5.1). Without it the second round asks for what was
-    /// thrown away.
+    /// A server keeps old versions for a few seconds (§5.1). Otherwise the second round waits for a
+    /// version that is gone.
     /// </summary>
     public bool KeepOldVersions { get; init; } = true;
 
-    /// <summary>Each rule with the scene in which its absence shows.</summary>
-    public static RuleTable<CopsRules> Table { get; } = new("COPS")
+    /// <summary>Each rule, with a scene that goes wrong without it.</summary>
+    public static RuleTable<CopsRules> Table { get; } = new("COPS", staged: Staged)
     {
-        { nameof(CheckDependencies), "§4.4", "the list is there, and its photo is not", CopsScenes.Users },
+        { nameof(CheckDependencies), "§4.4",
+            "a write is visible before its cause, like an album without its photo",
+            CopsScenes.Users },
         { nameof(CheckExactVersion), "§4.4",
-            "a later version stands in for the one that is needed",
+            "an unrelated later version passes the check, and earlier causes are missing",
             CopsScenes.Users, 50 },
-        { nameof(DependOnGets), "§4.3", "the answer is there, and the question is not", CopsScenes.Users },
-        { nameof(LamportTime), "§4.4, L17", "a clock that is fast wins against all who come later", CopsScenes.Users },
+        { nameof(DependOnGets), "§4.3", "an answer is visible before its question", CopsScenes.Users },
+        { nameof(LamportTime), "§4.4, L17",
+            "a write from a fast clock beats the writes that follow it",
+            CopsScenes.Users },
         { nameof(ClockFromDependencies), "§3.3",
-            "readers disagree on the order of two changes",
+            "an effect gets a lower version than its cause, and readers disagree on the order",
             CopsScenes.Users, 100 },
-        { nameof(BreakTies), "§4.4", "two datacenters keep different values for ever", CopsScenes.Users },
-        { nameof(RepeatWrites), "§4.2", "one lost message hides all that depends on it", CopsScenes.Users },
-        { nameof(CheckContextAfterMove), "ours", "a user who moves does not find his own photo", CopsScenes.Users },
-        { nameof(SecondRound), "§4.6", "the private album is read with the old, open list", CopsScenes.Albums },
-        { nameof(ExactVersion), "§4.6", "the second round brings something newer than the rest", CopsScenes.Albums },
-        { nameof(AllDependencies), "§4.3", "something in between is missing, and nobody sees that", CopsScenes.Albums },
-        { nameof(KeepOldVersions), "§5.1", "the second round asks for what was thrown away", CopsScenes.Albums },
+        { nameof(BreakTies), "§4.4", "two data centers pick different winners for the same key", CopsScenes.Users },
+        { nameof(RepeatWrites), "§4.2", "one lost write hides all the writes that depend on it", CopsScenes.Users },
+        { nameof(CheckContextAfterMove), "ours",
+            "a user who travels no longer finds what they have already seen",
+            CopsScenes.Users },
+        { nameof(SecondRound), "§4.6",
+            "a client gets a new value together with an old version of its cause",
+            CopsScenes.Albums },
+        { nameof(ExactVersion), "§4.6",
+            "the second round returns a value that is too new for the others",
+            CopsScenes.Albums },
+        { nameof(AllDependencies), "§4.3", "a get transaction overlooks an indirect dependency", CopsScenes.Albums },
+        { nameof(KeepOldVersions), "§5.1", "the second round waits for a version that is gone", CopsScenes.Albums },
+    };
+
+    private static Story? Staged(string rule) => rule switch
+    {
+        nameof(CheckDependencies) => Table.Tell(rule, CopsStories.PhotoAndAlbum),
+        nameof(DependOnGets) => Table.Tell(rule, CopsStories.ThirdPerson),
+        nameof(CheckExactVersion) => Table.Tell(rule, CopsRaces.StandIn),
+        nameof(ClockFromDependencies) => Table.Tell(rule, CopsRaces.Crossed),
+        nameof(BreakTies) => Table.Tell(rule, CopsRaces.Tie),
+        nameof(RepeatWrites) => Table.Tell(rule, CopsRaces.LostPhoto),
+        nameof(LamportTime) => Table.Tell(rule, CopsRaces.FastClock),
+        _ => null,
     };
 }

@@ -54,11 +54,14 @@ public sealed class CopsServer(CopsPlaces places, CopsRules rules, CopsOptions o
         switch (message)
         {
             case GetByVersion { Version: null } get:
-                from.Reply(new Found(Latest(get.Key)));
+                from.Reply(new Found(Latest(get.Key), get.Key));
                 break;
             case GetByVersion get
                 when _versions.GetValueOrDefault(get.Key)?.Find(stored => stored.Version == get.Version) is { } exact:
-                from.Reply(new Found(exact));
+                from.Reply(new Found(exact, get.Key));
+                break;
+            case GetByVersion get:
+                Note($"no longer has version {get.Version.Time} of {get.Key}");
                 break;
             case PutAfter put:
                 from.Reply(new Written(Write(put)));
@@ -67,7 +70,7 @@ public sealed class CopsServer(CopsPlaces places, CopsRules rules, CopsOptions o
                 Spawn(() => Take(put, from));
                 break;
             case IsThere ask when Has(ask.Needed):
-                from.Reply(new There());
+                Confirm(ask.Needed, from);
                 break;
             case IsThere ask:
                 _asking.Add((ask.Needed, from));
@@ -86,6 +89,9 @@ public sealed class CopsServer(CopsPlaces places, CopsRules rules, CopsOptions o
             : _clock;
         _clock = rules.LamportTime ? seen + 1 : Now.SinceStart.Ticks;
         var needs = rules.AllDependencies ? put.Needs : put.Nearest;
+        if (put.Nearest.Any(needed => needed.Version.Time >= _clock))
+            Note($"gives {put.Key} = {put.Value} a version that is not above its causes");
+        if (!rules.AllDependencies) Note($"stores {put.Key} = {put.Value} with only its nearest dependencies");
         var stored = new Stored(put.Value, new Stamp(_clock, Self.Name), needs);
         Keep(new Shown(new PutThere(put.Key, stored, put.Nearest), put.Client, put.Number));
         return stored.Version;
@@ -96,7 +102,8 @@ public sealed class CopsServer(CopsPlaces places, CopsRules rules, CopsOptions o
     {
         Unsent++;
         if (rules.RepeatWrites) await Insist<Written>(other, put, options.RepeatAfter);
-        else await Call<Written>(other, put, options.RepeatAfter);
+        else if (await Call<Written>(other, put, options.RepeatAfter) is null)
+            Note($"gives up sending {put.Key} = {put.Stored.Value} to {other}");
         Unsent--;
     }
 
@@ -118,6 +125,12 @@ public sealed class CopsServer(CopsPlaces places, CopsRules rules, CopsOptions o
     /// </summary>
     private bool Has(Needed needed) =>
         rules.CheckExactVersion ? _written.Contains(needed) : Latest(needed.Key).Version.CompareTo(needed.Version) >= 0;
+
+    private void Confirm(Needed needed, Sender asker)
+    {
+        if (!_written.Contains(needed)) Note($"confirms {needed}, but has only a later version");
+        asker.Reply(new There());
+    }
 
     /// <summary>Nobody is told of a version before it is on the disk.</summary>
     private void Keep(Shown shown)
@@ -144,7 +157,7 @@ public sealed class CopsServer(CopsPlaces places, CopsRules rules, CopsOptions o
         }
 
         _written.Add(new Needed(key, stored.Version));
-        foreach (var (needed, asker) in _asking.FindAll(one => Has(one.Needed))) asker.Reply(new There());
+        foreach (var (needed, asker) in _asking.FindAll(one => Has(one.Needed))) Confirm(needed, asker);
         _asking.RemoveAll(one => Has(one.Needed));
         if (shown.Client is not { } client) return;
         _done[(client, shown.Number)] = stored.Version;

@@ -1,3 +1,4 @@
+using Workbook.Check;
 using Workbook.Sim;
 
 namespace Workbook.Cops;
@@ -8,35 +9,73 @@ public static class CopsStories
     private static readonly NetworkOptions Near = new() { Delay = Delay.Constant(0.5.Milliseconds()) };
 
     /// <summary>
-    /// c1 puts a photo, and then its name into her album. The photo is long on its way to
-    /// datacenter B. There c2 reads the album, and then the photo.
+    /// c1 stores a photo and adds it to an album. The album reaches data center B first, where c2
+    /// reads it.
     /// </summary>
     /// <param name="rules">The precautions.</param>
-    public static CopsCluster PhotoAndAlbum(CopsRules? rules = null)
-    {
-        var cops = new CopsCluster(2, rules: rules, network: Near);
-        cops.Run.Network.SetDelay(
-            cops.Places.ServerOf("photo", "A"), cops.Places.ServerOf("photo", "B"), Delay.Constant(100.Milliseconds()));
-        cops.Put("photo", "cat", by: "c1").Put("album", "cat", by: "c1").RunFor(60.Milliseconds());
-        return cops.Wait("c2", async client =>
+    public static SceneRun PhotoAndAlbum(CopsRules? rules = null) =>
+        new CopsCluster(2, rules: rules, network: Near).Play(cops =>
         {
-            await client.Get("album");
-            await client.Get("photo");
-        }).RunFor(60.Milliseconds());
-    }
+            cops.FromNow("A1", "A2", "B1", "B2", "c2").Explain(record => (record.Kind, record.Message) switch
+            {
+                (TraceKind.Sent, PutThere { Key: "photo" }) => "A1 sends c1's photo first, but it travels slowly.",
+                (TraceKind.Delivered, PutThere { Key: "album" }) => "The album overtakes the photo.",
+                (TraceKind.Sent, IsThere) => "B2 hides the album, and asks B1 about the photo.",
+                (TraceKind.Delivered, There) => "The photo has arrived, so B2 shows the album.",
+                (TraceKind.Delivered, Found { Key: "album", Stored.Value: { } }) => "c2 sees the cat in the album.",
+                (TraceKind.Delivered, Found found) => $"c2 finds no {found.Key}.",
+                _ => null,
+            });
+            cops.Run.Network.SetDelay("A1", "B1", Delay.Constant(100.Milliseconds()));
+            cops.Put("photo", "cat", by: "c1").Put("album", "cat", by: "c1").RunFor(60.Milliseconds());
+            if (cops.Get("album", by: "c2") is not null) cops.Get("photo", by: "c2");
+            cops.RunFor(45.Milliseconds());
+        });
 
     /// <summary>
-    /// c1 closes her album to strangers, and then puts a private photo into it. At the same time
-    /// c2, a stranger, reads the list of those who may look, and a little later the album.
+    /// c1 asks a question in A, and c2 answers it in B. The answer reaches C, where c3 reads both,
+    /// before the question does.
     /// </summary>
-    /// <param name="together">Whether he reads both as they were at one moment.</param>
+    /// <param name="rules">The precautions.</param>
+    public static SceneRun ThirdPerson(CopsRules? rules = null) =>
+        new CopsCluster(3, 1, rules: rules, network: Near).Play(cops =>
+        {
+            cops.FromNow("A1", "B1", "c2", "C1", "c3").Explain(record => (record.Node.Name, record.Message) switch
+            {
+                ("A1", PutThere { Key: "x" }) when record.Peer == "C1" => "c1's question x takes a slow way to C.",
+                ("c2", Found) => "c2 reads the question in B.",
+                ("B1", PutAfter put) =>
+                    $"c2 writes the answer y, {(put.Nearest.Count > 0 ? "with" : "without")} a dependency on x.",
+                ("c3", Found found) => $"c3 {(found.Stored.Value is null ? "does not see" : "sees")} {found.Key}.",
+                _ => null,
+            });
+            cops.Run.Network.SetDelay("A1", "C1", Delay.Constant(150.Milliseconds()));
+            cops.Put("x", "question", by: "c1").RunFor(60.Milliseconds()).Get("x", by: "c2");
+            cops.Put("y", "answer", by: "c2").RunFor(60.Milliseconds()).Get("y", by: "c3");
+            cops.Get("x", by: "c3");
+            cops.RunFor(30.Milliseconds());
+        });
+
+    /// <summary>
+    /// c1 closes an album to strangers and adds a private photo. Meanwhile the stranger c2 reads
+    /// the access list and the album.
+    /// </summary>
+    /// <param name="together">Whether c2 reads both in one get transaction.</param>
     public static CopsCluster AccessList(bool together)
     {
         var cops = new CopsCluster(1, 2, 2, network: Near)
             .Put("list", "all", by: "c1")
             .Put("album", "cat", by: "c1")
             .RunFor(10.Milliseconds())
-            .FromNow();
+            .FromNow("c1", "A1", "A2", "c2")
+            .Explain(record => (record.Kind, record.Message) switch
+            {
+                (TraceKind.Delivered, Found found) => $"c2 gets the {found.Key}: “{found.Stored.Value}”.",
+                (TraceKind.Sent, PutAfter { Key: "list" }) => "c1 locks strangers out, and then adds a private photo.",
+                (TraceKind.Sent, GetByVersion { Version: not null }) =>
+                    "That album depends on a newer list, so c2 asks for exactly that version.",
+                _ => null,
+            });
         cops.Run.Network.SetDelay("c2", cops.Places.ServerOf("album", "A"), Delay.Constant(5.Milliseconds()));
         cops.Do("c2", async client =>
         {

@@ -37,8 +37,8 @@ public sealed record Stored(string? Value, Stamp Version, IReadOnlyList<Needed> 
 /// </summary>
 public sealed record GetByVersion(string Key, Stamp? Version) : Message;
 
-/// <summary>What stands there.</summary>
-public sealed record Found(Stored Stored) : Message;
+/// <summary>The value of a key, with its version and dependencies.</summary>
+public sealed record Found(Stored Stored, string Key) : Message;
 
 /// <summary>A client writes (<c>put_after</c>, §4.4).</summary>
 /// <param name="Key">The key.</param>

@@ -19,15 +19,10 @@ public sealed class FarmCluster : Cluster<FarmCluster>
     /// <summary>The configuration manager's name.</summary>
     public static readonly NodeId Manager = "cm";
 
-    /// <summary>
-    /// The property that what was seen could have happened one after the other, in an order that
-    /// fits the clock.
-    /// </summary>
-    public const string Serializable = "Not strictly serializable";
-
     /// <summary>The objects that there are when a cluster is not given others.</summary>
     public static readonly IReadOnlyList<string> Keys = ["x", "y", "z"];
 
+    private readonly TransactionEvidence _evidence;
     private readonly TransactionRecorder _history;
 
     /// <summary>
@@ -65,6 +60,8 @@ public sealed class FarmCluster : Cluster<FarmCluster>
             1, objects, machines, replicas, [], machines.ToDictionary(machine => machine, _ => 1L));
         Run.View = FarmPictures.View;
         _history = new TransactionRecorder(Run);
+        _evidence = new(routine: "reports", returnsKey: (message, key) =>
+            message is ObjectRead read && read.Key == key && (read.Object.LockedBy is null || !chosen.RereadLocked));
         foreach (var machine in machines)
         {
             var memory = new FarmMemory();
@@ -150,5 +147,6 @@ public sealed class FarmCluster : Cluster<FarmCluster>
     }
 
     /// <inheritdoc/>
-    protected override SceneRun Judged(SceneRun played) => History.Judge(played, Serializable);
+    protected override SceneRun Judged(SceneRun played) =>
+        _evidence.Judge(played, History, Guarantee.StrictSerializability) ?? played;
 }

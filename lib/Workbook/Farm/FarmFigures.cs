@@ -37,12 +37,12 @@ public static class FarmFigures
     public static Figure AgainstLocking()
     {
         double[] objects = [8, 16, 32, 64, 256, 1024];
-        return new Figure("Look again, or lock?")
+        return new Figure("Optimistic or pessimistic?")
             .XAxis("objects", log: true)
-            .YAxis("thousand transactions a second")
+            .YAxis("thousand transactions per second")
             .Layout("yaxis.rangemode", "tozero")
             .Line(
-                objects, objects.Select(count => Contest.Rate((int)count, isOptimistic: true)), "look again at the end")
+                objects, objects.Select(count => Contest.Rate((int)count, isOptimistic: true)), "validate at the end")
             .Line(objects, objects.Select(count => Contest.Rate((int)count, isOptimistic: false)), "lock at first use");
     }
 }
@@ -63,7 +63,7 @@ internal sealed class Contest(int objects, bool isOptimistic) : Process
     private readonly Queue<TaskCompletionSource>?[] _locks = new Queue<TaskCompletionSource>?[objects];
     private int _done;
 
-    /// <summary>Thousand transactions a second.</summary>
+    /// <summary>Thousand transactions per second.</summary>
     public static double Rate(int objects, bool isOptimistic)
     {
         var run = new Simulation(Schedule.Times(1) with { Trace = TraceLimit.Off });

@@ -68,6 +68,7 @@ public sealed partial class FarmMachine
         var isDone = await Commit(transaction);
         if (isDone) recorded.Commit();
         else recorded.Abort();
+        Note($"reports that {name} {(isDone ? "committed" : "aborted")}");
         _open--;
         return isDone;
 
@@ -85,6 +86,7 @@ public sealed partial class FarmMachine
         while (true)
         {
             var found = await Look(key);
+            if (found.LockedBy is { } writer && !_rules.RereadLocked) Note($"ignores {writer}'s lock on {key}");
             if (found.LockedBy is null || !_rules.RereadLocked) return found;
             await Sleep(Random.Next(1.Microseconds(), 5.Microseconds()));
         }
@@ -102,6 +104,7 @@ public sealed partial class FarmMachine
             while (configuration == _configuration)
             {
                 await WaitForLease();
+                if (Now >= _leaseUntil) Note($"reads {key}, although its lease has expired");
                 var reply = await Call<ObjectRead>(PrimaryOf(key), new ReadObject(key), NoAnswer, tries);
                 if (reply is not null && (configuration == _configuration || !_rules.PreciseMembership))
                     return reply.Object;
@@ -110,7 +113,7 @@ public sealed partial class FarmMachine
     }
 
     /// <summary>
-    /// A network card does not know who is expelled. So whoever may be stops by himself (§5.2).
+    /// A network card does not know who is expelled. So a machine without a lease stops (§5.2).
     /// </summary>
     private async Task WaitForLease()
     {
@@ -130,6 +133,7 @@ public sealed partial class FarmMachine
         int[] regions = [.. changes.Select(change => configuration.RegionOf(change.Key)).Distinct()];
         NodeId[] primaries = [.. regions.Select(region => configuration.Regions[region][0]).Distinct()];
 
+        if (!_rules.ValidateAfterLocking) Note($"validates {name} before it holds its locks");
         var early = _rules.ValidateAfterLocking ? null : Validate(transaction);
         var locks = Task.WhenAll(
             primaries.Select(
@@ -143,13 +147,27 @@ public sealed partial class FarmMachine
             return false;
         }
 
+        return await Publish(name, configuration, regions, At, decided);
+
+        IReadOnlyList<Change> At(NodeId machine) =>
+            [.. changes.Where(change => configuration.Regions[configuration.RegionOf(change.Key)].Contains(machine))];
+    }
+
+    /// <summary>The second half of a commit: first the backups, then the primaries.</summary>
+    private async Task<bool> Publish(
+        string name, FarmConfiguration configuration, int[] regions, Func<NodeId, IReadOnlyList<Change>> at,
+        Task<bool> decided)
+    {
+        var primaries = regions.Select(region => configuration.Regions[region][0]).Distinct().ToList();
         var backups = regions.SelectMany(region => configuration.Regions[region].Skip(1)).Distinct().ToList();
         var copies = Task.WhenAll(
-            backups.Select(backup => Write(backup, new CommitBackup(name, configuration.Number, regions, At(backup)))));
+            backups.Select(backup => Write(backup, new CommitBackup(name, configuration.Number, regions, at(backup)))));
         if (_rules.BackupsFirst && await Task.WhenAny(copies, decided) == decided) return await decided;
 
+        if (!copies.IsCompleted) Note($"commits {name} without waiting for the backups");
         var commits = primaries.Select(primary => Write(primary, new CommitPrimary(name, configuration.Number)))
             .ToList();
+        if (!_rules.AwaitCommitPrimary) Note($"does not wait for a primary to acknowledge {name}");
         if (_rules.AwaitCommitPrimary && await Task.WhenAny([.. commits, decided]) == decided) return await decided;
         Spawn(async () =>
         {
@@ -158,9 +176,6 @@ public sealed partial class FarmMachine
                 Spawn(() => PutAway(machine, new Truncate(name, configuration.Number)));
         });
         return true;
-
-        IReadOnlyList<Change> At(NodeId machine) =>
-            [.. changes.Where(change => configuration.Regions[configuration.RegionOf(change.Key)].Contains(machine))];
     }
 
     private async Task<bool> LockAt(NodeId primary, LockObjects record)
@@ -205,11 +220,18 @@ public sealed partial class FarmMachine
     /// </summary>
     private async Task<bool> Validate(FarmTransaction transaction)
     {
-        if (!_rules.ValidateReads) return true;
         var read = transaction.Seen.Where(seen => !transaction.Writes.ContainsKey(seen.Key)).ToList();
+        if (!_rules.ValidateReads)
+        {
+            foreach (var (key, _) in read) Note($"does not validate {key} for {transaction.Name}");
+            return true;
+        }
+
         var same = await Task.WhenAll(read.Select(async seen =>
         {
             var now = await Look(seen.Key);
+            if (now.LockedBy is { } rival && !_rules.ValidateSeesLocks)
+                Note($"validates {seen.Key} despite {rival}'s lock");
             return now.Version == seen.Value.Version && (now.LockedBy is null || !_rules.ValidateSeesLocks);
         }));
         return same.All(isSame => isSame);

@@ -75,7 +75,8 @@ public sealed partial class FarmMachine : ScriptedProcess<FarmMachine>
         switch (message)
         {
             case ReadObject read when !_isBlocked || !_rules.BlockRecovering:
-                from.Reply(new ObjectRead(_memory.Objects[read.Key]));
+                if (_isBlocked) Note($"serves {read.Key} before recovery is over");
+                from.Reply(new ObjectRead(_memory.Objects[read.Key], read.Key));
                 break;
             case WriteRecord write when write.Record.Configuration >= _memory.Drained:
                 if (_memory.Received.Add((write.Record.Transaction, write.Record.GetType())))
@@ -94,6 +95,7 @@ public sealed partial class FarmMachine : ScriptedProcess<FarmMachine>
             case Drain drain:
                 if (drain.IsNew) Forget(drain.Configuration);
                 if (_rules.DrainLogs) Process();
+                foreach (var (unread, _) in _memory.Log) Note($"drops an unread record of {unread.Transaction}");
                 _memory.Log.Clear();
                 _memory.Drained = drain.Configuration;
                 from.Reply(
@@ -167,7 +169,8 @@ public sealed partial class FarmMachine : ScriptedProcess<FarmMachine>
                     Regions = known.Regions,
                     IsTruncated = true,
                 });
-                if (!_rules.RememberTruncated) _memory.Transactions.Remove(known.Transaction);
+                if (!_rules.RememberTruncated && _memory.Transactions.Remove(known.Transaction))
+                    Note($"forgets that {known.Transaction} committed");
                 break;
         }
     }
@@ -180,6 +183,8 @@ public sealed partial class FarmMachine : ScriptedProcess<FarmMachine>
     private bool TryLock(LockObjects request)
     {
         if (!request.Changes.All(IsAsRead)) return false;
+        foreach (var stale in request.Changes.Where(change => _memory.Objects[change.Key].Version != change.Version))
+            Note($"locks {stale.Key} for {request.Transaction}, although it has changed");
         foreach (var change in request.Changes)
             _memory.Objects[change.Key] = _memory.Objects[change.Key] with { LockedBy = request.Transaction };
         return true;
@@ -198,6 +203,8 @@ public sealed partial class FarmMachine : ScriptedProcess<FarmMachine>
         foreach (var change in known.Changes)
         {
             var now = _memory.Objects[change.Key];
+            if (change.Version + 1 < now.Version && !_rules.ApplyNewerOnly)
+                Note($"overwrites {now.Writer}'s {change.Key} with an older version");
             if (change.Version + 1 > now.Version || !_rules.ApplyNewerOnly)
                 _memory.Objects[change.Key] = new FarmObject(change.Version + 1, null, change.Value, known.Transaction);
         }

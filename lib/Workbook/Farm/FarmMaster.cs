@@ -64,8 +64,8 @@ public sealed class FarmMaster(FarmConfiguration first, FarmRules rules) : Proce
             var full = Configuration.Regions.Select(region => region.Where(there.Contains).Except(filling).ToList())
                 .ToList();
             if (full.Exists(region => region.Count == 0)) continue;
-            if (lost.Count > 0) Note($"{string.Join(" and ", lost)} must be gone");
-            if (back.Count > 0) Note($"{string.Join(" and ", back)} booted again");
+            if (lost.Count > 0) Note($"expels {string.Join(" and ", lost)}");
+            if (back.Count > 0) Note($"sees that {string.Join(" and ", back)} restarted");
             isUnsure = false;
             await Recover(Configuration with
             {
@@ -101,6 +101,11 @@ public sealed class FarmMaster(FarmConfiguration first, FarmRules rules) : Proce
             .Where(one => one.Transaction.Configuration < next.Number);
         var decisions = all.GroupBy(one => one.Transaction.Transaction)
             .ToDictionary(same => same.Key, same => Decide(next, [.. same]));
+        foreach (var open in all.Select(one => one.Transaction).Where(record => record.Changes.Count > 0))
+        {
+            if (decisions[open.Transaction] is null) Note($"aborts {open.Transaction} for lack of evidence");
+        }
+
         var objects = primaries.SelectMany(primary => known[primary].Objects).ToDictionary();
         var filled = await TellAll<ConfigurationAck>(_ => new Decisions(next, decisions, objects));
         Adopt(next with { Filling = [.. next.Filling.Except(filled.Select(one => one.Machine))] });

@@ -11,6 +11,10 @@ internal static class FarmPictures
         Title = "FaRM",
         Shows = message => message is not (StillHere or Lease or HardwareAck or WriteRecord { Record: Truncate }),
         Label = LabelOf,
+        Mark = text => text.Replace("reports that ", "", StringComparison.Ordinal),
+        Narrates = record => record.Kind == TraceKind.Note
+            ? $"{record.Node} {record.Text}"
+            : Narrate(record.Message, record.Node, record.Peer),
         Colours =
         [
             ("lock", message => message is WriteRecord { Record: LockObjects } or LockReply),
@@ -21,22 +25,39 @@ internal static class FarmPictures
         ],
     };
 
+    private static string? Narrate(Message? message, NodeId from, NodeId to) => message switch
+    {
+        ReadObject read => $"{from} asks {to}'s network card for {read.Key}",
+        ObjectRead => $"{to} reads {LabelOf(message)} from {from}'s memory",
+        WriteRecord { Record: LockObjects or CommitBackup } write =>
+            $"{from} asks {to} to {LabelOf(write)} for {write.Record.Transaction}",
+        WriteRecord { Record: CommitPrimary or Abort } => $"{from} tells {to} to {LabelOf(message)}",
+        LockReply reply => $"{from} {(reply.IsLocked ? "grants" : "refuses")} the locks for {reply.Transaction}",
+        HardwareAck => $"{from}'s network card acknowledges {to}'s write",
+        NewConfiguration => $"{from} tells {to} which machines are left",
+        Drain => $"{from} asks {to} for its log records",
+        Known => $"{from} reports its log records",
+        Decisions => $"{from} tells {to} which open transactions commit",
+        _ => null,
+    };
+
     private static string LabelOf(Message message) => message switch
     {
         ReadObject read => $"read {read.Key}",
-        ObjectRead { Object: { LockedBy: not null } one } => $"{one.Value} v{one.Version} locked",
-        ObjectRead { Object: var one } => $"{one.Value}, version {one.Version}",
+        ObjectRead(var found, var key) =>
+            $"{key} = {found.Value} (v{found.Version}{(found.LockedBy is null ? "" : ", locked")})",
         WriteRecord { Record: LockObjects { Changes: var changes } } =>
             $"lock {string.Join(' ', changes.Select(change => change.Key))}",
         WriteRecord { Record: CommitBackup { Changes: var changes } } =>
-            $"keep {string.Join(' ', changes.Select(change => $"{change.Key}={change.Value}"))}",
-        WriteRecord { Record: CommitPrimary } => "commit",
-        WriteRecord { Record: Abort } => "abort",
+            $"back up {string.Join(' ', changes.Select(change => $"{change.Key}={change.Value}"))}",
+        WriteRecord { Record: CommitPrimary commit } => $"commit {commit.Transaction}",
+        WriteRecord { Record: Abort abort } => $"abort {abort.Transaction}",
         LockReply reply => reply.IsLocked ? "locked" : "no",
-        NewConfiguration news => $"{news.Configuration}",
-        Drain => "what do you know?",
-        Known => "this",
-        Decisions => "so it is",
+        NewConfiguration news => $"configuration {news.Configuration.Number}",
+        ConfigurationAck or HardwareAck => "ack",
+        Drain => "your log?",
+        Known => "log records",
+        Decisions => "outcomes",
         _ => message.GetType().Name,
     };
 }

@@ -1,4 +1,5 @@
 using Workbook.Check;
+using Workbook.Draw;
 
 namespace Workbook.Farm;
 
@@ -7,92 +8,119 @@ namespace Workbook.Farm;
 /// </summary>
 public sealed record FarmRules
 {
-    /// <summary>All precautions.</summary>
+    /// <summary>All rules switched on.</summary>
     public static readonly FarmRules All = new();
 
     /// <summary>
-    /// An object is locked only as it was read (§4). Without it two additions become one.
+    /// A primary locks an object only if its version has not changed (§4). Otherwise two
+    /// transactions change the same old value, and one update is lost.
     /// </summary>
     public bool LockAtVersion { get; init; } = true;
 
     /// <summary>
-    /// What was only read is looked at again (§4, L14). Without it two transactions rely on what
-    /// the other one changes.
+    /// A transaction checks again the objects that it only read (§4, L14). Otherwise two
+    /// transactions each miss the other's write.
     /// </summary>
     public bool ValidateReads { get; init; } = true;
 
     /// <summary>
-    /// A set lock bit is a change (L14). Without it the same happens to two that are in step.
+    /// Validation treats a lock as a change (L14). Otherwise a transaction relies on a value that
+    /// is just being replaced.
     /// </summary>
     public bool ValidateSeesLocks { get; init; } = true;
 
     /// <summary>
-    /// One looks again when all locks are held (§4). Without it both look before either has locked.
+    /// A transaction validates only after it holds all its locks (§4). Otherwise two rivals both
+    /// pass validation before either has locked.
     /// </summary>
     public bool ValidateAfterLocking { get; init; } = true;
 
     /// <summary>
-    /// A locked object is read again (2014). Without it somebody reads the old value after its
-    /// writer was told "done".
+    /// A reader retries while an object is locked (2014). Otherwise a client reads the old value
+    /// after the writer was told “done”.
     /// </summary>
     public bool RereadLocked { get; init; } = true;
 
     /// <summary>
-    /// Backups have a change before the primary does it (§4). Without it a value that was read is
-    /// gone with the primary.
+    /// All backups have a write before any primary commits it (§4). Otherwise a value that a client
+    /// has read is lost with the primary.
     /// </summary>
     public bool BackupsFirst { get; init; } = true;
 
     /// <summary>
-    /// A transaction is done when one primary has the word (§4). Without it a recovery may find too
-    /// little, and undo it.
+    /// A client reports success only after one primary has the commit record (§4). Otherwise
+    /// recovery aborts a transaction that was reported as committed.
     /// </summary>
     public bool AwaitCommitPrimary { get; init; } = true;
 
     /// <summary>
-    /// A replica keeps the newer of two values (§5.4). Without it a late record brings back the old
-    /// one.
+    /// A replica keeps the newer of two versions (§5.4). Otherwise a late log record brings back an
+    /// old value.
     /// </summary>
     public bool ApplyNewerOnly { get; init; } = true;
 
     /// <summary>
-    /// A recovery looks at all records that are in the logs (§5.3). Without it acknowledged ones
-    /// are thrown away.
+    /// Recovery first processes all records in the logs (§5.3). Otherwise recovery overlooks a
+    /// commit record, and a write is lost.
     /// </summary>
     public bool DrainLogs { get; init; } = true;
 
     /// <summary>
-    /// A new primary serves nobody before it knows what was under way (§5.3). Without it it shows
+    /// A new primary serves no reads until recovery is over (§5.3). Otherwise a new primary serves
     /// old values.
     /// </summary>
     public bool BlockRecovering { get; init; } = true;
 
     /// <summary>
-    /// A replica remembers what it has done and put away (§5.3). Without it half of a finished
-    /// transaction is undone.
+    /// A replica remembers the transactions whose records it has discarded (§5.3). Otherwise
+    /// recovery undoes half of a committed transaction.
     /// </summary>
     public bool RememberTruncated { get; init; } = true;
 
     /// <summary>
-    /// Whoever may be expelled stops, and the others do not believe him (§5.2). Without it an
-    /// expelled machine's memory is still read.
+    /// A machine stops when its lease expires, and ignores expelled machines (§5.2). Otherwise a
+    /// client reads old values from an expelled primary.
     /// </summary>
     public bool PreciseMembership { get; init; } = true;
 
-    /// <summary>Each rule with the scene in which its absence shows.</summary>
-    public static RuleTable<FarmRules> Table { get; } = new("FaRM")
+    /// <summary>Each rule, with a scene that goes wrong without it.</summary>
+    public static RuleTable<FarmRules> Table { get; } = new("FaRM", staged: Staged)
     {
-        { nameof(LockAtVersion), "§4", "two additions become one", FarmScenes.Quiet },
-        { nameof(ValidateReads), "§4, L14", "two transactions rely on what the other one changes", FarmScenes.Quiet },
-        { nameof(ValidateSeesLocks), "L14", "the same, when the two are in step", FarmScenes.Quiet },
-        { nameof(ValidateAfterLocking), "§4", "the same, when both look before either has locked", FarmScenes.Quiet },
-        { nameof(RereadLocked), "2014", "the old value is read after its writer was told “done”", FarmScenes.Quiet },
-        { nameof(BackupsFirst), "§4", "a value that was read is gone with the primary", FarmScenes.WithoutBackup },
-        { nameof(AwaitCommitPrimary), "§4", "what was “done” is undone", FarmScenes.WithoutPrimary },
-        { nameof(ApplyNewerOnly), "§5.4", "a late record brings back the old value", FarmScenes.Loss },
-        { nameof(DrainLogs), "§5.3", "acknowledged records are thrown away", FarmScenes.Busy },
-        { nameof(BlockRecovering), "§5.3", "a new primary shows old values", FarmScenes.Loss },
-        { nameof(RememberTruncated), "§5.3", "half of a finished transaction is undone", FarmScenes.PuttingAway },
-        { nameof(PreciseMembership), "§5.2", "an expelled machine's memory is still read", FarmScenes.Expelled, 100 },
+        { nameof(LockAtVersion), "§4",
+            "two transactions change the same old value, and one update is lost",
+            FarmScenes.Quiet },
+        { nameof(ValidateReads), "§4, L14", "two transactions each miss the other's write", FarmScenes.Quiet },
+        { nameof(ValidateSeesLocks), "L14",
+            "a transaction relies on a value that is just being replaced",
+            FarmScenes.Quiet },
+        { nameof(ValidateAfterLocking), "§4",
+            "two rivals both pass validation before either has locked",
+            FarmScenes.Quiet },
+        { nameof(RereadLocked), "2014",
+            "a client reads the old value after the writer was told “done”",
+            FarmScenes.Quiet },
+        { nameof(BackupsFirst), "§4",
+            "a value that a client has read is lost with the primary",
+            FarmScenes.WithoutBackup },
+        { nameof(AwaitCommitPrimary), "§4",
+            "recovery aborts a transaction that was reported as committed",
+            FarmScenes.WithoutPrimary },
+        { nameof(ApplyNewerOnly), "§5.4", "a late log record brings back an old value", FarmScenes.Loss },
+        { nameof(DrainLogs), "§5.3", "recovery overlooks a commit record, and a write is lost", FarmScenes.Busy },
+        { nameof(BlockRecovering), "§5.3", "a new primary serves old values", FarmScenes.Loss },
+        { nameof(RememberTruncated), "§5.3",
+            "recovery undoes half of a committed transaction",
+            FarmScenes.PuttingAway },
+        { nameof(PreciseMembership), "§5.2",
+            "a client reads old values from an expelled primary",
+            FarmScenes.Expelled, 100 },
+    };
+
+    private static Story? Staged(string rule) => rule switch
+    {
+        nameof(ValidateReads) => Table.Tell(rule, FarmStories.Skew),
+        nameof(RereadLocked) => Table.Tell(rule, FarmStories.EarlyRead),
+        nameof(AwaitCommitPrimary) => Table.Tell(rule, FarmStories.LostCommit),
+        _ => null,
     };
 }

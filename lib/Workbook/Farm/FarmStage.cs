@@ -6,7 +6,13 @@ namespace Workbook.Farm;
 /// <summary>Lecture 14's stage: transactions read without locks, and check later (§4).</summary>
 public sealed class FarmStage() : SystemStage<FarmCluster, FarmRules>(FarmRules.Table)
 {
-    private const string LostUpdate = "No lost update", WriteSkew = "No write skew";
+    private static readonly Guarantee LostUpdate = new(
+        "No lost update", "Only one transaction may replace each version of an object.", "An update is lost");
+
+    private static readonly Guarantee WriteSkew = new(
+        "No write skew",
+        "Two transactions never both miss each other's write.",
+        "Each client misses the other's write");
 
     /// <summary>Network cards repeat themselves hundreds of times. The stage shows two.</summary>
     private const int MostShown = 2;
@@ -69,7 +75,7 @@ public sealed class FarmStage() : SystemStage<FarmCluster, FarmRules>(FarmRules.
                 0.28ms crash C1 — x is locked, and C1 will never say “commit”.
                 """,
         },
-        new("make two additions count as one", () => Broken?.Property == LostUpdate)
+        new("make two additions count as one", () => Broken?.Guarantee == LostUpdate)
         {
             Hint = "Add 1 on C1, and hold its “lock”. Add 1 on C2, wait until that is done, and release the message.",
             Lesson = "The lock was free again, so only the version could reveal that x had changed. "
@@ -86,7 +92,7 @@ public sealed class FarmStage() : SystemStage<FarmCluster, FarmRules>(FarmRules.
                     ? $"{record.Node} refuses: the lock is free, but {record.Peer} read an older version."
                     : null,
         },
-        new("make two transactions overlook each other", () => Broken?.Property == WriteSkew)
+        new("make two transactions overlook each other", () => Broken?.Guarantee == WriteSkew)
         {
             Hint = "Let each write what the other only reads. While time stands still, press “y = x+1” and “x = y+1”.",
             Lesson = "This is write skew. The two lock different objects, so locks can't catch it. Real FaRM "
@@ -148,8 +154,8 @@ public sealed class FarmStage() : SystemStage<FarmCluster, FarmRules>(FarmRules.
 
     protected internal override string? Explain(TraceRecord record)
     {
-        if (record.Kind == TraceKind.Note && record.Node == FarmCluster.Manager)
-            return $"cm watches everybody's heartbeats, and concludes that {record.Text}. It starts a recovery.";
+        if (record.Kind == TraceKind.Note && record.Text!.Split(' ')[0] is "expels" or "sees")
+            return $"cm watches everybody's heartbeats, and {record.Text}. It starts a recovery.";
         if (record is { Kind: TraceKind.Fault, Node.Name: not null }) return Failure(record.Node, record.Text);
         if (record is { Kind: TraceKind.Delivered, Message: Decisions decisions })
             return Recovered(record.Node, decisions);

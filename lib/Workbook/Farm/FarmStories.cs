@@ -1,3 +1,4 @@
+using Workbook.Check;
 using Workbook.Draw;
 using Workbook.Parts;
 using Workbook.Sim;
@@ -10,30 +11,103 @@ public static class FarmStories
     /// <summary>Adds 1 to x.</summary>
     public static Func<FarmTransaction, Task> Increment { get; } = async t => await t.Write("x", await t.Read("x") + 1);
 
-    /// <summary>
-    /// Two machines add 1 to x, the second one so much later (L14's three timings).
-    /// </summary>
+    /// <summary>C1 and C2 both add 1 to x.</summary>
     /// <param name="later">How much later the second one begins.</param>
     /// <param name="rules">The precautions.</param>
     public static FarmCluster Increments(TimeSpan later, FarmRules? rules = null) => new FarmCluster(1, 2, rules: rules)
+        .FromNow("B1", "C1", "P1", "C2")
         .Do("C1", one => one.Run(Increment))
         .RunFor(later)
         .Do("C2", one => one.Run(Increment))
-        .RunFor(200.Microseconds());
+        .RunFor(200.Microseconds())
+        .Explain(record => (record.Kind, record.Message) switch
+        {
+            (TraceKind.Sent, LockReply { IsLocked: true }) => $"P1 locks x for {record.Peer}.",
+            (TraceKind.Sent, LockReply) => $"{record.Peer} comes too late, so P1 refuses, and {record.Peer} aborts.",
+            (TraceKind.Sent, WriteRecord { Record: CommitBackup }) => $"{record.Node} gives B1 the new value.",
+            (TraceKind.Sent, WriteRecord { Record: CommitPrimary }) => $"{record.Node} tells P1 to install it.",
+            _ => null,
+        });
 
-    /// <summary>The same for several timings: who was told "done", and what x is then.</summary>
+    /// <summary>
+    /// If x is 0, C1 sets y to 1. If y is 0, C2 sets x to 1. Both start together.
+    /// </summary>
+    /// <param name="rules">The precautions.</param>
+    public static SceneRun Skew(FarmRules? rules = null) => new FarmCluster(rules: rules).Play(farm =>
+    {
+        farm.FromNow("C1", "P1", "P2", "C2").Do("C1", SetIfZero("x", "y")).Do("C2", SetIfZero("y", "x"));
+        farm.RunFor(40.Microseconds()).Explain(record => (record.Kind, record.Message) switch
+        {
+            (TraceKind.Sent, WriteRecord { Record: LockObjects { Changes: [var change] } }) =>
+                $"{record.Node} has found both objects at 0, so it locks {change.Key}.",
+            (TraceKind.Delivered, ObjectRead { Object.LockedBy: not null } read) =>
+                $"{record.Node} validates {read.Key}, and finds it locked.",
+            (TraceKind.Note, _) when record.Text!.Contains("validate") => $"{record.Node} {record.Text}.",
+            _ => null,
+        });
+
+        static Func<FarmMachine, Task> SetIfZero(string tested, string set) => client => client.Run(async t =>
+        {
+            if (await t.Read(tested) == 0) await t.Write(set, 1);
+        });
+    });
+
+    /// <summary>C1 adds 1 to x. C2 reads x before P1's busy CPU has installed the value.</summary>
+    /// <param name="rules">The precautions.</param>
+    public static SceneRun EarlyRead(FarmRules? rules = null) => Locked(rules).Play(farm =>
+    {
+        farm.FromNow("B1", "C1", "P1", "C2")["P1"].BeBusy(30.Microseconds());
+        farm.RunFor(16.Microseconds()).Transact("C2", t => t.Read("x"));
+        farm.Explain(record => (record.Kind, record.Node.Name, record.Message) switch
+        {
+            (TraceKind.Delivered, "P1", WriteRecord { Record: CommitPrimary }) =>
+                "P1's card stores the commit record and acknowledges it. P1's CPU is busy.",
+            (TraceKind.Note, "C1", _) => "C1 reports that x = 1 is committed.",
+            (TraceKind.Delivered, "C2", ObjectRead { Object.LockedBy: not null }) =>
+                $"C2 finds the old x, and {(rules is { RereadLocked: false } ? "ignores the lock" : "reads again")}.",
+            _ => null,
+        });
+    });
+
+    /// <summary>C1's commit record never reaches P1. C1 and B1 crash, and C2 reads x.</summary>
+    /// <param name="rules">The precautions.</param>
+    public static SceneRun LostCommit(FarmRules? rules = null) => Locked(rules).Play(farm =>
+    {
+        farm.RunFor(4.Microseconds()).Run.Network.Cut("C1", "P1");
+        farm.RunFor(10.Microseconds()).Crash("C1").Crash("B1").RunFor(40.Milliseconds());
+        farm.Transact("C2", t => t.Read("x")).Explain(record => (record.Kind, record.Message) switch
+        {
+            (TraceKind.Delivered, WriteRecord { Record: CommitBackup }) => "P1 has locked x, and B1 gets x = 1.",
+            (TraceKind.Dropped, WriteRecord { Record: CommitPrimary }) => "The commit record is lost on its way to P1.",
+            (TraceKind.Note, _) when record.Text == "reports that C1.1 committed" => "C1 reports success anyway.",
+            (TraceKind.Fault, _) when record.Node == "B1" => "C1 and B1 crash.",
+            (TraceKind.Delivered, Known { Transactions: [_] }) => "Recovery finds only P1's lock, so it aborts C1.1.",
+            _ => null,
+        });
+    });
+
+    /// <summary>Runs C1's increment until P1 has locked x.</summary>
+    private static FarmCluster Locked(FarmRules? rules)
+    {
+        var farm = new FarmCluster(1, 2, rules: rules).FromNow("B1", "C1", "P1", "cm", "C2");
+        farm.Do("C1", client => client.Run(Increment));
+        farm.Run.RunUntil(() => farm["P1"].Objects["x"].LockedBy is not null, 1.Seconds());
+        return farm;
+    }
+
+    /// <summary>Counts how many of two increments commit, for several head starts.</summary>
     public static Table Timings() =>
-        Table.Of("Two machines add 1 to x", [0, 1, 2, 3, 5, 20], ("the second begins after, µs", later => later),
-            ("done", later => Increments(later.Microseconds()).History.Transactions.Count(
-                one => one.Outcome == Check.TransactionOutcome.Committed)),
+        Table.Of("Two machines add 1 to x", [0, 1, 2, 3, 5, 20], ("C2 starts later by (µs)", later => later),
+            ("commits", later => Increments(later.Microseconds()).History.Transactions.Count(
+                one => one.Outcome == TransactionOutcome.Committed)),
             ("x", later => Increments(later.Microseconds())["P1"].Objects["x"].Value));
 
-    /// <summary>x is read while the processor that has it does nothing for a second.</summary>
-    public static TimeSpan ReadWhileBusy()
+    /// <summary>Measures a transaction while the CPU of x's primary is busy for 100 ms.</summary>
+    public static TimeSpan WhileBusy(Func<FarmTransaction, Task> code)
     {
-        var farm = new FarmCluster(1, 1).Tell<FarmMachine>("P1", machine => machine.BeBusy(1.Seconds()));
+        var farm = new FarmCluster(1, 1).Tell<FarmMachine>("P1", machine => machine.BeBusy(100.Milliseconds()));
         var before = farm.Run.Now;
-        return farm.Transact("C1", t => t.Read("x")).Run.Now - before;
+        return farm.Transact("C1", code).Run.Now - before;
     }
 }
 
@@ -48,7 +122,7 @@ public static class FarmExercises
     /// </summary>
     public static ExerciseResult CheckCommits(bool commits) => commits
         ? ExerciseResult.NotYet(
-            "The versions are the same, but y is locked: somebody is about to change it, and may have looked at x before.")
+            "The version is the same, but the lock shows that another transaction is about to change y.")
         : ExerciseResult.Right(
             "A set lock bit counts as a change. Otherwise two transactions could each rely on what the other one changes.");
 
@@ -64,7 +138,7 @@ public static class FarmExercises
         12 => ExerciseResult.NotYet(
             "That would be four for each object. But two of them are on one machine, and go together."),
         6 => ExerciseResult.NotYet(
-            "Lock, keep, commit for two primaries makes six. A primary also answers whether the locks are taken."),
+            "Lock, backup and commit, twice, make six. A primary also answers whether the locks are taken."),
         _ => ExerciseResult.NotYet("Count for each primary: lock, its reply, the copy at its backup, commit."),
     };
 }

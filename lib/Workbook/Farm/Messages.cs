@@ -56,7 +56,7 @@ public sealed record FarmConfiguration(
 public sealed record ReadObject(string Key) : Message;
 
 /// <summary>What was there.</summary>
-public sealed record ObjectRead(FarmObject Object) : Message;
+public sealed record ObjectRead(FarmObject Object, string Key) : Message;
 
 /// <summary>Writes a record into a log in another machine's memory.</summary>
 public sealed record WriteRecord(TransactionRecord Record) : Message;

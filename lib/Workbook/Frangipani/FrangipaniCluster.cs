@@ -36,27 +36,17 @@ public sealed record FrangipaniOptions
 }
 
 /// <summary>
-/// Workstations that share a disk, in virtual time. There are two directories, a and b, empty in
-/// the beginning.
+/// Workstations that share a disk, in virtual time. There are two directories, photos and trash,
+/// empty in the beginning.
 /// </summary>
 /// <example><code>
 /// var fs = new FrangipaniCluster(workstations: 3, seed: 7);
-/// fs.Create("a/z", on: "ws1").Write("a/z", "hello", on: "ws1");
-/// fs.Read("a/z", on: "ws2")
+/// fs.Create("photos/z", on: "ws1").Write("photos/z", "hello", on: "ws1");
+/// fs.Read("photos/z", on: "ws2")
 /// </code></example>
 [TypeFormatterSource]
 public sealed class FrangipaniCluster : Cluster<FrangipaniCluster>
 {
-    /// <summary>
-    /// The property that reads and writes look as if there were one disk and no caches.
-    /// </summary>
-    public const string Linearizable = "Not linearizable";
-
-    /// <summary>
-    /// The property that the file system is in order, and has all that was saved.
-    /// </summary>
-    public const string InOrder = "The disk is not in order";
-
     internal const int A = 1, B = 2;
 
     private static readonly TimeSpan Longest = 100.Seconds();
@@ -111,7 +101,7 @@ public sealed class FrangipaniCluster : Cluster<FrangipaniCluster>
     protected override TimeSpan Patience => Longest;
 
     /// <summary>Makes an empty file.</summary>
-    /// <param name="path">A directory and a name: <c>a/z</c>.</param>
+    /// <param name="path">A directory and a name: <c>photos/z</c>.</param>
     /// <param name="on">The workstation.</param>
     /// <exception cref="ArgumentException">The path is in neither directory.</exception>
     public FrangipaniCluster Create(string path, NodeId on)
@@ -129,7 +119,7 @@ public sealed class FrangipaniCluster : Cluster<FrangipaniCluster>
     }
 
     /// <summary>Writes a file.</summary>
-    /// <param name="path">A directory and a name: <c>a/z</c>.</param>
+    /// <param name="path">A directory and a name: <c>photos/z</c>.</param>
     /// <param name="text">The new contents.</param>
     /// <param name="on">The workstation.</param>
     /// <exception cref="ArgumentException">There is no such file.</exception>
@@ -153,12 +143,12 @@ public sealed class FrangipaniCluster : Cluster<FrangipaniCluster>
     }
 
     /// <summary>The names in a directory.</summary>
-    /// <param name="directory"><c>a</c> or <c>b</c>.</param>
+    /// <param name="directory"><c>photos</c> or <c>trash</c>.</param>
     /// <param name="on">The workstation.</param>
     public string List(string directory, NodeId on)
     {
-        var (names, number) = ("", directory is "a" or "b" ? DirectoryOf($"{directory}/-")
-            : throw new ArgumentException($"There is no directory {directory}; there are a and b."));
+        var (names, number) = ("", directory is "photos" or "trash" ? DirectoryOf($"{directory}/-")
+            : throw new ArgumentException($"There is no directory {directory}; there are photos and trash."));
         Wait(on, async one => names = string.Join(" ", await one.List(number)));
         return names;
     }
@@ -175,9 +165,9 @@ public sealed class FrangipaniCluster : Cluster<FrangipaniCluster>
     public FrangipaniCluster Do(NodeId workstation, Func<Workstation, Task> script) =>
         Tell<Workstation>(workstation, one => one.Do(script));
 
-    /// <summary>What stands on the shared disk.</summary>
+    /// <summary>The contents of the shared disk.</summary>
     public override string ToString() =>
-        string.Join("\n", new[] { (Name: "a", Number: A), (Name: "b", Number: B) }.Select(directory =>
+        string.Join("\n", new[] { (Name: "photos", Number: A), (Name: "trash", Number: B) }.Select(directory =>
             $"{directory.Name}: {string.Join(", ", Disk[directory.Number]!.Names!.Select(one => $"{one.Key} = “{Disk[one.Value]?.Text}”"))}"));
 
     /// <summary>
@@ -195,27 +185,27 @@ public sealed class FrangipaniCluster : Cluster<FrangipaniCluster>
     internal Task<string?> Read(Workstation on, string path) => _programs.Read(on, DirectoryOf(path), NameOf(path));
 
     /// <summary>What programs saw says more than what is on the disk, and it comes first.</summary>
-    protected override SceneRun Judged(SceneRun played) => _programs.Wrong is not { } wrong ? played
-        : played with { Violation = $"{Linearizable}: {wrong}", Property = Linearizable, IsSafety = true };
+    protected override SceneRun Judged(SceneRun played) =>
+        _programs.Wrong is { } seen ? FrangipaniPromises.Stale(played, seen) : played;
 
     /// <summary>What programs on a workstation can be asked to do.</summary>
     private IEnumerable<ClientOperation> Operations(NodeId workstation) =>
     [
-        new(workstation, "write a/z", process => Answer(process, async on =>
+        new(workstation, "write photos/z", process => Answer(process, async on =>
         {
             await on.Create(A, "z");
             var text = $"{on.Self}, {Run.Requests.Count}";
             await _programs.Write(on, A, "z", text);
             return $"z = {text}, not saved yet";
         })),
-        new(workstation, "read a/z", process => Answer(
+        new(workstation, "read photos/z", process => Answer(
             process, async on => await _programs.Read(on, A, "z") is { } text ? $"z = {text}" : "there is no z"))
         {
             IsRead = true,
         },
-        new(workstation, "make a file in a", process => Answer(
+        new(workstation, "make a file in photos", process => Answer(
             process, async on => $"made {await _programs.Make(on, A)}, not saved yet")),
-        new(workstation, "list a", process => Answer(
+        new(workstation, "list photos", process => Answer(
             process,
             async on => await _programs.List(on, A) is { Count: > 0 } names ? string.Join(' ', names) : "empty"))
         {
@@ -240,11 +230,12 @@ public sealed class FrangipaniCluster : Cluster<FrangipaniCluster>
         }
     }
 
-    private static int DirectoryOf(string path) => path.Split('/') is ["a" or "b", { Length: > 0 }]
-        ? path[0] == 'a' ? A : B
-        : throw new ArgumentException($"“{path}” is no file here: write a/ or b/ and a name.");
+    private static int DirectoryOf(string path) =>
+        path.Split('/') is [("photos" or "trash") and var directory, { Length: > 0 }]
+        ? directory == "photos" ? A : B
+        : throw new ArgumentException($"“{path}” is no file here: write photos/ or trash/ and a name.");
 
-    private static string NameOf(string path) => path[2..];
+    private static string NameOf(string path) => path.Split('/')[1];
 
     private FrangipaniCluster Wait(NodeId workstation, Func<Workstation, Task> script) => Finish(
         workstation, script, Longest)

@@ -8,8 +8,8 @@ namespace Workbook.Frangipani;
 public static class FrangipaniExercises
 {
     /// <summary>
-    /// Exercise 1: in the dead one's log directory a stands in versions 5, 6 and 7. The shared disk
-    /// has version 6. Which are replayed?
+    /// Exercise 1: a dead workstation's log has versions 5, 6 and 7 of a directory, and Petal has
+    /// version 6. Which are replayed?
     /// </summary>
     public static ExerciseResult CheckReplay(params IReadOnlyList<int> versions)
     {
@@ -18,10 +18,10 @@ public static class FrangipaniExercises
         if (versions.Contains(5)) return ExerciseResult.NotYet("Version 5 would undo what came with 6.");
         if (versions.Contains(6))
             return ExerciseResult.NotYet(
-                "Version 6 is there already. And perhaps it is not his: somebody else may have had the lock since.");
+                "Version 6 is there already. Recovery skips every record that is not newer than the disk.");
         return versions.Contains(7)
-            ? ExerciseResult.Right("Only what the disk has not got yet.")
-            : ExerciseResult.NotYet("Then his last change is lost, though he had logged it.");
+            ? ExerciseResult.Right("Recovery replays only the versions that the disk lacks.")
+            : ExerciseResult.NotYet("Then the last change is lost, although it was logged.");
     }
 
     /// <summary>
@@ -34,6 +34,6 @@ public static class FrangipaniExercises
         margin <= 8 ? ExerciseResult.NotYet(
             $"A message that is sent {margin:0.#} s before the end may come after it, when others have the locks.")
         : lease <= margin + 10 ? ExerciseResult.NotYet(
-            "Before each renewal there is a time in which he may not write, though all is well.")
+            "Before each renewal a healthy workstation would have to stop writing for a while.")
         : ExerciseResult.Right("Late messages still come in time, and a healthy workstation never has to wait.");
 }

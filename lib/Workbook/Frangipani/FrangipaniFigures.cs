@@ -1,4 +1,5 @@
 using Workbook.Draw;
+using Workbook.Sim;
 
 namespace Workbook.Frangipani;
 
@@ -14,12 +15,12 @@ public static class FrangipaniFigures
     public static PaperFigure Figure7()
     {
         double[] count = [1, 2, 3, 4, 5, 6];
-        return new PaperFigure(Paper, "Figure 7", "each writes a file of its own")
+        return new PaperFigure(Paper, "Figure 7", "each workstation writes its own large file")
         {
             Axis = "workstations",
-            Quantity = "all together",
+            Quantity = "total throughput",
             Unit = "MB/s",
-            Reason = "The paper's are read off its plot.",
+            Reason = "We read the paper's numbers off its plot.",
         }
         .Curve("writing", count, count.Select(one => Math.Min(15.3 * one, 43)), [16, 28, 37, 43, 43, 43]);
     }
@@ -35,7 +36,7 @@ public static class FrangipaniFigures
         const double handover = (4 * 11) + 4 + (4 * 0.5);
         return new Comparison(Paper, "§9.4", "all write the same file, MB/s")
             .Row("one writer", 15, 15.3)
-            .Row("two and more", 1, 64 / 1024.0 / handover * 1000)
+            .Row("two or more", 1, 64 / 1024.0 / handover * 1000)
             .Because(
                 "The paper says “a little over 1”. That writing to the shared disk takes as long as reading, 11 ms, is our assumption.");
     }
@@ -47,16 +48,53 @@ public static class FrangipaniFigures
     public static Table Messages() => Table.Of(
         "Messages for 100 new files",
         [false, true],
-        ("", isShared => isShared ? "ws1 and ws2 both in a" : "ws1 in a, ws2 in b"),
+        ("", isShared => isShared ? "one shared directory" : "separate directories"),
         ("messages", isShared => Count(isShared)));
+
+    /// <summary>
+    /// An experiment like the paper's Figure 5: each workstation edits a file 20 times, and
+    /// computes for 10 ms after each edit.
+    /// </summary>
+    public static Figure Scaling()
+    {
+        double[] counts = [1, 2, 4, 6];
+        return new Figure("Do workstations slow each other down?")
+            .XAxis("workstations")
+            .YAxis("time for 20 edits each", "ms")
+            .Layout("yaxis.rangemode", "tozero")
+            .Line(counts, counts.Select(count => EditTime((int)count, isShared: false)), "each has its own file")
+            .Line(counts, counts.Select(count => EditTime((int)count, isShared: true)), "all share one file");
+    }
+
+    internal static double EditTime(int workstations, bool isShared)
+    {
+        var fs = new FrangipaniCluster(workstations);
+        foreach (var name in fs.Workstations) fs.Create($"photos/{name}", name);
+        var (began, busy) = (fs.Run.Now, workstations);
+        foreach (var name in fs.Workstations) fs.Do(name, Edit);
+        fs.Run.RunUntil(() => busy == 0, 10.Seconds());
+        return (fs.Run.Now - began).TotalMilliseconds;
+
+        async Task Edit(Workstation on)
+        {
+            for (var edit = 0; edit < 20; edit++)
+            {
+                await on.Write(FrangipaniCluster.A, isShared ? "ws1" : on.Self.Name, $"{edit}");
+                await on.Pause(10.Milliseconds());
+            }
+
+            busy--;
+        }
+    }
 
     internal static long Count(bool isShared)
     {
-        var fs = new FrangipaniCluster(2).Create("a/first", "ws1").Create(isShared ? "a/second" : "b/second", "ws2");
+        var fs = new FrangipaniCluster(2).Create("photos/first", "ws1")
+            .Create(isShared ? "photos/second" : "trash/second", "ws2");
         return fs.MessagesDuring(_ =>
         {
             for (var file = 0; file < 50; file++)
-                fs.Create($"a/x{file}", "ws1").Create($"{(isShared ? "a" : "b")}/y{file}", "ws2");
+                fs.Create($"photos/x{file}", "ws1").Create($"{(isShared ? "photos" : "trash")}/y{file}", "ws2");
         });
     }
 }

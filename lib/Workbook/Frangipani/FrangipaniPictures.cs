@@ -1,3 +1,4 @@
+using Workbook.Draw;
 using Workbook.Sim;
 
 namespace Workbook.Frangipani;
@@ -11,36 +12,91 @@ internal static class FrangipaniPictures
         Title = "Frangipani",
         Shows = message => message is not (Renew or Renewed or OpenTable or Leased),
         Label = LabelOf,
+        Narrates = record => record.Kind == TraceKind.Note
+            ? $"{(record.Node == "locks" ? "The lock server" : record.Node.Name)} {record.Text}"
+            : Narrate(record.Message, record.Node, record.Peer),
         Colours =
         [
-            ("takes a lock", message => message is Acquire or Granted),
-            ("gives it back", message => message is Revoke or Released),
+            ("request and grant", message => message is Acquire or Granted),
+            ("revoke and release", message => message is Revoke or Released),
             ("written to the shared disk", message => message is WriteBlock or WriteLog),
         ],
     };
 
+    private static string? Narrate(Message? message, NodeId from, NodeId to) => message switch
+    {
+        Acquire acquire => $"{from} requests the lock on {NameOf(acquire.Lock)}",
+        Granted => $"{to} is granted the lock",
+        Revoke revoke => $"{to} is asked to release the lock on {NameOf(revoke.Lock)}",
+        Released => $"{from} releases the lock",
+        Recover => $"{to} is asked to replay the dead workstation's log",
+        Recovered => $"{from} has finished the replay",
+        ReadBlock read => $"{from} asks Petal for {NameOf(read.Number)}",
+        BlockRead => $"{to} gets {LabelOf(message)} from Petal",
+        WriteBlock { Inode: { Names: not null } block } =>
+            $"{from} writes version {block.Version} of {NameOf(block.Number)}, with {Contents(block)} in it",
+        WriteBlock write => $"{from} writes {Contents(write.Inode)} back to Petal",
+        WriteLog => $"{from} writes its log to Petal",
+        ReadLog => $"{from} asks Petal for the dead workstation's log",
+        Stored => $"Petal confirms {to}'s write",
+        _ => null,
+    };
+
     private static string LabelOf(Message message) => message switch
     {
-        Acquire acquire => $"lock {NameOf(acquire.Lock)}",
-        Granted => "yours",
-        Revoke revoke => $"give back {NameOf(revoke.Lock)}",
-        Released => "free",
+        Acquire acquire => $"request {NameOf(acquire.Lock)}",
+        Granted => "grant",
+        Revoke revoke => $"revoke {NameOf(revoke.Lock)}",
+        Released => "release",
         Recover => "replay its log",
         Recovered => "done",
         ReadBlock read => $"read {NameOf(read.Number)}",
-        BlockRead => "here",
+        BlockRead { Inode: { } inode } => inode.Names is null ? Contents(inode) : NameOf(inode.Number),
+        BlockRead => "nothing",
         WriteBlock write => $"write {NameOf(write.Inode.Number)}",
-        WriteLog write => $"log, {write.Records.Count}",
+        WriteLog => "write log",
         Stored => "ok",
         ReadLog => "read log",
-        LogRead => "here",
+        LogRead log => log.Records.Count == 0 ? "empty log" : "log",
         _ => message.GetType().Name,
     };
 
-    private static string NameOf(int number) => number switch
+    /// <summary>A file's text, or a directory's names.</summary>
+    public static string Contents(Inode inode) => inode.Names switch
     {
-        FrangipaniCluster.A => "a",
-        FrangipaniCluster.B => "b",
-        _ => "file",
+        null => inode.Text.Length == 0 ? "an empty file" : $"“{inode.Text}”",
+        { Count: 0 } => "nothing",
+        var names => Words.List(names.Keys),
+    };
+
+    /// <summary>Who has the lock and a copy of the directory photos right now.</summary>
+    public static BoxDiagram Copies(FrangipaniCluster fs)
+    {
+        const int Photos = FrangipaniCluster.A;
+        var holders = fs.Run.Process<LockServer>("locks").Holders(Photos).Select(holder => holder.Owner.Name);
+        var logged = Enumerable.Range(1, fs.Workstations.Count).Sum(lease => fs.Disk.Log(lease).Count);
+        DiagramBox[] shared =
+        [
+            new("lock server", 0, 1, $"holder: {Words.List(holders.DefaultIfEmpty("nobody"))}"),
+            new("Petal", 1, 1, $"photos: {Contents(fs.Disk[Photos]!)}\nlog records: {logged}"),
+        ];
+        return new("The directory photos", [.. fs.Workstations.Select(Box), .. shared], []);
+
+        DiagramBox Box(NodeId name, int column)
+        {
+            var workstation = fs.Run.Process<Workstation>(name);
+            var (mode, copy, _) = workstation.Peek(Photos);
+            var held = mode switch { LockMode.Read => "read lock", LockMode.Write => "write lock", _ => "no lock" };
+            var cached = copy is null ? "no copy" : $"photos: {Contents(copy)}";
+            var detail = $"{held}\n{cached}\nlog records: {workstation.Unlogged()}";
+            return new(name.Name, column, 0, detail, mode is null ? null : 1);
+        }
+    }
+
+    public static string NameOf(int number) => number switch
+    {
+        FrangipaniCluster.A => "photos",
+        FrangipaniCluster.B => "trash",
+        _ => "the file",
     };
 }

@@ -27,10 +27,10 @@ internal sealed class FrangipaniPrograms(Simulation run)
     }
 
     /// <summary>What cannot be if there were one disk and no caches; null when all can.</summary>
-    public string? Wrong => History.Operations.GroupBy(
+    public Linearizability? Wrong => History.Operations.GroupBy(
         operation => operation.Function is FunctionNames.Add or FunctionNames.Read ? Model.Set : Model.KeyValue)
         .Select(alike => new History(alike).IsLinearizable(alike.Key))
-        .FirstOrDefault(seen => seen.Verdict == Verdict.No)?.Reason;
+        .FirstOrDefault(seen => seen.Verdict == Verdict.No);
 
     /// <summary>Writes a file that is there.</summary>
     public async Task<bool> Write(Workstation on, int directory, string name, string text)
@@ -84,7 +84,7 @@ internal sealed class FrangipaniPrograms(Simulation run)
     }
 
     private static string Path(int directory, string name) =>
-        $"{(directory == FrangipaniCluster.A ? "a" : "b")}/{name}";
+        $"{FrangipaniPictures.NameOf(directory)}/{name}";
 
     private (int Number, HistoryRecorder.Call Call) Invoke(
         Workstation on, string function, string key, string? argument = null) =>

@@ -1,4 +1,5 @@
 using Workbook.Check;
+using Workbook.Draw;
 
 namespace Workbook.Frangipani;
 
@@ -7,75 +8,89 @@ namespace Workbook.Frangipani;
 /// </summary>
 public sealed record FrangipaniRules
 {
-    /// <summary>All precautions.</summary>
+    /// <summary>All rules switched on.</summary>
     public static readonly FrangipaniRules All = new();
 
     /// <summary>
-    /// What was changed is written before the lock goes (§5). Without it the next reader gets the
-    /// old contents.
+    /// A workstation writes its changes back before it releases the lock (§5). Otherwise the next
+    /// reader gets the old contents from Petal.
     /// </summary>
     public bool FlushBeforeRelease { get; init; } = true;
 
     /// <summary>
-    /// With the lock the cached copy goes (§5). Without it a workstation reads later what it had
-    /// cached long ago.
+    /// A workstation drops its cached copy when it releases the lock (§5). Otherwise a workstation
+    /// reads a stale copy from its own cache.
     /// </summary>
     public bool DropCacheOnRelease { get; init; } = true;
 
     /// <summary>
-    /// An operation keeps its locks until all of it is done (L12). Without it a file that is being
-    /// moved is nowhere.
+    /// An operation keeps all its locks until it is complete (L12). Otherwise a file that is being
+    /// moved is in neither directory.
     /// </summary>
     public bool KeepLocksUntilDone { get; init; } = true;
 
     /// <summary>
-    /// Locks are taken in one order (§5). Without it two who move files in opposite directions wait
-    /// for each other for ever.
+    /// All workstations take locks in the same order (§5). Otherwise two moves in opposite
+    /// directions wait for each other forever.
     /// </summary>
     public bool LockInOrder { get; init; } = true;
 
     /// <summary>
-    /// The log is written before what it speaks of (§4). Without it a crash leaves a name that
-    /// leads to no file.
+    /// A workstation writes its log before the blocks that the log describes (§4). Otherwise a
+    /// crash leaves a name that leads to no file.
     /// </summary>
     public bool LogBeforeMetadata { get; init; } = true;
 
     /// <summary>
-    /// A replay changes only what is older than the log's record (§4). Without it it undoes what
-    /// others have done since.
+    /// Recovery replays a record only if it is newer than the block on the disk (§4). Otherwise
+    /// replaying an old log undoes newer changes.
     /// </summary>
     public bool ReplayOnlyNewer { get; init; } = true;
 
     /// <summary>
-    /// A dead one's locks are free when its log was replayed (§4, §6). Without it others work on
-    /// half of an operation.
+    /// A dead workstation keeps its locks until its log has been replayed (§4, §6). Otherwise other
+    /// workstations use a directory that recovery has not repaired yet.
     /// </summary>
     public bool ReplayBeforeRelease { get; init; } = true;
 
     /// <summary>
-    /// Nobody writes in the last seconds of his lease (§6). Without it a late message overwrites
-    /// what others have done since.
+    /// A workstation stops writing well before its lease ends (§6). Otherwise a delayed write
+    /// overwrites the next lock holder's changes.
     /// </summary>
     public bool StopWritingEarly { get; init; } = true;
 
-    /// <summary>Each rule with the scene in which its absence shows.</summary>
-    public static RuleTable<FrangipaniRules> Table { get; } = new("Frangipani")
+    /// <summary>Each rule, with a scene that goes wrong without it.</summary>
+    public static RuleTable<FrangipaniRules> Table { get; } = new("Frangipani", staged: Staged)
     {
-        { nameof(FlushBeforeRelease), "§5", "the next reader gets the old contents", FrangipaniScenes.Sharing },
-        { nameof(DropCacheOnRelease), "§5",
-            "a workstation reads what it had cached long ago",
+        { nameof(FlushBeforeRelease), "§5",
+            "the next reader gets the old contents from Petal",
             FrangipaniScenes.Sharing },
-        { nameof(KeepLocksUntilDone), "L12", "a file that is being moved is nowhere", FrangipaniScenes.Moves },
+        { nameof(DropCacheOnRelease), "§5",
+            "a workstation reads a stale copy from its own cache",
+            FrangipaniScenes.Sharing },
+        { nameof(KeepLocksUntilDone), "L12",
+            "a file that is being moved is in neither directory",
+            FrangipaniScenes.Moves },
         { nameof(LockInOrder), "§5",
-            "two who move files in opposite directions wait for each other for ever",
+            "two moves in opposite directions wait for each other forever",
             FrangipaniScenes.Moves },
         { nameof(LogBeforeMetadata), "§4",
             "a crash leaves a name that leads to no file",
             FrangipaniScenes.Crashes, 20 },
-        { nameof(ReplayOnlyNewer), "§4", "a replay undoes what others have done since", FrangipaniScenes.Crashes },
-        { nameof(ReplayBeforeRelease), "§4, §6", "others work on half of an operation", FrangipaniScenes.Crashes },
+        { nameof(ReplayOnlyNewer), "§4", "replaying an old log undoes newer changes", FrangipaniScenes.Crashes },
+        { nameof(ReplayBeforeRelease), "§4, §6",
+            "other workstations use a directory that recovery has not repaired yet",
+            FrangipaniScenes.Crashes },
         { nameof(StopWritingEarly), "§6",
-            "a late message overwrites what others have done since",
+            "a delayed write overwrites the next lock holder's changes",
             FrangipaniScenes.CutOff, 1000 },
+    };
+
+    private static Story? Staged(string rule) => rule switch
+    {
+        nameof(KeepLocksUntilDone) => Table.Tell(rule, FrangipaniStories.Move),
+        nameof(LogBeforeMetadata) => Table.Tell(rule, FrangipaniStories.HalfSaved),
+        nameof(ReplayOnlyNewer) => Table.Tell(rule, FrangipaniStories.OldLog),
+        _ => null,
     };
 }

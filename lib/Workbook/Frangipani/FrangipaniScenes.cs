@@ -14,7 +14,8 @@ public static class FrangipaniScenes
         var fs = new FrangipaniCluster(3, schedule, rules);
         return fs.Play(_ =>
         {
-            fs.Create("a/x", "ws1").Create("a/y", "ws1").Write("a/x", "0", "ws1").Write("a/y", "0", "ws1").Sync("ws1");
+            fs.Create("photos/x", "ws1").Create("photos/y", "ws1");
+            fs.Write("photos/x", "0", "ws1").Write("photos/y", "0", "ws1").Sync("ws1");
             var until = fs.Run.Now + 150.Milliseconds();
             foreach (var workstation in fs.Workstations) fs.Do(workstation, one => Share(one, fs, until));
             fs.RunFor(400.Milliseconds());
@@ -22,20 +23,21 @@ public static class FrangipaniScenes
     }
 
     /// <summary>
-    /// ws1 moves files from a to b, and ws2 others from b to a. ws3 looks into a, and then into b.
+    /// ws1 moves files from photos to trash, and ws2 others from trash to photos. ws3 looks into
+    /// photos, and then into trash.
     /// </summary>
     /// <inheritdoc cref="Sharing"/>
     public static SceneRun Moves(Schedule schedule, FrangipaniRules? rules = null)
     {
         var fs = new FrangipaniCluster(3, schedule, rules);
+        var missing = "";
         return fs.Play(_ =>
         {
             string[] there = ["f1", "f2", "f3", "f4"], back = ["g1", "g2", "g3", "g4"];
-            foreach (var name in there) fs.Create($"a/{name}", "ws1");
-            foreach (var name in back) fs.Create($"b/{name}", "ws2");
-            var (left, missing) = (2, "");
-            fs.Run.Always(() => missing.Length == 0 ? null
-                : new Violation(FrangipaniCluster.InOrder, $"{missing} is in neither directory."));
+            foreach (var name in there) fs.Create($"photos/{name}", "ws1");
+            foreach (var name in back) fs.Create($"trash/{name}", "ws2");
+            var left = 2;
+            fs.Run.Always(() => missing.Length == 0 ? null : FrangipaniPromises.Nowhere(missing));
             fs.Do("ws1", one => MoveAll(one, FrangipaniCluster.A, FrangipaniCluster.B, there));
             fs.Do("ws2", one => MoveAll(one, FrangipaniCluster.B, FrangipaniCluster.A, back));
             fs.Do("ws3", async one =>
@@ -47,8 +49,8 @@ public static class FrangipaniScenes
                     missing = there.Except(first).Except(second).FirstOrDefault() ?? missing;
                 }
             });
-            fs.Run.Eventually("all files are moved", () => left > 0 ? "somebody still waits" : null, 5.Seconds())
-                .RunToDeadlines();
+            const string Stuck = "Each mover holds one directory and waits for the other";
+            fs.Run.Eventually(FrangipaniPromises.Progress, () => left > 0 ? Stuck : null, 5.Seconds()).RunToDeadlines();
 
             async Task MoveAll(Workstation one, int from, int to, IEnumerable<string> names)
             {
@@ -60,7 +62,10 @@ public static class FrangipaniScenes
 
                 left--;
             }
-        });
+        }).ShownBy(trace => missing.Length == 0
+            ? trace.Remarks("holds").Concat(trace.Arrivals(message => message is Revoke))
+                .Reverse().DistinctBy(record => (record.Node, record.Kind)).Where(record => record.Node != "ws3")
+            : [.. trace.Remarks("takes").RemarksOn([missing]), .. trace.Remarks("sees").TakeLast(2)]);
     }
 
     /// <summary>
@@ -93,7 +98,7 @@ public static class FrangipaniScenes
     {
         for (var count = 1; fs.Run.Now < until; count++)
         {
-            var file = one.Dice.Pick(["a/x", "a/y"]);
+            var file = one.Dice.Pick(["photos/x", "photos/y"]);
             if (one.Dice.Chance(0.5)) await fs.Write(one, file, $"{one.Self.Name[2..]}{count:00}");
             else await fs.Read(one, file);
             await one.Pause(one.Dice.Next(TimeSpan.Zero, 15.Milliseconds()));
@@ -117,27 +122,24 @@ public static class FrangipaniScenes
         // a replay does.
         var until = new Rng(schedule.Seed).Fork("until").Next(30.Seconds(), 75.Seconds());
         fs.Run.Plan(faults(new Rng(schedule.Seed).Fork("faults")));
-        string? wrong = null;
-        fs.Run.Always(() => wrong is null ? null : new Violation(FrangipaniCluster.InOrder, wrong));
+        (string Name, Violation Violation)? wrong = null;
+        fs.Run.Always(() => wrong?.Violation);
         return fs.Play(_ =>
         {
             foreach (var workstation in fs.Workstations)
-                fs.Do(workstation, one => Work(one, possible, fs, until, what => wrong = what));
+                fs.Do(workstation, one => Work(one, possible, fs, until, Dangles));
             fs.RunFor(200.Seconds());
             if (fs.Run.IsCutOff) return;
             foreach (var one in fs.Workstations.Where(one => fs.Run[one].Process is Workstation { IsLost: false }))
                 fs.Sync(one);
-            var names = fs.Disk[FrangipaniCluster.A]!.Names!.Keys.ToHashSet();
-            wrong ??= possible.Where(one => !one.Value.Contains(names.Contains(one.Key)))
-                .Select(one =>
-                    $"{one.Key} {(names.Contains(one.Key) ? "was deleted, and is there" : "was saved, and is gone")}.")
-                .FirstOrDefault();
-            wrong ??= fs.Disk[FrangipaniCluster.A]!.Names!
-                .Where(one => fs.Disk[one.Value] is null)
-                .Select(one => $"{one.Key} leads to no file.")
-                .FirstOrDefault();
+            var names = fs.Disk[FrangipaniCluster.A]!.Names!;
+            foreach (var name in possible.Keys.Where(name => !possible[name].Contains(names.ContainsKey(name))))
+                wrong ??= (name, FrangipaniPromises.Undone(name, names.ContainsKey(name)));
+            foreach (var name in names.Keys.Where(name => fs.Disk[names[name]] is null)) Dangles(name);
             fs.RunFor(10.Seconds());
-        });
+        }).ShownBy(trace => FrangipaniPromises.FateOf(wrong?.Name ?? "", trace));
+
+        void Dangles(string name) => wrong ??= (name, FrangipaniPromises.Dangling(name));
     }
 
     private static async Task Work(
@@ -172,7 +174,7 @@ public static class FrangipaniScenes
         }
         catch (InvalidDataException half)
         {
-            found(half.Message);
+            found(half.Message.Split(' ')[0]);
         }
         catch (IOException)
         {

@@ -1,12 +1,12 @@
 using Workbook.Parts;
 using Workbook.Sim;
+using static Workbook.Frangipani.FrangipaniPromises;
 
 namespace Workbook.Frangipani;
 
 /// <summary>Lecture 12's stage: workstations cache a directory under a lock (§4, §5).</summary>
 public sealed class FrangipaniStage() : SystemStage<FrangipaniCluster, FrangipaniRules>(FrangipaniRules.Table)
 {
-    private const string Coherence = "Cache coherence", Recovery = "Safe recovery", Durability = "Durability";
     private const int Shared = FrangipaniCluster.A;
     private const int Hues = 5;
 
@@ -81,7 +81,7 @@ public sealed class FrangipaniStage() : SystemStage<FrangipaniCluster, Frangipan
                 1035ms crash ws1 — The log is on the disk, but the new directory is not.
                 """,
         },
-        new("make ws2 miss a file that ws1 has created", () => Broken?.Property == Coherence)
+        new("make ws2 miss a file that ws1 has created", () => Broken?.Guarantee == Coherence)
         {
             Hint = "ws2 has the empty directory in its cache. Create f on ws1. When that is done, list on ws2.",
             Lesson = "A real workstation caches data only while it holds the lock, and saves its changes before it "
@@ -98,7 +98,7 @@ public sealed class FrangipaniStage() : SystemStage<FrangipaniCluster, Frangipan
                     ? $"{on.Self} dropped its old copy when it gave the lock back, so it has to read the disk again."
                     : null,
         },
-        new("make a dead workstation's log delete a new file", () => Broken?.Property == Recovery)
+        new("make a dead workstation's log delete a new file", () => Broken?.Guarantee == Recovery)
         {
             Hint = "ws1 has created and deleted f. Create f on ws2. List on ws1, so that ws2 saves it. Crash ws1.",
             Lesson = "This is the lecture's question. A log also holds changes that reached the disk long ago. So real "
@@ -172,7 +172,8 @@ public sealed class FrangipaniStage() : SystemStage<FrangipaniCluster, Frangipan
                     : isDirty ? "without having saved its changes." : "and drops its copy, which could become stale."),
             (TraceKind.Fault, _, null) when record.Text == "crash" && Cluster.Workstations.Contains(name) =>
                 $"{name} crashes and loses its cache. Any lock it holds stays taken until a timer, its lease, ends.",
-            (TraceKind.Note, _, LockServer) => $"{record.Text!.Split(' ')[0]} has been silent for 30 s, "
+            (TraceKind.Note, _, LockServer) when record.Text!.Split(' ') is ["assumes", "that", var dead, ..] =>
+                $"{dead} has been silent for 30 s, "
                 + "so its lease is over. The lock server looks for a live workstation to replay its log.",
             (TraceKind.Note, _, Workstation) =>
                 $"{name} could not renew its lease, so it throws away its locks and its cache. Crash and restart it.",
@@ -275,7 +276,7 @@ public sealed class FrangipaniStage() : SystemStage<FrangipaniCluster, Frangipan
         return "Recovery is over. Only now may the lock server hand out the old locks again.";
     }
 
-    private Violation? Undone(string property, string cause) =>
+    private Violation? Undone(Guarantee property, string cause) =>
         Run["petal"].IsUp && HasFile(Cluster.Disk[Shared]!) is var hasFile && hasFile != HasFile(_newestSaved)
             ? new(property, $"{cause} has {(hasFile ? "brought back the deleted" : "deleted the new")} file f.")
             : null;

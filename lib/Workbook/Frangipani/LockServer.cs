@@ -204,8 +204,13 @@ public sealed class LockServer(FrangipaniRules rules, FrangipaniOptions options)
 
     private async Task Bury(int lease, NodeId owner)
     {
-        Note($"{owner} is taken for dead");
-        if (!rules.ReplayBeforeRelease) Free(lease);
+        Note($"assumes that {owner} is dead");
+        if (!rules.ReplayBeforeRelease)
+        {
+            Note($"frees {owner}'s locks before the replay");
+            Free(lease);
+        }
+
         while (!await Recover(lease)) await Sleep(options.Retry);
         Free(lease);
         _leases.Remove(lease);

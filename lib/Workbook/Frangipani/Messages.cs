@@ -12,7 +12,7 @@ public enum LockMode
     Write,
 }
 
-/// <summary>A directory, or a file, as it stands on the disk.</summary>
+/// <summary>A directory, or a file, as stored on the disk.</summary>
 /// <param name="Number">Its number; the root of the tree is known by its own.</param>
 /// <param name="Version">Counts the changes of all but a file's text (§4).</param>
 /// <param name="Names">A directory's entries: name and number; null for a file.</param>
@@ -80,7 +80,7 @@ public sealed record Recovered : Message;
 /// <summary>Reads from the shared disk.</summary>
 public sealed record ReadBlock(int Number) : Message;
 
-/// <summary>What stands there; null for nothing.</summary>
+/// <summary>The block; null if it is empty.</summary>
 public sealed record BlockRead(Inode? Inode) : Message;
 
 /// <summary>Something for the shared disk.</summary>

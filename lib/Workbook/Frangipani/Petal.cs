@@ -7,7 +7,7 @@ namespace Workbook.Frangipani;
 /// The shared disk (§3). It does as it is told, by anybody. The paper's is made of many servers;
 /// here it is one, which loses nothing when it boots again.
 /// </summary>
-/// <param name="directories">What stands there in the beginning.</param>
+/// <param name="directories">The initial directories.</param>
 public sealed class Petal(params IEnumerable<Inode> directories) : Process
 {
     private readonly SortedDictionary<int, Inode> _blocks = new(
@@ -16,7 +16,7 @@ public sealed class Petal(params IEnumerable<Inode> directories) : Process
     private readonly HashSet<(int Lease, long Number)> _done = [];
     private Journal<DiskWrite>? _journal;
 
-    /// <summary>What stands there; null for nothing.</summary>
+    /// <summary>A block; null if it is empty.</summary>
     public Inode? this[int number] => _blocks.GetValueOrDefault(number);
 
     /// <summary>The log that was written under a lease.</summary>

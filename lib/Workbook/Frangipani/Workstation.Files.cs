@@ -1,3 +1,5 @@
+using static Workbook.Frangipani.FrangipaniPictures;
+
 namespace Workbook.Frangipani;
 
 /// <summary>What programs can do: all in the cache, under locks.</summary>
@@ -9,6 +11,7 @@ public sealed partial class Workstation
     {
         var found = await Take(directory, LockMode.Read);
         Leave(directory);
+        Note($"sees {Contents(found!)} in {NameOf(directory)}");
         return [.. found!.Names!.Keys.Order(StringComparer.Ordinal)];
     }
 
@@ -26,6 +29,7 @@ public sealed partial class Workstation
         // The directory as it is now: another program on this machine may have changed it.
         var isNew = !_cache[directory].Names!.ContainsKey(name);
         if (isNew) Change(With(_cache[directory], name, file), new Inode(file, 1, null));
+        if (isNew) Note($"creates {name} in its cache");
         Leave(file);
         Leave(directory);
         return isNew;
@@ -39,6 +43,7 @@ public sealed partial class Workstation
         var parent = (await Take(directory, LockMode.Write))!;
         var isThere = parent.Names!.ContainsKey(name);
         if (isThere) Change(With(parent, name, null));
+        if (isThere) Note($"deletes {name} in its cache");
         Leave(directory);
         return isThere;
     }
@@ -55,6 +60,7 @@ public sealed partial class Workstation
             if (isThere) Change(With(old, name, null));
             Leave(from);
             if (!isThere) return false;
+            Note($"takes {name} out of {NameOf(from)} before it holds {NameOf(to)}");
             Change(With((await Take(to, LockMode.Write))!, name, moved));
             Leave(to);
             return true;
@@ -63,6 +69,7 @@ public sealed partial class Workstation
         // All in one order, or two who move files in opposite directions wait for each other.
         var (first, second) = rules.LockInOrder && to < from ? (to, from) : (from, to);
         await Take(first, LockMode.Write);
+        Note($"holds {NameOf(first)}, and needs {NameOf(second)}");
         await Take(second, LockMode.Write);
         var isFound = _cache[from].Names!.TryGetValue(name, out var file);
         if (isFound) Change(With(_cache[from], name, null), With(_cache[to], name, file));
@@ -79,6 +86,7 @@ public sealed partial class Workstation
     {
         if (await Open(directory, name, LockMode.Read) is not { } found) return null;
         Leave(found.Number);
+        Note($"reads “{found.Text}” in {name}");
         return found.Text;
     }
 
@@ -89,9 +97,10 @@ public sealed partial class Workstation
     {
         if (await Open(directory, name, LockMode.Write) is not { } found) return false;
 
-        // Contents stand in no log: whoever needs them saves.
+        // File contents are not logged. A program that needs them on the disk calls Sync.
         _cache[found.Number] = found with { Text = text };
         _dirty.Add(found.Number);
+        Note($"writes “{text}” to its cached {name}");
         Leave(found.Number);
         return true;
     }
@@ -113,6 +122,7 @@ public sealed partial class Workstation
         if (!parent.Names!.TryGetValue(name, out var file)) return null;
         if (await Take(file, mode) is { } found) return found;
         Leave(file);
+        Note($"finds no file behind {name}");
         throw new InvalidDataException($"{name} leads to no file.");
     }
 

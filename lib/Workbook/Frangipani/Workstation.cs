@@ -47,6 +47,9 @@ public sealed partial class Workstation(FrangipaniRules rules, FrangipaniOptions
     /// <summary>When its lease ends; null before it has one.</summary>
     internal Instant? LeaseEnds() => _lease == 0 ? null : _leaseEnds;
 
+    /// <summary>How many log records are still only in this machine's memory.</summary>
+    internal int Unlogged() => _unlogged.Count;
+
     /// <summary>Its lock on a block, its cached copy, and whether that copy is unsaved.</summary>
     internal (LockMode? Lock, Inode? Copy, bool IsDirty) Peek(int block) =>
         (_locks.GetValueOrDefault(block)?.Mode, _cache.GetValueOrDefault(block), _dirty.Contains(block));
@@ -193,6 +196,12 @@ public sealed partial class Workstation(FrangipaniRules rules, FrangipaniOptions
         while (held.Busy > 0) await Sleep(options.Often);
         if (rules.FlushBeforeRelease) await Save(revoke.Lock);
         if (_locks.GetValueOrDefault(revoke.Lock) != held) return;
+        if (_cache.GetValueOrDefault(revoke.Lock) is { Names: null } file)
+        {
+            if (_dirty.Contains(file.Number)) Note($"releases the lock without saving “{file.Text}”");
+            if (!rules.DropCacheOnRelease) Note($"keeps “{file.Text}” cached without the lock");
+        }
+
         if (rules.DropCacheOnRelease) _cache.Remove(revoke.Lock);
         _locks.Remove(revoke.Lock);
     }
@@ -240,7 +249,10 @@ public sealed partial class Workstation(FrangipaniRules rules, FrangipaniOptions
         var tries = new Tries();
         while (HasLease())
         {
-            if (rules.StopWritingEarly && _leaseEnds - Now < options.Margin) await Sleep(options.Often * 100);
+            var left = _leaseEnds - Now;
+            if (!rules.StopWritingEarly && left < options.Margin)
+                Note($"sends a write {left.TotalSeconds:0.0} s before its lease ends");
+            if (rules.StopWritingEarly && left < options.Margin) await Sleep(options.Often * 100);
             else if (await Call<Stored>(Petal, write, options.Retry, tries) is not null) return;
         }
     }

@@ -36,7 +36,7 @@ public sealed class Database(
     /// <summary>Whether the other region's database and all caches know of every change.</summary>
     public bool IsQuiet => _unsent == 0 && (follower is null || _told == _log.Count);
 
-    /// <summary>What stands in a row.</summary>
+    /// <summary>A key's current row.</summary>
     public Row this[string key] => _rows.GetValueOrDefault(key, Nothing);
 
     /// <summary>
@@ -94,7 +94,12 @@ public sealed class Database(
 
     private void TellCaches(Delete delete)
     {
-        if (!rules.DeleteFromCommitLog) return;
+        if (!rules.DeleteFromCommitLog)
+        {
+            Note($"sends no deletes for {delete.Key}");
+            return;
+        }
+
         var isMaster = farCaches.Count > 0;
         IReadOnlyList<NodeId> told = rules.DeletesFollowData ? caches : isMaster ? [.. caches, .. farCaches] : [];
         foreach (var cache in told) Spawn(() => DeleteFrom(cache, delete));
@@ -108,7 +113,8 @@ public sealed class Database(
         _unsent++;
         await Sleep(options.LogReadAfter);
         if (rules.RepeatLostDeletes) await Insist<Done>(cache, delete, options.RepeatAfter);
-        else await Call<Done>(cache, delete, options.RepeatAfter);
+        else if (await Call<Done>(cache, delete, options.RepeatAfter) is null)
+            Note($"gives up deleting {delete.Key} in {cache}");
         _unsent--;
     }
 

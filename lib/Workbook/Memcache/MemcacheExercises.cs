@@ -20,7 +20,7 @@ public static class MemcacheExercises
         < 11 => ExerciseResult.NotYet("It is old already, and it is deleted a moment later."),
         < 30 => ExerciseResult.NotYet("Readers get the old value, but only until 30: then it is deleted once more."),
         30 => ExerciseResult.NotYet("At the very same moment? Take a later one."),
-        _ => ExerciseResult.Right("Nobody deletes it any more, until the key is written again."),
+        _ => ExerciseResult.Right("No further delete comes until the key is written again."),
     };
 
     /// <summary>
@@ -30,11 +30,11 @@ public static class MemcacheExercises
     public static ExerciseResult CheckColdCluster(double times) => times switch
     {
         > 25 and < 26 => ExerciseResult.Right(
-            "Half of all reads find nothing at all, and 2 % of the other half: 51 of 100 instead of 2."),
+            "Of 100 reads, 50 miss in the cold cluster and 1 in the warm one. That makes 51 instead of 2."),
         2 => ExerciseResult.NotYet("There are twice as many clusters, but the new one finds nothing at all."),
         >= 49 and <= 51 => ExerciseResult.NotYet("Only half of the reads go to the empty one."),
         25 => ExerciseResult.NotYet("Nearly. The first cluster still misses some of its half."),
         _ => ExerciseResult.NotYet(
-            "Take 100 reads. How many did ask the database before, and how many do now, in each cluster?"),
+            "Take 100 reads. How many asked the database before, and how many do now, in each cluster?"),
     };
 }

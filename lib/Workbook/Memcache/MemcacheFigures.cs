@@ -13,14 +13,14 @@ public static class MemcacheFigures
     {
         double[] rates = [100, 500, 1208, 2500, 5000];
         return new Figure("After one write")
-            .XAxis("reads of the key a second")
+            .XAxis("reads of the key per second")
             .YAxis("queries to the database")
             .Layout("yaxis.rangemode", "tozero")
             .Line(
                 rates,
                 rates.Select(rate => QueriesOfAWrite(rate, MemcacheRules.All with { LimitTokens = false })),
-                "everybody may fill it")
-            .Line(rates, rates.Select(rate => QueriesOfAWrite(rate)), "one at a time");
+                "without leases")
+            .Line(rates, rates.Select(rate => QueriesOfAWrite(rate)), "with leases");
     }
 
     /// <summary>
@@ -45,8 +45,8 @@ public static class MemcacheFigures
 
     /// <summary>The lecture's two numbers beside ours.</summary>
     public static Comparison ColdClusters() =>
-        new Comparison("Lecture 16", "a new cluster", "how many times more the database is asked")
-            .Row("1 % are not found", 50, ColdCluster(0.01)).Row("1.76 % are not found", 30, ColdCluster(0.0176));
+        new Comparison("Lecture 16", "a new cluster", "factor by which the database load grows")
+            .Row("1 % misses", 50, ColdCluster(0.01)).Row("1.76 % misses", 30, ColdCluster(0.0176));
 
     internal static double QueriesOfAWrite(double readsPerSecond, MemcacheRules? rules = null)
     {

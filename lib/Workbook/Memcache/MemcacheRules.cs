@@ -1,4 +1,5 @@
 using Workbook.Check;
+using Workbook.Draw;
 
 namespace Workbook.Memcache;
 
@@ -8,117 +9,131 @@ namespace Workbook.Memcache;
 /// </summary>
 public sealed record MemcacheRules
 {
-    /// <summary>All precautions.</summary>
+    /// <summary>All rules switched on.</summary>
     public static readonly MemcacheRules All = new();
 
     /// <summary>
-    /// Only who has the key's present token may fill it (§3.2.1). Without it an old value comes
-    /// after the delete that was meant for it.
+    /// A cache accepts a value only with a lease that is still valid (§3.2.1). Otherwise an old
+    /// value arrives after the delete and stays in the cache.
     /// </summary>
     public bool CheckTokenOnSet { get; init; } = true;
 
     /// <summary>
-    /// The database's own log tells all clusters what has changed (§4.1). Without it the others
-    /// keep the old value for ever.
+    /// The database sends a delete to every cluster for each write in its log (§4.1). Otherwise the
+    /// other clusters never hear of a write and stay stale.
     /// </summary>
     public bool DeleteFromCommitLog { get; init; } = true;
 
     /// <summary>
-    /// A delete is repeated until it is acknowledged (§4.1). Without it one lost message leaves an
-    /// old value for ever.
+    /// The database repeats a delete until the cache acknowledges it (§4.1). Otherwise one lost
+    /// delete leaves a stale value forever.
     /// </summary>
     public bool RepeatLostDeletes { get; init; } = true;
 
     /// <summary>
-    /// Whoever writes deletes in his own cluster at once (§4.1). Without it a user does not see his
-    /// own change.
+    /// A writer deletes the key in its own cluster at once (§4.1). Otherwise a user still finds the
+    /// old value in the cache after their own write.
     /// </summary>
     public bool DeleteInOwnCluster { get; init; } = true;
 
     /// <summary>
-    /// First the database, then the cache (§2). Without it somebody fills the cache again in
-    /// between.
+    /// A writer changes the database first, and then deletes the cached value (§2). Otherwise a
+    /// reader refills the cache before the database has changed.
     /// </summary>
     public bool WriteBeforeDelete { get; init; } = true;
 
     /// <summary>
-    /// The cached value is deleted, and not replaced (§2). Without it two writers' values come in
-    /// the other order.
+    /// A writer deletes the cached value instead of replacing it (§2). Otherwise two values reach
+    /// the cache in the wrong order, and the older one stays.
     /// </summary>
     public bool DeleteRatherThanSet { get; init; } = true;
 
     /// <summary>
-    /// A region's caches are told when its own database has the change (§5). Without it they are
-    /// filled with the old value again.
+    /// A region deletes a key only after its own database has the write (§5). Otherwise a remote
+    /// region refills its cache from a database that lags behind.
     /// </summary>
     public bool DeletesFollowData { get; init; } = true;
 
     /// <summary>
-    /// After a delete a cold cluster takes no copies for a while (§4.3). Without it the old value
-    /// comes back from the warm one.
+    /// A cold cluster accepts no copies of a key for a while after a delete (§4.3). Otherwise a
+    /// stale value is copied from the warm cluster and stays.
     /// </summary>
     public bool HoldOffInColdCluster { get; init; } = true;
 
     /// <summary>
-    /// Who writes from afar leaves a marker: ask the master region (§5). Without it he reads the
-    /// old value.
+    /// A writer in a remote region marks the key, so that readers ask the primary region (§5).
+    /// Otherwise a user in a remote region reads the old value after their own write.
     /// </summary>
     public bool RemoteMarkers { get; init; } = true;
 
     /// <summary>
-    /// Servers that stand in for dead ones forget soon (§3.3). Without it the next failure brings
-    /// back what was cached at the last one.
+    /// Values in the gutter expire soon (§3.3). Otherwise the gutter keeps stale values until the
+    /// next failure brings them back.
     /// </summary>
     public bool ExpireInGutter { get; init; } = true;
 
     /// <summary>
-    /// One at a time fills a key (§3.2.1). Without it all who want it ask the database.
+    /// Only one web server at a time may fill a key (§3.2.1). Otherwise every reader of a deleted
+    /// key queries the database at once.
     /// </summary>
     public bool LimitTokens { get; init; } = true;
 
     /// <summary>
-    /// Idle servers stand in for dead ones (§3.3). Without it the database gets all that the dead
-    /// one had answered.
+    /// Idle gutter servers take over from a dead cache (§3.3). Otherwise the database gets the
+    /// whole load of a dead cache.
     /// </summary>
     public bool UseGutter { get; init; } = true;
 
-    /// <summary>Each rule with the scene in which its absence shows.</summary>
-    public static RuleTable<MemcacheRules> Table { get; } = new("Memcache")
+    /// <summary>Each rule, with a scene that goes wrong without it.</summary>
+    public static RuleTable<MemcacheRules> Table { get; } = new("Memcache", staged: Staged)
     {
         { nameof(CheckTokenOnSet), "§3.2.1",
-            "an old value comes after the delete that was meant for it, and stays",
+            "an old value arrives after the delete and stays in the cache",
             MemcacheScenes.Site },
-        { nameof(DeleteFromCommitLog), "§4.1", "other clusters keep the old value for ever", MemcacheScenes.Site },
-        { nameof(RepeatLostDeletes), "§4.1",
-            "one lost message leaves an old value for ever",
-            MemcacheScenes.Site, 100 },
-        { nameof(DeleteInOwnCluster), "§4.1", "a user does not see his own change", MemcacheScenes.Site },
+        { nameof(DeleteFromCommitLog), "§4.1",
+            "the other clusters never hear of a write and stay stale",
+            MemcacheScenes.Site },
+        { nameof(RepeatLostDeletes), "§4.1", "one lost delete leaves a stale value forever", MemcacheScenes.Site, 100 },
+        { nameof(DeleteInOwnCluster), "§4.1",
+            "a user still finds the old value in the cache after their own write",
+            MemcacheScenes.Site },
         { nameof(WriteBeforeDelete), "§2",
-            "somebody fills the cache again before the database has changed",
+            "a reader refills the cache before the database has changed",
             MemcacheScenes.Site },
         { nameof(DeleteRatherThanSet), "§2",
-            "two writers' values come in the other order, and the older one stays",
-            MemcacheScenes.TwoWriters },
+            "two values reach the cache in the wrong order, and the older one stays",
+            MemcacheScenes.TwoWriters, 60 },
         { nameof(DeletesFollowData), "§5",
-            "a far region deletes too early, and fills in the old value again",
+            "a remote region refills its cache from a database that lags behind",
             MemcacheScenes.Site },
         { nameof(HoldOffInColdCluster), "§4.3",
-            "the old value comes back from the warm cluster, and stays",
+            "a stale value is copied from the warm cluster and stays",
             MemcacheScenes.ColdCluster },
-        { nameof(RemoteMarkers), "§5", "who writes from afar reads the old value", MemcacheScenes.Site },
+        { nameof(RemoteMarkers), "§5",
+            "a user in a remote region reads the old value after their own write",
+            MemcacheScenes.Site },
         { nameof(ExpireInGutter), "§3.3",
-            "a server that dies again brings back what was cached the last time",
+            "the gutter keeps stale values until the next failure brings them back",
             MemcacheScenes.DeadServer },
         {
-            nameof(LimitTokens), "§3.2.1", "all who want a key that was deleted ask the database",
+            nameof(LimitTokens), "§3.2.1", "every reader of a deleted key queries the database at once",
             () =>
-                $"Queries after a write, when 1,208 a second want the key: {MemcacheFigures.QueriesOfAWrite(1208):0.#}; "
-                    + $"without {MemcacheFigures.QueriesOfAWrite(1208, All with { LimitTokens = false }):0.#}."
+                $"Queries per write, at 1,208 reads per second: {MemcacheFigures.QueriesOfAWrite(1208):0.#}; "
+                    + $"otherwise {MemcacheFigures.QueriesOfAWrite(1208, All with { LimitTokens = false }):0.#}."
         },
         {
-            nameof(UseGutter), "§3.3", "the database gets all that a dead server had answered",
+            nameof(UseGutter), "§3.3", "the database gets the whole load of a dead cache",
             () => $"Queries while a cache is dead, with 1,000 reads: {MemcacheFigures.QueriesOfADeadServer()}; "
-                + $"without {MemcacheFigures.QueriesOfADeadServer(All with { UseGutter = false }):N0}."
+                + $"otherwise {MemcacheFigures.QueriesOfADeadServer(All with { UseGutter = false }):N0}."
         },
+    };
+
+    private static Story? Staged(string rule) => rule switch
+    {
+        nameof(CheckTokenOnSet) => Table.Tell(rule, MemcacheStories.LateFill),
+        nameof(DeleteRatherThanSet) => Table.Tell(rule, MemcacheStories.TwoWriters),
+        nameof(HoldOffInColdCluster) => Table.Tell(rule, MemcacheStories.ColdCopy),
+        nameof(RemoteMarkers) => Table.Tell(rule, MemcacheStories.FromAfar),
+        _ => null,
     };
 }

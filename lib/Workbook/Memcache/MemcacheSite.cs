@@ -1,3 +1,4 @@
+using Workbook.Check;
 using Workbook.Draw;
 using Workbook.Parts;
 using Workbook.Sim;
@@ -65,11 +66,17 @@ internal sealed record MemcachePlace(
 [TypeFormatterSource]
 public sealed class MemcacheSite : Cluster<MemcacheSite>
 {
-    /// <summary>The property that a user sees his own changes.</summary>
-    public const string OwnWrites = "A client does not see its own write";
+    /// <summary>A web server never reads a value that is older than its own last write.</summary>
+    public static readonly Guarantee OwnWrites = new(
+        "Read your own writes",
+        "A web server never reads a value that is older than its own last write.",
+        "A user misses their own write");
 
-    /// <summary>The property that in the end no cache has an old value.</summary>
-    public const string Agree = "caches agree with the database";
+    /// <summary>Once the writes stop, every cache comes to agree with the database.</summary>
+    public static readonly Guarantee Agree = new(
+        "Eventual consistency",
+        "Once the writes stop, every cache comes to agree with the database.",
+        "A cache stays stale forever");
 
     internal static readonly NodeId West = "west", East = "east", GutterName = "gutter";
 
@@ -137,7 +144,9 @@ public sealed class MemcacheSite : Cluster<MemcacheSite>
         // One of each cluster comes first: neighbours see the same cache.
         var inTurn = WebServers.Select((name, number) => (name, number)).OrderBy(server => server.number % webServers);
         Run.Operations = [.. inTurn.SelectMany(server => OperationsOf(server.name))];
-        Run.Always(() => Run.LastRan is { Process: WebServer { Wrong: { } wrong } } ? wrong : null);
+        Run.Always(() => Run.LastRan is { Process: WebServer { Missed: { } read } }
+            ? new(OwnWrites, $"{read.Holder} wrote {read.Key} = {read.New.Value}, but then reads {read.Old.Value}.")
+            : null);
     }
 
     /// <summary>The web servers.</summary>
@@ -188,13 +197,26 @@ public sealed class MemcacheSite : Cluster<MemcacheSite>
         return Run.Requests.Count > 0 ? base.EndInPeace() : this;
     }
 
+    /// <inheritdoc/>
+    protected override SceneRun Judged(SceneRun played)
+    {
+        if (played.Property == OwnWrites.Name && Run.LastRan?.Process is WebServer { Missed: { } read })
+            return played.ShownBy(read.Origin);
+        if (played.Broken is not { IsLiveness: true } || !Run.Nodes.All(node => node.IsUp) || !IsQuiet) return played;
+        if (StaleEntries().FirstOrDefault() is not { } stale) return played;
+        var violation = new Violation(Agree, $"{stale}, and no further delete will come.");
+
+        // Shrinking must not take deletes away: that would leave stale values of its own.
+        return played.Breaking(violation).ShownBy(stale.Origin) with { IsSafety = false };
+    }
+
     private static IEnumerable<ClientOperation> OperationsOf(NodeId webServer) =>
     [
-        new(webServer, "write k", process => WriteAnew((WebServer)process)),
+        new(webServer, "write k", process => WriteNewValue((WebServer)process)),
         new(webServer, "read k", process => ReadOnce((WebServer)process)) { IsRead = true },
     ];
 
-    private static async Task<string> WriteAnew(WebServer server)
+    private static async Task<string> WriteNewValue(WebServer server)
     {
         var value = server.NewValue();
         await server.Write("k", value);
@@ -223,15 +245,12 @@ public sealed class MemcacheSite : Cluster<MemcacheSite>
             if (Database[key].Version < version) return $"the database has forgotten a write to {key}";
         }
 
-        foreach (var cache in _caches)
-        {
-            foreach (var (key, row) in Run.Process<MemcachedServer>(cache).Items)
-            {
-                if (row != Database[key])
-                    return $"{cache} has {key} = {row.Value}, and the database {Database[key].Value}";
-            }
-        }
-
-        return null;
+        return StaleEntries().Select(stale => stale.ToString()).FirstOrDefault();
     }
+
+    private IEnumerable<StaleValue> StaleEntries() =>
+        from cache in _caches
+        from item in Run.Process<MemcachedServer>(cache).Items
+        where item.Row != Database[item.Key]
+        select new StaleValue(cache, item.Key, item.Row, Database[item.Key]);
 }

@@ -101,7 +101,7 @@ public sealed class MemcacheStage() : SystemStage<MemcacheSite, MemcacheRules>(M
                 ? $"{record.Peer} gives out one lease on k at a time, so {record.Node} has to wait."
                 : null,
         },
-        new("leave an old value in a cache forever", () => Broken?.Property == MemcacheSite.Agree)
+        new("leave an old value in a cache forever", () => Broken?.Guarantee == MemcacheSite.Agree)
         {
             Hint = "Read k on c1, and hold its “set k = 0”. Write k on c2. "
                 + "Wait until the database has sent its deletes, too. Then release the set.",

@@ -1,59 +1,105 @@
+using Workbook.Check;
+using Workbook.Draw;
 using Workbook.Sim;
 
 namespace Workbook.Memcache;
 
-/// <summary>The lecture's three races, each with an old value that comes back.</summary>
+/// <summary>How a site grows, and four races in which an old value comes back.</summary>
 public static class MemcacheStories
 {
     private static readonly NetworkOptions Even = new() { Delay = Delay.Constant(0.5.Milliseconds()) };
 
-    /// <summary>
-    /// c1 finds nothing in the cache, and reads k = old in the database. Before it has filled the
-    /// cache c2 writes k = new, and deletes. c1's message is long on its way, and comes after that.
-    /// Then c2 reads.
-    /// </summary>
-    /// <param name="rules">The precautions.</param>
-    public static MemcacheSite LateFill(MemcacheRules? rules = null)
+    /// <summary>The lecture's four steps from one machine to a site with caches.</summary>
+    public static Story Growth()
     {
-        var site = new MemcacheSite(network: Even, rules: rules, judgesOwnWrites: false);
-        site.Write("k", "old", by: "c1").RunFor(50.Milliseconds()).FromNow("c1", "c2", "X", "west");
-        site.Do("c1", one => one.Read("k")).RunFor(3.Milliseconds());
-        site.Run.Network.SetDelay("c1", "X", Delay.Constant(60.Milliseconds()));
-        site.RunFor(5.Milliseconds()).Write("k", "new", by: "c2").RunFor(70.Milliseconds()).Read("k", by: "c2");
-        return site;
+        DiagramBox[] web = [new("web 1", 0, 0), new("web 2", 1, 0)];
+        return new("How a site grows",
+        [
+            new("One machine does everything, until building pages uses up its CPU.",
+                Layers("One machine", [new("machine", 0, 0, "web server\nand database")], [])),
+            new("Web servers keep no data, so it is easy to add more. Now the database is too slow.",
+                Layers("Many web servers", web, [new("database", 0.5, 1)])),
+            new("The keys are split over several databases. But each of them is slow, even for reads.",
+                Layers("Many databases", web, [new("database 1", 0, 1, "A to M"), new("database 2", 1, 1, "N to Z")])),
+            new("Caches answer most reads, about ten times faster. Now there are two copies that can disagree.",
+                Layers("Caches", web, [new("caches", 0, 1, "reads", 2), new("databases", 1, 1, "writes, misses")])),
+        ]);
+
+        static BoxDiagram Layers(string title, DiagramBox[] top, DiagramBox[] bottom) => new(
+            title, [.. top, .. bottom], top.SelectMany(_ => bottom, (from, to) => new DiagramLink(from.Name, to.Name)));
     }
 
-    /// <summary>
-    /// Cluster X is cold, and copies from Y. c1 writes k = new. X hears of it at once, and Y a
-    /// little later. In between c2 reads k in X.
-    /// </summary>
+    /// <summary>c1 reads "old", but its fill reaches the cache only after c2's write.</summary>
     /// <param name="rules">The precautions.</param>
-    public static MemcacheSite ColdCopy(MemcacheRules? rules = null)
-    {
-        var options = new MemcacheOptions { HoldOff = 200.Milliseconds() };
-        var site = new MemcacheSite(
-            isCold: true, network: Even, rules: rules, judgesOwnWrites: false, options: options);
-        site.Write("k", "old", by: "c1").RunFor(300.Milliseconds()).Read("k", by: "c3");
-        site.Run.Network.SetDelay(MemcacheSite.West, "Y", Delay.Constant(40.Milliseconds()));
-        site.RunFor(10.Milliseconds())
-            .FromNow("c1", "c2", "X", "Y", "west")
-            .Write("k", "new", by: "c1")
-            .RunFor(25.Milliseconds())
-            .Read("k", by: "c2");
-        site.RunFor(60.Milliseconds()).Read("k", by: "c2");
-        return site;
-    }
+    public static SceneRun LateFill(MemcacheRules? rules = null) =>
+        new MemcacheSite(network: Even, rules: rules, judgesOwnWrites: false).Play(site =>
+        {
+            site.Write("k", "old", by: "c1").RunFor(50.Milliseconds()).FromNow("c1", "X", "west", "c2");
+            site.Explain(record => (record.Kind, record.Message) switch
+            {
+                (TraceKind.Delivered, Answer { Row.Value: "old" }) => "c1 has missed, and reads “old” in the database.",
+                (TraceKind.Delivered, Delete) => "c2 has written “new”, and deletes k from the empty cache.",
+                (TraceKind.Delivered, Fill) => "c1's slow fill arrives after both deletes. "
+                    + (rules is { CheckTokenOnSet: false } ? "X stores it." : "Its lease is void, so X refuses it."),
+                _ => null,
+            });
+            site.Do("c1", server => server.Read("k")).RunFor(3.Milliseconds());
+            site.Run.Network.SetDelay("c1", "X", Delay.Constant(40.Milliseconds()));
+            site.RunFor(5.Milliseconds()).Write("k", "new", by: "c2").RunFor(50.Milliseconds()).EndInPeace();
+        });
 
-    /// <summary>
-    /// c5 is in the east, whose database is a second behind. It writes k = new, which goes to the
-    /// west, and reads k.
-    /// </summary>
+    /// <summary>c1 writes "old" and c2 writes "new". c1's message to the cache is slow.</summary>
     /// <param name="rules">The precautions.</param>
-    public static MemcacheSite FromAfar(MemcacheRules? rules = null)
-    {
-        var site = new MemcacheSite(east: true, network: Even, rules: rules, judgesOwnWrites: false);
-        site.Write("k", "old", by: "c1").RunFor(2.Seconds()).FromNow("c5", "Z", "west", "east");
-        site.Write("k", "new", by: "c5").Read("k", by: "c5");
-        return site;
-    }
+    public static SceneRun TwoWriters(MemcacheRules? rules = null) =>
+        new MemcacheSite(network: Even, rules: rules).FromNow("c1", "X", "west", "c2").Play(site =>
+        {
+            site.Explain(record => (record.Kind, record.Message) switch
+            {
+                (TraceKind.Delivered, Write write) => $"The database stores {write.Client}'s “{write.Value}”.",
+                (TraceKind.Delivered, Replace set) => $"The cache stores {record.Peer}'s “{set.Row.Value}”.",
+                _ => null,
+            });
+            site.Run.Network.SetDelay("c1", "X", Delay.Constant(40.Milliseconds()));
+            site.Do("c1", server => server.Write("k", "old")).RunFor(5.Milliseconds());
+            site.Write("k", "new", by: "c2").RunFor(50.Milliseconds()).EndInPeace();
+        });
+
+    /// <summary>The cold cluster X copies k from Y before Y has heard of c1's write.</summary>
+    /// <param name="rules">The precautions.</param>
+    public static SceneRun ColdCopy(MemcacheRules? rules = null) =>
+        new MemcacheSite(isCold: true, network: Even, rules: rules, judgesOwnWrites: false).Play(site =>
+        {
+            site.Write("k", "old", by: "c1").RunFor(3.Seconds()).Read("k", by: "c3");
+            site.Run.Network.SetDelay(MemcacheSite.West, "Y", Delay.Constant(40.Milliseconds()));
+            site.RunFor(10.Milliseconds()).FromNow("c1", "X", "Y", "west");
+            site.Explain(record => (record.Kind, record.Node.Name, record.Message) switch
+            {
+                (TraceKind.Delivered, "X", Delete) => "c1 has written “new”, and deletes k in the cold cache X.",
+                (TraceKind.Sent, "Y", Hit) => "c1 misses in X and asks the warm cache Y, which still has “old”.",
+                (TraceKind.Delivered, "X", Fill { Token: null }) when rules is { HoldOffInColdCluster: false } =>
+                    "c1 copies “old” into X, after both of X's deletes.",
+                (TraceKind.Sent, _, Filled { IsStored: false }) => "X refuses the copy, because k was just deleted.",
+                (TraceKind.Delivered, "Y", Delete) => "Only now does the delete reach Y.",
+                _ => null,
+            });
+            site.Write("k", "new", by: "c1").RunFor(25.Milliseconds()).Read("k", by: "c1");
+            site.RunFor(60.Milliseconds()).EndInPeace();
+        });
+
+    /// <summary>c5 writes k and reads it in the east, whose database is a second behind.</summary>
+    /// <param name="rules">The precautions.</param>
+    public static SceneRun FromAfar(MemcacheRules? rules = null) =>
+        new MemcacheSite(east: true, network: Even, rules: rules).Play(site =>
+        {
+            site.Write("k", "old", by: "c1").RunFor(2.Seconds()).FromNow("Z", "c5", "east", "west");
+            site.Explain(record => (record.Kind, record.Message) switch
+            {
+                (TraceKind.Sent, SetMarker) => "c5 marks k in its cache.",
+                (TraceKind.Sent, Write) => "c5 writes “new” in the west. The east will have it in a second.",
+                (TraceKind.Sent, Query) => $"c5 misses in its cache, and asks the {record.Peer} database.",
+                (TraceKind.Delivered, Answer answer) => $"c5 gets “{answer.Row.Value}”.",
+                _ => null,
+            });
+            site.Write("k", "new", by: "c5").Read("k", by: "c5");
+        });
 }

@@ -19,7 +19,7 @@ public sealed record LeaseGet(string Key, bool IsForCopy = false) : Message;
 /// <summary>It is there.</summary>
 public sealed record Hit(Row Row) : Message;
 
-/// <summary>It is not there. Whoever is told so may fill it.</summary>
+/// <summary>The key is not cached, and the receiver may fill it.</summary>
 /// <param name="Token">The lease (§3.2.1): it ends when the key is deleted.</param>
 /// <param name="HasMarker">Somebody here has changed the key, and this region's database may not
 /// know yet (§5).</param>

@@ -16,7 +16,7 @@ public sealed class WebServer : ScriptedProcess<WebServer>
     private readonly MemcacheRules _rules;
     private readonly MemcacheOptions _options;
     private readonly Dictionary<string, long> _acknowledged;
-    private readonly Dictionary<string, long> _own = [];
+    private readonly Dictionary<string, Row> _own = [];
     private int _count;
     private int _values;
 
@@ -27,8 +27,8 @@ public sealed class WebServer : ScriptedProcess<WebServer>
     /// <summary>How many requests of its users are under way.</summary>
     public int Busy { get; private set; }
 
-    /// <summary>A user who has not seen his own change.</summary>
-    internal Violation? Wrong { get; private set; }
+    /// <summary>The first read that missed this server's own write.</summary>
+    internal StaleValue? Missed { get; private set; }
 
     /// <summary>A value that nobody has written before: <c>c1.14</c></summary>
     public string NewValue() => $"{UniqueName}.{++_values}";
@@ -40,9 +40,7 @@ public sealed class WebServer : ScriptedProcess<WebServer>
         var own = _own.GetValueOrDefault(key);
         var row = await Find(key);
         Busy--;
-        if (row.Version < own && _place.JudgesOwnWrites)
-            Wrong ??= new(MemcacheSite.OwnWrites,
-                $"{Self} has written version {own} of {key}, and then reads version {row.Version}.");
+        if (row.Version < own?.Version && _place.JudgesOwnWrites) Missed ??= new(Self, key, row, own);
         return row.Value;
     }
 
@@ -58,9 +56,10 @@ public sealed class WebServer : ScriptedProcess<WebServer>
         var write = new Write(key, value, hasMarker, UniqueName, ++_count);
         var version = (await Ask<Committed>(_place.Master, write)).Row.Version;
         _acknowledged[key] = Math.Max(_acknowledged.GetValueOrDefault(key), version);
+        if (!_rules.DeleteInOwnCluster) Note($"does not delete {key} in {_place.Cache}");
         if (_rules.WriteBeforeDelete) isKnown &= await Forget(key);
         if (!_rules.DeleteRatherThanSet) await Tell(new Replace(key, new Row(value, version)));
-        if (isKnown) _own[key] = Math.Max(_own.GetValueOrDefault(key), version);
+        if (isKnown && version > (_own.GetValueOrDefault(key)?.Version ?? 0)) _own[key] = new Row(value, version);
         Busy--;
     }
 

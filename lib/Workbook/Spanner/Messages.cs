@@ -3,7 +3,7 @@ using Workbook.Sim;
 namespace Workbook.Spanner;
 
 /// <summary>
-/// A read-write transaction: whoever began earlier is older, and older ones have the right of way.
+/// A read-write transaction: the one that began earlier has the right of way.
 /// </summary>
 /// <param name="Name">A name that is never used again.</param>
 /// <param name="Began">When its client first tried, by its own clock.</param>
@@ -30,9 +30,10 @@ public sealed record Read(Ticket Ticket, string Key) : Message;
 /// <param name="Value">The value.</param>
 /// <param name="Session">Names what the leader remembers of the transaction. If it has forgotten
 /// its locks, the next one has another name.</param>
-public sealed record ReadReply(Dated Value, string Session) : Message;
+/// <param name="Request">The read that this answers.</param>
+public sealed record ReadReply(Dated Value, string Session, Read Request) : Message;
 
-/// <summary>An older transaction has taken the lock away: begin anew.</summary>
+/// <summary>An older transaction has taken the lock away: start over.</summary>
 public sealed record Wounded : Message;
 
 /// <summary>The client will not go on with this one.</summary>
@@ -67,7 +68,7 @@ public sealed record Decided(string Name, bool IsCommitted, TimeSpan At) : Messa
 public sealed record SnapshotRead(IReadOnlyList<string> Keys, TimeSpan At) : Message;
 
 /// <summary>What the records held then.</summary>
-public sealed record SnapshotReply(IReadOnlyList<Dated> Values) : Message;
+public sealed record SnapshotReply(IReadOnlyList<Dated> Values, SnapshotRead Request) : Message;
 
 /// <summary>
 /// A replica asks its leader to promise that nothing will be written any more up to a time
@@ -75,5 +76,5 @@ public sealed record SnapshotReply(IReadOnlyList<Dated> Values) : Message;
 /// </summary>
 public sealed record Advance(TimeSpan To) : Message;
 
-/// <summary>The promise stands in the log.</summary>
+/// <summary>The promise is in the log.</summary>
 public sealed record Advanced : Message;

@@ -8,12 +8,13 @@ namespace Workbook.Spanner;
 /// </summary>
 internal sealed class ServedVersions
 {
-    public const string Property = "The past changes";
-
     private readonly Dictionary<string, List<(TimeSpan At, TimeSpan Version)>> _served = [];
 
     /// <summary>What was seen to go wrong.</summary>
     public Violation? Wrong { get; private set; }
+
+    /// <summary>The read that went wrong, and the transaction that it missed.</summary>
+    public (string Key, TimeSpan At, string? Writer)? Missed { get; private set; }
 
     public void Served(string key, TimeSpan at, Dated value)
     {
@@ -26,9 +27,10 @@ internal sealed class ServedVersions
         if (Wrong is not null || !_served.TryGetValue(key, out var served)) return;
         var missed = served.Find(one => one.Version < value.At && value.At <= one.At);
         if (missed == default) return;
-        Wrong = new(Property,
-            $"{key} was read as of {Text(missed.At)}, and {value.Writer} wrote it as of {Text(value.At)} afterwards.");
+        Missed = (key, missed.At, value.Writer);
+        Wrong = new(SpannerPromises.StableSnapshots, $"A client has already read {key} as of {Text(missed.At)}, "
+            + $"and did not get this version from {Text(value.At)}.");
 
-        static string Text(TimeSpan time) => $"{time.TotalMilliseconds:0.0} ms";
+        static string Text(TimeSpan time) => SpannerPictures.Text(time);
     }
 }

@@ -114,6 +114,8 @@ public sealed class SpannerClient : GroupClient<SpannerClient>
         _underWay++;
         var recorded = past is null ? _history.Begin(_history.FreeName(Self.Name), NextName()) : null;
         var (at, values) = (past ?? ReadTime(), new Dictionary<string, Dated>());
+        if (!_rules.ReadAtLatest && past is null) Note($"trusts its own clock for {recorded?.Name}'s timestamp");
+        if (!_rules.ReadSnapshots) Note($"picks a new timestamp for each read of {recorded?.Name}");
         foreach (var group in groups)
         {
             foreach (var part in _rules.ReadSnapshots ? [[.. group]] : group.Select(key => new[] { key }))
@@ -135,7 +137,7 @@ public sealed class SpannerClient : GroupClient<SpannerClient>
 
     private static string Text(long number) => number.ToString(CultureInfo.InvariantCulture);
 
-    private string NextName() => $"{UniqueName[1..]}.{++_count}";
+    private string NextName() => $"{UniqueName}.{++_count}";
 
     /// <summary>
     /// Later than whatever was written before now, even if its own clock is slow.

@@ -45,14 +45,6 @@ public sealed class SpannerCluster : Cluster<SpannerCluster>
     /// <summary>What each record holds in the beginning.</summary>
     public const int Initially = 10;
 
-    /// <summary>
-    /// The property that what clients saw could have happened one after the other, in an order that
-    /// fits true time.
-    /// </summary>
-    public const string Serializable = "Not strictly serializable";
-
-    internal const string Money = "Money is not all there";
-
     private static readonly string[] AllKeys = ["x", "y", "z", "u"];
     private static readonly TimeSpan Longest = 20.Seconds();
 
@@ -219,19 +211,19 @@ public sealed class SpannerCluster : Cluster<SpannerCluster>
     public override SpannerCluster EndInPeace()
     {
         if (!Mend(_members.Values.SelectMany(group => group))) return this;
-        Run.Eventually("every client is done, and nobody holds a lock", Unfinished, 3.Seconds()).RunToDeadlines();
+        Run.Eventually(SpannerPromises.Progress, Unfinished, 3.Seconds()).RunToDeadlines();
         if (Unfinished() is not null) return this;
 
         // The clients of a scene look by themselves.
         if (Run.Requests.Count > 0) base.EndInPeace();
         var sum = Keys.Sum(key => Leading(GroupOf(key))!.Newest(key).Number);
         Run.Always(() => sum == Initially * Keys.Count ? null
-            : new Violation(Money, $"In the end there is {sum}, and there was {Initially * Keys.Count}."));
+            : new(SpannerPromises.Money, $"The bank ends with {sum} dollars instead of {Initially * Keys.Count}."));
         return RunFor(1.Milliseconds());
     }
 
     /// <inheritdoc/>
-    protected override SceneRun Judged(SceneRun played) => History.Judge(played, Serializable);
+    protected override SceneRun Judged(SceneRun played) => SpannerPromises.Judge(played, History, _served);
 
     private static IEnumerable<ClientOperation> OperationsOf(NodeId client) =>
     [
@@ -264,7 +256,7 @@ public sealed class SpannerCluster : Cluster<SpannerCluster>
     {
         foreach (var client in Clients)
         {
-            if (Run[client].Process is SpannerClient { IsBusy: true }) return $"{client} has not finished";
+            if (Run[client].Process is SpannerClient { IsBusy: true }) return $"{client} is still waiting";
         }
 
         if (Groups.Any(group => Leading(group) is null)) return "a group has no leader";

@@ -15,14 +15,14 @@ public static class SpannerExercises
     public static ExerciseResult CheckTimestamp(int timestamp) => timestamp switch
     {
         17 => ExerciseResult.Right(
-            "As late as each group has prepared, later than its clock can be, and later than all that it gave out."),
+            "It is no earlier than either prepare timestamp, and later than both 15 and 16."),
         < 12 => ExerciseResult.NotYet(
             $"Both groups may have answered reads as of {timestamp}, and this would change what was read."),
         <= 15 => ExerciseResult.NotYet(
-            "It may be later than that already: a reader who comes after the commit could take an earlier time."),
+            "The coordinator has already assigned 16, and its timestamps must only grow."),
         16 => ExerciseResult.NotYet("The group that has prepared at 17 may have answered a read as of 16."),
         _ => ExerciseResult.NotYet(
-            "That would be safe, too, but everybody waits longer than he must. There is a lower one."),
+            "That would be safe, too, but commit wait would take longer. Find a lower one."),
     };
 
     /// <summary>
@@ -35,9 +35,9 @@ public static class SpannerExercises
             return ExerciseResult.NotYet($"{other} was not asked for; 10, 24, 25 and 30 were.");
         if (times.Contains(25) || times.Contains(30))
             return ExerciseResult.NotYet(
-                "The prepared transaction may be written as of 25. Whoever reads then, or later, has to know whether it is.");
+                "The prepared transaction may be written as of 25. Reads from 25 on must wait for its outcome.");
         return times.Contains(10) && times.Contains(24)
-            ? ExerciseResult.Right("Up to just before what is prepared.")
+            ? ExerciseResult.Right("The safe time ends just before the prepare timestamp.")
             : ExerciseResult.NotYet(
                 "Nothing can be written any more before 25: the log is at 30, and what is prepared is not earlier than that.");
     }

@@ -24,7 +24,7 @@ public static class SpannerFigures
             now = Instant.Start + time.Seconds();
             return (Earliest: Off(clock.Now().Earliest), Reading: Off(clock.Reading), Latest: Off(clock.Now().Latest));
         }).ToList();
-        return new Figure("What a machine knows of the time")
+        return new Figure("TrueTime's interval on one machine")
             .XAxis("true time", "s")
             .YAxis("later than true time", "ms")
             .Line(times, seen.Select(one => one.Latest), "latest")
@@ -57,8 +57,8 @@ public static class SpannerFigures
     {
         double[] errors = [.. Enumerable.Range(0, 601).Select(step => 1 + (step / 100.0))];
         return new Comparison(Paper, "Table 3", "a write with one replica, ms")
-            .Row("the wait after the log write", 14.4, errors.Average(error => LogWrite + (2 * error)))
-            .Row("the wait beside it, as §4.2.1 says", 14.4, errors.Average(error => Math.Max(LogWrite, 2 * error)))
+            .Row("commit wait after the log write", 14.4, errors.Average(error => LogWrite + (2 * error)))
+            .Row("both at once, as in §4.2.1", 14.4, errors.Average(error => Math.Max(LogWrite, 2 * error)))
             .Because("The paper does not say how wrong its clocks were while it measured. 14.4 lies between the two; "
                 + "with the wait beside the write it needs clocks wrong by 7.2 ms.");
     }
@@ -91,19 +91,19 @@ public static class SpannerFigures
     public static Figure KilledCity()
     {
         double[] times = [.. Enumerable.Range(0, 41).Select(step => step / 2.0)];
-        return new Figure("A city with all leaders is lost after 5 s")
+        return new Figure("A data center fails after 5 s")
             .XAxis("time", "s")
             .YAxis("thousand reads answered")
-            .Line(times, times.Select(time => 50 * time), "another city is lost")
-            .Line(times, times.Select(time => (50 * time) - Missing(time)), "the leaders' city is lost");
+            .Line(times, times.Select(time => 50 * time), "it had no leaders")
+            .Line(times, times.Select(time => (50 * time) - Missing(time)), "it had all leaders");
     }
 
     /// <summary>The same, beside the paper's.</summary>
-    public static Comparison Figure5() => new Comparison(Paper, "Figure 5", "a city with all leaders is lost")
+    public static Comparison Figure5() => new Comparison(Paper, "Figure 5", "all leaders fail at once")
         .Row("thousand reads fewer, 5 s later", 150, Missing(10))
         .Row("all caught up after, s", 11, 10)
         .Because(
-            "The paper's are read off its plot. In ours every group has a new leader at the moment when the old one's lease ends; "
+            "We read the paper's numbers off its plot. Our groups get a new leader as soon as the old lease ends; "
                 + "an election takes a little longer.");
 
     /// <summary>
@@ -114,8 +114,8 @@ public static class SpannerFigures
     {
         double[] apart = [.. Enumerable.Range(0, 17).Select(step => (double)step)];
         return new Figure("When clocks are worse than they say")
-            .XAxis("two clocks are apart by", "ms")
-            .YAxis("old answers")
+            .XAxis("distance between the two clocks", "ms")
+            .YAxis("stale reads")
             .Layout("yaxis.dtick", 1)
             .Line(apart, apart.Select(both => IsStale(both, SpannerRules.All)), "with commit wait")
             .Line(apart, apart.Select(both => IsStale(both, SpannerRules.All with { CommitWait = false })), "without");

@@ -12,6 +12,10 @@ internal static class SpannerPictures
         Title = "Spanner",
         Shows = message => message is not (RaftMessage or AskAnother or Advance or Advanced or Rollback),
         Label = LabelOf,
+        Mark = text => text.Split(':')[0],
+        Narrates = record => record.Kind == TraceKind.Note
+            ? $"{record.Node} {record.Text}"
+            : Narrate(record.Message, record.Node, record.Peer),
         Colours =
         [
             ("asked to commit", message => message is CommitRequest or Prepared),
@@ -20,20 +24,38 @@ internal static class SpannerPictures
         ],
     };
 
+    private static string? Narrate(Message? message, NodeId from, NodeId to) => message switch
+    {
+        Read read => $"{from} asks {to} to lock {read.Key} for {read.Ticket.Name}",
+        ReadReply reply => $"{reply.Request.Ticket.Name} reads {LabelOf(reply)} at {from}",
+        Wounded => $"{from} tells {to} to start over",
+        CommitRequest request => $"{from} asks {to} to commit {request.Ticket.Name} ({LabelOf(request)})",
+        Prepared { At: { } at } vote => $"{from} tells {to} that it has prepared {vote.Name} at {Text(at)}",
+        Prepared vote => $"{from} votes against {vote.Name}",
+        Decided { IsCommitted: true } end => $"{from} tells {to} that {end.Name} has committed at {Text(end.At)}",
+        Decided end => $"{from} tells {to} that {end.Name} has aborted",
+        SnapshotRead read => $"{from} asks {to} for {string.Join(" and ", read.Keys)} as of {Text(read.At)}",
+        SnapshotReply reply => $"{to} reads {LabelOf(reply)} as of {Text(reply.Request.At)} from {from}",
+        _ => null,
+    };
+
     private static string LabelOf(Message message) => message switch
     {
         Read read => $"read {read.Key}",
-        ReadReply reply => $"{reply.Value.Number}",
-        Wounded => "begin anew",
+        ReadReply reply => $"{reply.Request.Key} = {reply.Value.Number}",
+        Wounded => "start over",
         CommitRequest request => request.Writes.Count == 0
-            ? "that is all"
+            ? "no writes"
             : string.Join(", ", request.Writes.Select(one => $"{one.Key} = {one.Value}")),
-        Prepared prepared => prepared.At is null ? "I cannot" : $"I can @ {Text(prepared.At.Value)}",
-        Decided outcome => outcome.IsCommitted ? $"done @ {Text(outcome.At)}" : "not done",
+        Prepared prepared => prepared.At is null ? "no" : $"prepared @ {Text(prepared.At.Value)}",
+        Decided outcome => outcome.IsCommitted ? $"done @ {Text(outcome.At)}" : "aborted",
         SnapshotRead read => $"{string.Join(", ", read.Keys)} @ {Text(read.At)}?",
-        SnapshotReply reply => string.Join(", ", reply.Values.Select(value => value.Number)),
+        SnapshotReply reply =>
+            string.Join(", ", reply.Request.Keys.Zip(reply.Values, (key, value) => $"{key} = {value.Number}")),
+        AppendEntries => "log entries",
         _ => message.GetType().Name,
     };
 
-    private static string Text(TimeSpan time) => $"{time.TotalMilliseconds:0.#}";
+    /// <summary>A timestamp, in milliseconds.</summary>
+    public static string Text(TimeSpan time) => $"{time.TotalMilliseconds:0.#}";
 }

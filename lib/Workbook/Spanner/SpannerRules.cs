@@ -1,4 +1,5 @@
 using Workbook.Check;
+using Workbook.Draw;
 
 namespace Workbook.Spanner;
 
@@ -7,85 +8,104 @@ namespace Workbook.Spanner;
 /// </summary>
 public sealed record SpannerRules
 {
-    /// <summary>All precautions.</summary>
+    /// <summary>All rules switched on.</summary>
     public static readonly SpannerRules All = new();
 
     /// <summary>
-    /// A writer waits until its time-stamp has surely passed (§4.1.2). Without it a read that
-    /// begins afterwards does not see the write.
+    /// A leader says "done" only when the write's timestamp has certainly passed (§4.1.2).
+    /// Otherwise a read misses a write that finished before the read began.
     /// </summary>
     public bool CommitWait { get; init; } = true;
 
     /// <summary>
-    /// A reader takes the latest time that it may be (§4.1.4, L13). Without it one with a slow
-    /// clock reads what was long written over.
+    /// A reader takes the latest possible time as its timestamp (§4.1.4, L13). Otherwise a reader
+    /// with a slow clock misses a finished write.
     /// </summary>
     public bool ReadAtLatest { get; init; } = true;
 
     /// <summary>
-    /// A replica answers when it knows all up to the time that is asked for (§4.1.3). Without it
-    /// one that lags gives old numbers.
+    /// A replica answers only when it has every write up to the read's timestamp (§4.1.3).
+    /// Otherwise a replica that lags behind returns an old value.
     /// </summary>
     public bool WaitForSafeTime { get; init; } = true;
 
     /// <summary>
-    /// What is prepared may be written or not, so nobody reads past it (§4.1.3). Without it half of
-    /// a transaction is seen.
+    /// A prepared transaction holds back all later reads until it is decided (§4.1.3). Otherwise a
+    /// reader misses a transaction that is about to commit in its past.
     /// </summary>
     public bool PreparedHoldsSafeTime { get; init; } = true;
 
     /// <summary>
-    /// A transaction's time-stamp is not below any that its groups have prepared (§4.2.1). Without
-    /// it it changes a past that was read.
+    /// A commit timestamp is at least as late as every prepare timestamp (§4.2.1). Otherwise a
+    /// write lands in a past that another group has already served.
     /// </summary>
     public bool CommitAfterPrepares { get; init; } = true;
 
     /// <summary>
-    /// A group's time-stamps only grow (§4.1.2). Without it they go back when a clock has asked for
-    /// the time, and so does the past.
+    /// A leader's timestamps only grow (§4.1.2). Otherwise a leader stamps a write with a time that
+    /// has already been read.
     /// </summary>
     public bool MonotonicTimestamps { get; init; } = true;
 
     /// <summary>
-    /// A reader reads all at one time-stamp (L13). Without it it sees one record before a transfer,
-    /// and another one after it.
+    /// A read-only transaction reads all records at one timestamp (L13). Otherwise a reader sees
+    /// one account before a transfer and the other after it.
     /// </summary>
     public bool ReadSnapshots { get; init; } = true;
 
     /// <summary>
-    /// A group refuses a transaction that has lost its locks (L13). Without it it writes what rests
-    /// on an old number.
+    /// A group aborts a transaction that has lost its locks (L13). Otherwise two transactions
+    /// change the same old value, and one update is lost.
     /// </summary>
     public bool RefuseLostLocks { get; init; } = true;
 
     /// <summary>
-    /// Older transactions take locks away from younger ones (§4.2.1). Without it two wait for each
-    /// other for ever.
+    /// An older transaction takes locks away from a younger one (§4.2.1). Otherwise two
+    /// transactions wait for each other forever.
     /// </summary>
     public bool WoundWait { get; init; } = true;
 
     /// <summary>
-    /// A group in which nothing is written says so (§4.2.4). Without it a reader waits for the next
-    /// write.
+    /// An idle leader advances the safe time when a replica asks (§4.2.4). Otherwise a reader waits
+    /// for a write that never comes.
     /// </summary>
     public bool AdvanceWhenIdle { get; init; } = true;
 
-    /// <summary>Each rule with the scene in which its absence shows.</summary>
-    public static RuleTable<SpannerRules> Table { get; } = new("Spanner")
+    /// <summary>Each rule, with a scene that goes wrong without it.</summary>
+    public static RuleTable<SpannerRules> Table { get; } = new("Spanner", staged: Staged)
     {
         { nameof(CommitWait), "§4.1.2",
-            "a read that begins after a write has ended does not see it",
+            "a read misses a write that finished before the read began",
             SpannerScenes.Bank },
-        { nameof(ReadAtLatest), "§4.1.4, L13", "the same, by a reader whose clock is slow", SpannerScenes.Bank },
-        { nameof(WaitForSafeTime), "§4.1.3", "a replica that lags gives old numbers", SpannerScenes.Bank },
-        { nameof(PreparedHoldsSafeTime), "§4.1.3", "half of a transaction is seen", SpannerScenes.Bank },
-        { nameof(CommitAfterPrepares), "§4.2.1", "something is written into a past that was read", SpannerScenes.Bank },
-        { nameof(MonotonicTimestamps), "§4.1.2", "the same, after a clock has asked for the time", SpannerScenes.Bank },
+        { nameof(ReadAtLatest), "§4.1.4, L13",
+            "a reader with a slow clock misses a finished write",
+            SpannerScenes.Bank },
+        { nameof(WaitForSafeTime), "§4.1.3", "a replica that lags behind returns an old value", SpannerScenes.Bank },
+        { nameof(PreparedHoldsSafeTime), "§4.1.3",
+            "a reader misses a transaction that is about to commit in its past",
+            SpannerScenes.Bank },
+        { nameof(CommitAfterPrepares), "§4.2.1",
+            "a write lands in a past that another group has already served",
+            SpannerScenes.Bank },
+        { nameof(MonotonicTimestamps), "§4.1.2",
+            "a leader stamps a write with a time that has already been read",
+            SpannerScenes.Bank },
         { nameof(ReadSnapshots), "L13",
-            "a reader sees one record before a transfer, and the other one after it",
+            "a reader sees one account before a transfer and the other after it",
             SpannerScenes.Bank },
-        { nameof(RefuseLostLocks), "L13", "a number is written that rests on an old one", SpannerScenes.Bank },
-        { nameof(WoundWait), "§4.2.1", "two transactions wait for each other for ever", SpannerScenes.Bank },
+        { nameof(RefuseLostLocks), "L13",
+            "two transactions change the same old value, and one update is lost",
+            SpannerScenes.Bank },
+        { nameof(WoundWait), "§4.2.1", "two transactions wait for each other forever", SpannerScenes.Bank },
         { nameof(AdvanceWhenIdle), "§4.2.4", "a reader waits for a write that never comes", SpannerScenes.Bank },
+    };
+
+    private static Story? Staged(string rule) => rule switch
+    {
+        nameof(CommitWait) => Table.Tell(rule, SpannerStories.Late),
+        nameof(ReadSnapshots) => Table.Tell(rule, SpannerStories.SlowAudit),
+        nameof(WoundWait) => Table.Tell(rule, SpannerStories.Rivals),
+        nameof(AdvanceWhenIdle) => Table.Tell(rule, SpannerStories.IdleGroup),
+        _ => null,
     };
 }

@@ -127,9 +127,17 @@ internal sealed partial class SpannerServer
         }
 
         work.LastHeard = Now;
-        var isMine = await _locks.Take(read.Key, read.Ticket, isExclusive: false);
+        var isMine = await Lock(read.Key, read.Ticket, isExclusive: false);
         if (life != Life) return;
-        from.Reply(isMine ? new ReadReply(Newest(read.Key), work.Session) : new Wounded());
+        from.Reply(isMine ? new ReadReply(Newest(read.Key), work.Session, read) : new Wounded());
+    }
+
+    private Task<bool> Lock(string key, Ticket ticket, bool isExclusive)
+    {
+        var turn = _locks.Take(key, ticket, isExclusive);
+        var holders = Held.Where(held => held.Key == key).Select(held => held.Holder).Except([ticket.Name]);
+        if (!turn.IsCompleted) Note($"makes {ticket.Name} wait: {holders.FirstOrDefault()} holds {key}");
+        return turn;
     }
 
     private Share Open() => new() { Session = $"{Life}/{++_sessions}" };
@@ -189,9 +197,11 @@ internal sealed partial class SpannerServer
         }
 
         var isWhole = request.Session is null || request.Session == work.Session;
-        foreach (var key in request.Writes.Keys) isWhole &= await _locks.Take(key, request.Ticket, isExclusive: true);
+        foreach (var key in request.Writes.Keys) isWhole &= await Lock(key, request.Ticket, isExclusive: true);
         if (life != Life) return;
-        isWhole = !rules.RefuseLostLocks || (isWhole && _open.GetValueOrDefault(name) == work);
+        isWhole &= _open.GetValueOrDefault(name) == work;
+        if (!isWhole && !rules.RefuseLostLocks) Note($"accepts {name}, which has lost its locks");
+        isWhole |= !rules.RefuseLostLocks;
         if (request.Coordinator == group) await Coordinate(request, isWhole, arrived);
         else if (isWhole) await PrepareFor(request);
         else await Refuse(request);
@@ -202,7 +212,7 @@ internal sealed partial class SpannerServer
         var name = request.Ticket.Name;
         _fixed[name] = request.Coordinator;
         var locks = _locks.Held.Where(one => one.Holder == name).Select(one => one.Key).Distinct().ToList();
-        var prepare = new Prepare(name, Assign(clock.Now().Latest), request.Coordinator, request.Writes, locks);
+        var prepare = new Prepare(name, Assign(name, clock.Now().Latest), request.Coordinator, request.Writes, locks);
         await Force(prepare);
         await Follow(prepare);
     }
@@ -243,7 +253,9 @@ internal sealed partial class SpannerServer
         isWhole = isWhole && (_open.ContainsKey(name) || !rules.RefuseLostLocks);
         if (isWhole) _fixed[name] = null;
         var atLeast = rules.CommitAfterPrepares ? votes.Yes.Values.Append(arrived).Max() : arrived;
-        await Decide(name, isWhole ? Assign(atLeast) : TimeSpan.Zero, isWhole, request.Writes);
+        foreach (var (other, at) in votes.Yes.Where(vote => vote.Value > atLeast))
+            Note($"ignores that {other} prepared {name} only at {Text(at)}");
+        await Decide(name, isWhole ? Assign(name, atLeast) : TimeSpan.Zero, isWhole, request.Writes);
     }
 
     /// <summary>Written down, and waited for: only then may anybody know.</summary>
@@ -251,6 +263,7 @@ internal sealed partial class SpannerServer
     {
         await Force(new Decision(name, at, isCommitted, writes));
         var outcome = _outcomes[name];
+        if (!rules.CommitWait && outcome.IsCommitted) Note($"announces {name} at once");
         await Passed(outcome.At);
         Tell(outcome);
     }
@@ -279,15 +292,5 @@ internal sealed partial class SpannerServer
                 Spawn(() => Decide(name, TimeSpan.Zero, false, new Dictionary<string, long>()));
         });
         return votes;
-    }
-
-    /// <summary>
-    /// A time-stamp that this group has never given out, nor anything above it (§4.1.2).
-    /// </summary>
-    private TimeSpan Assign(TimeSpan atLeast)
-    {
-        var at = rules.MonotonicTimestamps ? Max(atLeast, _last + Tick) : atLeast;
-        _last = Max(_last, at);
-        return at;
     }
 }

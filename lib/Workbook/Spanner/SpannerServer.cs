@@ -106,6 +106,7 @@ internal sealed partial class SpannerServer(
     /// </summary>
     private async Task Answer(SnapshotRead read, Sender from)
     {
+        if (rules.WaitForSafeTime && SafeTime < read.At) Note($"makes {from.Node} wait: safe time is {Text(SafeTime)}");
         while (rules.WaitForSafeTime && SafeTime < read.At)
         {
             if (rules.AdvanceWhenIdle && _logged < read.At)
@@ -114,13 +115,17 @@ internal sealed partial class SpannerServer(
                 await Sleep(options.Often);
         }
 
+        if (_logged < read.At)
+            Note($"serves {string.Join(", ", read.Keys)} as of {Text(read.At)}, but its log ends at {Text(_logged)}");
+        foreach (var undecided in _prepared.Values.Where(prepare => prepare.At <= read.At))
+            Note($"answers as of {Text(read.At)}, although {undecided.Name} is undecided");
         var values = read.Keys.Select(key => VersionAt(key, read.At)).ToList();
         foreach (var (key, value) in read.Keys.Zip(values)) served.Served(key, read.At, value);
 
         // The coordinator's log may have come here before its wait is over; nobody may see the
         // future.
         await Passed(values.Max(value => value.At));
-        from.Reply(new SnapshotReply(values));
+        from.Reply(new SnapshotReply(values, read));
     }
 
     private void Write(Decision end)
@@ -131,6 +136,7 @@ internal sealed partial class SpannerServer(
             var value = new Dated(number, end.At, end.Name);
             _versions[key].Add(value);
             served.Written(key, value);
+            if (served.Missed?.Key == key) Note($"stores {end.Name}'s {key} = {number} at {Text(end.At)}");
         }
     }
 
@@ -143,6 +149,19 @@ internal sealed partial class SpannerServer(
         while (rules.CommitWait && !clock.After(time))
             await Sleep(Max(time - clock.Now().Earliest, TimeSpan.Zero) + Tick);
     }
+
+    /// <summary>
+    /// A time-stamp that this group has never given out, nor anything above it (§4.1.2).
+    /// </summary>
+    private TimeSpan Assign(string name, TimeSpan atLeast)
+    {
+        var at = rules.MonotonicTimestamps ? Max(atLeast, _last + Tick) : atLeast;
+        if (at < _last) Note($"stamps {name} with {Text(at)}, although it has reached {Text(_last)}");
+        _last = Max(_last, at);
+        return at;
+    }
+
+    private static string Text(TimeSpan time) => SpannerPictures.Text(time);
 
     private static TimeSpan Max(TimeSpan one, TimeSpan other) => one > other ? one : other;
 

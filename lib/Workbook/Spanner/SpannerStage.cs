@@ -224,8 +224,8 @@ public sealed class SpannerStage() : SystemStage<SpannerCluster, SpannerRules>(S
         if (past is null && _stamps[number] < _stamps[done])
         {
             _isStampTooEarly = at < _stamps[done];
-            _staleRead = new(
-                "External consistency", $"c2 reads the old x = {number}, but x = {done} was done before it asked.");
+            var sentence = $"c2 reads the old x = {number}, but x = {done} was done before it asked.";
+            _staleRead = new(SpannerPromises.ExternalConsistency, sentence) { Headline = "c2 misses a finished write" };
         }
 
         return $"{number}";

@@ -1,3 +1,7 @@
+using Workbook.Check;
+using Workbook.Draw;
+using Workbook.Parts;
+using Workbook.Raft;
 using Workbook.Sim;
 
 namespace Workbook.Spanner;
@@ -6,6 +10,7 @@ namespace Workbook.Spanner;
 public static class SpannerStories
 {
     private static readonly TimeSpan Pause = 1.Milliseconds();
+    private static readonly NetworkOptions Even = new() { Delay = Delay.Constant(0.5.Milliseconds()) };
 
     /// <summary>Moves money from one record to another one.</summary>
     public static Func<SpannerTransaction, Task> Transfer(string from, string to, int amount) => async t =>
@@ -15,33 +20,89 @@ public static class SpannerStories
     };
 
     /// <summary>
-    /// c1 puts 1 into x and is told that it is done. A millisecond later c2 reads x and y. The
-    /// clock of x's leader is 4 ms fast and c2's 4 ms slow; all admit 5.
+    /// c1 writes x = 1, and c2 reads x a millisecond after the write is done. The leader's clock is
+    /// 4 ms fast, and c2's is 4 ms slow. Both admit an error of 5 ms.
     /// </summary>
     /// <param name="rules">The precautions.</param>
-    public static SpannerCluster Late(SpannerRules? rules = null) => Late(4, 4, rules);
+    public static SceneRun Late(SpannerRules? rules = null) => ((ICluster)Late(4, 4, rules)).Verdict();
 
     /// <summary>
-    /// The replica that c2 asks is cut off for 30 ms, and knows nothing yet of what c1 has written.
-    /// It answers when it does.
+    /// Draws the timestamps of <see cref="Late(SpannerRules)"/> on the true time.
     /// </summary>
+    /// <param name="rules">The precautions.</param>
+    public static StripDiagram Timestamps(SpannerRules? rules = null)
+    {
+        var bank = Late(4, 4, rules);
+        var messages = bank.Run.Trace.Records.Select(record => record.Message).ToList();
+        var (written, read) = (messages.OfType<Decided>().Last().At, messages.OfType<SnapshotRead>().Last().At);
+        var strips = bank.History.Transactions.TakeLast(2).Zip(["write", "read"], (transaction, label) =>
+            new Strip(transaction.Client, [new(Place(transaction.Invoked), Place(transaction.Returned), label)]));
+        return new("When the transactions really ran, and their timestamps", strips)
+        {
+            Markers = [(Place(written.Ticks), $"write @ {Text(written)}"), (Place(read.Ticks), $"read @ {Text(read)}")],
+            Note = $"c2 reads x = {bank.History.Transactions[^1].Operations[0].Value}.",
+        };
+
+        static double Place(long ticks) => TimeSpan.FromTicks(ticks).TotalMilliseconds;
+    }
+
+    /// <summary>c1 moves 1 from x to y, which takes two-phase commit between two groups.</summary>
+    public static SpannerCluster TwoGroups() => new SpannerCluster(network: Even).WaitForLeaders()
+        .Transact(Transfer("x", "y", 0)).RunFor(20.Milliseconds()).FromNow()
+        .Explain(record => (record.Kind, record.Message) switch
+        {
+            (TraceKind.Delivered, Read) => "c1 reads each record at its group's leader, which locks it.",
+            (TraceKind.Sent, CommitRequest) => "c1 sends the new values, and picks group A as the coordinator.",
+            (TraceKind.Sent, Prepared) => $"{record.Node} replicates its vote in group B, and then sends it.",
+            (TraceKind.Sent, Decided) => $"{record.Node} replicates the decision, waits, and announces it.",
+            _ => null,
+        })
+        .Transact(Transfer("x", "y", 1)).RunFor(Pause / 2);
+
+    /// <summary>c2 reads x and then y. In between, c1 moves 1 from x to y.</summary>
+    /// <param name="rules">The precautions.</param>
+    public static SceneRun SlowAudit(SpannerRules? rules = null) =>
+        new SpannerCluster(replicas: 1, rules: rules, network: Even).WaitForLeaders().Play(bank =>
+        {
+            bank.Explain(record => (record.Kind, record.Message) switch
+            {
+                (TraceKind.Delivered, SnapshotRead { Keys: ["y"] } read) =>
+                    $"c2 goes on to y, and asks for it as of {Text(read.At)}.",
+                (TraceKind.Sent, SnapshotReply([var value], { Keys: [var key], At: var at })) =>
+                    $"{record.Node} answers {key} = {value.Number} as of {Text(at)}.",
+                (TraceKind.Sent, Decided done) => $"Meanwhile c1's transfer commits at {Text(done.At)}.",
+                _ => null,
+            });
+            bank.Run.View = bank.Run.View with { Mark = _ => null };
+            bank.Run.Network.SetDelay("A1", "c2", Delay.Constant(30.Milliseconds()));
+            bank.FromNow("c1", "A1", "B1", "c2").Do("c2", client => client.Look(["x", "y"])).RunFor(5.Milliseconds());
+            bank.Transact(Transfer("x", "y", 1)).RunFor(25.Milliseconds());
+        });
+
+    /// <summary>c2 reads from a replica that has missed c1's write.</summary>
     /// <param name="rules">The precautions.</param>
     public static SpannerCluster LocalRead(SpannerRules? rules = null)
     {
-        var bank = new SpannerCluster(1, rules: rules).WaitForLeaders();
-        var replica = Enumerable.Range(1, 3).First(number => bank.Members("A")[number - 1] != bank.Leader("A"));
-        var cutOff = bank.Members("A")[replica - 1];
-        bank.Transact(Set("x", 0)).RunFor(10.Milliseconds()).FromNow();
-        foreach (var other in bank.Members("A").Where(node => node != cutOff)) bank.Run.Network.Cut(cutOff, other);
-        var begins = bank.Run.Now;
-        bank.Transact(Set("x", 1)).Do("c2", one => one.Look(["x"], replica));
-        bank.RunFor(30.Milliseconds() - (bank.Run.Now - begins));
-        return bank.Heal().RunFor(70.Milliseconds());
+        var bank = new SpannerCluster(1, rules: rules, network: Even).WaitForLeaders();
+        var leader = bank.Leader("A")!.Value;
+        var (index, replica) = bank.Members("A").Index().First(member => member.Item != leader);
+        bank.Transact(Set("x", 0)).RunFor(10.Milliseconds()).FromNow("c1", leader, replica, "c2");
+        bank.Explain(record => (record.Kind, record.Message) switch
+        {
+            (TraceKind.Dropped, AppendEntries { Entries.Count: > 0 }) => $"The write x = 1 does not reach {replica}.",
+            (TraceKind.Delivered, SnapshotRead) => $"c2 asks {replica} for a time that its log has not reached.",
+            (TraceKind.Delivered, AppendEntries { Entries.Count: > 1 }) when record.Node == replica =>
+                $"{replica} catches up with its leader.",
+            (TraceKind.Sent, SnapshotReply reply) => $"{replica} answers x = {reply.Values[0].Number}.",
+            _ => null,
+        });
+        bank.Run.Network.Cut(leader, replica);
+        return bank.Transact(Set("x", 1)).Heal().Wait("c2", client => client.Look(["x"], index + 1));
     }
 
     /// <summary>
-    /// A transfer's coordinator crashes when the other group has promised, and its machine is away
-    /// for some time. How long must somebody wait who wants to lock y?
+    /// Measures how long y stays locked when a transfer's coordinator crashes after the other group
+    /// has prepared.
     /// </summary>
     /// <param name="outage">How long the machine is away.</param>
     /// <param name="replicas">How many replicas each group has.</param>
@@ -57,7 +118,7 @@ public static class SpannerStories
         return bank.Run.Now - began;
     }
 
-    /// <summary>How long a write takes with clocks that may be wrong by so much.</summary>
+    /// <summary>Measures how long a write takes with this much clock uncertainty.</summary>
     /// <param name="error">How wrong; the paper's ε.</param>
     /// <param name="ahead">How far the leader's own clock is ahead, as a share of that: -1 to
     /// 1.</param>
@@ -75,16 +136,53 @@ public static class SpannerStories
         return bank.Transact(Set("x", 1)).Run.Now - began;
     }
 
+    /// <summary>Two transactions both read x, and then both want to write it.</summary>
+    internal static SceneRun Rivals(SpannerRules? rules) =>
+        new SpannerCluster(1, 1, rules: rules, network: Even).WaitForLeaders().Play(bank =>
+        {
+            bank.Explain(record => (record.Kind, record.Message) switch
+            {
+                (TraceKind.Delivered, Read) => $"{record.Peer} reads x, and takes a shared lock on it.",
+                (TraceKind.Delivered, CommitRequest) => $"{record.Peer} wants to write x, and waits for its rival.",
+                _ => null,
+            });
+            foreach (var name in bank.Clients) bank.Do(name, client => client.Run(Transfer("x", "y", 1)));
+            bank.EndInPeace();
+        });
+
+    /// <summary>c2 reads from a group in which nobody writes any more.</summary>
+    internal static SceneRun IdleGroup(SpannerRules? rules) =>
+        new SpannerCluster(1, 1, rules: rules, network: Even).WaitForLeaders().Play(bank => bank
+            .Explain(record => (record.Kind, record.Message) switch
+            {
+                (TraceKind.Sent, Decided done) => $"The group's last write commits at {Text(done.At)}.",
+                (TraceKind.Sent, SnapshotRead read) => $"c2 asks for x as of {Text(read.At)}.",
+                (TraceKind.Note, _) => $"{record.Node} {record.Text}, and only a new log entry can advance it.",
+                _ => null,
+            })
+            .Transact(Transfer("x", "y", 1)).Do("c2", client => client.Look(["x"])).EndInPeace());
+
     internal static SpannerCluster Late(double fast, double slow, SpannerRules? rules = null)
     {
-        var bank = new SpannerCluster(
-            rules: rules, network: new NetworkOptions { Delay = Delay.Constant(0.5.Milliseconds()) }).WaitForLeaders();
+        var bank = new SpannerCluster(rules: rules, network: Even).WaitForLeaders();
         foreach (var node in bank.Members("A").Concat(bank.Clients)) bank.Clock(node).Ahead = 0;
         bank.Clock(bank.Leader("A")!.Value).Ahead = fast / 5;
         bank.Clock("c2").Ahead = -slow / 5;
-        bank.Transact(t => t.Get("x")).RunFor(50.Milliseconds()).FromNow();
-        return bank.Transact(Set("x", 1)).RunFor(Pause).Wait("c2", one => one.Look(["x", "y"]));
+        bank.Transact(t => t.Get("x")).RunFor(50.Milliseconds()).FromNow("c1", bank.Leader("A")!.Value, "c2");
+        bank.Explain(record => (record.Kind, record.Message) switch
+        {
+            (TraceKind.Sent, Decided done) =>
+                $"{record.Node}'s clock is {fast} ms fast. It stamps x = 1 with {Text(done.At)}, and says “done”.",
+            (TraceKind.Sent, SnapshotRead read) =>
+                $"c2 starts afterwards. Its clock is {slow} ms slow, and it asks for x as of {Text(read.At)}.",
+            (TraceKind.Delivered, SnapshotReply reply) => $"As of that time, x is {reply.Values[0].Number}.",
+            _ => null,
+        });
+        var leader = bank.Members("A").ToList().IndexOf(bank.Leader("A")!.Value) + 1;
+        return bank.Transact(Set("x", 1)).RunFor(Pause).Wait("c2", client => client.Look(["x"], leader));
     }
+
+    private static string Text(TimeSpan time) => SpannerPictures.Text(time);
 
     private static Func<SpannerTransaction, Task> Set(string key, long number) => t =>
     {

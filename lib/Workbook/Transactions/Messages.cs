@@ -41,10 +41,11 @@ public sealed record Begun(string Transaction) : Message;
 public sealed record Execute(string Transaction, int Number, Step Step) : Message;
 
 /// <summary>It was done; nobody else sees it yet.</summary>
-/// <param name="Result">What stands there now, for this transaction.</param>
-/// <param name="Before">What stood there.</param>
+/// <param name="Result">The value that this transaction sees now.</param>
+/// <param name="Before">The value before the operation.</param>
 /// <param name="Life">Which life of the server this was.</param>
-public sealed record Executed(Cell Result, Cell Before, long Life) : Message;
+/// <param name="Request">The operation that this answers.</param>
+public sealed record Executed(Cell Result, Cell Before, long Life, Execute Request) : Message;
 
 /// <summary>It was not done, and the transaction cannot go on.</summary>
 public sealed record Refused(string Why) : Message;
@@ -61,13 +62,13 @@ public sealed record Share(string Server, long Life, int Operations);
 /// </summary>
 public sealed record TryToCommit(string Transaction, IReadOnlyList<Share> Shares) : Message;
 
-/// <summary>What came of it.</summary>
-public sealed record Ended(bool IsCommitted) : Message;
+/// <summary>The coordinator tells the client the outcome.</summary>
+public sealed record Ended(bool IsCommitted, string Transaction) : Message;
 
 /// <summary>The first phase: can you promise to do your share, whatever happens?</summary>
 public sealed record Prepare(string Transaction, Share Share) : Message;
 
-/// <summary>Who has voted yes keeps its word after a crash, too.</summary>
+/// <summary>A participant that votes yes keeps its word, even after a crash.</summary>
 public sealed record Vote(bool IsYes) : Message;
 
 /// <summary>The second phase.</summary>

@@ -35,7 +35,7 @@ public sealed class Transaction
 }
 
 /// <summary>
-/// Runs transactions. One that is refused is begun anew, a few times.
+/// Runs transactions. It retries an aborted one a few times.
 /// </summary>
 public sealed class TransactionClient : GroupClient<TransactionClient>
 {

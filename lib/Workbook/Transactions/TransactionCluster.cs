@@ -49,12 +49,6 @@ public sealed class TransactionCluster : Cluster<TransactionCluster>
     private static readonly string[] Keys = ["x", "y", "z", "u", "v"];
     private static readonly TimeSpan Longest = 20.Seconds();
 
-    /// <summary>
-    /// The property that what clients saw could have happened one after the other, in an order that
-    /// fits their clocks.
-    /// </summary>
-    public const string Serializable = "Not strictly serializable";
-
     private readonly TransactionRecorder _history;
     private readonly Dictionary<string, IReadOnlyList<NodeId>> _members;
 
@@ -153,7 +147,7 @@ public sealed class TransactionCluster : Cluster<TransactionCluster>
             : $"“{name}” was aborted, as often as it was tried: is a server down, or does somebody keep a lock?");
     }
 
-    /// <summary>What stands in a record, for all to see; null while its server is down.</summary>
+    /// <summary>A record's committed value; null while its server is down.</summary>
     public long? Balance(string key) => Leaders(ServerOf(key)).FirstOrDefault()?.Records[key].Number;
 
     /// <summary>One line a server.</summary>
@@ -183,6 +177,9 @@ public sealed class TransactionCluster : Cluster<TransactionCluster>
     internal IEnumerable<(string Key, string Holder)> Held =>
         Servers.SelectMany(Leaders).SelectMany(server => server.Held);
 
+    /// <summary>The transactions that wait for a lock on this server.</summary>
+    internal IEnumerable<string> WaitingAt(string name) => Leaders(name).SelectMany(server => server.Waiting);
+
     /// <summary>
     /// The end of a scene: the network is whole, all machines are up. Every client must finish,
     /// nobody may keep a lock, and all the money is there.
@@ -190,22 +187,20 @@ public sealed class TransactionCluster : Cluster<TransactionCluster>
     public override TransactionCluster EndInPeace()
     {
         if (!Mend(Machines)) return this;
-        Run.Eventually("every client is done, and nobody holds a lock", Unfinished, 3.Seconds()).RunToDeadlines();
+        Run.Eventually(TransactionPromises.Progress, Unfinished, 3.Seconds()).RunToDeadlines();
         if (Unfinished() is not null) return this;
 
         // The clients of a scene look by themselves.
         if (Run.Requests.Count > 0) base.EndInPeace();
         var sum = Accounts.Sum(key => Balance(key) ?? 0);
         var total = Initially * Accounts.Count;
-        Run.Always(
-            () => sum == total ? null : new Violation(Money, $"In the end there is {sum}, and there was {total}."));
+        Run.Always(() => sum == total ? null
+            : new(TransactionPromises.Money, $"The bank ends with {sum} dollars instead of {total}."));
         return RunFor(1.Milliseconds());
     }
 
-    internal const string Money = "Money is not all there";
-
     /// <inheritdoc/>
-    protected override SceneRun Judged(SceneRun played) => History.Judge(played, Serializable);
+    protected override SceneRun Judged(SceneRun played) => TransactionPromises.Judge(played, this);
 
     private static IEnumerable<ClientOperation> OperationsOf(NodeId client) =>
     [
@@ -243,7 +238,7 @@ public sealed class TransactionCluster : Cluster<TransactionCluster>
     {
         foreach (var client in Clients)
         {
-            if (Run[client].Process is TransactionClient { IsBusy: true }) return $"{client} has not finished";
+            if (Run[client].Process is TransactionClient { IsBusy: true }) return $"{client} is still waiting";
         }
 
         if (Servers.Any(server => !Leaders(server).Any())) return "a server does not serve";

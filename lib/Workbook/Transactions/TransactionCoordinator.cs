@@ -64,10 +64,10 @@ internal sealed class TransactionCoordinator(Groups groups, TransactionRules rul
         switch (message)
         {
             case Begin:
-                from.Reply(new Begun($"{Life}.{++_count}"));
+                from.Reply(new Begun(Life == 1 ? $"T{++_count}" : $"T{++_count}.{Life}"));
                 break;
             case TryToCommit request when Decide(request) is { } deciding:
-                Spawn(async () => from.Reply(new Ended(await deciding)));
+                Spawn(async () => from.Reply(new Ended(await deciding, request.Transaction)));
                 break;
             case Inquire inquire:
                 // While votes still come in there is no answer yet.
@@ -81,6 +81,7 @@ internal sealed class TransactionCoordinator(Groups groups, TransactionRules rul
                 }
                 else if (LifeOf(inquire.Transaction) <= Life)
                 {
+                    Note($"has no record of {inquire.Transaction}, so {from.Node} must abort");
                     from.Reply(new Decide(inquire.Transaction, false));
                 }
 
@@ -104,7 +105,7 @@ internal sealed class TransactionCoordinator(Groups groups, TransactionRules rul
     /// coordinator's, which leads by now: this one knows nothing of it.
     /// </summary>
     private static long LifeOf(string transaction) =>
-        long.Parse(transaction.AsSpan(0, transaction.IndexOf('.')), CultureInfo.InvariantCulture);
+        transaction.Split('.') is [_, var life] ? long.Parse(life, CultureInfo.InvariantCulture) : 1;
 
     private async Task<bool> Collect(TryToCommit request)
     {
@@ -121,6 +122,7 @@ internal sealed class TransactionCoordinator(Groups groups, TransactionRules rul
         var committed = new Committed(name, servers);
         if (rules.ForceDecision) await Force(committed);
         else Apply(committed);
+        if (!rules.ForceDecision) Note($"keeps its decision on {name} in memory only");
         Spawn(() => Tell(committed));
         return true;
     }
@@ -139,9 +141,11 @@ internal sealed class TransactionCoordinator(Groups groups, TransactionRules rul
     {
         var life = Life;
         var commit = new Decide(committed.Transaction, true);
-        await Task.WhenAll(committed.Servers.Select(server =>
+        var acks = await Task.WhenAll(committed.Servers.Select(server =>
             Ask<Acknowledged>(server, commit, options.RetryAfter, () => life == Life && rules.ForgetAfterAllAcks)));
-        if (life == Life) await Force(new Finished(committed.Transaction));
+        if (life != Life) return;
+        if (acks.Contains(null)) Note($"forgets {committed.Transaction} before all have acknowledged");
+        await Force(new Finished(committed.Transaction));
     }
 
     /// <summary><c>tc, 1 decision not yet known to all</c></summary>

@@ -39,12 +39,12 @@ public static class TransactionExercises
                 way.Add(at = next);
                 if (at == start)
                     return ExerciseResult.NotYet(
-                        $"{string.Join(", then ", way)}: each has its first record and waits for its second one, for ever.");
+                        $"{string.Join(", then ", way)}: each holds one record and waits forever for the next.");
             }
         }
 
         return ExerciseResult.Right(
-            "Whoever is furthest along in the alphabet waits for nobody, and so all come to an end.");
+            "The waits cannot form a cycle. One transaction can always finish, and then the others can.");
     }
 
     /// <summary>
@@ -59,9 +59,9 @@ public static class TransactionExercises
             return ExerciseResult.NotYet($"There is no case {unknown}, only 1 to 5.");
         if (cases.Where(one => one < 4).Order().ToList() is [var early, ..])
             return ExerciseResult.NotYet(
-                $"Case {early}, {Moments[early - 1]}: nothing is on its disk yet. When it is back, it says no to whoever asks.");
+                $"Case {early}, {Moments[early - 1]}: nothing is on its disk yet. So it will answer “abort”.");
         return cases.Contains(4) && cases.Contains(5)
-            ? ExerciseResult.Right("From the moment when the decision is on the disk, whatever happens.")
+            ? ExerciseResult.Right("The transaction commits once the decision is on disk.")
             : ExerciseResult.NotYet(
                 $"And what if it crashes {Moments[cases.Contains(4) ? 4 : 3]}? When it is back, it reads its disk.");
     }
@@ -85,6 +85,6 @@ public static class TransactionExercises
             return ExerciseResult.NotYet($"It has no serial order at all: {never.Reason}");
         return parsed.IsStrictlySerializable() is { Verdict: Verdict.No } late
             ? ExerciseResult.Right(late.Reason)
-            : ExerciseResult.NotYet("The clock allows it: who overlaps may have come in any order.");
+            : ExerciseResult.NotYet("The clock allows it: overlapping transactions may run in either order.");
     }
 }

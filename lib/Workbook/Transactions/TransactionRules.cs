@@ -1,4 +1,5 @@
 using Workbook.Check;
+using Workbook.Draw;
 
 namespace Workbook.Transactions;
 
@@ -8,98 +9,115 @@ namespace Workbook.Transactions;
 /// </summary>
 public sealed record TransactionRules
 {
-    /// <summary>All precautions.</summary>
+    /// <summary>All rules switched on.</summary>
     public static readonly TransactionRules All = new();
 
     /// <summary>
-    /// A transaction keeps its locks until it is over (L11, §9.5.3). Without it others see half of
-    /// it, and two additions become one.
+    /// A transaction keeps its locks until it ends (L11, §9.5.3). Otherwise an audit sees half a
+    /// transfer, or an update is lost.
     /// </summary>
     public bool HoldLocksToEnd { get; init; } = true;
 
     /// <summary>
-    /// What is read is locked, too (L11). Without it two transactions rely on what the other one
-    /// changes.
+    /// A transaction also locks the records that it only reads (L11). Otherwise two transactions
+    /// each miss the other's write.
     /// </summary>
     public bool LockReads { get; init; } = true;
 
     /// <summary>
-    /// Nobody waits for a lock for ever (L11). Without it two wait for each other.
+    /// A transaction aborts when it has waited too long for a lock (L11). Otherwise transactions
+    /// wait for each other forever.
     /// </summary>
     public bool BreakDeadlocks { get; init; } = true;
 
     /// <summary>
-    /// A yes is on the disk before it is said (L11). Without it a server that reboots has forgotten
-    /// what it has promised.
+    /// A participant writes its vote to disk before it says yes (L11). Otherwise a participant
+    /// crashes and forgets its half of a committed transfer.
     /// </summary>
     public bool ForcePrepared { get; init; } = true;
 
     /// <summary>
-    /// After a reboot promised records are locked before anybody is served (§9.6.3). Without it
-    /// somebody's change is written over.
+    /// A participant that restarts locks its prepared records again (§9.6.3). Otherwise a client
+    /// uses a record that a prepared transaction is about to change.
     /// </summary>
     public bool RestoreLocks { get; init; } = true;
 
     /// <summary>
-    /// The decision is on the disk before anybody hears of it (L11). Without it a coordinator that
-    /// reboots says "abort" after "commit".
+    /// The coordinator writes its decision to disk before it tells anyone (L11). Otherwise the
+    /// coordinator says “commit”, crashes, and then says “abort”.
     /// </summary>
     public bool ForceDecision { get; init; } = true;
 
     /// <summary>
-    /// Whoever has voted yes waits for the decision, however long (L11). Without it a server gives
-    /// up what the others do.
+    /// A participant that voted yes waits for the decision (L11). Otherwise one participant aborts
+    /// a transfer that the others commit.
     /// </summary>
     public bool BlockAfterYes { get; init; } = true;
 
     /// <summary>
-    /// A server acknowledges when the outcome is on its disk (L11). Without it it asks later, and
-    /// the coordinator has forgotten.
+    /// A participant writes the outcome to disk before it acknowledges (L11). Otherwise a
+    /// participant loses a commit that the coordinator has already forgotten.
     /// </summary>
     public bool ForceOutcomeBeforeAck { get; init; } = true;
 
     /// <summary>
-    /// The coordinator forgets a decision when all have acknowledged it (L11). Without it a server
-    /// that asks late is told "abort".
+    /// The coordinator keeps a decision until all have acknowledged it (L11). Otherwise a
+    /// participant that missed “commit” is later told “abort”.
     /// </summary>
     public bool ForgetAfterAllAcks { get; init; } = true;
 
     /// <summary>
-    /// A server that rebooted in the middle of a transaction votes no (ours). Without it it votes
-    /// for the half that it still knows.
+    /// A participant that restarted during a transaction votes no (ours). Otherwise a transaction
+    /// commits without the steps that a crash erased.
     /// </summary>
     public bool NoticeRestarts { get; init; } = true;
 
     /// <summary>
-    /// An operation that arrives twice is done once (L11, §9.6.3). Without it money is added twice.
+    /// A server executes a repeated request only once (L11, §9.6.3). Otherwise a deposit that
+    /// arrives twice is added twice.
     /// </summary>
     public bool FilterDuplicates { get; init; } = true;
 
-    /// <summary>Each rule with the scene in which its absence shows.</summary>
-    public static RuleTable<TransactionRules> Table { get; } = new("Transactions")
+    /// <summary>Each rule, with a scene that goes wrong without it.</summary>
+    public static RuleTable<TransactionRules> Table { get; } = new("Transactions", staged: Staged)
     {
-        { nameof(HoldLocksToEnd), "L11, §9.5.3", "an audit sees half a transfer", TransactionScenes.Quiet },
-        { nameof(LockReads), "L11", "two transactions rely on what the other one changes", TransactionScenes.Skew },
-        { nameof(BreakDeadlocks), "L11", "two wait for each other for ever", TransactionScenes.Quiet },
+        { nameof(HoldLocksToEnd), "L11, §9.5.3",
+            "an audit sees half a transfer, or an update is lost",
+            TransactionScenes.Quiet },
+        { nameof(LockReads), "L11", "two transactions each miss the other's write", TransactionScenes.Skew },
+        { nameof(BreakDeadlocks), "L11", "transactions wait for each other forever", TransactionScenes.Quiet },
         { nameof(ForcePrepared), "L11",
-            "a server has forgotten what it promised, and one side commits",
+            "a participant crashes and forgets its half of a committed transfer",
             TransactionScenes.Crashes, 10 },
         { nameof(RestoreLocks), "§9.6.3",
-            "after a reboot somebody's change is written over",
+            "a client uses a record that a prepared transaction is about to change",
             TransactionScenes.Crashes, 50 },
         { nameof(ForceDecision), "L11",
-            "a coordinator that reboots says “abort” after “commit”",
+            "the coordinator says “commit”, crashes, and then says “abort”",
             TransactionScenes.Crashes, 20 },
-        { nameof(BlockAfterYes), "L11", "a server gives up what the others do", TransactionScenes.Crashes, 100 },
+        { nameof(BlockAfterYes), "L11",
+            "one participant aborts a transfer that the others commit",
+            TransactionScenes.Crashes, 100 },
         { nameof(ForceOutcomeBeforeAck), "L11",
-            "a server asks late, and the coordinator has forgotten",
+            "a participant loses a commit that the coordinator has already forgotten",
             TransactionScenes.Crashes, 10 },
-        { nameof(ForgetAfterAllAcks), "L11", "a server that asks late is told “abort”", TransactionScenes.Crashes, 20 },
+        { nameof(ForgetAfterAllAcks), "L11",
+            "a participant that missed “commit” is later told “abort”",
+            TransactionScenes.Crashes, 20 },
         { nameof(NoticeRestarts), "ours",
-            "a server votes for the half of a transaction that it still knows",
+            "a transaction commits without the steps that a crash erased",
             TransactionScenes.Crashes, 20 },
         { nameof(FilterDuplicates), "L11, §9.6.3",
-            "an addition that arrives twice is done twice",
+            "a deposit that arrives twice is added twice",
             TransactionScenes.Crashes },
+    };
+
+    private static Story? Staged(string rule) => rule switch
+    {
+        nameof(LockReads) => Table.Tell(rule, TransactionStories.Skew),
+        nameof(BreakDeadlocks) => Table.Tell(rule, TransactionStories.Deadlock),
+        nameof(BlockAfterYes) => Table.Tell(rule, TransactionStories.LostDecision),
+        nameof(FilterDuplicates) => Table.Tell(rule, TransactionStories.Duplicate),
+        _ => null,
     };
 }

@@ -50,7 +50,7 @@ public static class TransactionScenes
                 .RunFor(400.Milliseconds());
         });
 
-    private static async Task Clear(Transaction transaction, string ifFull, string other)
+    internal static async Task Clear(Transaction transaction, string ifFull, string other)
     {
         if (await transaction.Get(ifFull) > 0) await transaction.Put(other, 0);
     }
@@ -113,6 +113,6 @@ public static class TransactionScenes
         });
         var total = TransactionCluster.Initially * accounts.Count;
         if (isDone == true && sum != total)
-            client.Wrong = new(TransactionCluster.Money, $"{client.Self} has counted {sum}, and there is {total}.");
+            client.Wrong = new(TransactionPromises.Money, $"{client.Self} counts {sum} dollars instead of {total}.");
     }
 }

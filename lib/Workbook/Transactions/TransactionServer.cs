@@ -12,7 +12,7 @@ namespace Workbook.Transactions;
 /// <param name="records">The records, as they are in the beginning.</param>
 /// <param name="rules">The precautions.</param>
 /// <param name="options">How long things take.</param>
-internal sealed class TransactionServer(
+internal sealed partial class TransactionServer(
     Groups groups, IReadOnlyDictionary<string, Cell> records, TransactionRules rules, TransactionOptions options)
     : GroupMember<ServerEntry>(groups)
 {
@@ -33,13 +33,6 @@ internal sealed class TransactionServer(
         public SortedDictionary<string, Cell> Writes { get; } = new(StringComparer.Ordinal);
 
         public Instant LastHeard { get; set; }
-    }
-
-    private sealed class Lock
-    {
-        public string? Holder { get; set; }
-
-        public List<(string Transaction, TaskCompletionSource<bool> Turn)> Queue { get; } = [];
     }
 
     /// <summary>The records as all see them.</summary>
@@ -75,6 +68,10 @@ internal sealed class TransactionServer(
             if (rules.RestoreLocks)
             {
                 foreach (var key in promised.Locks) LockOf(key).Holder = promised.Transaction;
+            }
+            else
+            {
+                Note($"restarts without {promised.Transaction}'s locks");
             }
 
             Spawn(() => WaitForDecision(promised.Transaction));
@@ -129,6 +126,7 @@ internal sealed class TransactionServer(
                 return;
             }
 
+            if (execute.Number > 1) Note($"continues {name}, whose earlier steps it has lost");
             _open[name] = work = new Open(Life);
             Spawn(() => GiveUpWhenIdle(name, work));
         }
@@ -140,9 +138,16 @@ internal sealed class TransactionServer(
             return;
         }
 
+        if (execute.Number <= work.Operations && execute.Step.Verb == Verb.Add) Note($"repeats {name}: {execute.Step}");
         work.Operations = Math.Max(work.Operations, execute.Number);
         work.LastReply = null;
-        var step = execute.Step;
+        await LockAndDo(execute, work, from);
+    }
+
+    private async Task LockAndDo(Execute execute, Open work, Sender from)
+    {
+        var (name, step) = (execute.Transaction, execute.Step);
+        if (step.Verb == Verb.Get && !rules.LockReads) Note($"lets {name} read {step.Key} without a lock");
         if ((step.Verb != Verb.Get || rules.LockReads) && !await TakeLock(step.Key, name))
         {
             if (_open.GetValueOrDefault(name) == work) Forget(name);
@@ -160,62 +165,10 @@ internal sealed class TransactionServer(
             _ => before,
         };
         if (step.Verb != Verb.Get) work.Writes[step.Key] = after;
-        from.Reply(work.LastReply = new Executed(after, before, work.Life));
-        if (!rules.HoldLocksToEnd) Unlock(step.Key, name);
-    }
-
-    /// <summary>
-    /// Takes a record's lock, or waits for it in line; false when that took too long: two may wait
-    /// for each other.
-    /// </summary>
-    private async Task<bool> TakeLock(string key, string transaction)
-    {
-        var one = LockOf(key);
-        if (one.Holder is null || one.Holder == transaction)
-        {
-            one.Holder = transaction;
-            return true;
-        }
-
-        var turn = new TaskCompletionSource<bool>();
-        one.Queue.Add((transaction, turn));
-        Note($"{transaction} waits for {key}, which {one.Holder} has");
-        if (rules.BreakDeadlocks)
-            After(
-                options.LockTimeout + Random.Next(TimeSpan.Zero, options.LockTimeout), () => turn.TrySetResult(false));
-        var isMine = await turn.Task;
-        if (!isMine) one.Queue.RemoveAll(waiting => waiting.Turn == turn);
-        return isMine;
-    }
-
-    private Lock LockOf(string key) => _locks.TryGetValue(key, out var one) ? one : _locks[key] = new Lock();
-
-    private void Unlock(string key, string transaction)
-    {
-        var one = LockOf(key);
-        if (one.Holder != transaction) return;
-        one.Holder = null;
-        while (one.Holder is null && one.Queue.Count > 0)
-        {
-            var (next, turn) = one.Queue[0];
-            one.Queue.RemoveAt(0);
-
-            // It goes on at once, and may give the lock back before this returns.
-            one.Holder = next;
-            if (!turn.TrySetResult(true)) one.Holder = null;
-        }
-    }
-
-    private void Forget(string transaction)
-    {
-        _open.Remove(transaction);
-        foreach (var one in _locks.Values)
-        {
-            foreach (var waiting in one.Queue.Where(waiting => waiting.Transaction == transaction).ToList())
-                waiting.Turn.TrySetResult(false);
-        }
-
-        foreach (var key in _locks.Keys.ToList()) Unlock(key, transaction);
+        from.Reply(work.LastReply = new Executed(after, before, work.Life, execute));
+        if (rules.HoldLocksToEnd) return;
+        Note($"unlocks {step.Key} before {name} ends");
+        Unlock(step.Key, name);
     }
 
     /// <summary>
@@ -251,6 +204,7 @@ internal sealed class TransactionServer(
         work.LastHeard = Now;
         if (rules.ForcePrepared) await Force(promised);
         else Apply(promised);
+        if (!rules.ForcePrepared) Note($"prepares {name} in memory only");
         Spawn(() => WaitForDecision(name));
         return true;
     }
@@ -267,6 +221,7 @@ internal sealed class TransactionServer(
         var inquire = new Inquire(name);
         var decided = await Ask<Decide>(
             TransactionCluster.Coordinator, inquire, options.InquireEvery, () => rules.BlockAfterYes && IsOpen());
+        if (IsOpen() && decided is null) Note($"stops waiting and aborts {name}");
         if (IsOpen()) await Obey(decided ?? new Decide(name, false));
 
         bool IsOpen() => life == Life && _promised.ContainsKey(name);
@@ -280,6 +235,8 @@ internal sealed class TransactionServer(
             var settled = new Settled(decide.Transaction, decide.IsCommitted);
             if (rules.ForceOutcomeBeforeAck) await Force(settled);
             else Apply(settled);
+            if (!rules.ForceOutcomeBeforeAck && decide.IsCommitted)
+                Note($"commits {settled.Transaction} in memory only");
         }
 
         if (life == Life) Forget(decide.Transaction);

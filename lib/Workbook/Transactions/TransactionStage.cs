@@ -9,7 +9,10 @@ public sealed class TransactionStage() : SystemStage<TransactionCluster, Transac
 {
     private const int Total = 2 * TransactionCluster.Initially;
     private const string Coordinator = TransactionCluster.Coordinator;
-    private const string Atomic = "All or nothing", Isolated = "Serializability";
+
+    private static readonly Guarantee Atomic = TransactionPromises.Atomicity;
+    private static readonly Guarantee Isolated =
+        Guarantee.StrictSerializability with { Headline = "The audit sees half a transfer" };
 
     private readonly Dictionary<string, NodeId> _clients = [];
     private readonly Dictionary<NodeId, bool> _votes = [];
@@ -75,7 +78,7 @@ public sealed class TransactionStage() : SystemStage<TransactionCluster, Transac
                 9.5ms crash tc — Both servers have promised to obey tc.
                 """,
         },
-        new("make an audit see half a transfer", () => Broken?.Property == Isolated)
+        new("make an audit see half a transfer", () => Broken?.Guarantee == Isolated)
         {
             Hint = "Start a transfer. Hold tc's “commit” on its way to B, and press “audit” at once.",
             Lesson = "The audit read one account after the transfer, and the other before it. With two-phase locking, "
@@ -92,7 +95,7 @@ public sealed class TransactionStage() : SystemStage<TransactionCluster, Transac
                     ? $"The audit must wait: the transfer keeps {read.Step.Key} locked until it has ended there."
                     : null,
         },
-        new("make only one server commit", () => Broken?.Property == Atomic)
+        new("make only one server commit", () => Broken?.Guarantee == Atomic)
         {
             Hint = "Start a transfer. Cut B off while its “yes” is on its way, and see if B loses patience.",
             Lesson = "A server that has voted yes must keep its promise, because the other server may have committed "

@@ -1,13 +1,15 @@
+using Workbook.Check;
 using Workbook.Draw;
-using Workbook.Parts;
 using Workbook.Sim;
 
 namespace Workbook.Transactions;
 
-/// <summary>The lecture's two transactions, and what becomes of them.</summary>
+/// <summary>Short runs of the lecture's transfer and audit.</summary>
 public static class TransactionStories
 {
     private const string Moved = "11 and 9", Before = "10 and 10";
+
+    private static readonly NetworkOptions Even = new() { Delay = Delay.Constant(1.Milliseconds()) };
 
     /// <summary>T1: moves 1 from y to x.</summary>
     public static Func<Transaction, Task> Transfer { get; } = async t =>
@@ -16,9 +18,7 @@ public static class TransactionStories
         await t.Add("y", -1);
     };
 
-    /// <summary>
-    /// How often an audit that runs beside the transfer finds which pair of numbers.
-    /// </summary>
+    /// <summary>Counts the pairs of balances that an audit reads during a transfer.</summary>
     /// <param name="runs">How many runs; in each the audit begins at another moment.</param>
     /// <param name="rules">The precautions.</param>
     public static Figure Audits(int runs, TransactionRules? rules = null)
@@ -34,8 +34,8 @@ public static class TransactionStories
     }
 
     /// <summary>
-    /// A transfer during which a machine crashes, for every machine and every half of a
-    /// millisecond, and boots again 20 ms later.
+    /// Crashes each machine at 40 moments of a transfer, restarts it 20 ms later, and counts the
+    /// outcomes.
     /// </summary>
     /// <param name="rules">The precautions.</param>
     public static Table EveryCrash(TransactionRules? rules = null)
@@ -45,10 +45,10 @@ public static class TransactionStories
             "A crash at any moment",
             machines,
             ("machine", machine => machine),
-            ("moments", _ => Moments().Count()),
-            ("all was done", machine => Ends(machine).Count(end => end == Moved)),
-            ("nothing was done", machine => Ends(machine).Count(end => end == Before)),
-            ("something else", machine => Ends(machine).Count(end => end is not (Moved or Before))));
+            ("crashes", _ => Moments().Count()),
+            ("both commit", machine => Ends(machine).Count(end => end == Moved)),
+            ("both abort", machine => Ends(machine).Count(end => end == Before)),
+            ("half done", machine => Ends(machine).Count(end => end is not (Moved or Before))));
 
         IEnumerable<string> Ends(string machine) => Moments().Select(at => AfterCrash(machine, at, rules));
 
@@ -88,6 +88,101 @@ public static class TransactionStories
         return bank.Run.Now - began;
     }
 
+    /// <summary>One transfer without any fault: the steps of two-phase commit.</summary>
+    public static TransactionCluster Commit() => Bank()
+        .Explain(record => (record.Kind, record.Message) switch
+        {
+            (TraceKind.Delivered, Execute) => "Each participant locks its record and changes a private copy.",
+            (TraceKind.Sent, Prepare) => "Phase 1: the coordinator asks both participants to prepare.",
+            (TraceKind.Sent, Vote) => "Each participant writes its change to its log, and then votes yes.",
+            (TraceKind.Sent, Decide) => "Phase 2: the coordinator logs its decision, and then announces it.",
+            _ => null,
+        })
+        .Transact("transfer", Transfer).RunFor(2.Milliseconds());
+
+    /// <summary>If x has money, c1 empties y. If y has money, c2 empties x.</summary>
+    /// <param name="rules">The precautions.</param>
+    public static SceneRun Skew(TransactionRules? rules = null) => Bank(rules).Play(bank => bank
+        .FromNow("c1", "A", "tc", "B", "c2")
+        .Explain(record => (record.Kind, record.Message) switch
+        {
+            (TraceKind.Note, _) => $"{record.Node} {record.Text}.",
+            (TraceKind.Sent, Execute { Step: { Verb: Verb.Put } step }) =>
+                $"{record.Node} has seen 10 dollars in the other account, so it empties {step.Key}.",
+            _ => null,
+        })
+        .Do("c1", client => client.Run("T1", t => TransactionScenes.Clear(t, "x", "y")))
+        .RunFor(0.5.Milliseconds())
+        .Do("c2", client => client.Run("T2", t => TransactionScenes.Clear(t, "y", "x")))
+        .RunFor(400.Milliseconds()));
+
+    /// <summary>Both participants vote yes, but B never hears the decision.</summary>
+    /// <param name="rules">The precautions.</param>
+    public static SceneRun LostDecision(TransactionRules? rules = null) => Bank(rules).Play(bank =>
+    {
+        bank.Do("c1", client => client.Try("transfer", Transfer)).RunFor(6.5.Milliseconds());
+        bank.FromNow("A", "tc", "B").Explain(record => (record.Kind, record.Node.Name, record.Message) switch
+        {
+            (TraceKind.Sent, "B", Vote) => "B votes yes, and so does A.",
+            (TraceKind.Delivered, "A", Decide) => "A commits, and adds the dollar to x.",
+            (TraceKind.Dropped, _, Decide) => "The decision does not reach B.",
+            (TraceKind.Note, "B", _) => "B gives up and aborts, so y keeps the same dollar.",
+            _ => null,
+        });
+        bank.Run.View = bank.Run.View with { IsFatal = record => record.Kind == TraceKind.Note };
+        bank.Run.RunUntil(() => bank.Promises == 2, 1.Seconds());
+        bank.Run.Network.Cut("tc", "B");
+        bank.RunFor(3.Milliseconds()).Run.Network.Cut("B", "tc");
+        if (!bank.Run.RunUntil(() => bank.Promises == 0, 50.Milliseconds())) bank.Heal().RunFor(20.Milliseconds());
+        var (x, y) = (bank.Balance("x"), bank.Balance("y"));
+        if (x + y != 2 * TransactionCluster.Initially)
+            bank.Run.Judge(TransactionPromises.Atomicity, $"x = {x} and y = {y}: the bank has invented a dollar.");
+    });
+
+    /// <summary>Shows who holds which lock while an audit, T2, follows a transfer, T1.</summary>
+    /// <param name="auditOrder">The records in the order in which the audit reads them.</param>
+    public static StripDiagram Locks(params string[] auditOrder)
+    {
+        var bank = new TransactionCluster(seed: 3, options: new() { LockTimeout = 8.Milliseconds() }, network: Even)
+            .RunFor(10.Milliseconds())
+            .Do("c1", client => client.Try("transfer", Transfer)).RunFor(0.5.Milliseconds())
+            .Do("c2", client => client.Try("audit", async audit =>
+            {
+                foreach (var key in auditOrder) await audit.Get(key);
+            }));
+        return LockStrips.Watch(bank, ["T1", "T2"]);
+    }
+
+    /// <summary>A transfer locks x first, and an audit locks y first.</summary>
+    internal static SceneRun Deadlock(TransactionRules? rules) => Bank(rules, servers: 1).Play(bank => bank
+        .Explain(record => (record.Kind, record.Message) switch
+        {
+            (TraceKind.Sent, Executed { Request: var request }) => $"{request.Transaction} locks {request.Step.Key}.",
+            (TraceKind.Note, _) => $"{record.Node} {record.Text}.",
+            _ => null,
+        })
+        .Do("c1", client => client.Run("transfer", Transfer))
+        .Do("c2", client => client.Run("audit", async audit => _ = await audit.Get("y") + await audit.Get("x")))
+        .EndInPeace());
+
+    /// <summary>The network delivers the first step of a transfer twice.</summary>
+    internal static SceneRun Duplicate(TransactionRules? rules) => Bank(rules).Play(bank =>
+    {
+        bank.Explain(record => (record.Kind, record.Message) switch
+        {
+            (TraceKind.Sent, Execute request) => $"c1 sends “{request.Step}” to {record.Peer}, once.",
+            (TraceKind.Note, _) => $"The request arrives twice, and {record.Node} executes it twice.",
+            (TraceKind.Delivered, Ended) => "The transfer commits.",
+            _ => null,
+        });
+        bank.Do("c1", client => client.Try("transfer", Transfer)).RunFor(1.5.Milliseconds());
+        bank.Run.Network.Options = Even with { Duplication = 1 };
+        bank.RunFor(1.Milliseconds()).EndInPeace();
+    });
+
+    private static TransactionCluster Bank(TransactionRules? rules = null, int servers = 2) =>
+        new TransactionCluster(servers, rules: rules, network: Even).RunFor(10.Milliseconds()).FromNow();
+
     private static string Audit(ulong seed, TransactionRules? rules)
     {
         var (bank, found) = (new TransactionCluster(seed: seed, rules: rules).RunFor(10.Milliseconds()), "");
@@ -109,81 +204,5 @@ public static class TransactionStories
         bank.Run.Plan([new CrashFault(now + at, machine), new RestartFault(now + at + 20.Milliseconds(), machine)]);
         bank.Do("c1", async one => await one.Try("transfer", Transfer)).RunFor(500.Milliseconds());
         return $"{bank.Balance("x")} and {bank.Balance("y")}";
-    }
-}
-
-/// <summary>What transactions cost.</summary>
-public static class TransactionFigures
-{
-    /// <summary>
-    /// Messages between coordinator and servers for one commit, and what is written down for it,
-    /// counted in runs.
-    /// </summary>
-    public static Table Commits() => Table.Of(
-        "One commit",
-        [1, 2, 3, 4, 5],
-        ("servers", count => count),
-        ("messages", count => Count(count).Messages),
-        ("written down", count => Count(count).Written));
-
-    /// <summary>
-    /// The lecture's question. Ten clients; each transaction reads a record of its own, and some of
-    /// them then need one that many want. To lock before one begins means to lock that one always
-    /// (§9.5.2); to lock at first use, only when it is needed (§9.5.3). An operation takes 1 ms, a
-    /// commit 2.
-    /// </summary>
-    public static Figure SimpleAgainstTwoPhase()
-    {
-        double[] shares = [5, 10, 20, 50, 100];
-        return new Figure("When is it better to lock at first use?")
-            .XAxis("transactions that need the record", "%")
-            .YAxis("transactions a second")
-            .Layout("yaxis.rangemode", "tozero")
-            .Line(shares, shares.Select(share => Rate(share / 100, isSimple: true)), "all locks first")
-            .Line(shares, shares.Select(share => Rate(share / 100, isSimple: false)), "at first use");
-    }
-
-    /// <summary>
-    /// How long a reader waits for a record that a transaction has locked whose coordinator is
-    /// away, for one machine and for a Raft group.
-    /// </summary>
-    public static Figure Blocked()
-    {
-        double[] outages = [0.5, 1, 2, 4];
-        return new Figure("Behind a coordinator that is away")
-            .XAxis("the machine is away for", "s")
-            .YAxis("a reader waits", "s")
-            .Line(outages, Waits(1, "x"), "one machine")
-            .Line(outages, Waits(3, "x"), "a Raft group of three")
-            .Line(outages, Waits(1, "u"), "one machine, a record that is not locked");
-
-        IEnumerable<double> Waits(int replicas, string record) =>
-            outages.Select(outage => TransactionStories.Blocked(outage.Seconds(), replicas, record).TotalSeconds);
-    }
-
-    internal static double Rate(double share, bool isSimple) => new ClosedLoop(10, client =>
-    {
-        var isNeeded = client.Random.Chance(share);
-        var (own, more, commit) = (1.Milliseconds(), isNeeded ? 1.Milliseconds() : TimeSpan.Zero, 2.Milliseconds());
-        if (isSimple) return new Route("transaction").To("the record", own + more + commit);
-        return isNeeded
-            ? new Route("transaction").Wait(own).To("the record", more + commit)
-            : new Route("transaction").Wait(own + commit);
-    })
-    {
-        Travel = Delay.Constant(TimeSpan.Zero),
-    }.Run(20.Seconds()).Rate;
-
-    internal static (int Messages, long Written) Count(int servers)
-    {
-        var bank = new TransactionCluster(servers, 1).RunFor(10.Milliseconds());
-        var before = bank.Written;
-        bank.Transact("all", async t =>
-        {
-            foreach (var key in bank.Accounts.Take(servers)) await t.Add(key, 1);
-        }).RunFor(10.Milliseconds());
-        var sent = bank.Run.Trace.Records.Where(record => record.Kind == TraceKind.Sent);
-        return (
-            sent.Count(record => record.Message is Prepare or Vote or Decide or Acknowledged), bank.Written - before);
     }
 }

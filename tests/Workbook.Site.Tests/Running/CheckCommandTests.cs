@@ -62,19 +62,23 @@ public sealed class CheckCommandTests : IDisposable
             + "No such order agrees with real time: --model strict-serializable says why.\n", ""),
             await RunAsync("check", stale));
         Assert.Equal(
-            (1, "no (2 transactions of 2 clients, strict-serializable)\nG-single in real time\n"
-                + "T2 read x = 0, which T1 then replaced by 1: T2 came first.\nT1 was over at 8 ms, before T2 began at 9 ms.\n"
+            (1, "no (2 transactions of 2 clients, strict-serializable)\n"
+                + "T2 misses a write that was already done (G-single in real time)\n"
+                + "T2 read x = 0, which T1 replaced with 1, so T2 must come before T1.\n"
+                + "T1 finished at 8 ms, before T2 began at 9 ms.\n"
                 + "line 1: T1: w x 1\nline 2: T2: r x 0\n", ""),
             await RunAsync("check", stale, "--model", "strict-serializable"));
         Assert.StartsWith(
-            "no (2 transactions of 2 clients, serializable)\nG2-item write skew\n",
+            "no (2 transactions of 2 clients, serializable)\n"
+                + "T1 and T2 each miss the other's write (G2-item write skew)\n",
             (await RunAsync("check", skew)).Output,
             StringComparison.Ordinal);
         var effect = _folder.Write("effect.txt", "c1: Wx1 Wy1\nc2: Ry1 Rx-\n");
         Assert.Equal(
             (
                 1,
-                "no (4 operations of 2 sessions, causal)\nmissing put\nc2 read no x. But before, c1 put x = 1, then c1 put y = 1, then c2 read y = 1.\n",
+                "no (4 operations of 2 sessions, causal)\nc2 sees an effect without its cause (missing put)\n"
+                    + "c2 read no x. But before that, c1 put x = 1, then c1 put y = 1, then c2 read y = 1.\n",
                 ""),
             await RunAsync("check", effect, "--model", "causal"));
         await RefusedAsync(

@@ -1,5 +1,6 @@
 using Workbook.Aurora;
 using Workbook.Check;
+using Workbook.Parts;
 using Workbook.Sim;
 
 namespace Workbook.Tests.Aurora;
@@ -13,12 +14,12 @@ public sealed class AuroraTests
 
     private static readonly string[] Anomalies =
     [
-        "Not linearizable",
-        "Appended twice",
-        "Money is not all there",
-        "A key that was there is not found",
-        AuroraCluster.TakenBack,
-        AuroraCluster.OneRecord,
+        Guarantee.Linearizability.Name,
+        StoreJudge.ExactlyOnce.Name,
+        AuroraAuditor.Money.Name,
+        AuroraAuditor.Found.Name,
+        AuroraCluster.TakenBack.Name,
+        AuroraCluster.OneRecord.Name,
     ];
 
     public static TheoryData<string> Names => RuleChecks.Names(AuroraRules.Table);

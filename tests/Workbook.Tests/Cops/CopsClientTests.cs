@@ -33,7 +33,7 @@ public sealed class CopsClientTests
             run[server].Disk.Delete("journal");
             cops.Restart(server);
         });
-        Assert.Contains("as it was written", played.Violation, StringComparison.Ordinal);
+        Assert.Contains("never shows the winning write", played.Violation, StringComparison.Ordinal);
     }
 
     /// <summary>

@@ -18,7 +18,10 @@ public sealed class CopsTests
     [Theory]
     [MemberData(nameof(Names))]
     public void Each_rule_off_finds_its_anomaly(string name) =>
-        RuleChecks.FindsItsAnomaly(CopsRules.Table[name], MostSeeds, CopsCluster.Causal, "All datacenters agree");
+        RuleChecks.FindsItsAnomaly(
+            CopsRules.Table[name],
+            MostSeeds,
+            name == nameof(CopsRules.KeepOldVersions) ? ["Liveness"] : [CopsPromises.Causal.Name, "Convergence"]);
 
     [Theory]
     [MemberData(nameof(Scenes))]
@@ -27,17 +30,6 @@ public sealed class CopsTests
 
     [Fact]
     public void Every_rule_stands_in_the_table() => RuleChecks.HasAll(CopsRules.Table);
-
-    [Fact]
-    public void An_album_waits_for_its_photo()
-    {
-        Assert.Equal(
-            "missing put",
-            CopsStories.PhotoAndAlbum(CopsRules.All with { CheckDependencies = false }).History.IsCausal().Anomaly);
-        var patient = CopsStories.PhotoAndAlbum();
-        Assert.Equal(Verdict.Yes, patient.History.IsCausal().Verdict);
-        Assert.Equal(("cat", "cat"), (patient.Get("album", "c2"), patient.Get("photo", "c2")));
-    }
 
     [Fact]
     public void Who_reads_together_gets_a_list_that_goes_with_the_album()

@@ -19,7 +19,7 @@ public sealed class FarmTests
     [Theory]
     [MemberData(nameof(Names))]
     public void Each_rule_off_finds_its_anomaly(string name) =>
-        RuleChecks.FindsItsAnomaly(FarmRules.Table[name], MostSeeds, FarmCluster.Serializable);
+        RuleChecks.FindsItsAnomaly(FarmRules.Table[name], MostSeeds, Guarantee.StrictSerializability.Name);
 
     [Theory]
     [MemberData(nameof(Scenes))]
@@ -45,7 +45,7 @@ public sealed class FarmTests
 
     [Fact]
     public void A_network_card_answers_for_a_busy_processor() =>
-        Assert.InRange(FarmStories.ReadWhileBusy().TotalMicroseconds, 4, 6);
+        Assert.InRange(FarmStories.WhileBusy(t => t.Read("x")).TotalMicroseconds, 4, 6);
 
     [Fact]
     public void A_commit_takes_as_many_writes_as_the_paper_counts() =>

@@ -21,9 +21,10 @@ public sealed class FrangipaniTests
         RuleChecks.FindsItsAnomaly(
             FrangipaniRules.Table[name],
             MostSeeds,
-            FrangipaniCluster.Linearizable,
-            FrangipaniCluster.InOrder,
-            "all files are moved");
+            FrangipaniPromises.Coherence.Name,
+            FrangipaniPromises.Atomicity.Name,
+            FrangipaniPromises.Durability.Name,
+            FrangipaniPromises.Progress.Name);
 
     [Theory]
     [MemberData(nameof(Scenes))]
@@ -56,18 +57,19 @@ public sealed class FrangipaniTests
     [Fact]
     public void A_process_that_boots_quickly_does_not_answer_for_the_dead_one()
     {
-        var fs = new FrangipaniCluster(3).RunFor(1.Seconds()).Create("a/f", "ws1");
+        var fs = new FrangipaniCluster(3).RunFor(1.Seconds()).Create("photos/f", "ws1");
         fs.Run.When(happened => happened is { Kind: TraceKind.Delivered, Message: WriteLog }, () => fs.Crash("ws1"));
         fs.Do("ws1", on => on.Sync()).RunFor(1.Seconds()).Restart("ws1").RunFor(1.Seconds());
         var began = fs.Run.Now;
-        Assert.Equal("f", fs.List("a", "ws2"));
+        Assert.Equal("f", fs.List("photos", "ws2"));
         Assert.InRange((fs.Run.Now - began).TotalSeconds, 20, 40);
     }
 
     [Fact]
     public void Two_programs_on_one_workstation_make_two_files() => Assert.Equal("f g", new FrangipaniCluster(2).RunFor(
         1.Seconds())
-        .Do("ws1", on => on.Create(1, "f")).Do("ws1", on => on.Create(1, "g")).RunFor(1.Seconds()).List("a", "ws1"));
+        .Do("ws1", on => on.Create(1, "f")).Do("ws1", on => on.Create(1, "g"))
+        .RunFor(1.Seconds()).List("photos", "ws1"));
 
     /// <summary>
     /// ws1 saves now and then while it makes files, and crashes: a name without a file would show
@@ -92,8 +94,8 @@ public sealed class FrangipaniTests
                 }
             });
             fs.RunFor(new Rng(seed).Next(5.Milliseconds(), 60.Milliseconds())).Crash("ws1");
-            foreach (var name in fs.List("a", "ws2").Split(' ', StringSplitOptions.RemoveEmptyEntries))
-                Assert.NotNull(fs.Read($"a/{name}", "ws2"));
+            foreach (var name in fs.List("photos", "ws2").Split(' ', StringSplitOptions.RemoveEmptyEntries))
+                Assert.NotNull(fs.Read($"photos/{name}", "ws2"));
         }
     }
 
@@ -108,21 +110,22 @@ public sealed class FrangipaniTests
                 new LostMessageFault(default, "ws1", "petal", number),
                 new LostMessageFault(default, "petal", "ws1", number),
             ]);
-            fs.Create("a/z", "ws1").Write("a/z", "new", "ws1").Sync("ws1");
-            Assert.Equal("new", fs.Read("a/z", "ws2"));
+            fs.Create("photos/z", "ws1").Write("photos/z", "new", "ws1").Sync("ws1");
+            Assert.Equal("new", fs.Read("photos/z", "ws2"));
             Assert.True(fs.Run.Now.SinceStart < 10.Seconds());
         }
     }
 
     /// <summary>
-    /// ws1 has the lock on a/z, and what it wrote there in its own memory only.
+    /// ws1 has the lock on photos/z, and what it wrote there in its own memory only.
     /// </summary>
     [Fact]
     public void A_lock_server_that_boots_again_asks_who_has_which_lock()
     {
         var fs =
-            new FrangipaniCluster(2).Create("a/z", "ws1").Write("a/z", "new", "ws1").Crash("locks").Restart("locks");
-        Assert.Equal("new", fs.Read("a/z", "ws2"));
+            new FrangipaniCluster(2).Create("photos/z", "ws1").Write("photos/z", "new", "ws1");
+        fs.Crash("locks").Restart("locks");
+        Assert.Equal("new", fs.Read("photos/z", "ws2"));
     }
 
     /// <summary>
@@ -131,9 +134,10 @@ public sealed class FrangipaniTests
     [Fact]
     public void A_workstation_that_has_lost_its_lease_says_so_and_others_find_what_it_had_saved()
     {
-        var fs = new FrangipaniCluster(3).Create("a/f", "ws1").Sync("ws1").Partition("ws1").RunFor(60.Seconds()).Heal();
-        Assert.Equal("f", fs.List("a", "ws2"));
-        Assert.Contains("restart it", fs.Run.Ask("ws1", "list a").Answer, StringComparison.Ordinal);
+        var fs = new FrangipaniCluster(3).Create("photos/f", "ws1").Sync("ws1");
+        fs.Partition("ws1").RunFor(60.Seconds()).Heal();
+        Assert.Equal("f", fs.List("photos", "ws2"));
+        Assert.Contains("restart it", fs.Run.Ask("ws1", "list photos").Answer, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -141,7 +145,7 @@ public sealed class FrangipaniTests
     {
         Assert.Contains(
             "create it first",
-            Assert.Throws<ArgumentException>(() => new FrangipaniCluster().Write("a/x", "1", "ws1")).Message,
+            Assert.Throws<ArgumentException>(() => new FrangipaniCluster().Write("photos/x", "1", "ws1")).Message,
             StringComparison.Ordinal);
         Assert.Contains(
             "no directory c",

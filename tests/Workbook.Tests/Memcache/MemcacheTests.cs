@@ -17,7 +17,8 @@ public sealed class MemcacheTests
     [Theory]
     [MemberData(nameof(Names))]
     public void Each_rule_off_finds_its_anomaly(string name) =>
-        RuleChecks.FindsItsAnomaly(MemcacheRules.Table[name], MostSeeds, MemcacheSite.OwnWrites, MemcacheSite.Agree);
+        RuleChecks.FindsItsAnomaly(
+            MemcacheRules.Table[name], MostSeeds, MemcacheSite.OwnWrites.Name, MemcacheSite.Agree.Name);
 
     [Theory]
     [MemberData(nameof(Scenes))]
@@ -26,19 +27,6 @@ public sealed class MemcacheTests
 
     [Fact]
     public void Every_rule_stands_in_the_table() => RuleChecks.HasAll(MemcacheRules.Table);
-
-    [Fact]
-    public void Each_race_has_its_remedy()
-    {
-        Assert.Equal("new", MemcacheStories.LateFill().Read("k", "c2"));
-        Assert.Equal(
-            "old", MemcacheStories.LateFill(MemcacheRules.All with { CheckTokenOnSet = false }).Read("k", "c2"));
-        Assert.Equal("new", MemcacheStories.ColdCopy().Read("k", "c2"));
-        Assert.Equal(
-            "old", MemcacheStories.ColdCopy(MemcacheRules.All with { HoldOffInColdCluster = false }).Read("k", "c2"));
-        Assert.Equal("new", MemcacheStories.FromAfar().Read("k", "c5"));
-        Assert.Equal("old", MemcacheStories.FromAfar(MemcacheRules.All with { RemoteMarkers = false }).Read("k", "c5"));
-    }
 
     [Fact]
     public void Leases_keep_the_herd_away()

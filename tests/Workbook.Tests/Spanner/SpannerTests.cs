@@ -14,9 +14,9 @@ public sealed class SpannerTests
 
     private static readonly string[] Anomalies =
     [
-        SpannerCluster.Serializable,
-        SpannerCluster.Money,
-        "The past changes",
+        SpannerPromises.ExternalConsistency.Name,
+        SpannerPromises.Money.Name,
+        SpannerPromises.StableSnapshots.Name,
     ];
 
     public static TheoryData<string> Names => RuleChecks.Names(SpannerRules.Table);
@@ -25,7 +25,7 @@ public sealed class SpannerTests
     [MemberData(nameof(Names))]
     public void Each_rule_off_finds_its_anomaly(string name) => RuleChecks.FindsItsAnomaly(
         SpannerRules.Table[name], MostSeeds, name is nameof(SpannerRules.WoundWait)
-            or nameof(SpannerRules.AdvanceWhenIdle) ? ["every client is done"] : Anomalies);
+            or nameof(SpannerRules.AdvanceWhenIdle) ? [SpannerPromises.Progress.Name] : Anomalies);
 
     [Fact]
     public void All_rules_on_find_nothing_in_the_same_scene() =>
@@ -40,15 +40,6 @@ public sealed class SpannerTests
 
     [Fact]
     public void Every_rule_stands_in_the_table() => RuleChecks.HasAll(SpannerRules.Table);
-
-    [Fact]
-    public void A_late_reader_sees_the_write_only_because_the_writer_waits()
-    {
-        Assert.Equal(Verdict.Yes, SpannerStories.Late().History.IsStrictlySerializable().Verdict);
-        Assert.Equal(
-            Verdict.No,
-            SpannerStories.Late(SpannerRules.All with { CommitWait = false }).History.IsStrictlySerializable().Verdict);
-    }
 
     /// <summary>
     /// Twice the error, whatever the clock's own error is; and the way to the leader and back.

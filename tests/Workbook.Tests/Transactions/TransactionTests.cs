@@ -12,7 +12,7 @@ public sealed class TransactionTests
 {
     private const int MostSeeds = 3000;
 
-    private static readonly string[] Anomalies = [TransactionCluster.Money, TransactionCluster.Serializable];
+    private static readonly string[] Anomalies = [TransactionPromises.Money.Name, "Strict serializability"];
 
     public static TheoryData<string> Names => RuleChecks.Names(TransactionRules.Table);
 
@@ -23,7 +23,7 @@ public sealed class TransactionTests
     public void Each_rule_off_finds_its_anomaly(string name) => RuleChecks.FindsItsAnomaly(
         TransactionRules.Table[name],
         MostSeeds,
-        name == nameof(TransactionRules.BreakDeadlocks) ? ["every client is done"] : Anomalies);
+        name == nameof(TransactionRules.BreakDeadlocks) ? [TransactionPromises.Progress.Name] : Anomalies);
 
     [Theory]
     [MemberData(nameof(Scenes))]
@@ -84,7 +84,7 @@ public sealed class TransactionTests
     {
         Assert.True(TransactionExercises.CheckOrders("x y", "y z", "x z").IsRight);
         Assert.Contains(
-            "for ever", TransactionExercises.CheckOrders("x y", "y z", "z x").Reason, StringComparison.Ordinal);
+            "forever", TransactionExercises.CheckOrders("x y", "y z", "z x").Reason, StringComparison.Ordinal);
         Assert.False(TransactionExercises.CheckOrders("x y").IsRight);
         Assert.True(TransactionExercises.CheckDone(4, 5).IsRight);
         Assert.Contains(

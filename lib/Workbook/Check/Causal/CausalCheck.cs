@@ -82,10 +82,11 @@ internal sealed class CausalCheck
             foreach (var older in LastPuts(read, key).Where(older => older != put)) taken[older].Add(put);
         }
 
-        return Circle(taken) is { } order
-            ? new("divergent order",
-                $"Not all have seen these changes in the same order: {Chain(order.Where(step => _steps[step].IsPut))}.")
-            : new Causality();
+        if (Circle(taken)?.FindAll(step => _steps[step].IsPut) is not { } puts) return new();
+        return new("divergent order", $"The reads order these writes in a cycle: {Chain(puts)}, then the first again.")
+        {
+            Evidence = puts.ConvertAll(step => _steps[step]),
+        };
     }
 
     private bool IsBefore(int first, int second) => _past[second][_session[first]] > _place[first];
@@ -166,8 +167,24 @@ internal sealed class CausalCheck
         var guarantee = _session[missed] == _session[read] ? "read your writes"
             : isKnown ? "monotonic reads"
             : _session[chain[1]] == _session[missed] ? "monotonic writes" : "writes follow reads";
-        return new(anomaly, $"{_steps[read]}. But before, {Chain(chain[..^1])}.", guarantee);
+        List<CausalOperation> links = [.. Links(chain).Prepend(_steps[missed]).Distinct()];
+        var before = _session[chain[^2]] == _session[read] ? links : links[..^1];
+        return new(anomaly, $"{_steps[read]}. But before that, {string.Join(", then ", before)}.", guarantee)
+        {
+            Evidence = [.. links, Narrowed(read, missed)],
+        };
     }
+
+    /// <summary>The steps where a chain passes to another session: a put and its read.</summary>
+    private IEnumerable<CausalOperation> Links(List<int> chain) => chain.Zip(chain.Skip(1))
+        .Where(link => _session[link.First] != _session[link.Second])
+        .SelectMany(link => new[] { _steps[link.First], Narrowed(link.Second, link.First) });
+
+    /// <summary>A read without the keys that this put did not write.</summary>
+    private CausalOperation Narrowed(int read, int put) => _steps[read] with
+    {
+        Values = [.. _steps[read].Values.IntersectBy(_steps[put].Values.Select(pair => pair.Key), pair => pair.Key)],
+    };
 
     private string Chain(IEnumerable<int> steps) => string.Join(", then ", steps.Select(step => $"{_steps[step]}"));
 

@@ -28,11 +28,32 @@ public sealed record Causality : IDisplay
     /// <summary>Why, in English, step by step.</summary>
     public string Reason { get; }
 
+    /// <summary>The anomaly in plain words; empty if there is none.</summary>
+    public string Headline => (Anomaly, Guarantee) switch
+    {
+        ("", _) => "",
+        ("value from nowhere", _) => "A client reads a value that nobody wrote",
+        ("cyclic causality", _) => "A write is its own cause",
+        ("divergent order", _) => "Clients disagree on the order of writes",
+        (_, "read your writes") => $"{Evidence[^1].Session} misses its own write",
+        (_, "monotonic reads") => $"{Evidence[^1].Session} sees an old value come back",
+        _ => $"{Evidence[^1].Session} sees an effect without its cause",
+    };
+
+    /// <summary>The steps from a missed write to the read that misses it, one key each.</summary>
+    internal IReadOnlyList<CausalOperation> Evidence { get; init; } = [];
+
+    /// <summary>Two verdicts are equal if they say the same.</summary>
+    public bool Equals(Causality? other) => ToString() == other?.ToString();
+
+    /// <inheritdoc/>
+    public override int GetHashCode() => Reason.Length;
+
     /// <inheritdoc/>
     public MimeBundle ToMimeBundle() => MimeBundle.Text(ToString());
 
-    /// <summary><c>no, missing put (monotonic writes): c2 read no x. But …</c></summary>
+    /// <summary><c>no: c2 misses its own write (missing put, read your writes). …</c></summary>
     public override string ToString() => Verdict == Verdict.Yes
         ? "yes, causal+"
-        : $"no, {Anomaly}{(Guarantee.Length > 0 ? $" ({Guarantee})" : "")}: {Reason}";
+        : $"no: {Headline} ({Anomaly}{(Guarantee.Length > 0 ? $", {Guarantee}" : "")}). {Reason}";
 }

@@ -9,7 +9,8 @@ internal sealed class PrecedenceWords(TransactionHistory history, Precedences kn
             (history.Transactions[known.Transactions[edge.From]], history.Transactions[known.Transactions[edge.To]]);
         if (edge.Because == PrecedenceKind.RealTime)
             return new(first, second, edge.Because,
-                $"{first.Name} was over at {history.Moment(first.Returned)}, before {second.Name} began at {history.Moment(second.Invoked)}.");
+                $"{first.Name} finished at {history.Moment(first.Returned)}, "
+                    + $"before {second.Name} began at {history.Moment(second.Invoked)}.");
 
         var record = readings.Records[edge.Key];
         var (one, other, key) = (first.Name, second.Name, record.Name);
@@ -19,17 +20,18 @@ internal sealed class PrecedenceWords(TransactionHistory history, Precedences kn
             (PrecedenceKind.WriteRead, true) =>
                 $"{other} read {key} = {Seen(second, record)}, where {one} had appended {Written(first, record)}",
             (PrecedenceKind.ReadWrite, false) =>
-                $"{one} read {key} = {Seen(first, record)}, which {other} then replaced by {Written(second, record)}",
+                $"{one} read {key} = {Seen(first, record)}, which {other} replaced with {Written(second, record)}",
             (PrecedenceKind.ReadWrite, true) =>
                 $"{one} read {key} = {Seen(first, record)}, to which {other} then appended {Written(second, record)}",
             (_, false) =>
-                $"{one} wrote {key} = {Written(first, record)}, which {other} then replaced by {Written(second, record)}",
+                $"{one} wrote {key} = {Written(first, record)}, which {other} replaced with {Written(second, record)}",
             _ =>
                 $"{one} appended {Written(first, record)} to {key}, and {other} then appended {Written(second, record)}",
         };
-        return new(first, second, edge.Because, edge.IsSupposed
-            ? $"Say that {because}; the other way round ends in a circle too."
-            : $"{because}: {first.Name} came first.");
+        var sentence = edge.IsSupposed
+            ? $"Suppose that {because}; the opposite order leads to a cycle, too."
+            : $"{because}, so {one} must come before {other}.";
+        return new(first, second, edge.Because, sentence) { Key = key };
     }
 
     /// <summary>What it saw before it wrote anything there itself, or what it saw at all.</summary>

@@ -10,6 +10,9 @@ namespace Workbook.Check;
 public sealed record Precedence(
     RecordedTransaction First, RecordedTransaction Second, PrecedenceKind Because, string Sentence)
 {
+    /// <summary>The record that both use; empty if only real time orders them.</summary>
+    internal string Key { get; init; } = "";
+
     public override string ToString() => Sentence;
 }
 
@@ -47,6 +50,9 @@ public sealed record Serializability : IDisplay
     /// over before others began.
     /// </summary>
     public string Anomaly { get; init; } = "";
+
+    /// <summary>No: the anomaly in plain words, such as <c>An update of x is lost</c>.</summary>
+    public string Headline => Verdict == Verdict.No ? AnomalyWords.Headline(this, transaction => transaction.Name) : "";
 
     /// <summary>
     /// No: what must come before what, going round in a circle, as small as bounded effort finds
@@ -120,12 +126,14 @@ public sealed record Serializability : IDisplay
     /// <inheritdoc/>
     public MimeBundle ToMimeBundle() => Drawing().ToMimeBundle();
 
-    /// <summary><c>yes: T1 T2</c>; <c>no: lost update. T1 read …</c>; <c>unknown: …</c>.</summary>
+    /// <summary>
+    /// <c>yes: T1 T2</c>; <c>no: An update of x is lost …</c>; <c>unknown: …</c>.
+    /// </summary>
     public override string ToString() => Verdict switch
     {
         Verdict.Yes => $"yes: {string.Join(' ', Order.Take(MostNamed).Select(transaction => transaction.Name))}"
             + (Order.Count > MostNamed ? $" … ({Words.Count(Order.Count, "transaction")})" : ""),
-        Verdict.No => $"no: {Anomaly}. {Reason}",
+        Verdict.No => $"no: {Headline} ({Anomaly}). {Reason}",
         _ => $"unknown: {Reason}",
     };
 

@@ -25,24 +25,6 @@ public sealed partial class TransactionHistory
     /// record, and nothing says whose was seen.</exception>
     public Serializability IsStrictlySerializable(SearchLimits? limits = null) =>
         new SerializabilityCheck(this, true, limits ?? new()).Run();
-
-    /// <summary>
-    /// A scene in which clients have seen this: what they saw says more than what is inside, and it
-    /// comes first.
-    /// </summary>
-    /// <param name="played">The scene.</param>
-    /// <param name="property">What it is called when it is not strictly serializable.</param>
-    internal SceneRun Judge(SceneRun played, string property)
-    {
-        var seen = IsStrictlySerializable();
-        return seen.Verdict != Verdict.No ? played
-            : played with
-            {
-                Violation = $"{property}, {seen.Anomaly}: {seen.Reason}",
-                Property = property,
-                IsSafety = true,
-            };
-    }
 }
 
 /// <summary>

@@ -44,23 +44,22 @@ internal static class SerializabilityPicture
     private static string Label(RecordedTransaction transaction) =>
         $"{transaction.Name}: {string.Join(", ", transaction.Operations.Take(4).Select(operation => operation.ToString()))}{(transaction.Operations.Count > 4 ? ", …" : "")}{transaction.Ending}";
 
-    private static string Title(Serializability verdict)
+    private static string Title(Serializability verdict) => verdict.Verdict switch
     {
-        var what = verdict.IsStrict ? "strictly serializable" : "serializable";
-        return verdict.Verdict switch
-        {
-            Verdict.Yes => $"yes: {what}",
-            Verdict.No => $"no: not {what}",
-            _ => $"unknown: not decided whether {what}",
-        };
-    }
+        Verdict.Yes => $"yes: {Promise(verdict)}",
+        Verdict.No => $"no: {verdict.Headline}",
+        _ => "unknown: not decided",
+    };
+
+    private static string Promise(Serializability verdict) =>
+        verdict.IsStrict ? "strictly serializable" : "serializable";
 
     private static string Note(Serializability verdict, int shown)
     {
         var text = verdict.Verdict switch
         {
             Verdict.Yes => $"Order: {verdict.ToString()[5..]}.",
-            Verdict.No => $"{verdict.Anomaly}. {verdict.Reason}",
+            Verdict.No => $"{verdict.Reason} So the history is not {Promise(verdict)} (anomaly: {verdict.Anomaly}).",
             _ => verdict.Reason,
         };
         var all = verdict.History.Transactions.Count;

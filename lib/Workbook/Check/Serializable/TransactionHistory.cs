@@ -1,4 +1,5 @@
 using System.Globalization;
+using Workbook.Draw;
 using Workbook.Sim;
 
 namespace Workbook.Check;
@@ -72,9 +73,9 @@ public sealed partial class TransactionHistory
     /// <summary>
     /// A point in time, as sentences name it: <c>8 ms</c>, or <c>8</c> where times are counts.
     /// </summary>
-    internal string Moment(long time) => IsInTicks
-        ? (time / (double)1.Milliseconds().Ticks).ToString("#,0.####", CultureInfo.InvariantCulture) + " ms"
-        : time.ToString(CultureInfo.InvariantCulture);
+    internal string Moment(long time) => !IsInTicks ? time.ToString(CultureInfo.InvariantCulture)
+        : time is > 0 and < TimeSpan.TicksPerMillisecond ? Words.Time(TimeSpan.FromTicks(time))
+        : (time / (double)1.Milliseconds().Ticks).ToString("#,0.####", CultureInfo.InvariantCulture) + " ms";
 
     /// <summary>
     /// Why no clients could have seen these transactions, or null when all is well.

@@ -144,4 +144,13 @@ public sealed class CausalHistoryTests
             }
         }
     }
+
+    [Fact]
+    public void An_explanation_leaves_out_the_steps_that_do_not_matter()
+    {
+        var seen = CausalHistory.Parse("c1: Wx1 Wz1 Wy1\nc2: Ry1 Ru- Rx-").IsCausal();
+        Assert.Equal("c2 sees an effect without its cause", seen.Headline);
+        Assert.Equal(
+            "c2 read no x. But before that, c1 put x = 1, then c1 put y = 1, then c2 read y = 1.", seen.Reason);
+    }
 }

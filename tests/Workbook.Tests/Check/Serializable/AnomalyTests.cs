@@ -47,7 +47,9 @@ public sealed class AnomalyTests
     [Fact]
     public void Each_step_of_the_circle_has_a_sentence() =>
         Assert.Equal(
-            "no: G-single read skew. T2 read x = 10, which T1 then replaced by 11: T2 came first. T2 read y = 9, which T1 wrote: T1 came first.",
+            "no: T2 sees only half of a transaction (G-single read skew). "
+                + "T2 read x = 10, which T1 replaced with 11, so T2 must come before T1. "
+                + "T2 read y = 9, which T1 wrote, so T1 must come before T2.",
             TransactionHistory.Parse("initially x 10, y 10\nT1: r x 10, w x 11, r y 10, w y 9\nT2: r x 10, r y 9")
                 .IsSerializable()
                 .ToString());
@@ -58,8 +60,8 @@ public sealed class AnomalyTests
         var stale = TransactionHistory.Parse("T1 0-8: w x 1\nT2 9-10: r x 0").IsStrictlySerializable();
         Assert.Equal(
             [
-                "T2 read x = 0, which T1 then replaced by 1: T2 came first.",
-                "T1 was over at 8 ms, before T2 began at 9 ms.",
+                "T2 read x = 0, which T1 replaced with 1, so T2 must come before T1.",
+                "T1 finished at 8 ms, before T2 began at 9 ms.",
             ],
             stale.Cycle.Select(step => step.Sentence));
     }
@@ -93,4 +95,12 @@ public sealed class AnomalyTests
             TransactionHistory.Parse($"{transfers} by initially").IsStrictlySerializable().Anomaly);
         Assert.Equal("impossible", TransactionHistory.Parse($"{transfers} by T1").IsSerializable().Anomaly);
     }
+
+    [Theory]
+    [InlineData("T1: r x 0, w x 1\nT2: r x 0, w x 2", "An update of x is lost")]
+    [InlineData("T1: r x 0, w y 1\nT2: r y 0, w x 1", "T1 and T2 each miss the other's write")]
+    [InlineData("T1 0-1: w x 1\nT2 2-3: r x 0", "T2 misses a write that was already done")]
+    [InlineData("T1: w x 1", "")]
+    public void A_headline_says_what_happened(string history, string headline) =>
+        Assert.Equal(headline, TransactionHistory.Parse(history).IsStrictlySerializable().Headline);
 }

@@ -1,0 +1,23 @@
+namespace Workbook.Check;
+
+/// <summary>Says in plain words what the literature calls G-single, G2-item and so on.</summary>
+internal static class AnomalyWords
+{
+    /// <param name="seen">A verdict of no.</param>
+    /// <param name="name">What to call a transaction: by its own name, or by its client's.</param>
+    public static string Headline(Serializability seen, Func<RecordedTransaction, string> name) =>
+        (seen.Anomaly, seen.Cycle) switch
+        {
+            ("impossible", _) => "A transaction reads a value that cannot be there",
+            ("G1a aborted read", _) => "A transaction reads a write that was aborted",
+            ("G1b intermediate read", _) => "A transaction reads another one's unfinished work",
+            ("lost update", [var step, ..]) => $"An update of {step.Key} is lost",
+            ("G-single read skew", [var step, { Because: PrecedenceKind.WriteRead }]) =>
+                $"{name(step.First)} sees only half of a transaction",
+            ("G-single read skew", [var step, ..]) => $"{name(step.First)} mixes old and new values",
+            ("G-single in real time", [var step, ..]) => $"{name(step.First)} misses a write that was already done",
+            ("G2-item write skew", [var step, ..]) =>
+                $"{name(step.First)} and {name(step.Second)} each miss the other's write",
+            _ => Sim.Guarantee.StrictSerializability.Headline,
+        };
+}

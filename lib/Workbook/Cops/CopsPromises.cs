@@ -1,0 +1,47 @@
+using Workbook.Check;
+using Workbook.Sim;
+
+namespace Workbook.Cops;
+
+/// <summary>The promises of COPS, and the events that show how one was broken.</summary>
+internal static class CopsPromises
+{
+    internal static readonly Guarantee Causal = new(
+        "Causal+ consistency",
+        "A client that sees a write also sees its causes, and all clients agree on which write wins.",
+        "A client sees an effect without its cause");
+
+    internal static readonly Guarantee Convergence = new(
+        "Convergence",
+        "Once the writes stop, all data centers end up with the same values.",
+        "The data centers never agree");
+
+    /// <summary>An anomaly that clients saw comes before any other violation.</summary>
+    public static SceneRun Judge(SceneRun played, Causality seen) => seen.Verdict == Verdict.No
+        ? played.Breaking(new(Causal, seen.Reason) { Headline = seen.Headline }).ShownBy(trace => Chain(trace, seen))
+        : played.ShownBy(trace => trace.Remarks().DistinctBy(remark => remark.Text).TakeLast(3));
+
+    private static IEnumerable<TraceRecord> Chain(List<TraceRecord> trace, Causality seen)
+    {
+        var steps = seen.Evidence;
+        var last = steps.TakeLast(1).SelectMany(Events).TakeLast(1).ToList();
+        var links = steps.SkipLast(1).SelectMany(step => Events(step).Take(1)).ToList();
+        var values = steps.Select(step => step.Values[0].Value).ToList();
+        List<string> place = [.. last.Concat(links.TakeLast(1)).Select(read => read.Peer.Name)];
+        var end = last.Concat(links).Select(record => record.Index).DefaultIfEmpty().Max();
+        var before = trace.FindAll(record => record.Index <= end + 1);
+        place.AddRange(steps.Select(step => step.Session));
+        var causes = before.RemarksOn(values, place).Concat(before.RemarksOn(place));
+        var disagreement = steps is [.., { IsPut: true }]
+            ? trace.Arrivals(message => message is Found found && values.Contains(found.Stored.Value)).TakeLast(1)
+            : [];
+        return [.. last, .. disagreement, .. causes.Take(1), .. links.Take(2), .. links.TakeLast(1)];
+
+        IEnumerable<TraceRecord> Events(CausalOperation step) => trace.Arrivals(message => message switch
+        {
+            PutAfter put => step.IsPut && step.Values.Contains((put.Key, put.Value)),
+            Found found => !step.IsPut && step.Values.Contains((found.Key, found.Stored.Value)),
+            _ => false,
+        }).Where(record => step.IsPut || record.Node == step.Session);
+    }
+}

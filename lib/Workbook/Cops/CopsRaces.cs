@@ -1,0 +1,78 @@
+using Workbook.Check;
+using Workbook.Parts;
+using Workbook.Sim;
+
+namespace Workbook.Cops;
+
+/// <summary>Short runs for the rules whose random failures are hard to follow.</summary>
+internal static class CopsRaces
+{
+    /// <summary>The album needs y, and y needs the photo. B has a later y of its own.</summary>
+    public static SceneRun StandIn(CopsRules? rules) => TwoSites(rules).Play(cops =>
+    {
+        cops.Explain(record => (record.Kind, record.Message) switch
+        {
+            (TraceKind.Sent, PutThere { Key: "photo" }) => "c1 writes a photo in A. It travels slowly.",
+            (TraceKind.Sent, PutAfter { Key: "album" }) => "c1 writes y, and then the album, which depends on y.",
+            (TraceKind.Sent, PutAfter { Value: "other" }) => "In B, c2 writes a higher version of y, unaware of c1.",
+            (TraceKind.Note, _) => "c1's y still waits for the photo, but B2 accepts c2's y in its place.",
+            (TraceKind.Delivered, Found { Key: "photo" }) => "c2 has seen the album, and looks for its photo.",
+            _ => null,
+        });
+        cops.Run.Network.SetDelay("A1", "B1", Delay.Constant(100.Milliseconds()));
+        cops.Put("photo", "cat", "c1").Put("y", "tag", "c1").Put("album", "cat", "c1");
+        cops.Put("u", "1", "c2").Put("y", "other", "c2").RunFor(60.Milliseconds()).Get("album", "c2");
+        cops.Get("photo", "c2");
+    });
+
+    /// <summary>Each client writes to a busy server first, and then to an idle one.</summary>
+    public static SceneRun Crossed(CopsRules? rules) => TwoSites(rules).Play(cops =>
+    {
+        cops.Put("z", "1", "c1").Put("u", "1", "c2").FromNow().Explain(record => (record.Kind, record.Message) switch
+        {
+            (TraceKind.Sent, PutThere put) =>
+                $"{record.Node} gives version {put.Stored.Version.Time} to its client's {put.Stored.Value} write, "
+                    + $"which changes {put.Key}.",
+            _ => null,
+        });
+        cops.Put("x", "first", "c1").Put("y", "second", "c1").Put("y", "first", "c2").Put("x", "second", "c2");
+        cops.RunFor(100.Milliseconds()).Get("y", "c1");
+        cops.Get("x", "c2");
+    });
+
+    /// <summary>Two writes to one key get the same version number.</summary>
+    public static SceneRun Tie(CopsRules? rules) => TwoSites(rules).Play(cops => cops
+        .Explain(record => (record.Kind, record.Message) switch
+        {
+            (TraceKind.Sent, PutThere { Stored: var cart }) =>
+                $"{record.Node} stores cart = {cart.Value} as version {cart.Version.Time}.",
+            (TraceKind.Delivered, PutThere { Stored: var cart }) =>
+                $"{record.Node} gets “{cart.Value}”. Its version is no higher, so {record.Node} keeps its own value.",
+            _ => null,
+        })
+        .Put("cart", "milk", "c1").Put("cart", "eggs", "c2").EndInPeace());
+
+    /// <summary>The network loses the photo, and delivers the album.</summary>
+    public static SceneRun LostPhoto(CopsRules? rules) => TwoSites(rules).Play(cops => cops
+        .Explain(record => (record.Kind, record.Node.Name, record.Message) switch
+        {
+            (TraceKind.Dropped, _, PutThere) => "c1's photo is lost on its way to B.",
+            (TraceKind.Delivered, "B2", PutThere) => "The album arrives, and depends on the photo.",
+            (TraceKind.Sent, _, IsThere) => "B2 hides the album until B1 has the photo.",
+            (TraceKind.Note, "A1", _) => "A1 gets no acknowledgement, but does not send the photo again.",
+            _ => null,
+        })
+        .CutOff("B").Put("photo", "cat", "c1").Heal().Put("album", "cat", "c1").EndInPeace());
+
+    /// <summary>The clocks in A are an hour fast.</summary>
+    public static SceneRun FastClock(CopsRules? rules) => ((ICluster)CopsStories.FastClock(rules)
+        .Explain(record => (record.Kind, record.Node.Name, record.Message) switch
+        {
+            (TraceKind.Delivered, "A1", PutAfter) => "x = 1 gets its version from A1's clock, which is an hour fast.",
+            (TraceKind.Delivered, "B1", PutThere) => "That write reaches B, where c2 reads it.",
+            (TraceKind.Delivered, "B1", PutAfter) => "c2 writes x = 2. B1's clock gives it a lower version.",
+            _ => null,
+        })).Verdict();
+
+    private static CopsCluster TwoSites(CopsRules? rules) => new(2, rules: rules);
+}

@@ -1,0 +1,82 @@
+using Workbook.Check;
+using Workbook.Sim;
+
+namespace Workbook.Frangipani;
+
+/// <summary>Frangipani's promises, and the events that show how one was broken.</summary>
+internal static class FrangipaniPromises
+{
+    internal static readonly Guarantee Coherence = new(
+        "Cache coherence",
+        "A read sees the latest write, whichever workstation made it.",
+        "A workstation reads stale data");
+
+    internal static readonly Guarantee Atomicity = new(
+        "Atomicity", "No workstation ever sees half of an operation.", "Half of an operation is visible");
+
+    internal static readonly Guarantee Durability = new(
+        "Durability", "A change that was saved stays until a later change replaces it.", "A saved change is undone");
+
+    internal static readonly Guarantee Recovery = new(
+        "Safe recovery", "Replaying a log never undoes a newer change.", "A replay undoes a newer change");
+
+    internal static readonly Guarantee Progress = new(
+        "No deadlock", "Every operation gets its locks in the end.", "Workstations wait for each other forever");
+
+    public static Violation Nowhere(string name) =>
+        new(Atomicity, $"{name} is in neither directory, although nobody deleted it.") { Headline = "A file vanishes" };
+
+    public static Violation Dangling(string name) =>
+        new(Atomicity, $"The directory lists {name}, but the file is neither on the disk nor in a replayed log.")
+        {
+            Headline = "A name leads to no file",
+        };
+
+    public static Violation Undone(string name, bool isThere) => isThere
+        ? new(Durability, $"{name} is back, although its deletion was saved.") { Headline = "A deleted file returns" }
+        : new(Durability, $"{name} is gone, although it was saved.") { Headline = "A saved file is lost" };
+
+    /// <summary>The run with a history that is not linearizable.</summary>
+    public static SceneRun Stale(SceneRun played, Linearizability seen)
+    {
+        var read = seen.Core.Where(operation => operation.Function == FunctionNames.Get).MaxBy(get => get.Returned);
+        var write = seen.Core.Where(put => put.Function == FunctionNames.Put && put.Argument != read?.Result)
+            .MaxBy(put => put.Returned);
+        if (read is null || write is null || !write.Precedes(read)) return played.Breaking(new(Coherence, seen.Reason));
+        var sentence = $"“{read.Result}” is stale: {write.Client} had already written “{write.Argument}”.";
+        return played.Breaking(new(Coherence, sentence)).ShownBy(trace =>
+        {
+            trace.RemoveAll(record => record.Time.Ticks > read.Returned);
+            return
+            [
+                .. trace.Remarks("reads").RemarksOn([read.Client]).Take(1),
+                .. trace.RemarksOn([write.Argument], write.Client).Take(2),
+                .. trace.Remarks("keeps").RemarksOn([read.Result], read.Client).Take(1),
+                .. trace.Arrivals(message => message is Granted).Where(grant => grant.Node == read.Client).TakeLast(1),
+            ];
+        });
+    }
+
+    /// <summary>How a name came and went on the disk, and the recovery around that.</summary>
+    public static IEnumerable<TraceRecord> FateOf(string name, List<TraceRecord> trace)
+    {
+        var writes = trace.Arrivals(message => message is WriteBlock { Inode.Number: FrangipaniCluster.A }).ToList();
+        var changes = writes.Where((write, index) => Lists(write) != (index > 0 && Lists(writes[index - 1]))).ToList();
+        var last = changes.LastOrDefault();
+        var before = trace.FindAll(record => record.Index < last.Index);
+        var crash = trace.Crashes().Where(record => record.Node == last.Peer).Concat(before.Crashes().Reverse());
+        return
+        [
+            .. changes.TakeLast(2),
+            .. crash.Take(1),
+            .. trace.Remarks("frees").RemarksOn(["frees"], last.Peer.Name).Take(1),
+            .. trace.Remarks("finds").TakeLast(1),
+            .. before.Arrivals(message => message is Recover).Where(order => order.Node == last.Peer).TakeLast(1),
+            .. before.Remarks("sends").RemarksOn([last.Peer.Name]).Take(1),
+            .. before.Remarks("assumes").RemarksOn([last.Peer.Name]),
+            .. trace.Remarks("creates").Concat(trace.Remarks("deletes")).RemarksOn([name]).Take(1),
+        ];
+
+        bool Lists(TraceRecord write) => ((WriteBlock)write.Message!).Inode.Names!.ContainsKey(name);
+    }
+}

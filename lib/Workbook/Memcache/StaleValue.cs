@@ -1,0 +1,43 @@
+using Workbook.Check;
+using Workbook.Sim;
+
+namespace Workbook.Memcache;
+
+/// <summary>A cache or a web server has an old row, although it should have the new one.</summary>
+internal sealed record StaleValue(NodeId Holder, string Key, Row Old, Row New)
+{
+    /// <summary>The way that the old row took, and the write and delete that it outlived.</summary>
+    public IEnumerable<TraceRecord> Origin(List<TraceRecord> trace)
+    {
+        var carriers = trace.Arrivals(CarriesOld).ToList();
+        var last = carriers.FindLast(record => record.Node == Holder);
+        var cache = last.Message is Fill or Replace ? Holder
+            : trace.FindLast(record => record.Node == Holder && record.Message is Hit or Miss).Peer;
+        var way = carriers.Where(record => record.Node == last.Peer && record.Index < last.Index).TakeLast(1);
+        var deletes = trace.Where(record => record.Node == cache && Invalidates(record.Message));
+        var writes = trace.Arrivals(message => message is Write write && (write.Key, write.Value) == (Key, New.Value));
+        var copies = trace.Arrivals(message => message is Replicate log && log.Changes.Any(line => line.Row == New));
+        return
+        [
+            last, .. writes.Take(1), .. deletes.TakeLast(1), .. way, .. copies.Take(cache == "Z" ? 1 : 0),
+            .. trace.RemarksOn([Key], cache.Name, cache == "Z" ? "east" : "west").Take(1),
+            .. trace.Arrivals(message => message is Miss && last.Message is Answer)
+                .Where(miss => miss.Node == Holder).TakeLast(1),
+        ];
+    }
+
+    public override string ToString() => $"{Holder} has {Key} = {Old.Value}, but the database has {New.Value}";
+
+    private bool Invalidates(Message? message) =>
+        (message is Delete delete && delete.Key == Key) || (message is Replace replace && replace.Row == New);
+
+    private bool CarriesOld(Message message) => message switch
+    {
+        Fill fill => fill.Key == Key && fill.Row == Old,
+        Replace replace => replace.Row == Old,
+        Hit hit => hit.Row == Old,
+        Answer answer => answer.Row == Old,
+        Committed committed => committed.Row == Old,
+        _ => false,
+    };
+}

@@ -1,0 +1,80 @@
+using Workbook.Draw;
+using Workbook.Parts;
+using Workbook.Sim;
+
+namespace Workbook.Transactions;
+
+/// <summary>What transactions cost.</summary>
+public static class TransactionFigures
+{
+    /// <summary>
+    /// Messages between coordinator and servers for one commit, and what is written down for it,
+    /// counted in runs.
+    /// </summary>
+    public static Table Commits() => Table.Of(
+        "One commit",
+        [1, 2, 3, 4, 5],
+        ("servers", count => count),
+        ("messages", count => Count(count).Messages),
+        ("written down", count => Count(count).Written));
+
+    /// <summary>
+    /// Compares simple locking (§9.5.2) with two-phase locking (§9.5.3). Ten clients each read
+    /// their own record, and some then need a popular one. An operation takes 1 ms, and a commit 2
+    /// ms.
+    /// </summary>
+    public static Figure SimpleAgainstTwoPhase()
+    {
+        double[] shares = [5, 10, 20, 50, 100];
+        return new Figure("When is it better to lock at first use?")
+            .XAxis("transactions that need the record", "%")
+            .YAxis("transactions per second")
+            .Layout("yaxis.rangemode", "tozero")
+            .Line(shares, shares.Select(share => Rate(share / 100, isSimple: true)), "all locks first")
+            .Line(shares, shares.Select(share => Rate(share / 100, isSimple: false)), "at first use");
+    }
+
+    /// <summary>
+    /// Measures how long a crashed coordinator keeps a record locked, for one machine and for a
+    /// Raft group.
+    /// </summary>
+    public static Figure Blocked()
+    {
+        double[] outages = [0.5, 1, 2, 4];
+        return new Figure("Waiting for a crashed coordinator")
+            .XAxis("the machine is down for", "s")
+            .YAxis("a reader waits", "s")
+            .Line(outages, Waits(1, "x"), "one machine")
+            .Line(outages, Waits(3, "x"), "a Raft group of three")
+            .Line(outages, Waits(1, "u"), "one machine, a record that is not locked");
+
+        IEnumerable<double> Waits(int replicas, string record) =>
+            outages.Select(outage => TransactionStories.Blocked(outage.Seconds(), replicas, record).TotalSeconds);
+    }
+
+    internal static double Rate(double share, bool isSimple) => new ClosedLoop(10, client =>
+    {
+        var isNeeded = client.Random.Chance(share);
+        var (own, more, commit) = (1.Milliseconds(), isNeeded ? 1.Milliseconds() : TimeSpan.Zero, 2.Milliseconds());
+        if (isSimple) return new Route("transaction").To("the record", own + more + commit);
+        return isNeeded
+            ? new Route("transaction").Wait(own).To("the record", more + commit)
+            : new Route("transaction").Wait(own + commit);
+    })
+    {
+        Travel = Delay.Constant(TimeSpan.Zero),
+    }.Run(20.Seconds()).Rate;
+
+    internal static (int Messages, long Written) Count(int servers)
+    {
+        var bank = new TransactionCluster(servers, 1).RunFor(10.Milliseconds());
+        var before = bank.Written;
+        bank.Transact("all", async t =>
+        {
+            foreach (var key in bank.Accounts.Take(servers)) await t.Add(key, 1);
+        }).RunFor(10.Milliseconds());
+        var sent = bank.Run.Trace.Records.Where(record => record.Kind == TraceKind.Sent);
+        return (
+            sent.Count(record => record.Message is Prepare or Vote or Decide or Acknowledged), bank.Written - before);
+    }
+}

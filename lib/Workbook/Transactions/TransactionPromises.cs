@@ -1,0 +1,40 @@
+using Workbook.Check;
+using Workbook.Sim;
+
+namespace Workbook.Transactions;
+
+/// <summary>The bank's promises, and the events that show how one was broken.</summary>
+internal static class TransactionPromises
+{
+    internal static readonly Guarantee Atomicity = new(
+        "Atomicity", "Either all participants commit a transaction, or none does.", "Only half of a transfer happens");
+
+    internal static readonly Guarantee Money = new(
+        "Conservation of money", "Transfers never change the total of all accounts.", "The accounts no longer add up");
+
+    internal static readonly Guarantee Progress = new(
+        "Progress",
+        "Once the faults are over, every transaction ends and releases its locks.",
+        "A transaction waits forever");
+
+    private const string Wait = "makes";
+
+    private static readonly TransactionEvidence Evidence =
+        new((message, key) => message is Executed done && done.Request.Step.Key == key, Wait);
+
+    /// <summary>An anomaly that clients saw comes before any other violation.</summary>
+    public static SceneRun Judge(SceneRun played, TransactionCluster bank) =>
+        Evidence.Judge(played, bank.History, Guarantee.StrictSerializability)
+        ?? played.ShownBy(trace => played.Property == Progress.Name ? Deadlock(trace, bank) : Mistakes(trace));
+
+    /// <summary>The last wait of each transaction that still holds a lock.</summary>
+    private static IEnumerable<TraceRecord> Deadlock(List<TraceRecord> trace, TransactionCluster bank) =>
+        bank.Held.SelectMany(held => trace.Remarks($"{Wait} {held.Holder} ").TakeLast(1));
+
+    private static IEnumerable<TraceRecord> Mistakes(List<TraceRecord> trace) =>
+    [
+        .. trace.Remarks().Except(trace.Remarks(Wait)).TakeLast(2),
+        .. trace.Crashes().TakeLast(1),
+        .. trace.Arrivals(message => message is Ended).TakeLast(1),
+    ];
+}

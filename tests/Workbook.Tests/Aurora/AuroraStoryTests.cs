@@ -1,0 +1,32 @@
+using Workbook.Aurora;
+using Workbook.Draw;
+
+namespace Workbook.Tests.Aurora;
+
+/// <summary>The notebook's pictures show what its text says.</summary>
+public sealed class AuroraStoryTests
+{
+    [Fact]
+    public void Storage_must_ignore_the_old_writer() => StagedFailure.Check(
+        isOn => AuroraStories.OldWriter(new() { RefuseOldEpoch = isOn }),
+        "c1 misses c2's write",
+        "acknowledge the old writer");
+
+    [Fact]
+    public void A_write_behind_a_gap_is_lost_only_if_it_was_confirmed()
+    {
+        var eager = AuroraStories.Gap(new() { WaitForVdl = false });
+        Assert.Equal("c2's write is lost", eager.Headline);
+        Assert.All(
+            ((StripDiagram)eager.Frames[2].Picture).Strips,
+            copy => Assert.Equal(["1001", "1002", "missing", "1004"], copy.Cells.Select(cell => cell.Label)));
+        Assert.Equal("No finished write is lost", AuroraStories.Gap().Headline);
+    }
+
+    [Fact]
+    public void Four_nodes_take_a_write_while_a_zone_is_down()
+    {
+        var copies = ((StripDiagram)AuroraStories.ZoneFails().Frames[1].Picture).Strips;
+        Assert.Equal(["1002", "1002", "1002", "1002", "down", "down"], copies.Select(copy => copy.Cells[^1].Label));
+    }
+}

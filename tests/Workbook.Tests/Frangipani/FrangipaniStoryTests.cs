@@ -1,0 +1,44 @@
+using Workbook.Draw;
+using Workbook.Frangipani;
+
+namespace Workbook.Tests.Frangipani;
+
+/// <summary>The notebook's pictures show what its text says.</summary>
+public sealed class FrangipaniStoryTests
+{
+    [Fact]
+    public void A_file_vanishes_when_a_move_releases_a_lock_early() => StagedFailure.Check(
+        isOn => FrangipaniStories.Move(new() { KeepLocksUntilDone = isOn }),
+        "A file vanishes",
+        "takes cat out");
+
+    [Fact]
+    public void Without_a_log_a_crash_leaves_half_a_file() => StagedFailure.Check(
+        isOn => FrangipaniStories.HalfSaved(new() { LogBeforeMetadata = isOn }),
+        "A name leads to no file",
+        "log is empty");
+
+    [Fact]
+    public void The_log_reaches_Petal_before_the_directory_does()
+    {
+        var petal = FrangipaniStories.Caches().Frames.Take(3)
+            .Select(frame => ((BoxDiagram)frame.Picture).Boxes.Single(box => box.Name == "Petal").Detail);
+        Assert.Equal(
+            ["photos: nothing\nlog records: 0", "photos: nothing\nlog records: 1", "photos: cat\nlog records: 1"],
+            petal);
+    }
+
+    [Fact]
+    public void Only_a_shared_file_slows_workstations_down()
+    {
+        var alone = FrangipaniFigures.EditTime(1, isShared: false);
+        Assert.InRange(FrangipaniFigures.EditTime(6, isShared: false) / alone, 1, 1.1);
+        Assert.InRange(FrangipaniFigures.EditTime(6, isShared: true) / alone, 3, 10);
+    }
+
+    [Fact]
+    public void A_blind_replay_deletes_the_new_file() => StagedFailure.Check(
+        isOn => FrangipaniStories.OldLog(new() { ReplayOnlyNewer = isOn }),
+        "A replay undoes a newer change",
+        "version 3 again");
+}

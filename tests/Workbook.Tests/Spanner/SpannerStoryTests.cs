@@ -1,0 +1,45 @@
+using Workbook.Spanner;
+
+namespace Workbook.Tests.Spanner;
+
+/// <summary>The notebook's pictures show what its text says.</summary>
+public sealed class SpannerStoryTests
+{
+    [Fact]
+    public void A_late_reader_sees_the_write_only_because_the_writer_waits() => StagedFailure.Check(
+        isOn => SpannerStories.Late(new() { CommitWait = isOn }),
+        "c2 misses a write that was already done",
+        "x is 10");
+
+    [Fact]
+    public void Two_timestamps_show_half_a_transfer() => StagedFailure.Check(
+        isOn => SpannerStories.SlowAudit(new() { ReadSnapshots = isOn }),
+        "c2 sees only half of a transaction",
+        "y = 11 as of");
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Only_commit_wait_puts_the_timestamps_in_order(bool waits)
+    {
+        var picture = SpannerStories.Timestamps(new() { CommitWait = waits });
+        Assert.Equal(waits, picture.Markers[0].At < picture.Strips[0].Cells[0].To);
+        Assert.Equal(waits, picture.Markers[0].At < picture.Markers[1].At);
+    }
+
+    [Fact]
+    public void A_transfer_and_a_local_read_have_a_caption_for_each_step()
+    {
+        Assert.Equal(4, SpannerStories.TwoGroups().SpaceTime().Callouts.Count);
+        Assert.Equal(4, SpannerStories.LocalRead().SpaceTime().Callouts.Count);
+    }
+
+    [Fact]
+    public void The_staged_stories_of_the_table_fail_only_without_their_rules()
+    {
+        Assert.Equal("Progress", SpannerStories.Rivals(new() { WoundWait = false }).Property);
+        Assert.Null(SpannerStories.Rivals(null).Violation);
+        Assert.Equal("Progress", SpannerStories.IdleGroup(new() { AdvanceWhenIdle = false }).Property);
+        Assert.Null(SpannerStories.IdleGroup(null).Violation);
+    }
+}
