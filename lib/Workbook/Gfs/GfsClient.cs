@@ -23,7 +23,7 @@ public sealed class GfsClient(NodeId master, GfsRules rules, GfsOptions options)
     private int _orders;
 
     /// <summary>
-    /// The server that it asks first, where it has what is asked for; any when null.
+    /// The server that this client reads from if it can; null picks one at random.
     /// </summary>
     public NodeId? Nearest { get; set; }
 

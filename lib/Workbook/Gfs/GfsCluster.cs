@@ -23,7 +23,7 @@ public sealed record ChunkCopy(int Chunk, NodeId Server, long Version, string Ro
 /// var gfs = new GfsCluster(chunkservers: 4, seed: 7);
 /// gfs.Append("/log", "a");
 /// gfs.Append("/log", "b", client: "c2");
-/// gfs.Chunks("/log")                          // three of the four have it, and one of them leads
+/// gfs.Chunks("/log")                          // three of the four have it, and one is primary
 /// </code></example>
 [TypeFormatterSource]
 public sealed class GfsCluster : Cluster<GfsCluster>
@@ -56,7 +56,7 @@ public sealed class GfsCluster : Cluster<GfsCluster>
         if (chunkservers < 1) throw new ArgumentException("Somebody has to keep the data: give 1 chunkserver or more.");
         if (clients < 1) throw new ArgumentException("Somebody has to ask: give 1 client or more.");
         (rules, _options) = (rules ?? GfsRules.All, (options ?? new GfsOptions()).Checked());
-        Run.View = GfsPictures.View;
+        (Run.View, Guarantee) = (new GfsPictures(Run).View, new GfsGuarantee(Run));
         Run.Add(Master, () => new GfsMaster(rules, _options));
         Servers = [.. Enumerable.Range(1, chunkservers).Select(number => new NodeId($"s{number}"))];
         Clients = [.. Enumerable.Range(1, clients).Select(number => new NodeId($"c{number}"))];
@@ -73,7 +73,7 @@ public sealed class GfsCluster : Cluster<GfsCluster>
     /// <summary>The names of the clients.</summary>
     public IReadOnlyList<NodeId> Clients { get; }
 
-    internal GfsGuarantee Guarantee { get; } = new();
+    internal GfsGuarantee Guarantee { get; }
 
     /// <summary>
     /// A client gives up on a change after a while, and reads until it can: a lease that nobody can
@@ -82,10 +82,10 @@ public sealed class GfsCluster : Cluster<GfsCluster>
     protected override TimeSpan Patience => 2 * (_options.KeepTrying + _options.LongestLease);
 
     /// <summary>
-    /// Appends a record in a client's name (c1 when left out), and runs until it is there. The file
-    /// is made if there is none.
+    /// Lets a client (c1 by default) append a record, and runs until it is acknowledged. A missing
+    /// file is created.
     /// </summary>
-    /// <returns>Where it stands in the file.</returns>
+    /// <returns>Its offset in the file.</returns>
     /// <exception cref="IOException">It cannot be done; the reason is in the message.</exception>
     /// <exception cref="TimeoutException">It could not be done so far, however often the client
     /// tried; the reason is in the message.</exception>
@@ -125,7 +125,7 @@ public sealed class GfsCluster : Cluster<GfsCluster>
         return Encoding.UTF8.GetString(((ChunkData)Await(client, one => one.Read(file, offset, length))).Bytes);
     }
 
-    /// <summary>Reads a file through in a client's name (c1 when left out).</summary>
+    /// <summary>Lets a client (c1 by default) read all records of a file.</summary>
     /// <param name="file">The file.</param>
     /// <param name="client">The client.</param>
     /// <param name="filter">Whether a record that is there several times is given once.</param>
@@ -166,34 +166,27 @@ public sealed class GfsCluster : Cluster<GfsCluster>
     /// tried; the reason is in the message.</exception>
     public GfsCluster Undelete(string file) => Ask(new Undelete(file));
 
-    /// <summary>
-    /// Every copy of every chunk of a file, those on servers that missed something too.
-    /// </summary>
+    /// <summary>Draws every replica of a file's chunks, including stale ones.</summary>
     /// <exception cref="IOException">There is no such file.</exception>
-    public Table Chunks(string file) => Table.Of($"The chunks of {file}", Copies(file));
+    public StripDiagram Chunks(string file) => new GfsPictures(Run).Replicas(file, Copies(file));
 
-    /// <summary>The same as data.</summary>
+    /// <summary>Lists every replica of a file's chunks.</summary>
     /// <exception cref="IOException">There is no such file.</exception>
     public IReadOnlyList<ChunkCopy> Copies(string file)
     {
         var master = Run.Process<GfsMaster>(Master);
         if (!master.Files.Contains(file)) throw new FileNotFoundException($"There is no file {file}.");
-        return [.. master.ChunksOf(file).SelectMany((handle, index) => from server in Servers
-                                                                       let process = Run[
-                                                                           server].Process as GfsChunkserver
-                                                                       where process is not null
-                                                                       from chunk in process.Chunks
-                                                                       where chunk.Handle == handle
-                                                                       select Copy(
-                                                                           index,
-                                                                           process,
-                                                                           chunk,
-                                                                           master.VersionOf(handle)))];
+        return
+        [
+            .. from handle in master.ChunksOf(file).Index()
+               from server in Servers.Select(server => Run[server].Process).OfType<GfsChunkserver>()
+               from chunk in server.Chunks
+               where chunk.Handle == handle.Item
+               select Copy(handle.Index, server, chunk, master.VersionOf(chunk.Handle)),
+        ];
     }
 
-    /// <summary>
-    /// Cuts all links between a server and some other nodes; to the rest it still talks.
-    /// </summary>
+    /// <summary>Cuts the links between a server and the given nodes, in both directions.</summary>
     public GfsCluster CutOff(NodeId server, params NodeId[] from)
     {
         foreach (var other in from)
@@ -205,7 +198,7 @@ public sealed class GfsCluster : Cluster<GfsCluster>
         return this;
     }
 
-    /// <summary>Who leads on the last chunk of a file now; null when nobody does.</summary>
+    /// <summary>The primary of the file's last chunk; null when there is none.</summary>
     public NodeId? Primary(string file)
     {
         var handle = Run.Process<GfsMaster>(Master).ChunksOf(file).LastOrDefault();

@@ -33,7 +33,7 @@ public static class GfsExercises
         var all = gfs.Records("/log", "c2");
         if (seen.Count < all.Count)
             return ExerciseResult.Right(
-                $"c1 reads {string.Join(", ", seen)}; whoever opens the file reads {string.Join(", ", all)}.");
+                $"c1 reads {string.Join(", ", seen)}; a client that opens the file reads {string.Join(", ", all)}.");
         if (all.Count == 1) return ExerciseResult.NotYet("Nothing was appended, so there is nothing to miss.");
         if (!gfs.Run["s3"].IsUp)
             return ExerciseResult.NotYet("s3 is down: it does not answer, so c1 went on to another server.");
@@ -52,12 +52,12 @@ public static class GfsExercises
         GfsRecord[] records = [new("c1.1", "/home"), new("c1.1", "/home"), new("c2.1", "/home")];
         return count(records) switch
         {
-            2 => ExerciseResult.Right("Two records, one of them there twice: the id tells."),
+            2 => ExerciseResult.Right("There were two views. The id gives the duplicate away."),
             1 => ExerciseResult.NotYet(
                 "You count 1: two visitors saw the same page, and their records have the same text."),
             3 => ExerciseResult.NotYet(
-                "You count 3: a record that was sent again stands at another place, but it is the same record."),
-            var other => ExerciseResult.NotYet($"You count {other}; there are three records, and two of them are one."),
+                "You count 3: a record that was sent again has another offset, but it is the same record."),
+            var other => ExerciseResult.NotYet($"You count {other}; there are three records, and one is a duplicate."),
         };
     }
 

@@ -51,21 +51,21 @@ public static class GfsFigures
     /// Figure 3c: all clients append to one file, so that the same three servers get everything.
     /// </summary>
     public static PaperFigure Appends() => Figure("Figure 3c", "record appends to one file",
-            "Here the model is wrong. If it were only that clients pause, many of them would fill the cables of the last chunk's servers; so the servers must "
-            + "be slow themselves. That the rate even falls the paper puts down to congestion and uneven transfers, which this model does not have.")
+            "Here our model is wrong: its clients fill the links of the last chunk's servers. The paper blames "
+            + "congestion and uneven transfers for its falling rate, and our model has neither.")
         .Curve("record appends", Clients, Rates(1, AfterWrite, client =>
             [Switches, Out(Machines + client.Number), In(0), Out(0), In(1), Out(1), In(2)]),
             [6.0, null, null, null, null, 4.8]);
 
     /// <summary>§6.2.5: one server of 227 is lost, or two at once.</summary>
-    public static Comparison Repair() => new Comparison(Paper, "§6.2.5", "lost copies are made again") { Decimals = 1 }
-        .Row("15,000 chunks, 600 GB", 23.2, RepairTime(15_000, 91, Card / 2).TotalMinutes, "min")
-        .Row("266 chunks that have one copy left", 2, RepairTime(266, 91, Card / 2).TotalMinutes, "min", Bound.LessThan)
+    public static Comparison Repair() => new Comparison(Paper, "§6.2.5", "lost copies are made again") { Decimals = 0 }
+        .Row("copying 15,000 chunks, 600 GB", 23.2, RepairTime(15_000, 91, Card / 2).TotalMinutes, "min")
+        .Row("copying the 266 most urgent", 120, RepairTime(266, 91, Card / 2).TotalSeconds, "s", Bound.LessThan)
         .Row("chunks with one copy left when two servers die", 266, 16_000 * 2 / 226.0)
         .Because(
-            "91 clones at a time, 6.25 MB/s each, and 1.9 s more for each, which is taken from the 23.2 minutes. With copies placed at random, two of "
-                + "226 chunks of the first server have another copy on the second; the paper's master also looks at free space, racks and the age of chunks, and "
-                + "so puts more of them on the same servers.");
+            "The master runs 91 clones at a time, at 6.25 MB/s each. We fitted 1.9 s of overhead per clone to the "
+                + "23.2 minutes. We place replicas at random. The paper's master also weighs free space and racks, "
+                + "which may be why more of its chunks shared two servers.");
 
     /// <summary>How long it takes to copy so many chunks, which are 600 GB / 15,000 each.</summary>
     internal static TimeSpan RepairTime(int chunks, int clones, double megabytesPerSecond)

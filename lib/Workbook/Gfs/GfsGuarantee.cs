@@ -7,10 +7,18 @@ namespace Workbook.Gfs;
 /// whoever opens the file afterwards and reads it through finds the record. And what programs make
 /// of it: they count it once.
 /// </summary>
-internal sealed class GfsGuarantee
+internal sealed class GfsGuarantee(Simulation run)
 {
-    /// <summary>What can be broken.</summary>
-    public const string Lost = "A record is lost", CountedTwice = "A record is counted twice";
+    public static readonly Guarantee AtLeastOnce = new(
+        "Record append",
+        "A client that opens a file and reads all of it finds every record that was acknowledged before.",
+        "A record is lost");
+
+    public static readonly Guarantee CountedOnce = new(
+        "Exactly once", "A program counts a record once, however often it was sent.", "A record is counted twice");
+
+    public static readonly Guarantee Consistent = new(
+        "Consistency", "After successful writes, all replicas hold the same bytes.", "The replicas differ");
 
     private readonly Dictionary<string, List<GfsRecord>> _files = [];
     private readonly List<string> _beingDeleted = [];
@@ -49,17 +57,25 @@ internal sealed class GfsGuarantee
     public void Read(
         NodeId reader, string file, List<GfsRecord> acknowledged, int count, IReadOnlyList<GfsRecord> records)
     {
+        if (Broken is not null) return;
         var found = records.Select(record => record.Id).ToHashSet();
         var isSameFile = ReferenceEquals(Acknowledged(file), acknowledged);
         if (isSameFile && acknowledged.Take(count).FirstOrDefault(record => !found.Contains(record.Id)) is { } lost)
         {
-            Broken ??= new(Lost,
-                $"“{lost.Text}” was acknowledged; then {reader} opened {file}, read it through, and did not find it.");
+            Break(AtLeastOnce, $"“{lost.Text}” was acknowledged before {reader} opened {file}, yet {reader} misses it.",
+                new GfsEvidence(run, lost).OfLoss(reader));
         }
         else if (found.Count < records.Count)
         {
             var twice = records.GroupBy(record => record.Id).First(group => group.Count() > 1).First();
-            Broken ??= new(CountedTwice, $"“{twice.Text}” was appended to {file} once, and {reader} counts it twice.");
+            Break(CountedOnce, $"“{twice.Text}” was appended to {file} once, and {reader} counts it twice.",
+                new GfsEvidence(run, twice).OfDuplicate(reader));
         }
+    }
+
+    private void Break(Guarantee guarantee, string sentence, GfsEvidence evidence)
+    {
+        Broken = new(guarantee, sentence) { Explains = evidence.Sentence };
+        if (evidence.Read is { } read) run.View = run.View with { IsFatal = step => step.Index == read.Index };
     }
 }

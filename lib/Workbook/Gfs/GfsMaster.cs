@@ -94,9 +94,9 @@ public sealed partial class GfsMaster(GfsRules rules, GfsOptions options) : Proc
     {
         var old = from one in _chunks[handle].Has
                   where one.Value < VersionOf(handle) && IsUp(one.Key)
-                  select $"; {one.Key} has an old copy, which lacks something";
+                  select $"; {one.Key} has an old copy";
         return new Refused(Obstacle.NotNow,
-            $"Chunk {index} of {file} is unavailable: nobody who has all of it is up{string.Concat(old)}.");
+            $"Chunk {index} of {file} is unavailable: no up-to-date replica is running{string.Concat(old)}.");
     }
 
     /// <summary>

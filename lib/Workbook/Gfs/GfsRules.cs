@@ -11,7 +11,7 @@ public sealed record GfsRules
     public static readonly GfsRules All = new();
 
     /// <summary>
-    /// The paper taken literally: without what it does not tell. Google's own code surely did more.
+    /// Only the precautions that the paper spells out. Google's own code surely had more.
     /// </summary>
     public static readonly GfsRules AsPrinted = new()
     {
@@ -95,7 +95,7 @@ public sealed record GfsRules
     public bool FilterRecords { get; init; } = true;
 
     /// <summary>Each rule with the scene in which its absence shows.</summary>
-    public static RuleTable<GfsRules> Table { get; } = new("GFS")
+    public static RuleTable<GfsRules> Table { get; } = new("GFS", staged: GfsStories.Of)
     {
         { nameof(WaitForAllReplicas), "§3.1",
             "a reader at another replica misses an acknowledged record",
@@ -103,25 +103,25 @@ public sealed record GfsRules
         { nameof(FollowSerialOrder), "§3.1",
             "two successful writes leave the replicas different",
             GfsScenes.TwoWriters },
-        { nameof(NewVersionPerLease), "§4.5",
-            "a server that was away is taken for one that has everything",
-            GfsScenes.Chaos },
+        { nameof(NewVersionPerLease), "§4.5", "a replica that missed appends passes for up to date", GfsScenes.Chaos },
         { nameof(CompleteVersionRound), "ours",
-            "a server hears its number late, and passes for one that has everything",
+            "a server that was left out still gets the new version, and passes for up to date",
             GfsScenes.Chaos },
         { nameof(LogVersionFirst), "L3",
-            "a master that crashes gives the same number to different servers",
+            "the master reuses a version number, so a stale replica looks current",
             GfsScenes.Chaos, 100 },
         { nameof(OrdersCarryVersion), "ours",
-            "a late order of the last primary overwrites a record of the next",
+            "a late order from the old primary overwrites a newer record",
             GfsScenes.LateMessages, 100 },
         { nameof(OutwaitOldLease), "§3.1",
-            "two primaries write to the same place, if orders do not carry a version",
+            "two primaries write at the same offset (if orders carry no version)",
             GfsScenes.TwoPrimaries },
-        { nameof(QuietWhileCloning), "L3", "a new copy lacks what came while it was made", GfsScenes.Chaos },
-        { nameof(FlushBeforeReply), "ours", "acknowledged records vanish with the power", GfsScenes.Reboots },
+        { nameof(QuietWhileCloning), "L3",
+            "a new replica misses the records that were appended during the copy",
+            GfsScenes.Chaos },
+        { nameof(FlushBeforeReply), "ours", "a power cut wipes out an acknowledged record", GfsScenes.Reboots },
         { nameof(VerifyChecksums), "§5.2", "damaged bytes reach the reader", GfsScenes.FlippedBits },
-        { nameof(ForgetLocations), "§2.7.1", "a reader stays with an old copy for ever", GfsScenes.OldCopy },
+        { nameof(ForgetLocations), "§2.7.1", "a client keeps reading a stale replica forever", GfsScenes.OldCopy },
         { nameof(FilterRecords), "§2.7.2", "a record that was sent again is counted twice", GfsScenes.Chaos },
     };
 }

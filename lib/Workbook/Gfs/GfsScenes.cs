@@ -166,8 +166,8 @@ public static class GfsScenes
                 .Where(copy => copy.Role != "old")
                 .DistinctBy(copy => copy.Content)
                 .ToList();
-            gfs.Run.Judge("Replicas agree", copies is [var one, var other, ..]
-                ? $"all writes succeeded, and {one.Server} has “{one.Content}” where {other.Server} has “{other.Content}”."
+            gfs.Run.Judge(GfsGuarantee.Consistent, copies is [var one, var other, ..]
+                ? $"No write failed, yet {one.Server} has “{one.Content}” and {other.Server} has “{other.Content}”."
                 : null);
         });
     }
@@ -232,8 +232,8 @@ public static class GfsScenes
         }
 
         gfs.Run.Eventually(
-            "every client can read the file",
-            () => reading is [var client, ..] ? $"{client} cannot" : null,
+            Guarantee.Answered,
+            () => reading is [var client, ..] ? $"{client} cannot read the file" : null,
             20.Seconds());
     }
 

@@ -96,7 +96,7 @@ public sealed class GfsStage() : SystemStage<GfsCluster, GfsRules>(GfsRules.Tabl
                 65ms crash s1 — s1 has the lease. How soon can another server get it?
                 """,
         },
-        new("make c2 miss a record even with “open and read”", () => Broken?.Property == GfsGuarantee.Lost)
+        new("make c2 miss a record even with “open and read”", () => Broken?.Guarantee == GfsGuarantee.AtLeastOnce)
         {
             Hint = "Crash s3, and wait until the master drops it from its list. Append. "
                 + "Then restart s3, and press “open and read”.",

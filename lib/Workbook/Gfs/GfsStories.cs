@@ -1,5 +1,6 @@
 using Workbook.Check;
 using Workbook.Draw;
+using Workbook.Parts;
 using Workbook.Sim;
 
 namespace Workbook.Gfs;
@@ -13,11 +14,18 @@ public static class GfsStories
     /// </summary>
     public static TwoCopies TwoCopies()
     {
-        var copies = new TwoCopies();
+        var copies = new TwoCopies().FromNow("c3", "c1", "s1", "s2", "c2", "c4");
         copies.Do("c1", one => one.Put("x", "1")).Do("c2", one => one.Put("x", "2")).RunFor(20.Milliseconds());
         copies.Get("x", "c3");
         copies.Get("x", "c4");
-        return copies;
+        return copies.Explain(record => (record.Kind, record.Message) switch
+        {
+            (TraceKind.Delivered, Put put) when record.Time.SinceStart > 5.Milliseconds() =>
+                $"{record.Peer}'s write reaches {record.Node} last, so {record.Node} keeps {put.Value}.",
+            (TraceKind.Delivered, KeyValueReply { Value: { } value }) =>
+                $"{record.Node} reads {value} at {record.Peer}.",
+            _ => null,
+        });
     }
 
     /// <summary>
@@ -35,9 +43,7 @@ public static class GfsStories
         return gfs;
     }
 
-    /// <summary>
-    /// Two clients, who both know who leads, append to <c>/log</c> at the same instant.
-    /// </summary>
+    /// <summary>Two clients append to <c>/log</c> at the same instant.</summary>
     /// <param name="seed">Decides how long messages take, and so who comes first.</param>
     public static GfsCluster TwoAppends(ulong seed = 1)
     {
@@ -72,12 +78,29 @@ public static class GfsStories
         (string Name, GfsRules Rules)[] fences =
         [
             ("both", GfsRules.All),
-            ("versions in orders only", GfsRules.All with { OutwaitOldLease = false }),
+            ("version numbers only", GfsRules.All with { OutwaitOldLease = false }),
             ("the lease only", GfsRules.All with { OrdersCarryVersion = false }),
             ("neither", GfsRules.All with { OutwaitOldLease = false, OrdersCarryVersion = false }),
         ];
-        return Table.Of($"Runs that lose a record, of {runs}", fences, ("fences", fence => fence.Name),
+        return Table.Of($"How many of {runs} runs lose a record?", fences, ("fences", fence => fence.Name),
             ("runs",
                 fence => Explore.Seeds(runs, seed => GfsScenes.WithoutMaster(seed, fence.Rules)).Violations.Count));
     }
+
+    /// <summary>c1 appends a record, s3 loses power and reboots, and c2 reads at s3.</summary>
+    /// <param name="seed">Decides the delays, and which unflushed bytes survive the crash.</param>
+    /// <param name="rules">The precautions.</param>
+    public static SceneRun PowerCut(Schedule seed, GfsRules? rules = null) =>
+        new GfsCluster(chunkservers: 3, seed: seed, rules: rules).Play(gfs =>
+        {
+            gfs.Append("/log", "old");
+            gfs.RunFor(5.Seconds()).FromNow("c1", "s1", "s2", "s3", "c2").Append("/log", "new");
+            gfs.RunFor(1.Milliseconds()).Crash("s3").RunFor(5.Milliseconds()).Restart("s3").RunFor(5.Milliseconds());
+            gfs.Tell<GfsClient>("c2", reader => reader.Nearest = "s3").Records("/log", "c2");
+        });
+
+    /// <summary>The story of a rule, where one is staged; null for the others.</summary>
+    internal static Story? Of(string rule) => rule == nameof(GfsRules.FlushBeforeReply)
+        ? PowerCut(7, GfsRules.Table[rule].Without).Story(PowerCut(7))
+        : null;
 }

@@ -18,7 +18,13 @@ public sealed class TwoCopies : StoreCluster<TwoCopies>
     public TwoCopies()
         : base(new Simulation(1UL))
     {
-        Run.View = new TraceView { Title = "Two copies, and nobody in charge", Label = StoreWords.Of };
+        Run.View = new TraceView
+        {
+            Title = "Two copies, and nobody in charge",
+            Label = StoreWords.Of,
+            Shows = message => message is not KeyValueReply { Err: Err.Ok, Value: null },
+            Mark = text => text.StartsWith("slow", StringComparison.Ordinal) ? null : text,
+        };
         foreach (var server in Servers) Run.Add(server, () => new Server());
         AddClients(4, () => new CopyClient());
         Run.Network.Slow("c1", "s2", 5.Milliseconds());

@@ -10,8 +10,8 @@ public sealed class GfsRulesTests
 
     private static readonly Dictionary<string, string> Anomalies = new()
     {
-        [nameof(GfsRules.FollowSerialOrder)] = "Replicas agree",
-        [nameof(GfsRules.FilterRecords)] = GfsGuarantee.CountedTwice,
+        [nameof(GfsRules.FollowSerialOrder)] = GfsGuarantee.Consistent.Name,
+        [nameof(GfsRules.FilterRecords)] = GfsGuarantee.CountedOnce.Name,
     };
 
     public static TheoryData<string> Names => RuleChecks.Names(GfsRules.Table);
@@ -22,7 +22,7 @@ public sealed class GfsRulesTests
     [MemberData(nameof(Names))]
     public void Each_rule_off_finds_its_anomaly(string name) =>
         RuleChecks.FindsItsAnomaly(
-            GfsRules.Table[name], MostSeeds, Anomalies.GetValueOrDefault(name, GfsGuarantee.Lost));
+            GfsRules.Table[name], MostSeeds, Anomalies.GetValueOrDefault(name, GfsGuarantee.AtLeastOnce.Name));
 
     [Theory]
     [MemberData(nameof(Scenes))]
@@ -43,4 +43,35 @@ public sealed class GfsRulesTests
 
     [Fact]
     public void Every_rule_stands_in_the_table() => RuleChecks.HasAll(GfsRules.Table);
+
+    [Theory]
+    [InlineData(nameof(GfsRules.LogVersionFirst), "a second time")]
+    [InlineData(nameof(GfsRules.OrdersCarryVersion), "at the same offset")]
+    [InlineData(nameof(GfsRules.VerifyChecksums), "A bit flips")]
+    [InlineData(nameof(GfsRules.ForgetLocations), "without asking the master")]
+    [InlineData(nameof(GfsRules.FilterRecords), "again")]
+    public void A_story_shows_why_its_rule_is_needed(string rule, string cause)
+    {
+        var scene = GfsRules.Table[rule].Scene!;
+        var seed = (ulong)Enumerable.Range(0, 100).First(seed => scene((ulong)seed, false).Violation is not null);
+        StagedChecks.ShowsItsCause(scene(seed, false), scene(seed, true), cause);
+    }
+
+    [Fact]
+    public void A_lost_record_has_the_same_name_on_arrows_and_in_captions()
+    {
+        var lost = GfsStories.PowerCut(7, GfsRules.AsPrinted);
+
+        StagedChecks.ShowsItsCause(lost, GfsStories.PowerCut(7), "“new” is appended. s3 crashes.");
+        Assert.Contains(lost.SpaceTime().Arrows, arrow => arrow is { To: "s3", Label: "“new” at 17" });
+    }
+
+    [Fact]
+    public void A_missed_record_is_drawn_as_a_hole_at_its_offset()
+    {
+        var strips = GfsStories.MissedByOne().Chunks("/log").Strips;
+
+        Assert.Equal(["b", "b", "hole"], strips.Select(strip => strip.Cells[1].Label));
+        Assert.Single(strips.Select(strip => (strip.Cells[1].From, strip.Cells[1].To)).Distinct());
+    }
 }

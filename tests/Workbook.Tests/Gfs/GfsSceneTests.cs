@@ -233,6 +233,6 @@ public sealed class GfsSceneTests
         Assert.All(
             GfsFigures.Appends().Numbers.Where(number => number.Paper == 4.8),
             number => Assert.InRange(number.Ours, 10, 12.5));
-        Assert.Equal(["23.2 min", "0.4 min", "141.6"], GfsFigures.Repair().Rows.Select(row => row.Ours));
+        Assert.Equal(["23 min", "25 s", "142"], GfsFigures.Repair().Rows.Select(row => row.Ours));
     }
 }

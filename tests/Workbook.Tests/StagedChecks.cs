@@ -1,0 +1,17 @@
+using Workbook.Check;
+
+namespace Workbook.Tests;
+
+/// <summary>What every hand-staged failure must show.</summary>
+internal static class StagedChecks
+{
+    /// <summary>Only the run without the rule fails, and its story names the cause.</summary>
+    public static void ShowsItsCause(SceneRun without, SceneRun with, string cause)
+    {
+        Assert.Null(with.Violation);
+        Assert.NotNull(without.Broken);
+        var frames = without.Story(with).Frames;
+        Assert.InRange(frames.Count, 4, 6);
+        Assert.Contains(cause, string.Join(' ', frames.Select(frame => frame.Sentence)), StringComparison.Ordinal);
+    }
+}
