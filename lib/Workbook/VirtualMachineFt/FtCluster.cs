@@ -24,6 +24,7 @@ public sealed class FtCluster : Cluster<FtCluster>
     private readonly HistoryRecorder _history;
     private readonly List<NodeId> _servers = [];
     private readonly List<NodeId> _clients = [];
+    private bool _isDivergenceDrawn;
 
     /// <summary>
     /// Boots computers s1 (the primary), s2 (its backup) and more as spares, the shared disk, and
@@ -49,7 +50,7 @@ public sealed class FtCluster : Cluster<FtCluster>
         Program = program ??= Programs.Counter;
         (rules, options) = (rules ?? FtRules.All, (options ?? new FtOptions()).Checked());
         _history = new HistoryRecorder(Run);
-        Run.View = FtPictures.View;
+        Run.View = new FtNarrator(program, Run).View;
         _servers.AddRange(Enumerable.Range(1, servers).Select(number => new NodeId($"s{number}")));
         _clients.AddRange(Enumerable.Range(1, clients).Select(number => new NodeId($"c{number}")));
         for (var number = 1; number <= clients; number++)
@@ -126,7 +127,7 @@ public sealed class FtCluster : Cluster<FtCluster>
     }
 
     /// <summary>
-    /// Boots the computers that are down, and runs until whoever serves has a backup again.
+    /// Reboots the computers that are down, and runs until the server has a backup again.
     /// </summary>
     /// <exception cref="TimeoutException">Nobody serves, or no spare can be reached, for 10 s of
     /// virtual time.</exception>
@@ -146,7 +147,7 @@ public sealed class FtCluster : Cluster<FtCluster>
     {
         if (Run.FaultsEnd > Run.Now) RunFor(Run.FaultsEnd - Run.Now);
         Heal();
-        Run.Eventually("every client is answered", Unanswered, 2.Seconds()).RunToDeadlines();
+        Run.Eventually(Guarantee.Answered, Unanswered, 2.Seconds()).RunToDeadlines();
         return RunFor(5.Milliseconds());
     }
 
@@ -158,7 +159,7 @@ public sealed class FtCluster : Cluster<FtCluster>
         base.EndInPeace();
         if (Run.IsCutOff) return this;
         foreach (var client in _clients) Ask(client, "ask");
-        Run.Eventually("every client is answered", Run.Unanswered, Patience).RunToDeadlines();
+        Run.Eventually(Guarantee.Answered, Run.Unanswered, Patience).RunToDeadlines();
         return this;
     }
 
@@ -170,11 +171,15 @@ public sealed class FtCluster : Cluster<FtCluster>
     /// <summary>What clients saw says more than what is inside, and it comes first.</summary>
     protected override SceneRun Judged(SceneRun played)
     {
-        var wrong = Program.Promise(History) ?? FtJudge.LockStep(Tapes);
-        played = played with { History = History };
-        return wrong is null
-            ? played
-            : played with { Violation = wrong.ToString(), Property = wrong.Property, IsSafety = true };
+        var wrong = Program.Promise(History) ?? FtJudge.LockStep(Tapes) ?? played.Broken;
+        if (wrong?.Guarantee == FtJudge.Replay && !_isDivergenceDrawn)
+        {
+            _isDivergenceDrawn = true;
+            foreach (var frame in FtPictures.Divergence(this)) Frame(frame.Sentence, frame.Picture);
+        }
+
+        if (wrong is not null) wrong = wrong with { Explains = new FtNarrator(Program, Run).Evidence };
+        return played.Breaking(wrong) with { History = History };
     }
 
     private static IEnumerable<ClientOperation> OperationsOf(NodeId client) =>

@@ -14,7 +14,7 @@ public static class FtExercises
         ["timer"] = "A tick comes from outside: without it the backup counts no time, or its own.",
         ["packet in"] = "No instruction makes a packet that comes in; only the primary is told what clients say.",
         ["disk read"] = "The backup does not ask the disk: what was read must come with the log.",
-        ["clock"] = "What the time is does not follow from the machine's state.",
+        ["clock"] = "The time does not follow from the machine's state.",
         ["packet out"] = null,
         ["disk write"] = null,
         ["memory"] = null,
@@ -42,7 +42,7 @@ public static class FtExercises
         return Things.FirstOrDefault(
             thing => thing.Value is not null && !things.Contains(thing.Key)) is { Value: { } missing }
             ? ExerciseResult.NotYet($"Something is missing. {missing}")
-            : ExerciseResult.Right("Everything that comes from outside, and nothing that the machine makes of it.");
+            : ExerciseResult.Right("The log holds every input, and nothing that the backup can compute.");
     }
 
     /// <summary>
@@ -78,7 +78,7 @@ public static class FtExercises
         }
 
         return ExerciseResult.Right(
-            "Drawn once, told and kept: and because the draw is in the log, the backup's book says the same.");
+            "The clock is read once, and that reading is in the log, so the backup's book says the same.");
     }
 
     /// <summary>
@@ -99,7 +99,7 @@ public static class FtExercises
         return alarms <= 0.01
             ? ExerciseResult.Right($"{inARow} heartbeats would have to be lost in a row.")
             : ExerciseResult.NotYet(FormattableString.Invariant(
-                $"{inARow} lost in a row are an alarm, and that happens {alarms:0.##} times an hour."));
+                $"{inARow} lost heartbeats in a row cause a false alarm, which happens {alarms:0.##} times an hour."));
     }
 
     /// <summary>One client draws; what is wrong, or null.</summary>

@@ -14,10 +14,7 @@ public static class FtFigures
     /// </summary>
     private const double Window = 64 * 1024 * 8;
 
-    /// <summary>
-    /// What a client waits for its answer, without a backup and with one, over the paper's two
-    /// kinds of network.
-    /// </summary>
+    /// <summary>How long a client waits for its answer, with and without the Output Rule.</summary>
     public static Table OutputDelay()
     {
         (string Network, int Ping, FtRules Rules)[] rows =
@@ -62,7 +59,7 @@ public static class FtFigures
             .Row("sending, log over 1 Gbit/s", 855, Math.Min(line, Window / (rest + 150)), "Mbit/s")
             .Row("sending, log over 10 Gbit/s", 935, Math.Min(line, Window / (rest + 90)), "Mbit/s")
             .LeftOut("receiving, log over 1 Gbit/s", "604 Mbit/s",
-                "The log would let 777 through (940 / 1.21); what else holds it up the paper does not say.")
+                "The log alone would allow 777 (940 / 1.21). The paper does not say what else slows it down.")
             .LeftOut("receiving, log over 10 Gbit/s", "860 Mbit/s",
                 "The paper gives no more to go on than for the slower log.")
             .Because(
@@ -70,8 +67,7 @@ public static class FtFigures
     }
 
     /// <summary>
-    /// How long nobody serves when the primary dies while its backup has half its speed, by how
-    /// long they ran before.
+    /// How long a failover takes when the backup runs at half the primary's speed.
     /// </summary>
     public static Figure TimeWithoutServer()
     {
@@ -86,8 +82,8 @@ public static class FtFigures
     }
 
     /// <summary>
-    /// What has to be sent a second: the log of a machine that is asked 100 times, or 40 copies of
-    /// its memory (Remus, §6).
+    /// Bytes per second for the log of a quiet machine, for the log of one that reads a disk, and
+    /// for 40 full copies of the memory.
     /// </summary>
     public static Figure LogAgainstState()
     {
@@ -96,11 +92,15 @@ public static class FtFigures
             pair.Run.Plan([new PlannedPacket((10 * request).Milliseconds(), "c1")]);
         double log = pair.RunFor(1.Seconds()).Tapes.First().Entries.Sum(entry => entry.Bytes);
         double[] memory = [.. Enumerable.Range(8, 23).Select(bits => Math.Pow(2, bits))];
+        const double diskBytesPerSecond = 10e6;
+        var block = new LogEntry(EntryKind.Disk, 0, new int[Cpu.PacketSize]);
+        var diskLog = diskBytesPerSecond / (sizeof(int) * Cpu.PacketSize) * block.Bytes;
         return new Figure("The log or the state?")
-            .Line(memory, memory.Select(_ => log), "the log")
-            .Line(memory, memory.Select(size => 40 * size), "40 copies of the memory")
+            .Line(memory, memory.Select(_ => log), "log: 100 requests a second")
+            .Line(memory, memory.Select(_ => diskLog), "log: reading a disk at 10 MB/s")
+            .Line(memory, memory.Select(size => 40 * size), "state: 40 copies a second")
             .XAxis("memory", "bytes", log: true)
-            .YAxis("sent a second", "bytes", log: true);
+            .YAxis("sent per second", "bytes", log: true);
     }
 
     /// <summary>What it costs not to slow the primary down, in a sentence.</summary>
@@ -110,7 +110,7 @@ public static class FtFigures
         double[] off = [Outage(40, without).TotalMilliseconds, Outage(160, without).TotalMilliseconds];
         double[] on = [Outage(40, FtRules.All).TotalMilliseconds, Outage(160, FtRules.All).TotalMilliseconds];
         return FormattableString.Invariant(
-            $"The backup has half the speed: after 40 and 160 ms together nobody serves for {off[0]:0} and {off[1]:0} ms, instead of {on[0]:0} and {on[1]:0}.");
+            $"After 40 and 160 ms, a failover takes {off[0]:0} and {off[1]:0} ms instead of {on[0]:0} and {on[1]:0}.");
     }
 
     /// <summary>

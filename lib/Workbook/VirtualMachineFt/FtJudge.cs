@@ -8,8 +8,23 @@ namespace Workbook.VirtualMachineFt;
 /// </summary>
 public static class FtJudge
 {
+    internal static readonly Guarantee OneCounter = new(
+        "Single-server behaviour",
+        "To its clients, the pair acts like one computer that never fails.",
+        "The counter gives out the same number twice");
+
+    internal static readonly Guarantee OutputRequirement = new(
+        "Output Requirement",
+        "After a failover, the backup stays consistent with everything that the primary has sent.",
+        "The server changes its answer");
+
+    internal static readonly Guarantee Replay = new(
+        "Deterministic replay",
+        "After the same instruction, primary and backup are in the same state.",
+        "The backup diverges from the primary");
+
     /// <summary>
-    /// Each request is counted once, from 10 on, and whoever repeats one is told the same.
+    /// Each request is counted once, from 10 on, and a repeated request gets the same answer.
     /// </summary>
     public static Violation? Counts(History history)
     {
@@ -19,26 +34,26 @@ public static class FtJudge
             var first = requests.Last(request => request.Client == repeat.Client && request.Invoked < repeat.Invoked);
             if (first.Result == repeat.Result) continue;
             var told = $"{first.Client} was told {first.Result}, and {repeat.Result} when it asked again.";
-            return new("Another answer", told);
+            return new(OutputRequirement, told);
         }
 
         var answered = requests.Where(operation => operation.Outcome == Outcome.Ok).ToList();
         if (answered.GroupBy(operation => operation.Result).FirstOrDefault(same => same.Count() > 1) is { } twice)
         {
             string[] clients = [.. twice.Select(operation => operation.Client).Distinct()];
-            return new("A number twice",
+            return new(OneCounter,
                 $"{string.Join(" and ", clients)} {(clients.Length > 1 ? "were both" : "was twice")} told {twice.Key}.");
         }
 
         var limits = new SearchLimits { Steps = 200_000, Time = TimeSpan.FromHours(1), Workers = 1 };
         var verdict = new History(requests).IsLinearizable(Model.Counter.StartingAt("10"), limits);
-        return verdict.Verdict == Verdict.No ? new("Not linearizable", verdict.Reason) : null;
+        return verdict.Verdict == Verdict.No ? new(Guarantee.Linearizability, verdict.Reason) : null;
 
         List<Operation> Named(string function) =>
             [.. history.Operations.Where(operation => operation.Function == function)];
     }
 
-    /// <summary>Homework is marked once: whoever asks again is told the same.</summary>
+    /// <summary>Homework is marked once: a student who asks again is told the same.</summary>
     public static Violation? SaysTheSame(History history)
     {
         foreach (var client in history.Operations.Where(operation => operation.Outcome == Outcome.Ok)
@@ -47,7 +62,7 @@ public static class FtJudge
             string[] told = [.. client.Select(operation => operation.Result == "1" ? "on time" : "late").Distinct()];
             if (told.Length > 1)
                 return new(
-                    "Another answer", $"{client.Key} was told “{told[0]}”, and “{told[1]}” when it asked again.");
+                    OutputRequirement, $"{client.Key} was told “{told[0]}”, and “{told[1]}” when it asked again.");
         }
 
         return null;
@@ -59,7 +74,7 @@ public static class FtJudge
         foreach (var pair in tapes.GroupBy(tape => tape.Pair))
         {
             if (pair.ToList() is [var one, var other] && one.PartsFrom(other) is { } parts)
-                return new("Two machines", parts);
+                return new(Replay, parts);
         }
 
         return null;

@@ -5,83 +5,44 @@ using Workbook.Sim;
 namespace Workbook.VirtualMachineFt;
 
 /// <summary>
-/// How virtual machines are drawn: messages between computers, and two machines side by side at one
-/// instruction.
+/// Draws a virtual machine's instructions, its log, and both processors side by side.
 /// </summary>
 public static class FtPictures
 {
-    private const int MostSteps = 2000;
-
-    /// <summary>What messages are called; heartbeats and offers are left out.</summary>
-    internal static TraceView View { get; } = new()
-    {
-        Title = "A virtual machine on two computers",
-        Shows = message => message is not (Heartbeat or Spare),
-        Label = LabelOf,
-        Colours =
-        [
-            ("log", message => message is LogEntries or Clone),
-            ("acknowledged", message => message is LogAck),
-            ("who goes live", message => message is TestAndSet or TestAndSetReply or Advertise),
-            ("from and to clients", message => message is Packet),
-        ],
-        State = state => state.Split(' ')[0] switch
-        {
-            "primary" => ("primary", 1),
-            "backup" => ("backup", 2),
-            _ => (state, 3),
-        },
-        // Whose turn it is, the line says by its colour and name.
-        Mark = text => text == "live" || text.Contains(" of pair ", StringComparison.Ordinal) ? null : text,
-    };
+    private const int Red = 5;
 
     /// <summary>
-    /// The two machines of a pair side by side, to step through instruction by instruction: not at
-    /// one time, but after the same instruction.
+    /// Draws both processors side by side after the same instruction: around two inputs, and at the
+    /// end. Cells that differ are red.
     /// </summary>
     /// <param name="pair">The computers.</param>
-    /// <param name="first">The first instruction that is shown.</param>
-    /// <param name="count">How many instructions, at most 2,000.</param>
-    /// <exception cref="ArgumentException">The machines have not both come so far, or the count is
-    /// not from 1 to 2,000.</exception>
-    public static Replay LockStep(this FtCluster pair, long first = 0, int count = 200)
+    /// <param name="first">Inputs before this instruction are skipped.</param>
+    /// <exception cref="ArgumentException">One of the machines has not come that far.</exception>
+    public static Story LockStep(this FtCluster pair, long first = 0)
     {
-        if (count is < 1 or > MostSteps)
-            throw new ArgumentException($"Between 1 and {MostSteps} instructions can be shown, not {count}.");
-        Tape[] sides = [.. pair.Tapes.GroupBy(tape => tape.Pair)
-            .Last(both => both.Count() == 2)
-            .OrderBy(tape => tape.Node.Name)];
+        var sides = Sides(pair);
         var end = sides.Min(side => side.Last);
-        first = Math.Max(first, sides.Max(side => side.First));
         if (first > end)
-            throw new ArgumentException(
-                $"Both machines have executed {end:N0} instructions; begin before that, or run on.");
-        var players = sides.Select(side => (side.Node.Name, Player: side.Play())).ToList();
-        var known = new Dictionary<(string, string), ReplayView>();
-        var steps = new List<ReplayStep>();
-        bool? wasOne = null;
-        for (var at = first; at <= Math.Min(end, first + count); at++)
+            throw new ArgumentException($"Both machines have executed {end:N0} instructions; begin before that.");
+        var inputs = (from side in sides
+                      from entry in side.Entries
+                      where entry.Kind != EntryKind.Output && entry.At >= first && entry.At < end
+                      select (entry.At, Clause: $"{side.Node} takes {FtNarrator.Name(entry)}"))
+            .ToLookup(input => input.At, input => input.Clause);
+        List<long> moments = [.. inputs.Select(input => input.Key).Order().Take(2).DefaultIfEmpty(first)];
+        if (moments.Count == 1) moments.Add(moments[0] + 1);
+        var frames = moments.Prepend(moments[0] - 1).Append(end - 1)
+            .Select(at => Math.Clamp(at, sides[0].First, end)).Distinct().Order()
+            .Select((at, index) => new StoryFrame(
+                inputs.Contains(at) ? $"{Words.List(inputs[at].Distinct())}."
+                    : index == 0 ? "The next input is about to arrive."
+                    : at < end - 1 ? "Both execute one more instruction." : "Both run on to the end.",
+                SideBySide(sides, at)));
+        var broken = FtJudge.LockStep(sides);
+        return new(broken?.Headline ?? "Both machines stay identical", [.. frames])
         {
-            var machines = players.Select(side => (side.Name, Cpu: side.Player.To(at))).ToList();
-            var isOne = !machines[0].Cpu.DifferencesTo(machines[1].Cpu).Any();
-            var text = FormattableString.Invariant($"after {at:N0} instructions");
-            steps.Add(new ReplayStep(
-                ((double)at).Microseconds(), text, null, at == first ? ReplayKind.Start : ReplayKind.Other)
-            {
-                Changes = [.. from machine in machines
-                              from field in Fields(machine.Cpu)
-                              where !known.TryGetValue((machine.Name, field.Name), out var before)
-                                  || !before.Equals(field.View)
-                              select Change(machine.Name, field)],
-                Verdicts = isOne == wasOne ? [] : [new("one machine", isOne)],
-            });
-            wasOne = isOne;
-        }
-
-        return new Replay("Two machines, instruction by instruction", players.Select(side => side.Name), steps);
-
-        ReplayChange Change(string node, (string Name, ReplayView View) field) =>
-            new(node, field.Name, known[(node, field.Name)] = field.View);
+            SmallPrint = broken?.Guarantee.SmallPrint ?? "",
+        };
     }
 
     /// <summary>
@@ -116,12 +77,12 @@ public static class FtPictures
             ("what it changed", row => row.Changed));
     }
 
-    /// <summary>What went to the backup of the newest pair: its last entries.</summary>
+    /// <summary>The last entries that the primary has sent to its backup.</summary>
     public static Table Log(this FtCluster pair, int last = 12) => Table.Of(
         "The log",
         pair.Tapes.OrderBy(tape => tape.Pair).ThenBy(tape => tape.Entries.Count).Last().Entries.TakeLast(last),
-        ("before it, instructions", entry => entry.At),
-        ("what", entry => $"{entry.Kind}"),
+        ("after instruction", entry => entry.At),
+        ("event", entry => $"{entry.Kind}"),
         ("data", entry => string.Join(' ', entry.Data)));
 
     /// <summary>
@@ -135,7 +96,8 @@ public static class FtPictures
                 Hypervisor { Guest: { } guest } server =>
                 [
                     ("role", ReplayView.Text($"{server.Role}", (int)server.Role)), ("instructions", guest.Executed),
-                    ("held back", server.Held), ("entries to replay", server.Behind), .. Own(guest),
+                    ("held back", server.Held), ("entries to replay", server.Behind),
+                    .. Own(guest).Select(word => (word.Name, ReplayView.Text(word.Value))),
                 ],
                 Hypervisor => [("role", ReplayView.Text("Spare", 0))],
                 FtClient client => [("requests", client.Requests), ("last answer", client.Answer)],
@@ -144,33 +106,32 @@ public static class FtPictures
                 _ => [],
             }).Landmark("role", "role");
 
-    private static IEnumerable<(string Name, ReplayView View)> Fields(Cpu cpu) =>
-    [
-        ("next", cpu.Next.Text), ("in a handler", cpu.InHandler),
-        ("registers", ReplayView.Table(
-            ["a", "b", "c", "d", "e", "f", "g", "h"],
-            ("", cpu.Words[Cpu.MemorySize..].ToArray().Select(word => (long)word)))),
-        .. Own(cpu),
-    ];
-
-    private static IEnumerable<(string Name, ReplayView View)> Own(Cpu cpu) => cpu.Program.Own.Select(own =>
-        (own.Name, ReplayView.Text(string.Join(' ', cpu.Words.Slice(own.Place, own.Count).ToArray()))));
-
-    private static string LabelOf(Message message) => message switch
+    /// <summary>Both processors, from the first input that only one of them took.</summary>
+    internal static IReadOnlyList<StoryFrame> Divergence(FtCluster pair)
     {
-        // Programs send all 8 words of a packet, clients only what they have to say.
-        Packet { Words: { Count: Cpu.PacketSize } words } => $"{words[2]}",
-        Packet packet => $"request {packet.Words[1]}",
-        LogEntries { Entries: [var only] } => $"{only}",
-        LogEntries entries => $"{entries.Entries.Count} entries, again",
-        LogAck ack => $"has {ack.UpTo}",
-        TestAndSet => "may I go live?",
-        TestAndSetReply reply => reply.Won ? "yes" : "no",
-        Advertise => "the address is mine",
-        ReadBlock => "read",
-        WriteBlock write => $"write {write.Words[0]}",
-        DiskReply => "done",
-        Clone => "the whole machine",
-        _ => message.GetType().Name,
-    };
+        var inputs = Sides(pair).SelectMany(side => side.Entries).Where(entry => entry.Kind != EntryKind.Output);
+        var unshared = inputs.GroupBy(entry => $"{entry}").Where(same => same.Count() == 1);
+        var end = Sides(pair).Min(side => side.Last);
+        return pair.LockStep(unshared.Select(only => only.First().At).Append(end).Min()).Frames;
+    }
+
+    private static Tape[] Sides(FtCluster pair) =>
+        [.. pair.Tapes.GroupBy(tape => tape.Pair).Last(both => both.Count() == 2).OrderBy(tape => tape.Node.Name)];
+
+    private static StripDiagram SideBySide(Tape[] sides, long instruction)
+    {
+        var rows = Fields(sides[0].Play().To(instruction)).Zip(Fields(sides[1].Play().To(instruction)), (left, right) =>
+        {
+            var cell = left == right ? new StripCell(0, 10, left.Value) : new(0, 10, left.Value, Red, Accent.Culprit);
+            return new Strip(left.Name, [cell, cell with { From = 10.5, To = 20.5, Label = right.Value }]);
+        });
+        Strip names = new("", [new(0, 10, sides[0].Node.Name, 1), new(10.5, 20.5, sides[1].Node.Name, 2)]);
+        return new(FormattableString.Invariant($"After {instruction:N0} instructions"), rows.Prepend(names));
+    }
+
+    private static IEnumerable<(string Name, string Value)> Fields(Cpu cpu) =>
+        [("next", cpu.Next.Text), ("registers", string.Join(' ', cpu.Words[Cpu.MemorySize..].ToArray())), .. Own(cpu)];
+
+    private static IEnumerable<(string Name, string Value)> Own(Cpu cpu) => cpu.Program.Own.Select(own =>
+        (own.Name, string.Join(' ', cpu.Words.Slice(own.Place, own.Count).ToArray())));
 }

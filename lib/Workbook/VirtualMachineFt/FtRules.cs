@@ -78,26 +78,26 @@ public sealed record FtRules
     public bool HoldOutput { get; init; } = true;
 
     /// <summary>
-    /// The log also says where something left (§2.2). Without it the new server takes another way
-    /// to what the world has seen already.
+    /// The log also marks each output (§2.2). Without it, the new server may contradict an answer
+    /// that a client already has.
     /// </summary>
     public bool LogOutput { get; init; } = true;
 
     /// <summary>
-    /// The backup takes each event at its instruction (§2.1). Without it, by its own clock: the
-    /// same events come in another order.
+    /// The backup takes each event at the logged instruction (§2.1). Without it, the backup follows
+    /// its own clock and sees events in another order.
     /// </summary>
     public bool ReplayAtInstruction { get; init; } = true;
 
     /// <summary>
-    /// What an instruction gives that is no function of the state is in the log (§2.1). Without it
-    /// the backup reads another time.
+    /// The log holds the result of each clock reading (§2.1). Without it, the backup reads a
+    /// different time.
     /// </summary>
     public bool ReplayClock { get; init; } = true;
 
     /// <summary>
-    /// What comes in waits outside the guest's memory until its interrupt (§3.4, lecture 4).
-    /// Without it one side sees half a packet.
+    /// Incoming data waits outside the guest's memory until its interrupt (§3.4). Without it, only
+    /// the primary sees half a packet.
     /// </summary>
     public bool UseBounceBuffer { get; init; } = true;
 
@@ -120,8 +120,8 @@ public sealed record FtRules
     public bool ReissueDisk { get; init; } = true;
 
     /// <summary>
-    /// Whoever wants to go live asks the shared disk (§2.3). Without it there are two servers when
-    /// the network between them breaks.
+    /// A computer asks the shared disk before it goes live (§2.3). Without it, a partition causes
+    /// split brain.
     /// </summary>
     public bool TestAndSet { get; init; } = true;
 
@@ -138,24 +138,30 @@ public sealed record FtRules
     public bool SlowPrimary { get; init; } = true;
 
     /// <summary>Each rule with the scene in which its absence shows.</summary>
-    public static RuleTable<FtRules> Table { get; } = new("Fault-tolerant virtual machines")
+    public static RuleTable<FtRules> Table { get; } = new("Fault-tolerant virtual machines", isShrunk: false)
     {
-        { nameof(HoldOutput), "§2.2", "a client was told 11, and the next one is told 11 too", FtScenes.ElevenTwice },
+        { nameof(HoldOutput), "§2.2",
+            "the backup never hears of an answered request, and gives out 11 again",
+            FtScenes.ElevenTwice },
         { nameof(LogOutput), "§2.2",
-            "the new server takes another way to what was answered already",
+            "the backup goes live too early, and contradicts the primary's answer",
             FtScenes.ShortcutToMidnight },
         { nameof(ReplayAtInstruction), "§2.1", "the backup sees the same events in another order", FtScenes.Midnight },
-        { nameof(ReplayClock), "§2.1", "the backup reads another time", FtScenes.Stamp },
+        { nameof(ReplayClock), "§2.1", "primary and backup read different times", FtScenes.Stamp },
         { nameof(UseBounceBuffer), "§3.4, L4",
-            "the guest sees a packet before its interrupt, on one side",
+            "only the primary sees a packet before its interrupt",
             FtScenes.HalfAPacket },
         { nameof(StayBehindLog), "§3.2",
-            "an interrupt comes for an instruction that is long done",
+            "the backup runs past the instruction where an interrupt belongs",
             FtScenes.AheadOfTheLog },
-        { nameof(ReplayWholeLog), "§2.3", "what was acknowledged is forgotten", FtScenes.FarBehind },
-        { nameof(ReissueDisk), "§3.4", "the guest waits for a disk that nobody asked", FtScenes.LostCompletion },
-        { nameof(TestAndSet), "§2.3", "there are two servers", FtScenes.Partition },
-        { nameof(NumberWrites), "ours", "an old server's write lands on newer data", FtScenes.OldWrite },
-        { nameof(SlowPrimary), "§3.2", "the backup falls behind without end", FtFigures.CostOfFallingBehind },
+        { nameof(ReplayWholeLog), "§2.3", "the backup forgets requests that it has acknowledged", FtScenes.FarBehind },
+        { nameof(ReissueDisk), "§3.4",
+            "after a failover, the guest waits forever for the disk",
+            FtScenes.LostCompletion },
+        { nameof(TestAndSet), "§2.3", "split brain: both computers serve clients", FtScenes.Partition },
+        { nameof(NumberWrites), "ours", "a dead primary's late write overwrites newer data", FtScenes.OldWrite },
+        { nameof(SlowPrimary), "§3.2",
+            "a slow backup falls further and further behind",
+            FtFigures.CostOfFallingBehind },
     };
 }

@@ -22,14 +22,15 @@ public static class FtScenes
             new CrashFault(Draw(schedule, 5.2, 8), "s1"), new PlannedPacket(200.Milliseconds(), "c2"));
 
     /// <summary>
-    /// Homework is handed in before midnight, the primary dies, and the student asks again what
-    /// became of it.
+    /// A student submits homework before midnight, the primary dies, and the student asks again.
     /// </summary>
     /// <inheritdoc cref="ElevenTwice"/>
     public static SceneRun ShortcutToMidnight(Schedule schedule, FtRules? rules = null) =>
-        Play(Programs.Homework, schedule, rules,
+        Pair(Programs.Homework, schedule, rules, null,
+        [
             new PlannedPacket(45.Milliseconds(), "c1"), new CrashFault(Draw(schedule, 45.5, 47.5), "s1"),
-            new PlannedPacket(300.Milliseconds(), "c1"));
+            new PlannedPacket(300.Milliseconds(), "c1"),
+        ]).Play(pair => pair.RunFor(44.Milliseconds()).FromNow("c1", "s1", "s2", SharedDisk.Id).EndAsItIs());
 
     /// <summary>Homework is handed in right before midnight. Nothing fails.</summary>
     /// <inheritdoc cref="ElevenTwice"/>

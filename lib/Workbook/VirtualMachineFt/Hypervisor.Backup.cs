@@ -6,6 +6,7 @@ namespace Workbook.VirtualMachineFt;
 // of it.
 public sealed partial class Hypervisor
 {
+    internal const string SkipsLog = "skips the rest of its log";
     private const int Stretch = 1000;
 
     private readonly Queue<LogEntry> _log = [];
@@ -90,7 +91,12 @@ public sealed partial class Hypervisor
     private void TakeOver()
     {
         _takesOver = true;
-        if (!rules.ReplayWholeLog) _log.Clear();
+        if (!rules.ReplayWholeLog)
+        {
+            Note(SkipsLog);
+            _log.Clear();
+        }
+
         if (!Follows) GoLive();
     }
 }

@@ -210,7 +210,7 @@ public sealed partial class Hypervisor(
     private async Task AskToGoLive()
     {
         _isAsking = true;
-        Note($"{_peer} is silent");
+        Note($"no longer hears {_peer}");
         if (rules.TestAndSet && await AskDisk(new TestAndSet(Pair)) is TestAndSetReply { Won: false })
             Halt($"{_peer} was first");
         _isAsking = false;

@@ -1,3 +1,4 @@
+using Workbook.Draw;
 using Workbook.Sim;
 using Workbook.VirtualMachineFt;
 
@@ -103,16 +104,23 @@ public sealed class FtClusterTests
         Assert.Equal(11, pair.Request(1));
     }
 
-    [Fact]
-    public void Both_machines_can_be_stepped_through_side_by_side()
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Side_by_side_only_cells_that_differ_are_red(bool isReplayedExactly)
     {
-        var pair = new FtCluster(Programs.Counter);
-        pair.Request(1);
-        var replay = pair.RunFor(20.Milliseconds()).LockStep();
+        var network = new NetworkOptions { Delay = Delay.Constant(0.5.Milliseconds()) };
+        var rules = FtRules.All with { ReplayAtInstruction = isReplayedExactly };
+        var pair = new FtCluster(Programs.Homework, 1, rules, network: network);
+        pair.RunFor(49.2.Milliseconds()).Request(1);
 
-        Assert.Equal(["s1", "s2"], replay.Nodes);
-        Assert.Equal(15, replay.Steps.Count);
-        Assert.All(replay.Steps.SelectMany(step => step.Verdicts), verdict => Assert.True(verdict.Holds));
+        var red = from frame in pair.LockStep(first: 21).Frames
+                  from strip in ((StripDiagram)frame.Picture).Strips
+                  where strip.Cells[1].Accent == Accent.Culprit
+                  select strip.Name;
+
+        if (isReplayedExactly) Assert.Empty(red);
+        else Assert.Contains("grade", red);
         Assert.Throws<ArgumentException>(() => pair.LockStep(first: 1000));
     }
 

@@ -17,13 +17,13 @@ public sealed class FtRulesTests
     public void Each_rule_off_finds_its_anomaly(string name) =>
         RuleChecks.FindsItsAnomaly(FtRules.Table[name], MostSeeds, name switch
         {
-            nameof(FtRules.LogOutput) => "Another answer",
+            nameof(FtRules.LogOutput) => FtJudge.OutputRequirement.Name,
             nameof(FtRules.ReissueDisk) => "has no answer",
             nameof(FtRules.HoldOutput)
                 or nameof(FtRules.ReplayWholeLog)
                 or nameof(FtRules.TestAndSet)
-                or nameof(FtRules.NumberWrites) => "A number twice",
-            _ => "Two machines",
+                or nameof(FtRules.NumberWrites) => FtJudge.OneCounter.Name,
+            _ => FtJudge.Replay.Name,
         });
 
     [Theory]
@@ -45,4 +45,19 @@ public sealed class FtRulesTests
     [Fact]
     public void A_crash_at_any_moment_of_a_request_loses_nothing() =>
         Assert.Empty(Explore.Seeds(Seeds.Count(100), schedule => FtScenes.Failover(schedule)).Violations);
+
+    [Theory]
+    [InlineData(nameof(FtRules.HoldOutput), "never reaches s2")]
+    [InlineData(nameof(FtRules.LogOutput), "can't grade it")]
+    [InlineData(nameof(FtRules.ReplayAtInstruction), "s1 takes a packet and s2 takes a tick")]
+    [InlineData(nameof(FtRules.UseBounceBuffer), "part of a packet")]
+    [InlineData(nameof(FtRules.ReplayWholeLog), "skips the rest")]
+    [InlineData(nameof(FtRules.ReissueDisk), "waits for the disk")]
+    [InlineData(nameof(FtRules.NumberWrites), "s1's write of 11")]
+    public void A_story_shows_why_its_rule_is_needed(string rule, string cause)
+    {
+        var scene = FtRules.Table[rule].Scene!;
+        var seed = (ulong)Enumerable.Range(0, 100).First(seed => scene((ulong)seed, false).Violation is not null);
+        StagedChecks.ShowsItsCause(scene(seed, false), scene(seed, true), cause);
+    }
 }

@@ -1,0 +1,101 @@
+using Workbook.Sim;
+
+namespace Workbook.VirtualMachineFt;
+
+/// <summary>Puts the events of a pair into words, for arrows, captions and stories.</summary>
+internal sealed class FtNarrator(GuestProgram program, Simulation run)
+{
+    /// <summary>Words and colours for messages. Heartbeats and offers are left out.</summary>
+    public TraceView View => new()
+    {
+        Title = "A virtual machine on two computers",
+        Shows = message => message is not (Heartbeat or Spare),
+        Label = LabelOf,
+        Narrates = record => Action(record) is { } action ? $"{record.Node} {action}" : null,
+        IsFatal = record => record.Kind == TraceKind.Delivered && Answer(record.Message) is not null,
+        Colours =
+        [
+            ("log", message => message is LogEntries or Clone),
+            ("acknowledged", message => message is LogAck),
+            ("who goes live", message => message is TestAndSet or TestAndSetReply or Advertise),
+            ("from and to clients", message => message is Packet),
+        ],
+        State = state => state.Split(' ')[0] switch
+        {
+            "primary" => ("primary", 1),
+            "backup" => ("backup", 2),
+            _ => (state, 3),
+        },
+        // The lane's colour and name already show the role.
+        Mark = text => text == "live" || text.Contains(" of pair ", StringComparison.Ordinal) ? null : text,
+    };
+
+    /// <summary>The events that decide what clients see around a failover.</summary>
+    public string? Evidence(TraceRecord record) => record switch
+    {
+        { Kind: TraceKind.Dropped, Message: LogEntries { Entries: [{ Kind: EntryKind.Packet }] } } =>
+            $"The log entry with the request never reaches {record.Node}.",
+        { Kind: TraceKind.Delivered, Message: Packet packet } when Answer(packet) is { } answer =>
+            $"{record.Peer} answers {record.Node}'s request {packet.Words[1]} with “{answer}”.",
+        { Kind: TraceKind.Delivered, Message: WriteBlock write } when !run[record.Peer].IsUp =>
+            $"{record.Peer}'s write of {write.Words[0]} reaches the disk.",
+        { Kind: TraceKind.State, Text: "live" } =>
+            $"{record.Node} assumes that its partner is dead, and goes live.",
+        { Kind: TraceKind.Delivered, Message: LogEntries { Entries: [{ Kind: EntryKind.Packet }] } }
+            when program == Programs.Homework =>
+            $"{record.Node} gets the homework, but can't grade it before a later log entry lets it run on.",
+        { Kind: TraceKind.Note, Text: Hypervisor.SkipsLog } => $"{record.Node} {record.Text}.",
+        { Kind: TraceKind.Sent, Message: ReadBlock } when run.Failure is { IsLiveness: true } =>
+            $"The program on {record.Node} begins to update the counter on the disk, and waits for the disk.",
+        { Kind: TraceKind.Fault, Text: "crash" } => $"{record.Node} crashes.",
+        _ => null,
+    };
+
+    /// <summary>An event's name in a sentence: <c>a tick</c>.</summary>
+    public static string Name(LogEntry entry) => entry.Kind switch
+    {
+        EntryKind.Timer => "a tick",
+        EntryKind.Packet => "a packet",
+        EntryKind.Disk => "a disk reply",
+        EntryKind.Clock => $"the time {entry.Data[0]}",
+        EntryKind.Output => "an output",
+        _ => "part of a packet",
+    };
+
+    /// <summary>Programs send all 8 words of a packet, and clients send fewer.</summary>
+    private string? Answer(Message? message) => message is not Packet { Words: { Count: Cpu.PacketSize } words } ? null
+        : program != Programs.Homework ? $"{words[2]}"
+        : words[2] == 1 ? "on time" : "late";
+
+    private string? Action(TraceRecord record) => record.Message switch
+    {
+        Packet when Answer(record.Message) is { } answer => $"tells {record.Peer} “{answer}”",
+        Packet packet => $"sends request {packet.Words[1]} to {record.Peer}",
+        LogEntries { Entries: [var only] } => $"logs {Name(only)} after instruction {only.At}",
+        LogAck ack => $"acknowledges log entry {ack.UpTo}",
+        TestAndSet => "asks the disk whether it may go live",
+        TestAndSetReply reply => $"tells {record.Peer} that it {(reply.Won ? "may" : "may not")} go live",
+        Advertise => $"tells {record.Peer} that it is the server now",
+        ReadBlock => "asks the disk for the counter",
+        WriteBlock write => $"writes {write.Words[0]} to the disk",
+        DiskReply => $"carries out {record.Peer}'s request",
+        TooOld => $"refuses {record.Peer}'s outdated write",
+        _ => record.Kind == TraceKind.Note ? record.Text : record.Text == "live" ? "goes live" : null,
+    };
+
+    private string LabelOf(Message message) => message switch
+    {
+        Packet packet => Answer(packet) ?? $"request {packet.Words[1]}",
+        LogEntries { Entries: [var only] } => $"{only.Kind} at {only.At}",
+        LogEntries entries => $"{entries.Entries.Count} entries, again",
+        LogAck ack => $"ack {ack.UpTo}",
+        TestAndSet => "may I go live?",
+        TestAndSetReply reply => reply.Won ? "yes" : "no",
+        Advertise => "I serve now",
+        ReadBlock => "read",
+        WriteBlock write => $"write {write.Words[0]}",
+        DiskReply => "done",
+        Clone => "the whole machine",
+        _ => message.GetType().Name,
+    };
+}
