@@ -44,8 +44,8 @@ public sealed class FileServer(bool isFencing = true) : Process
         from.Reply(new FileReply(isTaken));
         if (!isTaken) return;
         if (isOld)
-            Overwritten = new("A replaced coordinator writes no file",
-                $"{from.Node} wrote {write.Name} as coordinator of epoch {write.Epoch}, and epoch {_newest} had begun");
+            Overwritten = new(Promises.Fencing,
+                $"The file server accepts {from.Node}'s write, although it has already seen epoch {_newest}.");
         _files[write.Name] = write.Bytes;
         _newest = Math.Max(_newest, write.Epoch);
     }

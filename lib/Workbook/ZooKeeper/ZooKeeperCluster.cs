@@ -19,8 +19,6 @@ namespace Workbook.ZooKeeper;
 [TypeFormatterSource]
 public sealed class ZooKeeperCluster : Cluster<ZooKeeperCluster>
 {
-    private const string Counted = "Each addition counts once";
-
     private static readonly TimeSpan Longest = 10.Seconds();
 
     private readonly HistoryRecorder _history;
@@ -190,7 +188,7 @@ public sealed class ZooKeeperCluster : Cluster<ZooKeeperCluster>
 
     /// <summary>What clients were told says more than what is inside, and it comes first.</summary>
     protected override SceneRun Judged(SceneRun played) => _operations.Mistake() is not { } mistake ? played
-        : played with { Violation = $"{Counted}: {mistake}", Property = Counted, IsSafety = true };
+        : played.Breaking(new(Promises.LinearizableWrites, mistake) { Headline = "The counter is wrong" });
 
     private static ZooKeeperOptions With(ZooKeeperOptions? options, ZooKeeperRules? rules)
     {

@@ -53,7 +53,7 @@ public static class ZooKeeperExercises
             if (wrong is not null) return ExerciseResult.NotYet($"Seed {seed}: {wrong}");
         }
 
-        return ExerciseResult.Right("Sixty times in the line: it got the lock, or left nothing behind.");
+        return ExerciseResult.Right("In all sixty runs, it got the lock or left nothing behind.");
     }
 
     /// <summary>
@@ -97,7 +97,7 @@ public static class ZooKeeperExercises
                     $"Seed {seed}: it said that there is none, and {left} were left. If somebody else was faster, try the next.");
         }
 
-        return ExerciseResult.Right("Twenty times ten items, three who take, and each item was taken once.");
+        return ExerciseResult.Right("In twenty runs, three clients took each of ten items exactly once.");
     }
 
     /// <summary>
@@ -127,7 +127,7 @@ public static class ZooKeeperExercises
                     $"Log {seed}: {missing} is there. Did session 2 once have a znode of that name? It was deleted, and somebody created it again."));
 
             if (given.Except(right).FirstOrDefault() is { } extra)
-                return ExerciseResult.NotYet($"Log {seed}: {extra} is gone, for somebody deleted it later.");
+                return ExerciseResult.NotYet($"Log {seed}: {extra} is gone, because somebody deleted it later.");
         }
 
         return ExerciseResult.Right("Fifty logs, and each leads to what the servers would have.");

@@ -25,7 +25,8 @@ public static class ZooKeeperFigures
         Axis = "servers",
         Quantity = "thousand requests a second",
         Reason =
-            "Two costs are fitted to these ten numbers: each server more answers its share of the reads, and makes every write dearer. Memory, disks and the network are not modelled.",
+            "Two costs are fitted to these ten numbers: each extra server takes its share of the reads, "
+            + "and makes every write cost more. Memory, disks and the network are not modelled.",
     }
     .Curve("reads", Servers, Servers.Select(servers => Throughput((int)servers, 1)), [87, 165, 257, 296, 460])
     .Curve("writes", Servers, Servers.Select(servers => Throughput((int)servers, 0)), [21, 18, 14, 12, 8]);

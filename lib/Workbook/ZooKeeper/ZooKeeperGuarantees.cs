@@ -11,8 +11,6 @@ namespace Workbook.ZooKeeper;
 /// </summary>
 public sealed class ZooKeeperGuarantees
 {
-    private const string OwnWrites = "A client does not see its own write";
-
     private readonly Dictionary<long, ulong> _digests = [];
     private readonly Dictionary<string, List<(long Zxid, Znode? Znode)>> _past = new(StringComparer.Ordinal)
     {
@@ -31,7 +29,7 @@ public sealed class ZooKeeperGuarantees
 
         public long AtLeast { get; set; }
 
-        public string Why { get; set; } = "";
+        public Guarantee Why { get; set; } = Promises.MonotonicReads;
 
         public (long Xid, long Zxid) LastRead { get; set; }
 
@@ -63,7 +61,7 @@ public sealed class ZooKeeperGuarantees
         if (_digests.TryAdd(zxid, server.Tree.Digest) || _digests[zxid] == server.Tree.Digest) return;
         var path = _past.Keys.Order(StringComparer.Ordinal).LastOrDefault(path => server.Tree[path] != At(path, zxid))
             ?? "/";
-        Break("Same tree everywhere",
+        Break(Promises.SameTree,
             $"{server.Self} has {path} at {Words(server.Tree[path])} after write {zxid}, and another server at {Words(At(path, zxid))}");
     }
 
@@ -103,26 +101,26 @@ public sealed class ZooKeeperGuarantees
         if (!known.NewestWhenAsked.Remove(request.Xid, out var newestWhenAsked) || reply.Zxid == 0) return;
         if (request is not (WriteRequest or Sync) && reply.Zxid < known.AtLeast)
             Break(known.Why,
-                $"{client.Self} had to see write {known.AtLeast}, and was shown the tree as it was after write {reply.Zxid}");
+                $"{client.Self} must see write {known.AtLeast}, but its server has only reached write {reply.Zxid}");
         if (request is WriteRequest && reply.Zxid <= newestWhenAsked)
-            Break("Linearizable writes",
+            Break(Promises.LinearizableWrites,
                 $"{client.Self}'s write has number {reply.Zxid}, and one that was answered before it began has {newestWhenAsked}");
 
         if (request is WriteRequest)
         {
             _newestAnswered = Math.Max(_newestAnswered, reply.Zxid);
-            Expect(known, reply.Zxid, OwnWrites);
+            Expect(known, reply.Zxid, Promises.OwnWrites);
             if (known.LastRead.Xid > request.Xid && known.LastRead.Zxid < reply.Zxid)
-                Break(OwnWrites,
-                    $"{client.Self} sent a write and then a read; the write has number {reply.Zxid}, and the read shows the tree after write {known.LastRead.Zxid}");
+                Break(Promises.OwnWrites,
+                    $"{client.Self} sent a write and then a read, but the read shows the tree before the write");
         }
 
         if (request is not (WriteRequest or Sync)) known.LastRead = (request.Xid, reply.Zxid);
-        Expect(known, reply.Zxid, "A client sees time go forward");
-        if (request is Sync) Expect(known, newestWhenAsked, "A read after a sync is not stale");
+        Expect(known, reply.Zxid, Promises.MonotonicReads);
+        if (request is Sync) Expect(known, newestWhenAsked, Promises.Sync);
         if (request is GetData && reply.IsOk && At(ZooKeeperClient.PathOf(request), reply.Zxid)?.Data != reply.Data)
-            Break("Reads show the tree",
-                $"{client.Self} read “{reply.Data}” at {ZooKeeperClient.PathOf(request)}, which did not stand there after {reply.Zxid}");
+            Break(Promises.RealReads,
+                $"{client.Self} read “{reply.Data}” at {ZooKeeperClient.PathOf(request)}, which held other data");
 
         known.HasMoved = false;
         LookAtWatches(client, known, reply.Zxid);
@@ -130,7 +128,7 @@ public sealed class ZooKeeperGuarantees
             known.Watches.TryAdd((kind, ZooKeeperClient.PathOf(request)), reply.Zxid);
     }
 
-    private static void Expect(Client client, long zxid, string why)
+    private static void Expect(Client client, long zxid, Guarantee why)
     {
         if (zxid > client.AtLeast) (client.AtLeast, client.Why) = (zxid, why);
     }
@@ -143,8 +141,8 @@ public sealed class ZooKeeperGuarantees
         foreach (var ((kind, path), since) in known.Watches)
         {
             if (zxid <= since || ZooKeeperServer.Missed(kind, At(path, zxid), since) is not { } missed) continue;
-            Break("Events come before data",
-                $"{client.Self} was shown the tree as it was after write {zxid} before it heard that {path} was {Words(missed)}");
+            Break(Promises.NotificationOrder,
+                $"{client.Self} sees newer data before it hears that {path} was {Words(missed)}");
         }
     }
 
@@ -167,13 +165,13 @@ public sealed class ZooKeeperGuarantees
         if (transaction is CloseSessionTxn)
             _over.Add(session);
         else if (_over.Contains(session) && Changed(transaction).Count > 0)
-            Break("A closed session changes nothing",
-                $"session {session} is over, and {ZooKeeperPictures.LabelOf(transaction)} came from it");
+            Break(Promises.SessionEnd,
+                $"Session {session} has ended, yet its write to {Changed(transaction)[0]} takes effect");
         if (xid > 0 && xid <= _lastXids.GetValueOrDefault(session))
-            Break("FIFO client order",
-                $"session {session}'s request {xid} was done after its request {_lastXids[session]}");
+            Break(Promises.ClientOrder,
+                $"The client's request {xid} takes effect after its request {_lastXids[session]}");
         if (xid > 0) _lastXids[session] = xid;
-        if (Mistake(transaction) is { } mistake) Break("Writes are made for the state they meet", mistake);
+        if (Mistake(transaction) is { } mistake) Break(Promises.LinearizableWrites, mistake);
         foreach (var path in Changed(transaction))
         {
             Remember(path);
@@ -197,10 +195,10 @@ public sealed class ZooKeeperGuarantees
         var before = At(path, long.MaxValue);
         return transaction switch
         {
-            CreateTxn when before is not null => $"two clients are told that they created {path}",
+            CreateTxn when before is not null => $"Two clients are told that they created {path}",
             SetDataTxn set when before?.Version != set.Version - 1 =>
                 $"{path} went from version {before?.Version} to {set.Version}",
-            DeleteTxn when before is null => $"two clients are told that they deleted {path}",
+            DeleteTxn when before is null => $"Two clients are told that they deleted {path}",
             _ => null,
         };
     }
@@ -217,5 +215,5 @@ public sealed class ZooKeeperGuarantees
     private Znode? At(string path, long zxid) =>
         _past.TryGetValue(path, out var past) ? past.FindLast(one => one.Zxid <= zxid).Znode : null;
 
-    private void Break(string property, string how) => Violation ??= new Violation(property, how);
+    private void Break(Guarantee promise, string how) => Violation ??= new Violation(promise, $"{how}.");
 }

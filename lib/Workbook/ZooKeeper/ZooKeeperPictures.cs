@@ -28,6 +28,9 @@ public static class ZooKeeperPictures
             _ => true,
         },
         Label = message => message is Packet packet ? LabelOf(packet.Content)
+            : message is AppendEntries { Entries.Count: 0 } commit ? $"commit #{commit.LeaderCommit}"
+            : message is AppendEntries append ? $"log #{append.PrevLogIndex + append.Entries.Count}"
+            : message is AppendEntriesReply { Success: true } ? "ack"
             : message is RaftMessage ? RaftPictures.View.Label(message)
             : LabelOf(message),
         Colours =
@@ -38,6 +41,10 @@ public static class ZooKeeperPictures
             ("a watch fires", message => message is Packet { Content: Notification }),
         ],
         ColourBy = _ => null,
+        // Terms start at grey, because the first colours belong to the messages.
+        State = text => RaftPictures.View.State(text) is { } term ? term with { Hue = term.Hue + 5 } : null,
+        Narrates = ZooKeeperCaptions.Narrate,
+        IsFatal = _ => true,
     };
 
     /// <summary>
@@ -55,7 +62,7 @@ public static class ZooKeeperPictures
         Add("/", 0);
         return new TreeDiagram("The tree", boxes)
         {
-            Legend = [(TreeLook.Usual, "stays"), (TreeLook.Marked, "ephemeral: goes with its client's session")],
+            Legend = [(TreeLook.Usual, "regular"), (TreeLook.Marked, "ephemeral: deleted when its session ends")],
         };
 
         // A znode stands beside its first child, and the others below that.
@@ -138,25 +145,27 @@ public static class ZooKeeperPictures
 
     internal static string LabelOf(Message message) => message switch
     {
-        Create create => $"create {create.Path}{(create.Flags.HasFlag(CreateFlags.Sequential) ? "…" : "")}",
+        Create create when create.Flags.HasFlag(CreateFlags.Sequential) =>
+            $"create {create.Path[..(create.Path.LastIndexOf('/') + 1)]}…",
+        Create create => $"create {create.Path}",
         Delete delete => $"delete {delete.Path}",
         SetData set => $"{set.Path} = {Short(set.Data)}",
-        Exists exists => $"{exists.Path}?",
+        Exists exists => $"{(exists.Watch ? "watch" : "find")} {Short(exists.Path)}",
         GetData get => $"read {get.Path}",
         GetChildren list => $"list {list.Path}",
         Connect { Session: 0 } => "connect",
         Connect connect => $"session {connect.Session}?",
-        Revalidated word => word.IsAlive ? "it goes on" : "it is over",
+        Revalidated word => word.IsAlive ? "still alive" : "expired",
         Connected connected => $"session {connected.Session}",
         Expired => "session is over",
-        Notification { Kind: EventKind.ChildrenChanged } told => $"! {Short(told.Path)}: children",
-        Notification told =>
-            $"! {Short(told.Path)} {(told.Kind == EventKind.DataChanged ? "changed" : told.Kind.ToString().ToLowerInvariant())}",
+        Notification { Kind: EventKind.ChildrenChanged } told => $"{Short(told.Path)}: new list",
+        Notification { Kind: EventKind.DataChanged } told => $"{Short(told.Path)} changed",
+        Notification told => $"{Short(told.Path)} {told.Kind.ToString().ToLowerInvariant()}",
         WriteFile write => $"epoch {write.Epoch}: {write.Name}",
         FileReply reply => reply.IsOk ? "ok" : "refused",
         Forward forward => LabelOf(forward.Request),
         ZooKeeperReply { IsOk: false } reply => $"{reply.Error}",
-        ZooKeeperReply { Path: { } path } => $"created {path}",
+        ZooKeeperReply { Path: { } path } => $"created {Short(path)}",
         ZooKeeperReply { Data: { } data } => $"“{Short(data)}”",
         ZooKeeperReply { Children: { } names } => names.Count == 0 ? "none" : $"{names.Count} children",
         ZooKeeperReply => "ok",

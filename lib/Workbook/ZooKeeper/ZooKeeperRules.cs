@@ -12,9 +12,8 @@ public sealed record ZooKeeperRules
     public static readonly ZooKeeperRules All = new();
 
     /// <summary>
-    /// The leader checks a request against the state that will be when all that is under way is
-    /// applied (§4.1). Without it two clients are both told that they created the same znode, and
-    /// hold one lock.
+    /// The leader checks a request against the tree plus all pending writes (§4.1). Without it, two
+    /// clients create the same znode.
     /// </summary>
     public bool CheckAgainstPending { get; init; } = true;
 
@@ -67,34 +66,34 @@ public sealed record ZooKeeperRules
     public bool RefuseMovedSessions { get; init; } = true;
 
     /// <summary>
-    /// Whoever keeps state elsewhere tells that store which coordinator it is (L9). Without it a
-    /// replaced coordinator overwrites what the new one wrote.
+    /// An outside store refuses writes from an older epoch (L9). Without it, a replaced coordinator
+    /// overwrites its successor's files.
     /// </summary>
     public bool FenceOutsideStore { get; init; } = true;
 
     /// <summary>
-    /// Who is woken looks again whether it is its turn (§2.4). Without it one believes that it has
-    /// the lock when who was before it gave up.
+    /// A woken client checks again whether it is first (§2.4). Without it, it takes the lock when a
+    /// client ahead of it merely gives up.
     /// </summary>
     public bool LookAgainAfterEvent { get; init; } = true;
 
     /// <summary>
-    /// Who waits for a lock watches only the one before it (§2.4). Without it each release wakes
-    /// all who wait.
+    /// A waiting client watches only its predecessor (§2.4). Without it, each release wakes every
+    /// waiting client.
     /// </summary>
     public bool WatchOnlyPredecessor { get; init; } = true;
 
     /// <summary>Each rule with the story in which its absence shows.</summary>
-    public static RuleTable<ZooKeeperRules> Table { get; } = new("ZooKeeper")
+    public static RuleTable<ZooKeeperRules> Table { get; } = new("ZooKeeper", isShrunk: false)
     {
         { nameof(CheckAgainstPending), "§4.1",
-            "two clients are told that they created the same znode, and hold one lock",
+            "two clients create the same znode, and both believe that they hold the lock",
             ZooKeeperStories.TwoCreates },
         { nameof(LogResults), "§4.1, §4.3",
-            "a server that boots from a snapshot does things again, and differs for ever",
+            "a server that boots from a snapshot applies some writes twice",
             ZooKeeperStories.FuzzySnapshot },
         { nameof(KeepClientOrder), "§2.3",
-            "“ready” is there before the configuration that it announces",
+            "“ready” appears before the configuration is complete",
             ZooKeeperStories.Ready },
         { nameof(ReadsWaitForOwnWrites), "§2.3, L9",
             "a client does not see what it has just written",
@@ -116,12 +115,12 @@ public sealed record ZooKeeperRules
             "a replaced coordinator overwrites a file of the new one",
             ZooKeeperStories.Deposed },
         { nameof(LookAgainAfterEvent), "§2.4",
-            "who waits in front dies, and the next one believes that it has the lock",
+            "a waiting client dies, and the next one believes that it holds the lock",
             ZooKeeperStories.WaiterDies },
         {
-            nameof(WatchOnlyPredecessor), "§2.4", "each release wakes all who wait",
-            () => $"Ten wait for a lock: {ZooKeeperStories.Notifications(10)} events wake them until all had it; "
-                + $"{ZooKeeperStories.Notifications(10, All with { WatchOnlyPredecessor = false })} when all watch the lock itself."
+            nameof(WatchOnlyPredecessor), "§2.4", "each release wakes every waiting client",
+            () => $"Ten clients get {ZooKeeperStories.Notifications(10, new() { WatchOnlyPredecessor = false })}"
+                + $" notifications instead of {ZooKeeperStories.Notifications(10)}."
         },
     };
 }

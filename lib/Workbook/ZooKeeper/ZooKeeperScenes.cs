@@ -68,12 +68,12 @@ public static class ZooKeeperScenes
     internal static void EndInPeace(ZooKeeperCluster zk)
     {
         if (!zk.Mend(zk.Run.Nodes.Select(node => node.Id))) return;
-        zk.Run.Eventually("every client is answered", () => Unanswered(zk), 3.Seconds()).RunToDeadlines();
+        zk.Run.Eventually(Guarantee.Answered, () => Unanswered(zk), 3.Seconds()).RunToDeadlines();
         zk.Run.Eventually(
-            "all servers have the same",
+            Promises.Convergence,
             () => zk.Up.All(server => server.LastApplied == zk.Guarantees.Newest),
             1.Seconds()).RunToDeadlines();
-        zk.Run.Judge("No ephemeral znode without a session", zk.Up.SelectMany(Orphans).FirstOrDefault());
+        zk.Run.Judge(Promises.Ephemeral, zk.Up.SelectMany(Orphans).FirstOrDefault());
     }
 
     private static string? Unanswered(ZooKeeperCluster zk)

@@ -89,7 +89,7 @@ public sealed partial class ZooKeeperStage() : SystemStage<ZooKeeperCluster, Zoo
                 190ms isolate c1 — c1 stays alive, but nobody hears it.
                 """,
         },
-        new("make c1 miss its own write", () => Broken?.Property == "A client does not see its own write")
+        new("make c1 miss its own write", () => Broken?.Guarantee == Promises.OwnWrites)
         {
             Hint = "A write takes longer than a read. Press “write x”, and then “read x” before the write is done.",
             Lesson = "The read overtook the write. Real ZooKeeper runs each client's requests in the order in which "

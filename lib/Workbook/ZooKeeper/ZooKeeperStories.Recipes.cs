@@ -25,7 +25,7 @@ public static partial class ZooKeeperStories
         return zk.Run.Now - began;
     }
 
-    /// <summary>One holds a lock and others wait; each gives it back after 20 ms.</summary>
+    /// <summary>One client holds a lock and others wait. Each releases it after 20 ms.</summary>
     /// <param name="waiting">How many wait.</param>
     /// <param name="rules">With <see cref="ZooKeeperRules.WatchOnlyPredecessor"/> everybody watches
     /// the one before; without, all watch the lock.</param>
@@ -53,8 +53,7 @@ public static partial class ZooKeeperStories
     }
 
     /// <summary>
-    /// Clients add 1 to a number, again and again: what stands there in the end, its version, and
-    /// how many tries it took.
+    /// Clients repeatedly add 1 to a number. Returns the sum, its version, and the number of tries.
     /// </summary>
     /// <param name="clients">How many.</param>
     /// <param name="additions">How often each.</param>

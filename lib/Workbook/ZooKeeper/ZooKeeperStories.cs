@@ -1,6 +1,7 @@
 using Workbook.Check;
 using Workbook.Raft;
 using Workbook.Sim;
+using static Workbook.ZooKeeper.ZooKeeperCaptions;
 
 namespace Workbook.ZooKeeper;
 
@@ -25,7 +26,7 @@ public static partial class ZooKeeperStories
         {
             foreach (var client in zk.Clients)
                 zk.Do(client, one => one.Create("/lock", client.Name, CreateFlags.Ephemeral));
-            zk.RunFor(100.Milliseconds());
+            zk.Explain(Race).RunFor(100.Milliseconds());
         });
 
     /// <summary>
@@ -48,7 +49,7 @@ public static partial class ZooKeeperStories
             zk.Do("c1", one => Task.WhenAll(
                 one.SetData("/foo", "f2"), one.SetData("/goo", "g2"), one.SetData("/foo", "f3")))
                 .RunFor(200.Milliseconds());
-            zk.Crash("s3").Restart("s3").RunFor(500.Milliseconds());
+            zk.Explain(ZooKeeperCaptions.Snapshot).Crash("s3").Restart("s3").RunFor(500.Milliseconds());
         });
     }
 
@@ -59,6 +60,9 @@ public static partial class ZooKeeperStories
     public static SceneRun Ready(Schedule schedule, ZooKeeperRules? rules = null) => Begin(schedule, rules).Play(zk =>
     {
         Configure(zk);
+        zk.Explain(record => record is { Message: Packet { Content: Forward { Request: SetData { Path: "/f2" } } } }
+            ? "The write of /f2 is held up on its way to the leader."
+            : Writes(record));
         zk.Run.Network.Hold(held => held.Message is Packet { Content: Forward { Request: SetData { Path: "/f2" } } });
         zk.Do("c1", one => one.Publish("", [("f1", "new"), ("f2", "new")]))
             .Do("c2", one => Use(one, zk))
@@ -75,6 +79,8 @@ public static partial class ZooKeeperStories
         Begin(schedule, rules).Play(zk =>
         {
             Configure(zk);
+            var commit = NextCommit(zk, "c1 has deleted /ready. The new parts follow at once", "s3");
+            ClientsOnly(zk.FromNow("s1", "s3", "c2")).Explain(record => commit(record) ?? Reads(record));
             zk.Do("c1", one => one.Publish("", [("f1", "new"), ("f2", "new")]))
                 .RunFor(5.Milliseconds())
                 .Do("c2", one => Use(one, zk))
@@ -87,6 +93,7 @@ public static partial class ZooKeeperStories
         {
             zk.Create("/x", "1")
                 .FromNow()
+                .Explain(record => Writes(record) ?? Reads(record))
                 .Do("c1", one => Task.WhenAll(one.SetData("/x", "2"), one.GetData("/x")))
                 .RunFor(100.Milliseconds());
         });
@@ -98,9 +105,11 @@ public static partial class ZooKeeperStories
     public static SceneRun Move(Schedule schedule, ZooKeeperRules? rules = null) =>
         Begin(schedule, rules, clients: 3).Play(zk =>
         {
-            zk.Create("/x", "1").RunFor(50.Milliseconds()).FromNow();
+            zk.Create("/x", "old").RunFor(50.Milliseconds()).FromNow("s1", "s2", "c1", "s3");
+            var commit = NextCommit(zk, "/x is “new”", "s2", "s3");
+            ClientsOnly(zk).Explain(record => commit(record) ?? Reads(record));
             zk.Run.Network.Hold(held => held.To == "s3" && held.Message is AppendEntries);
-            zk.SetData("/x", "2", client: "c3").RunFor(5.Milliseconds()).GetData("/x");
+            zk.SetData("/x", "new", client: "c3").RunFor(5.Milliseconds()).GetData("/x");
             zk.Tell<ZooKeeperClient>("c1", one => one.Move())
                 .Do("c1", one => one.GetData("/x"))
                 .RunFor(70.Milliseconds());
@@ -133,6 +142,11 @@ public static partial class ZooKeeperStories
             zk.Create("/x", "1")
                 .RunFor(50.Milliseconds())
                 .FromNow()
+                .Explain(record => record is { Kind: TraceKind.Fault, Node.Name: null }
+                    ? "s1, s2 and c1 are cut off. s1 still believes that it leads, while the others elect a leader."
+                    : record is { Node.Name: "c2", Message: Packet { Content: ZooKeeperReply { Stat: not null } } }
+                        ? "On the majority's side, c2 has set /x to “2”."
+                        : Reads(record))
                 .Partition("s1", "s2", "c1")
                 .RunFor(500.Milliseconds());
             zk.SetData("/x", "2", client: "c2")
@@ -149,6 +163,9 @@ public static partial class ZooKeeperStories
         {
             zk.Create("/x", "1").RunFor(50.Milliseconds()).FromNow();
             zk.Run.Network.Hold(held => held is { From.Name: "s2", Message: Packet { Content: Forward or Heard } });
+            zk.Explain(record => record is { Node.Name: "s2", Message: Packet { Content: SetData } }
+                ? "c1 asks s2 to set /x to “10”, but s2's link to the leader is stuck."
+                : Writes(record) ?? Reads(record));
             zk.Do("c1", one => one.SetData("/x", "10")).RunFor(8.Milliseconds());
             zk.Tell<ZooKeeperClient>("c1", one => one.Move());
             zk.SetData("/x", "20").Run.Network.ReleaseAll();
@@ -170,7 +187,9 @@ public static partial class ZooKeeperStories
             zk.Create("/mr").Create("/mr/state");
             var epoch = zk.Ask("c1", one => one.Win("/mr/c"));
             zk.Do("c2", async one => await Act(one, await one.Win("/mr/c"))).RunFor(50.Milliseconds());
-            foreach (var server in zk.FromNow().Servers) zk.Run.Network.Cut("c1", server);
+            ClientsOnly(zk.FromNow("s1", "s3", "c2", CoordinatedJob.Files, "c1"))
+                .Explain(record => ZooKeeperCaptions.Deposed(record, zk.Options.Rules.RefuseClosedSessions));
+            foreach (var server in zk.Servers) zk.Run.Network.Cut("c1", server);
             zk.RunFor(1.5.Seconds()).Do("c1", one => Act(one, epoch)).RunFor(500.Milliseconds()).Heal().RunFor(
                 500.Milliseconds());
         });
@@ -198,8 +217,8 @@ public static partial class ZooKeeperStories
             foreach (var worker in zk.Clients.Skip(2)) zk.Do(worker, CoordinatedJob.Work);
             zk.RunFor(250.Milliseconds()).Crash("c1");
             var files = zk.Run.Process<FileServer>(CoordinatedJob.Files);
-            zk.Run.Eventually("the job is done", () => files["done"] == "c2", 5.Seconds()).RunToDeadlines();
-            zk.Run.Judge("The answer is that of one machine", CoordinatedJob.Difference(files));
+            zk.Run.Eventually(Promises.JobEnds, () => files["done"] == "c2", 5.Seconds()).RunToDeadlines();
+            zk.Run.Judge(Promises.RightAnswer, CoordinatedJob.Difference(files));
         });
     }
 
@@ -212,22 +231,30 @@ public static partial class ZooKeeperStories
         {
             var holders = new HashSet<NodeId>();
             zk.Create("/lock").Run.Always(() => holders.Count > 1
-                ? new Violation("Two hold the lock", $"{string.Join(" and ", holders)} both believe that they have it")
+                ? new(Promises.MutualExclusion, $"{string.Join(" and ", holders)} both believe they hold the lock.")
                 : null);
             foreach (var client in zk.Clients)
             {
-                zk.Do(client, async one =>
+                zk.FromNow().Do(client, async one =>
                 {
                     if (await one.Lock("/lock", rules) is not null) holders.Add(client);
                 }).RunFor(100.Milliseconds());
             }
 
-            zk.FromNow().Crash("c2").RunFor(1.5.Seconds());
+            ClientsOnly(zk).Explain(Waiter).Crash("c2").RunFor(1.5.Seconds());
         });
 
     private static ZooKeeperCluster Begin(
         Schedule schedule, ZooKeeperRules? rules, int servers = 3, int clients = 2, ZooKeeperOptions? options = null) =>
         new(servers, clients, schedule, rules, options, Steady);
+
+    /// <summary>Draws replication only where a caption points at it.</summary>
+    private static ZooKeeperCluster ClientsOnly(ZooKeeperCluster zk)
+    {
+        var shows = zk.Run.View.Shows;
+        zk.Run.View = zk.Run.View with { Shows = message => message is not RaftMessage && shows(message) };
+        return zk;
+    }
 
     /// <summary>A configuration of two parts is there.</summary>
     private static void Configure(ZooKeeperCluster zk) =>
@@ -238,7 +265,7 @@ public static partial class ZooKeeperStories
     {
         IReadOnlyList<string>? used = null;
         zk.Run.Always(() => used?.Distinct().Count() > 1
-            ? new Violation("Two configurations at once", $"{client.Self} uses f1 “{used[0]}” with f2 “{used[1]}”")
+            ? new Violation(Promises.WholeConfiguration, $"{client.Self} uses f1 “{used[0]}” with f2 “{used[1]}”.")
             : null);
         while ((used = await client.ReadConfiguration("", "f1", "f2")) is not null)
             await client.Pause(10.Milliseconds());

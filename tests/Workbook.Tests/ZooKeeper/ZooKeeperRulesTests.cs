@@ -10,17 +10,17 @@ public sealed class ZooKeeperRulesTests
 {
     private static readonly Dictionary<string, string> Anomalies = new()
     {
-        [nameof(ZooKeeperRules.CheckAgainstPending)] = "two clients are told that they created /lock",
+        [nameof(ZooKeeperRules.CheckAgainstPending)] = "Two clients are told that they created /lock",
         [nameof(ZooKeeperRules.LogResults)] = "s3 has /foo at version 5 with “f3”",
         [nameof(ZooKeeperRules.KeepClientOrder)] = "c2 uses f1 “new” with f2 “old”",
-        [nameof(ZooKeeperRules.ReadsWaitForOwnWrites)] = "A client does not see its own write",
-        [nameof(ZooKeeperRules.NotifyFirst)] = "Events come before data",
-        [nameof(ZooKeeperRules.CatchUpBeforeServing)] = "A client sees time go forward",
-        [nameof(ZooKeeperRules.ConfirmLeaderOnSync)] = "A read after a sync is not stale",
-        [nameof(ZooKeeperRules.RefuseClosedSessions)] = "A closed session changes nothing",
-        [nameof(ZooKeeperRules.RefuseMovedSessions)] = "FIFO client order",
-        [nameof(ZooKeeperRules.FenceOutsideStore)] = "A replaced coordinator writes no file",
-        [nameof(ZooKeeperRules.LookAgainAfterEvent)] = "c1 and c3 both believe that they have it",
+        [nameof(ZooKeeperRules.ReadsWaitForOwnWrites)] = Promises.OwnWrites.Name,
+        [nameof(ZooKeeperRules.NotifyFirst)] = Promises.NotificationOrder.Name,
+        [nameof(ZooKeeperRules.CatchUpBeforeServing)] = Promises.MonotonicReads.Name,
+        [nameof(ZooKeeperRules.ConfirmLeaderOnSync)] = Promises.Sync.Name,
+        [nameof(ZooKeeperRules.RefuseClosedSessions)] = Promises.SessionEnd.Name,
+        [nameof(ZooKeeperRules.RefuseMovedSessions)] = Promises.ClientOrder.Name,
+        [nameof(ZooKeeperRules.FenceOutsideStore)] = Promises.Fencing.Name,
+        [nameof(ZooKeeperRules.LookAgainAfterEvent)] = "c1 and c3 both believe they hold the lock",
     };
 
     public static TheoryData<string> Names => RuleChecks.Names(ZooKeeperRules.Table);
@@ -54,4 +54,20 @@ public sealed class ZooKeeperRulesTests
 
     [Fact]
     public void Every_rule_stands_in_the_table() => RuleChecks.HasAll(ZooKeeperRules.Table);
+
+    [Theory]
+    [InlineData(nameof(ZooKeeperRules.CheckAgainstPending), "finds no /lock")]
+    [InlineData(nameof(ZooKeeperRules.KeepClientOrder), "/f2 is held up")]
+    [InlineData(nameof(ZooKeeperRules.NotifyFirst), "has deleted /ready")]
+    [InlineData(nameof(ZooKeeperRules.CatchUpBeforeServing), "c1 reads “old” at s3")]
+    [InlineData(nameof(ZooKeeperRules.RefuseClosedSessions), "set /mr/state")]
+    [InlineData(nameof(ZooKeeperRules.RefuseMovedSessions), "is stuck")]
+    [InlineData(nameof(ZooKeeperRules.FenceOutsideStore), "c1's write reaches the file server")]
+    [InlineData(nameof(ZooKeeperRules.LookAgainAfterEvent), "c3's watch fires")]
+    public void A_story_shows_why_its_rule_is_needed(string rule, string cause)
+    {
+        var scene = ZooKeeperRules.Table[rule].Scene!;
+        var seed = (ulong)Enumerable.Range(0, 100).First(seed => scene((ulong)seed, false).Violation is not null);
+        StagedChecks.ShowsItsCause(scene(seed, false), scene(seed, true), cause);
+    }
 }

@@ -1,0 +1,95 @@
+using Workbook.Parts;
+using Workbook.Raft;
+using Workbook.Sim;
+
+namespace Workbook.ZooKeeper;
+
+/// <summary>Puts ZooKeeper's events into sentences, and picks those that explain a story.</summary>
+internal static class ZooKeeperCaptions
+{
+    public static string? Narrate(TraceRecord record) => Content(record) switch
+    {
+        Request request => $"{record.Node} asks {record.Peer} to {Wish(request)}",
+        Forward forward => $"{record.Node} asks the leader to {Wish(forward.Request)}",
+        Connected => $"{record.Node} accepts {record.Peer}'s session",
+        Revalidated word => $"{record.Node} {(word.IsAlive ? "accepts" : "refuses")} the session",
+        Synced => $"{record.Node} tells {record.Peer} that the sync is complete",
+        Refused => $"{record.Node} refuses the request from {record.Peer}",
+        ZooKeeperReply or FileReply or Notification or Expired =>
+            $"{record.Node} tells {record.Peer} “{ZooKeeperPictures.LabelOf(Content(record)!).Trim('“', '”')}”",
+        AppendEntries { Entries.Count: > 0 } append =>
+            $"{record.Node} sends write {append.PrevLogIndex + append.Entries.Count} to {record.Peer}",
+        AppendEntries commit => $"{record.Node} tells {record.Peer} that write {commit.LeaderCommit} is committed",
+        AppendEntriesReply { Success: true } => $"{record.Node} acknowledges the write, so {record.Peer} can commit it",
+        _ => RaftPictures.View.Narrates(record),
+    };
+
+    /// <summary>Each write as it reaches the leader.</summary>
+    public static string? Writes(TraceRecord record) => Arrived(record) is Forward { Request: not Connect } forward
+        ? $"{forward.Connection.Client}'s request to {Wish(forward.Request)} reaches {record.Node}."
+        : null;
+
+    /// <summary>The values and notifications that clients get.</summary>
+    public static string? Reads(TraceRecord record) => Arrived(record) switch
+    {
+        ZooKeeperReply { Data: { } data } => $"{record.Node} reads “{data}” at {record.Peer}.",
+        Notification { Kind: EventKind.Deleted } told => $"{record.Node}'s watch fires: {told.Path} is gone.",
+        Synced => $"{record.Peer} says that the sync is complete.",
+        Connected when record.Node == "c1" => $"{record.Node} has moved to {record.Peer}, which accepts its session.",
+        _ => null,
+    };
+
+    /// <summary>The message that tells a follower that the next write is committed.</summary>
+    public static Func<TraceRecord, string?> NextCommit(ZooKeeperCluster zk, string write, params NodeId[] followers)
+    {
+        var before = zk.Guarantees.Newest;
+        return record => (Arrived(record) as AppendEntries)?.LeaderCommit > before && followers.Contains(record.Node)
+            ? $"{record.Node} learns from the leader that {write}."
+            : null;
+    }
+
+    public static string? Race(TraceRecord record) =>
+        record is { Kind: TraceKind.Sent, Message: AppendEntries { Entries: [.., { Command: { } command }] } }
+        && RecordText.Parse<Transaction>(command) is CreateTxn create
+            ? $"{record.Node} finds no {create.Path} in its tree, and logs that {create.Data} creates it."
+            : Writes(record);
+
+    public static string? Snapshot(TraceRecord record) => record.Text switch
+    {
+        "crash" => "s3 crashes. It wrote its snapshot during those writes, so the snapshot holds some of them.",
+        "restart" => "s3 loads the snapshot, and replays all three writes on top of it.",
+        _ => Writes(record),
+    };
+
+    public static string? Deposed(TraceRecord record, bool showsFiles) => Arrived(record) switch
+    {
+        ZooKeeperReply { Path: "/mr/c" } => $"{record.Node} creates /mr/c, and so becomes the coordinator.",
+        WriteFile write when showsFiles => $"{record.Peer}'s write reaches the file server: epoch {write.Epoch}.",
+        Forward { Connection.Client.Name: "c1" } => Writes(record),
+        _ => IsExpiry(record) ? "The leader no longer hears from c1, and ends its session. c1 does not know." : null,
+    };
+
+    public static string? Waiter(TraceRecord record) => Arrived(record) switch
+    {
+        Exists when record.Peer == "c3" => "c1 holds the lock. c3 waits, and watches the znode just ahead of its own.",
+        Notification => "c3's watch fires: the znode ahead of its own is gone.",
+        _ when record.Text == "crash" => "That znode belongs to c2, which is also waiting. c2 crashes.",
+        _ => IsExpiry(record) ? "The leader ends c2's session, which deletes c2's znode." : null,
+    };
+
+    private static bool IsExpiry(TraceRecord record) =>
+        record.Kind == TraceKind.Note && record.Text!.StartsWith("session", StringComparison.Ordinal);
+
+    private static Message? Content(TraceRecord record) => (record.Message as Packet)?.Content ?? record.Message;
+
+    private static Message? Arrived(TraceRecord record) => record.Kind == TraceKind.Delivered ? Content(record) : null;
+
+    private static string Wish(Request request) => request switch
+    {
+        SetData set => $"set {set.Path} to “{set.Data}”",
+        Exists exists => $"look for {exists.Path}",
+        Connect => "continue a session",
+        Sync => "sync",
+        _ => ZooKeeperPictures.LabelOf(request),
+    };
+}
