@@ -18,6 +18,12 @@ public abstract class ConfiguredClient(NodeId master, Configuration first, Chain
     /// <summary>The newest configuration that it knows.</summary>
     public Configuration Configuration { get; private set; } = first;
 
+    /// <summary>The server that it asks when it may choose; null picks one at random.</summary>
+    public NodeId? Nearest { get; set; }
+
+    private protected NodeId AnyServer() =>
+        Nearest is { } near && Configuration.Has(near) ? near : Random.Pick(Configuration.Servers);
+
     /// <summary>Who is to answer such a request.</summary>
     protected abstract NodeId Server(KeyValueRequest request);
 
@@ -59,7 +65,7 @@ public sealed class ChainClient(NodeId master, Configuration first, ChainRules r
     protected override NodeId Server(KeyValueRequest request) =>
         request is not Parts.Get ? Configuration.Head
             : rules.QueryAtTail ? Configuration.Tail
-            : Random.Pick(Configuration.Servers);
+            : AnyServer();
 
     /// <inheritdoc/>
     protected override NodeId Informant() =>

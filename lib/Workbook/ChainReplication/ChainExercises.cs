@@ -19,13 +19,13 @@ public static class ChainExercises
         var longest = lease / 0.8;
         if (lease <= TimeSpan.Zero)
             return ExerciseResult.NotYet(
-                "Then no query is ever answered: the master's word is out of date as soon as it arrives.");
+                "Then no query is ever answered: the lease runs out as soon as it arrives.");
         if (lease >= silence)
             return ExerciseResult.NotYet(
                 "The old tail still answers when the new one begins, whatever their clocks do.");
         if (longest > silence)
             return ExerciseResult.NotYet(string.Create(CultureInfo.InvariantCulture,
-                $"With right clocks that is safe. But a clock that is a fifth too slow counts {lease.TotalMilliseconds:0.#} ms while {longest.TotalMilliseconds:0.#} ms pass."));
+                $"A clock that runs 20 % slow stretches the lease to {longest.TotalMilliseconds:0.#} ms."));
 
         return ExerciseResult.Right(silence > 10 * longest
             ? "Safe. But after a crash the service stands still for all of that silence: shorter would do."
@@ -42,14 +42,14 @@ public static class ChainExercises
         var given = messages.Split([' ', ','], StringSplitOptions.RemoveEmptyEntries);
         if (given.SequenceEqual(right))
             return ExerciseResult.Right(
-                "First the server behind the gap, so that it knows whom to listen to; then the one before it, which knows now what is missing.");
+                "First the server after the gap learns its predecessor. Then that predecessor learns what to resend.");
         if (given.Except(right).FirstOrDefault() is { } other)
             return ExerciseResult.NotYet(
                 $"{other} is none of the four: {string.Join(", ", right.Order(StringComparer.Ordinal))}.");
         if (given.Length != right.Length) return ExerciseResult.NotYet("Four messages, each once.");
         return ExerciseResult.NotYet(
             Array.IndexOf(given, nameof(NewSuccessor)) < Array.IndexOf(given, nameof(NewPredecessor))
-                ? "Then the server before the gap sends on what is missing, and the one behind throws it away: to it this is a stranger."
+                ? "The server after the gap would ignore the updates, because it does not know its new predecessor yet."
                 : Array.IndexOf(given, nameof(StateChange)) < Array.IndexOf(given, nameof(NewSuccessor))
                     ? "Nobody has told the server before the gap yet to whom it should send."
                     : "The master cannot say how far the server behind the gap has come before it has heard it.");
@@ -69,6 +69,6 @@ public static class ChainExercises
             $"For a hundred requests the head works {100 * head:0} ms and the tail {100 * tail:0} ms.");
         return answer == limit
             ? ExerciseResult.Right(work)
-            : ExerciseResult.NotYet($"{work} Whoever has more to do sets the limit.");
+            : ExerciseResult.NotYet($"{work} The busier server sets the limit.");
     }
 }

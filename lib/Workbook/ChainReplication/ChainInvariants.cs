@@ -8,11 +8,20 @@ namespace Workbook.ChainReplication;
 /// <em>Inprocess Requests</em>: the others are on their way, in <c>Sent</c>. And our own: at most
 /// one server answers queries.
 /// </summary>
-public static class ChainInvariants
+internal static class ChainInvariants
 {
-    /// <summary>The names of the properties.</summary>
-    public const string UpdatePropagation =
-        "Update Propagation", InprocessRequests = "Inprocess Requests", OneTail = "One tail";
+    internal static readonly Guarantee UpdatePropagation = new(
+        "Update Propagation",
+        "A server's updates are a prefix of its predecessor's: the same order, and no gaps.",
+        "Two servers disagree about the updates");
+
+    private static readonly Guarantee InprocessRequests = new(
+        "Inprocess Requests",
+        "A server keeps every update that its successor still lacks.",
+        "Nobody can resend a missing update");
+
+    private static readonly Guarantee OneTail =
+        new("No split brain", "At most one server answers queries.", "The chain has two tails");
 
     /// <summary>
     /// What is broken after the last event; null while nothing is. An event changes one server, so
@@ -37,7 +46,16 @@ public static class ChainInvariants
         if (server is not { Hist: [.., var last] }) return null;
         var previous = server.Hist.Count > 1 ? server.Hist[^2].Sequence : server.CopiedUpTo;
         if (last.Sequence != previous + 1)
-            return new(UpdatePropagation, $"{server.Self} has done {Said(last)} right after update {previous}.");
+        {
+            return new(UpdatePropagation, $"{server.Self} applies {Said(last)} when {previous + 1} should be next.")
+            {
+                Headline = last.Sequence > previous ? "An update is skipped" : "An update is applied again",
+                Explains = record => record.Kind == TraceKind.Sent
+                    && (record.Message as StateChange)?.Sequence == previous + 1
+                        ? $"{record.Node} sends update {previous + 1} towards {record.Peer}."
+                        : null,
+            };
+        }
 
         // Where a chain is about to change, the two may not know of each other yet.
         if (before is not { } name || Up(run, name) is not { } other) return null;
@@ -49,10 +67,10 @@ public static class ChainInvariants
             var place = (int)(last.Sequence - other.Hist[0].Sequence);
             var its = place < other.Hist.Count ? other.Hist[place] : null;
             if (its is null)
-                return new(UpdatePropagation, $"{server.Self} has done {Said(last)}, and {name} before it has not.");
+                return new(UpdatePropagation, $"{server.Self} has {Said(last)}, which its predecessor {name} lacks.");
             if ((its.Key, its.Value) != (last.Key, last.Value))
                 return new(
-                    UpdatePropagation, $"{server.Self} has done {Said(last)}, and {name} before it {Said(its)}.");
+                    UpdatePropagation, $"{server.Self} has {Said(last)}, but its predecessor {name} has {Said(its)}.");
         }
 
         return other.LastSequence <= server.LastSequence
@@ -64,5 +82,6 @@ public static class ChainInvariants
 
     private static ChainServer? Up(Simulation run, NodeId server) => run[server].Process as ChainServer;
 
-    private static string Said(StateChange change) => $"{change.Key}={change.Value} (update {change.Sequence})";
+    private static string Said(StateChange change) =>
+        $"update {change.Sequence} ({ChainPictures.Assignment(change)})";
 }

@@ -13,11 +13,14 @@ public static class ChainPictures
         Title = "A chain",
         Shows = message => message is not (Heartbeat or HeartbeatReply),
         Label = LabelOf,
+        Narrates = record => Action(record) is { } action
+            ? $"{(record.Node == ChainCluster.Master ? "the " : "")}{record.Node} {action}"
+            : StoreWords.Narrate(record),
         Colours =
         [
-            ("down the chain", message => message is StateChange),
+            ("updates", message => message is StateChange),
             ("acknowledged", message => message is Ack),
-            ("the chain changes", message => message is NewPredecessor or LastReceived or NewSuccessor
+            ("reconfiguration", message => message is NewPredecessor or LastReceived or NewSuccessor
                 or NewConfiguration or Extend or Copy or TakeOver or CaughtUp),
         ],
     };
@@ -49,15 +52,38 @@ public static class ChainPictures
     {
         KeyValueRequest or KeyValueReply => StoreWords.Of(message),
         PassedOn passed => $"{StoreWords.Of(passed.Request)}, for {passed.Client}",
-        StateChange change => $"{change.Sequence}: {change.Key}={change.Value}",
-        Ack ack => $"ack {ack.Sequence}",
-        NewPredecessor => "1 predecessor",
-        LastReceived last => $"2 has {last.Sequence}",
-        NewSuccessor => "3 successor",
-        NewConfiguration news => $"{news.Configuration}",
-        Extend extend => $"extend by {extend.Next.Tail}",
+        StateChange change => $"#{change.Sequence} {Assignment(change)}",
+        Ack ack => $"ack #{ack.Sequence}",
+        NewPredecessor => "new predecessor",
+        LastReceived last => last.Sequence == 0 ? "I have nothing" : $"I have #{last.Sequence}",
+        NewSuccessor => "new successor",
+        NewConfiguration news => $"now {string.Join(' ', news.Configuration.Servers)}",
+        Stop => "what do you have?",
+        WhoServes => "who serves?",
+        Extend extend => $"add {extend.Next.Tail}",
+        Copy => "all data",
         CaughtUp => "caught up",
-        TakeOver take => $"take over at {take.Sequence}",
+        TakeOver => "take over",
         _ => message.GetType().Name,
+    };
+
+    internal static string Assignment(StateChange change) => $"{change.Key} = {StoreWords.Short(change.Value ?? "")}";
+
+    private static string? Action(TraceRecord record) => record.Message switch
+    {
+        StateChange change => $"passes update {change.Sequence} ({Assignment(change)}) to {record.Peer}",
+        Ack ack => $"acknowledges update {ack.Sequence} to {record.Peer}",
+        PassedOn => $"forwards the request to {record.Peer}",
+        NewPredecessor or NewSuccessor => $"gives {record.Peer} a {LabelOf(record.Message)}",
+        Stop => $"asks {record.Peer} how many updates it has",
+        LastReceived last => $"reports that it has {Words.Count((int)last.Sequence, "update")}",
+        NewConfiguration news => $"tells {record.Peer} who serves: {string.Join(", ", news.Configuration.Servers)}",
+        WhoServes => $"asks {record.Peer} who serves",
+        Extend extend => $"tells {record.Peer} to copy its data to {extend.Next.Tail}",
+        Copy copy => $"sends {record.Peer} its data as of update {copy.Sequence}",
+        TakeOver take => $"tells {record.Peer} to take over as tail after update {take.Sequence}",
+        CaughtUp => "tells the master that it has caught up",
+        _ when record.Kind == TraceKind.State => $"announces {record.Text}",
+        _ => record.Kind == TraceKind.Note ? record.Text : null,
     };
 }

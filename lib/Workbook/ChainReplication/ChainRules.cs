@@ -30,20 +30,20 @@ public sealed record ChainRules
     public bool OnlyTailAnswers { get; init; } = true;
 
     /// <summary>
-    /// What has no acknowledgement is sent again to a new successor (§3, Figure 3). Without it an
-    /// update that died with a server in the middle is missing behind it for ever.
+    /// A server resends its unacknowledged updates to a new successor (§3). Without it, an update
+    /// dies with a middle server.
     /// </summary>
     public bool ResendSent { get; init; } = true;
 
     /// <summary>
-    /// A new tail has all updates before it serves (§3). Without it those are missing that were
-    /// done while it copied.
+    /// A new tail gets all updates before it serves (§3). Without it, it misses those that arrived
+    /// during the copy.
     /// </summary>
     public bool CatchUpBeforeServing { get; init; } = true;
 
     /// <summary>
-    /// A tail answers only while the master's word holds (L10). Without it a tail that was cut off
-    /// answers with what is out of date.
+    /// A tail answers only while its lease lasts (L10). Without it, a tail that was cut off answers
+    /// with stale values.
     /// </summary>
     public bool TailLease { get; init; } = true;
 
@@ -77,22 +77,20 @@ public sealed record ChainRules
     public bool ForgetAcknowledged { get; init; } = true;
 
     /// <summary>Each rule with the scene in which its absence shows.</summary>
-    public static RuleTable<ChainRules> Table { get; } = new("Chain replication")
+    public static RuleTable<ChainRules> Table { get; } = new("Chain replication", staged: ChainStories.OfChain)
     {
         { nameof(ReplyFromTail), "§3", "a client is told “done” and then reads the old value", ChainScenes.SlowLinks },
         { nameof(QueryAtTail), "§5.1", "a client reads a value, and later an older one", ChainScenes.SlowLinks },
         { nameof(OnlyTailAnswers), "§3",
-            "a former tail shows what its successor does not have yet",
+            "a former tail shows a value that the new tail does not have yet",
             ChainScenes.Crashes, 300 },
         { nameof(ResendSent), "§3, Figure 3",
-            "an update that died with a server in the middle is missing behind it for ever",
+            "a middle server dies, and its successors never get the update that it held",
             ChainScenes.Crashes },
         { nameof(CatchUpBeforeServing), "§3",
-            "a new tail lacks the updates that were done while it copied",
+            "a new tail misses the updates that arrived during the copy",
             ChainScenes.Crashes },
-        { nameof(TailLease), "L10",
-            "a tail that was cut off answers with what is out of date",
-            ChainScenes.Partitions, 300 },
+        { nameof(TailLease), "L10", "a tail that was cut off answers with stale values", ChainScenes.Partitions, 300 },
         { nameof(IgnoreOldHead), "L10",
             "a deposed head's value wipes out an acknowledged update",
             ChainScenes.WithoutMaster, 300 },
@@ -103,6 +101,6 @@ public sealed record ChainRules
             "replicas apply updates in different orders, and a crash changes the value",
             ChainScenes.Crashes },
         { nameof(RememberRequests), "§2, L10", "an append that is sent again is done twice", ChainScenes.Partitions },
-        { nameof(ForgetAcknowledged), "§3", "every server keeps all of history", ChainScenes.CostOfKeepingAll },
+        { nameof(ForgetAcknowledged), "§3", "every server keeps every update forever", ChainScenes.CostOfKeepingAll },
     };
 }

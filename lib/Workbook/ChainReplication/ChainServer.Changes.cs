@@ -154,6 +154,7 @@ public partial class ChainServer
                 continue;
             }
 
+            Note($"decides alone that {other} is dead");
             Hear(new Configuration(
                 Configuration.Number + 1, [.. Configuration.Servers.Where(server => server != other)]));
         }

@@ -37,8 +37,7 @@ public abstract class ConfiguredCluster<TSelf, TServer>(Schedule? seed, NetworkO
     public TServer this[NodeId server] => Run.Process<TServer>(server);
 
     /// <summary>
-    /// Boots a server more. It has nothing: a chain takes it in as its tail, a primary goes on
-    /// without it.
+    /// Boots another, empty server. A chain adds it as its tail; a primary ignores it.
     /// </summary>
     /// <param name="server">Its name, new to the run.</param>
     public TSelf Add(NodeId server) => Add(server, null);

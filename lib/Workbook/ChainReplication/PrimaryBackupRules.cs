@@ -18,8 +18,8 @@ public sealed record PrimaryBackupRules
     public bool WaitForAllBackups { get; init; } = true;
 
     /// <summary>
-    /// The primary answers queries from what every backup has. Without it a value is read that then
-    /// never was.
+    /// The primary shows a value only once every backup has it. Without it, a client reads a value
+    /// that a crash then wipes out.
     /// </summary>
     public bool HideUncommitted { get; init; } = true;
 
@@ -48,23 +48,25 @@ public sealed record PrimaryBackupRules
     public bool PrimaryLease { get; init; } = true;
 
     /// <summary>Each rule with the scene in which its absence shows.</summary>
-    public static RuleTable<PrimaryBackupRules> Table { get; } = new("Primary/backup")
+    public static RuleTable<PrimaryBackupRules> Table { get; } = new("Primary/backup", staged: ChainStories.OfPrimary)
     {
         { nameof(WaitForAllBackups), "L10",
-            "what was acknowledged is lost with the primary",
+            "an acknowledged write dies with the primary",
             PrimaryBackupScenes.Crashes },
-        { nameof(HideUncommitted), "L10", "a value is read that then never was", PrimaryBackupScenes.Crashes, 300 },
+        { nameof(HideUncommitted), "L10",
+            "a client reads a value that then dies with the primary",
+            PrimaryBackupScenes.Crashes, 300 },
         { nameof(BringBackupsLevel), "L10",
             "a value that was read vanishes with the next crash",
             PrimaryBackupScenes.Crashes },
         { nameof(MostUpToDateLeads), "L10",
-            "a new update is taken for one that is known, and lost",
+            "a backup mistakes a new update for one that it already has, and drops it",
             PrimaryBackupScenes.Heirs },
         { nameof(IgnoreOldPrimary), "L10",
-            "a deposed primary says “done” for what the others threw away",
+            "a deposed primary confirms a write that the others have dropped",
             PrimaryBackupScenes.WithoutMaster },
         { nameof(PrimaryLease), "L10",
-            "a primary that was cut off answers with what is out of date",
+            "a primary that was cut off answers with stale values",
             PrimaryBackupScenes.Partitions, 400 },
     };
 }

@@ -13,11 +13,6 @@ public sealed class CraqClient(NodeId master, Configuration first, CraqRules rul
     : ConfiguredClient(master, first, options)
 {
     /// <summary>
-    /// The server that it asks as long as that serves; any of them at random when null.
-    /// </summary>
-    public NodeId? Nearest { get; set; }
-
-    /// <summary>
     /// Asks one server, once, and is content with less than the truth. It is no part of the
     /// history, for it promises less.
     /// </summary>
@@ -30,6 +25,6 @@ public sealed class CraqClient(NodeId master, Configuration first, CraqRules rul
     {
         if (request is not Parts.Get) return Configuration.Head;
         if (!rules.ReadAnywhere) return Configuration.Tail;
-        return Nearest is { } near && Configuration.Has(near) ? near : Random.Pick(Configuration.Servers);
+        return AnyServer();
     }
 }

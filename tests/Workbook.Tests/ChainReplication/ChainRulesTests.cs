@@ -12,9 +12,9 @@ public sealed class ChainRulesTests
 
     private static readonly Dictionary<string, string> Anomalies = new()
     {
-        [nameof(ChainRules.ResendSent)] = ChainInvariants.UpdatePropagation,
-        [nameof(ChainRules.KeepOrder)] = ChainInvariants.UpdatePropagation,
-        [nameof(ChainRules.RememberRequests)] = "Appended twice",
+        [nameof(ChainRules.ResendSent)] = ChainInvariants.UpdatePropagation.Name,
+        [nameof(ChainRules.KeepOrder)] = ChainInvariants.UpdatePropagation.Name,
+        [nameof(ChainRules.RememberRequests)] = "Exactly once",
     };
 
     public static TheoryData<string> ChainNames => RuleChecks.Names(ChainRules.Table);
@@ -29,12 +29,12 @@ public sealed class ChainRulesTests
     [MemberData(nameof(ChainNames))]
     public void Each_rule_of_a_chain_off_finds_its_anomaly(string name) =>
         RuleChecks.FindsItsAnomaly(
-            ChainRules.Table[name], MostSeeds, Anomalies.GetValueOrDefault(name, "Not linearizable"));
+            ChainRules.Table[name], MostSeeds, Anomalies.GetValueOrDefault(name, "Linearizability"));
 
     [Theory]
     [MemberData(nameof(PrimaryNames))]
     public void Each_rule_of_a_primary_off_finds_its_anomaly(string name) =>
-        RuleChecks.FindsItsAnomaly(PrimaryBackupRules.Table[name], MostSeeds, "Not linearizable");
+        RuleChecks.FindsItsAnomaly(PrimaryBackupRules.Table[name], MostSeeds, "Linearizability");
 
     [Theory]
     [MemberData(nameof(ChainSceneNames))]
@@ -51,5 +51,27 @@ public sealed class ChainRulesTests
     {
         RuleChecks.HasAll(ChainRules.Table);
         RuleChecks.HasAll(PrimaryBackupRules.Table);
+    }
+
+    [Theory]
+    [InlineData(nameof(ChainRules.ReplyFromTail), "s2 tells c1 that “new” is written")]
+    [InlineData(nameof(ChainRules.QueryAtTail), "c2 reads “new” at s2")]
+    [InlineData(nameof(ChainRules.ResendSent), "Update #2 never reaches s3")]
+    [InlineData(nameof(ChainRules.TailLease), "takes out s3")]
+    [InlineData(nameof(ChainRules.KeepOrder), "update 3 (x = newer)")]
+    [InlineData(nameof(ChainRules.IgnoreOldHead), "s1 passes “old!” to s2")]
+    public void A_story_shows_why_its_rule_is_needed(string rule, string cause)
+    {
+        var scene = ChainStories.ChainScene(rule)!;
+        StagedChecks.ShowsItsCause(scene(ChainRules.Table[rule].Without), scene(null), cause);
+    }
+
+    [Theory]
+    [InlineData(nameof(PrimaryBackupRules.HideUncommitted), "c2 reads “new” at s1")]
+    [InlineData(nameof(PrimaryBackupRules.IgnoreOldPrimary), "s1 still acts as primary")]
+    public void A_story_shows_why_a_primary_needs_its_rule(string rule, string cause)
+    {
+        var scene = ChainStories.PrimaryScene(rule)!;
+        StagedChecks.ShowsItsCause(scene(PrimaryBackupRules.Table[rule].Without), scene(null), cause);
     }
 }

@@ -15,7 +15,7 @@ public sealed class ChainSceneTests
     public void The_question_a_client_is_told_done_before_the_tail_has_it_and_reads_the_old_value()
     {
         var hasty = Story(ChainRules.All with { ReplyFromTail = false });
-        Assert.Equal("Not linearizable", hasty.Property);
+        Assert.Equal("Linearizability", hasty.Property);
         Assert.Null(Story(ChainRules.All).Violation);
 
         static SceneRun Story(ChainRules rules)
@@ -128,10 +128,10 @@ public sealed class ChainSceneTests
             ChainExercises.CheckLease(60.Milliseconds(), 50.Milliseconds()).Reason);
         Assert.Contains(
             "no query is ever answered", ChainExercises.CheckLease(0.Milliseconds(), 50.Milliseconds()).Reason);
-        Assert.Contains("while 56.3 ms pass", ChainExercises.CheckLease(45.Milliseconds(), 50.Milliseconds()).Reason);
+        Assert.Contains("the lease to 56.3 ms", ChainExercises.CheckLease(45.Milliseconds(), 50.Milliseconds()).Reason);
         Assert.True(ChainExercises.CheckLease(40.Milliseconds(), 50.Milliseconds()).IsRight);
         Assert.Contains(
-            "to it this is a stranger",
+            "does not know its new predecessor",
             ChainExercises.CheckOrder("NewSuccessor NewPredecessor LastReceived StateChange").Reason);
         Assert.True(ChainExercises.CheckOrder("NewPredecessor LastReceived NewSuccessor StateChange").IsRight);
         Assert.Contains("head works 2500 ms", ChainExercises.CheckLimit(0.5, "tail").Reason);
