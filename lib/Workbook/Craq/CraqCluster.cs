@@ -32,7 +32,7 @@ public sealed class CraqCluster : ConfiguredCluster<CraqCluster, CraqServer>
         : base(seed, network)
     {
         (rules, options) = (rules ?? CraqRules.All, options ?? new ChainOptions());
-        Run.View = ChainPictures.View with { Title = "CRAQ", Label = LabelOf };
+        Run.View = ChainPictures.View with { Title = "CRAQ", Label = LabelOf, Narrates = Narrate };
         Boot(
             servers,
             clients,
@@ -42,13 +42,13 @@ public sealed class CraqCluster : ConfiguredCluster<CraqCluster, CraqServer>
         Recorder = ChainPictures.Record(Run);
         Run.Always(() => ChainInvariants.Look(Run));
         Run.Always(
-            () => Run.LastRan is { Process: CraqServer { Missing: { } missing } } ? new(NoVersion, missing) : null);
+            () => Run.LastRan is { Process: CraqServer { Missing: { } missing } } ? new(Available, missing) : null);
     }
 
-    /// <summary>The property that a server has the version which it is to show.</summary>
-    public const string NoVersion = "The version that counts is not at hand";
+    internal static Guarantee Available { get; } = new(
+        "Apportioned queries", "Any server can return the committed version.", "A server lacks the committed version");
 
-    /// <summary>What each server has of an object.</summary>
+    /// <summary>Each server's clean and dirty versions of an object.</summary>
     public Table Versions(string key) => Table.Of($"Versions of {key}", Up, ("", server => server.Self),
         ("clean", server => string.Join(", ", server.Versions(key).Where(server.IsClean))),
         ("dirty", server => string.Join(", ", server.Versions(key).Where(version => !server.IsClean(version)))));
@@ -78,7 +78,14 @@ public sealed class CraqCluster : ConfiguredCluster<CraqCluster, CraqServer>
     {
         WeakGet query => $"get {query.Key}",
         VersionQuery query => $"which {query.Key}?",
-        VersionReply reply => $"as of {reply.Committed}",
+        VersionReply reply => $"up to #{reply.Committed}",
         _ => ChainPictures.View.Label(message),
+    };
+
+    private static string? Narrate(TraceRecord record) => record.Message switch
+    {
+        VersionQuery query => $"{record.Node} asks the tail which version of {query.Key} is committed",
+        VersionReply reply => $"{record.Node} tells {record.Peer} that updates up to {reply.Committed} are committed",
+        _ => ChainPictures.View.Narrates(record),
     };
 }

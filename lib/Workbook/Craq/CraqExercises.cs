@@ -22,7 +22,7 @@ public static class CraqExercises
         4 => ExerciseResult.NotYet(
             "The tail means this one, but it is gone: when 5 was on all servers, everything older was deleted."),
         5 => ExerciseResult.Right(
-            "4 is deleted, and 5 counts since before the client has its answer. So it may see it."),
+            "4 is deleted, and 5 was committed before the read ends, so the client may see it."),
         _ => ExerciseResult.NotYet($"s2 has no version {version}."),
     };
 
@@ -56,7 +56,7 @@ public static class CraqExercises
         var found = craq.Get("x", "c3");
         return found == $"{2 * Each}"
             ? ExerciseResult.Right(
-                $"x is {found}. Whoever comes too late notices, reads again, and adds to what is there now.")
+                $"x is {found}. A client that loses the race notices, reads again, and adds to what is there now.")
             : ExerciseResult.NotYet(
                 $"Ten times 1 was added, and x is {found}: both clients read the same number, and one wrote over what the other had written.");
     }

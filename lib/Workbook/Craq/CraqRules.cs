@@ -12,14 +12,14 @@ public sealed record CraqRules
     public static readonly CraqRules All = new();
 
     /// <summary>
-    /// What is not on all servers is not shown unasked (§2.3). Without it a server shows its newest
-    /// version, and the next one an older.
+    /// A server never returns a dirty version without asking the tail (§2.3). Without it, a client
+    /// reads a new value and then an old one.
     /// </summary>
     public bool HideDirtyVersions { get; init; } = true;
 
     /// <summary>
-    /// While an object is written to, the tail says which version counts (§2.3). Without it a
-    /// server shows what the tail has replaced.
+    /// While an object is dirty, the tail decides which version to return (§2.3). Without it, a
+    /// server returns a value that the tail has replaced.
     /// </summary>
     public bool AskTailWhenDirty { get; init; } = true;
 
@@ -36,8 +36,8 @@ public sealed record CraqRules
     public bool TakeNewerIfGone { get; init; } = true;
 
     /// <summary>
-    /// Every server answers only while the master's word holds (§3.4). Without it one that was cut
-    /// off shows what is out of date.
+    /// Every server answers only while its lease lasts (§3.4). Without it, a server that was cut
+    /// off answers with stale values.
     /// </summary>
     public bool LeaseForEveryServer { get; init; } = true;
 
@@ -64,16 +64,20 @@ public sealed record CraqRules
     public bool ReadAnywhere { get; init; } = true;
 
     /// <summary>Each rule with the scene in which its absence shows.</summary>
-    public static RuleTable<CraqRules> Table { get; } = new("CRAQ")
+    public static RuleTable<CraqRules> Table { get; } = new("CRAQ", staged: CraqStories.Of)
     {
         { nameof(HideDirtyVersions), "§2.3", "a client reads a value, and later an older one", CraqScenes.SlowLinks },
-        { nameof(AskTailWhenDirty), "§2.3", "a server shows what the tail has replaced already", CraqScenes.SlowLinks },
-        { nameof(KeepOldVersions), "§2.3", "a server does not have the version that counts", CraqScenes.SlowLinks },
+        { nameof(AskTailWhenDirty), "§2.3",
+            "a server returns the old value after the tail has shown the new one",
+            CraqScenes.SlowLinks },
+        { nameof(KeepOldVersions), "§2.3",
+            "a dirty version overwrites the committed one, which a reader still needs",
+            CraqScenes.SlowLinks },
         { nameof(TakeNewerIfGone), "ours",
-            "a query fails because its version was deleted while it asked",
+            "a query fails because its version was deleted before the tail's answer arrived",
             CraqScenes.SlowLinks, 300 },
         { nameof(LeaseForEveryServer), "§3.4",
-            "a server that was cut off shows what is out of date",
+            "a server that was cut off answers with stale values",
             CraqScenes.Partitions, 300 },
         { nameof(CommitOnTakeover), "§2.5",
             "a value that was read at the old tail is taken back",

@@ -52,19 +52,15 @@ public static class CraqScenes
     {
         (string Name, Consistency Level)[] levels =
             [("strong", Consistency.Strong), ("eventual", Consistency.Eventual)];
+        var craq = new CraqCluster().Put("x", "old");
+        craq.Run.Network.Hold(held => held.To == "s3" && held.Message is StateChange);
+        craq.Do("c1", client => client.Put("x", "new")).RunFor(4.Milliseconds());
         return Table.Of(
-            "x was “old”, and “new” is on its way to s3", levels, ("", level => level.Name),
+            "x was “old”, and “new” has not reached s3 yet", levels, ("", level => level.Name),
             ("s1", level => Asked("s1", level.Level)), ("s2", level => Asked("s2", level.Level)),
             ("s3", level => Asked("s3", level.Level)));
 
-        static string Asked(NodeId server, Consistency level)
-        {
-            var craq = new CraqCluster().Put("x", "old");
-            craq.Run.Network.Slow("s2", "s3", 20.Milliseconds());
-            return craq.Do("c1", client => client.Put("x", "new"))
-                .RunFor(4.Milliseconds())
-                .GetAt("x", server, level, "c2");
-        }
+        string Asked(NodeId server, Consistency level) => craq.GetAt("x", server, level, "c2");
     }
 
     /// <summary>
@@ -79,7 +75,7 @@ public static class CraqScenes
             ("not older than a minute", new(1, 1.Minutes())), ("eventual", Consistency.Eventual),
         ];
         return Table.Of(
-            "x was “old” and is “new”, which s2 has not heard",
+            "x is “new”, but s2 is cut off and still has “old”",
             levels,
             ("", level => level.Name),
             ("s2", level => ToldByS2(level.Level)));

@@ -91,7 +91,7 @@ public sealed class CraqServer(NodeId master, Configuration? first, CraqRules ru
         var shown = versions.LastOrDefault(version => version.Number <= committed)
             ?? (rules.TakeNewerIfGone ? versions.FirstOrDefault(IsClean) : null);
         if (shown is null)
-            Missing = $"The tail says that {key} counts as of update {committed}, and {Self} has only {versions[^1]}.";
+            Missing = $"{Self} needs {key} as of update {committed}, but its oldest version is {versions[0].Number}.";
         return shown;
     }
 

@@ -14,8 +14,8 @@ public sealed class CraqTests
 
     private static readonly Dictionary<string, string> Anomalies = new()
     {
-        [nameof(CraqRules.KeepOldVersions)] = CraqCluster.NoVersion,
-        [nameof(CraqRules.TakeNewerIfGone)] = CraqCluster.NoVersion,
+        [nameof(CraqRules.KeepOldVersions)] = CraqCluster.Available.Name,
+        [nameof(CraqRules.TakeNewerIfGone)] = CraqCluster.Available.Name,
     };
 
     public static TheoryData<string> Names => RuleChecks.Names(CraqRules.Table);
@@ -26,7 +26,7 @@ public sealed class CraqTests
     [MemberData(nameof(Names))]
     public void Each_rule_off_finds_its_anomaly(string name) =>
         RuleChecks.FindsItsAnomaly(
-            CraqRules.Table[name], MostSeeds, Anomalies.GetValueOrDefault(name, "Not linearizable"));
+            CraqRules.Table[name], MostSeeds, Anomalies.GetValueOrDefault(name, "Linearizability"));
 
     [Theory]
     [MemberData(nameof(Scenes))]
@@ -64,7 +64,7 @@ public sealed class CraqTests
     [Fact]
     public void Less_than_the_truth_is_answered_by_whoever_is_asked()
     {
-        Assert.Equal(["strong old new old", "eventual new new old"], Lines(CraqScenes.Levels().ToText()));
+        Assert.Equal(["strong old old old", "eventual new new old"], Lines(CraqScenes.Levels().ToText()));
         Assert.Equal(
             ["strong no answer", "not older than 50 ms no answer", "not older than a minute old", "eventual old"],
             Lines(CraqScenes.CutOff().ToText()));
@@ -119,4 +119,16 @@ public sealed class CraqTests
     private static IEnumerable<string> Lines(string table) =>
         table.Split('\n', StringSplitOptions.RemoveEmptyEntries).Skip(3)
             .Select(line => string.Join(' ', line.Split(' ', StringSplitOptions.RemoveEmptyEntries)));
+
+    [Theory]
+    [InlineData(nameof(CraqRules.HideDirtyVersions), "c2 reads “new” at s2")]
+    [InlineData(nameof(CraqRules.KeepOldVersions), "The tail names version 1")]
+    [InlineData(nameof(CraqRules.AskTailWhenDirty), "c2 reads “old” at s1")]
+    [InlineData(nameof(CraqRules.CommitOnTakeover), "acknowledgement never reaches s2")]
+    [InlineData(nameof(CraqRules.LeaseForEveryServer), "takes out s2")]
+    public void A_story_shows_why_its_rule_is_needed(string rule, string cause)
+    {
+        var scene = CraqStories.Scene(rule)!;
+        StagedChecks.ShowsItsCause(scene(CraqRules.Table[rule].Without), scene(null), cause);
+    }
 }

@@ -1,0 +1,63 @@
+using Workbook.ChainReplication;
+using Workbook.Check;
+using Workbook.Draw;
+using Workbook.Parts;
+using Workbook.Sim;
+
+namespace Workbook.Craq;
+
+/// <summary>Short runs, staged by hand. In each one, x is “old” and c1 writes “new”.</summary>
+public static class CraqStories
+{
+    /// <summary>The link to the tail is slow. c2 reads at s2, and then at the tail.</summary>
+    public static SceneRun SlowUpdate(CraqRules? rules = null) => Craq(rules).Play(ChainStories.ReadAheadOfTheTail);
+
+    /// <summary>The acknowledgement is slow. c2 reads at the tail, and then at the head.</summary>
+    public static SceneRun SlowAck(CraqRules? rules = null) => Craq(rules).Play(craq =>
+    {
+        craq.Begin().Run.Network.Slow("s3", "s2", 6.Milliseconds());
+        craq.Explain(record => record is { Kind: TraceKind.Delivered, Message: Ack, Node.Name: "s1" }
+            ? "Only now does s1 learn that “new” is clean."
+            : ChainStories.Caption(record));
+        craq.Write().ReadAt("s3").ReadAt("s1").RunFor(4.5.Milliseconds());
+    });
+
+    /// <summary>c2 reads at the tail, whose acknowledgement is lost. The tail dies.</summary>
+    public static SceneRun TailDies(CraqRules? rules = null) => Craq(rules).Play(craq =>
+    {
+        craq.Begin().Run.Network.Cut("s3", "s2");
+        craq.Write().ReadAt("s3").Crash("s3").RunFor(70.Milliseconds()).ReadAt("s2");
+    });
+
+    /// <summary>s2 and c2 are cut off from all others. c1 writes, and c2 reads at s2.</summary>
+    public static SceneRun OldMiddle(CraqRules? rules = null) => Craq(rules).Play(craq => craq.ReadCutOff("s2"));
+
+    /// <summary>The story of a rule, where one is staged; null for the others.</summary>
+    internal static Story? Of(string rule) =>
+        Scene(rule) is { } scene ? scene(CraqRules.Table[rule].Without).Story(scene(null)) : null;
+
+    internal static Func<CraqRules?, SceneRun>? Scene(string rule) => rule switch
+    {
+        nameof(CraqRules.HideDirtyVersions) => SlowUpdate,
+        nameof(CraqRules.KeepOldVersions) => Overwritten,
+        nameof(CraqRules.AskTailWhenDirty) => SlowAck,
+        nameof(CraqRules.CommitOnTakeover) => TailDies,
+        nameof(CraqRules.LeaseForEveryServer) => OldMiddle,
+        _ => null,
+    };
+
+    private static SceneRun Overwritten(CraqRules? rules) => Craq(rules).Play(craq =>
+    {
+        craq.Begin().Run.Network.Slow("s1", "s2", 8.Milliseconds());
+        craq.Explain(record => (record.Kind, record.Message) switch
+        {
+            (TraceKind.Delivered, Put) => "s1 stores “new” as version 2, which is dirty.",
+            (TraceKind.Sent, VersionQuery) => "c2 asks s1 for x, so s1 asks the tail which version is committed.",
+            (TraceKind.Delivered, VersionReply reply) => $"The tail names version {reply.Committed}.",
+            _ => ChainStories.Caption(record),
+        });
+        craq.Write().ReadAt("s1");
+    });
+
+    private static CraqCluster Craq(CraqRules? rules) => new(rules: rules, network: ChainStories.Steady);
+}
