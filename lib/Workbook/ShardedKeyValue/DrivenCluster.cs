@@ -1,3 +1,4 @@
+using Workbook.Check;
 using Workbook.Draw;
 using Workbook.Parts;
 using Workbook.Raft;
@@ -104,6 +105,10 @@ public sealed class DrivenCluster : StoreCluster<DrivenCluster>
     public DrivenCluster Drive(NodeId mover, Func<ShardMover, Task> script) => Finish(mover, script, 10.Seconds())
         ? this : throw new TimeoutException(
             $"{mover} has not finished in 10 s: can it reach the store, and most servers of both groups?");
+
+    /// <inheritdoc/>
+    protected override SceneRun Judged(SceneRun played) =>
+        ShardedKeyValuePictures.WithMoves(base.Judged(played), Configuration.ShardOf("x"));
 
     private static ClientOperation Move(NodeId mover, int to) =>
         new(mover, $"move x's shard to group {to}", async process =>

@@ -33,10 +33,15 @@ public sealed record DrivenRules
     public bool RememberEarlierTry { get; init; } = true;
 
     /// <summary>Each rule with the scene in which its absence shows.</summary>
-    public static RuleTable<DrivenRules> Table { get; } = new("Sharded key/value store with movers", isShrunk: false)
+    public static RuleTable<DrivenRules> Table { get; } = new(
+        "Sharded key/value store with movers",
+        isShrunk: false,
+        staged: rule => rule == nameof(RememberEarlierTry)
+            ? DrivenScenes.LostReply(All with { RememberEarlierTry = false }).Story(DrivenScenes.LostReply(All))
+            : null)
     {
         { nameof(FenceByNumber), "lab 5C of 2025",
-            "a mover that was taken for dead takes away a shard that is in use again",
+            "a replaced mover's late order removes a shard that is in use again",
             DrivenScenes.DeposedMover },
         { nameof(StoreNextFirst), "lab 5B of 2025",
             "a mover dies, and nobody knows where the shard was going",
@@ -45,7 +50,7 @@ public sealed record DrivenRules
             "two movers give one shard to two groups",
             DrivenScenes.TwoMovers },
         { nameof(RememberEarlierTry), "lab 2 of 2025",
-            "a client is told that its put was not done, and it was",
+            "a client reports that its put failed, although it took effect",
             DrivenScenes.EverythingAtOnce },
     };
 }

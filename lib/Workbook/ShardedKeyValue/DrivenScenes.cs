@@ -60,6 +60,25 @@ public static class DrivenScenes
             schedule, rules, Upheaval, new NetworkOptions { Loss = 0.05, Reordering = 0.1 }, replicas: 3, crashes);
     }
 
+    /// <summary>c1's put takes effect, its answer is lost, and c1 sends it again.</summary>
+    internal static SceneRun LostReply(DrivenRules rules) =>
+        new DrivenCluster(groups: 1, clients: 1, rules: rules, replicas: 1).Play(store =>
+        {
+            store.CompareAndSet(Key, "", "1 old");
+            store.RunFor(1.Milliseconds()).FromNow("c1", "1a").Explain(record => (record.Kind, record.Message) switch
+            {
+                (TraceKind.Sent, CompareAndSet) => "c1 asks 1a to replace version 1 of x with “2 new”.",
+                (TraceKind.Dropped, KeyValueReply) => "1a does so, but its answer is lost.",
+                (TraceKind.Delivered, KeyValueReply { Value: "false" }) =>
+                    "c1 tries again, and hears that version 1 is gone. It reports "
+                    + (rules.RememberEarlierTry ? "that it does not know the outcome." : "that its put failed."),
+                _ => null,
+            });
+            store.Run.Network.Cut("1a", "c1");
+            store.Do("c1", client => client.CompareAndSet(Key, "1 old", "2 new")).RunFor(10.Milliseconds());
+            store.Heal().Get(Key);
+        });
+
     private static void Upheaval(DrivenCluster store, Rng random)
     {
         store.Run.SometimesInTheEnd("a mover was refused", () => store.Refused > 0);

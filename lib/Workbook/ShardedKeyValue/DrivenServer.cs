@@ -100,16 +100,17 @@ public sealed class DrivenServer : ReplicatedService<ShardEntry, DrivenServerSta
         if (order is InstallShard install && isNew)
         {
             _shards[shard] = new Shard(ShardState.Served, install.Contents);
-            Note($"has {shard}");
+            Note($"installs shard {shard} (#{num})");
         }
         else if (order is FreezeShard && isNew)
         {
             _shards[shard] = new Shard(ShardState.Elsewhere, _shards[shard].Contents);
-            Note($"gives away {shard}");
+            Note($"freezes shard {shard} (#{num})");
         }
         else if (order is DeleteShard)
         {
             _shards[shard] = new Shard(ShardState.Elsewhere);
+            Note($"deletes shard {shard} (#{num})");
         }
 
         return order is FreezeShard ? _shards[shard].Contents : new Obeyed(shard, num);

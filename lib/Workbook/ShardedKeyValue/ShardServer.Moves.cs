@@ -76,8 +76,9 @@ public sealed partial class ShardServer
         var first = won.FindAll(shard => _previous.Shards[shard] == GroupId.Nobody);
         foreach (var shard in won)
             _shards[shard] = new Shard(first.Contains(shard) ? ShardState.Served : ShardState.Awaited);
-        if (lost.Count > 0) Note($"gives away {string.Join(" ", lost)}");
-        if (first.Count > 0) Note($"has {string.Join(" ", first)}");
+        NoteShards("gives away", lost);
+        NoteShards("awaits", [.. won.Except(first)]);
+        NoteShards("has", first);
 
         var due = _early.FindAll(one => one.Fetch.Num <= next.Num);
         _early.RemoveAll(due.Contains);
@@ -121,7 +122,7 @@ public sealed partial class ShardServer
         _shards[install.Shard] = new Shard(ShardState.Served, install.Contents);
         _toRelease.Add(
             new ArrivedShard(install.Shard, install.Num, _previous.ServersOf(_previous.Shards[install.Shard])));
-        Note($"has {install.Shard}");
+        NoteShards(state == ShardState.Served ? "reinstalls" : "installs", [install.Shard]);
         MoveShards();
     }
 
@@ -177,4 +178,10 @@ public sealed partial class ShardServer
     };
 
     private bool IsAwaited(int shard) => _shards[shard].State == ShardState.Awaited;
+
+    private void NoteShards(string verb, List<int> shards)
+    {
+        if (shards.Count > 0)
+            Note($"{verb} shard{(shards.Count > 1 ? "s" : "")} {string.Join(' ', shards)} (#{Current.Num})");
+    }
 }

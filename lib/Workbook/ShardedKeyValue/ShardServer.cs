@@ -133,7 +133,8 @@ public sealed partial class ShardServer : ReplicatedService<ShardEntry, ShardSer
                 Install(install);
                 break;
             case ReleaseShard release:
-                _kept.RemoveAll(kept => (kept.Shard, kept.Num) == (release.Shard, release.Num));
+                if (_kept.RemoveAll(kept => (kept.Shard, kept.Num) == (release.Shard, release.Num)) > 0)
+                    Note($"deletes shard {release.Shard} (#{release.Num})");
                 return new Released(release.Shard, release.Num);
             case Released released:
                 _toRelease.RemoveAll(arrived => (arrived.Shard, arrived.Num) == (released.Shard, released.Num));

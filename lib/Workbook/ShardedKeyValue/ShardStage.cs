@@ -12,7 +12,10 @@ namespace Workbook.ShardedKeyValue;
 public sealed class ShardStage()
     : SystemStage<ShardedKeyValueCluster, ShardedKeyValueRules>(ShardedKeyValueRules.Table)
 {
-    private const string X = AppendedLetters.Key, Y = "y", NeverLost = "No shard is lost";
+    private const string X = AppendedLetters.Key, Y = "y";
+
+    private static readonly Guarantee NeverLost =
+        new("Durability", "Some group always has a copy of each shard.", "A shard is lost");
 
     private static readonly int ShardOfX = Configuration.ShardOf(X);
 
@@ -89,7 +92,7 @@ public sealed class ShardStage()
                     ? $"{record.Node} owns x, but it sends c1 away until the data has arrived."
                     : null,
         },
-        new("lose x for ever by losing one message", () => Broken?.Property == NeverLost)
+        new("lose x for ever by losing one message", () => Broken?.Guarantee == NeverLost)
         {
             Hint = "Move x to 2a. Catch the message that carries x from 1a to 2a, and lose it.",
             Lesson = "A message that is sent may never arrive. A real group keeps its frozen copy until the new owner "

@@ -23,6 +23,9 @@ public sealed class ShardedKeyValueCluster : StoreCluster<ShardedKeyValueCluster
     internal const string Admin = "admin";
     private static readonly TimeSpan Longest = 10.Seconds();
 
+    internal static readonly Guarantee Migration = new(
+        "Migration", "Once the faults are over, every shard reaches its new owner.", "A shard never arrives");
+
     private readonly SortedDictionary<int, Group> _groups = [];
     private readonly ShardTimes _times;
 
@@ -182,14 +185,14 @@ public sealed class ShardedKeyValueCluster : StoreCluster<ShardedKeyValueCluster
     }
 
     /// <summary>
-    /// Who served which shard when: a row a shard, a colour a group; white while it is on its way.
+    /// Draws which group served each shard, and when. A gap is a shard on its way.
     /// </summary>
     public Figure Owners() => _times.Draw();
 
     /// <summary>For each move so far, how long nobody served the shard.</summary>
     public IReadOnlyList<TimeSpan> TimesAway => _times.Away;
 
-    /// <summary>One line a configuration.</summary>
+    /// <summary>One row per configuration, with the owner of each shard.</summary>
     public Table Configurations() => Table.Of(
         "Who owns which shard",
         Up<ShardController>().MaxBy(server => server.Configurations.Count)?.Configurations ?? [],
@@ -216,10 +219,31 @@ public sealed class ShardedKeyValueCluster : StoreCluster<ShardedKeyValueCluster
         {
             Join(1);
             if (!Mend(Servers)) return;
-            Run.Eventually("all shards arrive", Unmoved, 5.Seconds()).RunToDeadlines();
+            Run.Eventually(Migration, Unmoved, 5.Seconds()).RunToDeadlines();
             EndInPeace(workload.Keys, 5.Seconds());
         });
     }
+
+    /// <inheritdoc/>
+    protected override SceneRun Judged(SceneRun played)
+    {
+        played = base.Judged(played);
+        if (played.Broken is not { } broken) return played;
+        if (Disagreements().FirstOrDefault() is { } cause)
+            played = played.Breaking(broken with { Sentence = $"{broken.Sentence} {cause}" });
+        var shards = Up<ShardServer>().OrderBy(server => server.Current.Num)
+            .SelectMany(server => server.Shards.Index());
+        return ShardedKeyValuePictures.WithMoves(
+            played, shards.FirstOrDefault(shard => shard.Item.State == ShardState.Awaited).Index);
+    }
+
+    private IEnumerable<string> Disagreements() =>
+        from versions in Up<ShardController>().SelectMany(server => server.Configurations).GroupBy(made => made.Num)
+        from shard in Enumerable.Range(0, Configuration.ShardCount)
+        let owners = versions.Select(version => version.Shards[shard]).Distinct().ToList()
+        where owners.Count > 1
+        select $"The controller's servers disagree: in configuration {versions.Key}, "
+            + $"one gives shard {shard} to group {owners[0]}, and another to group {owners[1]}.";
 
     private static string Words(ShardServer server)
     {

@@ -23,10 +23,10 @@ public static class ShardedKeyValueFigures
         var one = Measured(1);
         return new Figure("More groups, more requests?")
             .XAxis("groups")
-            .YAxis("requests, as many times as one group does")
+            .YAxis("throughput, relative to one group")
             .Layout("yaxis.rangemode", "tozero")
             .Line(groups, groups.Select(count => Measured((int)count) / one), "measured", stepped: false)
-            .Line(groups, groups, "if it were as many times as there are groups");
+            .Line(groups, groups, "perfect scaling");
     }
 
     /// <summary>

@@ -1,3 +1,4 @@
+using Workbook.Check;
 using Workbook.Parts;
 using Workbook.Raft;
 using Workbook.Sim;
@@ -21,8 +22,8 @@ public static class ShardedKeyValuePictures
             ("a shard moves", message => message is FetchShard or ShardContents),
             ("its old copy may go", message => message is ReleaseShard or Released),
         ],
-        Mark = text => text.StartsWith("has ", StringComparison.Ordinal)
-            || text.StartsWith("gives ", StringComparison.Ordinal) ? text : null,
+        Mark = text => text.Contains(" shard", StringComparison.Ordinal) ? text : null,
+        Narrates = record => Action(record) is { } action ? $"{record.Node} {action}" : StoreWords.Narrate(record),
     };
 
     /// <summary>The same for the controller alone: there is nothing but who asks it what.</summary>
@@ -32,7 +33,7 @@ public static class ShardedKeyValuePictures
     /// <summary>The same for the driven design; who reads the configuration is left out.</summary>
     internal static TraceView DrivenView { get; } = View with
     {
-        Title = "Groups that obey, and a program that moves their shards",
+        Title = "A mover gives orders, and the groups obey",
         Shows = message => View.Shows(message)
             && message is not (Get { Key: ConfigurationStore.Current or ConfigurationStore.Next }
                 or KeyValueReply { Value: ['[', ..] }),
@@ -49,7 +50,7 @@ public static class ShardedKeyValuePictures
     {
         Serve { Request: var request } => StoreWords.Of(request),
         Configure configure => $"configuration {configure.Next.Num}",
-        InstallShard install => $"shard {install.Shard} arrives",
+        InstallShard install => $"install {install.Shard} (#{install.Num})",
         Join join => $"join {string.Join(", ", join.Groups.Select(group => group.Id))}",
         Leave leave => $"leave {string.Join(", ", leave.Groups)}",
         Move move => $"move {move.Shard} to {move.Group}",
@@ -59,12 +60,57 @@ public static class ShardedKeyValuePictures
         ShardContents contents => contents.Data.Count == 0 ? "empty" : string.Join(" ", contents.Data.Keys),
         ReleaseShard release => $"I have {release.Shard}",
         Released => "deleted",
-        FreezeShard freeze => $"freeze {freeze.Shard}",
-        DeleteShard delete => $"delete {delete.Shard}",
+        FreezeShard freeze => $"freeze {freeze.Shard} (#{freeze.Num})",
+        DeleteShard delete => $"delete {delete.Shard} (#{delete.Num})",
         Obeyed => "done",
-        Stale stale => $"stale: {stale.Num} counts",
+        Stale stale => $"no, I am at #{stale.Num}",
         CompareAndSet { Key: ConfigurationStore.Current or ConfigurationStore.Next } post =>
-            $"{post.Key}: {RecordText.Parse<Configuration>(post.Value).Num}",
+            $"{post.Key}: #{RecordText.Parse<Configuration>(post.Value).Num}",
+        Put { Key: ConfigurationStore.Current or ConfigurationStore.Next } post =>
+            $"{post.Key}: #{RecordText.Parse<Configuration>(post.Value).Num}",
         _ => StoreWords.Of(message),
+    };
+
+    /// <summary>Adds the last moves of the shard at fault to a failure's evidence.</summary>
+    /// <param name="played">The judged run.</param>
+    /// <param name="stuck">The shard to follow if no client's answer points at one.</param>
+    internal static SceneRun WithMoves(SceneRun played, int stuck)
+    {
+        if (played.Broken is not { } broken) return played;
+        var trace = played.Run.Trace.Records.ToList();
+        var answer = trace.FindLast(record => broken.Explains?.Invoke(record) is not null);
+        if (answer != default) trace.RemoveAll(record => record.Index > answer.Index);
+        var asked = trace.FindLast(record => record.Node == answer.Node && record.Message is KeyValueRequest);
+        var key = (asked.Message as KeyValueRequest)?.Key;
+        var shard = $"{(key is null ? stuck : Configuration.ShardOf(key))}";
+        var moves = trace.Where(record => IsMove(record) && record.Text!.Split(' ').Contains(shard))
+            .Where(record => key is null || !record.Text!.StartsWith("deletes", StringComparison.Ordinal))
+            .GroupBy(record => (Group: record.Node.Name[..^1], record.Text))
+            .Select(same => same.Last(record => record.Node == same.First().Node))
+            .OrderBy(record => record.Index).TakeLast(key is null ? 4 : 3).ToList();
+        return played.Breaking(broken with
+        {
+            Explains = record => !moves.Contains(record) ? broken.Explains?.Invoke(record)
+                : $"{record.Node} {Action(record)}."
+                    + (key is not null && record == moves[0] ? $" Key {key} is in shard {shard}." : ""),
+        });
+    }
+
+    private static bool IsMove(TraceRecord record) =>
+        record.Kind == TraceKind.Note && View.Mark(record.Text!) is not null;
+
+    private static string? Action(TraceRecord record) => record.Message switch
+    {
+        Change => $"asks the controller for a change: {Label(record.Message)}",
+        FetchShard fetch => $"asks {record.Peer} for shard {fetch.Shard} of configuration {fetch.Num}",
+        ShardContents => $"sends a shard's contents to {record.Peer}",
+        ReleaseShard release => $"tells {record.Peer} that shard {release.Shard} has arrived",
+        Released released => $"confirms that it has deleted shard {released.Shard}",
+        FreezeShard or InstallShard or DeleteShard => $"sends {record.Peer} the order “{Label(record.Message)}”",
+        Obeyed => $"obeys {record.Peer}",
+        Stale stale => $"refuses, because it has seen configuration {stale.Num}",
+        KeyValueRequest { Key: ConfigurationStore.Current or ConfigurationStore.Next } and not Get =>
+            $"stores “{Label(record.Message)}”{(record.Message is Put ? " blindly" : " if nobody else has")}",
+        _ => IsMove(record) ? record.Text!.Replace("(#", "(configuration ", StringComparison.Ordinal) : null,
     };
 }

@@ -18,8 +18,8 @@ public sealed record ShardedKeyValueRules
     public bool ConfigureThroughLog { get; init; } = true;
 
     /// <summary>
-    /// Whether the shard is here is looked at when a request is applied. Without it: what was in
-    /// time on arrival is done after its shard has gone, and is lost.
+    /// A server checks that it owns the shard when it applies a request. Without it, a write is
+    /// applied after its shard has left, and is lost.
     /// </summary>
     public bool CheckShardWhenApplied { get; init; } = true;
 
@@ -78,27 +78,28 @@ public sealed record ShardedKeyValueRules
     public bool ServeOtherShardsMeanwhile { get; init; } = true;
 
     /// <summary>Each rule with the scene in which its absence shows.</summary>
-    public static RuleTable<ShardedKeyValueRules> Table { get; } = new("Sharded key/value store", isShrunk: false)
+    public static RuleTable<ShardedKeyValueRules> Table { get; } = new(
+        "Sharded key/value store", isShrunk: false, staged: ShardedKeyValueStories.Of)
     {
         { nameof(ConfigureThroughLog), "lab 4B",
             "servers of a group disagree on whether a request came in time",
             ShardedKeyValueScenes.Changes },
         { nameof(CheckShardWhenApplied), "lab 4B",
-            "what stands in the log behind the change is done, and lost",
+            "a group executes a request after it has given the shard away",
             ShardedKeyValueScenes.Changes },
         { nameof(OneConfigurationAtATime), "lab 4B",
-            "a group misses that a shard went and came back, and others wait for it",
+            "a group skips a configuration, and another group waits forever for a shard",
             ShardedKeyValueScenes.Changes },
         { nameof(FinishBeforeNext), "lab 4B",
             "a group passes on a shard that it never had",
             ShardedKeyValueScenes.EverythingAtOnce },
         { nameof(ServeOnlyArrivedShards), "lab 4B",
-            "a get finds nothing, and an append is written over",
+            "the new owner answers from an empty shard",
             ShardedKeyValueScenes.Changes },
         { nameof(MoveDuplicateTable), "lab 4B", "an append is done once in each group",
             ShardedKeyValueScenes.EverythingAtOnce },
         { nameof(InstallOnce), "lab 4B",
-            "a shard that comes again wipes out what was written since",
+            "a shard that arrives twice wipes out newer writes",
             ShardedKeyValueScenes.FarApart, 40 },
         { nameof(KeepUntilInstalled), "lab 4B",
             "the only copy of a shard is lost with the message that carried it",
@@ -106,7 +107,7 @@ public sealed record ShardedKeyValueRules
         { nameof(BreakTiesByNumber), "lab 4A",
             "the controller's servers differ, and two groups own one shard",
             ShardedKeyValueScenes.EverythingAtOnce, 20 },
-        { nameof(ReleaseMovedShards), "lab 4B, challenge 1", "disks fill with copies", CostOfCopies },
+        { nameof(ReleaseMovedShards), "lab 4B, challenge 1", "old copies of shards fill the disks", CostOfCopies },
         { nameof(ServeOtherShardsMeanwhile), "lab 4B, challenge 2", "a dead group stops living ones", CostOfWaiting },
     };
 
@@ -114,12 +115,13 @@ public sealed record ShardedKeyValueRules
     {
         var (without, with) = (
             ShardedKeyValueFigures.Copies(All with { ReleaseMovedShards = false }), ShardedKeyValueFigures.Copies(All));
-        return $"30 kB that went round between two groups twice take {without / 1000} kB on six disks, and {with / 1000} kB with it.";
+        return $"After two round trips, 30 kB of data fill {without / 1000} kB of disk instead of {with / 1000} kB.";
     }
 
     private static string CostOfWaiting()
     {
         var without = ShardedKeyValueFigures.AnsweredByTheLiving(All with { ServeOtherShardsMeanwhile = false });
-        return $"While it waits for a dead group, a living one answers for {without} of its five keys, and for {ShardedKeyValueFigures.AnsweredByTheLiving(All)} with it.";
+        var with = ShardedKeyValueFigures.AnsweredByTheLiving(All);
+        return $"While it waits for a dead group, a healthy group serves {without} of its keys instead of {with}.";
     }
 }

@@ -14,7 +14,7 @@ public sealed class DrivenTests
     public void Each_rule_off_finds_its_anomaly(string name) => RuleChecks.FindsItsAnomaly(
         DrivenRules.Table[name],
         200,
-        name is "FenceByNumber" or "StoreNextFirst" ? "every client is answered" : StoreJudge.Linearizable);
+        name is "FenceByNumber" or "StoreNextFirst" ? "Liveness" : StoreJudge.Linearizable);
 
     [Theory]
     [MemberData(nameof(Names))]
@@ -56,4 +56,10 @@ public sealed class DrivenTests
             [await mover.Leave(1, 2), await mover.Leave(2), await mover.Move(0, 2), await mover.Move(0, 1)]));
         Assert.Equal([false, true, false, true], answers);
     }
+
+    [Fact]
+    public void A_put_whose_answer_is_lost_must_not_be_reported_as_failed() => StagedChecks.ShowsItsCause(
+        DrivenScenes.LostReply(new() { RememberEarlierTry = false }),
+        DrivenScenes.LostReply(DrivenRules.All),
+        "its answer is lost");
 }

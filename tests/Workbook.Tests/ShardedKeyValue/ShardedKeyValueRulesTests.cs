@@ -16,10 +16,10 @@ public sealed class ShardedKeyValueRulesTests
     public void Each_rule_off_finds_its_anomaly(string name) =>
         RuleChecks.FindsItsAnomaly(ShardedKeyValueRules.Table[name], MostSeeds, name switch
         {
-            "MoveDuplicateTable" => ["Appended twice"],
+            "MoveDuplicateTable" => ["Exactly once"],
             "ConfigureThroughLog" or "CheckShardWhenApplied" or "ServeOnlyArrivedShards" or "InstallOnce" =>
-                ["Not linearizable"],
-            _ => ["all shards arrive"],
+                ["Linearizability"],
+            _ => [ShardedKeyValueCluster.Migration.Name],
         });
 
     [Theory]
@@ -43,4 +43,28 @@ public sealed class ShardedKeyValueRulesTests
     public void A_group_that_waits_for_a_dead_one_serves_its_own_shards_only_with_the_rule(bool isOn, int answered) =>
         Assert.Equal(answered, ShardedKeyValueFigures.AnsweredByTheLiving(
             ShardedKeyValueRules.All with { ServeOtherShardsMeanwhile = isOn }));
+
+    [Theory]
+    [InlineData(nameof(ShardedKeyValueRules.ConfigureThroughLog), "A follower hears")]
+    [InlineData(nameof(ShardedKeyValueRules.CheckShardWhenApplied), "behind the configuration")]
+    [InlineData(nameof(ShardedKeyValueRules.OneConfigurationAtATime), "3a still waits for shard 0")]
+    [InlineData(nameof(ShardedKeyValueRules.FinishBeforeNext), "2a gives away shard 0")]
+    [InlineData(nameof(ShardedKeyValueRules.ServeOnlyArrivedShards), "c1 reads nothing at 2a")]
+    [InlineData(nameof(ShardedKeyValueRules.MoveDuplicateTable), "“old!!”")]
+    [InlineData(nameof(ShardedKeyValueRules.KeepUntilInstalled), "1a deletes shard 0")]
+    public void A_story_shows_why_its_rule_is_needed(string rule, string cause)
+    {
+        var scene = ShardedKeyValueStories.Scene(rule)!;
+        StagedChecks.ShowsItsCause(scene(ShardedKeyValueRules.Table[rule].Without), scene(null), cause);
+    }
+
+    [Theory]
+    [InlineData(nameof(ShardedKeyValueRules.InstallOnce), "reinstalls")]
+    [InlineData(nameof(ShardedKeyValueRules.BreakTiesByNumber), "servers disagree")]
+    public void A_found_failure_names_its_cause(string rule, string cause)
+    {
+        var scene = ShardedKeyValueRules.Table[rule].Scene!;
+        var seed = (ulong)Enumerable.Range(0, 100).First(seed => scene((ulong)seed, false).Violation is not null);
+        StagedChecks.ShowsItsCause(scene(seed, false), scene(seed, true), cause);
+    }
 }
