@@ -1,3 +1,4 @@
+using Workbook.Parts;
 using Workbook.Raft;
 using Workbook.ShardedKeyValue;
 using Workbook.Sim;
@@ -16,6 +17,7 @@ public sealed class ShardBench : ClerkBench
     private readonly Func<ShardBench, Task> _script;
     private readonly long? _maxRaftState;
     private readonly Dictionary<NodeId, Group> _groupOf = [];
+    private readonly Dictionary<Message, string> _keyOfReply = new(ReferenceEqualityComparer.Instance);
     private int _administrators;
 
     /// <summary>A bench whose servers have not booted yet.</summary>
@@ -30,7 +32,8 @@ public sealed class ShardBench : ClerkBench
         BenchSetting setting, int groups, LabShards shards, long? maxRaftState, Func<ShardBench, Task> script)
         : base(setting, [Named(3), .. Enumerable.Range(FirstGroup, groups).Select(Members)])
     {
-        Run.View = groups > 0 ? ShardedKeyValuePictures.View : ShardedKeyValuePictures.ControllerView;
+        var view = groups > 0 ? ShardedKeyValuePictures.View : ShardedKeyValuePictures.ControllerView;
+        Run.View = view with { Shows = message => view.Shows(message) && Concerns(message) };
         (_shards, _maxRaftState, _script) = (shards, maxRaftState, script);
         Controller = Named(3);
         Groups = [.. Enumerable.Range(FirstGroup, groups).Select(number => new Group(number, Members(number)))];
@@ -51,6 +54,11 @@ public sealed class ShardBench : ClerkBench
     /// they take none.
     /// </summary>
     public long? MaxRaftState => _maxRaftState;
+
+    /// <summary>
+    /// The key under check. If the test ends there, pictures follow only that key.
+    /// </summary>
+    internal string? Suspect { get; set; }
 
     /// <summary>Somebody who changes the configuration. There may be several at once.</summary>
     internal LabAdministrator NewAdministrator()
@@ -98,4 +106,27 @@ public sealed class ShardBench : ClerkBench
     private protected override Task Test() => _script(this);
 
     private static IReadOnlyList<NodeId> Members(int group) => [$"{group}a", $"{group}b", $"{group}c"];
+
+    private bool Concerns(Message message) => Suspect is not { } key || message switch
+    {
+        KeyValueRequest request => request.Key == key,
+        KeyValueReply => KeyOf(message) == key,
+        FetchShard fetch => fetch.Shard == Configuration.ShardOf(key),
+        ShardContents contents => contents.Data.ContainsKey(key),
+        _ => message is not (ReleaseShard or Released or ShardedKeyValue.Change),
+    };
+
+    /// <summary>A reply names no key, so it gets that of its client's latest request.</summary>
+    private string? KeyOf(Message reply)
+    {
+        if (_keyOfReply.Count > 0) return _keyOfReply.GetValueOrDefault(reply);
+        var asked = new Dictionary<NodeId, string>();
+        foreach (var record in Run.Trace.Records.Where(record => record.Kind == TraceKind.Sent))
+        {
+            if (record.Message is KeyValueRequest request) asked[record.Node] = request.Key;
+            else if (asked.TryGetValue(record.Peer, out var key)) _keyOfReply[record.Message!] = key;
+        }
+
+        return _keyOfReply.GetValueOrDefault(reply);
+    }
 }

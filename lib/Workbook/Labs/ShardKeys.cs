@@ -34,7 +34,7 @@ internal sealed class ShardKeys
     /// <param name="most">Only that many keys, the first; all when left out.</param>
     public async Task Check(int most = int.MaxValue)
     {
-        for (var key = 0; key < _values.Length && key < most; key++) await _clerk.Check($"{key}", _values[key]);
+        for (var key = 0; key < _values.Length && key < most; key++) await CheckKey(key);
     }
 
     /// <summary>The same, and each key gets a little more.</summary>
@@ -42,7 +42,7 @@ internal sealed class ShardKeys
     {
         for (var key = 0; key < _values.Length; key++)
         {
-            await _clerk.Check($"{key}", _values[key]);
+            await CheckKey(key);
             var more = $"{_values[key].Length}+";
             await _clerk.Append($"{key}", more);
             _values[key] += more;
@@ -66,6 +66,13 @@ internal sealed class ShardKeys
 
             await served;
         }
+    }
+
+    private async Task CheckKey(int key)
+    {
+        _bench.Suspect = $"{key}";
+        await _clerk.Check($"{key}", _values[key]);
+        _bench.Suspect = null;
     }
 
     private async Task Serve(StoreClerk clerk, string key)

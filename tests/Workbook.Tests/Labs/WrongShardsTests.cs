@@ -141,4 +141,15 @@ public sealed class WrongShardsTests
 
         protected override void Receive(Message message, Sender from) => whole.Deliver(message, from);
     }
+
+    [Fact]
+    public void The_picture_of_a_wrong_value_follows_only_its_key()
+    {
+        var hasty = LabShards.On(ShardedKeyValueRules.All with { CheckShardWhenApplied = false });
+        var failed = Enumerable.Range(0, 5).Select(seed => Lab4.TestJoinLeave((ulong)seed, hasty));
+
+        var labels = failed.First(run => !run.Passed).SpaceTime().Arrows.Select(arrow => arrow.Label);
+
+        Assert.Single(labels.Distinct(), label => label.StartsWith("get ", StringComparison.Ordinal));
+    }
 }
