@@ -1,4 +1,6 @@
+using System.Text.Json;
 using System.Text.RegularExpressions;
+using Workbook.Site.Notebooks;
 using Workbook.Site.Publishing;
 
 namespace Workbook.Site.Pages;
@@ -7,7 +9,7 @@ namespace Workbook.Site.Pages;
 /// What outputs bring along so that each can stand by itself, and what their page needs only once:
 /// styles, which hold for the whole page anyway, and scripts that are marked with
 /// <c>data-shared</c>, which define something and do nothing. Such a script becomes a file, which
-/// other pages load, too.
+/// other pages load, too. So does HTML that an output marks as needed only later.
 /// </summary>
 internal sealed partial class SharedParts
 {
@@ -24,19 +26,45 @@ internal sealed partial class SharedParts
 
     /// <summary>Keeps the parts of an output.</summary>
     /// <returns>The output without them.</returns>
-    public string Take(string html) => Part().Replace(html, part =>
-    {
-        var shared = part.Value;
-        if (part.Groups["script"] is { Success: true, Value: var script })
-        {
-            var file = $"{SiteWriter.SharedFolder}/{NotebookKeys.Hash(script)[..12]}.js";
-            _scripts[file] = script;
-            shared = $"""<script src="{file}"></script>""";
-        }
+    public string Take(string html) =>
+        LaterRegion().Replace(WithoutParts(html), region => Later(region.Groups["html"].Value));
 
+    /// <summary>
+    /// Moves HTML into a script, because a page opened from a file can load nothing else.
+    /// </summary>
+    /// <returns>A placeholder for <c>later.js</c>. A drawing leaves an empty one of the same size,
+    /// so that nothing moves when it arrives.</returns>
+    public string Later(string html)
+    {
+        var text = JsonEncodedText.Encode(WithoutParts(html), PlainJsonEncoder.Instance);
+        var file = Keep($"document.currentScript.html = \"{text}\";\n");
+        var room = DrawingSize().Match(html) is { Success: true } size
+            ? size.Result("""<svg ${box} ${style} aria-hidden="true"></svg>""")
+            : "";
+        return $"""<div data-later="{file}">{room}</div>""";
+    }
+
+    private string WithoutParts(string html) => Part().Replace(html, part =>
+    {
+        var shared = part.Groups["script"] is { Success: true, Value: var script }
+            ? $"""<script src="{Keep(script)}"></script>"""
+            : part.Value;
         if (!_all.Contains(shared)) _all.Add(shared);
         return "";
     });
+
+    private string Keep(string script)
+    {
+        var file = $"{SiteWriter.SharedFolder}/{NotebookKeys.Hash(script)[..12]}.js";
+        _scripts[file] = script;
+        return file;
+    }
+
+    [GeneratedRegex("<!--later-->(?<html>.*?)<!--/later-->", RegexOptions.Singleline)]
+    private static partial Regex LaterRegion();
+
+    [GeneratedRegex("""^<svg [^>]*(?<box>viewBox="[^"]*")[^>]*(?<style>style="[^"]*")""")]
+    private static partial Regex DrawingSize();
 
     [GeneratedRegex("<style>.*?</style>|<script data-shared=\"\">(?<script>.*?)</script>", RegexOptions.Singleline)]
     private static partial Regex Part();

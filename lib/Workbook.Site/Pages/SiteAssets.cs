@@ -55,6 +55,7 @@ public static class SiteAssets
         "folds",
         "figures",
         "formulas",
+        "later",
         "rule-runs",
         "search",
         "keys",
@@ -73,9 +74,10 @@ public static class SiteAssets
     /// </summary>
     public static IReadOnlyDictionary<string, string> Files { get; } = new Dictionary<string, string>
     {
-        ["workbook.css"] = string.Join('\n', Styles.Select(name => Read($"style/{name}.css"))),
-        ["course.css"] = string.Join('\n', CourseStyles.Select(name => Read($"style/{name}.css"))),
-        ["workbook.js"] = "\"use strict\";\n\n" + string.Join('\n', Scripts.SelectMany(CodeLines)),
+        ["workbook.css"] = string.Join('\n', Styles.SelectMany(name => CodeLines($"style/{name}.css"))),
+        ["course.css"] = string.Join('\n', CourseStyles.SelectMany(name => CodeLines($"style/{name}.css"))),
+        ["workbook.js"] = "\"use strict\";\n\n"
+            + string.Join('\n', Scripts.SelectMany(name => CodeLines($"script/{name}.js"))),
     };
 
     /// <summary>
@@ -99,9 +101,10 @@ public static class SiteAssets
     public static string Version { get; } =
         Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(string.Concat(Files.Values))))[..10];
 
-    /// <summary>A script without its comment lines, which no reader needs to download.</summary>
-    private static IEnumerable<string> CodeLines(string script) =>
-        Read($"script/{script}.js").Split('\n').Where(line => line.TrimStart() is not ['/', '/', ' ', ..]);
+    /// <summary>A file without indentation and comment lines, which no browser needs.</summary>
+    private static IEnumerable<string> CodeLines(string name) => Read(name)
+        .Split('\n', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries)
+        .Where(line => line is not (['/', '/', ' ', ..] or ['/', '*', .., '*', '/']));
 
     private static string Read(string name)
     {

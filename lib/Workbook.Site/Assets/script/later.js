@@ -1,0 +1,26 @@
+(function later() {
+  // Parts that few readers see live in files (SharedParts.cs). Each is loaded shortly before it is
+  // seen. A hidden or folded placeholder is never near.
+  const near = new IntersectionObserver(
+    entries => entries.filter(entry => entry.isIntersecting).forEach(entry => load(entry.target)),
+    { rootMargin: "900px" });
+  document.querySelectorAll("[data-later]").forEach(place => near.observe(place));
+
+  let loaded = 0;
+  async function load(place) {
+    near.unobserve(place);
+    try {
+      place.innerHTML = (await loadScript(place.dataset.later)).target.html;
+    } catch {
+      place.textContent = "This picture could not be loaded from the site's assets folder.";
+    }
+    // The same drawing may appear twice on a page, so each copy gets its own ids.
+    for (const drawing of place.querySelectorAll("svg[aria-labelledby]")) {
+      const labels = [...drawing.querySelectorAll(":scope > :is(title, desc)")];
+      for (const label of labels) label.id += `-${++loaded}`;
+      drawing.setAttribute("aria-labelledby", labels.map(label => label.id).join(" "));
+    }
+    place.replaceWith(...place.childNodes);
+    dispatchEvent(new CustomEvent("workbook:output", { detail: [] }));
+  }
+})();
