@@ -67,6 +67,42 @@ public sealed partial class RuleFindingTests
         Assert.Contains(found.Rows[0].Repeat!, found.ToDisplayString("text/plain"));
     }
 
+    [Theory]
+    [InlineData("OneConfigurationAtATime", "One configuration at a time")]
+    [InlineData("OwnClientId", "Own client ID")]
+    [InlineData("a check by GFS", "A check by GFS")]
+    public void The_table_has_two_columns_and_names_a_rule_in_words(string rule, string words) => Assert.Matches(
+        $@"\n{words} +numbers become odd$",
+        new RuleFindings("Numbers", [Rule with { Rule = rule }]).ToTable().ToText());
+
+    [Fact]
+    public void A_row_opens_its_story_and_then_its_small_print()
+    {
+        var found = new RuleFindings("Numbers", [Rule.In(20, schedule => Odd(schedule, 7))]);
+
+        Assert.Matches(
+            @"(?s)odd</span></summary>\s*<!--later-->.*It was \d+.*<!--/later--><small>13 of 20 .*8 seeds.*§1.*Odd\(",
+            found.ToMimeBundle().Html);
+    }
+
+    [Fact]
+    public void A_story_is_told_once_for_all_MIME_types()
+    {
+        var told = 0;
+        var row = Rule.In(20, schedule => Odd(schedule, 7)) with { WithRule = Counted };
+        var found = new RuleFindings("Numbers", [row]);
+
+        foreach (var type in Formatter.GetPreferredMimeTypesFor(typeof(RuleFindings))) found.ToDisplayString(type);
+
+        Assert.Equal(1, told);
+
+        SceneRun Counted(Schedule schedule)
+        {
+            told++;
+            return Odd(schedule, ulong.MaxValue);
+        }
+    }
+
     [Fact]
     public void A_picture_of_the_smallest_run_is_among_the_facts()
     {
@@ -77,6 +113,7 @@ public sealed partial class RuleFindingTests
             .AsArray()
             .Single(rule => (string?)rule!["rule"] == "FirstCompletionOnly")!;
         Assert.Contains("<svg", (string?)facts["picture"]);
+        Assert.Contains("<svg", (string?)facts["overview"]);
         var schedule = Regex.Match((string)facts["repeat"]!,
             @"^MapReduceScenes\.WordCount\(""(.+)"", MapReduceRules\.All with \{ FirstCompletionOnly = false \}\)$");
         Assert.Equal((string?)facts["seen"], MapReduceScenes.WordCount(schedule.Groups[1].Value, rules).Violation);
