@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Text.Json;
 
 namespace Workbook.Site.Pages;
@@ -8,7 +9,19 @@ namespace Workbook.Site.Pages;
 /// <param name="Ours">What comes out here; empty when it is not reproduced.</param>
 /// <param name="Gap">By how much ours differs.</param>
 /// <param name="Why">The reason for this gap alone; may be empty.</param>
-public sealed record FigureRow(string Quantity, string Published, string Ours, string Gap, string Why);
+public sealed record FigureRow(string Quantity, string Published, string Ours, string Gap, string Why)
+{
+    /// <summary>The id of its table row.</summary>
+    public string Id { get; init; } = "";
+
+    /// <summary>Ours divided by the published number; null unless both are positive.</summary>
+    public double? Ratio => Positive(Ours) / Positive(Published);
+
+    private static double? Positive(string withUnit) =>
+        double.TryParse(withUnit.Split(' ')[0], CultureInfo.InvariantCulture, out var number) && number > 0
+            ? number
+            : null;
+}
 
 /// <summary>A published figure or table beside ours.</summary>
 /// <param name="Id">The id of its heading.</param>
@@ -88,6 +101,7 @@ public sealed record FiguresPage(IReadOnlyList<PaperFigures> Papers, IReadOnlyLi
                     .. paper.Select(figure => figure with
                     {
                         Id = ids.Take($"{paper.Key} {figure.Figure}"),
+                        Rows = [.. figure.Rows.Select(row => row with { Id = ids.Take(row.Quantity) })],
                         Drawing = figure.Drawing is { } drawing
                             && drawn.Add(drawing.Json) ? drawing with { Id = ids.Take("figure") } : null,
                     }),
