@@ -68,6 +68,23 @@ public sealed record CourseMap(IReadOnlyList<MapPart> Parts)
     }
 
     /// <summary>
+    /// Puts the lectures in reading order. A lecture from another year has that year instead of a
+    /// number, so it moves behind the lecture above it on the map.
+    /// </summary>
+    internal static List<LectureCard> ReadingOrder(IReadOnlyList<LectureCard> lectures, CourseText text)
+    {
+        var order = lectures.ToList();
+        foreach (var (above, stop) in Of(lectures, text).Parts.SelectMany(part => part.Stops.Zip(part.Stops.Skip(1))))
+        {
+            if (stop.Card.Number is not { Length: 4 }) continue;
+            order.Remove(stop.Card);
+            order.Insert(order.IndexOf(above.Card) + 1, stop.Card);
+        }
+
+        return order;
+    }
+
+    /// <summary>
     /// The lines, in a picture in which a part is 100 wide and a lecture 100 high: from the right
     /// side of a lecture to the left side of one that builds on it, and within a part along the
     /// left side.

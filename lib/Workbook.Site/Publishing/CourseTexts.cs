@@ -10,12 +10,19 @@ namespace Workbook.Site.Publishing;
 /// away, and says so there.
 /// </summary>
 /// <param name="Map">The parts of the course, for the first page.</param>
-/// <param name="Mistakes">The kinds of mistakes, for the page of all rules.</param>
+/// <param name="Mistakes">The kinds of mistakes, for the atlas of failures.</param>
 /// <param name="Threads">The ideas that come back.</param>
 /// <param name="Glossary">The glossary; null when there is none.</param>
 internal sealed record CourseTexts(CourseText Map, CourseText Mistakes, CourseText Threads, Glossary? Glossary)
 {
     private const string Kept = "texts";
+
+    /// <summary>Sorts lectures by <see cref="CourseMap.ReadingOrder"/>.</summary>
+    public IReadOnlyList<RenderedLecture> InReadingOrder(IReadOnlyList<RenderedLecture> lectures)
+    {
+        var order = CourseMap.ReadingOrder([.. lectures.Select(lecture => lecture.Card)], Map);
+        return [.. lectures.OrderBy(lecture => order.IndexOf(lecture.Card))];
+    }
 
     /// <summary>
     /// Reads them. What the page process finds in a text is kept until that text changes.

@@ -68,7 +68,7 @@ public sealed class SiteRenderer
             var scripts = new SiteScripts(plotly, await miniSearch, await program);
             var texts = await CourseTexts.ReadAsync(_options.Root, _pages, _cache, cancellationToken);
             var writer = new SiteWriter(folder, _cache, _pages, scripts, _options.Root, texts);
-            lectures = await writer.WriteAsync(lectures, cancellationToken);
+            lectures = await writer.WriteAsync(texts.InReadingOrder(lectures), cancellationToken);
             linked = writer.Links.Files;
             lacksMathJax = writer.HasFormula && !await AddMathJaxAsync(folder, cancellationToken);
         }
