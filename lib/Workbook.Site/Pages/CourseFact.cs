@@ -89,19 +89,19 @@ public sealed record CoursePage(string Name, string Title, string Summary)
 {
     /// <summary>The site's first page.</summary>
     internal static readonly CoursePage First = new(
-        "index", SiteMap.Title, "Every system of MIT 6.824, running, with any one of its rules switched off.");
+        "index", SiteMap.Title, "Run every system of MIT 6.824, switch off a rule, and see what breaks.");
 
-    /// <summary>Every rule of the course.</summary>
+    /// <summary>Every rule of the course, by the mistake that it prevents.</summary>
     public static readonly CoursePage Rules = new(
-        "rules", "Every rule", "What each precaution of each system prevents, and the smallest run that shows it.");
+        "rules", "Atlas of failures", "The few mistakes that break distributed systems, in pictures.");
 
     /// <summary>All published figures that are reproduced.</summary>
     public static readonly CoursePage Figures = new(
-        "figures", "Every figure", "The papers' numbers beside ours, the gaps between them, and the reasons.");
+        "figures", "Every figure", "How close our simulations come to the published numbers, and why they differ.");
 
     /// <summary>Ideas that come back.</summary>
     public static readonly CoursePage Threads = new(
-        "threads", "Threads", "Leases, epochs, at most once: ideas that come back in one system after the other.");
+        "threads", "Ideas that come back", "Follow leases, epochs and quorums from one system to the next.");
 
     /// <summary>The words of the course.</summary>
     public static readonly CoursePage Glossary = new(
@@ -112,9 +112,9 @@ public sealed record CoursePage(string Name, string Title, string Summary)
         StringComparer.OrdinalIgnoreCase)
     {
         [First.Name] = "the site's first page",
-        [Rules.Name] = "the page of all rules",
+        [Rules.Name] = "the atlas of failures",
         [Figures.Name] = "the page of all figures",
-        [Threads.Name] = "the page of threads",
+        [Threads.Name] = "the page of ideas that come back",
         [Glossary.Name] = "the glossary",
     };
 

@@ -11,8 +11,9 @@ public sealed record MapStop(LectureCard Card, int Column, int Row, IReadOnlyLis
 
 /// <summary>A part of the course.</summary>
 /// <param name="Name">Its name; empty when the course has no parts.</param>
+/// <param name="About">One line that says what it is about; may be empty.</param>
 /// <param name="Stops">Its lectures, in reading order.</param>
-public sealed record MapPart(string Name, IReadOnlyList<MapStop> Stops);
+public sealed record MapPart(string Name, string About, IReadOnlyList<MapStop> Stops);
 
 /// <summary>
 /// The map of the course: its parts side by side, and lines from each lecture to those that build
@@ -47,13 +48,13 @@ public sealed record CourseMap(IReadOnlyList<MapPart> Parts)
             .ToHashSet();
         var others = lectures.Where(lecture => !known.Contains(lecture)).Select(lecture => (Card: lecture, Needs: ""));
         var parts = text.Parts
-            .Select(part => (part.Name, Lectures: part.Items.SelectMany(
+            .Select(part => (part.Name, About: part.Plain, Lectures: part.Items.SelectMany(
                 item => Named(item.Name, lectures), (item, lecture) => (Card: lecture, Needs: item.Text))))
-            .Append((Name: known.Count == 0 ? "" : Others, Lectures: others))
+            .Append((Name: known.Count == 0 ? "" : Others, About: "", Lectures: others))
             .Where(part => part.Lectures.Any());
         return new CourseMap(
         [
-            .. parts.Select((part, column) => new MapPart(part.Name,
+            .. parts.Select((part, column) => new MapPart(part.Name, part.About,
             [
                 .. part.Lectures.DistinctBy(each => each.Card)
                     .Select((each, row) => new MapStop(each.Card, column, row, NeededBy(each.Needs))),

@@ -21,13 +21,18 @@ public static class PageRenderer
     /// <param name="map">How the lectures belong together; all in one part when left out.</param>
     /// <param name="opening">What it shows before anything else, as HTML, and the cell that made
     /// it; null when no cell did.</param>
+    /// <param name="atlas">The atlas whose first mistakes it shows; null for none.</param>
     public static Task<string> RenderIndexAsync(
-        SiteMap site, CourseMap? map = null, (string Html, PlaceInLecture Place)? opening = null) =>
+        SiteMap site,
+        CourseMap? map = null,
+        (string Html, PlaceInLecture Place)? opening = null,
+        RulesPage? atlas = null) =>
         RenderAsync<IndexDocument>(new()
         {
             [nameof(IndexDocument.Site)] = site,
             [nameof(IndexDocument.Map)] = map ?? CourseMap.Of(site.Lectures, CourseText.None),
             [nameof(IndexDocument.Opening)] = opening,
+            [nameof(IndexDocument.Atlas)] = atlas,
         });
 
     /// <summary>The HTML document of one source file.</summary>
@@ -54,7 +59,7 @@ public static class PageRenderer
             [nameof(CourseDocument.Complaints)] = new[] { failure },
         });
 
-    /// <summary>The HTML document of the page of all rules.</summary>
+    /// <summary>The HTML document of the atlas of failures.</summary>
     /// <param name="site">What the page knows of the others.</param>
     /// <param name="page">What it holds.</param>
     public static Task<string> RenderAsync(SiteMap site, RulesPage page) =>
@@ -67,7 +72,7 @@ public static class PageRenderer
         RenderAsync<FiguresDocument>(
             new() { [nameof(FiguresDocument.Site)] = site, [nameof(FiguresDocument.Page)] = page });
 
-    /// <summary>The HTML document of the page of threads.</summary>
+    /// <summary>The HTML document of the ideas that come back.</summary>
     /// <param name="site">What the page knows of the others.</param>
     /// <param name="page">What it holds.</param>
     public static Task<string> RenderAsync(SiteMap site, ThreadsPage page) =>

@@ -14,7 +14,7 @@ namespace Workbook.Site.Pages;
 /// <param name="Seeds">How many seeds it took; empty when nothing was found.</param>
 /// <param name="Smallest">The size of the smallest run; empty when there is none.</param>
 /// <param name="Repeat">The line that repeats it; empty when there is none.</param>
-/// <param name="Picture">The run drawn, as HTML; empty when it is not.</param>
+/// <param name="Picture">The story of the run, as HTML; may be empty.</param>
 /// <param name="Place">The cell that found it.</param>
 public sealed record RuleEntry(
     string Id,
@@ -27,18 +27,32 @@ public sealed record RuleEntry(
     string Smallest,
     string Repeat,
     string Picture,
-    PlaceInLecture Place);
+    PlaceInLecture Place)
+{
+    /// <summary>The system that has the rule.</summary>
+    public string System { get; init; } = "";
+
+    /// <summary>The rule's name in plain words.</summary>
+    public string Words { get; init; } = Name;
+
+    /// <summary>What happened in the run; empty when there is no story.</summary>
+    public string Headline { get; init; } = "";
+
+    /// <summary>The whole story in one picture, as HTML; may be empty.</summary>
+    public string Overview { get; init; } = "";
+}
 
 /// <summary>A kind of mistake, and the rules that prevent it.</summary>
 /// <param name="Id">The id of its heading.</param>
 /// <param name="About">What it is called, and what is behind it.</param>
 /// <param name="Rules">The rules, by system.</param>
+/// <param name="Examples">The rules that are shown as pictures, each from another system.</param>
 public sealed record MistakeEntry(
-    string Id, CoursePart About, IReadOnlyList<(string System, IReadOnlyList<RuleEntry> Rules)> Rules)
+    string Id, CoursePart About, IReadOnlyList<RuleEntry> Rules, IReadOnlyList<RuleEntry> Examples)
 {
-    /// <summary>How often it can be made: <c>5 rules of 3 systems</c>.</summary>
-    public string Counted =>
-        $"{FactReader.Counted(Rules.Sum(system => system.Rules.Count), "rule")} of {FactReader.Counted(Rules.Count, "system")}";
+    /// <summary>How often it can be made: <c>5 rules in 3 systems</c>.</summary>
+    public string Counted => $"{FactReader.Counted(Rules.Count, "rule")} in "
+        + FactReader.Counted(Rules.DistinctBy(rule => rule.System).Count(), "system");
 }
 
 /// <summary>The rules of one system.</summary>
@@ -49,23 +63,21 @@ public sealed record MistakeEntry(
 /// looked at here.</param>
 /// <param name="Places">The cells that found them.</param>
 public sealed record SystemRules(
-    string Id, string Name, IReadOnlyList<RuleEntry> Rules, string? Control, IReadOnlyList<PlaceInLecture> Places)
-{
-    /// <summary>The drawings of its runs; null when there are none.</summary>
-    public RunDrawings? Drawings { get; } = RunDrawings.Of(Id, Rules);
-}
+    string Id, string Name, IReadOnlyList<RuleEntry> Rules, string? Control, IReadOnlyList<PlaceInLecture> Places);
 
-/// <summary>Every rule of the course, as the cells of its lectures found it.</summary>
+/// <summary>The atlas of failures: every rule that a lecture switched off.</summary>
 /// <param name="Systems">The systems, in reading order.</param>
 /// <param name="Complaints">One sentence for each cell whose facts cannot be read.</param>
 public sealed record RulesPage(IReadOnlyList<SystemRules> Systems, IReadOnlyList<string> Complaints)
 {
+    internal const int ExamplesInARow = 3;
+
     /// <summary>The kinds of mistakes, each with its rules.</summary>
     public IReadOnlyList<MistakeEntry> Mistakes { get; init; } = [];
 
-    /// <summary>The mistake that a rule prevents; null when nobody has said which.</summary>
-    public MistakeEntry? MistakeOf(RuleEntry rule) =>
-        Mistakes.FirstOrDefault(mistake => mistake.Rules.Any(system => system.Rules.Contains(rule)));
+    /// <summary>The rules that are not listed under any mistake.</summary>
+    public IEnumerable<RuleEntry> Unsorted =>
+        Systems.SelectMany(system => system.Rules).Except(Mistakes.SelectMany(mistake => mistake.Rules));
 
     /// <summary>How many rules there are.</summary>
     public int Count => Systems.Sum(system => system.Rules.Count);
@@ -84,6 +96,9 @@ public sealed record RulesPage(IReadOnlyList<SystemRules> Systems, IReadOnlyList
 
     /// <summary>The styles of all drawings, each once.</summary>
     public IReadOnlyList<string> Shared { get; init; } = [];
+
+    /// <summary>The scripts that hold the drawings, by file name.</summary>
+    public IReadOnlyDictionary<string, string> Scripts { get; init; } = new Dictionary<string, string>();
 
     /// <summary>
     /// Puts together what cells showed. A rule that two cells found stands there once, as the first
@@ -107,21 +122,22 @@ public sealed record RulesPage(IReadOnlyList<SystemRules> Systems, IReadOnlyList
 
         var ids = new PageIds();
         var shared = new SharedParts();
-        var drawn =
-            rows.ConvertAll(row => row with { Entry = row.Entry with { Picture = shared.Take(row.Entry.Picture) } });
-        List<SystemRules> systems = [.. drawn.GroupBy(row => row.System)
+        var drawn = rows.ConvertAll(
+            row => row with { Entry = row.Entry with { Picture = Later(row.Entry.Picture, shared) } });
+        List<SystemRules> systems = [.. drawn.GroupBy(row => row.Entry.System)
             .Select(system => System(system.Key, [.. system], ids))];
         if (mistakes?.Failure is { } failure) complaints.Add(failure);
         return new RulesPage(systems, [.. complaints.Distinct()])
         {
             Shared = shared.All,
+            Scripts = shared.Scripts,
             Mistakes = [.. (mistakes?.Parts ?? [])
-                .Select(part => Mistake(part, systems, ids))
+                .Select(part => Mistake(part, systems, ids, shared))
                 .Where(mistake => mistake.Rules.Count > 0)],
         };
     }
 
-    private sealed record Row(string System, bool AllOn, string Control, RuleEntry Entry);
+    private sealed record Row(bool AllOn, string Control, RuleEntry Entry);
 
     private static List<Row>? Rows(JsonElement document, PlaceInLecture place)
     {
@@ -139,7 +155,6 @@ public sealed record RulesPage(IReadOnlyList<SystemRules> Systems, IReadOnlyList
         var runs = $"{rule.Text("wrong")} of {rule.Text("runs")}";
         var found = cost.Length > 0 ? "" : !isFound ? $"none of {rule.Text("runs")}" : runs;
         return new Row(
-            system,
             rule.Is("allOn"),
             isFound ? $"With all rules on, {runs} runs went wrong."
                 : $"With all rules on, nothing went wrong in {rule.Text("runs")} runs.",
@@ -147,14 +162,20 @@ public sealed record RulesPage(IReadOnlyList<SystemRules> Systems, IReadOnlyList
                 "", rule.Text("rule"), rule.Text("source"), rule.Text("prevents"),
                 cost.Length > 0 ? cost : isFound ? rule.Text("seen") : null, found, isFound ? Number(seeds!.Value) : "",
                 events is { } size && isFound ? Size(size, rule) : "", isFound ? rule.Text("repeat") : "",
-                isFound ? rule.Text("picture") : "", place));
+                rule.Text("picture"), place)
+            {
+                System = system,
+                Words = rule.Text("words") is { Length: > 0 } words ? words : rule.Text("rule"),
+                Headline = rule.Text("headline"),
+                Overview = rule.Text("overview"),
+            });
     }
 
     private static string Size(long events, JsonElement rule) => string.Join(", ", new[]
     {
         events == 1 ? "1 event" : $"{Number(events)} events",
         rule.Number("faults") switch { null or 0 => "", 1 => "1 fault", { } many => $"{Number(many)} faults" },
-        rule.Is("shrunk") ? "" : "as it was drawn",
+        rule.Is("shrunk") ? "" : "not shrunk",
     }.Where(part => part.Length > 0));
 
     private static SystemRules System(string name, IReadOnlyList<Row> rows, PageIds ids)
@@ -168,16 +189,22 @@ public sealed record RulesPage(IReadOnlyList<SystemRules> Systems, IReadOnlyList
             rows.FirstOrDefault(row => row.AllOn)?.Control, [.. rows.Select(row => row.Entry.Place).Distinct()]);
     }
 
-    private static MistakeEntry Mistake(CoursePart part, IReadOnlyList<SystemRules> systems, PageIds ids)
+    private static MistakeEntry Mistake(CoursePart part, List<SystemRules> systems, PageIds ids, SharedParts shared)
     {
-        var rules = from item in part.Items
-                    join system in systems on item.Name equals system.Name
-                    let names = item.Text.Split(',', StringSplitOptions.TrimEntries)
-                    let prevent = system.Rules.Where(rule => names.Contains(rule.Name)).ToList()
-                    where prevent.Count > 0
-                    select (system.Name, (IReadOnlyList<RuleEntry>)prevent);
-        return new MistakeEntry(ids.Take(part.Name), part, [.. rules]);
+        var rules = (from item in part.Items
+                     join system in systems on item.Name equals system.Name
+                     from name in item.Text.Split(',', StringSplitOptions.TrimEntries)
+                     from rule in system.Rules
+                     where rule.Name == name
+                     select rule).ToList();
+        var examples = rules.Where(rule => rule.Seen is not null)
+            .DistinctBy(rule => rule.System)
+            .Take(ExamplesInARow)
+            .Select(rule => rule with { Overview = shared.Take(rule.Overview) });
+        return new MistakeEntry(ids.Take(part.Name), part, rules, [.. examples]);
     }
+
+    private static string Later(string html, SharedParts shared) => html.Length == 0 ? "" : shared.Later(html);
 
     private static string Number(long number) => number.ToString("N0", CultureInfo.InvariantCulture);
 }

@@ -32,7 +32,7 @@ public static class SiteAssets
     /// <summary>
     /// The parts of the style that only the first page and the pages of the whole course have.
     /// </summary>
-    private static readonly string[] CourseStyles = ["first-page", "course"];
+    private static readonly string[] CourseStyles = ["first-page", "course", "atlas"];
 
     /// <summary>
     /// The parts of the script. Each is a function that needs no other but those at the beginning,
@@ -56,7 +56,6 @@ public static class SiteAssets
         "figures",
         "formulas",
         "later",
-        "rule-runs",
         "search",
         "keys",
         "symbols",

@@ -18,11 +18,12 @@ internal static class CourseLayout
         var mentions = lectures.ConvertAll(lecture => (lecture.First, lecture.Second.Mentions));
         if (asked.Page == CoursePage.First)
         {
-            var opening = facts.Select(
-                each => ((string, PlaceInLecture)?)(each.fact.Json, new PlaceInLecture(each.First, each.fact.Cell)))
+            var opening = facts.Where(each => each.fact.Kind == CourseFact.Opening)
+                .Select(each => ((string, PlaceInLecture)?)(each.fact.Json, new(each.First, each.fact.Cell)))
                 .FirstOrDefault();
-            return new LaidOutPage(
-                await PageRenderer.RenderIndexAsync(site, CourseMap.Of(site.Lectures, text), opening), [], []);
+            // The atlas writes the scripts that hold its pictures.
+            var (map, atlas) = (CourseMap.Of(site.Lectures, text), RulesPage.Of(facts, asked.Mistakes));
+            return new LaidOutPage(await PageRenderer.RenderIndexAsync(site, map, opening, atlas), [], []);
         }
 
         if (asked.Page == CoursePage.Rules)
@@ -30,9 +31,7 @@ internal static class CourseLayout
             var rules = RulesPage.Of(facts, text);
             return new LaidOutPage(await PageRenderer.RenderAsync(site, rules), rules.Search, [])
             {
-                Scripts = rules.Systems.Select(system => system.Drawings)
-                    .OfType<RunDrawings>()
-                    .ToDictionary(runs => runs.File, runs => runs.Script),
+                Scripts = rules.Scripts,
             };
         }
 

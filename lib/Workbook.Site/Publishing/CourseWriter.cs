@@ -50,17 +50,15 @@ internal sealed class CourseWriter(IReadOnlyList<RenderedLecture> lectures, Cour
         var cards = string.Join('\n', site.Lectures.Select(card => $"{card.Minutes} {card.Summary}"));
         foreach (var page in Pages.Prepend(CoursePage.First))
         {
-            var (kind, text) = MadeOf(page);
+            var (kinds, text) = MadeOf(page);
             var glossary = page == CoursePage.Threads || page == CoursePage.Glossary ? texts.Glossary : null;
-            var facts = lectures.Zip(mentions, (lecture, used) =>
-                new LectureFacts([.. lecture.Facts.Where(fact => fact.Kind == kind)], glossary is null ? [] : used))
-                .ToList();
-            var content =
-                $"{page.Name} {key} {cards} {text.Version} {glossary?.Version} {Shown(kind)} {Mentioned(facts)}";
-            var written = await write(
-                page.Href,
-                content,
-                () => LayOutAsync(new LayOutCoursePage(page, site, facts, text, glossary), cancellationToken));
+            var mistakes = page == CoursePage.First ? texts.Mistakes : null;
+            var facts = lectures.Zip(mentions, (lecture, used) => new LectureFacts(
+                [.. lecture.Facts.Where(fact => kinds.Contains(fact.Kind))], glossary is null ? [] : used)).ToList();
+            var content = $"{page.Name} {key} {cards} {text.Version} {glossary?.Version} {mistakes?.Version} "
+                + $"{Shown(kinds)} {Mentioned(facts)}";
+            var asked = new LayOutCoursePage(page, site, facts, text, glossary) { Mistakes = mistakes };
+            var written = await write(page.Href, content, () => LayOutAsync(asked, cancellationToken));
             found.AddRange(written.Search);
         }
 
@@ -68,11 +66,11 @@ internal sealed class CourseWriter(IReadOnlyList<RenderedLecture> lectures, Cour
     }
 
     /// <summary>The facts and the text that a page is made of.</summary>
-    private (string? Facts, CourseText Text) MadeOf(CoursePage page) =>
-        page == CoursePage.First ? (CourseFact.Opening, texts.Map)
-        : page == CoursePage.Rules ? (CourseFact.Rules, texts.Mistakes)
-        : page == CoursePage.Figures ? (CourseFact.Comparison, CourseText.None)
-        : (null, page == CoursePage.Threads ? texts.Threads : CourseText.None);
+    private (string[] Facts, CourseText Text) MadeOf(CoursePage page) =>
+        page == CoursePage.First ? ([CourseFact.Opening, CourseFact.Rules], texts.Map)
+        : page == CoursePage.Rules ? ([CourseFact.Rules], texts.Mistakes)
+        : page == CoursePage.Figures ? ([CourseFact.Comparison], CourseText.None)
+        : ([], page == CoursePage.Threads ? texts.Threads : CourseText.None);
 
     /// <summary>
     /// A page that can't be laid out says why, and is tried again by the next render.
@@ -94,10 +92,10 @@ internal sealed class CourseWriter(IReadOnlyList<RenderedLecture> lectures, Cour
     /// What the page of such facts depends on. A run that is kept always shows the same, so its key
     /// stands for them: drawings are megabytes.
     /// </summary>
-    private string Shown(string? kind) => string.Join('\n',
+    private string Shown(string[] kinds) => string.Join('\n',
         from lecture in lectures
         from fact in lecture.Facts
-        where fact.Kind == kind
+        where kinds.Contains(fact.Kind)
         select $"{lecture.Card.Name} {fact.Cell} {fact.Plot} {lecture.Key ?? $"{fact.Drawing} {fact.Json}"}");
 
     private static string Mentioned(IEnumerable<LectureFacts> facts) =>

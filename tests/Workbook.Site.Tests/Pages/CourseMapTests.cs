@@ -30,6 +30,23 @@ public sealed class CourseMapTests
     }
 
     [Fact]
+    public void Only_a_lecture_from_another_year_moves_behind_the_one_above_it() => Assert.Equal(
+        ["00-start", "01-mapreduce", "2020-craq", "05-raft", "lab-2-raft"],
+        CourseMap.ReadingOrder(Lectures, CourseText.Parse("## One\n\n- 05\n- 01\n- 2020-craq\n- lab-2\n"))
+            .Select(lecture => lecture.Name));
+
+    [Fact]
+    public async Task The_first_page_explains_each_part_and_adds_up_the_hours_without_the_labs()
+    {
+        var site = new SiteMap([.. Lectures.Select(lecture => lecture with { Minutes = 45 })], "", null);
+
+        var html = await PageRenderer.RenderIndexAsync(site, Map("## One\n\nHow to agree\n\n- 05\n"));
+
+        Assert.Contains("<p>How to agree</p>", html);
+        Assert.Contains("about 3 hours", html);
+    }
+
+    [Fact]
     public async Task A_course_without_a_map_is_one_part()
     {
         var map = Map("");

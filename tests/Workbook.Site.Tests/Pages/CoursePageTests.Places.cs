@@ -80,9 +80,9 @@ public sealed partial class CoursePageTests
     }
 
     [Theory]
-    [InlineData("rules", "the page of all rules")]
+    [InlineData("rules", "the atlas of failures")]
     [InlineData("figures", "the page of all figures")]
-    [InlineData("threads", "the page of threads")]
+    [InlineData("threads", "the page of ideas that come back")]
     [InlineData("glossary", "the glossary")]
     [InlineData("index", "the site's first page")]
     public async Task A_notebook_that_would_take_a_pages_place_is_refused(string name, string place)

@@ -48,13 +48,14 @@ public sealed partial class CoursePageTests : IDisposable
         await _repository.RenderAsync();
 
         var html = Words("rules.html");
-        Assert.Contains("4 rules of 1 system; for 2 of them a run that goes wrong was found.", html);
-        Assert.Contains("Without it an entry is overwritten.", html);
+        Assert.Contains("We switched off 4 rules in 1 system", html);
+        Assert.Contains("For 2 of them, the simulator found a run that goes wrong.", html);
+        Assert.Contains("Without it, an entry is overwritten.", html);
         Assert.Contains("<dt>Runs that go wrong</dt><dd>3 of 100</dd>", html);
         Assert.Contains("<dd>1,234</dd>", html);
         Assert.Contains("78 events, 1 fault", html);
         Assert.Contains("RaftScenes.Figure8(\"seed 17\", rules)", html);
-        Assert.Contains("Nothing goes wrong; what it costs", html);
+        Assert.Contains("<p>12 instead of 2.</p>", html);
         Assert.Contains("<dd>none of 100</dd>", html);
         Assert.Contains("<dd>40 of 40</dd>", html);
         Assert.Contains("With all rules on, nothing went wrong in 100 runs.", html);
@@ -74,12 +75,9 @@ public sealed partial class CoursePageTests : IDisposable
             var html = Words("rules.html");
             Assert.DoesNotContain("<svg id='run'>", html);
             Assert.Single(Regex.Matches(html, "<style>svg { color: red }</style>"));
-            Assert.Contains("data-from=\"assets/runs/raft-co.js?v=", html);
-            Assert.True(
-                _repository.ReadSite("assets/runs/raft-co.js")
-                    .Contains("{\"raft-co-commitonlyownterm\":\"<svg id='run'></svg>\"}", StringComparison.Ordinal),
-                render);
-            Assert.Contains("paxos-commitonlyownterm", _repository.ReadSite("assets/runs/paxos.js"));
+            var files = Regex.Matches(html, "(?<=data-later=\")[^\"]*");
+            Assert.True(files.Count == 2, render);
+            Assert.All(files, file => Assert.Contains("\"<svg id='run'></svg>\"", _repository.ReadSite(file.Value)));
         }
     }
 
@@ -105,11 +103,13 @@ public sealed partial class CoursePageTests : IDisposable
         await _repository.RenderAsync();
 
         var html = Words("rules.html");
-        Assert.Contains("<h3 id=\"forgot-it\">Forgot it <span class=\"source\">3 rules of 2 systems</span></h3>", html);
-        Assert.Contains(
-            "<dt>Raft & Co</dt><dd><a href=\"#raft-co-persistvote\">two leaders</a></dd>",
-            html.Replace("\n", "").Replace("  ", ""));
-        Assert.Equal(3, Regex.Count(html, "The mistake: <a href=\"#forgot-it\">Forgot it</a>, 3 rules of 2 systems"));
+        var section = html.Split("<section class=\"mistake\">")[1].Split("</section>")[0];
+        Assert.Contains("3 rules in 2 systems", section);
+        Assert.Equal(
+            ["forgot-it", "raft-co-persistvote", "paxos-persistvote", "paxos-clockdriftbound"],
+            Ids().Matches(section).Select(id => id.Groups[1].Value));
+        Assert.Contains("<a href=\"#paxos-persistvote\" style=\"--rules:2\"", html);
+        Assert.Contains("href=\"rules.html#paxos-clockdriftbound\"", Words("index.html"));
         Assert.DoesNotContain("Never made", html);
     }
 

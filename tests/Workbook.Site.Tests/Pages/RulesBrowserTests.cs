@@ -6,7 +6,7 @@ using static Workbook.Site.Tests.Pages.Samples;
 
 namespace Workbook.Site.Tests.Pages;
 
-/// <summary>The page of rules, whose drawings come when somebody looks.</summary>
+/// <summary>The atlas loads a story when a reader opens its row.</summary>
 public sealed class RulesBrowserTests(SiteInBrowser site) : IAsyncLifetime
 {
     private readonly SmallRepository _repository = new();
@@ -30,29 +30,29 @@ public sealed class RulesBrowserTests(SiteInBrowser site) : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_run_is_drawn_when_the_reader_comes_near_and_printed_when_it_is_opened()
+    public async Task A_story_is_loaded_and_printed_only_when_its_row_is_open()
     {
         await using var open = await OpenAsync(scripts: true);
-        await open.Page.WaitForSelectorAsync("#raft-rule1 svg");
-        Assert.Equal(0, await open.Page.Locator("#raft-rule40 svg").CountAsync());
 
-        await open.Page.Locator("#raft-rule40").ScrollIntoViewIfNeededAsync();
-        await open.Page.WaitForSelectorAsync("#raft-rule40 svg");
-        await open.Page.CheckAsync("#raft-rule40 input");
+        await open.Page.PressAsync("#raft-rule2 summary", "Enter");
+        await open.Page.WaitForSelectorAsync("#raft-rule2 svg");
+        await open.Page.EvaluateAsync("dispatchEvent(new Event('beforeprint'))");
         await open.Page.EmulateMediaAsync(new() { Media = Media.Print });
 
-        Assert.True(await open.Page.IsVisibleAsync("#raft-rule40 svg"));
-        Assert.False(await open.Page.IsVisibleAsync("#raft-rule1 .run"));
+        Assert.True(await open.Page.IsVisibleAsync("#raft-rule2 svg"));
+        Assert.Equal(1, await open.Page.Locator(".rule svg").CountAsync());
+        Assert.Equal(1, await open.Page.Locator(".rule[open]").CountAsync());
         Assert.Empty(open.Complaints);
     }
 
     [Fact]
-    public async Task Without_scripts_there_is_no_empty_place_for_a_run()
+    public async Task Without_scripts_a_row_says_what_happened()
     {
         await using var open = await OpenAsync(scripts: false);
 
-        Assert.True(await open.Page.IsVisibleAsync("#raft-rule1 h3"));
-        Assert.False(await open.Page.IsVisibleAsync("#raft-rule1 .run"));
+        await open.Page.PressAsync("#raft-rule1 summary", "Enter");
+
+        Assert.Contains("It.", await open.Page.InnerTextAsync("#raft-rule1"));
     }
 
     private Task<OpenPage> OpenAsync(bool scripts) =>

@@ -15,6 +15,6 @@
     button.previousElementSibling.focus();
     button.remove();
   });
-  // Paper cannot be unfolded.
-  addEventListener("beforeprint", () => document.querySelectorAll("details:not(.solution)").forEach(fold => { fold.open = true; }));
+  // Paper cannot be unfolded. The story of a rule is printed only if the reader has opened it.
+  addEventListener("beforeprint", () => document.querySelectorAll("details:not(.solution, .wb-rule, .rule)").forEach(fold => { fold.open = true; }));
 })();
