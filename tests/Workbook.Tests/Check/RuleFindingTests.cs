@@ -1,3 +1,4 @@
+using System.Net;
 using System.Reflection;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
@@ -82,7 +83,7 @@ public sealed partial class RuleFindingTests
 
         Assert.Matches(
             @"(?s)odd</span></summary>\s*<!--later-->.*It was \d+.*<!--/later--><small>13 of 20 .*8 seeds.*§1.*Odd\(",
-            found.ToMimeBundle().Html);
+            WebUtility.HtmlDecode(found.ToMimeBundle().Html));
     }
 
     [Fact]
