@@ -1,3 +1,4 @@
+using System.Xml.Linq;
 using Workbook.Draw;
 using Workbook.Sim;
 
@@ -13,6 +14,15 @@ public sealed class StoryOverviewTests
     public void An_overview_spaces_the_strong_events_evenly_and_drops_the_pale_ones() => Assert.Equal(
         [("put", 0.Seconds()), ("get", 2.Seconds())],
         StoryOverview.Joined(Told).Arrows.Select(arrow => (arrow.Label, arrow.Sent)));
+
+    [Fact]
+    public void A_short_story_and_a_long_one_have_overviews_of_the_same_size()
+    {
+        Assert.Equal(Size(Told), Size(Told with { Frames = [Told.Frames[0]] }));
+
+        static string Size(Story story) =>
+            XElement.Parse(StoryOverview.Joined(story).ToSvg()).Attribute("viewBox")!.Value;
+    }
 
     [Fact]
     public void A_screen_reader_hears_the_story_and_no_made_up_times()

@@ -87,6 +87,9 @@ public sealed record SpaceTimeDiagram : IDisplay
     /// <summary>Whether this is a frame of a story: narrow, and without title or legend.</summary>
     internal bool IsFrame { get; init; }
 
+    /// <summary>How many pixels the window's time takes, uncut; null to fit the events.</summary>
+    internal double? Height { get; init; }
+
     internal (int First, int Count) Shown { get; private init; } = (0, 300);
 
     internal (TimeSpan From, TimeSpan To)? Times { get; private init; }

@@ -18,14 +18,15 @@ internal sealed class SpaceTimeScale
     private readonly List<Cut> _cuts = [];
     private readonly TimeSpan _from;
 
-    public SpaceTimeScale(SpaceTimeWindow window, bool isFrame = false)
+    public SpaceTimeScale(SpaceTimeWindow window, bool isFrame = false, double? height = null)
     {
         _from = window.From;
         var times = Times(window);
-        _perSecond = Speed(window, times) * (isFrame && window.Marks.Count < 2 ? 0.6 : 1);
+        _perSecond = height / (window.To - window.From).TotalSeconds
+            ?? Speed(window, times) * (isFrame && window.Marks.Count < 2 ? 0.6 : 1);
         foreach (var (before, after) in times.Zip(times.Skip(1)))
         {
-            if ((after - before).TotalSeconds * _perSecond > LongestQuiet)
+            if (height is null && (after - before).TotalSeconds * _perSecond > LongestQuiet)
                 _cuts.Add(new(before, after, CutHeight - (after - before).TotalSeconds * _perSecond));
         }
 

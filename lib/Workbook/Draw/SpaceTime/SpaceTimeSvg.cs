@@ -31,7 +31,7 @@ internal sealed partial class SpaceTimeSvg
     {
         (_diagram, _isNarrow) = (diagram, isNarrow);
         _window = SpaceTimeWindow.Of(diagram);
-        _scale = new(_window, diagram.IsFrame);
+        _scale = new(_window, diagram.IsFrame, diagram.Height);
         var times = _scale.Ticks(_window).Select(tick => tick.Label).Concat(_scale.Cuts.Select(cut => cut.Label));
         var gaps = Math.Max(1, _window.Nodes.Count - 1);
         var (room, right) =

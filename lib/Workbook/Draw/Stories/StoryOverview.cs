@@ -5,6 +5,9 @@ namespace Workbook.Draw;
 /// <summary>A whole story in one small picture, for the cards in the atlas of failures.</summary>
 internal static class StoryOverview
 {
+    /// <summary>In pixels. All cards in a row have pictures of the same height.</summary>
+    private const double Height = 300;
+
     /// <summary>Joins the frames of a run. Any other story is shown by its last picture.</summary>
     public static string? Html(Story story)
     {
@@ -25,7 +28,10 @@ internal static class StoryOverview
     public static SpaceTimeDiagram Joined(Story story)
     {
         var frames = story.Frames.Select(frame => SpaceTimeWindow.Of((SpaceTimeDiagram)frame.Picture)).ToList();
-        var arrows = frames.SelectMany(frame => frame.Arrows).Where(arrow => arrow.Accent != Accent.Pale).ToList();
+        var arrows = frames.SelectMany(frame => frame.Arrows)
+            .Where(arrow => arrow.Accent != Accent.Pale)
+            .GroupBy(arrow => arrow with { Accent = default }, (_, copies) => copies.Last())
+            .ToList();
         var marks = frames.SelectMany(frame => frame.Marks).Where(mark => mark.Accent != Accent.Pale).ToList();
         var stretches = frames.SelectMany(frame => frame.Stretches)
             .DistinctBy(stretch => (stretch.Kind, stretch.From, string.Join(' ', stretch.Nodes)))
@@ -41,10 +47,11 @@ internal static class StoryOverview
             story.Headline,
             frames.SelectMany(frame => frame.Nodes).Distinct(),
             arrows.Select(arrow => arrow with { Sent = Step(arrow.Sent), Ended = EndStep(arrow.Ended) }),
-            stretches.Select(stretch => stretch with { From = Step(stretch.From), To = EndStep(stretch.To) }),
+            stretches.Select(stretch => stretch with { From = Step(stretch.From), To = EndStep(stretch.To) })
+                .Where(stretch => stretch.From != stretch.To),
             marks.Select(mark => mark with { At = Step(mark.At) }));
         var bottom = TimeSpan.FromSeconds(Math.Max(1, times.Count) - 0.5);
-        return joined.Between(TimeSpan.Zero, bottom) with { IsFrame = true };
+        return joined.Between(TimeSpan.Zero, bottom) with { IsFrame = true, Height = Height };
 
         TimeSpan Step(TimeSpan time) => TimeSpan.FromSeconds(times.Count(other => other < time));
 
