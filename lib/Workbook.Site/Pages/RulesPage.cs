@@ -90,7 +90,8 @@ public sealed record RulesPage(IReadOnlyList<SystemRules> Systems, IReadOnlyList
     [
         .. from system in Systems
            from rule in system.Rules
-           select CoursePage.Rules.Record($"{system.Name}: {rule.Name}", rule.Id, $"{rule.Prevents} {rule.Seen}"),
+           select CoursePage.Rules.Record(
+               $"{system.Name}: {rule.Name}", rule.Id, $"{rule.Words}: {rule.Prevents}. {rule.Seen}"),
         .. Mistakes.Select(mistake => CoursePage.Rules.Record(mistake.About.Name, mistake.Id, mistake.About.Plain)),
     ];
 
