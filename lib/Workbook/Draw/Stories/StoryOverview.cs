@@ -36,12 +36,12 @@ internal static class StoryOverview
         var stretches = frames.SelectMany(frame => frame.Stretches)
             .DistinctBy(stretch => (stretch.Kind, stretch.From, string.Join(' ', stretch.Nodes)))
             .ToList();
-        var end = frames.Max(frame => frame.To);
+        var (start, end) = (frames.Min(frame => frame.From), frames.Max(frame => frame.To));
         var times = stretches.Where(stretch => stretch.Kind != StretchKind.State)
             .SelectMany(fault => new[] { fault.From, fault.To })
             .Concat(arrows.SelectMany(arrow => new[] { arrow.Sent, arrow.Ended }))
             .Concat(marks.Select(mark => (TimeSpan?)mark.At))
-            .Where(time => time <= end)
+            .Where(time => time >= start && time <= end)
             .ToHashSet();
         var joined = new SpaceTimeDiagram(
             story.Headline,
@@ -53,7 +53,7 @@ internal static class StoryOverview
         var bottom = TimeSpan.FromSeconds(Math.Max(1, times.Count) - 0.5);
         return joined.Between(TimeSpan.Zero, bottom) with { IsFrame = true, Height = Height };
 
-        TimeSpan Step(TimeSpan time) => TimeSpan.FromSeconds(times.Count(other => other < time));
+        TimeSpan Step(TimeSpan time) => TimeSpan.FromSeconds(time < start ? -1 : times.Count(other => other < time));
 
         TimeSpan? EndStep(TimeSpan? time) => time is { } known ? Step(known) : null;
     }
