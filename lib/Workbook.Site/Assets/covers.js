@@ -2,12 +2,12 @@
 (function () {
   const root = document.documentElement;
   const open = new Set();
-  const told = new Map();
+  const told = new Set();
   const sheet = document.head.appendChild(document.createElement("style"));
   const paint = () => {
     sheet.textContent = [
       ...[...open].map(cell => `.js .covered[data-of="${cell}"] { display: block; }`),
-      ...[...told].map(([cell, pick]) => `.js .prediction[data-cell="${cell}"] .choice:is([data-right], :has([value="${pick}"])) .reason { display: block; }`),
+      ...[...told].map(cell => `.js .prediction[data-cell="${cell}"] .reason { display: block; }`),
     ].join("\n");
   };
   let all = false;
@@ -18,8 +18,8 @@
     isOpen: cell => all || open.has(cell),
     open(cell) { open.add(cell); paint(); },
     close(cell) { open.delete(cell); paint(); },
-    // The reasons of the choice that was picked, and of the right one.
-    tell(cell, pick) { told.set(cell, pick); paint(); },
+    // Shows every reason: the best explanation is often behind a wrong choice.
+    tell(cell) { told.add(cell); paint(); },
     untell(cell) { if (told.delete(cell)) paint(); },
     showAll(on) { all = on; paintAll(); },
   };
@@ -31,7 +31,7 @@
     for (const [cell, prediction] of predictions) {
       if (prediction?.shown !== true || !/^[\w-]{1,64}$/.test(cell)) continue;
       open.add(cell);
-      told.set(cell, Number(prediction.pick));
+      told.add(cell);
     }
     all = kept.showAll === true;
   } catch { /* nothing is kept, or a browser forbids storage to file:// pages */ }

@@ -94,6 +94,12 @@ public sealed record PredictionBlock(string Id, string Cell, string Html, IReadO
     /// </summary>
     public IReadOnlyList<string> Reasons { get; init; } = [];
 
+    /// <summary>
+    /// The numbers of the choices, from 1, in the order shown. The answer and a reader's saved pick
+    /// use these numbers, so neither depends on the order.
+    /// </summary>
+    public IReadOnlyList<int> Order { get; init; } = [];
+
     /// <summary>Whether something below is covered until it has been answered.</summary>
     public bool Covers { get; init; }
 

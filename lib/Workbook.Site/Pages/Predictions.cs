@@ -7,6 +7,8 @@ namespace Workbook.Site.Pages;
 /// </summary>
 internal sealed class Predictions(PageIds ids, MarkdownText markdown)
 {
+    private readonly ChoiceOrder _order = new();
+
     /// <summary>Whether a cell asks its reader for a prediction.</summary>
     public static bool IsOne(Cell cell) => cell.Kind == CellKind.Markdown && cell.Tags.Contains(CellTag.Prediction);
 
@@ -18,6 +20,7 @@ internal sealed class Predictions(PageIds ids, MarkdownText markdown)
             ids.Take("cell-" + cell.Id), cell.Id, question, choices, cell.Answer <= choices.Count ? cell.Answer : null)
         {
             Reasons = reasons,
+            Order = _order.Of(cell),
             CoverId = ids.Take("after-" + cell.Id),
         };
     }

@@ -41,7 +41,7 @@ public sealed class AccessibilityTests(SiteInBrowser site)
         await using var open = await site.OpenAsync("05-studying.html", width, scheme: scheme);
         Assert.Empty(await PageAccess.ViolationsAsync(open.Page));
 
-        await open.Page.ClickAsync("#cell-guess .choice >> nth=0");
+        await open.Page.ClickAsync("#cell-guess .choice:has([value='1'])");
         await open.Page.ClickAsync("#cell-open .reveal");
         Assert.Empty(await PageAccess.ViolationsAsync(open.Page));
         Assert.Empty(await open.Page.EvaluateAsync<string[]>(Contrast.Script));

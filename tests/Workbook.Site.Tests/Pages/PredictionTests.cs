@@ -123,6 +123,44 @@ public sealed class PredictionTests
             new StudySteps(1, 0, 0), LectureReader.Card(Notebook("01-n", (Text("# Short"), null)).Item1, run).Steps);
     }
 
+    [Fact]
+    public void Answers_that_were_all_written_last_are_spread_over_the_places_the_same_way_each_time()
+    {
+        var cells = Enumerable.Range(1, 60)
+            .Select(number => StudySample.Prediction($"p{number}", "Who?\n\n- s1\n- s2\n- s3", answer: 3)).ToList();
+
+        var orders = cells.Select(new ChoiceOrder().Of).ToList();
+
+        Assert.All(orders, order => Assert.Equal([1, 2, 3], order.Order()));
+        Assert.All([0, 1, 2], place => Assert.InRange(orders.Count(order => order[place] == 3), 19, 21));
+        Assert.Equal(orders, cells.Select(new ChoiceOrder().Of).ToList());
+    }
+
+    [Theory]
+    [InlineData("- 0.5 ms\n- 9 ms\n- 10 ms", true)]
+    [InlineData("- All 1,208.\n- About 13.\n- None.", true)]
+    [InlineData("- Two.\n- None.\n- One.", false)]
+    [InlineData("- Nothing.\n- 11\n- 12", false)]
+    public void Only_numbers_in_order_keep_their_order(string choices, bool isKept) => Assert.Equal(
+        isKept,
+        Enumerable.Range(1, 9)
+            .Select(number => StudySample.Prediction($"p{number}", choices, answer: 3))
+            .Select(new ChoiceOrder().Of)
+            .All(order => order is [1, 2, 3]));
+
+    [Fact]
+    public async Task A_shuffled_choice_keeps_its_number_and_its_reason()
+    {
+        var prediction = StudySample.Prediction(
+            "p", "- a\n- b\n- c\n- d\n\n<details><summary>Why</summary>\n\n- A\n- B\n- C\n- D\n\n</details>");
+        var html = await Rendering.HtmlAsync(Notebook("01-n", (prediction, null)));
+
+        var shown = Regex.Matches(html, "(?s)value=\"(.)\".*?words\">(.).*?reason\">(.)")
+            .Select(choice => choice.Result("$1$2$3")).ToList();
+        Assert.Equal(["1aA", "2bB", "3cC", "4dD"], shown.Order());
+        Assert.NotEqual(shown.Order(), shown);
+    }
+
     private static Cell Prediction(string id) => StudySample.Prediction(id, "Guess.");
 
     private static Cell Shows(string source) => Code($"c{source}", source);

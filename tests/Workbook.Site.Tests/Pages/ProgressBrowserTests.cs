@@ -18,7 +18,7 @@ public sealed class ProgressBrowserTests(SiteInBrowser site)
         await using var open = await site.OpenAsync(Study);
         Assert.Equal(", not begun", await open.Page.TextContentAsync("[data-lecture='05-studying'] .words"));
 
-        await open.Page.ClickAsync("#cell-guess .choice >> nth=0");
+        await open.Page.ClickAsync("#cell-guess .choice:has([value='1'])");
         await open.Page.CheckAsync("[data-exercise=write]");
         await ReadAsync(open, "#choices", "#cell-guess");
 
@@ -69,7 +69,7 @@ public sealed class ProgressBrowserTests(SiteInBrowser site)
     public async Task Progress_is_saved_to_a_file_forgotten_and_added_again()
     {
         await using var open = await site.OpenAsync(Study);
-        await open.Page.ClickAsync("#cell-guess .choice >> nth=1");
+        await open.Page.ClickAsync("#cell-guess .choice:has([value='2'])");
         await open.Page.FillAsync("#cell-open textarea", "the rename");
         await open.Page.ClickAsync(".sidebar .open-progress");
         var download = await open.Page.RunAndWaitForDownloadAsync(() => open.Page.ClickAsync("#progress .save"));
@@ -140,7 +140,7 @@ public sealed class ProgressBrowserTests(SiteInBrowser site)
         await using var open = await site.OpenAsync(Study);
         await open.Page.EvaluateAsync("text => localStorage.setItem('workbook.progress.v1', text)", rubbish);
         await open.Page.ReloadAsync();
-        await open.Page.ClickAsync("#cell-guess .choice >> nth=1");
+        await open.Page.ClickAsync("#cell-guess .choice:has([value='2'])");
 
         Assert.Equal("You were right.", await open.Page.TextContentAsync("#cell-guess .said"));
         Assert.Empty(open.Complaints);
@@ -153,7 +153,7 @@ public sealed class ProgressBrowserTests(SiteInBrowser site)
         await open.BeforeEachPageAsync(
             "Object.defineProperty(window, 'localStorage', { get() { throw new DOMException('forbidden'); } });");
         await open.Page.GotoAsync(new Uri(new Uri(open.Page.Url), Study).AbsoluteUri);
-        await open.Page.ClickAsync("#cell-guess .choice >> nth=1");
+        await open.Page.ClickAsync("#cell-guess .choice:has([value='2'])");
         await open.Page.CheckAsync("[data-exercise=write]");
 
         Assert.Equal("You were right.", await open.Page.TextContentAsync("#cell-guess .said"));

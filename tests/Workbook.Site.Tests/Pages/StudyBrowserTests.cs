@@ -17,7 +17,7 @@ public sealed class StudyBrowserTests(SiteInBrowser site)
         Assert.Equal(
             [true, true, false], await VisibleAsync(open, "#own-words", "#cell-guess .until", "#cell-guess .reason"));
 
-        await open.Page.ClickAsync("#cell-guess .choice >> nth=1");
+        await open.Page.ClickAsync("#cell-guess .choice:has([value='2'])");
 
         Assert.Equal([true, true, true, true], await VisibleAsync(open, covered));
         Assert.False(await open.Page.Locator("#cell-guess .until").IsVisibleAsync());
@@ -27,10 +27,10 @@ public sealed class StudyBrowserTests(SiteInBrowser site)
     }
 
     [Fact]
-    public async Task A_wrong_pick_is_told_in_words_and_survives_a_reload()
+    public async Task A_wrong_pick_shows_every_reason_and_survives_a_reload()
     {
         await using var open = await site.OpenAsync(Study);
-        await open.Page.ClickAsync("#cell-guess .choice >> nth=0");
+        await open.Page.ClickAsync("#cell-guess .choice:has([value='1'])");
         await open.Page.ReloadAsync();
 
         Assert.True(await open.Page.IsCheckedAsync("#cell-guess input[value='1']"));
@@ -38,7 +38,7 @@ public sealed class StudyBrowserTests(SiteInBrowser site)
         Assert.Contains("Twice.", await open.Page.TextContentAsync("#cell-guess .right"));
         Assert.Equal("Not so.", await open.Page.TextContentAsync("#cell-guess .said"));
         Assert.Equal(
-            [true, true, false],
+            [true, true, true],
             await VisibleAsync(open, "text=One task gives one result", "text=nobody compares", "text=A worker died"));
         Assert.True(await open.Page.Locator("#cell-result .output.console").IsVisibleAsync());
     }
@@ -65,7 +65,7 @@ public sealed class StudyBrowserTests(SiteInBrowser site)
     public async Task A_pick_can_be_taken_back()
     {
         await using var open = await site.OpenAsync(Study);
-        await open.Page.ClickAsync("#cell-guess .choice >> nth=0");
+        await open.Page.ClickAsync("#cell-guess .choice:has([value='1'])");
         await open.Page.ClickAsync("#cell-guess .reveal");
 
         Assert.False(await open.Page.Locator("#cell-result .output.console").IsVisibleAsync());
@@ -78,8 +78,7 @@ public sealed class StudyBrowserTests(SiteInBrowser site)
     public async Task With_the_keyboard_one_walks_through_the_choices_and_takes_one()
     {
         await using var open = await site.OpenAsync(Study);
-        await open.Page.FocusAsync("#cell-guess input >> nth=0");
-        await open.Page.Keyboard.PressAsync("ArrowDown");
+        await open.Page.FocusAsync("#cell-guess input[value='2']");
         await open.Page.Keyboard.PressAsync("ArrowDown");
         Assert.False(await open.Page.Locator("#cell-result .output.console").IsVisibleAsync());
         await open.Page.Keyboard.PressAsync("ArrowUp");
@@ -144,7 +143,7 @@ public sealed class StudyBrowserTests(SiteInBrowser site)
         Assert.SkipUnless(await site.OpenAsync(Study) is var open && site.HasPlotly,
             "npm could not fetch plotly.js, and these tests use no network.");
         await using var page = open;
-        await open.Page.ClickAsync("#cell-guess .choice >> nth=1");
+        await open.Page.ClickAsync("#cell-guess .choice:has([value='2'])");
         await open.Page.WaitForSelectorAsync("#cell-result .plot[data-drawn]");
         var widths = await open.Page.EvaluateAsync<int[]>("""
             () => ['.plot', '.plot .main-svg'].map(name => Math.round(document.querySelector('#cell-result ' + name).getBoundingClientRect().width))

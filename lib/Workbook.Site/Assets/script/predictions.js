@@ -46,7 +46,7 @@
         reveal.hidden = !done && covers.isOpen(cell);
         until.hidden = covers.isOpen(cell);
       }
-      if (done) covers.tell(cell, pick);
+      if (done) covers.tell(cell);
       else covers.untell(cell);
       box.querySelector(".said").textContent = done ? said(pick, guess) : "";
       wasDone = done;
