@@ -141,6 +141,9 @@ public sealed record CodeCellBlock(
     /// </summary>
     public bool IsInputRemoved { get; init; }
 
+    /// <summary>How many of its first lines only load libraries and name namespaces.</summary>
+    public int Setup { get; init; }
+
     /// <summary>Whether its outputs are folded.</summary>
     public bool IsOutputFolded { get; init; }
 }

@@ -199,6 +199,7 @@ public static class LectureReader
             KindOf(cell), run?.Outcome ?? CellOutcome.NotRun, run?.Reason, Duration(run?.Elapsed ?? TimeSpan.Zero),
             shown?.Select(outputs.Read).ToArray() ?? [])
         {
+            Setup = SetupLines.Count(cell.Source),
             IsInert = cell.WhyNotRun is not null,
             IsInputRemoved = !hasFailed && cell.Has(CellTag.RemoveInput, CellTag.RemoveCell),
             IsOutputFolded = !hasFailed && (cell.IsOutputHidden || cell.Has(CellTag.HideOutput, CellTag.HideCell)),

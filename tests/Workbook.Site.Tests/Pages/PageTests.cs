@@ -210,9 +210,9 @@ public sealed partial class PageTests
         Assert.Single(Regex.Matches(html, "<details class=\"solution\">"));
         Assert.Contains("class=\"prose aside prediction\" ", html);
         Assert.Contains("<div class=\"prose aside exercise\">", html);
-        Assert.Contains("<summary>60 lines of code</summary>", html);
+        Assert.Contains("<summary>Show the code (60 lines)</summary>", html);
         Assert.Contains("<summary>Show all 60 lines</summary>", html);
-        Assert.Contains("<summary>1 line of code</summary>", html);
+        Assert.Contains("<summary>Show the code (1 line)</summary>", html);
     }
 
     [Fact]

@@ -22,4 +22,20 @@ public sealed partial class RenderedSiteTests
             Assert.InRange(answers.Count(answer => answer.Place == place), 0.7 * fair, 1.3 * fair);
         });
     }
+
+    [Fact]
+    public async Task Using_lines_are_folded_but_still_belong_to_the_code()
+    {
+        const string setup = @"(?m)^(#r |using [\w.]+;)";
+        await using var open = await VisitAsync("11-transactions.html");
+        await AccessibilityTests.ShowAllAsync(open);
+        await open.Page.EvaluateAsync(
+            "document.querySelectorAll('details').forEach(fold => fold.open = !fold.matches('.input, .setup'))");
+        var cell = open.Page.Locator(".cell:has(.setup)").First;
+
+        Assert.DoesNotMatch(setup, await open.Page.InnerTextAsync("article"));
+        Assert.Contains("using Npgsql;\n", await open.Page.EvaluateAsync<string>("cellText.sources().join()"));
+        await cell.Locator(".setup summary").ClickAsync();
+        Assert.Matches(setup, await cell.InnerTextAsync());
+    }
 }

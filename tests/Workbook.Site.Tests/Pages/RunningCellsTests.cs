@@ -65,6 +65,23 @@ public sealed class RunningCellsTests(SiteInBrowser chromium)
         await Assertions.Expect(wrong.WrongLine).ToHaveAttributeAsync("style", "--line: 1;");
     }
 
+    [Fact]
+    public async Task Editing_a_cell_includes_its_folded_using_lines()
+    {
+        SkipWithoutProgram();
+        await using var open = await chromium.OpenFileAsync(
+            Path.Combine(Folder!, "2020-certificate-transparency.html"), "", 1280, 900, ColorScheme.Light, true);
+        var cell = await CellOnPage.FindAsync(open.Page, "using System.Security.Cryptography;");
+        await open.Page.EvaluateAsync($"location.hash = 'cell-{cell.Id}'");
+        await Assertions.Expect(cell.Code).ToBeVisibleAsync();
+        Assert.DoesNotContain("using System", await cell.Code.InnerTextAsync());
+
+        await cell.WriteAsync("40 + 2");
+        Assert.Equal("40 + 2", await cell.Code.TextContentAsync());
+        await cell.Button("Restore").ClickAsync();
+        Assert.StartsWith("using System", await cell.Code.InnerTextAsync());
+    }
+
     private static void SkipWithoutProgram()
     {
         Assert.SkipWhen(Folder is null, "WORKBOOK_SITE names no rendered site.");

@@ -58,11 +58,15 @@ const cellText = (function cellText() {
     code: cell => of.get(cell).code,
     isChanged, keep,
 
+    // Shows the cell's `using` lines, because a selection or a line number would miss hidden ones.
+    unfold: cell => cell.querySelector(".setup")?.setAttribute("open", ""),
+
     // Brings back what was kept; says whether there was something.
     recall(cell) {
       const kept = read()[progress.page]?.[cell.id];
       if (typeof kept !== "string") return false;
       write(of.get(cell).code, kept);
+      this.unfold(cell);
       return isChanged(cell);
     },
 

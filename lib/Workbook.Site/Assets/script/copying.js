@@ -14,6 +14,7 @@
       await navigator.clipboard.writeText(code.textContent);
       return true;
     } catch {
+      cellText.unfold(code.closest(".cell"));
       getSelection().selectAllChildren(code);
       return document.execCommand("copy");
     }

@@ -23,7 +23,9 @@
       Object.assign(code, { spellcheck: false, autocapitalize: "off", role: "textbox", ariaMultiLine: "true", ariaLabel: "Code of this cell" });
     }
     code.addEventListener("mousedown", event => { if (!event.target.closest("a") && !matchMedia("(hover: none)").matches) write(); });
-    edit.addEventListener("click", () => { write(); code.focus(); });
+    edit.addEventListener("click", () => { cellText.unfold(cell); write(); code.focus(); });
+    // Not on the click itself: the text would move away under the pointer.
+    for (const name of ["keydown", "beforeinput"]) code.addEventListener(name, () => code.isContentEditable && cellText.unfold(cell));
     code.addEventListener("blur", () => { if (document.hasFocus()) for (const name of ["contenteditable", "role", "aria-multiline", "aria-label"]) code.removeAttribute(name); });
     code.addEventListener("keydown", event => {
       if (event.key !== "Enter" || !(event.ctrlKey || event.metaKey)) return;
@@ -141,6 +143,7 @@
   function mark(state, line, message) {
     const bar = element("span", { class: "wrong-line", title: message });
     bar.style.setProperty("--line", line - 1);
+    cellText.unfold(state.cell);
     cellText.code(state.cell).after(bar);
     state.marks.push(bar);
   }
