@@ -17,7 +17,7 @@ public sealed record LectureCard(string Name, string Title, string Summary, int 
     /// <summary>What there is to do in it.</summary>
     public StudySteps Steps { get; init; } = new(0, 0, 0);
 
-    /// <summary>How long a reader may take for it, exercises included, in minutes.</summary>
+    /// <summary>The minutes that a reader needs for its main path and its exercises.</summary>
     public int Minutes { get; init; }
 
     /// <summary>What stands before the colon of its title: <c>Raft</c>.</summary>

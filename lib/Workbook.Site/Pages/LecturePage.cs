@@ -55,6 +55,7 @@ public sealed record LecturePage(
     {
         CoverBlock cover => All(cover.Blocks),
         SolutionBlock solution => All(solution.Blocks),
+        FoldBlock fold => All(fold.Blocks),
         _ => [block],
     });
 }
@@ -151,3 +152,8 @@ public sealed record CodeCellBlock(
 /// <summary>Cells that the reader opens only after having tried.</summary>
 /// <param name="Blocks">The cells.</param>
 public sealed record SolutionBlock(IReadOnlyList<PageBlock> Blocks) : PageBlock;
+
+/// <summary>Optional cells, folded together beside the lecture's main path.</summary>
+/// <param name="Summary">Plain text that says what is inside.</param>
+/// <param name="Blocks">The cells.</param>
+public sealed record FoldBlock(string Summary, IReadOnlyList<PageBlock> Blocks) : PageBlock;

@@ -49,15 +49,16 @@ public static class LectureReader
 
     /// <summary>
     /// An estimate: 180 words a minute, half a minute to guess, two thirds for a piece of code and
-    /// what it shows, six minutes for an exercise; rounded to five.
+    /// what it shows, six minutes for an exercise; rounded to five. Folded parts don't count.
     /// </summary>
     private static int Minutes(Notebook notebook)
     {
-        var read = Visible(notebook).Where(cell => !cell.Tags.Contains(CellTag.Solution)).ToList();
-        var text = read.Where(cell => cell.Kind == CellKind.Markdown).Select(cell => cell.Source);
+        var read = Visible(notebook).Where(cell => !cell.Has(CellTag.Solution, CellTag.HideCell)).ToList();
+        var text = read.Where(cell => cell.Kind == CellKind.Markdown)
+            .Select(cell => Predictions.IsOne(cell) ? cell.Source : Folds.MainPath(cell.Source));
         var words = text.Sum(source => source.Split([' ', '\n'], StringSplitOptions.RemoveEmptyEntries).Length);
         var seconds = words / 3
-            + 40 * read.Count(cell => cell.Kind == CellKind.Code)
+            + 40 * read.Count(cell => cell.Kind == CellKind.Code && !SetupLines.AreAll(cell.Source))
             + 30 * read.Count(Predictions.IsOne)
             + 360 * read.Count(cell => cell.Kind == CellKind.Markdown && KindOf(cell) == CellTag.Exercise);
         return Math.Max(5, (int)Math.Round(seconds / 300.0) * 5);
@@ -137,7 +138,7 @@ public static class LectureReader
             {
                 if (block is CodeCellBlock { IsInputRemoved: false } code) search.AddCode(cell.Source, code.Id);
                 if (block is PredictionBlock prediction) search.Continue(prediction.CoverId);
-                Append(blocks, block, cell.Tags.Contains(CellTag.Solution));
+                blocks = Folded(block, cell, runs.GetValueOrDefault(cell.Id)).Aggregate(blocks, Append);
             }
         }
 
@@ -153,16 +154,25 @@ public static class LectureReader
         };
     }
 
-    /// <summary>Solution cells that follow each other are opened as one.</summary>
-    private static void Append(List<PageBlock> blocks, PageBlock block, bool isSolution)
+    /// <summary>A cell's block, folded as its tags ask. A failure is never optional.</summary>
+    private static IEnumerable<PageBlock> Folded(PageBlock block, Cell cell, CellRun? run)
     {
-        if (!isSolution)
-            blocks.Add(block);
-        else if (blocks.LastOrDefault() is SolutionBlock solution)
-            blocks[^1] = new SolutionBlock([.. solution.Blocks, block]);
-        else
-            blocks.Add(new SolutionBlock([block]));
+        if (cell.Has(CellTag.Solution)) return [new SolutionBlock([block])];
+        var isOptional = cell.Has(CellTag.HideCell) && !cell.Has(CellTag.RemoveCell);
+        return isOptional && run?.Outcome != CellOutcome.Failed ? Folds.Hide(block, cell, run) : [block];
     }
+
+    /// <summary>Neighbouring folds open as one, and a solution stays with its exercise.</summary>
+    private static List<PageBlock> Append(IReadOnlyList<PageBlock> blocks, PageBlock block) => (blocks, block) switch
+    {
+        ([.., SolutionBlock last], SolutionBlock next) =>
+            [.. blocks.SkipLast(1), new SolutionBlock([.. last.Blocks, .. next.Blocks])],
+        ([.., FoldBlock last], FoldBlock next) =>
+            [.. blocks.SkipLast(1), last with { Blocks = [.. last.Blocks, .. next.Blocks] }],
+        ([.., FoldBlock last], SolutionBlock) =>
+            [.. blocks.SkipLast(1), last with { Blocks = Append(last.Blocks, block) }],
+        _ => [.. blocks, block],
+    };
 
     /// <summary>
     /// Plain text is a block for each heading, so that one can be covered and the next not; what is
@@ -171,12 +181,6 @@ public static class LectureReader
     private static IEnumerable<PageBlock> Text(Cell cell, MarkdownText markdown)
     {
         var sections = markdown.ToSections(cell.Source);
-        if (cell.Has(CellTag.HideCell))
-        {
-            var html = string.Concat(sections.Select(section => section.Html));
-            sections = [(null, $"<details><summary>Text</summary>{html}</details>")];
-        }
-
         if (KindOf(cell) is not { } kind)
             return sections.Select(section => new TextBlock(section.Html, null) { Level = section.Level });
         var isExercise = kind == CellTag.Exercise && !cell.Tags.Contains(CellTag.Solution);
@@ -193,7 +197,7 @@ public static class LectureReader
         // No tag hides a failure.
         var hasFailed = run?.Outcome == CellOutcome.Failed;
         var shown = !hasFailed && cell.Has(CellTag.RemoveOutput, CellTag.RemoveCell) ? null : run?.Outputs;
-        var isFolded = cell.IsSourceHidden || cell.Has(CellTag.HideInput, CellTag.HideCell);
+        var isFolded = cell.IsSourceHidden || cell.Has(CellTag.HideInput);
         return new CodeCellBlock(
             ids.Take(PageIds.OfCell(cell.Id)), html.TrimEnd(), lines, isFolded,
             KindOf(cell), run?.Outcome ?? CellOutcome.NotRun, run?.Reason, Duration(run?.Elapsed ?? TimeSpan.Zero),
@@ -202,7 +206,7 @@ public static class LectureReader
             Setup = SetupLines.Count(cell.Source),
             IsInert = cell.WhyNotRun is not null,
             IsInputRemoved = !hasFailed && cell.Has(CellTag.RemoveInput, CellTag.RemoveCell),
-            IsOutputFolded = !hasFailed && (cell.IsOutputHidden || cell.Has(CellTag.HideOutput, CellTag.HideCell)),
+            IsOutputFolded = !hasFailed && (cell.IsOutputHidden || cell.Has(CellTag.HideOutput)),
         };
     }
 

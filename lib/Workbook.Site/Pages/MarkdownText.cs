@@ -79,9 +79,13 @@ internal sealed partial class MarkdownText
         using var writer = new StringWriter();
         var renderer = Renderer(writer);
         int? level = null;
+        var folds = 0;
         foreach (var block in Parse(markdown, isOutput: false))
         {
-            if (block is HeadingBlock heading)
+            // A cut inside a fold would end the fold.
+            if (block is HtmlBlock html && html.Lines.ToString() is var tags)
+                folds += tags.AsSpan().Count("<details>") - tags.AsSpan().Count("</details>");
+            if (block is HeadingBlock heading && folds <= 0)
             {
                 End();
                 level = heading.Level;

@@ -32,6 +32,8 @@ internal sealed class Predictions(PageIds ids, MarkdownText markdown)
     /// </summary>
     public static IReadOnlyList<PageBlock> Cover(IReadOnlyList<PageBlock> blocks)
     {
+        blocks = [.. blocks.Select(
+            block => block is FoldBlock fold ? fold with { Blocks = Cover(fold.Blocks) } : block)];
         var all = new List<PageBlock>();
         int? level = null;
         for (var at = 0; at < blocks.Count; at++)

@@ -53,7 +53,7 @@ public sealed class OrdinaryPageTests(SiteInBrowser site)
             (Text($"## $O(n^2)$\n\n## Sum\n\n$${string.Join('+', Enumerable.Range(1, 60))}$$"), null),
             (Text("![wide](<img/a b.svg>)"), null),
             (Text("inT", "remove-cell"), null),
-            (Text("inU", "hide-cell"), null),
+            (Text("More. inU", "hide-cell"), null),
             Tagged("A", "remove_cell"),
             Tagged("B", "remove-input"),
             Tagged("C", "remove-output"),

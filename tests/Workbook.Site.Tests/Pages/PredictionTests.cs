@@ -79,6 +79,11 @@ public sealed class PredictionTests
     }
 
     [Fact]
+    public void A_prediction_in_a_fold_covers_the_rest_of_that_fold() => Assert.Equal(
+        ["fold (prediction p, covered by p: 1)", "2"],
+        Outline(Prediction("p") with { Tags = ["prediction", "hide-cell"] }, Code("c", "1", "hide-cell"), Shows("2")));
+
+    [Fact]
     public void A_prediction_that_a_heading_follows_covers_nothing()
     {
         var blocks = Blocks((Prediction("p"), null), (Text("## Next"), null));
@@ -176,6 +181,7 @@ public sealed class PredictionTests
         TextBlock text =>
             $"{new string('#', text.Level ?? 0)} {Regex.Replace(text.Html, "<a .*</a>|<[^>]+>", "").Trim()}".Trim(),
         CodeCellBlock code => Regex.Replace(code.Html, "<[^>]+>", ""),
+        FoldBlock fold => $"fold ({string.Join(", ", fold.Blocks.Select(Outline))})",
         _ => "solution",
     };
 

@@ -9,7 +9,7 @@
   const parts = headings.length > 0 ? headings.map(heading => ({ id: heading.id, heading })) : [{ id: "main", heading: article }];
   const isBefore = (one, other) => Boolean(one.compareDocumentPosition(other) & Node.DOCUMENT_POSITION_FOLLOWING);
   for (const part of parts) Object.assign(part, { seen: new Set(), covers: [] });
-  for (const cover of article.querySelectorAll(".covered")) parts.findLast(part => isBefore(part.heading, cover))?.covers.push(cover);
+  for (const cover of article.querySelectorAll(":scope > .covered")) parts.findLast(part => isBefore(part.heading, cover))?.covers.push(cover);
   const isKept = id => progress.read().lectures[progress.page]?.sections.includes(id) ?? false;
 
   function paint() {

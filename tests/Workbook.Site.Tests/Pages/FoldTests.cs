@@ -1,0 +1,62 @@
+using Workbook.Site.Notebooks;
+using Workbook.Site.Pages;
+using Xunit;
+using static Workbook.Site.Tests.Pages.Samples;
+
+namespace Workbook.Site.Tests.Pages;
+
+/// <summary>The optional parts of a lecture.</summary>
+public sealed class FoldTests
+{
+    private const string Hide = "hide-cell";
+
+    [Fact]
+    public void Hidden_neighbours_open_with_one_click_and_headings_stay_in_sight()
+    {
+        var blocks = Page(
+            Text("## Fit\n\nIs 1.5 *close*? Yes.", Hide), Code("table", "Fit()", Hide),
+            Text("It is.\n\n## Next\n\nMore:", Hide), Text("The main path.")).Blocks;
+
+        Assert.True(blocks is
+        [
+            TextBlock { Level: 2 },
+            FoldBlock { Summary: "Is 1.5 close?", Blocks: [_, CodeCellBlock { Hidden: false }, _] },
+            TextBlock { Level: 2 },
+            FoldBlock { Summary: "More" },
+            TextBlock,
+        ]);
+    }
+
+    [Theory]
+    [InlineData(CellKind.Code, "// Three networks\nFit()", "Three networks")]
+    [InlineData(CellKind.Code, "#r \"nuget: Polly, 8.0.0\"", "An example with Polly")]
+    [InlineData(CellKind.Code, "Fit()", "Election times")]
+    [InlineData(CellKind.Markdown, "<details><summary>For .NET people</summary>\n\nA\n\n</details>", "For .NET people")]
+    public void A_fold_says_what_is_inside(CellKind kind, string source, string summary) => Assert.Equal(
+        summary, Assert.IsType<FoldBlock>(Page(new Cell("table", kind, source, [Hide])).Blocks[0]).Summary);
+
+    [Fact]
+    public void A_failure_is_not_folded() => Assert.IsType<CodeCellBlock>(Page(Code("fails", "1", Hide)).Blocks[0]);
+
+    [Fact]
+    public void A_heading_does_not_cut_a_fold_in_two() =>
+        Assert.Equal(2, Page(Text("<details><summary>A</summary>\n\n### B\n\nC\n\n</details>\n\n## D")).Blocks.Count);
+
+    [Fact]
+    public void The_reading_time_counts_only_the_main_path()
+    {
+        var tenMinutes = string.Join(' ', Enumerable.Repeat("word", 1800));
+
+        var page = Page(Text(tenMinutes), Text(tenMinutes, Hide), Text($"<details>\n\n{tenMinutes}\n\n</details>"));
+
+        Assert.Equal(10, page.Card.Minutes);
+    }
+
+    private static LecturePage Page(params Cell[] cells)
+    {
+        var notebook = new Notebook("01-n.ipynb", cells);
+        var table = Ran("table", Shown(("text/html", "<p class=\"wb-table\">"), ("text/plain", "Election times\n1 2")));
+        var run = new NotebookRun([table, Ran("fails") with { Outcome = CellOutcome.Failed }], TimeSpan.Zero);
+        return LectureReader.Page(LectureReader.Card(notebook, run), notebook, run, []);
+    }
+}
