@@ -59,6 +59,7 @@ public static class SiteAssets
         "search",
         "keys",
         "symbols",
+        "details",
         "listing",
         "exercises",
         "running",

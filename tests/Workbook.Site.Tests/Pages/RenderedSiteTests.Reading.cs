@@ -38,4 +38,19 @@ public sealed partial class RenderedSiteTests
         await cell.Locator(".setup summary").ClickAsync();
         Assert.Matches(setup, await cell.InnerTextAsync());
     }
+
+    [Fact]
+    public async Task The_label_of_a_message_opens_its_details()
+    {
+        await using var open = await VisitAsync("11-transactions.html");
+        await AccessibilityTests.ShowAllAsync(open);
+        var drawing = open.Page.Locator("svg:has([data-label]):visible").First;
+        var label = drawing.Locator("[data-label]").First;
+        var details = await drawing.Locator($"[data-arrow='{await label.GetAttributeAsync("data-label")}'] > title")
+            .TextContentAsync();
+
+        await label.ClickAsync();
+
+        Assert.Equal(details, await open.Page.TextContentAsync(".detail"));
+    }
 }

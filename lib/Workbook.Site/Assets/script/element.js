@@ -17,3 +17,11 @@ function idIn(hash) {
     return hash.slice(1);
   }
 }
+
+// Puts a tip below a rectangle of the window, or above it if there is no room.
+function placeTip(tip, box) {
+  const edge = 8;
+  tip.style.left = Math.max(edge, Math.min(box.left, document.documentElement.clientWidth - tip.offsetWidth - edge)) + scrollX + "px";
+  const fits = box.bottom + tip.offsetHeight + edge < innerHeight || box.top < tip.offsetHeight + edge;
+  tip.style.top = (fits ? box.bottom + 4 : box.top - tip.offsetHeight - 4) + scrollY + "px";
+}

@@ -33,10 +33,7 @@
     if (summary) tip.append(element("p", {}, summary));
     if (definition) tip.append(element("a", { href: mark.href }, "Where else it matters"));
     document.body.append(tip);
-    const box = mark.getClientRects()[0], edge = 8;
-    tip.style.left = Math.max(edge, Math.min(box.left, document.documentElement.clientWidth - tip.offsetWidth - edge)) + scrollX + "px";
-    const fits = box.bottom + tip.offsetHeight + edge < innerHeight || box.top < tip.offsetHeight + edge;
-    tip.style.top = (fits ? box.bottom + 4 : box.top - tip.offsetHeight - 4) + scrollY + "px";
+    placeTip(tip, mark.getClientRects()[0]);
     mark.setAttribute("aria-describedby", tip.id);
     shown = mark;
   }
