@@ -5,6 +5,7 @@ using Microsoft.CodeAnalysis.CSharp;
 using Microsoft.CodeAnalysis.CSharp.Syntax;
 using Microsoft.CodeAnalysis.Scripting;
 using Microsoft.CodeAnalysis.Text;
+using Workbook.Site.Notebooks;
 using Workbook.Site.Running.Host;
 
 namespace Workbook.Site.Pages;
@@ -49,17 +50,17 @@ internal sealed class CodeHighlighter : IDisposable
     /// The HTML of one piece of C# in a text, which knows the libraries of the cells but not their
     /// variables.
     /// </summary>
-    public string ToHtml(string code) => Paint([code]).Html[0];
+    public string ToHtml(string code) => Paint([code], null).Html[0];
 
-    /// <summary>The HTML of each cell, in order.</summary>
-    public IReadOnlyList<string> ToHtml(IReadOnlyList<string> cells)
+    /// <summary>The HTML of each cell, in order. Only cells with a run get knobs.</summary>
+    public IReadOnlyList<string> ToHtml(IReadOnlyList<string> cells, IReadOnlyList<CellRun?>? runs = null)
     {
         var roots = cells.Select(cell => CSharpSyntaxTree.ParseText(cell, Script).GetCompilationUnitRoot()).ToList();
         var openings = roots.SelectMany(root => root.GetReferenceDirectives())
             .Where(reference => !reference.File.ValueText.StartsWith("nuget:", StringComparison.Ordinal))
             .Concat<SyntaxNode>(roots.SelectMany(root => root.Usings));
         _opening = string.Concat(openings.Select(line => $"{line}\n").Distinct(StringComparer.Ordinal));
-        var (html, compilation) = Paint(cells);
+        var (html, compilation) = Paint(cells, runs);
         _names = compilation is null ? null : new SymbolNames(compilation);
         return html;
     }
@@ -73,7 +74,8 @@ internal sealed class CodeHighlighter : IDisposable
 
     public void Dispose() => _workspace.Dispose();
 
-    private (IReadOnlyList<string> Html, Compilation? Compilation) Paint(IReadOnlyList<string> cells)
+    private (IReadOnlyList<string> Html, Compilation? Compilation) Paint(
+        IReadOnlyList<string> cells, IReadOnlyList<CellRun?>? runs)
     {
         var script = new StringBuilder(_opening);
         var parts = new List<TextSpan>();
@@ -91,9 +93,9 @@ internal sealed class CodeHighlighter : IDisposable
             .ToArray();
         var model = _symbols is null ? null : document.GetSemanticModelAsync().GetAwaiter().GetResult();
         var marks = model is null ? null : _symbols!.Marks(model);
-        var knobs = model is null ? null : Knobs.In(model);
-        return (parts.Select(part => CodePainter.Paint(script.ToString(), part, spans, marks, knobs)).ToArray(),
-            model?.Compilation);
+        var html = parts.Select((part, index) => CodePainter.Paint(
+            script.ToString(), part, spans, marks, model is null ? null : Knobs.In(model, part, runs?[index])));
+        return (html.ToArray(), model?.Compilation);
     }
 
     /// <summary>

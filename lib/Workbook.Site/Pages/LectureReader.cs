@@ -109,10 +109,11 @@ public static class LectureReader
         var shared = new SharedParts();
         var outputs = new OutputReader(ids, text => markdown.ToHtml(text, isOutput: true), shared.Take);
         var toRun = notebook.CellsToRun();
-        var painted = new Queue<string>(highlighter.ToHtml(toRun.Select(cell => cell.Source).ToArray()));
         var withoutPackage = CellPlan.WithoutPackage(toRun.Select(cell => (cell.Id, cell.Source)));
         var runs = run.Cells.GroupBy(cell => cell.CellId, StringComparer.Ordinal)
             .ToDictionary(group => group.Key, group => group.First(), StringComparer.Ordinal);
+        var painted = new Queue<string>(highlighter.ToHtml(
+            [.. toRun.Select(cell => cell.Source)], [.. toRun.Select(cell => runs.GetValueOrDefault(cell.Id))]));
 
         var predictions = new Predictions(ids, markdown);
         var blocks = new List<PageBlock>();

@@ -53,4 +53,13 @@ public sealed partial class RenderedSiteTests
 
         Assert.Equal(details, await open.Page.TextContentAsync(".detail"));
     }
+
+    [Fact]
+    public void A_tree_of_znodes_offers_no_other_cluster()
+    {
+        var cell = Words("09-zookeeper.html").Split("<section")
+            .First(html => html.Contains(">ZooKeeperCluster<") && html.Contains(">Tree<"));
+
+        Assert.DoesNotContain("data-knob", cell);
+    }
 }
