@@ -43,7 +43,12 @@ public enum CellOutcome
 /// <param name="Outputs">What it showed, in the order it showed it.</param>
 /// <param name="Elapsed">Real time it took.</param>
 public sealed record CellRun(
-    string CellId, CellOutcome Outcome, string? Reason, IReadOnlyList<CellOutput> Outputs, TimeSpan Elapsed);
+    string CellId, CellOutcome Outcome, string? Reason, IReadOnlyList<CellOutput> Outputs, TimeSpan Elapsed)
+{
+    /// <summary>The day its outputs were recorded; null when they come from this run.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public DateOnly? RecordedOn { get; init; }
+}
 
 /// <summary>One thing that a cell showed.</summary>
 [JsonDerivedType(typeof(StreamOutput), "stream")]

@@ -130,7 +130,7 @@ public sealed record CodeCellBlock(
     IReadOnlyList<OutputBlock> Outputs) : PageBlock
 {
     /// <summary>
-    /// Whether it can run in the page: neither it nor a cell that it needs asks for a package.
+    /// Whether it can run in the page: it needs no package or server, not even through other cells.
     /// </summary>
     public bool CanRun { get; init; }
 
@@ -144,6 +144,9 @@ public sealed record CodeCellBlock(
 
     /// <summary>How many of its first lines only load libraries and name namespaces.</summary>
     public int Setup { get; init; }
+
+    /// <summary>The day its outputs were recorded; null when they are fresh.</summary>
+    public DateOnly? RecordedOn { get; init; }
 
     /// <summary>Whether its outputs are folded.</summary>
     public bool IsOutputFolded { get; init; }

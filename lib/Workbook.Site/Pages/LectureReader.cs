@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Net;
 using Workbook.Site.Notebooks;
+using Workbook.Site.Publishing;
 using Workbook.Site.Running.Host;
 using Workbook.Site.Sources;
 
@@ -109,7 +110,8 @@ public static class LectureReader
         var shared = new SharedParts();
         var outputs = new OutputReader(ids, text => markdown.ToHtml(text, isOutput: true), shared.Take);
         var toRun = notebook.CellsToRun();
-        var withoutPackage = CellPlan.WithoutPackage(toRun.Select(cell => (cell.Id, cell.Source)));
+        var runnable = CellPlan.WithoutPackage(toRun.Select(cell => (cell.Id, cell.Source)));
+        runnable.ExceptWith(OutsideCell.In(notebook).Select(outside => outside.Cell.Id));
         var runs = run.Cells.GroupBy(cell => cell.CellId, StringComparer.Ordinal)
             .ToDictionary(group => group.Key, group => group.First(), StringComparer.Ordinal);
         var painted = new Queue<string>(highlighter.ToHtml(
@@ -128,7 +130,7 @@ public static class LectureReader
             {
                 CellKind.Code => [Code(cell, html!, runs.GetValueOrDefault(cell.Id), ids, outputs) with
                 {
-                    CanRun = withoutPackage.Contains(cell.Id) && cell.WhyNotRun is null,
+                    CanRun = runnable.Contains(cell.Id) && cell.WhyNotRun is null,
                 }],
                 _ when cell.Has(CellTag.RemoveCell) => [],
                 CellKind.Markdown when Predictions.IsOne(cell) => [predictions.Read(cell)],
@@ -205,6 +207,7 @@ public static class LectureReader
             shown?.Select(outputs.Read).ToArray() ?? [])
         {
             Setup = SetupLines.Count(cell.Source),
+            RecordedOn = run?.RecordedOn,
             IsInert = cell.WhyNotRun is not null,
             IsInputRemoved = !hasFailed && cell.Has(CellTag.RemoveInput, CellTag.RemoveCell),
             IsOutputFolded = !hasFailed && (cell.IsOutputHidden || cell.Has(CellTag.HideOutput)),

@@ -69,6 +69,7 @@ internal sealed class LectureSource(
             var notebook = text.Read();
             var card = await pages.ReadCardAsync(notebook, cancellationToken);
             var result = paths.Hide(await runNotebook(notebook, _limits, progress, cancellationToken));
+            result = new Recordings(options.Root).FillIn(notebook, result);
             card = LectureReader.WithRun(card, result);
             var facts = CourseFact.Of(notebook, result);
             var failures = Failures(notebook, result);

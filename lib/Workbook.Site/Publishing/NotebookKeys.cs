@@ -46,8 +46,9 @@ internal sealed partial class NotebookKeys(string root, string engine = "")
             Convert.ToHexStringLower(SHA256.HashData(notebook.Bytes)),
             HashOf(Path.Combine(root, "data")),
         };
-        parts.AddRange(
-            Named(Encoding.UTF8.GetString(notebook.Bytes), folder).Select(path => path + " " + HashOf(path)));
+        var json = Encoding.UTF8.GetString(notebook.Bytes);
+        parts.AddRange(Named(json, folder).Select(path => path + " " + HashOf(path)));
+        parts.AddRange(OutsideCell.AvailableServers(json));
         return Hash(string.Join('\n', parts));
     }
 

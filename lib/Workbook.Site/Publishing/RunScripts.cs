@@ -66,14 +66,14 @@ internal static partial class RunScripts
             .Select(file => ($"lib/{Path.GetFileName(file)}", file));
 
     /// <summary>
-    /// All that cells may read; the glossary, course texts and pictures belong to pages.
+    /// All that cells may read; the glossary, course texts, pictures and recordings belong to pages.
     /// </summary>
     private static IEnumerable<(string Name, string File)> Data(string root) =>
         from file in Directory.Exists(Path.Combine(root, "data"))
             ? Directory.EnumerateFiles(Path.Combine(root, "data"), "*", SearchOption.AllDirectories)
             : []
         let name = Path.GetRelativePath(root, file).Replace('\\', '/')
-        where name.Split('/')[1] is not ("glossary" or "course" or "pictures")
+        where name.Split('/')[1] is not ("glossary" or "course" or "pictures" or "recordings")
         orderby name
         select (name, file);
 

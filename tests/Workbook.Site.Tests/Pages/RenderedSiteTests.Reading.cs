@@ -62,4 +62,14 @@ public sealed partial class RenderedSiteTests
 
         Assert.DoesNotContain("data-knob", cell);
     }
+
+    /// <summary>The answer is fresh if the server was there, and recorded if not.</summary>
+    [Theory]
+    [InlineData("11-transactions.html", "WORKBOOK_POSTGRES", "not serializable")]
+    [InlineData("12-frangipani.html", "LateWrite", "LeaseIdMismatch")]
+    [InlineData("16-memcache.html", "WORKBOOK_MEMCACHED", "mg k c v N30")]
+    public void A_cell_that_asks_a_real_server_shows_its_answer(string page, string code, string answer) =>
+        Assert.Contains(
+            Regex.Matches(Words(page), "(?s)<section class=\"cell.*?</section>"),
+            cell => cell.Value.Contains(code) && cell.Value.Contains(answer, StringComparison.OrdinalIgnoreCase));
 }

@@ -98,7 +98,7 @@ public sealed partial class RenderedSiteTests(SiteInBrowser site)
     private static partial Regex Links();
 
     /// <summary>What a page says of a cell that was skipped.</summary>
-    [GeneratedRegex("<strong>Skipped\\.</strong>(?<reason>[^<]*)")]
+    [GeneratedRegex("(?s)class=\"cell skipped.*?</strong>(?<reason>[^<]*)")]
     private static partial Regex Skipped();
 
     private async Task IsInOrderWhenWideAsync(string name)

@@ -1,0 +1,95 @@
+using System.Text.Encodings.Web;
+using System.Text.Json;
+using Workbook.Site.Notebooks;
+using Workbook.Site.Running;
+
+namespace Workbook.Site.Publishing;
+
+/// <summary>
+/// The saved results of cells that need a server or a package, in <c>data/recordings</c>. A page
+/// shows one when its cell can't run, so that the text never describes a missing output.
+/// </summary>
+/// <param name="root">The repository's folder.</param>
+public sealed class Recordings(string root)
+{
+    private static readonly JsonSerializerOptions Json = new(JsonSerializerDefaults.Web)
+    {
+        WriteIndented = true,
+        NewLine = "\n",
+        Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
+        RespectNullableAnnotations = true,
+        RespectRequiredConstructorParameters = true,
+    };
+
+    /// <summary>Runs those cells of a notebook, and saves their results with the date.</summary>
+    /// <returns>How many cells were recorded.</returns>
+    /// <exception cref="NotebookException">A cell could not run, so nothing was saved.</exception>
+    public async Task<int> RecordAsync(
+        Notebook notebook, RunNotebook runNotebook, RunOptions limits, CancellationToken cancellationToken)
+    {
+        var cells = OutsideCell.In(notebook);
+        if (cells.Count == 0) return 0;
+        if (cells.Select(cell => cell.MissingServer).OfType<string>().FirstOrDefault() is { } server)
+            throw new NotebookException($"{notebook.Name} needs a server: start it, and set {server} to its address.");
+
+        var run = new PrivatePaths(root).Hide(await runNotebook(
+            OutsideCell.Excerpt(notebook), limits with { WithPlainText = true }, null, cancellationToken));
+        if (run.Cells.FirstOrDefault(cell => cell.Outcome != CellOutcome.Succeeded) is { } failed)
+            throw new NotebookException($"{notebook.Name} was not recorded. Cell {failed.CellId}: {failed.Reason}");
+
+        var today = DateOnly.FromDateTime(DateTime.UtcNow);
+        var recordings = from cell in cells
+                         join ran in run.Cells on cell.Cell.Id equals ran.CellId
+                         select new Recording(ran.CellId, cell.CodeHash, today, ran.Outputs);
+        Directory.CreateDirectory(Path.GetDirectoryName(FileOf(notebook))!);
+        File.WriteAllText(FileOf(notebook), JsonSerializer.Serialize(recordings, Json) + "\n");
+        return cells.Count;
+    }
+
+    /// <summary>The run, with a recording for each cell that lacked a server or package.</summary>
+    internal NotebookRun FillIn(Notebook notebook, NotebookRun run)
+    {
+        var recorded = Read(notebook).ToDictionary(pair => pair.Outside.Cell.Id);
+        return run with { Cells = [.. run.Cells.Select(Filled)] };
+
+        CellRun Filled(CellRun cell)
+        {
+            if (recorded.GetValueOrDefault(cell.CellId) is not (var outside, { } recording)) return cell;
+            var reason = cell.Outcome switch
+            {
+                CellOutcome.Skipped => cell.Reason,
+                CellOutcome.Succeeded when outside.MissingServer is { } server =>
+                    $"This cell needs a real server. To run the notebook with yours, set {server} to its address.",
+                _ => null,
+            };
+            return reason is null
+                ? cell
+                : cell with { Reason = reason, Outputs = recording.Outputs, RecordedOn = recording.Date };
+        }
+    }
+
+    /// <summary>The ids of the cells that lack a recording of their current code.</summary>
+    internal IEnumerable<string> Missing(Notebook notebook) =>
+        Read(notebook).Where(pair => pair.Recording is null).Select(pair => pair.Outside.Cell.Id);
+
+    private IEnumerable<(OutsideCell Outside, Recording? Recording)> Read(Notebook notebook)
+    {
+        var file = FileOf(notebook);
+        try
+        {
+            var all = File.Exists(file)
+                ? JsonSerializer.Deserialize<List<Recording>>(File.ReadAllText(file), Json)
+                : null;
+            return OutsideCell.In(notebook).Select(outside =>
+                (outside, all?.Find(saved => saved.Cell == outside.Cell.Id && saved.CodeHash == outside.CodeHash)));
+        }
+        catch (Exception error) when (error is JsonException or NotSupportedException)
+        {
+            throw new NotebookException($"{file} is damaged; run `workbook record` on its notebook.", error);
+        }
+    }
+
+    private string FileOf(Notebook notebook) => Path.Combine(root, "data", "recordings", notebook.Name + ".json");
+
+    private sealed record Recording(string Cell, string CodeHash, DateOnly Date, IReadOnlyList<CellOutput> Outputs);
+}
