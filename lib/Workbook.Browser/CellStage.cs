@@ -48,7 +48,7 @@ internal sealed class CellStage
         _textIsError = isError;
         _text.Append(text[..Math.Min(text.Length, MostText - _printed)]);
         _printed += text.Length;
-        if (_printed >= MostText) _text.Append("\n… and more, which is left out.\n");
+        if (_printed >= MostText) _text.Append("\n… the rest of the output is not shown.\n");
 
         // A cell that never ends is seen to print, and one that prints much is not held up by it.
         if (Stopwatch.GetElapsedTime(_textSent) > Pause) Flush();

@@ -73,7 +73,7 @@ internal static class OutputHtml
             $"""<div class="output failure"><p><strong>{Encode(failure.Name)}</strong></p><pre>{failure.Message}</pre>""");
         if (failure.Trace.Any(line => line.Length > 0))
             html.Append(
-                $"""<details class="more"{(failure.Trace.Count <= HeadLines ? " open" : "")}><summary>Where</summary>{Text(failure.Trace)}</details>""");
+                $"""<details class="more"{(failure.Trace.Count <= HeadLines ? " open" : "")}><summary>Where it happened</summary>{Text(failure.Trace)}</details>""");
         return html.Append("</div>").ToString();
     }
 

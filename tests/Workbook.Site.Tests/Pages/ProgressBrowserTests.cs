@@ -16,7 +16,7 @@ public sealed class ProgressBrowserTests(SiteInBrowser site)
     public async Task What_is_read_predicted_and_done_is_counted()
     {
         await using var open = await site.OpenAsync(Study);
-        Assert.Equal(", not begun", await open.Page.TextContentAsync("[data-lecture='05-studying'] .words"));
+        Assert.Equal(", not started", await open.Page.TextContentAsync("[data-lecture='05-studying'] .words"));
 
         await open.Page.ClickAsync("#cell-guess .choice:has([value='1'])");
         await open.Page.CheckAsync("[data-exercise=write]");
@@ -59,7 +59,7 @@ public sealed class ProgressBrowserTests(SiteInBrowser site)
         await open.Page.DispatchEventAsync(".brand", "click");
         await open.Page.WaitForURLAsync("**/index.html");
 
-        Assert.Equal("Go on where you stopped: Studying, “Exercises”", await open.Page.TextContentAsync(".go-on"));
+        Assert.Equal("Continue where you left off: Studying, “Exercises”", await open.Page.TextContentAsync(".go-on"));
         Assert.True(await open.Page.EvaluateAsync<int>("document.querySelector('.course-bar').value") > 0);
         await open.FollowAsync(".go-on");
         Assert.EndsWith($"{Study}#exercises", open.Page.Url);
@@ -112,10 +112,10 @@ public sealed class ProgressBrowserTests(SiteInBrowser site)
     }
 
     [Theory]
-    [InlineData("no JSON", "This file was not saved by this page: it is not JSON.")]
-    [InlineData("[1, 2]", "This file was not saved by this page: it holds something else than progress.")]
+    [InlineData("no JSON", "This is not a progress file: it is not JSON.")]
+    [InlineData("[1, 2]", "This is not a progress file: it contains other data.")]
     [InlineData("{\"kind\": \"workbook progress\", \"version\": 2}",
-        "This file was saved by another version of these pages, which this one cannot read.")]
+        "This file comes from another version of the site and can't be read.")]
     public async Task A_file_that_is_none_of_ours_is_refused_in_one_sentence(string text, string sentence)
     {
         await using var open = await site.OpenAsync(Study);

@@ -176,7 +176,7 @@ public sealed partial class RenderedSiteTests
             "() => Object.values(localStorage).some(kept => kept.includes('\"last\":{'))");
         await open.Page.GoBackAsync();
 
-        await Assertions.Expect(open.Page.Locator("main")).ToContainTextAsync("Go on where you stopped");
+        await Assertions.Expect(open.Page.Locator("main")).ToContainTextAsync("Continue where you left off");
     }
 
     /// <summary>README.md has the command.</summary>

@@ -36,7 +36,7 @@ public sealed class StudyBrowserTests(SiteInBrowser site)
         Assert.True(await open.Page.IsCheckedAsync("#cell-guess input[value='1']"));
         Assert.Equal("✗ your guess", await open.Page.TextContentAsync("#cell-guess .wrong .mark"));
         Assert.Contains("Twice.", await open.Page.TextContentAsync("#cell-guess .right"));
-        Assert.Equal("Not so.", await open.Page.TextContentAsync("#cell-guess .said"));
+        Assert.Equal("Not quite.", await open.Page.TextContentAsync("#cell-guess .said"));
         Assert.Equal(
             [true, true, true],
             await VisibleAsync(open, "text=One task gives one result", "text=nobody compares", "text=A worker died"));
@@ -96,7 +96,7 @@ public sealed class StudyBrowserTests(SiteInBrowser site)
         await open.Page.ClickAsync("#cell-guess .reveal");
 
         Assert.True(await open.Page.Locator("#cell-result .output.console").IsVisibleAsync());
-        Assert.Equal("Shown without a guess.", await open.Page.TextContentAsync("#cell-guess .said"));
+        Assert.Equal("You skipped this prediction.", await open.Page.TextContentAsync("#cell-guess .said"));
     }
 
     [Fact]
@@ -108,7 +108,7 @@ public sealed class StudyBrowserTests(SiteInBrowser site)
         await open.Page.ReloadAsync();
 
         Assert.Equal("the rename", await open.Page.InputValueAsync("#cell-open textarea"));
-        Assert.Equal("Compare it with what happens.", await open.Page.TextContentAsync("#cell-open .said"));
+        Assert.Equal("Compare your guess with what happens.", await open.Page.TextContentAsync("#cell-open .said"));
         Assert.Equal(
             [true, true], await VisibleAsync(open, "#cell-missing .output", "text=is renamed when it is whole"));
     }
@@ -119,7 +119,7 @@ public sealed class StudyBrowserTests(SiteInBrowser site)
         await using var open = await site.OpenAsync(Study);
         await open.Page.ClickAsync("#cell-any .choice >> nth=1");
 
-        Assert.Equal("Compare it with what happens.", await open.Page.TextContentAsync("#cell-any .said"));
+        Assert.Equal("Compare your guess with what happens.", await open.Page.TextContentAsync("#cell-any .said"));
         Assert.Equal(0, await open.Page.Locator("#cell-any :is(.right, .wrong)").CountAsync());
     }
 

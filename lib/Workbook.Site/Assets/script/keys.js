@@ -33,14 +33,14 @@
       dialog.className = "keys";
       dialog.setAttribute("aria-labelledby", "keys-title");
       dialog.innerHTML = `
-        <h2 id="keys-title">Keys</h2>
+        <h2 id="keys-title">Keyboard shortcuts</h2>
         <dl>
           <div><dt><kbd>/</kbd> or <kbd>Ctrl</kbd> <kbd>K</kbd></dt><dd>Search</dd></div>
           <div><dt><kbd>[</kbd> <kbd>]</kbd></dt><dd>Previous and next lecture</dd></div>
-          <div><dt><kbd>?</kbd></dt><dd>This list</dd></div>
-          <div><dt><kbd>Esc</kbd></dt><dd>Close what is open</dd></div>
+          <div><dt><kbd>?</kbd></dt><dd>Show this list</dd></div>
+          <div><dt><kbd>Esc</kbd></dt><dd>Close a dialog or tooltip</dd></div>
         </dl>
-        <label><input type="checkbox"> Keys without <kbd>Ctrl</kbd> work</label>
+        <label><input type="checkbox"> Enable single-key shortcuts</label>
         <form method="dialog"><button>Close</button></form>`;
       document.body.append(dialog);
       const box = dialog.querySelector("input");

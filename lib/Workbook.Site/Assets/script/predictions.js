@@ -38,11 +38,11 @@
         const isWrong = done && answer !== null && value === pick && pick !== answer;
         choice.classList.toggle("right", isRight);
         choice.classList.toggle("wrong", isWrong);
-        choice.querySelector(".mark").textContent = isRight ? "✓ so it is" : isWrong ? "✗ your guess" : "";
+        choice.querySelector(".mark").textContent = isRight ? "✓ correct" : isWrong ? "✗ your guess" : "";
         if (reveal) input.setAttribute("aria-disabled", String(done));
       }
       if (reveal) {
-        reveal.textContent = done ? "Cover it, and predict again" : "Show what happens";
+        reveal.textContent = done ? "Hide the answer and try again" : "Show what happens";
         reveal.hidden = !done && covers.isOpen(cell);
         until.hidden = covers.isOpen(cell);
       }
@@ -53,8 +53,8 @@
     }
 
     function said(pick, guess) {
-      if (answer !== null && pick !== null) return pick === answer ? "You were right." : box.querySelector(".reason") ? "Not so." : "Not so. Can you say why?";
-      return pick !== null || guess.trim() !== "" ? "Compare it with what happens." : "Shown without a guess.";
+      if (answer !== null && pick !== null) return pick === answer ? "You were right." : box.querySelector(".reason") ? "Not quite." : "Not quite. Can you say why?";
+      return pick !== null || guess.trim() !== "" ? "Compare your guess with what happens." : "You skipped this prediction.";
     }
 
     // With the arrow keys one only walks through the choices: Space, Enter or the button takes one.

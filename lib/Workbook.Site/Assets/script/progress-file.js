@@ -36,10 +36,10 @@
     const [chosen] = file.files;
     if (!chosen) return;
     try {
-      if (chosen.size > 5_000_000) throw new Error("This file was not saved by this page: it is far too large.");
+      if (chosen.size > 5_000_000) throw new Error("This is not a progress file: it is far too large.");
       const theirs = progress.fromFile(await chosen.text());
       progress.update(state => progress.merge(state, theirs));
-      said(`Added what ${chosen.name} holds; nothing that was here is lost.`);
+      said(`Added ${chosen.name} to your progress.`);
     } catch (error) {
       said(error.message);
     }
@@ -51,6 +51,6 @@
   find(".really").addEventListener("click", () => {
     progress.forget();
     sure(false);
-    said("Everything is forgotten.");
+    said("Your progress has been erased.");
   });
 })();

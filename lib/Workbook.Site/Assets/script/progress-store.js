@@ -107,10 +107,10 @@ const progress = (function progressStore() {
     try {
       raw = JSON.parse(text);
     } catch {
-      throw new Error("This file was not saved by this page: it is not JSON.");
+      throw new Error("This is not a progress file: it is not JSON.");
     }
-    if (!isObject(raw) || raw.kind !== "workbook progress") throw new Error("This file was not saved by this page: it holds something else than progress.");
-    if (raw.version !== 1) throw new Error("This file was saved by another version of these pages, which this one cannot read.");
+    if (!isObject(raw) || raw.kind !== "workbook progress") throw new Error("This is not a progress file: it contains other data.");
+    if (raw.version !== 1) throw new Error("This file comes from another version of the site and can't be read.");
     return clean(raw);
   }
 

@@ -13,7 +13,7 @@
   const titleOf = lecture => lecture.link.children[1].textContent;
 
   function words(done, steps) {
-    if (sum(done) === 0) return "not begun";
+    if (sum(done) === 0) return "not started";
     return [["sections", "read"], ["predictions", "made"], ["exercises", "done"]]
       .filter(([part]) => steps[part] > 0).map(([part, verb]) => `${done[part]} of ${steps[part]} ${part} ${verb}`).join(", ");
   }
@@ -53,12 +53,12 @@
     const course = document.querySelector(".course");
     if (!course) return;
     course.querySelector(".course-bar").value = percent;
-    course.querySelector(".course-said").textContent = done > 0 ? `You have read and done ${percent} % of the course.` : "You have not begun yet.";
+    course.querySelector(".course-said").textContent = done > 0 ? `You have completed ${percent} % of the course.` : "You haven't started yet.";
     const lecture = lectures.find(lecture => lecture.name === state.last?.lecture);
     const link = course.querySelector(".go-on");
     const { section, title } = lecture ? state.last : {};
     link.href = (lecture ?? lectures[0]).link.getAttribute("href") + (section ? `#${encodeURIComponent(section)}` : "");
-    link.textContent = !lecture ? `Begin with ${titleOf(lectures[0])}` : `Go on where you stopped: ${titleOf(lecture)}${title ? `, “${title}”` : ""}`;
+    link.textContent = !lecture ? `Begin with ${titleOf(lectures[0])}` : `Continue where you left off: ${titleOf(lecture)}${title ? `, “${title}”` : ""}`;
   }
 
   addEventListener("workbook:progress", paint);

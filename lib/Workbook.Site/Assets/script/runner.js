@@ -44,7 +44,7 @@ const runner = (function runner() {
   function end() {
     worker?.terminate();
     worker = ready = hear = null;
-    for (const { failed } of questions.splice(0)) failed(new Error("A cell was stopped meanwhile: try again."));
+    for (const { failed } of questions.splice(0)) failed(new Error("Stopping a cell also stopped this run. Try again."));
   }
 
   return {

@@ -11,8 +11,8 @@
     const [run, edit, restore] = ["Run", "Edit", "Restore"].map(text => element("button", { type: "button" }, text));
     const status = element("span", { class: "run-status", role: "status" });
     run.className = "run";
-    run.title = "Run this cell, and first those that it needs (Ctrl+Enter)";
-    restore.title = "Bring back the published code and result";
+    run.title = "Run this cell and any earlier cells it needs (Ctrl+Enter)";
+    restore.title = "Restore the original code and result";
     bar.append(run, edit, restore, status);
     const state = { cell, run, status, published: null, shown: [], marks: [] };
 
@@ -48,7 +48,7 @@
       run.focus();
     });
     state.paint = paint;
-    if (cellText.recall(cell)) status.textContent = "Your code; what stands below is of the published one.";
+    if (cellText.recall(cell)) status.textContent = "You edited this code. Run it to update the result.";
     paint();
 
     function paint() {
@@ -63,7 +63,7 @@
     let phase = "Loading .NET…";
     const tell = () => {
       const seconds = (performance.now() - since) / 1000;
-      status.textContent = phase + (seconds < 2 ? "" : ` ${seconds.toFixed(0)} s`) + (seconds < longRun ? "" : ". It goes on; Stop ends it.");
+      status.textContent = phase + (seconds < 2 ? "" : ` ${seconds.toFixed(0)} s`) + (seconds < longRun ? "" : ". Still working; press Stop to cancel.");
     };
     const clock = setInterval(tell, 500);
     current = Object.assign(state, { clock, isFresh: true });
@@ -74,18 +74,18 @@
     try {
       const isDone = await runner.run(number, cellText.sources(), (what, ...values) => {
         if (current !== state) return;
-        if (what === "load") phase = values[0] < 1 ? `Loading .NET, once for all pages: ${(values[0] * 100).toFixed(0)} %` : "Starting .NET…";
-        else if (what === "begin") phase = values[0] === number ? "Running…" : `Running a cell that this one needs (${values[0] + 1})…`;
+        if (what === "load") phase = values[0] < 1 ? `Loading .NET (first time only): ${(values[0] * 100).toFixed(0)} %` : "Starting .NET…";
+        else if (what === "begin") phase = values[0] === number ? "Running…" : `Running cell ${values[0] + 1} first…`;
         else if (what === "show") show(state, ...values);
         else mark(state, ...values);
         tell();
       });
       if (current === state && state.clock === clock) {
         if (state.isFresh) publishedAway(state);
-        end(state, isDone ? `Ran in ${((performance.now() - since) / 1000).toFixed(1)} s.` : "It failed.");
+        end(state, isDone ? `Ran in ${((performance.now() - since) / 1000).toFixed(1)} s.` : "The cell failed.");
       }
     } catch (error) {
-      if (current === state && state.clock === clock) end(state, `It could not run: ${error.message}`);
+      if (current === state && state.clock === clock) end(state, `The cell could not run: ${error.message}`);
     }
   }
 

@@ -12,7 +12,7 @@
     if (!dialog) build();
     if (!dialog.open) dialog.showModal();
     input.select();
-    opening ??= load().then(find => { opening.find = find; show(); }, () => { count.textContent = "The search index could not be loaded; it lies in the site's folder assets."; });
+    opening ??= load().then(find => { opening.find = find; show(); }, () => { count.textContent = "The search index could not be loaded from the site's assets folder."; });
   }
 
   function build() {
@@ -25,7 +25,7 @@
       </div>
       <p class="search-count" role="status"></p>
       <div class="search-results" id="search-results" role="listbox" aria-label="Results"></div>
-      <p class="search-keys"><kbd>↑</kbd> <kbd>↓</kbd> choose <kbd>Enter</kbd> open <kbd>Esc</kbd> close <button type="button" class="search-help">All keys</button></p>`;
+      <p class="search-keys"><kbd>↑</kbd> <kbd>↓</kbd> choose <kbd>Enter</kbd> open <kbd>Esc</kbd> close <button type="button" class="search-help">All shortcuts</button></p>`;
     document.body.append(dialog);
     input = dialog.querySelector("input");
     list = dialog.querySelector(".search-results");
@@ -106,8 +106,8 @@
       list.append(group);
     }
     input.setAttribute("aria-expanded", String(found.length > 0));
-    count.textContent = found.length === 0 ? `Nothing was found for “${words}”. Try fewer or shorter words.`
-      : (found.length === 1 ? "1 place" : `${found.length} places`) + (pages.size === 1 ? " on 1 page" : ` on ${pages.size} pages`) + (found.length > most ? `, the best ${most} of them below` : "");
+    count.textContent = found.length === 0 ? `No results for “${words}”. Try fewer or shorter words.`
+      : (found.length === 1 ? "1 place" : `${found.length} places`) + (pages.size === 1 ? " on 1 page" : ` on ${pages.size} pages`) + (found.length > most ? `; showing the best ${most}` : "");
     list.scrollTop = 0;
     if (found.length > 0) choose(0);
   }

@@ -31,7 +31,7 @@
     tip ??= element("div", { id: "symbol-tip", class: "symbol-tip", role: "tooltip" });
     tip.replaceChildren(element(definition ? "b" : "code", {}, declaration));
     if (summary) tip.append(element("p", {}, summary));
-    if (definition) tip.append(element("a", { href: mark.href }, "Where else it matters"));
+    if (definition) tip.append(element("a", { href: mark.href }, "See it in the glossary"));
     document.body.append(tip);
     placeTip(tip, mark.getClientRects()[0]);
     mark.setAttribute("aria-describedby", tip.id);
