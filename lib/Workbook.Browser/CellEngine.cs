@@ -14,7 +14,8 @@ internal sealed class CellEngine
 {
     private const int MostCells = 1000;
     private const string NotHere =
-        "This code needs threads, sockets or something else that a browser lacks. Download the notebook and run it on your machine.";
+        "This code needs threads, sockets or something else that a browser lacks. "
+            + "Download the notebook and run it on your machine.";
 
     /// <summary>What every cell sees, in .NET Interactive and when the page was made.</summary>
     private static readonly string[] Imports =

@@ -26,7 +26,7 @@ internal static class BadArguments
 
         static void Refuse(SymbolResult result, string name)
         {
-            if (result.Tokens.Any(token => token.Value.Length == 0)) result.AddError($"{name} is given, but empty.");
+            if (result.Tokens.Any(token => token.Value.Length == 0)) result.AddError($"{name} must not be empty.");
         }
     }
 
@@ -43,7 +43,7 @@ internal static class BadArguments
         var help = arguments.CommandResult.Command is RootCommand
             ? "workbook --help"
             : $"workbook {arguments.CommandResult.Command.Name} --help";
-        Console.Error.WriteLine($"{arguments.Errors[0].Message} `{help}` tells what can be said.");
+        Console.Error.WriteLine($"{arguments.Errors[0].Message} `{help}` lists the options.");
         return NotTried;
     }
 }

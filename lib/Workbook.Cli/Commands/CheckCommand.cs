@@ -24,51 +24,57 @@ internal static class CheckCommand
     private static readonly Argument<string> File = new("FILE")
     {
         Description =
-            "The history: a drawing such as |-Wx1-| |-Rx1-|, transactions such as T1: r x 0, w x 1, a log of Jepsen's, EDN or JSON; "
-                + "lib/Workbook/Check/Formats/README.md shows each. - reads standard input.",
+            "The history: a drawing such as |-Wx1-| |-Rx1-|, transactions such as T1: r x 0, w x 1, "
+                + "a Jepsen log, EDN or JSON. "
+                + "lib/Workbook/Check/Formats/README.md shows each format. Use - to read standard input.",
     };
 
     private static readonly Option<string?> ModelName = new("--model")
     {
         Description =
-            $"What the object does: {string.Join(", ", Model.All.Select(model => model.Name))}; or what transactions are promised: "
-                + $"{HistoryAnswer.Serializable}, {HistoryAnswer.StrictlySerializable}; or what sessions are: {HistoryAnswer.Causal}. Default: guessed from the functions; {HistoryAnswer.Serializable} for transactions.",
+            "The model to check against. For objects: "
+                + $"{string.Join(", ", Model.All.Select(model => model.Name))}. For transactions: "
+                + $"{HistoryAnswer.Serializable}, {HistoryAnswer.StrictlySerializable}. For sessions: "
+                + $"{HistoryAnswer.Causal}. Default: guessed from the operations; "
+                + $"{HistoryAnswer.Serializable} for transactions.",
         HelpName = "NAME",
     };
 
     private static readonly Option<string?> Start = new("--initially")
     {
         Description =
-            "How things stood at the start: what registers held, what a counter showed, which client held a lock, [1 2] for a set or a queue; "
-                + "for transactions also x 10, y 20. Default: nothing, and 0 for a counter.",
+            "The initial state: the value of a register or counter, the client that holds a lock, "
+                + "or [1 2] for a set or a queue; "
+                + "transactions also accept x 10, y 20. Default: empty, or 0 for a counter.",
         HelpName = "VALUE",
     };
 
     private static readonly Option<string> Timeout = new("--timeout")
     {
-        Description = "How long to read and to search before the answer is unknown: 500ms, 30s, 2m.",
+        Description = "How long to try before answering unknown: 500ms, 30s, 2m.",
         HelpName = "TIME",
         DefaultValueFactory = _ => "30s",
     };
 
     private static readonly Option<string?> Html = new("--html")
     {
-        Description = "Write the drawing to this file, as a page that stands by itself.",
+        Description = "Write the drawing to this file, as a standalone HTML page.",
         HelpName = "OUT",
     };
 
     private static readonly Option<string?> Smallest = new("--smallest")
     {
         Description =
-            "After a no: write the smallest part of the history that is wrong, too, to this file, in the format that was read. "
-                + "It is short enough for a report.",
+            "If the check fails, write the smallest failing part of the history to this file, in the input's format. "
+                + "It is short enough for a bug report.",
         HelpName = "OUT",
     };
 
     public static Command Create()
     {
         var command = new Command("check",
-            "Say whether the history in a file is linearizable, or its transactions serializable; exit code 0 yes, 1 no, 2 unknown, 3 bad input.")
+            "Check whether a history is linearizable, or whether its transactions are serializable. Exit code: "
+                + "0 yes, 1 no, 2 unknown, 3 bad input.")
         {
             File, ModelName, Start, Timeout, Html, Smallest,
         };
@@ -123,7 +129,8 @@ internal static class CheckCommand
         catch (OutOfMemoryException)
         {
             return Error(
-                $"{HistoryFile.NameOf(arguments.GetRequiredValue(File))} is too large for the memory of this machine; cut it, by keys for example.");
+                $"{HistoryFile.NameOf(arguments.GetRequiredValue(File))} is too large for the memory of this "
+                    + "machine; split it, for example by key.");
         }
         catch (OperationCanceledException)
         {
@@ -135,7 +142,7 @@ internal static class CheckCommand
     private static string? Known(string? name) =>
         name is null || HistoryAnswer.IsPromise(name) || Model.Named(name) is not null ? name
             : throw new CheckInputException(
-                $"There is no model '{name}'; there are {string.Join(", ", Model.All.Select(model => model.Name))}, "
+                $"There is no model '{name}'; choose from {string.Join(", ", Model.All.Select(model => model.Name))}, "
                     + $"{HistoryAnswer.Serializable}, {HistoryAnswer.StrictlySerializable} and {HistoryAnswer.Causal}.");
 
     private static TimeSpan Length(string text)
@@ -148,7 +155,7 @@ internal static class CheckCommand
         return isNumber && unit is { } seconds && count * seconds is > 0 and <= 86_400
             ? TimeSpan.FromSeconds(count * seconds)
             : throw new CheckInputException(
-                $"--timeout takes a length of time above 0 and at most a day, such as 500ms, 30s or 2m, not '{text}'.");
+                $"--timeout takes a positive duration of up to a day, such as 500ms, 30s or 2m, not '{text}'.");
     }
 
     private static int TooLarge(HistoryFile input, string limit)

@@ -14,33 +14,33 @@ internal static class CoordinatorCommand
 
     private static readonly Option<string> App = new("--app")
     {
-        Description = $"The job: {string.Join(", ", JobCatalog.BuiltIn.Names)}, or one of --apps-from.",
+        Description = $"The job: {string.Join(", ", JobCatalog.BuiltIn.Names)}, or a job from --apps-from.",
         HelpName = "NAME",
         Required = true,
     };
 
     private static readonly Option<int> Reducers = new("--reducers")
     {
-        Description = "How many reduce tasks, and output files.",
+        Description = "The number of reduce tasks. Each writes one output file.",
         HelpName = "R",
         DefaultValueFactory = _ => 4,
     };
     private static readonly Option<string> Output = new("--output", "-o")
-    { Description = "The output folder: new, or empty.", HelpName = "DIR", Required = true };
+    { Description = "The output folder. It must be new or empty.", HelpName = "DIR", Required = true };
     private static readonly Option<int> Port = new("--listen")
     {
-        Description = "The port of 127.0.0.1 to listen on; 0 takes any that is free.",
+        Description = "The port to listen on at 127.0.0.1; 0 picks a free port.",
         HelpName = "PORT",
     };
     private static readonly Option<long?> SplitSize = new("--split-size")
     {
-        Description = "About how many bytes of a file a map task gets.",
+        Description = "The approximate number of input bytes per map task.",
         HelpName = "BYTES",
     };
     private static readonly Option<string?> AppsFrom = NodeCommand.AppsFrom();
     private static readonly LiveTimes Standard = new();
     private static readonly Option<double> WorkerTimeout = NodeCommand.Seconds(
-        "--worker-timeout", "How long a worker is silent before it is taken for dead.", Standard.WorkerTimeout);
+        "--worker-timeout", "How long to wait before assuming a silent worker is dead.", Standard.WorkerTimeout);
     private static readonly Option<double> BackupAfter = NodeCommand.Seconds(
         "--backup-after", "How long a task runs before an idle worker runs it too.", Standard.BackupAfter);
     private static readonly Argument<string[]> Files = new("files")
@@ -52,7 +52,7 @@ internal static class CoordinatorCommand
     public static Command Create()
     {
         var command = new Command("coordinator",
-            "Hand a MapReduce job's tasks to worker processes until its output is in place; exit code 0 when it is.")
+            "Hand a MapReduce job's tasks to worker processes until the job is done. Exit code 0 means success.")
         {
             App, Reducers, Output, Port, SplitSize, AppsFrom, WorkerTimeout, BackupAfter, Files,
         };

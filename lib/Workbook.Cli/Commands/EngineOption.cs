@@ -11,7 +11,7 @@ internal static class EngineOption
         var option = new Option<string>("--engine")
         {
             Description =
-                "What runs the cells: own, or polyglot, which is .NET Interactive's kernel; it is built when it is first wanted.",
+                "The engine that runs the cells: own, or polyglot (.NET Interactive's kernel, built on first use).",
             HelpName = "NAME",
             DefaultValueFactory = _ => NotebookEngine.Names[0],
         };

@@ -22,10 +22,10 @@ internal static class ExportCommand
             HelpName = "OUT",
         };
         var ecosystem =
-            new Option<bool>("--ecosystem") { Description = "Keep the cells that need packages from outside." };
-        var force = new Option<bool>("--force") { Description = "Write over a file that is there already." };
+            new Option<bool>("--ecosystem") { Description = "Keep the cells that need NuGet packages." };
+        var force = new Option<bool>("--force") { Description = "Overwrite an existing file." };
         var command = new Command("export",
-            "Write a notebook as a program that `dotnet run NAME.cs` runs.") { file, output, ecosystem, force };
+            "Export a notebook as a program for `dotnet run NAME.cs`.") { file, output, ecosystem, force };
         command.SetAction((parsed, cancellationToken) => ExportAsync(
             parsed.GetRequiredValue(file),
             parsed.GetValue(output),
@@ -99,7 +99,8 @@ internal static class ExportCommand
         {
             if (File.Exists(target) && !force && File.ReadAllText(target) != text)
                 throw new SiteException(
-                    $"{target} is there already and is not what would be written; give another name with --output, or --force to write over it.");
+                    $"{target} already exists with different contents; choose another name with --output, "
+                        + "or overwrite it with --force.");
             Directory.CreateDirectory(Path.GetDirectoryName(target)!);
             File.WriteAllText(target, text);
         }

@@ -43,7 +43,7 @@ internal sealed record HistoryAnswer(Verdict Verdict, string Text, IDisplay Pict
             {
                 var sessions = CausalHistory.Parse(text);
                 return start is null ? _ => Of(sessions)
-                    : throw new CheckInputException("--initially says nothing to sessions: they begin with nothing.");
+                    : throw new CheckInputException("--initially does not apply to sessions: they always start empty.");
             }
 
             if (IsPromise(name) || (name is null && TransactionHistory.IsIn(text)))
@@ -134,7 +134,8 @@ internal sealed record HistoryAnswer(Verdict Verdict, string Text, IDisplay Pict
     }
 
     private static string Hint(string? start) => start is null ? ""
-        : $"\nThere is an order if it all began with {start}: say so with --initially {(start.Contains(' ') ? $"'{start}'" : start)}.";
+        : $"\nA valid order exists if the initial state was {start}: "
+            + $"try --initially {(start.Contains(' ') ? $"'{start}'" : start)}.";
 
     /// <summary>
     /// A circle is read a sentence a line; under it stand its transactions, with their lines in the

@@ -23,7 +23,7 @@ internal sealed class HistoryFile(string path)
         {
             if (FullPath is not { } file) return await ReadAsync(Console.OpenStandardInput(), cancellation);
             if (Directory.Exists(file))
-                throw new CheckInputException($"{path} is a folder; give the file of a history.");
+                throw new CheckInputException($"{path} is a folder; name a history file.");
             if (!File.Exists(file)) throw new CheckInputException($"There is no file {path}.");
             return await ReadAsync(File.OpenRead(file), cancellation);
         }
@@ -46,7 +46,7 @@ internal sealed class HistoryFile(string path)
             // Some files have no length until they are read, and some no end.
             if (text.Length > Largest - read)
                 throw new CheckInputException(
-                    $"{Name} has more than half a billion characters; cut it, by keys for example.");
+                    $"{Name} has more than half a billion characters; split it, for example by key.");
             text.Append(buffer, 0, read);
         }
 

@@ -24,14 +24,14 @@ internal sealed class LimitOptions
 
     private readonly Option<TimeSpan> _notebook = new("--notebook-timeout")
     {
-        Description = "How long all cells of a notebook may take together. Default: no limit but that of its cells.",
+        Description = "How long a whole notebook may take. Default: only the limit per cell applies.",
         HelpName = "TIME",
         CustomParser = Time,
     };
 
     private readonly Option<long> _memory = new("--memory")
     {
-        Description = "How much memory a notebook may hold, with the programs that it starts: 512M, 2G. "
+        Description = "How much memory a notebook may use, including the programs it starts: 512M, 2G. "
             + $"Default: {ByteSize.Text(new RunOptions().MemoryLimitBytes)}.",
         HelpName = "SIZE",
         CustomParser = Size,
@@ -69,7 +69,7 @@ internal sealed class LimitOptions
         }
 
         result.AddError(
-            $"{Name(result)} takes a length of time above 0 and at most a day, such as 90, 90s or 2m, not '{text}'.");
+            $"{Name(result)} takes a positive duration of up to a day, such as 90, 90s or 2m, not '{text}'.");
         return default;
     }
 

@@ -12,7 +12,7 @@ internal static class NodeCommand
     private const int Failed = 1;
     private const int Interrupted = 130;
 
-    public static Command Create() => new("node", "Run one node of the library as a process of its own.")
+    public static Command Create() => new("node", "Run one of the library's nodes as a separate process.")
     {
         CoordinatorCommand.Create(),
         WorkerCommand.Create(),

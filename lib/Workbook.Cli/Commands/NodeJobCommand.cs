@@ -13,7 +13,7 @@ internal static class NodeJobCommand
 
     private static readonly Option<int> Workers = new("--workers")
     {
-        Description = "How many workers.",
+        Description = "The number of workers.",
         HelpName = "N",
         DefaultValueFactory = _ => 3,
     };
@@ -21,7 +21,7 @@ internal static class NodeJobCommand
     public static Command Create()
     {
         var command = new Command(
-            "job", "Run a MapReduce job with a coordinator and workers that are processes here; kill them and see.")
+            "job", "Run a MapReduce job with local processes. Try killing a worker to see what happens.")
         {
             Workers,
         };

@@ -19,26 +19,26 @@ internal static class RenderCommand
     };
     private static readonly Option<string[]> Only = new("--only")
     {
-        Description = "Run only this notebook; the other pages stay. May be given again.",
+        Description = "Run only this notebook and keep the other pages. You can repeat this option.",
         HelpName = "NAME",
     };
     private static readonly Option<bool> NoCache = new("--no-cache")
     {
-        Description = "Run everything again, also what has not changed.",
+        Description = "Run every notebook again, even if it has not changed.",
     };
 
     private static readonly Option<string> Engine = EngineOption.Create();
 
     private static readonly Option<int> Jobs = new("--jobs", "-j")
     {
-        Description = "How many notebooks run at once. Default: one a core.",
+        Description = "How many notebooks run at once. Default: one per core.",
         HelpName = "N",
         DefaultValueFactory = _ => Environment.ProcessorCount,
     };
 
     private static readonly Option<string?> Report = new("--report")
     {
-        Description = "Write what came of it to this file, as JSON, whatever came of it.",
+        Description = "Write a JSON report to this file, even if the render fails.",
         HelpName = "FILE",
     };
 
@@ -57,7 +57,7 @@ internal static class RenderCommand
         var command = new Command(
             "render", "Run all notebooks and publish the course site. "
             + "Exit code: 0 no cell or link failed, 1 some did, "
-            + "2 nothing was tried or could be written, 130 interrupted.")
+            + "2 the render could not start or write the site, 130 interrupted.")
         {
             Output, Only, NoCache, Engine, Jobs, Report,
         };
@@ -90,7 +90,8 @@ internal static class RenderCommand
                 Console.WriteLine("npm could not fetch MathJax, so the pages load it from a public address.");
             if (result.WhyNoRunner is { } why)
                 Console.WriteLine(
-                    $"The pages can't run their cells, because what does that could not be made here: {RenderScreen.Harmless(why)}.");
+                    "The pages can't run their cells, because the browser runtime could not be built: "
+                        + $"{RenderScreen.Harmless(why)}.");
             Console.WriteLine($"{Path.Combine(result.Site, "index.html")}");
             Console.WriteLine(result.Summary);
             report?.End(result);
@@ -104,8 +105,8 @@ internal static class RenderCommand
         }
         catch (OperationCanceledException)
         {
-            await Console.Error.WriteLineAsync("Interrupted; the site is as it was.");
-            report?.Abandon(RenderOutcome.Interrupted, "Interrupted; the site is as it was.");
+            await Console.Error.WriteLineAsync("Interrupted; the site is unchanged.");
+            report?.Abandon(RenderOutcome.Interrupted, "Interrupted; the site is unchanged.");
             return Interrupted;
         }
     }

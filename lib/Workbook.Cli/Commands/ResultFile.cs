@@ -37,12 +37,12 @@ internal sealed class ResultFile : IDisposable
             if (Directory.Exists(full))
                 throw new CheckInputException($"{option} {path} is a folder; give the name of a file.");
             if (!Directory.Exists(Path.GetDirectoryName(full)))
-                throw new CheckInputException($"{option} {path} is in a folder that is not there; make it first.");
+                throw new CheckInputException($"{option} {path} is in a folder that does not exist; create it first.");
             if (opening is null && File.Exists(full))
-                throw new CheckInputException($"{option} {path} is there already; delete it or give another name.");
+                throw new CheckInputException($"{option} {path} already exists; delete it or give another name.");
             if (opening is not null && !OwnFile.MayBeWritten(full, opening))
                 throw new CheckInputException(
-                    $"{option} {path} is no page of this command and would be lost; give another name.");
+                    $"{option} {path} was not written by this command and would be lost; give another name.");
             return new(option, full);
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException or ArgumentException)

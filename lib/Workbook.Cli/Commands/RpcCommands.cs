@@ -15,22 +15,22 @@ internal static class RpcCommands
 {
     private static readonly Option<int> Port = new("--listen")
     {
-        Description = "The port of 127.0.0.1 to listen on; 0 takes any that is free.",
+        Description = "The port to listen on at 127.0.0.1; 0 picks a free port.",
         HelpName = "PORT",
     };
     private static readonly Option<string> Folder = new("--folder")
     {
-        Description = "The server's disk: started again on it, it goes on.",
+        Description = "The server's data folder. Restart with the same folder to recover its state.",
         HelpName = "DIR",
         Required = true,
     };
     private static readonly Option<bool> Forget = new("--replies-in-memory")
     {
-        Description = "Keep the data on the disk, and the replies that were given in memory only.",
+        Description = "Store the data on disk, but keep past replies only in memory.",
     };
     private static readonly Option<string?> Cut = new("--cut")
     {
-        Description = "A client that hears nothing from this server, as if its cable were broken one way.",
+        Description = "Drop all replies to this client, as if its cable were broken one way.",
         HelpName = "NAME",
     };
 
@@ -43,21 +43,21 @@ internal static class RpcCommands
 
     private static readonly Option<string> Name = new("--name")
     {
-        Description = "Who calls. No two clients may have the same name; a random one when left out.",
+        Description = "The client's name, which must be unique. Default: a random name.",
         HelpName = "NAME",
         DefaultValueFactory = _ => $"client-{Guid.NewGuid():N}",
     };
 
     private static readonly Argument<string[]> Requests = new("requests")
     {
-        Description = "What it asks for, one after the other: get KEY, put KEY VALUE, append KEY VALUE.",
+        Description = "The requests to send, in order: get KEY, put KEY VALUE, append KEY VALUE.",
         Arity = ArgumentArity.OneOrMore,
     };
 
     public static Command CreateServer()
     {
         var command = new Command("rpc-server",
-            "Keep keys and values for clients, and do each of their calls at most once.") { Port, Folder, Forget, Cut };
+            "Run a key/value server that executes each call at most once.") { Port, Folder, Forget, Cut };
         command.SetAction((arguments, cancellation) => NodeCommand.RunAsync(
             () => ServeAsync(arguments, cancellation), "Interrupted."));
         return command;
@@ -66,9 +66,9 @@ internal static class RpcCommands
     public static Command CreateClient()
     {
         var command = new Command(
-            "rpc-client", "Call such a server, again and again until it answers.") { Server, Name, Requests };
+            "rpc-client", "Call an rpc-server, and retry until it answers.") { Server, Name, Requests };
         command.SetAction((arguments, cancellation) => NodeCommand.RunAsync(
-            () => CallAsync(arguments, cancellation), "Interrupted; the call may be done or not."));
+            () => CallAsync(arguments, cancellation), "Interrupted; the call may or may not have run."));
         return command;
     }
 
@@ -99,7 +99,8 @@ internal static class RpcCommands
             || !IPAddress.IsLoopback(address.Address))
         {
             throw new ArgumentException(
-                $"'{server}' is no address on this machine; give the one that the server prints, such as 127.0.0.1:4711.");
+                $"'{server}' is not an address on this machine; use the one that the server prints, "
+                    + "such as 127.0.0.1:4711.");
         }
 
         using var done = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
@@ -144,7 +145,7 @@ internal static class RpcCommands
                 ["put", var key, var value, ..] => (3, client => client.Put(key, value)),
                 ["append", var key, var value, ..] => (3, client => client.Append(key, value)),
                 _ => throw new ArgumentException(
-                    $"'{string.Join(' ', words)}' is no request; say get KEY, put KEY VALUE or append KEY VALUE."),
+                    $"'{string.Join(' ', words)}' is not a request; use get KEY, put KEY VALUE or append KEY VALUE."),
             };
             yield return (string.Join(' ', words[..length]), call);
             words = words[length..];

@@ -67,7 +67,7 @@ internal static class RunCommand
         catch (OperationCanceledException)
         {
             await Console.Error.WriteLineAsync(
-                "Interrupted; the notebook's process and all that it started have ended.");
+                "Interrupted; the notebook's process and its child processes have ended.");
             return Interrupted;
         }
     }

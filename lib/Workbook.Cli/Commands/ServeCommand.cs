@@ -18,7 +18,8 @@ internal static class ServeCommand
         var port = new Option<int?>("--port", "-p")
         {
             Description =
-                $"The port on 127.0.0.1; 0 for any that is free. Default: {ServeOptions.DefaultPort}, or the next that is free.",
+                $"The port on 127.0.0.1; 0 picks a free port. Default: {ServeOptions.DefaultPort}, "
+                    + "or the next free port.",
             HelpName = "N",
         };
         port.Validators.Add(result =>
@@ -38,7 +39,7 @@ internal static class ServeCommand
         var open = new Option<bool>("--open") { Description = "Open the site in the browser." };
         var engine = EngineOption.Create();
         var command = new Command(
-            "serve", "Show the site on this machine; run what changes again, and load open pages anew.")
+            "serve", "Serve the site locally. When a notebook changes, run it again and reload its page.")
         {
             port,
             output,
@@ -67,7 +68,7 @@ internal static class ServeCommand
             };
             await using var server = new SiteServer(new ServeOptions { Render = render, Port = port }, told: Tell);
             await server.StartAsync(cancellationToken);
-            Console.WriteLine($"{server.Address} (Ctrl-C ends)");
+            Console.WriteLine($"{server.Address} (press Ctrl-C to stop)");
             if (opens) Open(server.Address);
             await server.Completion.WaitAsync(cancellationToken);
             return 0;
@@ -104,7 +105,7 @@ internal static class ServeCommand
         }
         catch (Exception error) when (error is System.ComponentModel.Win32Exception or InvalidOperationException)
         {
-            Console.Error.WriteLine("No browser could be opened; open the address above in one.");
+            Console.Error.WriteLine("Could not start a browser; open the address above yourself.");
         }
     }
 }

@@ -16,13 +16,13 @@ internal static class WorkerCommand
     };
     private static readonly Option<string?> Folder = new("--folder")
     {
-        Description = "Where the worker keeps its map output, in a folder of its own that goes away with it.",
+        Description = "Where the worker keeps its map output, in a subfolder that it deletes when it exits.",
         HelpName = "DIR",
     };
     private static readonly Option<string?> AppsFrom = NodeCommand.AppsFrom();
     private static readonly LiveTimes Standard = new();
     private static readonly Option<double> GiveUpAfter = NodeCommand.Seconds(
-        "--give-up-after", "How long the coordinator is silent before the worker leaves.", Standard.GiveUpAfter);
+        "--give-up-after", "How long to wait for a silent coordinator before exiting.", Standard.GiveUpAfter);
 
     public static Command Create()
     {
@@ -34,7 +34,7 @@ internal static class WorkerCommand
             GiveUpAfter,
         };
         command.SetAction((arguments, cancellation) => NodeCommand.RunAsync(
-            () => RunAsync(arguments, cancellation), "Interrupted; the worker's tasks run again elsewhere."));
+            () => RunAsync(arguments, cancellation), "Interrupted; other workers will redo its tasks."));
         return command;
     }
 

@@ -11,25 +11,26 @@ internal static class ZooKeeperCommand
 {
     private static readonly Option<string> Folder = new("--folder")
     {
-        Description = "Where it keeps its log; started again with the same folder it goes on.",
+        Description = "The folder for the log. Restart with the same folder to recover the state.",
         HelpName = "DIR",
         Required = true,
     };
     private static readonly Option<int> ClientPort = new("--client-port")
     {
-        Description = "The port of 127.0.0.1 for clients; 0 takes any that is free.",
+        Description = "The port on 127.0.0.1 for clients; 0 picks a free port.",
         HelpName = "PORT",
         DefaultValueFactory = _ => 2181,
     };
     private static readonly Option<int> Port = new("--listen")
     {
-        Description = "The port of 127.0.0.1 for the other servers; 0 takes any that is free.",
+        Description = "The port on 127.0.0.1 for the other servers; 0 picks a free port.",
         HelpName = "PORT",
     };
     private static readonly Option<string[]> Servers = new("--servers")
     {
         Description =
-            "Where all servers of the group listen for each other, this one included: 127.0.0.1:4801 127.0.0.1:4802 …; left out, it is alone.",
+            "The peer addresses of all servers, including this one: 127.0.0.1:4801 127.0.0.1:4802 … Default: "
+                + "the server runs alone.",
         HelpName = "ADDRESS",
         AllowMultipleArgumentsPerToken = true,
     };
@@ -45,7 +46,7 @@ internal static class ZooKeeperCommand
             Servers,
         };
         command.SetAction((arguments, cancellation) => NodeCommand.RunAsync(
-            () => RunAsync(arguments, cancellation), "Interrupted; all that was promised is on the disk."));
+            () => RunAsync(arguments, cancellation), "Interrupted; every acknowledged write is on disk."));
         return command;
     }
 

@@ -70,7 +70,7 @@ internal sealed partial class CellChain(string folder, IReadOnlyList<ExportedCel
         }
 
         if (root.GetFirstDirective(directive => directive.IsKind(SyntaxKind.LoadDirectiveTrivia)) is not null)
-            return "it loads a script by #load, which a program can't";
+            return "it uses #load, which only works in scripts";
         if (root.Members.FirstOrDefault(member => !CellCode.HasPlace(member)) is { } member)
             return $"a program has no place for “{member.ToString().Split('\n')[0].Trim()}” outside of a type";
         return null;

@@ -59,7 +59,7 @@ internal sealed class ExportedCell(Cell cell, int number)
             .Where(cell => cell.Cell.Kind == CellKind.Code)
             .ToList();
         foreach (var cell in cells.Where(cell => !withEcosystem && cell.Cell.Tags.Contains(CellTag.Ecosystem)))
-            cell.LeaveOut("it is one of the ecosystem, whose packages come from outside; --ecosystem keeps it");
+            cell.LeaveOut("it is an ecosystem cell, which may need NuGet packages; --ecosystem keeps it");
         foreach (var cell in cells)
         {
             if (cell.Cell.WhyNotRun is { } why) cell.LeaveOut(char.ToLowerInvariant(why[0]) + why[1..]);

@@ -33,7 +33,7 @@ internal sealed partial class LibraryProjects
         if (!_files.ContainsKey(Own))
             _files[Own] = Path.Combine(root, "lib", "Workbook", "bin", "Release", "net10.0", "Workbook.dll");
         foreach (var file in _files.Values.Where(file => !File.Exists(file)))
-            throw new SiteException($"{file} is not there; run `dotnet build` first.");
+            throw new SiteException($"{file} does not exist; run `dotnet build` first.");
     }
 
     /// <summary>
@@ -61,7 +61,7 @@ internal sealed partial class LibraryProjects
         {
             _notices.Add(
                 $"cell {cell} loads {path}, which no project above it builds, and a file-based program can't refer to a bare library: "
-                    + "what needs it is left out.");
+                    + "the cells that need it are left out.");
         }
     }
 

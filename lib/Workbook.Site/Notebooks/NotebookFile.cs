@@ -54,7 +54,7 @@ public static class NotebookFile
         {
             if (Directory.Exists(path)) throw new NotebookException($"{path} is a folder; name a notebook in it.");
             var file = new FileInfo(path);
-            if (!file.Exists) throw new NotebookException($"{path} is not there.");
+            if (!file.Exists) throw new NotebookException($"{path} does not exist.");
             if (file.ResolveLinkTarget(returnFinalTarget: true) is FileInfo target) file = target;
             // A pipe or a device has no length either, and reading it might never end.
             if (file.Length == 0)
@@ -67,7 +67,7 @@ public static class NotebookFile
         catch (FileNotFoundException error)
         {
             // A link that leads nowhere.
-            throw new NotebookException($"{path} is not there.", error);
+            throw new NotebookException($"{path} does not exist.", error);
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {

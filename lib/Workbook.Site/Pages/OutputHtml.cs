@@ -71,9 +71,10 @@ internal static class OutputHtml
     {
         var html = new StringBuilder(
             $"""<div class="output failure"><p><strong>{Encode(failure.Name)}</strong></p><pre>{failure.Message}</pre>""");
+        var open = failure.Trace.Count <= HeadLines ? " open" : "";
         if (failure.Trace.Any(line => line.Length > 0))
-            html.Append(
-                $"""<details class="more"{(failure.Trace.Count <= HeadLines ? " open" : "")}><summary>Where it happened</summary>{Text(failure.Trace)}</details>""");
+            html.Append($"""<details class="more"{open}><summary>Where it happened</summary>""")
+                .Append(Text(failure.Trace)).Append("</details>");
         return html.Append("</div>").ToString();
     }
 

@@ -15,7 +15,7 @@ namespace Workbook.Site.Publishing;
 internal sealed class PageHost
 {
     internal const string TooDeep = "something in it is nested too deep";
-    internal const string TooLarge = "that needs more memory than a page may have";
+    internal const string TooLarge = "it exceeds the memory limit for a page";
 
     private static readonly CSharpParseOptions Script = new(LanguageVersion.Latest, kind: SourceCodeKind.Script);
 
@@ -77,7 +77,7 @@ internal sealed class PageHost
                     new CellIsRead([.. SkippedCells.Declared(CSharpSyntaxTree.ParseText(asked.Source, Script))]),
                 ExportNotebook asked =>
                     new ProgramIsWritten(await NotebookExporter.WriteAsync(asked.Notebook, asked.Options)),
-                _ => throw new ArgumentException($"Nobody here knows how to {request.GetType().Name}."),
+                _ => throw new ArgumentException($"Unknown request: {request.GetType().Name}."),
             };
         }
         catch (Exception error)

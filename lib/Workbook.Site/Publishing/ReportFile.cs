@@ -24,7 +24,7 @@ public sealed class ReportFile
     {
         if (path.Length == 0 || Directory.Exists(path))
             throw new SiteException(
-                $"The report can't be written to “{path}”, which is no file; give another one with --report.");
+                $"The report can't be written to “{path}”, which is not a file; give another one with --report.");
         var report = new ReportFile(path);
         report.Write(report.Of(RenderOutcome.Unfinished, null, null), isFirst: true);
         return report;
@@ -83,7 +83,8 @@ public sealed class ReportFile
         {
             if (isFirst && !OwnFile.MayBeWritten(_path, RenderReport.Opening))
                 throw new SiteException(
-                    $"The report can't be written to {_path}, which is no report and would be lost; give another file with --report.");
+                    $"The report can't be written to {_path}, which is not a report and would be lost; "
+                        + "give another file with --report.");
             File.WriteAllText(_path, report.ToJson());
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException or NotSupportedException)

@@ -66,7 +66,7 @@ internal static partial class RunScripts
             .Select(file => ($"lib/{Path.GetFileName(file)}", file));
 
     /// <summary>
-    /// All that cells may read; the glossary, course texts, pictures and recordings belong to pages.
+    /// All that cells may read. Glossary, course texts, pictures and recordings belong to pages.
     /// </summary>
     private static IEnumerable<(string Name, string File)> Data(string root) =>
         from file in Directory.Exists(Path.Combine(root, "data"))

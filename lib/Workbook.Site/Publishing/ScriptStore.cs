@@ -41,7 +41,7 @@ internal sealed class ScriptStore(string folder)
 
             await File.WriteAllTextAsync(
                 refusal,
-                $"npm could not fetch {script.Package}; it is asked again after an hour.\n",
+                $"npm could not fetch {script.Package}; the next attempt is in an hour.\n",
                 cancellationToken);
             return null;
         }

@@ -135,7 +135,8 @@ public sealed class SiteFolder : IDisposable
     private static FileStream Hold(string site, string file)
     {
         if (new FileInfo(file) is { Exists: true, Length: > 0 })
-            throw new SiteException($"{file} is in the way and not ours to delete; move it elsewhere, then try again.");
+            throw new SiteException(
+                $"{file} is in the way and was not created by workbook; move it elsewhere, then try again.");
         try
         {
             return new FileStream(
@@ -144,7 +145,7 @@ public sealed class SiteFolder : IDisposable
         catch (IOException error) when (File.Exists(file))
         {
             throw new SiteException(
-                $"Another render is writing {site}; wait until it has ended, then try again.", error);
+                $"Another render is writing {site}; wait for it to finish, then try again.", error);
         }
     }
 
@@ -186,7 +187,7 @@ public sealed class SiteFolder : IDisposable
         if (!Directory.Exists(folder)) return;
         if (!File.Exists(System.IO.Path.Combine(folder, Marker)) && Directory.EnumerateFileSystemEntries(folder).Any())
             throw new SiteException(
-                $"{folder} is in the way and not ours to delete; move it elsewhere, then try again.");
+                $"{folder} is in the way and was not created by workbook; move it elsewhere, then try again.");
 
         // The marker goes last: a folder that is half deleted when the power fails can still be
         // told for ours.

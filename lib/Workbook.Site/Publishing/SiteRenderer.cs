@@ -58,7 +58,7 @@ public sealed class SiteRenderer
             isRemote = hasFigure && plotly is null;
             if (!program.IsCompleted)
             {
-                progress?.Report(new RenderProgress("pages", 0, 0, "making what runs cells in them, once", null)
+                progress?.Report(new RenderProgress("pages", 0, 0, "building the browser runtime, once", null)
                 {
                     Ended = asked.Length,
                     Total = asked.Length,
@@ -128,7 +128,7 @@ public sealed class SiteRenderer
         if (_options.Only.Count == 0) return notebooks;
         var names = notebooks.Select(Path.GetFileNameWithoutExtension).ToArray();
         foreach (var name in _options.Only.Where(name => !names.Contains(NameOf(name))))
-            throw new SiteException($"There is no notebook {name}; there are {string.Join(", ", names)}.");
+            throw new SiteException($"There is no notebook {name}; choose from {string.Join(", ", names)}.");
         return notebooks.Where(file => _options.Only.Select(NameOf).Contains(Path.GetFileNameWithoutExtension(file)))
             .ToArray();
     }

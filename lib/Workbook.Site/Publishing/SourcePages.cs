@@ -70,7 +70,8 @@ internal sealed partial class SourcePages(SourceTree sources, PageProcess proces
     {
         var answer = await process.AskAsync(asked, cancellationToken);
         if (answer is PageIsLaidOut { Page: var page }) return page;
-        var plain = SourcePage.Plain(asked.Path, asked.Code, $"This file is shown without syntax colours: {((PageFails)answer).Reason}.");
+        var plain = SourcePage.Plain(
+            asked.Path, asked.Code, $"This file is shown without syntax colours: {((PageFails)answer).Reason}.");
         return new LaidOutPage(await PageRenderer.RenderSourceAsync(asked.Site, plain, asked.Users), plain.Search, []);
     }
 

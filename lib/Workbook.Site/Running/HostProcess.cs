@@ -105,7 +105,7 @@ internal sealed class HostProcess : IAsyncDisposable
         {
         }
 
-        throw new InvalidOperationException($"The process that runs cells did not get ready. {Errors.LastWords}"
+        throw new InvalidOperationException($"The process that runs cells did not become ready. {Errors.LastWords}"
             .Trim());
     }
 
@@ -226,8 +226,8 @@ internal sealed class HostProcess : IAsyncDisposable
             or UnauthorizedAccessException)
         {
             throw new InvalidOperationException(
-                $"The process that runs cells can't be talked to ({error.Message.ReplaceLineEndings(" ").TrimEnd('.')}); "
-                + $"give the variable TMPDIR a short folder that can be written, instead of {Path.GetTempPath()}.",
+                $"The process that runs cells can't be reached ({error.Message.ReplaceLineEndings(" ").TrimEnd('.')}); "
+                + $"set TMPDIR to a writable folder with a short path, instead of {Path.GetTempPath()}.",
                 error);
         }
     }

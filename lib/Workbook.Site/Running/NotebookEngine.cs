@@ -43,7 +43,7 @@ public sealed record NotebookEngine(string Key, RunNotebook Run)
         {
             "own" => Own,
             "polyglot" => await PolyglotAsync(tell, cancellationToken),
-            _ => throw new EngineException($"There is no engine {name}; there are {string.Join(" and ", Names)}."),
+            _ => throw new EngineException($"There is no engine {name}; choose from {string.Join(" and ", Names)}."),
         };
 }
 

@@ -18,12 +18,12 @@ internal static partial class ProcessDeath
         {
             (ProcessFails fails, _) => new(
                 fails.Error.Name,
-                $"An exception that nobody caught, on a thread that a cell started, ended the process: {fails.Error.Message}",
+                $"An uncaught exception on a cell's thread ended the process: {fails.Error.Message}",
                 fails.Error.Trace),
             (_, ['S', 't', 'a', 'c', 'k', ..]) =>
                 new("StackOverflow", $"The stack overflowed{Culprit(lastWords)}.", ""),
             (_, ['O', 'u', 't', ' ', 'o', 'f', ..]) =>
-                new("OutOfMemory", "The cell needs more memory than a notebook may have here.", ""),
+                new("OutOfMemory", "The cell exceeded the notebook's memory limit.", ""),
             (_, ['P', 'r', 'o', 'c', 'e', 's', 's', ' ', ..]) => new(
                 "FailFast", $"The cell ended the process with Environment.FailFast{Said(lastWords)}.", ""),
             (ProcessExits exits, _) =>
@@ -37,7 +37,7 @@ internal static partial class ProcessDeath
 
     private static string Culprit(string lastWords) =>
         FirstFrame().Match(lastWords) is { Success: true, Groups: [_, var method] }
-            ? $": {LocalFunction().Replace(method.Value, "$1")} calls itself without end"
+            ? $": {LocalFunction().Replace(method.Value, "$1")} calls itself endlessly"
             : "";
 
     private static string Said(string lastWords)
@@ -48,9 +48,9 @@ internal static partial class ProcessDeath
 
     private static string SignalName(int signal) => signal switch
     {
-        6 => "SIGABRT (it gave itself up)",
+        6 => "SIGABRT (it aborted)",
         9 => "SIGKILL (someone killed it, or the machine ran out of memory)",
-        11 => "SIGSEGV (native code touched memory that is not there)",
+        11 => "SIGSEGV (native code accessed invalid memory)",
         15 => "SIGTERM (someone ended it)",
         _ => $"signal {signal}",
     };

@@ -51,7 +51,7 @@ internal sealed class RunRecord(IReadOnlyList<Cell> cells, RunOptions options, I
             End(
                 left,
                 CellOutcome.NotRun,
-                $"Not run: cell {index + 1} ended the notebook's process, and with it all values.",
+                $"Not run: cell {index + 1} ended the notebook's process, so all variables are lost.",
                 [],
                 TimeSpan.Zero);
         }

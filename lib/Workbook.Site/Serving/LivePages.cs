@@ -51,7 +51,8 @@ internal sealed class LivePages(string folder, PageNews news, CancellationToken 
         }
 
         page ??=
-            "<!DOCTYPE html>\n<html lang=\"en\">\n<head><title>Workbook</title></head>\n<body><p>The notebooks are running for the first time. This page will reload when they finish.</p></body>\n</html>\n";
+            "<!DOCTYPE html>\n<html lang=\"en\">\n<head><title>Workbook</title></head>\n<body><p>The notebooks "
+                + "are running for the first time. This page will reload when they finish.</p></body>\n</html>\n";
         var script =
             $"<script defer src=\"{ScriptPath}\" data-page=\"{WebUtility.HtmlEncode(path)}\" data-version=\"{(isWaiting ? "" : VersionOf(page))}\"></script>\n";
         var end = page.LastIndexOf("</body>", StringComparison.Ordinal);

@@ -42,7 +42,8 @@ internal sealed class LiveSite(string folder, PageNews news) : IAsyncDisposable
                 await app.DisposeAsync();
                 if (port is not null)
                     throw new SiteException(
-                        $"Port {tried} can't be had ({error.Message.TrimEnd('.')}); give another one with --port, or none.",
+                        $"Port {tried} is not available ({error.Message.TrimEnd('.')}); "
+                            + "choose another with --port, or omit the option.",
                         error);
                 if (tried == ServeOptions.DefaultPort + PortsTried)
                     throw new SiteException(

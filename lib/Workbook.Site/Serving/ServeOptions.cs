@@ -12,7 +12,7 @@ public sealed record ServeOptions
     public required RenderOptions Render { get; init; }
 
     /// <summary>
-    /// The port on 127.0.0.1; 0 for any that is free; null for <see cref="DefaultPort"/> or one of
+    /// The port on 127.0.0.1; 0 picks a free port; null for <see cref="DefaultPort"/> or one of
     /// the next that is free.
     /// </summary>
     public int? Port { get; init; }

@@ -45,7 +45,8 @@ public sealed class ExportCommandTests : IDisposable
         var refused = await ExportAsync(_notebook);
         Assert.Equal(2, refused.ExitCode);
         Assert.Contains(
-            "n.cs is there already and is not what would be written; give another name with --output, or --force to write over it.",
+            "n.cs already exists with different contents; choose another name with --output, "
+                + "or overwrite it with --force.",
             refused.Errors);
         Assert.Equal("// my own", File.ReadAllText(target));
 
@@ -54,7 +55,7 @@ public sealed class ExportCommandTests : IDisposable
     }
 
     [Theory]
-    [InlineData("nowhere.ipynb", "is not there.")]
+    [InlineData("nowhere.ipynb", "does not exist.")]
     [InlineData("broken.ipynb", "is not JSON")]
     public async Task A_notebook_that_cannot_be_read_is_told_in_one_sentence(string name, string sentence)
     {

@@ -163,7 +163,7 @@ public sealed class ExportTests : IDisposable
     [InlineData("#!time\n1", "cell 1 is left out: “#!time” is a directive")]
     [InlineData("int P { get; set; }",
         "cell 1 is left out: a program has no place for “int P { get; set; }” outside of a type.")]
-    [InlineData("#load \"other.csx\"", "cell 1 is left out: it loads a script by #load")]
+    [InlineData("#load \"other.csx\"", "cell 1 is left out: it uses #load")]
     public async Task What_can_be_no_part_of_a_program_is_a_comment_with_its_reason(string source, string notice)
     {
         var program = await Exports.ExportAsync(_folder, source, "6 * 7");
@@ -225,6 +225,6 @@ public sealed class ExportTests : IDisposable
             () => NotebookExporter.ExportAsync(
                 Sketch.Of(_folder.Path, "1"), options, TestContext.Current.CancellationToken));
 
-        Assert.EndsWith("Workbook.dll is not there; run `dotnet build` first.", error.Message);
+        Assert.EndsWith("Workbook.dll does not exist; run `dotnet build` first.", error.Message);
     }
 }

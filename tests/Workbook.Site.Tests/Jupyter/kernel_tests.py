@@ -92,7 +92,7 @@ class Kernel(jupyter_kernel_test.KernelTests):
         self.assertEqual("1", self.value("1"))
 
     def test_a_crash_is_explained_and_the_next_cell_runs(self):
-        self.assertIn("F calls itself without end", self.failure("int F(int n) => F(n + 1) + 1; F(1)"))
+        self.assertIn("F calls itself endlessly", self.failure("int F(int n) => F(n + 1) + 1; F(1)"))
         self.assertEqual("1", self.value("1"))
 
     def test_a_restart_ends_the_old_process(self):

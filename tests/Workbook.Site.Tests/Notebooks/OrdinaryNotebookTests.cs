@@ -58,7 +58,7 @@ public sealed class OrdinaryNotebookTests
 
     [Theory]
     [InlineData("{'source': 'a 'quote''}", "n.ipynb, cell 2 is not JSON")]
-    [InlineData("{\n<<<<<<< ours\n}", "n.ipynb, cell 2 holds the marks of a merge conflict")]
+    [InlineData("{\n<<<<<<< ours\n}", "n.ipynb, cell 2 contains merge conflict markers")]
     public void Broken_JSON_names_its_cell(string cell, string beginning) =>
         Assert.StartsWith(beginning, Assert.Throws<NotebookException>(() => Read($"{One}, {cell}, {One}")).Message);
 

@@ -71,7 +71,7 @@ public sealed class SearchBrowserTests(SiteInBrowser site)
     {
         await using var open = await SearchAsync("zzqx");
         var status = open.Page.Locator("#search [role=status]");
-        await status.Filter(new() { HasText = "Nothing was found" }).WaitForAsync();
+        await status.Filter(new() { HasText = "No results" }).WaitForAsync();
         await open.Page.FillAsync("#search input", "reduce");
 
         await status.Filter(new() { HasTextRegex = new(@"^\d+ places? on \d+ pages?") }).WaitForAsync();

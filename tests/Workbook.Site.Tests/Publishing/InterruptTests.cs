@@ -106,7 +106,7 @@ public sealed partial class InterruptTests : IDisposable
         CommandLine.Signal(program, "INT");
         var (exitCode, _, errors) = await CommandLine.EndAsync(program);
 
-        Assert.Equal((130, "Interrupted; the site is as it was.\n"), (exitCode, errors));
+        Assert.Equal((130, "Interrupted; the site is unchanged.\n"), (exitCode, errors));
         Assert.Contains("\"outcome\": \"interrupted\"", Report(), StringComparison.Ordinal);
         Assert.Contains("\"name\": \"01-one\"", Report(), StringComparison.Ordinal);
     }

@@ -74,7 +74,7 @@ public sealed class RenderReportTests : IDisposable
     [Theory]
     [InlineData("/dev/full", "No space left on device")]
     [InlineData("no/such/folder/report.json", "Could not find a part of the path")]
-    [InlineData("notebooks", "which is no file")]
+    [InlineData("notebooks", "which is not a file")]
     public async Task A_report_that_cannot_be_written_is_refused_before_anything_is_run(string file, string reason)
     {
         Assert.SkipWhen(OperatingSystem.IsWindows(), "Writes to a device of Unix.");
@@ -91,11 +91,11 @@ public sealed class RenderReportTests : IDisposable
     [InlineData("render", "--jobs", "0", "--jobs takes a whole number from 1 to 256, not '0'.")]
     [InlineData("render", "--jobs", "many", "--jobs takes a whole number from 1 to 256, not 'many'.")]
     [InlineData("render", "--timeout", "-1",
-        "--timeout takes a length of time above 0 and at most a day, such as 90, 90s or 2m, not '-1'.")]
+        "--timeout takes a positive duration of up to a day, such as 90, 90s or 2m, not '-1'.")]
     [InlineData("render", "--notebook-timeout", "1e9",
-        "--notebook-timeout takes a length of time above 0 and at most a day, such as 90, 90s or 2m, not '1e9'.")]
+        "--notebook-timeout takes a positive duration of up to a day, such as 90, 90s or 2m, not '1e9'.")]
     [InlineData("run", "--timeout", "soon",
-        "--timeout takes a length of time above 0 and at most a day, such as 90, 90s or 2m, not 'soon'.")]
+        "--timeout takes a positive duration of up to a day, such as 90, 90s or 2m, not 'soon'.")]
     [InlineData(
         "run", "--memory", "64M", "--memory takes an amount of memory from 128M to 1T, such as 512M or 2G, not '64M'.")]
     [InlineData("render", "--memory", "lots",
@@ -108,7 +108,7 @@ public sealed class RenderReportTests : IDisposable
         var (exitCode, output, errors) = await CommandLine.RunAsync(_repository.Root, arguments);
 
         Assert.Equal((2, ""), (exitCode, output));
-        Assert.Equal($"{sentence} `workbook {command} --help` tells what can be said.\n", errors);
+        Assert.Equal($"{sentence} `workbook {command} --help` lists the options.\n", errors);
     }
 
     [Fact]

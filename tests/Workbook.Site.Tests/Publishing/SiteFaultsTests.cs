@@ -73,8 +73,8 @@ public sealed partial class SiteFaultsTests : IDisposable
         Assert.Equal(
             "notebooks/02-circle.ipynb can't be read: Too many levels of symbolic links in 'notebooks/02-circle.ipynb'.",
             Assert.Single(result.Notebooks[1].Failures));
-        Assert.Equal("notebooks/03-nowhere.ipynb is not there.", Assert.Single(result.Notebooks[2].Failures));
-        Assert.Contains("is not there.", _repository.ReadSite("03-nowhere.html"));
+        Assert.Equal("notebooks/03-nowhere.ipynb does not exist.", Assert.Single(result.Notebooks[2].Failures));
+        Assert.Contains("does not exist.", _repository.ReadSite("03-nowhere.html"));
     }
 
     [Fact]

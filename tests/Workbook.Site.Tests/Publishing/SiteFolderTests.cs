@@ -80,7 +80,8 @@ public sealed class SiteFolderTests : IDisposable
         var error = Assert.Throws<SiteException>(() => SiteFolder.Open(Site));
 
         Assert.EndsWith(
-            ".site.new is in the way and not ours to delete; move it elsewhere, then try again.", error.Message);
+            ".site.new is in the way and was not created by workbook; move it elsewhere, then try again.",
+            error.Message);
         Assert.True(File.Exists(Path.Combine(_parent, ".site.new", "mine")));
     }
 
@@ -91,7 +92,7 @@ public sealed class SiteFolderTests : IDisposable
         File.WriteAllText(file, "mine");
 
         Assert.EndsWith(
-            "is in the way and not ours to delete; move it elsewhere, then try again.",
+            "is in the way and was not created by workbook; move it elsewhere, then try again.",
             Assert.Throws<SiteException>(() => SiteFolder.Open(Site)).Message);
         Assert.Equal("mine", File.ReadAllText(file));
     }
@@ -111,7 +112,7 @@ public sealed class SiteFolderTests : IDisposable
         using var first = SiteFolder.Open(Site);
         var error = Assert.Throws<SiteException>(() => SiteFolder.Open(Site));
 
-        Assert.Equal($"Another render is writing {Site}; wait until it has ended, then try again.", error.Message);
+        Assert.Equal($"Another render is writing {Site}; wait for it to finish, then try again.", error.Message);
         Assert.True(File.Exists(Path.Combine(first.Staging, SiteFolder.Marker)));
     }
 

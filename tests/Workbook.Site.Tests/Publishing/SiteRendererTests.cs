@@ -163,7 +163,7 @@ public sealed class SiteRendererTests : IDisposable
         var error = await Assert.ThrowsAsync<SiteException>(
             () => _repository.RenderAsync(options => options with { Only = ["03-three"] }));
 
-        Assert.Equal("There is no notebook 03-three; there are 01-one, 02-two.", error.Message);
+        Assert.Equal("There is no notebook 03-three; choose from 01-one, 02-two.", error.Message);
     }
 
     [Fact]

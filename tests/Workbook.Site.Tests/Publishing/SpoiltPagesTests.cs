@@ -62,11 +62,13 @@ public sealed class SpoiltPagesTests : IDisposable
         var result = await _repository.RenderAsync(options => options with { PageTimeout = TimeSpan.FromSeconds(5) });
 
         Assert.Equal(0, result.Failed);
-        Assert.Contains($"This file is shown without syntax colours: {TooDeep}.", _repository.ReadSite("source/lib/Deep.cs.html"));
+        Assert.Contains(
+            $"This file is shown without syntax colours: {TooDeep}.", _repository.ReadSite("source/lib/Deep.cs.html"));
         Assert.Contains(
             "<span class=\"l\" id=\"L2\">// &lt;end&gt;\n</span>", _repository.ReadSite("source/lib/Deep.cs.html"));
         Assert.Contains(
-            "This file is shown without syntax colours: that takes more than 5 s.", _repository.ReadSite("source/lib/Long.cs.html"));
+            "This file is shown without syntax colours: that takes more than 5 s.",
+            _repository.ReadSite("source/lib/Long.cs.html"));
         Assert.Contains("<span class=\"k\">class</span>", _repository.ReadSite("source/lib/Good.cs.html"));
     }
 

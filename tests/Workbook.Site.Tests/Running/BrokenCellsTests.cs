@@ -19,10 +19,10 @@ public sealed class BrokenCellsTests : IDisposable
     [Theory]
     [InlineData("Environment.Exit(3);", "The cell ended the process with Environment.Exit(3).")]
     [InlineData("Environment.FailFast(\"enough\");", "The cell ended the process with Environment.FailFast: enough.")]
-    [InlineData("int Down(int n) => 1 + Down(n + 1);\nDown(0)", "The stack overflowed: Down calls itself without end.")]
+    [InlineData("int Down(int n) => 1 + Down(n + 1);\nDown(0)", "The stack overflowed: Down calls itself endlessly.")]
     [InlineData(
         "new System.Threading.Thread(() => throw new InvalidOperationException(\"lost\")).Start(); await Task.Delay(-1);",
-        "An exception that nobody caught, on a thread that a cell started, ended the process: lost")]
+        "An uncaught exception on a cell's thread ended the process: lost")]
     [InlineData("System.Diagnostics.Process.GetCurrentProcess().Kill(); await Task.Delay(-1);",
         "The process was ended by SIGKILL (someone killed it, or the machine ran out of memory).")]
     public async Task A_cell_that_ends_the_process_fails_with_the_reason(string source, string reason)
@@ -34,7 +34,7 @@ public sealed class BrokenCellsTests : IDisposable
         Assert.Equal("said before", Assert.IsType<StreamOutput>(run.Cells[1].Outputs[0]).Text);
         Assert.Equal(2, run.Cells[1].Outputs.Count);
         Assert.Equal(reason, run.Cells[1].Reason);
-        Assert.Equal("Not run: cell 2 ended the notebook's process, and with it all values.", run.Cells[2].Reason);
+        Assert.Equal("Not run: cell 2 ended the notebook's process, so all variables are lost.", run.Cells[2].Reason);
         Assert.Equal(1, run.Failed);
     }
 
@@ -77,7 +77,7 @@ public sealed class BrokenCellsTests : IDisposable
 
         Assert.Equal([CellOutcome.Failed, CellOutcome.Succeeded], run.Outcomes());
         Assert.Equal(
-            "OutOfMemoryException: The cell needs more memory than a notebook may have here. (at Hoard in cell 1, line 5)",
+            "OutOfMemoryException: The cell exceeded the notebook's memory limit. (at Hoard in cell 1, line 5)",
             run.Cells[0].Reason);
     }
 

@@ -117,16 +117,17 @@ public sealed class CheckCommandTests : IDisposable
             $"{bad}, line 2: the bar '|-Wx2' in column 1 has no end; it ends with -|, or with dashes where no reply came.",
             bad);
         await RefusedAsync($"There is no file {missing}.", missing);
-        await RefusedAsync($"{_folder.Path} is a folder; give the file of a history.", _folder.Path);
+        await RefusedAsync($"{_folder.Path} is a folder; name a history file.", _folder.Path);
         await RefusedAsync(
-            "There is no model 'stack'; there are register, cas-register, kv, counter, queue, set, lock, mutex, serializable, strict-serializable and causal.",
+            "There is no model 'stack'; choose from register, cas-register, kv, counter, queue, set, lock, "
+                + "mutex, serializable, strict-serializable and causal.",
             good,
             "--model",
             "stack");
         foreach (var time in (string[])["soon", "0", "-1s", "1e9", "25h", "nan", "sss"])
         {
             await RefusedAsync(
-                $"--timeout takes a length of time above 0 and at most a day, such as 500ms, 30s or 2m, not '{time}'.",
+                $"--timeout takes a positive duration of up to a day, such as 500ms, 30s or 2m, not '{time}'.",
                 good,
                 $"--timeout={time}");
         }
@@ -177,7 +178,7 @@ public sealed class CheckCommandTests : IDisposable
 
         Assert.Equal((3, 3), (exitCode, elsewhere));
         Assert.StartsWith("error ", output, StringComparison.Ordinal);
-        Assert.EndsWith("is in a folder that is not there; make it first.\n", said, StringComparison.Ordinal);
+        Assert.EndsWith("is in a folder that does not exist; create it first.\n", said, StringComparison.Ordinal);
         Assert.Equal(before, await File.ReadAllTextAsync(page));
         Assert.Equal(
             ["bad.txt", "good.txt", "page.html"],

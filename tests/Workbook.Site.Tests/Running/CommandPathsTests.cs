@@ -73,7 +73,8 @@ public sealed class CommandPathsTests : IDisposable
             }));
 
         Assert.Equal([2, 2, 3], ended.Select(each => each.exitCode));
-        Assert.All(ended, each => Assert.Equal("Not all could be printed (No space left on device).\n", each.errors));
+        Assert.All(
+            ended, each => Assert.Equal("Some output could not be printed (No space left on device).\n", each.errors));
         Assert.Contains(">One <", _repository.ReadSite("01-one.html"));
     }
 

@@ -81,7 +81,7 @@ public sealed class HostFactsTests(HostFactsTests.Facts facts) : IClassFixture<H
     [Theory]
     [InlineData(
         "missing library",
-        "CS0006: ../lib/Missing.dll is not there: build what makes it first (`dotnet build`), or correct the path, "
+        "CS0006: ../lib/Missing.dll does not exist: build its project first (`dotnet build`), or correct the path, "
             + "which starts at the notebook's folder. (line 1, column 1)")]
     [InlineData("no library", "CS0009: deeper/loaded.csx is not a .NET library. (line 1, column 1)")]
     [InlineData("missing source",

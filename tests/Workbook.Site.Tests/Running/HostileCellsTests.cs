@@ -18,7 +18,7 @@ public sealed class HostileCellsTests : IDisposable
         "[System.Runtime.InteropServices.DllImport(\"libc\")] static extern void _exit(int code);\n_exit(0);",
         "The process ended with exit code 0.")]
     [InlineData("[System.Runtime.InteropServices.DllImport(\"libc\")] static extern void abort();\nabort();",
-        "The process was ended by SIGABRT (it gave itself up).")]
+        "The process was ended by SIGABRT (it aborted).")]
     [InlineData(
         "System.Runtime.InteropServices.Marshal.WriteInt64((nint)0x7000_0000_0000, 1);",
         "The runtime crashed: Fatal error.")]

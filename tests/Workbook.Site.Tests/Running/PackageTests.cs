@@ -156,7 +156,8 @@ public sealed class PackageTests : IDisposable
 
         Assert.Equal(
             texts.Select(text =>
-                $"Directive: “{text}” names no package that can be; write it as #r \"nuget: Name, Version\". (line 2)"),
+                $"Directive: “{text}” is not a valid package reference; write it as #r \"nuget: Name, "
+                    + "Version\". (line 2)"),
             run.Cells.Take(texts.Length).Select(cell => cell.Reason));
         Assert.Equal(CellOutcome.Succeeded, run.Cells[^1].Outcome);
     }

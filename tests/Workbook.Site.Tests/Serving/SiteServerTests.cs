@@ -175,7 +175,7 @@ public sealed class SiteServerTests(SiteInBrowser chromium) : IAsyncLifetime
         await StartAsync(waits: false);
         using var page = await ListenAsync("/index.html");
 
-        Assert.Contains("run for the first time", await GetAsync(""));
+        Assert.Contains("running for the first time", await GetAsync(""));
         Assert.Equal("", (await StateAsync(page)).Version);
         gate.SetResult();
         await NextAsync();
@@ -243,8 +243,8 @@ public sealed class SiteServerTests(SiteInBrowser chromium) : IAsyncLifetime
         var error =
             await Assert.ThrowsAsync<SiteException>(() => server.StartAsync(TestContext.Current.CancellationToken));
 
-        Assert.StartsWith($"Port {port} can't be had (", error.Message);
-        Assert.EndsWith("; give another one with --port, or none.", error.Message);
+        Assert.StartsWith($"Port {port} is not available (", error.Message);
+        Assert.EndsWith("; choose another with --port, or omit the option.", error.Message);
     }
 
     private async Task StartAsync(bool waits = true)

@@ -27,7 +27,7 @@ internal static partial class CellErrors
         {
             return new ErrorOutput(
                 NameOf(exception),
-                "The cell needs more memory than a notebook may have here.",
+                "The cell exceeded the notebook's memory limit.",
                 string.Join('\n', Frames(exception)));
         }
 

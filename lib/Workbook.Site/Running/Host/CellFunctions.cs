@@ -27,7 +27,7 @@ public static class CellFunctions
     public static DisplayedValue Display(this object? value, params string[] mimeTypes)
     {
         var stage = Stage
-            ?? throw new InvalidOperationException("Values are displayed while a notebook runs, and none does.");
+            ?? throw new InvalidOperationException("Values can only be displayed while a notebook is running.");
         var types = mimeTypes is { Length: > 0 }
             ? mimeTypes
             : [.. Formatter.GetPreferredMimeTypesFor(value?.GetType())];
@@ -38,7 +38,7 @@ public static class CellFunctions
     public static DisplayedValue DisplayAs(this string value, string mimeType)
     {
         var stage = Stage
-            ?? throw new InvalidOperationException("Values are displayed while a notebook runs, and none does.");
+            ?? throw new InvalidOperationException("Values can only be displayed while a notebook is running.");
         return new DisplayedValue(stage, stage.Show(new() { [mimeType] = value }), [mimeType]);
     }
 

@@ -16,7 +16,7 @@ internal static partial class CompilerErrors
             .Select(error => From(cell, error))
             .ToList();
         if (errors.Count > Told)
-            outputs.Add(new ErrorOutput("More", $"The compiler has {errors.Count - Told} more complaints.", ""));
+            outputs.Add(new ErrorOutput("More", $"The compiler found {errors.Count - Told} more errors.", ""));
         return outputs;
     }
 
@@ -46,7 +46,7 @@ internal static partial class CompilerErrors
         "CS0006" when Named(error).StartsWith("nuget:", StringComparison.Ordinal) =>
             "A page can't fetch packages: download the notebook, and run it on your machine.",
         // Metadata file not found; source file not found; metadata file can't be opened.
-        "CS0006" => $"{Named(error)} is not there: build what makes it first (`dotnet build`), or correct the path, "
+        "CS0006" => $"{Named(error)} does not exist: build its project first (`dotnet build`), or correct the path, "
             + "which starts at the notebook's folder.",
         "CS1504" => $"{Named(error)} can't be loaded: correct the path, which starts at the notebook's folder.",
         "CS0009" => $"{Named(error)} is not a .NET library.",

@@ -46,7 +46,7 @@ internal static class Directives
         && PackageDirective.IsMeant(text) && PackageDirective.Parse(text) is null
             ? new ErrorOutput(
                 "Directive",
-                $"“{text}” names no package that can be; write it as #r \"nuget: Name, Version\".",
+                $"“{text}” is not a valid package reference; write it as #r \"nuget: Name, Version\".",
                 Place(tree, trivia))
             : null;
 

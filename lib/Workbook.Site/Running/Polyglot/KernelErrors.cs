@@ -22,7 +22,7 @@ internal static partial class KernelErrors
             .Select(error => Complaint(error, source))
             .ToList();
         if (diagnostics.Count > Told)
-            errors.Add(new ErrorOutput("More", $"The compiler has {diagnostics.Count - Told} more complaints.", ""));
+            errors.Add(new ErrorOutput("More", $"The compiler found {diagnostics.Count - Told} more errors.", ""));
         return errors;
     }
 
@@ -61,7 +61,7 @@ internal static partial class KernelErrors
         return match.Success
             ? new ErrorOutput(match.Groups["name"].Value, match.Groups["message"].Value, trace)
             : new ErrorOutput(
-                "Error", text.Length > 0 ? text : "The kernel says that the cell failed, and not why.", trace);
+                "Error", text.Length > 0 ? text : "The cell failed, but the kernel gave no reason.", trace);
     }
 
     [GeneratedRegex(

@@ -179,7 +179,7 @@ internal sealed class KernelProcess : IAsyncDisposable
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
             throw new EngineException(
-                $"The kernel of .NET Interactive did not get ready in {Durations.Seconds(atMost)}.");
+                $"The kernel of .NET Interactive did not become ready in {Durations.Seconds(atMost)}.");
         }
     }
 

@@ -47,7 +47,8 @@ internal static class KernelProgram
         catch (SiteException error)
         {
             throw new EngineException(
-                $"The engine polyglot is built from the workbook's repository, and this program is not in it: {error.Message}",
+                "The polyglot engine is built from the workbook's repository, and this program is not in it: "
+                    + $"{error.Message}",
                 error);
         }
     }
@@ -83,7 +84,7 @@ internal static class KernelProgram
             await build.WaitForExitAsync(cancellationToken);
             if (build.ExitCode != 0)
                 throw new EngineException(
-                    $"The engine polyglot could not be built from lib/{Name}: {said.Split('\n')[0].Trim()}");
+                    $"The polyglot engine could not be built from lib/{Name}: {said.Split('\n')[0].Trim()}");
         }
         catch (OperationCanceledException)
         {

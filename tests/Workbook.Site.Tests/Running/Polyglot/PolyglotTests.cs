@@ -93,7 +93,7 @@ public sealed class PolyglotTests : IDisposable
         Assert.Equal("before\n", run.Cells[0].Text());
         Assert.StartsWith("last words\n", run.Cells[1].Text());
         Assert.Equal(message, run.Cells[1].Error().Message);
-        Assert.Equal("Not run: cell 2 ended the notebook's process, and with it all values.", run.Cells[2].Reason);
+        Assert.Equal("Not run: cell 2 ended the notebook's process, so all variables are lost.", run.Cells[2].Reason);
     }
 
     [Theory]
@@ -165,7 +165,7 @@ public sealed class PolyglotTests : IDisposable
     }
 
     [Theory]
-    [InlineData("deaf", "The kernel of .NET Interactive did not get ready in 1 s.")]
+    [InlineData("deaf", "The kernel of .NET Interactive did not become ready in 1 s.")]
     [InlineData("dies", "The kernel of .NET Interactive ended before it was ready. stand-in: no such kernel")]
     public async Task A_kernel_that_never_gets_ready_is_told(string start, string message)
     {
