@@ -55,7 +55,7 @@ public static class ChainStories
 
     /// <summary>The story of a rule, where one is staged; null for the others.</summary>
     internal static Story? OfChain(string rule) =>
-        ChainScene(rule) is { } scene ? scene(ChainRules.Table[rule].Without).Story(scene(null)) : null;
+        ChainScene(rule) is { } scene ? ChainRules.Table.Tell(rule, scene) : null;
 
     internal static Func<ChainRules?, SceneRun>? ChainScene(string rule) => rule switch
     {
@@ -70,7 +70,7 @@ public static class ChainStories
 
     /// <summary>The story of a rule, where one is staged; null for the others.</summary>
     internal static Story? OfPrimary(string rule) =>
-        PrimaryScene(rule) is { } scene ? scene(PrimaryBackupRules.Table[rule].Without).Story(scene(null)) : null;
+        PrimaryScene(rule) is { } scene ? PrimaryBackupRules.Table.Tell(rule, scene) : null;
 
     internal static Func<PrimaryBackupRules?, SceneRun>? PrimaryScene(string rule) => rule switch
     {

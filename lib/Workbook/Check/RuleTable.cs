@@ -73,6 +73,8 @@ public sealed class RuleTable<TRules>(
     IEnumerable<(string Name, Func<Schedule, bool, SceneRun> Scene)> IRuleTable.Scenes =>
         _rules.Where(rule => rule.Scene is not null).Select(rule => (rule.Name, rule.Scene!));
 
+    Story? IRuleTable.Staged(string name) => staged?.Invoke(name);
+
     /// <summary>The precaution of that name.</summary>
     /// <exception cref="ArgumentException">There is none.</exception>
     public Rule<TRules> this[string name] => _rules.Find(rule => rule.Name == name)
@@ -152,6 +154,11 @@ public sealed class RuleTable<TRules>(
     public Story Story(string name, int seeds = 10) => staged?.Invoke(name) ?? Row(this[name], seeds).Story()
         ?? throw new ArgumentException($"No run went wrong without {name}; try more seeds, or another rule.");
 
+    /// <summary>
+    /// Plays a staged scene without a rule and with it, and tells the difference.
+    /// </summary>
+    internal Story Tell(string name, Func<TRules?, SceneRun> scene) => scene(this[name].Without).Story(scene(new()));
+
     /// <inheritdoc/>
     public IEnumerator<Rule<TRules>> GetEnumerator() => _rules.GetEnumerator();
 
@@ -194,4 +201,7 @@ internal interface IRuleTable
 
     /// <summary>The rules that have a scene, each with that scene.</summary>
     IEnumerable<(string Name, Func<Schedule, bool, SceneRun> Scene)> Scenes { get; }
+
+    /// <summary>The story that is staged for a rule; null where there is none.</summary>
+    Story? Staged(string name);
 }

@@ -173,14 +173,14 @@ public sealed class CopsCluster : Cluster<CopsCluster>
     {
         if (!Mend(Clients.Concat(Places.All))) return this;
         Run.Eventually(Guarantee.Answered, Waiting, 3.Seconds());
-        Run.Eventually(CopsPromises.Convergence, Unfinished, 3.Seconds()).RunToDeadlines();
+        Run.Eventually(CopsGuarantees.Convergence, Unfinished, 3.Seconds()).RunToDeadlines();
 
         // The clients of a scene look by themselves.
         return Run.Requests.Count > 0 ? base.EndInPeace() : this;
     }
 
     /// <summary>What clients saw says more than what is inside, and it comes first.</summary>
-    protected override SceneRun Judged(SceneRun played) => CopsPromises.Judge(played, History.IsCausal());
+    protected override SceneRun Judged(SceneRun played) => CopsGuarantees.Judge(played, History.IsCausal());
 
     private static IEnumerable<ClientOperation> OperationsOf(NodeId client) =>
     [

@@ -93,7 +93,7 @@ public sealed class CopsStage() : SystemStage<CopsCluster, CopsRules>(CopsRules.
                 2ms c2 add photo — c2 adds a dog to the same empty album.
                 """,
         },
-        new("make the two albums disagree for good", () => Broken?.Guarantee == CopsPromises.Convergence)
+        new("make the two albums disagree for good", () => Broken?.Guarantee == CopsGuarantees.Convergence)
         {
             Hint = "Two albums must get the same version number. While time stands still, add a photo on both sides.",
             Lesson = "Each datacenter kept the write that it saw first. Real COPS breaks a tie by the server's name, "
@@ -115,7 +115,7 @@ public sealed class CopsStage() : SystemStage<CopsCluster, CopsRules>(CopsRules.
         var options = new CopsOptions { RetryAfter = 5 * Pace, RepeatAfter = 10 * Pace, Far = far };
         var cops = new CopsCluster(2, 2, 2, schedule, rules, options, new() { Delay = near });
         cops.Run.Always(() => Settled() is var (a, b) && a != b
-            ? new(CopsPromises.Convergence,
+            ? new(CopsGuarantees.Convergence,
                 $"All writes have arrived, yet the album is “{a}” in America and “{b}” in Europe.")
             : null);
         return cops;
@@ -202,7 +202,7 @@ public sealed class CopsStage() : SystemStage<CopsCluster, CopsRules>(CopsRules.
         foreach (var photo in Names(album))
         {
             if (await client.Get(photo) is not null) continue;
-            _missingPhoto = new(CopsPromises.Causal, $"The album lists “{photo}”, but that photo is missing.");
+            _missingPhoto = new(CopsGuarantees.Causal, $"The album lists “{photo}”, but that photo is missing.");
             return $"{photo} is missing";
         }
 

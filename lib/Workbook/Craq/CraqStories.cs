@@ -34,7 +34,7 @@ public static class CraqStories
 
     /// <summary>The story of a rule, where one is staged; null for the others.</summary>
     internal static Story? Of(string rule) =>
-        Scene(rule) is { } scene ? scene(CraqRules.Table[rule].Without).Story(scene(null)) : null;
+        Scene(rule) is { } scene ? CraqRules.Table.Tell(rule, scene) : null;
 
     internal static Func<CraqRules?, SceneRun>? Scene(string rule) => rule switch
     {

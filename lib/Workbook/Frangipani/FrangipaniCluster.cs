@@ -186,7 +186,7 @@ public sealed class FrangipaniCluster : Cluster<FrangipaniCluster>
 
     /// <summary>What programs saw says more than what is on the disk, and it comes first.</summary>
     protected override SceneRun Judged(SceneRun played) =>
-        _programs.Wrong is { } seen ? FrangipaniPromises.Stale(played, seen) : played;
+        _programs.Wrong is { } seen ? FrangipaniGuarantees.Stale(played, seen) : played;
 
     /// <summary>What programs on a workstation can be asked to do.</summary>
     private IEnumerable<ClientOperation> Operations(NodeId workstation) =>

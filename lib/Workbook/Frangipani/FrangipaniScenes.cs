@@ -37,7 +37,7 @@ public static class FrangipaniScenes
             foreach (var name in there) fs.Create($"photos/{name}", "ws1");
             foreach (var name in back) fs.Create($"trash/{name}", "ws2");
             var left = 2;
-            fs.Run.Always(() => missing.Length == 0 ? null : FrangipaniPromises.Nowhere(missing));
+            fs.Run.Always(() => missing.Length == 0 ? null : FrangipaniGuarantees.Nowhere(missing));
             fs.Do("ws1", one => MoveAll(one, FrangipaniCluster.A, FrangipaniCluster.B, there));
             fs.Do("ws2", one => MoveAll(one, FrangipaniCluster.B, FrangipaniCluster.A, back));
             fs.Do("ws3", async one =>
@@ -50,7 +50,8 @@ public static class FrangipaniScenes
                 }
             });
             const string Stuck = "Each mover holds one directory and waits for the other";
-            fs.Run.Eventually(FrangipaniPromises.Progress, () => left > 0 ? Stuck : null, 5.Seconds()).RunToDeadlines();
+            fs.Run.Eventually(FrangipaniGuarantees.Progress, () => left > 0 ? Stuck : null, 5.Seconds())
+                .RunToDeadlines();
 
             async Task MoveAll(Workstation one, int from, int to, IEnumerable<string> names)
             {
@@ -134,12 +135,12 @@ public static class FrangipaniScenes
                 fs.Sync(one);
             var names = fs.Disk[FrangipaniCluster.A]!.Names!;
             foreach (var name in possible.Keys.Where(name => !possible[name].Contains(names.ContainsKey(name))))
-                wrong ??= (name, FrangipaniPromises.Undone(name, names.ContainsKey(name)));
+                wrong ??= (name, FrangipaniGuarantees.Undone(name, names.ContainsKey(name)));
             foreach (var name in names.Keys.Where(name => fs.Disk[names[name]] is null)) Dangles(name);
             fs.RunFor(10.Seconds());
-        }).ShownBy(trace => FrangipaniPromises.FateOf(wrong?.Name ?? "", trace));
+        }).ShownBy(trace => FrangipaniGuarantees.FateOf(wrong?.Name ?? "", trace));
 
-        void Dangles(string name) => wrong ??= (name, FrangipaniPromises.Dangling(name));
+        void Dangles(string name) => wrong ??= (name, FrangipaniGuarantees.Dangling(name));
     }
 
     private static async Task Work(

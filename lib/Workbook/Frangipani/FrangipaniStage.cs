@@ -1,6 +1,6 @@
 using Workbook.Parts;
 using Workbook.Sim;
-using static Workbook.Frangipani.FrangipaniPromises;
+using static Workbook.Frangipani.FrangipaniGuarantees;
 
 namespace Workbook.Frangipani;
 

@@ -46,7 +46,7 @@ public static class FrangipaniStories
             _ => null,
         });
         if (fs.Disk[FrangipaniCluster.A]!.Names!.Count == 0)
-            fs.Run.Judge(FrangipaniPromises.Recovery, "ws2's f is gone");
+            fs.Run.Judge(FrangipaniGuarantees.Recovery, "ws2's f is gone");
     });
 
     /// <summary>Shows what each machine holds while a directory passes from ws1 to ws2.</summary>
@@ -84,7 +84,7 @@ public static class FrangipaniStories
                 _ => null,
             });
             var seen = fs.List("photos", "ws2") + fs.RunFor(1.Milliseconds()).List("trash", "ws2");
-            fs.Run.Judge(seen.Length == 0 ? FrangipaniPromises.Nowhere("cat") : null);
+            fs.Run.Judge(seen.Length == 0 ? FrangipaniGuarantees.Nowhere("cat") : null);
         });
 
     /// <summary>ws1 creates cat, and crashes after its first write to Petal.</summary>
@@ -105,7 +105,7 @@ public static class FrangipaniStories
             fs.Do("ws1", ws1 => ws1.Sync()).RunFor(0.75.Milliseconds()).Crash("ws1").RunFor(35.Seconds());
             fs.Run.View = fs.Run.View with { IsFatal = record => record.Message is LogRead };
             var file = fs.Disk[fs.Disk[FrangipaniCluster.A]!.Names!["cat"]];
-            fs.Run.Judge(file is null ? FrangipaniPromises.Dangling("cat") : null);
+            fs.Run.Judge(file is null ? FrangipaniGuarantees.Dangling("cat") : null);
         });
 
     /// <summary>

@@ -101,6 +101,6 @@ public static class GfsStories
 
     /// <summary>The story of a rule, where one is staged; null for the others.</summary>
     internal static Story? Of(string rule) => rule == nameof(GfsRules.FlushBeforeReply)
-        ? PowerCut(7, GfsRules.Table[rule].Without).Story(PowerCut(7))
+        ? GfsRules.Table.Tell(rule, rules => PowerCut(7, rules))
         : null;
 }

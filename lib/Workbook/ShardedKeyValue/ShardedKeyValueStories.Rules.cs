@@ -14,7 +14,7 @@ public static partial class ShardedKeyValueStories
 
     /// <summary>The story of a rule, where one is staged; null for the others.</summary>
     internal static Story? Of(string rule) =>
-        Scene(rule) is { } scene ? scene(ShardedKeyValueRules.Table[rule].Without).Story(scene(null)) : null;
+        Scene(rule) is { } scene ? ShardedKeyValueRules.Table.Tell(rule, scene) : null;
 
     internal static Func<ShardedKeyValueRules?, SceneRun>? Scene(string rule) => rule switch
     {

@@ -28,7 +28,7 @@ internal sealed class ServedVersions
         var missed = served.Find(one => one.Version < value.At && value.At <= one.At);
         if (missed == default) return;
         Missed = (key, missed.At, value.Writer);
-        Wrong = new(SpannerPromises.StableSnapshots, $"A client has already read {key} as of {Text(missed.At)}, "
+        Wrong = new(SpannerGuarantees.StableSnapshots, $"A client has already read {key} as of {Text(missed.At)}, "
             + $"and did not get this version from {Text(value.At)}.");
 
         static string Text(TimeSpan time) => SpannerPictures.Text(time);

@@ -211,19 +211,19 @@ public sealed class SpannerCluster : Cluster<SpannerCluster>
     public override SpannerCluster EndInPeace()
     {
         if (!Mend(_members.Values.SelectMany(group => group))) return this;
-        Run.Eventually(SpannerPromises.Progress, Unfinished, 3.Seconds()).RunToDeadlines();
+        Run.Eventually(SpannerGuarantees.Progress, Unfinished, 3.Seconds()).RunToDeadlines();
         if (Unfinished() is not null) return this;
 
         // The clients of a scene look by themselves.
         if (Run.Requests.Count > 0) base.EndInPeace();
         var sum = Keys.Sum(key => Leading(GroupOf(key))!.Newest(key).Number);
         Run.Always(() => sum == Initially * Keys.Count ? null
-            : new(SpannerPromises.Money, $"The bank ends with {sum} dollars instead of {Initially * Keys.Count}."));
+            : new(SpannerGuarantees.Money, $"The bank ends with {sum} dollars instead of {Initially * Keys.Count}."));
         return RunFor(1.Milliseconds());
     }
 
     /// <inheritdoc/>
-    protected override SceneRun Judged(SceneRun played) => SpannerPromises.Judge(played, History, _served);
+    protected override SceneRun Judged(SceneRun played) => SpannerGuarantees.Judge(played, History, _served);
 
     private static IEnumerable<ClientOperation> OperationsOf(NodeId client) =>
     [

@@ -225,7 +225,8 @@ public sealed class SpannerStage() : SystemStage<SpannerCluster, SpannerRules>(S
         {
             _isStampTooEarly = at < _stamps[done];
             var sentence = $"c2 reads the old x = {number}, but x = {done} was done before it asked.";
-            _staleRead = new(SpannerPromises.ExternalConsistency, sentence) { Headline = "c2 misses a finished write" };
+            _staleRead =
+                new(SpannerGuarantees.ExternalConsistency, sentence) { Headline = "c2 misses a finished write" };
         }
 
         return $"{number}";

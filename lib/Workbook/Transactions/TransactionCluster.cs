@@ -187,7 +187,7 @@ public sealed class TransactionCluster : Cluster<TransactionCluster>
     public override TransactionCluster EndInPeace()
     {
         if (!Mend(Machines)) return this;
-        Run.Eventually(TransactionPromises.Progress, Unfinished, 3.Seconds()).RunToDeadlines();
+        Run.Eventually(TransactionGuarantees.Progress, Unfinished, 3.Seconds()).RunToDeadlines();
         if (Unfinished() is not null) return this;
 
         // The clients of a scene look by themselves.
@@ -195,12 +195,12 @@ public sealed class TransactionCluster : Cluster<TransactionCluster>
         var sum = Accounts.Sum(key => Balance(key) ?? 0);
         var total = Initially * Accounts.Count;
         Run.Always(() => sum == total ? null
-            : new(TransactionPromises.Money, $"The bank ends with {sum} dollars instead of {total}."));
+            : new(TransactionGuarantees.Money, $"The bank ends with {sum} dollars instead of {total}."));
         return RunFor(1.Milliseconds());
     }
 
     /// <inheritdoc/>
-    protected override SceneRun Judged(SceneRun played) => TransactionPromises.Judge(played, this);
+    protected override SceneRun Judged(SceneRun played) => TransactionGuarantees.Judge(played, this);
 
     private static IEnumerable<ClientOperation> OperationsOf(NodeId client) =>
     [

@@ -113,6 +113,6 @@ public static class TransactionScenes
         });
         var total = TransactionCluster.Initially * accounts.Count;
         if (isDone == true && sum != total)
-            client.Wrong = new(TransactionPromises.Money, $"{client.Self} counts {sum} dollars instead of {total}.");
+            client.Wrong = new(TransactionGuarantees.Money, $"{client.Self} counts {sum} dollars instead of {total}.");
     }
 }

@@ -10,7 +10,7 @@ public sealed class TransactionStage() : SystemStage<TransactionCluster, Transac
     private const int Total = 2 * TransactionCluster.Initially;
     private const string Coordinator = TransactionCluster.Coordinator;
 
-    private static readonly Guarantee Atomic = TransactionPromises.Atomicity;
+    private static readonly Guarantee Atomic = TransactionGuarantees.Atomicity;
     private static readonly Guarantee Isolated =
         Guarantee.StrictSerializability with { Headline = "The audit sees half a transfer" };
 

@@ -136,7 +136,7 @@ public static class TransactionStories
         if (!bank.Run.RunUntil(() => bank.Promises == 0, 50.Milliseconds())) bank.Heal().RunFor(20.Milliseconds());
         var (x, y) = (bank.Balance("x"), bank.Balance("y"));
         if (x + y != 2 * TransactionCluster.Initially)
-            bank.Run.Judge(TransactionPromises.Atomicity, $"x = {x} and y = {y}: the bank has invented a dollar.");
+            bank.Run.Judge(TransactionGuarantees.Atomicity, $"x = {x} and y = {y}: the bank has invented a dollar.");
     });
 
     /// <summary>Shows who holds which lock while an audit, T2, follows a transfer, T1.</summary>

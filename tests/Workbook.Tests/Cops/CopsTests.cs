@@ -1,4 +1,3 @@
-using Workbook.Check;
 using Workbook.Cops;
 
 namespace Workbook.Tests.Cops;
@@ -21,7 +20,7 @@ public sealed class CopsTests
         RuleChecks.FindsItsAnomaly(
             CopsRules.Table[name],
             MostSeeds,
-            name == nameof(CopsRules.KeepOldVersions) ? ["Liveness"] : [CopsPromises.Causal.Name, "Convergence"]);
+            name == nameof(CopsRules.KeepOldVersions) ? ["Liveness"] : [CopsGuarantees.Causal.Name, "Convergence"]);
 
     [Theory]
     [MemberData(nameof(Scenes))]

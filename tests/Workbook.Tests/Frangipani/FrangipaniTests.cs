@@ -21,10 +21,10 @@ public sealed class FrangipaniTests
         RuleChecks.FindsItsAnomaly(
             FrangipaniRules.Table[name],
             MostSeeds,
-            FrangipaniPromises.Coherence.Name,
-            FrangipaniPromises.Atomicity.Name,
-            FrangipaniPromises.Durability.Name,
-            FrangipaniPromises.Progress.Name);
+            FrangipaniGuarantees.Coherence.Name,
+            FrangipaniGuarantees.Atomicity.Name,
+            FrangipaniGuarantees.Durability.Name,
+            FrangipaniGuarantees.Progress.Name);
 
     [Theory]
     [MemberData(nameof(Scenes))]

@@ -14,9 +14,9 @@ public sealed class SpannerTests
 
     private static readonly string[] Anomalies =
     [
-        SpannerPromises.ExternalConsistency.Name,
-        SpannerPromises.Money.Name,
-        SpannerPromises.StableSnapshots.Name,
+        SpannerGuarantees.ExternalConsistency.Name,
+        SpannerGuarantees.Money.Name,
+        SpannerGuarantees.StableSnapshots.Name,
     ];
 
     public static TheoryData<string> Names => RuleChecks.Names(SpannerRules.Table);
@@ -25,7 +25,7 @@ public sealed class SpannerTests
     [MemberData(nameof(Names))]
     public void Each_rule_off_finds_its_anomaly(string name) => RuleChecks.FindsItsAnomaly(
         SpannerRules.Table[name], MostSeeds, name is nameof(SpannerRules.WoundWait)
-            or nameof(SpannerRules.AdvanceWhenIdle) ? [SpannerPromises.Progress.Name] : Anomalies);
+            or nameof(SpannerRules.AdvanceWhenIdle) ? [SpannerGuarantees.Progress.Name] : Anomalies);
 
     [Fact]
     public void All_rules_on_find_nothing_in_the_same_scene() =>

@@ -27,11 +27,9 @@ public sealed class GoldenStoryTests
     public void A_failure_is_told_as_its_golden_file_tells_it(string name)
     {
         var (rule, scene) = Tables[name].Scenes.First();
-        var seed = Enumerable.Range(0, 1000).Select(seed => Schedule.Times((ulong)seed))
-            .First(schedule => scene(schedule with { Trace = TraceLimit.Off }, false).Violation is not null);
-        var story = scene(seed, false).Story(scene(seed, true));
+        var story = Tables[name].Staged(rule) ?? FirstFailure(scene);
         var frames = story.Frames.Select((frame, index) => $"Frame {index + 1}\n{Drawn(frame.Picture)}");
-        var lines = $"Without {rule}, seed {seed.Seed}\n\n{story}\n\n{string.Join("\n\n", frames)}".Split('\n');
+        var lines = $"Without {rule}\n\n{story}\n\n{string.Join("\n\n", frames)}".Split('\n');
         var told = string.Concat(lines.Select(line => $"{line.TrimEnd()}\n"));
 
         var file = Repository.FullPath($"tests/Workbook.Tests/Systems/Stories/{name}.txt");
@@ -39,6 +37,13 @@ public sealed class GoldenStoryTests
         Assert.True(File.Exists(file) && File.ReadAllText(file) == told, $"The story of {name} has changed. "
             + "Run WORKBOOK_ACCEPT=1 dotnet test --project tests/Workbook.Tests --filter-class \"*GoldenStoryTests\", "
             + "and read the diff.");
+    }
+
+    private static Story FirstFailure(Func<Schedule, bool, SceneRun> scene)
+    {
+        var seed = Enumerable.Range(0, 1000).Select(seed => Schedule.Times((ulong)seed))
+            .First(schedule => scene(schedule with { Trace = TraceLimit.Off }, false).Violation is not null);
+        return scene(seed, false).Story(scene(seed, true));
     }
 
     private static string Drawn(IDisplay picture)

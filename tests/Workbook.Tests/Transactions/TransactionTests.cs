@@ -12,7 +12,7 @@ public sealed class TransactionTests
 {
     private const int MostSeeds = 3000;
 
-    private static readonly string[] Anomalies = [TransactionPromises.Money.Name, "Strict serializability"];
+    private static readonly string[] Anomalies = [TransactionGuarantees.Money.Name, "Strict serializability"];
 
     public static TheoryData<string> Names => RuleChecks.Names(TransactionRules.Table);
 
@@ -23,7 +23,7 @@ public sealed class TransactionTests
     public void Each_rule_off_finds_its_anomaly(string name) => RuleChecks.FindsItsAnomaly(
         TransactionRules.Table[name],
         MostSeeds,
-        name == nameof(TransactionRules.BreakDeadlocks) ? [TransactionPromises.Progress.Name] : Anomalies);
+        name == nameof(TransactionRules.BreakDeadlocks) ? [TransactionGuarantees.Progress.Name] : Anomalies);
 
     [Theory]
     [MemberData(nameof(Scenes))]

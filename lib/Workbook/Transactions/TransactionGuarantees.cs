@@ -4,7 +4,7 @@ using Workbook.Sim;
 namespace Workbook.Transactions;
 
 /// <summary>The bank's promises, and the events that show how one was broken.</summary>
-internal static class TransactionPromises
+internal static class TransactionGuarantees
 {
     internal static readonly Guarantee Atomicity = new(
         "Atomicity", "Either all participants commit a transaction, or none does.", "Only half of a transfer happens");

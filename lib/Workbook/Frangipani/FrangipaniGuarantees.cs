@@ -4,7 +4,7 @@ using Workbook.Sim;
 namespace Workbook.Frangipani;
 
 /// <summary>Frangipani's promises, and the events that show how one was broken.</summary>
-internal static class FrangipaniPromises
+internal static class FrangipaniGuarantees
 {
     internal static readonly Guarantee Coherence = new(
         "Cache coherence",

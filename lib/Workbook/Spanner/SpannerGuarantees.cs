@@ -4,7 +4,7 @@ using Workbook.Sim;
 namespace Workbook.Spanner;
 
 /// <summary>Spanner's promises, and the events that show how one was broken.</summary>
-internal static class SpannerPromises
+internal static class SpannerGuarantees
 {
     /// <summary>The paper's name for strict serializability.</summary>
     internal static readonly Guarantee ExternalConsistency =

@@ -4,7 +4,7 @@ using Workbook.Sim;
 namespace Workbook.Cops;
 
 /// <summary>The promises of COPS, and the events that show how one was broken.</summary>
-internal static class CopsPromises
+internal static class CopsGuarantees
 {
     internal static readonly Guarantee Causal = new(
         "Causal+ consistency",
