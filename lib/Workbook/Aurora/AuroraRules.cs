@@ -123,6 +123,9 @@ public sealed record AuroraRules
         { nameof(WholeMiniTransactions), "§4.2.4", "a replica shows half of a transfer", AuroraScenes.Losses },
         { nameof(LeaseForReads), "ours", "a replaced writer serves old values from its cache", AuroraScenes.OldWriter },
         { nameof(FourAreEnough), "§2.1, §3.1", "every commit waits for the slowest disk", AuroraFigures.CostOfSix },
+        new Cure(nameof(RefuseOldEpoch), "the nodes ignore db1's old epoch, so db1 gets no quorum", "acknowledge"),
+        new Cure(nameof(WaitForVdl), "c2 hears nothing until the gap is filled", "c2 writes"),
+        new Cure(nameof(WriteQuorumOfFour), "a write waits for four copies, so any three nodes include one", "settles"),
     };
 
     private static Story? Staged(string rule) => rule switch

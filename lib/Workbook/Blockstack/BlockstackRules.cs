@@ -113,5 +113,7 @@ public sealed record BlockstackRules
         { nameof(OnlyAnnouncedZoneFiles), "§4.3.3",
             "every Atlas peer stores everybody's rubbish",
             BlockstackFigures.Rubbish },
+        new Cure(nameof(CheckZoneFileHash), "ann compares the hashes, and rejects this zone file", "old zone file"),
+        new Cure(nameof(KeyPerApplication), "the game's key does not open the list's locker", "A game"),
     };
 }

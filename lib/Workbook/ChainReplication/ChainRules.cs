@@ -102,5 +102,8 @@ public sealed record ChainRules
             ChainScenes.Crashes },
         { nameof(RememberRequests), "§2, L10", "an append that is sent again is done twice", ChainScenes.Partitions },
         { nameof(ForgetAcknowledged), "§3", "every server keeps every update forever", ChainScenes.CostOfKeepingAll },
+        new Cure(nameof(IgnoreOldHead), "s2 ignores s1, which is no longer its predecessor", "s1 passes"),
+        new Cure(nameof(KeepOrder), "s2 does not apply update 3 before update 2"),
+        new Cure(nameof(QueryAtTail), "c2 asks only the tail, so it never sees “new” early", "c2 reads"),
     };
 }

@@ -68,6 +68,8 @@ public sealed record RuleFinding(string Rule, string Source, string Prevents)
     /// <summary>The stories that are staged by hand, by the name of their rule.</summary>
     internal Func<string, Story?>? Staged { get; init; }
 
+    internal Cure? Cure { get; init; }
+
     /// <summary>
     /// Tells the smallest run that was found, and where the rule would have changed it. Null when
     /// nothing went wrong.
@@ -78,7 +80,9 @@ public sealed record RuleFinding(string Rule, string Source, string Prevents)
         if (Found is not { Violations: [var first, ..] }) return null;
         var run = IsShrunk ? Found.Smallest! : _without!(first.Schedule with { Trace = TraceLimit.Whole });
         var withRule = WithRule?.Invoke(run.Run.Schedule);
-        return run.Story(withRule?.WithFaults?.Invoke(run.Faults) ?? withRule);
+        withRule = withRule?.WithFaults?.Invoke(run.Faults) ?? withRule;
+        var story = run.Story(withRule);
+        return Cure is not null && withRule is { Violation: null } ? Cure.AddTo(story) : story;
     }
 
     /// <summary>Explores a scene without the rule.</summary>

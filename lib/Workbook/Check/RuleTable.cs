@@ -65,6 +65,7 @@ public sealed class RuleTable<TRules>(
     : IEnumerable<Rule<TRules>>, IRuleTable where TRules : class, new()
 {
     private readonly List<Rule<TRules>> _rules = [];
+    private readonly Dictionary<string, Cure> _cures = [];
 
     string IRuleTable.System => system;
 
@@ -73,7 +74,7 @@ public sealed class RuleTable<TRules>(
     IEnumerable<(string Name, Func<Schedule, bool, SceneRun> Scene)> IRuleTable.Scenes =>
         _rules.Where(rule => rule.Scene is not null).Select(rule => (rule.Name, rule.Scene!));
 
-    Story? IRuleTable.Staged(string name) => staged?.Invoke(name);
+    Story? IRuleTable.Staged(string name) => Staged(name);
 
     /// <summary>The precaution of that name.</summary>
     /// <exception cref="ArgumentException">There is none.</exception>
@@ -131,6 +132,12 @@ public sealed class RuleTable<TRules>(
         _rules.Add(new(name, source, prevents) { Without = Without(name), Cost = cost });
 
     /// <summary>
+    /// Says what a rule does, in place of the sentence that its story would find.
+    /// </summary>
+    /// <exception cref="ArgumentException">The rule has not been added yet.</exception>
+    public void Add(Cure cure) => _cures[this[cure.Rule].Name] = cure;
+
+    /// <summary>
     /// Explores each rule switched off, over that many seeds; more where an anomaly is too rare for
     /// them.
     /// </summary>
@@ -151,7 +158,7 @@ public sealed class RuleTable<TRules>(
     /// <param name="name">The rule's name.</param>
     /// <param name="seeds">How many seeds are explored at least.</param>
     /// <exception cref="ArgumentException">There is no such rule, or no run goes wrong.</exception>
-    public Story Story(string name, int seeds = 10) => staged?.Invoke(name) ?? Row(this[name], seeds).Story()
+    public Story Story(string name, int seeds = 10) => Staged(name) ?? Row(this[name], seeds).Story()
         ?? throw new ArgumentException($"No run went wrong without {name}; try more seeds, or another rule.");
 
     /// <summary>
@@ -164,12 +171,16 @@ public sealed class RuleTable<TRules>(
 
     IEnumerator IEnumerable.GetEnumerator() => GetEnumerator();
 
+    private Story? Staged(string name) =>
+        staged?.Invoke(name) is { } story ? _cures.GetValueOrDefault(name)?.AddTo(story) ?? story : null;
+
     private RuleFinding Row(Rule<TRules> rule, int seeds)
     {
         var row = new RuleFinding(rule.Name, rule.Source, rule.Prevents)
         {
             IsShrunk = isShrunk,
-            Staged = staged,
+            Staged = Staged,
+            Cure = _cures.GetValueOrDefault(rule.Name),
             WithRule = schedule => rule.Scene!(schedule, true),
         };
         return rule.Cost is { } cost

@@ -113,6 +113,12 @@ public sealed record CopsRules
             CopsScenes.Albums },
         { nameof(AllDependencies), "§4.3", "a get transaction overlooks an indirect dependency", CopsScenes.Albums },
         { nameof(KeepOldVersions), "§5.1", "the second round waits for a version that is gone", CopsScenes.Albums },
+        new Cure(nameof(AllDependencies), "the value also lists its indirect dependencies", "nearest"),
+        new Cure(nameof(BreakTies), "the servers' names break the tie, so both keep the same value", "no higher"),
+        new Cure(nameof(ClockFromDependencies),
+            "the second write gets a higher version than the first", "second write"),
+        new Cure(nameof(DependOnGets), "y depends on x, so C hides y until x arrives", "c2 writes"),
+        new Cure(nameof(LamportTime), "the write gets a version above the one that c2 has read", "c2 writes"),
     };
 
     private static Story? Staged(string rule) => rule switch

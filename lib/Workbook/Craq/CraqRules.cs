@@ -91,5 +91,6 @@ public sealed record CraqRules
         { nameof(ReadAnywhere), "§2.3",
             "the tail answers alone, and the others stand idle",
             CraqFigures.CostOfTheTailAlone },
+        new Cure(nameof(CommitOnTakeover), "s2 marks “new” clean as it becomes the tail", "master"),
     };
 }

@@ -114,6 +114,9 @@ public sealed record FarmRules
         { nameof(PreciseMembership), "§5.2",
             "a client reads old values from an expelled primary",
             FarmScenes.Expelled, 100 },
+        new Cure(nameof(AwaitCommitPrimary), "C1 reports nothing until a primary has the record", "reports"),
+        new Cure(nameof(RereadLocked), "C2 reads again until the lock is gone"),
+        new Cure(nameof(ValidateAfterLocking), "both lock first, so at least one sees its rival's lock", "validates"),
     };
 
     private static Story? Staged(string rule) => rule switch

@@ -84,6 +84,8 @@ public sealed record FrangipaniRules
         { nameof(StopWritingEarly), "§6",
             "a delayed write overwrites the next lock holder's changes",
             FrangipaniScenes.CutOff, 1000 },
+        new Cure(nameof(ReplayOnlyNewer), "recovery skips this record, because the disk is newer"),
+        new Cure(nameof(StopWritingEarly), "a workstation sends no write so late in its lease", "sends a write"),
     };
 
     private static Story? Staged(string rule) => rule switch

@@ -123,5 +123,10 @@ public sealed record GfsRules
         { nameof(VerifyChecksums), "§5.2", "damaged bytes reach the reader", GfsScenes.FlippedBits },
         { nameof(ForgetLocations), "§2.7.1", "a client keeps reading a stale replica forever", GfsScenes.OldCopy },
         { nameof(FilterRecords), "§2.7.2", "a record that was sent again is counted twice", GfsScenes.Chaos },
+        new Cure(nameof(FilterRecords), "the reader skips an id that it has already seen"),
+        new Cure(nameof(ForgetLocations), "the client asks the master again, and gets a current replica"),
+        new Cure(nameof(LogVersionFirst), "the master logs each version first, and never reuses one", "no record"),
+        new Cure(nameof(NewVersionPerLease), "the others get a new version, which exposes the stale one", "leaves"),
+        new Cure(nameof(OrdersCarryVersion), "the server refuses an order with an old version", "same offset"),
     };
 }

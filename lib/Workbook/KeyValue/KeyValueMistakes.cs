@@ -15,20 +15,7 @@ public static class KeyValueMistakes
     private static readonly TimeSpan Pause = 5.Milliseconds(), Retry = 100.Milliseconds();
 
     /// <summary>Tells what goes wrong without a rule; null for an unknown name.</summary>
-    internal static Story? Tell(string rule) => RaftMistakes.Tell(isOn => Scene(rule, isOn), Cure(rule));
-
-    /// <summary>What a rule does inside a machine, where no message shows it.</summary>
-    private static string? Cure(string rule) => rule switch
-    {
-        nameof(KeyValueRules.SameSequenceOnRetry) => "the retry keeps its number, so the servers recognize it",
-        nameof(KeyValueRules.DuplicateTable) => "a server finds the retry in its table, and only repeats the reply",
-        nameof(KeyValueRules.DuplicateTableInSnapshot) => "the snapshot brings the duplicate table back",
-        nameof(KeyValueRules.ConfirmGets) => "s1 cannot commit the get, so it gives no answer",
-        nameof(RaftRules.ConfirmBeforeRead) => "no majority replies to s1's heartbeats, so s1 gives no answer",
-        nameof(RaftRules.DenyVotesWhileLeaderIsHeard) => "s2 cannot win until s1's lease is over",
-        nameof(RaftOptions.ClockDriftBound) => "s1's lease is over before s2 can win",
-        _ => null,
-    };
+    internal static Story? Tell(string rule) => Scene(rule, isOn: false)?.Story(Scene(rule, isOn: true));
 
     internal static SceneRun? Scene(string rule, bool isOn)
     {

@@ -125,5 +125,12 @@ public sealed record KeyValueRules
             "a leader with a slow clock trusts its lease for too long",
             (schedule, isOn) => KeyValueStories.SlowClock(schedule, withinBound: isOn)
         },
+        new Cure(nameof(SameSequenceOnRetry), "the retry keeps its number, so the servers recognize it"),
+        new Cure(nameof(DuplicateTable), "a server finds the retry in its table, and only repeats the reply"),
+        new Cure(nameof(DuplicateTableInSnapshot), "the snapshot brings the duplicate table back"),
+        new Cure(nameof(ConfirmGets), "s1 cannot commit the get, so it gives no answer"),
+        new Cure(nameof(RaftRules.ConfirmBeforeRead), "no majority replies to s1's heartbeats, so s1 gives no answer"),
+        new Cure(nameof(RaftRules.DenyVotesWhileLeaderIsHeard), "s2 cannot win until s1's lease is over"),
+        new Cure(nameof(RaftOptions.ClockDriftBound), "s1's lease is over before s2 can win"),
     };
 }

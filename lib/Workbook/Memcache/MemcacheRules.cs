@@ -126,6 +126,10 @@ public sealed record MemcacheRules
             () => $"Queries while a cache is dead, with 1,000 reads: {MemcacheFigures.QueriesOfADeadServer()}; "
                 + $"otherwise {MemcacheFigures.QueriesOfADeadServer(All with { UseGutter = false }):N0}."
         },
+        new Cure(nameof(CheckTokenOnSet), "the delete has cancelled c1's lease, so X refuses the fill"),
+        new Cure(nameof(DeleteFromCommitLog), "the database sends a delete to every cluster", "no deletes"),
+        new Cure(nameof(ExpireInGutter), "the gutter soon drops the old value by itself"),
+        new Cure(nameof(HoldOffInColdCluster), "X refuses a copy so soon after a delete"),
     };
 
     private static Story? Staged(string rule) => rule switch

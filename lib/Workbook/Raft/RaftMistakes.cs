@@ -110,31 +110,7 @@ public static class RaftMistakes
     /// <summary>Tells what goes wrong without a rule; null where that takes a random run.</summary>
     internal static Story? Tell(string rule) => rule == nameof(RaftRules.CommitOnlyOwnTerm)
         ? RaftStories.Figure8Logs(commitOnlyOwnTerm: false)
-        : Tell(isOn => Scene(rule, isOn), Cure(rule));
-
-    /// <summary>Ends the story with the cure. Without one, it shows where the runs part.</summary>
-    internal static Story? Tell(Func<bool, SceneRun?> scene, string? cure)
-    {
-        var story = scene(false)?.Story(cure is null ? scene(true) : null);
-        return story is null || cure is null ? story : story with
-        {
-            Frames = [.. story.Frames.SkipLast(1), story.Frames[^1] with { Otherwise = $"With the rule, {cure}." }],
-        };
-    }
-
-    /// <summary>What a rule does inside a server, where no message shows it.</summary>
-    private static string? Cure(string rule) => rule switch
-    {
-        nameof(RaftRules.PersistLog) => "s2 writes the entry to disk before it replies",
-        nameof(RaftRules.ConsistencyCheck) => "s1 refuses, and the leader replaces s1's entry",
-        nameof(RaftRules.TruncateOnlyOnConflict) => "s2 finds no conflict, and keeps entry 2",
-        nameof(RaftRules.IgnoreOldReplies) => "s1 counts only entry 1, which this reply is about",
-        nameof(RaftRules.IgnoreOldSnapshots) => "s2 ignores the old snapshot",
-        nameof(RaftRules.PersistSnapshotWithLog) => "the old log stays on disk until the snapshot is there",
-        nameof(RaftRules.JointConsensus) => "s1 cannot commit the change without s2 or s3",
-        nameof(RaftRules.CommitBeforeChange) => "a leader must first commit an entry of its term in the old group",
-        _ => null,
-    };
+        : Scene(rule, isOn: false)?.Story(Scene(rule, isOn: true));
 
     internal static SceneRun? Scene(string rule, bool isOn)
     {

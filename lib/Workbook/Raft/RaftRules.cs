@@ -176,5 +176,17 @@ public sealed record RaftRules
         { nameof(ConflictTermBackup), "§5.3",
             "repairing a log takes one round trip per entry",
             RaftStories.CostOfGoingBack },
+        new Cure(nameof(DenyVotesWhileLeaderIsHeard),
+            "servers that have a live leader ignore the request", "later term"),
+        new Cure(nameof(RandomizedTimeouts), "each server waits for a different time, so one asks first", "s2 starts"),
+        new Cure(nameof(ResetTimerSparingly), "s1's timer keeps running, so s1 gets its turn", "refuses"),
+        new Cure(nameof(PersistLog), "s2 writes the entry to disk before it replies"),
+        new Cure(nameof(ConsistencyCheck), "s1 refuses, and the leader replaces s1's entry"),
+        new Cure(nameof(TruncateOnlyOnConflict), "s2 finds no conflict, and keeps entry 2"),
+        new Cure(nameof(IgnoreOldReplies), "s1 counts only entry 1, which this reply is about"),
+        new Cure(nameof(IgnoreOldSnapshots), "s2 ignores the old snapshot"),
+        new Cure(nameof(PersistSnapshotWithLog), "the old log stays on disk until the snapshot is there"),
+        new Cure(nameof(JointConsensus), "s1 cannot commit the change without s2 or s3"),
+        new Cure(nameof(CommitBeforeChange), "a leader must first commit an entry of its term in the old group"),
     };
 }

@@ -110,6 +110,9 @@ public sealed record TransactionRules
         { nameof(FilterDuplicates), "L11, §9.6.3",
             "a deposit that arrives twice is added twice",
             TransactionScenes.Crashes },
+        new Cure(nameof(BreakDeadlocks), "a transaction times out and aborts, which frees its lock"),
+        new Cure(nameof(ForceDecision), "the decision goes to disk first, and survives a crash", "memory only"),
+        new Cure(nameof(NoticeRestarts), "the participant refuses, and the transaction aborts", "continues"),
     };
 
     private static Story? Staged(string rule) => rule switch

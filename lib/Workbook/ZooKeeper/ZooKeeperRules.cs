@@ -122,5 +122,12 @@ public sealed record ZooKeeperRules
             () => $"Ten clients get {ZooKeeperStories.Notifications(10, new() { WatchOnlyPredecessor = false })}"
                 + $" notifications instead of {ZooKeeperStories.Notifications(10)}."
         },
+        new Cure(nameof(CheckAgainstPending), "s1 sees c2's pending create, and refuses c1's", "that c1 creates"),
+        new Cure(nameof(FenceOutsideStore), "the file server refuses the lower epoch"),
+        new Cure(nameof(KeepClientOrder), "this request waits for the write of /f2", "create /ready"),
+        new Cure(nameof(LogResults), "the log holds results, so a second replay changes nothing", "replays"),
+        new Cure(nameof(NotifyFirst), "s3 notifies c2 now, before it answers another read", "learns"),
+        new Cure(nameof(RefuseClosedSessions), "the leader refuses a request from an ended session", "request to set"),
+        new Cure(nameof(RefuseMovedSessions), "the leader refuses requests from the old connection", "“10” reaches"),
     };
 }

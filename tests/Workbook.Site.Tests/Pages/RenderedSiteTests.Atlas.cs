@@ -43,6 +43,24 @@ public sealed partial class RenderedSiteTests
     }
 
     [Fact]
+    public void Every_story_has_four_to_six_frames_names_its_promise_and_says_what_the_rule_does()
+    {
+        var stories = Regex.Matches(File.ReadAllText(Path.Combine(Rendered, "rules.html")), "(?<=data-later=\")[^\"]*")
+            .Select(file => File.ReadAllText(Path.Combine(Rendered, file.Value)))
+            .Where(html => html.Contains("wb-story-headline"))
+            .ToList();
+
+        Assert.True(stories.Count > 200);
+        Assert.Empty(
+            from html in stories
+            where Regex.Count(html, "wb-story-step") is < 4 or > 6
+                || !html.Contains("Broken promise: ")
+                || !html.Contains("wb-story-otherwise")
+                || html.Contains("the same scene keeps its promise")
+            select Regex.Match(html, "(?<=wb-story-headline).{80}").Value);
+    }
+
+    [Fact]
     public void Every_placeholder_has_its_file()
     {
         var files = Directory.EnumerateFiles(Rendered, "*.html")

@@ -114,6 +114,12 @@ public sealed partial class RenderedSiteTests(SiteInBrowser site)
         if (!hasFigures || Directory.EnumerateFiles(Path.Combine(Rendered, "assets"), "plotly*").Any())
             Assert.Empty(open.RequestsElsewhere);
         Assert.Empty(await PageAccess.ViolationsAsync(open.Page));
+
+        await open.Page.SetViewportSizeAsync(1100, 900);
+        Assert.Empty(await open.Page.EvaluateAsync<string[]>("""
+            () => [...document.querySelectorAll('.wb-scroll:has(svg)')]
+              .filter(frame => frame.scrollWidth > frame.clientWidth + 2).map(frame => frame.ariaLabel)
+            """));
     }
 
     private async Task IsInOrderOnAPhoneAsync(string name)

@@ -51,7 +51,7 @@ public sealed class KeyValueScenesTests
         recorder.Invoke("c1", "append", "x", "c1.1,").Return();
         recorder.Invoke("c2", "get", "x").Return("c1.1,c2.1,c1.1,");
         Assert.Equal(
-            "Appended twice: c1 appended “c1.1,” to x once, and c2 got “c1.1,c2.1,c1.1,”.",
+            "c1's append takes effect twice: c1 appended “c1.1” to x once, and c2 got “c1.1,c2.1,c1.1”.",
             $"{StoreJudge.Violation(recorder.ToHistory())}");
     }
 

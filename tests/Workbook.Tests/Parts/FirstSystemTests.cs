@@ -34,7 +34,7 @@ public sealed partial class FirstSystemTests
     {
         var found = Explore.Seeds(100, seed => PairScenes.FirstServerDies(seed, Hasty));
 
-        Assert.Equal("Not linearizable", found.Smallest!.Property);
+        Assert.Equal("Linearizability", found.Smallest!.Property);
         Assert.StartsWith("PairScenes.FirstServerDies(", found.Repeat);
         Assert.Matches("^c. misses .* write$", found.SpaceTime().Title);
         Assert.Empty(Explore.Seeds(100, seed => PairScenes.FirstServerDies(seed)).Violations);
@@ -45,7 +45,7 @@ public sealed partial class FirstSystemTests
     {
         var row = Assert.Single(PairRules.Table.Explore(100).Rows);
 
-        Assert.Equal(("CopyFirst", "Not linearizable"), (row.Rule, row.Seen.Split(':')[0]));
+        Assert.Equal(("CopyFirst", "c2 misses c1's write"), (row.Rule, row.Seen.Split(':')[0]));
         Assert.Matches(@"^PairScenes\.FirstServerDies\(.*, PairRules\.All with \{ CopyFirst = false \}\)$", row.Repeat);
         Assert.Contains(
             "no rule Copy; it has CopyFirst", Assert.Throws<ArgumentException>(() => PairRules.Table["Copy"]).Message);

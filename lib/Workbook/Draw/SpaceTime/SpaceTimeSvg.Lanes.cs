@@ -123,7 +123,7 @@ internal sealed partial class SpaceTimeSvg
                 yield return Again(x, below);
                 yield return Beside(x, below, "restart", "wb-st-bold", isNeeded: true);
             }
-            else if (stretch.Kind == StretchKind.Partitioned && index == 0)
+            else if (stretch.Kind == StretchKind.Partitioned && index == 0 && stretch.To != _window.From)
             {
                 var label = isOlder && stretch.Label.Length == 0 ? "cut off" : stretch.Label;
                 yield return Beside(x, y + 10, label, "wb-st-bold", isNeeded: true);
@@ -206,7 +206,7 @@ internal sealed partial class SpaceTimeSvg
         var places = from shift in (double[])[0, -LineHeight, LineHeight]
                      let upper = Math.Max(_top - 6, Math.Min(y + shift - high / 2, Bottom + 7 - high))
                      from start in (double[])[x + 10, x - 10 - wide, x + 29, x - 29 - wide]
-                     where start > 0 && start + wide < _width
+                     where start > 10 && start + wide < _width - 10
                      select new LabelSpace.Box(start, upper, wide, high);
         if ((isNeeded ? Insist([.. places]) : Place(places, line: -1)) is not { } box)
         {

@@ -1,0 +1,23 @@
+using Workbook.Draw;
+
+namespace Workbook.Check;
+
+/// <summary>
+/// What a rule does, for a story in which no message shows that: the rule acts inside a machine.
+/// </summary>
+/// <param name="Rule">The rule's name.</param>
+/// <param name="Clause">Completes “With the rule, …”, without a full stop.</param>
+/// <param name="At">A few words of the first frame in which the rule would act. Without a match,
+/// the sentence goes under the last frame.</param>
+public sealed record Cure(string Rule, string Clause, string? At = null)
+{
+    internal Story AddTo(Story story)
+    {
+        var place = story.Frames.SkipLast(1)
+            .TakeWhile(frame => At is null || !frame.Sentence.Contains(At, StringComparison.Ordinal))
+            .Count();
+        var frames = story.Frames.Select(
+            (frame, index) => frame with { Otherwise = index == place ? $"With the rule, {Clause}." : "" });
+        return story with { Frames = [.. frames] };
+    }
+}
