@@ -141,6 +141,8 @@ internal static partial class NotebookRules
             yield return $"Cell {cell.Id} names answer {cell.Answer} of {choices.Count} choices.";
         if (isPrediction && choices.FirstOrDefault(choice => choice.Length > LongestChoice) is { } tooLong)
             yield return $"Cell {cell.Id} has a choice of {tooLong.Length} characters, {LongestChoice} is the most: one short line.";
+        if (isPrediction && BareNumber().Match(cell.Source) is { Success: true } number)
+            yield return $"Cell {cell.Id} has the choice “{number}”, which Markdown reads as a list: drop the period.";
         if (isPrediction && cell.Source.Contains("<details>", StringComparison.Ordinal))
         {
             foreach (var broken in ReasonRules(cell, choices.Count)) yield return broken;
@@ -192,6 +194,9 @@ internal static partial class NotebookRules
             yield return $"Cell {cell.Id} holds “{source.Trim()}”: where packages come from is the reader's own configuration.";
         if (string.IsNullOrWhiteSpace(cell.Source)) yield return $"Cell {cell.Id} is empty.";
     }
+
+    [GeneratedRegex(@"(?m)(?<=^- )\d+\.(?=\s)")]
+    private static partial Regex BareNumber();
 
     [GeneratedRegex("^(\\d\\d|2020|lab-\\d)-[a-z0-9]+(-[a-z0-9]+)*$")]
     private static partial Regex FileName();

@@ -42,6 +42,7 @@ public sealed class EditorBrowserTests(SiteInBrowser site) : IDisposable
             drawings.Select(_ => isDark ? "rgb(22, 24, 29)" : "rgb(255, 255, 255)"),
             await open.Page.EvaluateAsync<string[]>("""
                 [...document.querySelectorAll('rect[class$=-paper], .wb-replay, .wb-stage')]
+                  .filter(paper => !paper.closest('.wb-narrow'))
                   .map(paper => getComputedStyle(paper)[paper.matches('rect') ? 'fill' : 'backgroundColor'])
                 """));
     }

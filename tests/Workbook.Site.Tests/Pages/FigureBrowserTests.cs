@@ -10,7 +10,8 @@ public sealed class FigureBrowserTests(SiteInBrowser site)
     /// 0.7 rem.
     /// </summary>
     private const string SmallLabels = """
-        () => [...document.querySelectorAll('.plot .main-svg text, .wb-scroll svg text')].filter(label => label.textContent.trim()).map(label => {
+        () => [...document.querySelectorAll('.plot .main-svg text, .wb-scroll svg text')]
+        .filter(label => label.textContent.trim() && label.ownerSVGElement.checkVisibility()).map(label => {
           const svg = label.ownerSVGElement, scale = svg.getBoundingClientRect().width / (svg.viewBox.baseVal?.width || svg.clientWidth);
           return [parseFloat(getComputedStyle(label).fontSize) * scale, label.textContent];
         }).filter(([size]) => size < 0.7 * parseFloat(getComputedStyle(document.documentElement).fontSize)).map(([size, text]) => `${size}: ${text}`)

@@ -22,7 +22,7 @@ class ReplayPanel {
     this.source.open = true;
     const now = element("div", "rp-now", this.line, this.also, this.opened);
     const messages = this.messages = element("div", "rp-messages", this.flightHead, this.flight);
-    for (const [box, name] of [[now, "what happened"], [messages, "messages in flight"]]) {
+    for (const [box, name] of [[now, "what happened"], [messages, "messages in flight"], [this.code, "source code"]]) {
       box.tabIndex = 0;
       box.setAttribute("role", "group");
       box.setAttribute("aria-label", name);
@@ -108,6 +108,8 @@ class ReplayPanel {
     const isDown = state.down[node] >= 0, fields = state.fields[node];
     row.root.className = `rp-row${isDown ? " rp-dead" : ""}${this.run.place(state.step) === node ? " rp-acts" : ""}`;
     row.root.hidden = fields.size === 0;
+    // A log or a table may have to scroll, so the keyboard must reach it.
+    row.wide.tabIndex = [...fields.values()].some(({ value }) => value.cells?.length || value.rows) ? 0 : -1;
     for (const [name, shown] of row.slots) {
       if (fields.has(name)) continue;
       shown.root.remove();
