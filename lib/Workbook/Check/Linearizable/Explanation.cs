@@ -36,7 +36,7 @@ internal sealed record Explanation(string Reason)
         }
         catch (Exception failed) when (failed is ModelFailedException or OutOfMemoryException)
         {
-            return new(Told(verdict.Stuck!, part, [], model)) { Stuck = verdict.Stuck!, Longest = verdict.Order };
+            return new(Told(verdict.Stuck!, [], model)) { Stuck = verdict.Stuck!, Longest = verdict.Order };
         }
     }
 
@@ -67,18 +67,22 @@ internal sealed record Explanation(string Reason)
 
         var last = isTold ? stuck : part.Where(one => one.Outcome == Outcome.Ok).MaxBy(one => one.Returned)!;
         if (part.Count > FewOperations && ValueOrder.Circle(Recent(part, last), part, model) is { Count: > 0 } recent)
-            return new(Told(recent)) { Stuck = stuck, Longest = longest, Cycle = recent, Core = Named(recent) };
+        {
+            var told = new CycleWords(recent, model);
+            return new($"{told}") { Stuck = stuck, Longest = longest, Cycle = recent, Core = told.Operations };
+        }
 
         var core = new SmallestPart(part, last, model, stop).Find();
         var circle = ValueOrder.Circle(core, part, model);
+        var words = new CycleWords(circle, model);
         var nowhere = OutOfNothing(core, part, model);
-        return new(nowhere?.Sentence ?? (circle.Count > 0 ? Told(circle) : Told(stuck, part, states, model)))
+        return new(nowhere?.Sentence ?? (circle.Count > 0 ? $"{words}" : Told(stuck, states, model)))
         {
             Stuck = stuck,
             Nowhere = nowhere?.Nowhere,
             Longest = longest,
             Cycle = circle,
-            Core = [.. core.Concat(Named(circle))
+            Core = [.. core.Concat(words.Operations)
                 .Distinct(ReferenceEqualityComparer.Instance)
                 .Cast<Operation>()
                 .OrderBy(operation => operation.Invoked)],
@@ -92,12 +96,6 @@ internal sealed record Explanation(string Reason)
     private static List<Operation> Recent(IReadOnlyList<Operation> part, Operation last) =>
         [.. part.Where(operation => operation.Outcome == Outcome.Ok && operation.Returned <= last.Returned)
             .OrderByDescending(operation => operation.Returned).Take(FewOperations)];
-
-    private static List<Operation> Named(IReadOnlyList<Constraint> circle) =>
-        [.. circle.SelectMany(constraint => new[] { constraint.First, constraint.Second })
-            .Distinct(ReferenceEqualityComparer.Instance)
-            .Cast<Operation>()
-            .OrderBy(operation => operation.Invoked)];
 
     /// <summary>A value was read that nothing wrote.</summary>
     private static TextReasons.Finding? OutOfNothing(
@@ -134,28 +132,14 @@ internal sealed record Explanation(string Reason)
 
     private static string To(Operation operation) => operation.Key is { } key ? $" to {key}" : "";
 
-    internal static string Told(IReadOnlyList<Constraint> circle)
-    {
-        var named = Named(circle);
-        return $"{string.Join(", ", circle.Select(constraint =>
-            $"{Name(constraint.First)} before {Name(constraint.Second)} ({(constraint.Because == Because.Time ? "time" : "value")})"))}: that goes round in a circle.";
-
-        string Name(Operation operation) => named.Count(other => other.ToString() == operation.ToString()) > 1
-            ? $"{operation} of {operation.Client}"
-            : operation.ToString();
-    }
-
-    private static string Told(Operation stuck, IReadOnlyList<Operation> part, List<string> states, Model model)
+    private static string Told(Operation stuck, List<string> states, Model model)
     {
         var who = stuck.Named;
         if (states.Count == 0) return $"No order gets past {who}.";
-        var before = part.Any(operation => operation.Precedes(stuck))
-            ? "whatever the order of what came before"
-            : "at first";
         var noun = stuck.Key is { } key ? $"{model.Noun} {key}" : model.Noun;
         return states.Count <= MostStates
-            ? $"No order has a place for {who}: {before}, the {noun} {string.Join(" or ", states)} by then."
-            : $"No order has a place for {who}: whatever the order of what came before, the {noun} is in one of {Words.Number(states.Count)} states by then, "
-                + $"and none of them allows it; for one, it {states[0]}.";
+            ? $"{who} is impossible: in every order, the {noun} {string.Join(" or ", states)} by then."
+            : $"{who} is impossible: the {noun} is in one of {Words.Number(states.Count)} states by then, "
+                + $"and none of them allows it. For example, it {states[0]}.";
     }
 }

@@ -36,6 +36,12 @@ public enum Because
 /// <param name="Because">Why.</param>
 public sealed record Constraint(Operation First, Operation Second, Because Because)
 {
+    /// <summary>How the values force it, if they do.</summary>
+    internal ValueRule Rule { get; init; }
+
+    /// <summary>The chain of constraints that this one follows from.</summary>
+    internal IReadOnlyList<Constraint> Premise { get; init; } = [];
+
     /// <summary><c>Wx1 before Wx2 (time)</c>.</summary>
     public override string ToString() => $"{First} before {Second} ({(Because == Because.Time ? "time" : "value")})";
 }
@@ -63,7 +69,7 @@ public sealed record Linearizability : IDisplay
     public Model? Model { get; }
 
     /// <summary>
-    /// One English sentence: for a no, why there is no order; for an unknown, which limit was
+    /// In plain English: for a no, why there is no order; for an unknown, which limit was
     /// reached or what is not understood.
     /// </summary>
     public string Reason { get; init; } = "";
@@ -159,7 +165,7 @@ public sealed record Linearizability : IDisplay
     public MimeBundle ToMimeBundle() => Drawing().ToMimeBundle();
 
     /// <summary>
-    /// <c>yes: Wx1 Rx1 Wx2 Rx2</c>; <c>no: Wx2 before Rx1 (time), Rx1 before Wx2 (value)</c>;
+    /// <c>yes: Wx1 Rx1 Wx2 Rx2</c>; <c>no: (1) Wx2 ends before Rx1 begins. (2) …</c>;
     /// <c>unknown: …</c>.
     /// </summary>
     public override string ToString() => Verdict switch

@@ -90,7 +90,7 @@ internal static class TextReasons
         foreach (var change in pieces.ByText.Values.Where(change => change.Precedes(get) && !inText.Contains(change)))
         {
             if (!IsPutOver(change))
-                return new($"{Name(change)} was done before {who} began, which does not see it.", change, get);
+                return new($"{Name(change)} was done before {who} began, but the get does not see it.", change, get);
         }
 
         foreach (var other in part.Where(other => FunctionNames.Name(other) == FunctionNames.Get

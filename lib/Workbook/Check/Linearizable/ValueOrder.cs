@@ -15,7 +15,7 @@ internal sealed class ValueOrder
     private readonly List<Operation> _operations;
     private readonly Access[] _accesses;
     private readonly int[] _writer;
-    private readonly List<(int From, int To, Because Because, List<int> Premise)> _edges = [];
+    private readonly List<(int From, int To, Constraint Constraint)> _edges = [];
     private readonly int[,] _edge;
 
     private ValueOrder(List<Operation> operations, Access[] accesses, int[] writer)
@@ -25,8 +25,8 @@ internal sealed class ValueOrder
     }
 
     /// <summary>
-    /// The constraints that go round in a circle, each after those that it follows from; empty when
-    /// there is no circle.
+    /// The constraints that go round in a circle, each beginning where the one before it ends;
+    /// empty when there is no circle.
     /// </summary>
     /// <param name="core">The operations to look at.</param>
     /// <param name="part">All operations of the object.</param>
@@ -74,7 +74,7 @@ internal sealed class ValueOrder
         {
             for (var to = 0; to < _operations.Count; to++)
             {
-                if (_operations[from].Precedes(_operations[to]) && Add(from, to, Because.Time, []) is { } circle)
+                if (_operations[from].Precedes(_operations[to]) && Add(from, to, null, []) is { } circle)
                     return circle;
             }
         }
@@ -83,7 +83,7 @@ internal sealed class ValueOrder
         {
             if (_writer[read] >= 0
                 && _writer[read] != read
-                && Add(_writer[read], read, Because.Value, []) is { } circle)
+                && Add(_writer[read], read, ValueRule.Seen, []) is { } circle)
             {
                 return circle;
             }
@@ -117,40 +117,32 @@ internal sealed class ValueOrder
     /// <summary>What writes after the value was written comes after it was read.</summary>
     private IReadOnlyList<Constraint>? AfterTheRead(int read, int write)
     {
-        if (_writer[read] == Initially) return Add(read, write, Because.Value, []);
-        return Path(_writer[read], write) is { } path ? Add(read, write, Because.Value, path) : null;
+        if (_writer[read] == Initially) return Add(read, write, ValueRule.Missed, []);
+        return Path(_writer[read], write) is { } path ? Add(read, write, ValueRule.Overwritten, path) : null;
     }
 
     /// <summary>What writes before the value is read comes before it is written.</summary>
     private IReadOnlyList<Constraint>? BeforeTheWrite(int read, int write) =>
-        _writer[read] >= 0 && Path(write, read) is { } path ? Add(write, _writer[read], Because.Value, path) : null;
-
-    /// <summary>Adds a constraint; the circle, when it closes one.</summary>
-    private List<Constraint>? Add(int from, int to, Because because, List<int> premise)
-    {
-        if (_edge[from, to] != 0) return null;
-        _edges.Add((from, to, because, premise));
-        _edge[from, to] = _edges.Count;
-        if (Path(to, from) is not { } back) return null;
-        var told = new List<int>();
-        List<int> circle = [.. back, _edges.Count - 1];
-        foreach (var edge in circle) Tell(edge, circle, told);
-        return [.. told.Concat(circle).Distinct()
-            .Select(edge => new Constraint(
-                _operations[_edges[edge].From], _operations[_edges[edge].To], _edges[edge].Because))];
-    }
+        _writer[read] >= 0 && Path(write, read) is { } path
+            ? Add(write, _writer[read], ValueRule.ReadLater, path)
+            : null;
 
     /// <summary>
-    /// What a constraint of the circle follows from comes first, unless it is in the circle itself.
+    /// Adds a constraint, which is one of time if it has no rule. Gives the circle that it closes.
     /// </summary>
-    private void Tell(int edge, List<int> circle, List<int> told)
+    private List<Constraint>? Add(int from, int to, ValueRule? rule, List<int> premise)
     {
-        foreach (var premise in _edges[edge].Premise)
+        if (_edge[from, to] != 0) return null;
+        _edges.Add((from, to, new(_operations[from], _operations[to], rule is null ? Because.Time : Because.Value)
         {
-            Tell(premise, circle, told);
-            if (!circle.Contains(premise) && !told.Contains(premise)) told.Add(premise);
-        }
+            Rule = rule.GetValueOrDefault(),
+            Premise = Constraints(premise),
+        }));
+        _edge[from, to] = _edges.Count;
+        return Path(to, from) is { } back ? Constraints([.. back, _edges.Count - 1]) : null;
     }
+
+    private List<Constraint> Constraints(List<int> edges) => edges.ConvertAll(edge => _edges[edge].Constraint);
 
     /// <summary>The shortest way from one operation to another.</summary>
     private List<int>? Path(int from, int to)

@@ -199,17 +199,20 @@ internal sealed class GrowingSet
         List<Constraint> circle =
         [
             new(earlier, later, Because.Time),
-            .. steps.Zip(steps.Skip(1), (one, next) => new Constraint(one.Operation, next.Operation, Because.Value)),
+            .. steps.Zip(steps.Skip(1), (one, next) => new Constraint(one.Operation, next.Operation, Because.Value)
+            {
+                Rule = one.Kind == Kind.Adds ? ValueRule.Seen : ValueRule.Missed,
+            }),
         ];
         var reason = steps.ConvertAll(step => step.Kind) switch
         {
             [Kind.Adds, _] => $"{later.Named} was called only after {earlier.Named} had seen it.",
-            [_, Kind.Adds] => $"{earlier.Named} was done before {later.Named} began, which does not see it.",
+            [_, Kind.Adds] => $"{earlier.Named} was done before {later.Named} began, but that call does not see it.",
             [_, Kind.Adds, _] =>
                 $"{steps[1].Operation.Named} was seen by {earlier.Named}; {later.Named} began later, and does not see it.",
             [_, Kind.Reads, _] =>
                 $"{earlier.Named} was done before {later.Named} began, but {steps[1].Operation.Named} sees only the second.",
-            _ => Explanation.Told(circle),
+            _ => new CycleWords(circle).ToString(),
         };
         return new(reason)
         {

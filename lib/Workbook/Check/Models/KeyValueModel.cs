@@ -93,7 +93,7 @@ internal sealed class KeyValueModel(string initial)
 
         public override string Describe(int state) => _texts.Text(state) switch
         {
-            null => "holds a text that nobody saw",
+            null => "holds some other text",
             "" => "holds nothing",
             var text => $"holds “{text}”",
         };

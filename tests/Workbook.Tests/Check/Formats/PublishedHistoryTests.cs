@@ -84,7 +84,7 @@ public sealed class PublishedHistoryTests
         INFO  jepsen.util - 2	:invoke	:read	nil
         INFO  jepsen.util - 2	:ok	:read	6
         """, Verdict.No,
-        "No order has a place for read() = 6 of client 2: whatever the order of what came before, the register holds 5 by then.")]
+        "read() = 6 of client 2 is impossible: in every order, the register holds 5 by then.")]
     public void Operations_are_judged_and_explained(string what, string text, Verdict verdict, string reason)
     {
         var found = History.Parse(text).IsLinearizable();

@@ -3,7 +3,7 @@ using Workbook.Check;
 namespace Workbook.Tests.Check.Linearizable;
 
 /// <summary>
-/// A no comes with one sentence that is true, names the clients, and says what cannot be.
+/// A no comes with a reason that is true, names the clients, and says what cannot be.
 /// </summary>
 public sealed class ReasonTests
 {
@@ -11,16 +11,24 @@ public sealed class ReasonTests
     [InlineData("register", "c1 1-2 write x 1; c2 3-4 read x = 2",
         "Rx2 of client c2 saw 2, which nothing writes to x.")]
     [InlineData("register", "c1 1-2 write x 1; c1 3-4 write x 2; c2 5-6 read x = 1",
-        "Wx1 before Wx2 (time), Wx2 before Rx1 (time), Rx1 before Wx2 (value): that goes round in a circle.")]
+        "(1) Wx2 ends before Rx1 begins. (2) Rx1 comes before Wx2, because it reads the value of Wx1, "
+        + "which Wx2 overwrites. That is a cycle, so no order works.")]
+    [InlineData("register", "c1 1-2 write x 1; c2 1-2 write x 2; c3 3-4 read x = 2; c4 3-4 read x = 1",
+        "(1) Wx1 comes before Wx2, because client c3 reads 2 after Wx1 has ended. "
+        + "(2) Wx2 comes before Wx1, because client c4 reads 1 after Wx2 has ended. "
+        + "That is a cycle, so no order works.")]
     [InlineData("register", "c1 1-2 write x 1; c2 3-4 read x",
-        "Wx1 before Rxnil (time), Rxnil before Wx1 (value): that goes round in a circle.")]
+        "(1) Wx1 ends before Rxnil begins. (2) Rxnil does not see Wx1, so it comes before Wx1. "
+        + "That is a cycle, so no order works.")]
     [InlineData("cas-register", "c1 1-2 write x 1; c2 3-4 cas x 1 2 = true; c3 3-4 cas x 1 3 = true",
-        "Wx1 before cas(x, 1, 3) = true (time), Wx1 before cas(x, 1, 2) = true (time), cas(x, 1, 2) = true before cas(x, 1, 3) = true (value), "
-        + "cas(x, 1, 3) = true before cas(x, 1, 2) = true (value): that goes round in a circle.")]
+        "(1) cas(x, 1, 2) = true comes before cas(x, 1, 3) = true, because it reads the value of Wx1, "
+        + "which cas(x, 1, 3) = true overwrites. (2) cas(x, 1, 3) = true comes before cas(x, 1, 2) = true, "
+        + "because it reads the value of Wx1, which cas(x, 1, 2) = true overwrites. "
+        + "That is a cycle, so no order works.")]
     [InlineData("cas-register", "c1 1-2 write x 1; c2 3-4 cas x 2 3 = true",
         "cas(x, 2, 3) = true of client c2 saw 2, which nothing writes to x.")]
     [InlineData("cas-register", "c1 1-2 write x 1; c2 3-4 cas x 1 2 = false",
-        "No order has a place for cas(x, 1, 2) = false of client c2: whatever the order of what came before, the register x holds 1 by then.")]
+        "cas(x, 1, 2) = false of client c2 is impossible: in every order, the register x holds 1 by then.")]
     [InlineData("kv", "c1 1-2 append x a; c2 3-4 append x b; c3 5-6 get x = ba",
         "append(x, a) of client c1 was done before append(x, b) of client c2 began, but get(x) of client c3 has them the other way round.")]
     [InlineData("kv", "c1 1-2 append x a; c3 5-6 get x = aa",
@@ -28,7 +36,7 @@ public sealed class ReasonTests
     [InlineData("kv", "c1 1-2 append x a; c3 5-6 get x = az",
         "What get(x) of client c3 returned has “z” in it, which nothing put or appended there.")]
     [InlineData("kv", "c1 1-2 append x a; c3 5-6 get x =",
-        "append(x, a) of client c1 was done before get(x) of client c3 began, which does not see it.")]
+        "append(x, a) of client c1 was done before get(x) of client c3 began, but the get does not see it.")]
     [InlineData("kv", "c1 1-9 append x a; c2 2-3 get x = a; c3 5-6 get x =",
         "append(x, a) of client c1 was seen by a get of client c2; get(x) of client c3 began later, and does not see it.")]
     [InlineData("kv", "c3 1-2 get x = a; c1 3-4 append x a",
@@ -36,9 +44,9 @@ public sealed class ReasonTests
     [InlineData("kv", "c1 1-2 put x a; c2 3-4 put y b; c3 5-6 get y = a",
         "get(y) = a of client c3 saw a, which nothing writes to y.")]
     [InlineData("counter", "c1 1-2 increment; c2 3-4 increment; c3 5-6 read = 1",
-        "No order has a place for read() = 1 of client c3: whatever the order of what came before, the counter stands at 2 by then.")]
+        "read() = 1 of client c3 is impossible: in every order, the counter stands at 2 by then.")]
     [InlineData("counter", "c1 1-9 increment; c2 1-9 increment; c3 2-3 read = 1; c4 4-5 read = 0",
-        "No order has a place for read() = 0 of client c4: whatever the order of what came before, the counter stands at 1 or stands at 2 by then.")]
+        "read() = 0 of client c4 is impossible: in every order, the counter stands at 1 or stands at 2 by then.")]
     [InlineData("queue", "c1 1-2 enqueue a; c1 3-4 enqueue b; c2 5-6 dequeue = b",
         "enqueue(a) of client c1 was done before enqueue(b) of client c1 began, but b came out and a did not.")]
     [InlineData("queue", "c1 1-2 enqueue a; c1 3-4 enqueue b; c2 5-6 dequeue = b; c2 7-8 dequeue = a",
@@ -49,7 +57,7 @@ public sealed class ReasonTests
     [InlineData("queue", "c1 1-2 enqueue a; c2 3-4 dequeue = a; c3 5-6 dequeue = a",
         "a was put in once, but taken out by dequeue() = a of client c2 and by dequeue() = a of client c3.")]
     [InlineData("queue", "c1 1-2 enqueue a; c1 3-4 enqueue a; c2 5-6 dequeue = a; c2 7-8 dequeue",
-        "No order has a place for dequeue() = nil of client c2: whatever the order of what came before, the queue holds [a] by then.")]
+        "dequeue() = nil of client c2 is impossible: in every order, the queue holds [a] by then.")]
     [InlineData("queue", "c1 1-2 enqueue a; c2 3-4 dequeue",
         "dequeue() = nil of client c2 found nothing, but a was in the queue all the time.")]
     [InlineData("queue", "c1 1-2 enqueue a; c1 5-6 enqueue b; c2 3-9 dequeue; c3 7-8 dequeue = a",
@@ -58,7 +66,7 @@ public sealed class ReasonTests
     [InlineData("set", "c1 1-2 read = [1]; c2 3-4 add 1",
         "add(1) of client c2 was called only after read() = [1] of client c1 had seen it.")]
     [InlineData("set", "c1 1-2 add 1; c2 3-4 read = []",
-        "add(1) of client c1 was done before read() = [] of client c2 began, which does not see it.")]
+        "add(1) of client c1 was done before read() = [] of client c2 began, but that call does not see it.")]
     [InlineData("set", "c1 1-9 add 1; c2 2-3 read = [1]; c3 5-6 read = []",
         "add(1) of client c1 was seen by read() = [1] of client c2; read() = [] of client c3 began later, and does not see it.")]
     [InlineData("set", "c1 2-3 add 1; c1 4-5 add 2; c2 1-9 read = [2]",
@@ -68,16 +76,19 @@ public sealed class ReasonTests
     [InlineData(
         "set",
         "c1 1-9 add 1; c2 1-9 add 2; c3 1-9 read = [1]; c4 2-3 contains 2 = true; c4 4-5 contains 1 = false",
-        "contains(2) = true before contains(1) = false (time), contains(1) = false before add(1) (value), add(1) before read() = [1] (value), "
-            + "read() = [1] before add(2) (value), add(2) before contains(2) = true (value): that goes round in a circle.")]
+        "(1) contains(2) = true ends before contains(1) = false begins. "
+        + "(2) contains(1) = false does not see add(1), so it comes before add(1). "
+        + "(3) add(1) comes before read() = [1], which sees it. "
+        + "(4) read() = [1] does not see add(2), so it comes before add(2). "
+        + "(5) add(2) comes before contains(2) = true, which sees it. That is a cycle, so no order works.")]
     [InlineData("set", "c1 1-2 add a; c2 3-4 contains a = false",
-        "add(a) of client c1 was done before contains(a) = false of client c2 began, which does not see it.")]
+        "add(a) of client c1 was done before contains(a) = false of client c2 began, but that call does not see it.")]
     [InlineData("set", "c1 1-2 add a; c1 3-4 remove a; c2 5-6 contains a = true",
-        "No order has a place for contains(a) = true of client c2: whatever the order of what came before, the set is empty by then.")]
+        "contains(a) = true of client c2 is impossible: in every order, the set is empty by then.")]
     [InlineData("lock", "c1 1-2 acquire; c2 3-4 acquire",
-        "No order has a place for acquire() of client c2: whatever the order of what came before, the lock is held by c1 by then.")]
+        "acquire() of client c2 is impossible: in every order, the lock is held by c1 by then.")]
     [InlineData("lock", "c1 1-2 acquire; c2 3-4 release",
-        "No order has a place for release() of client c2: whatever the order of what came before, the lock is held by c1 by then.")]
+        "release() of client c2 is impossible: in every order, the lock is held by c1 by then.")]
     public void A_no_says_why(string model, string history, string reason)
     {
         var found = Sketch.History(history).IsLinearizable(Model.Named(model));
