@@ -154,7 +154,7 @@ public sealed class CheckCommandTests : IDisposable
 
         var html = await File.ReadAllTextAsync(page);
         Assert.Equal((1, ""), (exitCode, error));
-        Assert.Contains("no: not linearizable (register)</title>", html, StringComparison.Ordinal);
+        Assert.Contains("This history is not linearizable</title>", html, StringComparison.Ordinal);
         Assert.Contains("&lt;two&gt;.txt</h1>", html, StringComparison.Ordinal);
         Assert.DoesNotMatch("(?i)https?://(?!www.w3.org/2000/svg)|<script|<link|src=", html);
         Assert.Equal(

@@ -52,15 +52,15 @@ public sealed class ClientTimelineTests
         Assert.Equal(
             2, svg.Descendants().Count(part => Class(part) == "wb-tl-tail" && Class(part.Parent!) == "wb-tl-aside"));
         Assert.Equal(
-            ["place in the order", "no reply", "time"],
+            ["place in the order", "no reply", "comes before, by time", "comes before, by value"],
             svg.Descendants()
                 .Where(part => Class(part) == "wb-tl-legend")
                 .Select(entry => entry.Elements().Last().Value));
         Assert.Equal(
-            ["value", "time", "value"],
+            ["1 wb-tl-value-step", "2 wb-tl-time-step", "3 wb-tl-value-step"],
             svg.Descendants()
-                .Where(part => Class(part).StartsWith("wb-tl-word", StringComparison.Ordinal))
-                .Select(word => word.Value));
+                .Where(part => Class(part).EndsWith("-step", StringComparison.Ordinal))
+                .Select(step => $"{step.Value} {Class(step)}"));
     }
 
     [Fact]

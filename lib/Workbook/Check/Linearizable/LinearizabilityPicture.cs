@@ -103,16 +103,12 @@ internal static class LinearizabilityPicture
         return clients.Index().ToDictionary(client => client.Item, client => client.Index);
     }
 
-    private static string Title(Linearizability verdict)
+    private static string Title(Linearizability verdict) => verdict.Verdict switch
     {
-        var word = verdict.Verdict switch
-        {
-            Verdict.Yes => "yes: linearizable",
-            Verdict.No => "no: not linearizable",
-            _ => "unknown: not decided",
-        };
-        return $"{word}{(verdict.Model is { } model ? $" ({model})" : "")}";
-    }
+        Verdict.Yes => "This history is linearizable",
+        Verdict.No => "This history is not linearizable",
+        _ => "The checker could not decide",
+    };
 
     private static string Note(Linearizability verdict, int shown)
     {

@@ -46,9 +46,9 @@ internal static class SerializabilityPicture
 
     private static string Title(Serializability verdict) => verdict.Verdict switch
     {
-        Verdict.Yes => $"yes: {Promise(verdict)}",
-        Verdict.No => $"no: {verdict.Headline}",
-        _ => "unknown: not decided",
+        Verdict.Yes => $"This history is {Promise(verdict)}",
+        Verdict.No => verdict.Headline,
+        _ => "The checker could not decide",
     };
 
     private static string Promise(Serializability verdict) =>
@@ -56,10 +56,15 @@ internal static class SerializabilityPicture
 
     private static string Note(Serializability verdict, int shown)
     {
+        // The steps get the numbers of their arrows.
+        var steps = verdict.Cycle.Select(step => step.Sentence).ToList();
+        var why = steps.Count == 0
+            ? verdict.Reason
+            : verdict.Reason.Replace(string.Join(' ', steps), CycleWords.Numbered(steps), StringComparison.Ordinal);
         var text = verdict.Verdict switch
         {
             Verdict.Yes => $"Order: {verdict.ToString()[5..]}.",
-            Verdict.No => $"{verdict.Reason} So the history is not {Promise(verdict)} (anomaly: {verdict.Anomaly}).",
+            Verdict.No => $"{why} So the history is not {Promise(verdict)} (anomaly: {verdict.Anomaly}).",
             _ => verdict.Reason,
         };
         var all = verdict.History.Transactions.Count;

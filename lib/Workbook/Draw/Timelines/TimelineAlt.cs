@@ -50,7 +50,7 @@ internal static class TimelineAlt
     public static string Of(ClientTimeline timeline, TimelineArrow arrow) =>
         $"{timeline.Bars[arrow.From].Label} before {timeline.Bars[arrow.To].Label} ({Kind(arrow)})";
 
-    public static string Kind(TimelineArrow arrow) => arrow.Kind == TimelineArrowKind.Time ? "time" : "value";
+    private static string Kind(TimelineArrow arrow) => arrow.Kind == TimelineArrowKind.Time ? "time" : "value";
 
     private static string InOrder(List<TimelineBar> bars) => bars.Count <= MostInOrder
         ? string.Join(", ", bars.Select(bar => bar.Label))

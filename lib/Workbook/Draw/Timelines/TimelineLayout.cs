@@ -39,10 +39,12 @@ internal sealed class TimelineLayout
     public static TimelineLayout Of(ClientTimeline timeline, double room)
     {
         var all = TimelineWindow.Of(timeline);
+        // Arrows need room between the bars.
+        double[] stretches = all.Arrows.Count > 0 ? [1.8, 1.4, 1, 0.7, 0.4, 0.2, 0] : [1, 0.7, 0.4, 0.2, 0];
         return Fitting.First(
             from window in (TimelineWindow[])[all, all.StandingOut(timeline)]
             from letters in (int[])[36, 20, 12, 8]
-            from stretch in (double[])[1, 0.7, 0.4, 0.2, 0]
+            from stretch in stretches
             select new TimelineLayout(timeline, window, letters, stretch),
             layout => layout.Width,
             room);

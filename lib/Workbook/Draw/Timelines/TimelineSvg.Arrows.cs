@@ -3,72 +3,94 @@ using System.Xml.Linq;
 namespace Workbook.Draw;
 
 /// <summary>
-/// What must come before what: grey and whole for time, red and dashed for values, with the word
-/// beside the line.
+/// What must come before what: grey and whole for time, red and dashed for values. Each arrow
+/// carries its number, so that a text can give its reason.
 /// </summary>
 internal sealed partial class TimelineSvg
 {
+    /// <summary>Arrows that come closer than this are hard to tell apart.</summary>
+    private const double Apart = 16;
+
+    /// <summary>Where along a bar an arrow may begin or end.</summary>
+    private static readonly double[] Ports = [0.2, 0.5, 0.8];
+
     private readonly record struct Curve(double X1, double Y1, double Cx, double Cy, double X2, double Y2)
     {
         public (double X, double Y) At(double t) => (
             (1 - t) * (1 - t) * X1 + 2 * t * (1 - t) * Cx + t * t * X2,
             (1 - t) * (1 - t) * Y1 + 2 * t * (1 - t) * Cy + t * t * Y2);
+
+        public IEnumerable<(double X, double Y)> Points(int steps)
+        {
+            for (var step = 0; step <= steps; step++) yield return At((double)step / steps);
+        }
     }
 
     private XElement Arrows()
     {
-        var lines = new List<object?>();
-        var texts = new List<object?>();
+        var (lines, numbers, drawn) = (new List<object?>(), new List<object?>(), new List<(double X, double Y)>());
         foreach (var arrow in _window.Arrows)
         {
-            var curve = arrow.Kind == TimelineArrowKind.Time ? AfterReturn(arrow) : BetweenBars(arrow);
-            var line = arrow.Kind == TimelineArrowKind.Time ? "wb-tl-time" : "wb-tl-value";
+            var curve = Routes(arrow).MinBy(route => Cost(route, drawn));
+            drawn.AddRange(curve.Points(20));
+            var line = Look(arrow.Kind);
             lines.Add(Svg.Group(
                 "wb-tl-arrow",
                 Svg.Title(TimelineAlt.Of(_timeline, arrow)),
                 Svg.Path(line, $"M{curve.X1} {curve.Y1}Q{curve.Cx} {curve.Cy} {curve.X2} {curve.Y2}"),
                 Head(curve, line)));
-            texts.Add(Word(curve, arrow));
+            var (x, y) = ((double[])[0.5, 0.4, 0.6, 0.3, 0.7]).Select(curve.At)
+                .FirstOrDefault(at => _words.Take(new(at.X - 9, at.Y - 9, 18, 18)), curve.At(0.5));
+            var number = _timeline.Arrows.TakeWhile(other => other != arrow).Count() + 1;
+            numbers.Add(Svg.Group($"{line}-step", Numbered(x, y, number)));
         }
 
-        return Svg.Group("wb-tl-arrows", lines, texts);
+        return Svg.Group("wb-tl-arrows", lines, numbers);
     }
 
+    private static string Look(TimelineArrowKind kind) => kind == TimelineArrowKind.Time ? "wb-tl-time" : "wb-tl-value";
+
     /// <summary>
-    /// From the end of the one bar to the beginning of the other; in one row round below, since the
-    /// gap may be small.
+    /// The ways that an arrow may take: in a bow above or below its own row, straight or bent to
+    /// the facing edge of a bar in another row, or round a corner into that bar's end.
     /// </summary>
-    private Curve AfterReturn(TimelineArrow arrow)
+    private IEnumerable<Curve> Routes(TimelineArrow arrow)
     {
-        var (from, to) = (X(arrow.From).Right, X(arrow.To).Left);
-        var (y1, y2) = (Y(arrow.From), Y(arrow.To));
-        if (_rows[arrow.From] == _rows[arrow.To])
+        var (from, to) = (X(arrow.From), X(arrow.To));
+        var (y1, y2, half) = (Y(arrow.From), Y(arrow.To), BarHeight / 2);
+        var side = Math.Sign(y2 - y1);
+        foreach (var x1 in Ports.Select(share => from.Left + share * (from.Right - from.Left)))
         {
-            var (start, end, under) = (from - 10, to + 10, y1 + BarHeight / 2);
-            return new(start, under, (start + end) / 2, under + 26, end, under);
-        }
+            if (side != 0 && (x1 < to.Left - 24 || x1 > to.Right + 24))
+                yield return new(x1, y1 + side * half, x1, y2, x1 < to.Left ? to.Left : to.Right, y2);
+            foreach (var x2 in Ports.Select(share => to.Left + share * (to.Right - to.Left)))
+            {
+                var middle = (x1 + x2) / 2;
+                if (side == 0)
+                {
+                    yield return new(x1, y1 - half, middle, y1 - half - 48, x2, y1 - half);
+                    yield return new(x1, y1 + half, middle, y1 + half + 48, x2, y1 + half);
+                    continue;
+                }
 
-        var side = Math.Sign(y2 - y1);
-        return new(
-            from - 3, y1 + side * BarHeight / 2, from - 3, y2 - side * (BarHeight / 2 + 16), to + 8,
-            y2 - side * BarHeight / 2);
+                foreach (var swing in (double[])[0, 50, -50, 130, -130])
+                    yield return new(x1, y1 + side * half, middle + swing, (y1 + y2) / 2, x2, y2 - side * half);
+            }
+        }
     }
 
-    /// <summary>
-    /// From the side of the one bar that faces the other to the side of the other that faces it,
-    /// out left of in.
-    /// </summary>
-    private Curve BetweenBars(TimelineArrow arrow)
+    /// <summary>A short way is best, unless it meets a bar, another arrow or the edge.</summary>
+    private double Cost(Curve route, List<(double X, double Y)> drawn)
     {
-        var ((a, b), (c, d)) = (X(arrow.From), X(arrow.To));
-        var (x1, x2) = (a + 0.6 * (b - a), c + 0.35 * (d - c));
-        var (y1, y2) = (Y(arrow.From), Y(arrow.To));
-        if (_rows[arrow.From] == _rows[arrow.To])
-            return new(x1, y1 + BarHeight / 2, (x1 + x2) / 2, y1 + BarHeight / 2 + 34, x2, y1 + BarHeight / 2);
-        var side = Math.Sign(y2 - y1);
-        (y1, y2) = (y1 + side * BarHeight / 2, y2 - side * BarHeight / 2);
-        // Over several rows the arrow swings out, so as not to run along the tick of a place.
-        return new(x1, y1, (x1 + x2) / 2 + (Math.Abs(y2 - y1) > _pitch ? 26 : 10), (y1 + y2) / 2, x2, y2);
+        var points = route.Points(20).ToList();
+        var length = points.Zip(points.Skip(1), (one, next) => double.Hypot(next.X - one.X, next.Y - one.Y)).Sum();
+        return length
+            + 200 * points[1..^1].Count(point => point.X < _left || point.X > _width - Margin || IsOnBar(point))
+            + 40 * points.Count(point => drawn.Exists(
+                other => Math.Abs(other.X - point.X) < Apart && Math.Abs(other.Y - point.Y) < Apart));
+
+        bool IsOnBar((double X, double Y) point) => _window.Bars.Any(bar =>
+            Math.Abs(Y(bar) - point.Y) < BarHeight / 2 + 1 && point.X > X(bar).Left - 2 && point.X < X(bar).Right + 2);
     }
 
     private static XElement Head(Curve curve, string line)
@@ -80,30 +102,5 @@ internal sealed partial class TimelineSvg
         return Svg.Path(
             $"{line}-head",
             $"M{x} {y}L{x - 9 * dx + 4.5 * dy} {y - 9 * dy - 4.5 * dx}L{x - 9 * dx - 4.5 * dy} {y - 9 * dy + 4.5 * dx}Z");
-    }
-
-    /// <summary>
-    /// Beside the line where no other word stands; the line alone when there is no room.
-    /// </summary>
-    private XElement? Word(Curve curve, TimelineArrow arrow)
-    {
-        var text = TimelineAlt.Kind(arrow);
-        var wide = text.Length * Svg.BoldCharacter;
-        foreach (var at in (double[])[0.5, 0.4, 0.6, 0.3, 0.7, 0.8])
-        {
-            var (x, y) = curve.At(at);
-            foreach (var start in (double[])[x + 4, x - 4 - wide])
-            {
-                if (start > _left && start + wide < _width && _words.Take(new(start, y - 7, wide, 14)))
-                {
-                    return Svg.Text(
-                        arrow.Kind == TimelineArrowKind.Time
-                            ? "wb-tl-word wb-tl-of-time"
-                            : "wb-tl-word wb-tl-of-value", start, y + 4, text);
-                }
-            }
-        }
-
-        return null;
     }
 }

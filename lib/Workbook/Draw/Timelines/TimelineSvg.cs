@@ -4,7 +4,7 @@ namespace Workbook.Draw;
 
 /// <summary>
 /// Draws one client timeline, from the back to the front: rows, the chain of the order, bars,
-/// places, arrows and their words.
+/// places, arrows and their numbers.
 /// </summary>
 internal sealed partial class TimelineSvg
 {
@@ -36,7 +36,7 @@ internal sealed partial class TimelineSvg
         _width = Fitting.Width(_left + _layout.Width + Margin, timeline.Title, room);
         var bars = _window.Bars.Select(bar => timeline.Bars[bar]).ToList();
         BarHeight = 11 + LineHeight * bars.Select(bar => _layout.Label(bar).Count).Append(1).Max();
-        _pitch = BarHeight + (_window.Arrows.Count > 0 ? 40 : bars.Exists(bar => bar.Place is not null) ? 28 : 14);
+        _pitch = BarHeight + (_window.Arrows.Count > 0 ? 52 : bars.Exists(bar => bar.Place is not null) ? 28 : 14);
     }
 
     private double BarHeight { get; }
@@ -47,9 +47,9 @@ internal sealed partial class TimelineSvg
     {
         var header = Header();
         foreach (var bar in _window.Bars)
-            _words.Take(new(X(bar).Left, Y(bar) - BarHeight / 2, _layout.Least(_timeline.Bars[bar]), BarHeight));
+            _words.Take(new(X(bar).Left, Y(bar) - BarHeight / 2, X(bar).Right - X(bar).Left, BarHeight));
         List<object?> body = [Rows(), Chain(), Bars(), Places(), Arrows()];
-        var bottom = _top + _rowCount * _pitch;
+        var bottom = _top + _rowCount * _pitch + (_window.Arrows.Count > 0 ? 14 : 0);
         body.AddRange(Legend(ref bottom));
         return Whole([.. header, .. body], bottom + 10);
     }
@@ -213,7 +213,7 @@ internal sealed partial class TimelineSvg
         return Svg.Group("wb-tl-numbered", plate, Svg.Text("wb-tl-number", x, y + 4, text, "middle"));
     }
 
-    /// <summary>Only what occurs is explained. Arrows have their words on them.</summary>
+    /// <summary>Only what occurs is explained.</summary>
     private List<object?> Legend(ref double y)
     {
         var entries = new List<(object Sample, string Text)>();
@@ -221,8 +221,19 @@ internal sealed partial class TimelineSvg
             entries.Add((Numbered(12, -4, 1), "place in the order"));
         if (_window.Bars.Any(bar => _timeline.Bars[bar].IsOpen))
             entries.Add((Svg.Group("wb-tl-usual", Svg.Path("wb-tl-tail", $"M0 -10L24 -10M0 2L24 2")), "no reply"));
-        entries.Add((Svg.Path("wb-tl-time", $"M0 -4L24 -4M19 -8L24 -4L19 0"),
-            _timeline.IsInSeconds ? "time, roughly to scale" : "time"));
+        foreach (var kind in _window.Arrows.Select(arrow => arrow.Kind).Distinct().Order())
+        {
+            entries.Add((Svg.Path(Look(kind), $"M0 -4L24 -4M19 -8L24 -4L19 0"),
+                kind == TimelineArrowKind.Time ? "comes before, by time" : "comes before, by value"));
+        }
+
+        // Beside such arrows, one for the direction of time would look like a third kind.
+        if (_window.Arrows.Count == 0)
+        {
+            entries.Add((Svg.Path("wb-tl-time", $"M0 -4L24 -4M19 -8L24 -4L19 0"),
+                _timeline.IsInSeconds ? "time, roughly to scale" : "time"));
+        }
+
         var items = new List<object?>();
         var x = Margin + 2;
         y += 26;

@@ -46,10 +46,10 @@ public sealed class LectureHistoryTests
     {
         var verdict = History.Parse(LectureDrawings.History1).IsLinearizable();
         Assert.Matches(
-            """(?s)^<div class="wb-scroll".*<svg class="wb-tl".*>yes: linearizable \(register\)</text>.*<p class="wb-note".*>Order: Wx1 Rx1 Wx2 Rx2\.</p>""",
+            """(?s)^<div class="wb-scroll".*<svg class="wb-tl".*>This history is linearizable</text>.*<p class="wb-note".*>Order: Wx1 Rx1 Wx2 Rx2\.</p>""",
             verdict.ToDisplayString("text/html"));
         Assert.StartsWith(
-            "yes: linearizable (register). Timeline of 3 clients (row 1, row 2 and row 3), 4 operations. Order: Wx1, Rx1, Wx2, Rx2.",
+            "This history is linearizable. Timeline of 3 clients (row 1, row 2 and row 3), 4 operations. Order: Wx1, Rx1, Wx2, Rx2.",
             verdict.ToDisplayString("text/plain"));
     }
 }

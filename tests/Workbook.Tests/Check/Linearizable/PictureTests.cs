@@ -35,6 +35,9 @@ public sealed class PictureTests
             Assert.Contains(picture.Bars, bar => bar.StandsOut);
             Assert.All(picture.Bars, bar => Assert.Null(bar.Place));
             Assert.Equal(verdict.Cycle.Count, picture.Arrows.Count);
+            Assert.Equal(
+                picture.Arrows.Select(arrow => arrow.To),
+                picture.Arrows.Skip(1).Concat(picture.Arrows.Take(1)).Select(arrow => arrow.From));
         }
     }
 
@@ -92,7 +95,8 @@ public sealed class PictureTests
         Assert.StartsWith(
             "unknown: line 1: No model has a function frobnicate; there are read, write, cas, get, ",
             verdict.ToString());
-        Assert.StartsWith("unknown: not decided. Timeline of 1 client (row 1), 1 operation.", verdict.Drawing().Alt);
+        Assert.StartsWith(
+            "The checker could not decide. Timeline of 1 client (row 1), 1 operation.", verdict.Drawing().Alt);
         Assert.StartsWith(
             "unknown: line 2: A queue has no function write",
             History.Parse("\n|-Wx1-|").IsLinearizable(Model.Queue).ToString());
