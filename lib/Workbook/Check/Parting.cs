@@ -47,7 +47,11 @@ internal sealed record Parting(TraceRecord Record, string Otherwise)
                 when their is not { IsAction: true } || their.Clause == ours.ElementAtOrDefault(same + 1)?.Clause =>
                 new(our.Record, "The rule prevents this."),
             ({ IsAction: true } our, { IsAction: true } their) => new(our.Record, $"With the rule, {their.Clause}."),
-            ({ IsAction: true } our, _) => new(our.Record, $"With the rule, {our.Record.Node} does not do that now."),
+            ({ Record.Kind: TraceKind.Sent } our, _) => new(
+                our.Record,
+                $"With the rule, {our.Record.Node} does not send this message"
+                    + (theirs.Skip(same).Any(step => step.Clause == our.Clause) ? " yet." : ".")),
+            ({ IsAction: true } our, _) => new(our.Record, $"With the rule, {our.Record.Node} stays as it was."),
             (_, { IsAction: true } their) when same > 0 && their.Record.Time == theirs[same - 1].Record.Time =>
                 new(ours[same - 1].Record, $"With the rule, one more step follows: {their.Clause}."),
             _ => null,

@@ -44,7 +44,8 @@ internal sealed partial class TraceWords
     /// The label of a remark, a state or a fault; null when pictures leave it out.
     /// </summary>
     public string? Label(TraceRecord record) => _partitionLabels.TryGetValue(record.Index, out var label) ? label
-        : record.Kind is TraceKind.Note or TraceKind.State or TraceKind.Fault ? _view.Mark(record.Text ?? "")
+        : record.Kind is TraceKind.Note or TraceKind.State ? _view.Mark(record.Text ?? "")
+        : record.Kind == TraceKind.Fault ? FaultLabel(_view.Mark(record.Text ?? ""))
         : null;
 
     /// <summary>
@@ -68,6 +69,16 @@ internal sealed partial class TraceWords
 
     /// <summary>Whether the record ends a fault.</summary>
     public static bool IsRepair(TraceRecord record) => record.Kind == TraceKind.Fault && Repair().IsMatch(record.Text!);
+
+    /// <summary>A trace is terse about links. Their faults hold for one direction only.</summary>
+    private static string? FaultLabel(string? text) => text?.Split(' ') switch
+    {
+        ["cut", "to", var peer] => $"can't send to {peer}",
+        ["mended", "to", var peer] => $"link to {peer} is back",
+        ["slow", "to", var peer, ..] => $"slow link to {peer}",
+        ["no", "longer", "slow", "to", var peer] => $"link to {peer} is fast again",
+        _ => text,
+    };
 
     private static string? LinkFault(TraceRecord record) => record.Text!.Split(' ') switch
     {

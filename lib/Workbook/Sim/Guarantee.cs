@@ -20,7 +20,7 @@ public sealed record Guarantee(string Name, string Definition, string Headline)
     /// <summary>Linearizability for whole transactions (Papadimitriou, 1979).</summary>
     public static Guarantee StrictSerializability { get; } = new(
         "Strict serializability",
-        "Transactions seem to run one at a time, each after all that had finished before it began.",
+        "Transactions seem to run one at a time. If one ends before another begins, it comes first.",
         "No order of the transactions explains what they read");
 
     /// <summary>A promise that has only a name, such as <c>there is a leader</c>.</summary>

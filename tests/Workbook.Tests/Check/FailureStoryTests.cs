@@ -72,7 +72,7 @@ public sealed class FailureStoryTests
         Assert.InRange(story.Frames.Count, 4, 6);
         var parting = Assert.Single(story.Frames, frame => frame.Otherwise.Length > 0);
         Assert.Equal("server gets “ping 3” from client. That makes four.", parting.Sentence);
-        Assert.Equal("With the rule, client does not do that now.", parting.Otherwise);
+        Assert.Equal("With the rule, client does not send this message.", parting.Otherwise);
 
         var pictures = story.Frames.Select(frame => (SpaceTimeDiagram)frame.Picture).ToList();
         Assert.All(pictures, picture => Assert.Equal(["server", "client"], picture.Nodes));

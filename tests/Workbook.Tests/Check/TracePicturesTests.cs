@@ -14,7 +14,7 @@ public sealed class TracePicturesTests
         var smallest = Explore.Seeds(
             20, schedule => RaftScenes.Chaos(schedule, RaftRules.All with { ElectionRestriction = false })).Smallest!;
         var picture = smallest.Traced().Run.SpaceTime("A bad leader");
-        Assert.Matches(@"without [\d,]+ lost messages", picture.Alt);
+        Assert.Matches(@"we dropped [\d,]+ messages", picture.Alt);
         Assert.NotEmpty(picture.Arrows);
         Assert.DoesNotContain(picture.Arrows, arrow => arrow.Detail.Contains("left out", StringComparison.Ordinal));
         // The last record of the run is of a message that was taken away; to blame is the server
@@ -23,7 +23,7 @@ public sealed class TracePicturesTests
             $"{smallest.SpaceTime().Marks.Single(mark => mark.Kind == MarkKind.Fatal).Node}, which leads",
             smallest.Violation,
             StringComparison.Ordinal);
-        Assert.DoesNotContain("lost messages", RaftScenes.Chaos(1).Traced().Run.SpaceTime("A whole run").Alt);
+        Assert.DoesNotContain("we dropped", RaftScenes.Chaos(1).Traced().Run.SpaceTime("A whole run").Alt);
     }
 
     [Fact]

@@ -20,6 +20,7 @@ internal static class SpaceTimeAlt
             .OrderBy(stretch => stretch.From).ToList();
         if (states.Count > 0) text.Append($" States: {Words.List(states.Select(Since))}.");
         if (window.Note.Length > 0) text.Append($" Shown: {window.Note}.");
+        if (diagram.Omitted > 0) text.Append($" {diagram.OmittedNote}");
         if (diagram.SmallPrint.Length > 0) text.Append($" {diagram.SmallPrint}");
         if (diagram.Note.Length > 0) text.Append($" {diagram.Note}");
         return text.ToString();

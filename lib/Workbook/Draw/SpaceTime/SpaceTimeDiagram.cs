@@ -84,6 +84,10 @@ public sealed record SpaceTimeDiagram : IDisplay
     /// <summary>How many lost messages are not among the arrows.</summary>
     internal int Omitted { get; init; }
 
+    /// <summary>Explains the omitted messages; empty if there are none.</summary>
+    internal string OmittedNote =>
+        Omitted == 0 ? "" : $"To simplify the run, we dropped {Words.Count(Omitted, "message")} (not drawn).";
+
     /// <summary>Whether this is a frame of a story: narrow, and without title or legend.</summary>
     internal bool IsFrame { get; init; }
 

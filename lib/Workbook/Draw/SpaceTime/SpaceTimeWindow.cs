@@ -109,7 +109,6 @@ internal sealed record SpaceTimeWindow(IReadOnlyList<string> Nodes, TimeSpan Fro
         if (count < all)
             parts.Add(count == 0 ? $"none of {Draw.Words.Number(all)} events"
                 : $"events {Draw.Words.Number(first + 1)}–{Draw.Words.Number(first + count)} of {Draw.Words.Number(all)}");
-        if (diagram.Omitted > 0) parts.Add($"without {Draw.Words.Count(diagram.Omitted, "lost message")}");
         return string.Join(", ", parts);
     }
 }
