@@ -27,8 +27,15 @@ internal sealed class LabelSpace
             if (_strips.TryGetValue(i, out var taken) && taken.Exists(box.Meets)) return false;
         }
 
-        for (var i = first; i <= last; i++) (_strips.TryGetValue(i, out var taken) ? taken : _strips[i] = []).Add(box);
+        Block(box);
         return true;
+    }
+
+    /// <summary>Keeps later texts away from a place, whether it is free or not.</summary>
+    public void Block(Box box)
+    {
+        for (var i = Index(box.Top); i <= Index(box.Top + box.Height); i++)
+            (_strips.TryGetValue(i, out var taken) ? taken : _strips[i] = []).Add(box);
     }
 
     private static int Index(double y) => (int)Math.Floor(y / Strip);

@@ -76,6 +76,17 @@ public sealed class SpaceTimeDiagramTests
     }
 
     [Fact]
+    public void A_lost_message_ends_shortly_before_its_receiver()
+    {
+        var svg = XElement.Parse(
+            new SpaceTimeDiagram("t", ["a", "b", "c", "d"], [Arrow.Lost("a", "d", Ms(0), Ms(5), "vote")]).ToSvg());
+        var lanes = svg.Descendants().Where(part => Class(part) == "wb-st-life").ToList();
+        var lost = svg.Descendants().Last(part => Class(part) == "wb-st-lost");
+        var (before, receiver) = (Number(lanes[2], "x1"), Number(lanes[3], "x1"));
+        Assert.InRange(Number(lost, "x2"), (before + receiver) / 2, receiver);
+    }
+
+    [Fact]
     public void Every_arrow_falls_and_ends_on_the_lane_it_is_sent_to()
     {
         var svg = XElement.Parse(Ring(6, 60).ToSvg());

@@ -6,7 +6,7 @@ namespace Workbook.Draw;
 /// <summary>The messages.</summary>
 internal sealed partial class SpaceTimeSvg
 {
-    /// <summary>Where on its way a message without a known end stops.</summary>
+    /// <summary>Where between the last two lanes a message without a known end stops.</summary>
     private const double HalfWay = 0.55;
 
     /// <summary>
@@ -29,7 +29,12 @@ internal sealed partial class SpaceTimeSvg
             Svg.Line("wb-st-aim", start.X, start.Y, end.X, end.Y),
             Svg.Line(isWhole ? "wb-st-arrow" : "wb-st-lost", start.X, start.Y, end.X, end.Y));
         if (isWhole) flight.Add(Head(start, end));
-        else if (isLost && (arrow.Ended ?? arrow.Sent) <= _window.To) flight.Add(Cross(end.X, end.Y, 4.5));
+        if (isLost && (arrow.Ended ?? arrow.Sent) <= _window.To)
+        {
+            flight.Add(Cross(end.X, end.Y, 4.5));
+            _labels.Block(new(end.X - 4.5, end.Y - 4.5, 9, 9));
+        }
+
         var line = _lines.Add(start, end);
         flight.Add(new XAttribute("data-arrow", line));
         _waiting.Add((arrow, start, end, line));
@@ -37,8 +42,8 @@ internal sealed partial class SpaceTimeSvg
     }
 
     /// <summary>
-    /// From lane to lane; a lost message ends on its way, and one that leaves the window ends at
-    /// its edge.
+    /// From lane to lane; a lost message ends shortly before its receiver, so that it is clear who
+    /// misses it. One that leaves the window ends at its edge.
     /// </summary>
     private (Point Start, Point End) Ends(Arrow arrow)
     {
@@ -50,7 +55,7 @@ internal sealed partial class SpaceTimeSvg
         {
             ArrowFate.Received => to - 5 * away,
             ArrowFate.LostAtReceiver => to - 14 * away,
-            _ => from + (to - from) * HalfWay,
+            _ => to - away * _spacing * (1 - HalfWay),
         };
         var end = new Point(reach, Y(ended));
         if (ended > _window.To && ended > arrow.Sent)
@@ -96,7 +101,8 @@ internal sealed partial class SpaceTimeSvg
         {
             if (arrow.Label.Length == 0 || IsThick(arrow.Accent) != thick) continue;
             var text = Cut(arrow.Label, thick ? _width - 40 : Math.Max(LabelRoom, Math.Abs(end.X - start.X) - 10));
-            var places = Places(start, end, text.Length * (thick ? Svg.BoldCharacter : Svg.Character)).Select(Inside);
+            var wide = text.Length * (thick ? Svg.BoldCharacter : Svg.Character);
+            var places = Places(start, end, wide, clear: arrow.Fate == ArrowFate.Received ? 0 : 5).Select(Inside);
             if ((thick ? Insist([.. places], line) : Place(places, line)) is not { } box)
             {
                 _leftOut++;
@@ -151,9 +157,9 @@ internal sealed partial class SpaceTimeSvg
     /// <summary>
     /// Where the label of an arrow may stand, clear of its line: above or below a flat one, beside
     /// a steep one. The receiver's end comes first, because messages that were sent together have
-    /// come apart there.
+    /// come apart there. A lost message needs some more room for its cross.
     /// </summary>
-    private IEnumerable<LabelSpace.Box> Places(Point start, Point end, double wide)
+    private IEnumerable<LabelSpace.Box> Places(Point start, Point end, double wide, double clear)
     {
         var (across, down) = (Math.Abs(end.X - start.X), Math.Abs(end.Y - start.Y));
         var slope = down / Math.Max(1, across);
@@ -170,8 +176,8 @@ internal sealed partial class SpaceTimeSvg
                 var at = start.Towards(end, share);
                 foreach (var side in (int[])[-1, 1])
                 {
-                    var (x, y) = isFlat ? (at.X, at.Y + side * (low + slope * half))
-                        : (at.X + (rises ? side : -side) * (half + low / slope), at.Y);
+                    var (x, y) = isFlat ? (at.X, at.Y + side * (low + clear + slope * half))
+                        : (at.X + (rises ? side : -side) * (half + clear + low / slope), at.Y);
                     yield return new(x - half, y - low, 2 * half, LineHeight);
                 }
             }

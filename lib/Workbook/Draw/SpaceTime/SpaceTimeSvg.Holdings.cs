@@ -42,7 +42,7 @@ internal sealed partial class SpaceTimeSvg
         var wide = tiles.Sum(tile => tile.Width);
         // Below the moment, where what led to it has ended.
         var places = from shift in (double[])[3, 10, 17, -8]
-                     from start in (double[])[x + 9, x - 9 - wide]
+                     from start in (double[])[x + 9, x - 9 - wide, x + 17, x - 17 - wide]
                      where start > 2 && start + wide < _width
                      select new LabelSpace.Box(start, y + shift, wide, TileHeight);
         if (Place(places, line: -1) is not { } box)

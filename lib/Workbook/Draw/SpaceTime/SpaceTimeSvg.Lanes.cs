@@ -95,6 +95,7 @@ internal sealed partial class SpaceTimeSvg
             {
                 var end = _isNarrow ? _margin + 15 + Wide(cut.Label) : _margin - 38;
                 parts.Add(Svg.Text("wb-st-soft", end, y + 4, cut.Label, "end"));
+                _labels.Block(new(end - Wide(cut.Label), y - 8, Wide(cut.Label), LineHeight));
             }
         }
 
@@ -160,8 +161,12 @@ internal sealed partial class SpaceTimeSvg
         {
             var label = Cut(mark.Label, _width - 30, Svg.BoldCharacter);
             var wide = label.Length * Svg.BoldCharacter;
-            var box = Insist([.. from top in (double[])[y - 16, y + 1]
-                                 from left in (double[])[_width - 20 - wide, _margin + 10]
+            // "s1 is cut off" belongs beside s1.
+            double[] near = _lanes.TryGetValue(label.Split(' ', ',')[0], out var lane)
+                ? [lane + 10, lane - 10 - wide]
+                : [];
+            var box = Insist([.. from left in (double[])[.. near, _width - 20 - wide, _margin + 10]
+                                 from top in (double[])[y - 16, y + 1]
                                  select Inside(new(left, top, wide, LineHeight))]);
             hit.Add(Svg.Line("wb-st-moment", _margin - 28, y, _width - 20, y),
                 Svg.Text(text, box.Left, box.Top + 12, label));
@@ -171,7 +176,8 @@ internal sealed partial class SpaceTimeSvg
         var x = _lanes[node];
         hit.Add(mark.Kind switch
         {
-            MarkKind.Fault => Cross(x, y, 5),
+            // A cross says that something is lost, and slowness loses nothing.
+            MarkKind.Fault when !mark.Label.StartsWith("slow", StringComparison.Ordinal) => Cross(x, y, 5),
             MarkKind.Fatal => Ring(x, y, 15),
             MarkKind.Change => Svg.Path("wb-st-mark", $"M{x} {y - 6}L{x + 6} {y}L{x} {y + 6}L{x - 6} {y}Z"),
             _ => Svg.Element(
@@ -205,7 +211,7 @@ internal sealed partial class SpaceTimeSvg
         // The names of the nodes are right above and below the lanes.
         var places = from shift in (double[])[0, -LineHeight, LineHeight]
                      let upper = Math.Max(_top - 6, Math.Min(y + shift - high / 2, Bottom + 7 - high))
-                     from start in (double[])[x + 10, x - 10 - wide, x + 29, x - 29 - wide]
+                     from start in (double[])[x + 10, x - 10 - wide, x + 19, x - 19 - wide, x + 29, x - 29 - wide]
                      where start > 10 && start + wide < _width - 10
                      select new LabelSpace.Box(start, upper, wide, high);
         if ((isNeeded ? Insist([.. places]) : Place(places, line: -1)) is not { } box)

@@ -51,6 +51,8 @@ internal sealed partial class SpaceTimeSvg
     {
         _top = HasCloseNames ? 42 : 28;
         List<object?> parts = [_diagram.IsFrame ? null : Header(), Shading(), Ruler(), Lives(), Cuts(), Arrows()];
+        foreach (var ring in _window.Marks.Where(mark => mark is { Kind: MarkKind.Fatal, Node: not null }))
+            _labels.Block(new(_lanes[ring.Node!] - 16, Y(ring.At) - 16, 32, 32));
         // Texts take their places by importance: numbers, the cause, marks, state, other messages.
         var (numbers, causes, marks) = (Callouts(), ArrowLabels(thick: true), MarksAndChanges());
         parts.AddRange([Holdings(), ArrowLabels(thick: false), Reminders(), marks, causes, numbers]);
@@ -61,7 +63,7 @@ internal sealed partial class SpaceTimeSvg
             parts.Add(Names(Bottom + 20, 14));
             y += HasCloseNames ? 44 : 30;
             if (_leftOut > 0)
-                parts.Add(Paragraph($"No room for {Words.Count(_leftOut, "label")}: tap an arrow to read it.", ref y));
+                parts.Add(Paragraph($"No room for {Words.Count(_leftOut, "label")}: tap an arrow or a dot.", ref y));
         }
 
         var id = FigureHtml.Hash($"{SpaceTimeAlt.Lines(_diagram, _window)}{_isNarrow}");
@@ -78,6 +80,7 @@ internal sealed partial class SpaceTimeSvg
             Paragraph(_diagram.Title, ref y, "wb-st-title", Svg.TitleCharacter),
             Paragraph(_diagram.SmallPrint, ref y),
             Paragraph(_window.Note, ref y),
+            Paragraph(_diagram.OmittedNote, ref y),
         ];
         y += 5;
         header.AddRange(Legend(ref y));
@@ -98,7 +101,7 @@ internal sealed partial class SpaceTimeSvg
     {
         var (x, y) = (_lanes.GetValueOrDefault(callout.Node ?? "", _margin), Y(callout.At));
         var box = Insist([.. from down in (double[])[0, -20, 20, -40, 40]
-                             from across in (double[])[-18, 18]
+                             from across in (double[])[-18, 18, -27, 27]
                              select new LabelSpace.Box(x + across - 9, y + down - 9, 18, 18)]);
         return Svg.Group("wb-st-hit", Svg.Title(callout.Sentence),
             Svg.Line("wb-st-again", x, y, box.Left + 9, box.Top + 9),
@@ -113,7 +116,7 @@ internal sealed partial class SpaceTimeSvg
         var x = 14.0;
         foreach (var (sample, text) in entries)
         {
-            var needed = 34 + text.Length * Svg.Character + 16;
+            var needed = 34 + text.Length * Svg.Character + 22;
             if (x + needed > _width && x > 14) (x, y) = (14, y + 20);
             items.Add(Svg.Group(
                 "wb-st-legend",
