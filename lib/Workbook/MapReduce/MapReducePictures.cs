@@ -35,8 +35,15 @@ public static class MapReducePictures
     {
         var crashes = cluster.Run.Trace.Records.Where(record => record.Text == "crash").ToList();
         var chart = Gantt("Which worker ran which task", cluster.Coordinator.Attempts, cluster.Workers, BarsOf);
-        return crashes.Aggregate(
-            chart, (figure, crash) => figure.VerticalLine(crash.Time.SinceStart.TotalSeconds, $"{crash.Node} crashes"));
+        foreach (var record in cluster.Run.Trace.Records)
+        {
+            var label = record.Text == "crash" ? $"{record.Node} crashes"
+                : MapReduceView.GivenUp(record) is { } worker ? $"{worker} presumed dead"
+                : null;
+            if (label is not null) chart = chart.VerticalLine(record.Time.SinceStart.TotalSeconds, label);
+        }
+
+        return chart;
 
         IEnumerable<GanttBar> BarsOf(TaskAttempt attempt)
         {
@@ -69,7 +76,8 @@ public static class MapReducePictures
             : $"{run.Workload.Name}: the tasks of all workers";
         var attempts = run.Attempts.Where(attempt => chosen.Contains(attempt.Worker));
         return Gantt(title, attempts, [.. workers.Where(chosen.Contains)],
-            attempt => Bars(attempt, attempt.End ?? Instant.Start + run.Elapsed, attempt.Outcome)).Height(520);
+            attempt => Bars(attempt, attempt.End ?? Instant.Start + run.Elapsed, attempt.Outcome))
+            .YAxis("workers").Height(520);
     }
 
     /// <summary>
@@ -117,7 +125,7 @@ public static class MapReducePictures
         var (kind, hue) = outcome switch
         {
             AttemptOutcome.Lost or AttemptOutcome.OutputLost => ("lost with its worker", LostHue),
-            AttemptOutcome.TooLate => ("finished second", WastedHue),
+            AttemptOutcome.TooLate => ("extra copy, not used", WastedHue),
             _ => attempt.IsBackup ? ("backup", BackupHue) : (Name(attempt.Kind), Hue(attempt.Kind)),
         };
         var start = attempt.Start;

@@ -10,10 +10,11 @@ internal sealed class MapReduceEvidence(MapReduceCluster cluster)
     private readonly List<TraceRecord> _records = [.. cluster.Run.Trace.Records];
     private readonly string? _key = MapReduceGuarantees.WrongKey(cluster);
     private readonly Dictionary<long, string> _captions = [];
+    private TraceView _view = cluster.Run.View;
     private long? _fatal;
 
     /// <summary>The job's view with the captions. The last event that was told is fatal.</summary>
-    public TraceView View => cluster.Run.View with
+    public TraceView View => _view with
     {
         Explains = record => _captions.GetValueOrDefault(record.Index),
         IsFatal = record => _fatal is null || record.Index == _fatal,
@@ -66,7 +67,7 @@ internal sealed class MapReduceEvidence(MapReduceCluster cluster)
         if (twice?.Key is not var (reducer, map)) return;
         if (Arrivals<MapFinished>(report => report.Map == map) is not [var first, var second, ..]) return;
         var orders = Arrivals<RunMap>(order => order.Map == map);
-        Tell(orders.Take(1), order => $"The coordinator gives map {map} to {order.Node}.");
+        Tell(orders.Take(1), order => $"The coordinator gives map {map}, which reads “{_key}”, to {order.Node}.");
         Tell(orders.Skip(1).Take(1), order => $"{order.Node} is idle, so it gets map {map}, too.");
         Tell(first, $"{first.Peer} is the first to report that map {map} is done.");
         Tell(twice.Last(), $"{reducer} fetches the output of map {map} a second time, and counts its words again.");
@@ -89,15 +90,33 @@ internal sealed class MapReduceEvidence(MapReduceCluster cluster)
         Tell(missing.Take(1), order => $"{order.Node} starts map {((RunMap)order.Message!).Map}.");
         Tell(fetches.TakeLast(1), _ => $"Reduce {reduce} fetches the output that is ready: "
             + $"{Draw.Words.List(fetches.Select(fetch => $"map {Segment(fetch).Map}").Order())}.");
-        Tell(start, $"Reduce {reduce} starts to add up, without waiting for the rest.");
+        Tell(_records.Find(record => record.Kind == TraceKind.Sent && record.MessageId == start.MessageId),
+            $"Reduce {reduce} starts to add up, without waiting for the rest.");
+        var mark = _view.Mark;
+        _view = _view with { Mark = text => text == "ignores the duplicate" ? null : mark(text) };
     }
 
     private void Scattered()
     {
         var fetches = Arrivals<FetchedSegment>(HasKey).DistinctBy(fetch => Segment(fetch).Reduce).ToList();
-        Tell(fetches, fetch => $"{fetch.Peer}'s hash function sends “{_key}” to reduce {Segment(fetch).Reduce}.");
+        Tell(fetches, fetch => $"{fetch.Peer}'s hash function sends “{_key}” to reduce {Segment(fetch).Reduce}"
+            + $"{(fetch == fetches[0] ? "" : " instead")}. That task runs on {fetch.Node}.");
         Tell(fetches.SelectMany(Finish).OrderBy(end => end.Index),
-            end => $"Reduce {((ReduceFinished)end.Message!).Reduce} writes its own count for “{_key}”.");
+            end => $"{end.Peer} counts only its own share of “{_key}”, and {Writes(end.Message!) ?? "finishes"}.");
+        var label = _view.Label;
+        _view = _view with
+        {
+            Label = message => message switch
+            {
+                FetchedSegment segment when HasKey(segment) => $"“{_key}” for reduce {segment.Reduce}",
+                ReduceFinished when Writes(message) is { } result => result,
+                _ => label(message),
+            },
+        };
+
+        string? Writes(Message report) => Encoding.UTF8.GetString(cluster.Output[((ReduceFinished)report).Reduce] ?? [])
+            .Split('\n').Where(line => line.StartsWith($"{_key} ", StringComparison.Ordinal))
+            .Select(line => $"writes “{line}”").FirstOrDefault();
     }
 
     private void TwoWriters()

@@ -88,7 +88,7 @@ public sealed record MapReduceRules
         new Cure(nameof(ReduceWaitsForAllMaps), "the reduce task waits for the output of every map task"),
         new Cure(nameof(RerunCompletedMaps), "the coordinator has that map task run again", "notices"),
         new Cure(nameof(SamePartitionEverywhere),
-            "every worker picks the same reduce task for a word", "hash function"),
+            "every worker picks the same reduce task for a word", "instead"),
     };
 
     /// <summary>

@@ -16,6 +16,10 @@ internal static class MapReduceView
         Explains = record => ExplainCrash(run, record),
     };
 
+    /// <summary>The worker that the coordinator gives up on in this event, if any.</summary>
+    public static string? GivenUp(TraceRecord record) =>
+        record.Text?.Split(' ') is [var worker, "is", "presumed", ..] ? worker : null;
+
     private static string Label(Message message) => message switch
     {
         RunMap order => $"map {order.Map}",
@@ -69,8 +73,13 @@ internal static class MapReduceView
         var task = Label(record.Message);
         var first = run.Trace.Records.First(
             other => other is { Kind: TraceKind.Sent, Message: { } order } && Label(order) == task);
-        return run[first.Peer].IsUp ? null
-            : first.Index == record.Index ? $"The coordinator gives {task} to {record.Peer}."
-            : $"The coordinator still needs {task}, so it gives that task to {record.Peer}.";
+        if (run[first.Peer].IsUp) return null;
+        if (first.Index == record.Index) return $"The coordinator gives {task} to {record.Peer}.";
+        var hasGivenUp = run.Trace.Records.TakeWhile(other => other.Index < record.Index)
+            .Any(other => GivenUp(other) == first.Peer.Name);
+        var kind = record.Message is RunMap ? "map" : "reduce";
+        return hasGivenUp
+            ? $"The coordinator has given up on {first.Peer}, so it gives {task} to {record.Peer}."
+            : $"Other {kind} tasks are done, but {task} is late. So the coordinator gives it to {record.Peer}, too.";
     }
 }

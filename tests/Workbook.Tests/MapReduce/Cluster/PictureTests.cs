@@ -50,8 +50,17 @@ public sealed class PictureTests
     {
         var crashed = new MapReduceCluster(seed: 7).RunFor(0.5.Seconds()).Crash("w2").RunToEnd();
 
-        Assert.Contains("still needs map 0, so it gives that task to w1", crashed.SpaceTime().ToText());
+        Assert.Contains("map 0 is late. So the coordinator gives it to w1, too", crashed.SpaceTime().ToText());
         Assert.Empty(new MapReduceCluster(seed: 7).RunToEnd().SpaceTime().Callouts);
+    }
+
+    [Fact]
+    public void The_chart_marks_when_the_coordinator_gives_up_on_a_worker()
+    {
+        var cluster = new MapReduceCluster(MapReduceScenes.Count, MapReduceScenes.ThreeInputs, seed: 1);
+        cluster.Run.RunUntil(() => cluster.Coordinator.MapsDone == 3, 1.Minutes());
+
+        Assert.Contains("w2 presumed dead", cluster.Crash("w2").RunToEnd().Gantt().ToJson());
     }
 
     [Fact]
