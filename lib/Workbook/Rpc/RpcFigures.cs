@@ -20,7 +20,7 @@ public static class RpcFigures
         var lost = Losses.Select(loss => 100 * loss).ToList();
         return new Figure("Calls that are executed more than once")
             .Line(lost, lost, "predicted")
-            .Scatter(lost, bestEffort, "at least once")
+            .Scatter(lost, bestEffort, "best effort")
             .Scatter(lost, atMostOnce, "at most once")
             .XAxis("messages lost", "%")
             .YAxis("calls", "%");

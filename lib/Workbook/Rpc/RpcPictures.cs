@@ -28,7 +28,8 @@ internal static class RpcPictures
         { Text: "answers again" } => "The server has a saved reply for this client ID and number, and just sends that.",
         { Text: "ignores an old call" } => "The late copy arrives. Its number is old, so the server ignores it.",
         _ when IsWrite(record) && Until(run, record).Count(IsWrite) > Writes(Until(run, record)) =>
-            $"The other copy of the call looks new, so the server executes it, too. Now {record.Text}.",
+            $"The other copy of call #{LatestCall(run, record)} looks new, so the server executes it, too. "
+            + $"Now {record.Text}.",
         _ => null,
     };
 
@@ -49,7 +50,7 @@ internal static class RpcPictures
     private static string Label(Message message) => message switch
     {
         RpcRequest { Body: var call } => $"#{call.Sequence}: {StoreWords.Of(call)}",
-        GetVersion get => $"get {get.Key}",
+        GetVersion get => $"read “{get.Key}”",
         PutVersion put => $"put “{put.Value}” if version {put.Version}",
         VersionReply { Result: PutResult.WrongVersion } => "wrong version",
         VersionReply reply => $"{(reply.Value.Length == 0 ? "free" : $"“{reply.Value}”")}, version {reply.Version}",
@@ -74,6 +75,10 @@ internal static class RpcPictures
     private static int Writes(IEnumerable<TraceRecord> records) => records
         .Where(record => record is { Kind: TraceKind.Sent, Message: RpcRequest { Body: not Get } })
         .DistinctBy(record => record.Message).Count();
+
+    private static long? LatestCall(Simulation run, TraceRecord record) => Until(run, record)
+        .Where(earlier => earlier.Kind == TraceKind.Delivered)
+        .Select(earlier => earlier.Message).OfType<RpcRequest>().LastOrDefault()?.Body.Sequence;
 
     private static bool IsRepeated(Simulation run, TraceRecord sent) =>
         Until(run, sent).Count(record => record.Kind == TraceKind.Sent && record.Message == sent.Message) > 1;

@@ -55,8 +55,8 @@ public static class ThreadPictures
             .Select(step => step.Node.Name).ToHashSet();
         DiagramBox[] pages =
         [
-            new("/", 1, 0, "start"), new("pkg", 1, 3),
-            new("fmt", 0, 1.5), new("os", 2, 1.5), new("cmd", 3.5, 1.5, "missing"),
+            new("/", 1.5, 0, "start"), new("pkg", 1.5, 1.5), new("cmd", 3.5, 1.5, "missing"),
+            new("fmt", 0, 3), new("os", 3, 3),
         ];
         var links = Web.Tutorial.SelectMany(page => Web.Tutorial.Links(page)!.Select(link =>
             new DiagramLink(page, link, Accent: fetchers.Contains($"{page}→{link}") ? Accent.Strong : Accent.Pale)));
