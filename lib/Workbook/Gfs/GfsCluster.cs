@@ -56,7 +56,7 @@ public sealed class GfsCluster : Cluster<GfsCluster>
         if (chunkservers < 1) throw new ArgumentException("Somebody has to keep the data: give 1 chunkserver or more.");
         if (clients < 1) throw new ArgumentException("Somebody has to ask: give 1 client or more.");
         (rules, _options) = (rules ?? GfsRules.All, (options ?? new GfsOptions()).Checked());
-        (Run.View, Guarantee) = (new GfsPictures(Run).View, new GfsGuarantee(Run));
+        (Run.View, Guarantee) = (new GfsPictures(Run).View, new GfsGuarantee(Run, rules));
         Run.Add(Master, () => new GfsMaster(rules, _options));
         Servers = [.. Enumerable.Range(1, chunkservers).Select(number => new NodeId($"s{number}"))];
         Clients = [.. Enumerable.Range(1, clients).Select(number => new NodeId($"c{number}"))];

@@ -25,7 +25,7 @@ internal sealed class GfsEvidence
 
     public string? Sentence(TraceRecord step) => _sentences.GetValueOrDefault(step.Index);
 
-    public GfsEvidence OfLoss(NodeId reader)
+    public GfsEvidence OfLoss(NodeId reader, GfsRules rules)
     {
         var request = _trace.FindLast(step => step.Kind == TraceKind.Sent && step.Message is Mutate && IsOurs(step));
         if (request.Message is not Mutate append) return this;
@@ -33,13 +33,15 @@ internal sealed class GfsEvidence
         Say(done, $"{done.Peer} tells {done.Node} that {_name} is appended.");
         if (FindRead(reader, append) is not { } read) return this;
         var hasAsked = After(done, reader).Any(step => step.Index < read.Index && step.Message is ChunkLocation);
-        Say(read, $"{reader} reads {read.Peer}'s replica{(hasAsked ? "" : ", without asking the master first")}.");
+        Say(read, hasAsked
+            ? $"{reader} asks the master where the chunk is, and reads {read.Peer}'s replica."
+            : $"{reader} reads {read.Peer}'s replica, without asking the master first.");
         var lease = Arrivals.LastOrDefault(step => step.Index < request.Index
             && step.Message is GrantLease grant && (grant.Handle, grant.Version) == (append.Handle, append.Version));
         if (lease.Message is GrantLease { Secondaries: var others } && !others.Append(lease.Node).Contains(read.Peer))
             LeftOut(read.Peer, append, lease, done);
         else
-            Damaged(read, (done.Message as Written)?.Offset);
+            Damaged(read, (done.Message as Written)?.Offset, rules.FlushBeforeReply);
         return this;
     }
 
@@ -77,7 +79,7 @@ internal sealed class GfsEvidence
         };
     }
 
-    private void Damaged(TraceRecord read, long? offset)
+    private void Damaged(TraceRecord read, long? offset, bool flushes)
     {
         var server = read.Peer;
         var stored = Arrivals.LastOrDefault(step => step.Node == server && step.Index < read.Index && IsOurs(step));
@@ -99,7 +101,14 @@ internal sealed class GfsEvidence
         }
 
         var faults = _trace.FindAll(step => step.Index > stored.Index && step.Node == server);
-        Say(faults.Find(step => step.Text == "crash"), $"{server} crashes. Only data that reached its disk survives.");
+        var crash = faults.Find(step => step.Text == "crash");
+        if (!flushes && crash != default && stored.Message is Apply)
+        {
+            Say(After(stored, stored.Peer).FirstOrDefault(step => step.Peer == server && step.Message is Done),
+                $"{server} says “ok” without waiting for its disk. {_name} is only in its memory.");
+        }
+
+        Say(crash, $"{server} crashes. Only data that reached its disk survives.");
         Say(faults.FindLast(step => step.Text?.Contains("flip", StringComparison.Ordinal) == true),
             $"A bit flips on {server}'s disk.");
     }

@@ -7,7 +7,7 @@ namespace Workbook.Gfs;
 /// whoever opens the file afterwards and reads it through finds the record. And what programs make
 /// of it: they count it once.
 /// </summary>
-internal sealed class GfsGuarantee(Simulation run)
+internal sealed class GfsGuarantee(Simulation run, GfsRules rules)
 {
     public static readonly Guarantee AtLeastOnce = new(
         "Record append",
@@ -63,7 +63,7 @@ internal sealed class GfsGuarantee(Simulation run)
         if (isSameFile && acknowledged.Take(count).FirstOrDefault(record => !found.Contains(record.Id)) is { } lost)
         {
             Break(AtLeastOnce, $"“{lost.Text}” was acknowledged before {reader} opened {file}, yet {reader} misses it.",
-                new GfsEvidence(run, lost).OfLoss(reader));
+                new GfsEvidence(run, lost).OfLoss(reader, rules));
         }
         else if (found.Count < records.Count)
         {

@@ -21,7 +21,7 @@ internal sealed class GfsPictures(Simulation run)
         Colours =
         [
             ("data", message => message is PushData),
-            ("the order of writes", message => message is Mutate or Apply or Written or NextChunk),
+            ("writing", message => message is Mutate or Apply or Written or NextChunk),
             ("by the master",
                 message => message is CreateChunk or RaiseVersion or GrantLease or RevokeLease or CloneChunk),
         ],
@@ -69,7 +69,7 @@ internal sealed class GfsPictures(Simulation run)
     {
         FindLocation ask => $"where is chunk {ask.Index}?",
         FindLeaseHolder => "who is primary?",
-        ChunkLocation { Primary: { } primary } => $"{primary} is",
+        ChunkLocation { Primary: { } primary } => $"primary: {primary}",
         ChunkLocation place => $"at {string.Join(" ", place.Replicas)}",
         CreateChunk => "new chunk",
         RaiseVersion raise => $"version {raise.Version}",
@@ -85,7 +85,7 @@ internal sealed class GfsPictures(Simulation run)
         Refused { Obstacle: Obstacle.EndOfFile } => "end of file",
         Refused => "no",
         ReadChunk => "read",
-        ChunkData data => Contents(data),
+        ChunkData data => $"I have {Contents(data)}",
         Done => "ok",
         _ => message.GetType().Name,
     };

@@ -62,7 +62,7 @@ public sealed class GfsRulesTests
     {
         var lost = GfsStories.PowerCut(7, GfsRules.AsPrinted);
 
-        StagedChecks.ShowsItsCause(lost, GfsStories.PowerCut(7), "“new” is appended. s3 crashes.");
+        StagedChecks.ShowsItsCause(lost, GfsStories.PowerCut(7), "“new” is only in its memory.");
         Assert.Contains(lost.SpaceTime().Arrows, arrow => arrow is { To: "s3", Label: "“new” at 17" });
     }
 
