@@ -36,14 +36,17 @@ internal sealed class FtNarrator(GuestProgram program, Simulation run)
         { Kind: TraceKind.Dropped, Message: LogEntries { Entries: [{ Kind: EntryKind.Packet }] } } =>
             $"The log entry with the request never reaches {record.Node}.",
         { Kind: TraceKind.Delivered, Message: Packet packet } when Answer(packet) is { } answer =>
-            $"{record.Peer} answers {record.Node}'s request {packet.Words[1]} with “{answer}”.",
+            $"{record.Peer} answers {record.Node}'s request {packet.Words[1]} with “{answer}”."
+            + (IsAnswered(record, packet) ? $" {record.Node} already has an answer, and ignores this one." : ""),
         { Kind: TraceKind.Delivered, Message: WriteBlock write } when !run[record.Peer].IsUp =>
             $"{record.Peer}'s write of {write.Words[0]} reaches the disk.",
+        { Kind: TraceKind.State, Text: "live" } when IsUngraded(record) =>
+            $"{record.Node} goes live after midnight. It takes the overdue tick first, and only then grades.",
         { Kind: TraceKind.State, Text: "live" } =>
             $"{record.Node} assumes that its partner is dead, and goes live.",
         { Kind: TraceKind.Delivered, Message: LogEntries { Entries: [{ Kind: EntryKind.Packet }] } }
             when program == Programs.Homework =>
-            $"{record.Node} gets the homework, but can't grade it before a later log entry lets it run on.",
+            $"{record.Node} gets the homework, but must wait for another log entry before it can grade it.",
         { Kind: TraceKind.Note, Text: Hypervisor.SkipsLog } => $"{record.Node} {record.Text}.",
         { Kind: TraceKind.Sent, Message: ReadBlock } when run.Failure is { IsLiveness: true } =>
             $"The program on {record.Node} begins to update the counter on the disk, and waits for the disk.",
@@ -61,6 +64,19 @@ internal sealed class FtNarrator(GuestProgram program, Simulation run)
         EntryKind.Output => "an output",
         _ => "part of a packet",
     };
+
+    private bool IsAnswered(TraceRecord arrival, Packet answer) => Arrivals(arrival)
+        .Any(message => message is Packet earlier && earlier.Words[1] == answer.Words[1]);
+
+    /// <summary>Midnight has passed, and the node's log still ends with the homework.</summary>
+    private bool IsUngraded(TraceRecord record) => program == Programs.Homework
+        && record.Time.SinceStart > 50.Milliseconds()
+        && Arrivals(record).OfType<LogEntries>().LastOrDefault() is { Entries: [.., { Kind: EntryKind.Packet }] };
+
+    private IEnumerable<Message?> Arrivals(TraceRecord before) => run.Trace.Records
+        .TakeWhile(record => record.Index < before.Index)
+        .Where(record => record.Kind == TraceKind.Delivered && record.Node == before.Node)
+        .Select(record => record.Message);
 
     /// <summary>Programs send all 8 words of a packet, and clients send fewer.</summary>
     private string? Answer(Message? message) => message is not Packet { Words: { Count: Cpu.PacketSize } words } ? null

@@ -156,7 +156,7 @@ public sealed record FtRules
             FtScenes.AheadOfTheLog },
         { nameof(ReplayWholeLog), "§2.3", "the backup forgets requests that it has acknowledged", FtScenes.FarBehind },
         { nameof(ReissueDisk), "§3.4",
-            "after a failover, the guest waits forever for the disk",
+            "after a failover, the virtual machine waits forever for the disk",
             FtScenes.LostCompletion },
         { nameof(TestAndSet), "§2.3", "split brain: both computers serve clients", FtScenes.Partition },
         { nameof(NumberWrites), "ours", "a dead primary's late write overwrites newer data", FtScenes.OldWrite },

@@ -48,7 +48,7 @@ public sealed class FtRulesTests
 
     [Theory]
     [InlineData(nameof(FtRules.HoldOutput), "never reaches s2")]
-    [InlineData(nameof(FtRules.LogOutput), "can't grade it")]
+    [InlineData(nameof(FtRules.LogOutput), "takes the overdue tick first")]
     [InlineData(nameof(FtRules.ReplayAtInstruction), "s1 takes a packet and s2 takes a tick")]
     [InlineData(nameof(FtRules.UseBounceBuffer), "part of a packet")]
     [InlineData(nameof(FtRules.ReplayWholeLog), "skips the rest")]
