@@ -118,7 +118,7 @@ public static class KeyValueScenes
             .SometimesInTheEnd(
                 "a command that was in the log twice", () => store.Up.Any(server => server.Repeats > 0))
             .SometimesInTheEnd(
-                "a client sent away because another entry was applied at its index",
+                "a client had to retry, because another entry took its request's index",
                 () => store.Up.Any(server => server.Displaced > 0))
             .SometimesInTheEnd(
                 "a server that started from a snapshot", () => store.Up.Any(server => server.Restores > 0))

@@ -161,7 +161,8 @@ public sealed class ElectionStage() : SystemStage<RaftCluster, RaftRules>(RaftRu
         {
             _leaders.Add(server);
             _electionsInVain = 0;
-            return $"{name} has three of five votes, a majority, so it leads term {term}. Its heartbeats refill the rings.";
+            return $"{name} leads term {term}, because three of five votes are enough. "
+                + "Its regular messages now restart the others' timers (the rings).";
         }
 
         if (Cluster.Up.All(other => Reach(other) < Majority)) _electionsInVain++;

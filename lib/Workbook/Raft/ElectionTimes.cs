@@ -100,9 +100,7 @@ public sealed record ElectionTimes(TimeSpan Min, TimeSpan Max, IReadOnlyList<Tim
     /// <summary>The share of trials that had a leader by then, as the paper draws it.</summary>
     public static Figure Draw(string title, params ElectionTimes[] measured)
     {
-        var figure = new Figure(title);
-        foreach (var one in measured)
-            figure = figure.Distribution([.. one.Times.Select(time => time.TotalMilliseconds)], one.Name);
+        var figure = measured.Aggregate(new Figure(title), (drawn, range) => range.AddTo(drawn));
         return figure.XAxis("time without a leader", "ms", log: true).YAxis("share of trials");
     }
 
@@ -115,6 +113,17 @@ public sealed record ElectionTimes(TimeSpan Min, TimeSpan Max, IReadOnlyList<Tim
 
     private string Name =>
         string.Create(CultureInfo.InvariantCulture, $"{Min.TotalMilliseconds:0.#}–{Max.TotalMilliseconds:0.#} ms");
+
+    /// <summary>A trial that was given up never had a leader, so the curve stays below 1.</summary>
+    private Figure AddTo(Figure figure)
+    {
+        var elected = Times.Where(time => time < Limit).Select(time => time.TotalMilliseconds).ToList();
+        if (elected.Count == Times.Count) return figure.Distribution(elected, Name);
+        var steps = elected.Select((time, rank) => (time, (rank + 1.0) / Times.Count))
+            .Prepend((elected.FirstOrDefault(Min.TotalMilliseconds), 0))
+            .Append((Limit.TotalMilliseconds, (double)elected.Count / Times.Count));
+        return figure.Line(steps, Name, stepped: true);
+    }
 
     private static TimeSpan Trial(ulong seed, TimeSpan min, TimeSpan max, Delay latency)
     {

@@ -70,7 +70,13 @@ public sealed class RaftCluster : Cluster<RaftCluster>
         Run.Always(() => Safety.Look() is { } broken && StopsWhenBroken ? broken : null);
         if (service is null) Run.Operations = [.. _group.Select(Operation)];
         if ((trace ?? schedule.Trace ?? TraceLimit.Whole) == TraceLimit.Whole)
-            Recorder = RaftPictures.Record(Run).Watch(Safety);
+            Recorder = RaftPictures.Record(Run, KnownGroup).Watch(Safety);
+
+        // Once servers have been added, they may disagree about who belongs to the group.
+        IEnumerable<(string, ReplayView)> KnownGroup(Process process) =>
+            _servers.Count > disks.Count && process is Replica { Raft: RaftServer server }
+                ? [("group", server.Configuration.ToString() is { Length: > 0 } members ? members : "none")]
+                : [];
     }
 
     /// <summary>The watch over Figure 3's properties.</summary>

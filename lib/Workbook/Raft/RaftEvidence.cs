@@ -20,6 +20,9 @@ internal readonly record struct Commitment(long Index, LogEntry Entry, NodeId Le
 /// <summary>Searches the trace of a broken run for the few events that explain it.</summary>
 internal sealed class RaftEvidence(Simulation run)
 {
+    private RaftRules Rules => run.Nodes.Select(node => (node.Process as Replica)?.Raft).OfType<RaftServer>()
+        .FirstOrDefault()?.Rules ?? RaftRules.All;
+
     /// <summary>Two majorities share a server, so that server has voted twice.</summary>
     public IEnumerable<Clue?> TwoLeaders(NodeId first, NodeId second, long term)
     {
@@ -34,7 +37,8 @@ internal sealed class RaftEvidence(Simulation run)
         yield return Last(
             early.Node,
             record => record.Text == "restart" && record.Index > early.Index && record.Index < late.Index
-                ? $"{early.Node} has crashed, and restarts from its disk."
+                ? $"{early.Node} has crashed, and restarts "
+                    + (Rules.PersistVote ? "from its disk." : "with no memory of that vote.")
                 : null);
         yield return new(late, $"{late.Node} votes again in term {term}, now for {Name(late)}.");
 
@@ -77,8 +81,10 @@ internal sealed class RaftEvidence(Simulation run)
 
         yield return Last(server.Self, record => record is { Kind: TraceKind.Delivered, Message: AppendEntries append }
             && record.Time == run.Now && server.Log.TermAt(append.PrevLogIndex) is { } own && own != append.PrevLogTerm
-                ? $"{record.Peer} says that entry {append.PrevLogIndex} is from term {append.PrevLogTerm}. "
-                    + $"{server.Self}'s is from term {own}, yet {server.Self} accepts the message."
+                ? $"{record.Peer} says that entry {append.PrevLogIndex} is from term {append.PrevLogTerm}"
+                    + (append.LeaderCommit >= append.PrevLogIndex ? ", and that it is committed. " : ". ")
+                    + $"{server.Self}'s entry {append.PrevLogIndex} is from term {own}, yet {server.Self} accepts "
+                    + "the message, and trusts its own log up to there."
                 : null);
     }
 
@@ -115,9 +121,12 @@ internal sealed class RaftEvidence(Simulation run)
     {
         var server = restart.Record.Node;
         yield return Last(server, record => record.Text?.Split("snapshot up to ") is [_, var index]
-            ? $"{server} replaces its log up to entry {index} with a snapshot."
+            ? $"{server} replaces its log up to entry {index} with a snapshot"
+                + (Rules.PersistSnapshotWithLog ? "." : ", and starts to rewrite its whole log file.")
             : null);
-        yield return Last(server, record => record.Text == "crash" ? $"{server} crashes." : null);
+        yield return Last(server, record => record.Text == "crash"
+            ? $"{server} crashes{(Rules.PersistSnapshotWithLog ? "" : " before the rewrite is finished")}."
+            : null);
         yield return restart;
     }
 

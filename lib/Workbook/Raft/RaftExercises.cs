@@ -87,7 +87,8 @@ public static class RaftExercises
         }
 
         return ExerciseResult.NotYet(
-            "Wherever two of the logs have an entry, it is of the same term. A leader has to take a command that reaches nobody, and another leader a command at the same index.");
+            "The logs still agree on the term at every index. One leader must take a command that reaches nobody. "
+            + "Then another leader must take a command at the same index.");
     }
 
     private static ExerciseResult NoLeader(string when, ulong seed, int seconds) =>

@@ -31,7 +31,8 @@ public static class RaftMysteries
         return answer == name
             ? ExerciseResult.Right(because)
             : ExerciseResult.NotYet(
-                $"With {answer} off the same seeds go wrong in another way, or not at all. Step to the event before the property broke: what did that server do that the paper forbids?");
+                $"Without {answer}, the same seeds go wrong in another way, or not at all. "
+                + "Step backwards from the broken promise: which step does the paper forbid?");
     }
 
     private static (string Name, string Because, Func<Schedule, SceneRun> Run) Of(int number) =>

@@ -91,7 +91,12 @@ public static class RaftPictures
     }
 
     private static LogCell Cell(LogEntry entry, ReplicatedService service) =>
-        new(entry.Term, entry.Kind == EntryKind.Command ? service.Label(entry.Command) : entry.Command);
+        new(entry.Term, entry.Kind switch
+        {
+            EntryKind.Command => service.Label(entry.Command),
+            EntryKind.Configuration => $"group {entry.Command}",
+            _ => entry.Command,
+        });
 
     /// <summary>How Raft's messages and states are drawn; a system on Raft adds its own.</summary>
     internal static TraceView View { get; } = new()

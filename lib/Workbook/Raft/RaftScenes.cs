@@ -15,7 +15,7 @@ namespace Workbook.Raft;
 public static partial class RaftScenes
 {
     private const string Elected =
-        "a leader was elected", Reelected = "a second leader was elected", Committed = "an entry was committed",
+        "a leader was elected", Reelected = "a later term had a new leader", Committed = "an entry was committed",
         Compacted = "a log was replaced by a snapshot", RolledBack = "a log was rolled back";
 
     private static readonly TimeSpan FaultsUntil = 7.Seconds();

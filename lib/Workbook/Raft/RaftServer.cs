@@ -98,7 +98,7 @@ public sealed partial class RaftServer : RaftPeer
     /// <inheritdoc/>
     public override long SnapshotBytes => _snapshot is null ? 0 : Encoding.UTF8.GetByteCount(_snapshot);
 
-    private RaftRules Rules => _options.Rules;
+    internal RaftRules Rules => _options.Rules;
 
     /// <inheritdoc/>
     public override (long Term, bool IsLeader) GetState() => (CurrentTerm, Role == Role.Leader);

@@ -42,7 +42,7 @@ public static partial class RaftStories
         var overwritten = logs[3].Zip(logs[2], (now, before) =>
             now with { Ringed = before[Contested] is { } old && old != now[Contested] ? [Contested] : [] });
         var (decision, harm) = isCommitted
-            ? ("So s1 commits A and tells the client “done”.", "A committed command is gone.")
+            ? ("So s1 commits A and tells the client “done”.", "The committed command is gone.")
             : ("Still, s1 does not commit A, which is from an earlier term.", "No client was promised A.");
         return new(isCommitted ? "A is committed, and then overwritten" : "A is overwritten, but was never committed",
         [

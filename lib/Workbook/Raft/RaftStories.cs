@@ -105,9 +105,10 @@ public static partial class RaftStories
         cluster.FromNow(cluster.Leader!.Self, lagging).Explain(record => (record.Kind, record.Message) switch
         {
             (TraceKind.Delivered, AppendEntriesReply { Success: false } reply) =>
-                $"{lagging} is back. It refuses a heartbeat, because its log ends at entry {reply.XLen}.",
+                $"{record.Node} learns that {lagging} is back, and that its log ends at entry {reply.XLen}.",
             (TraceKind.Delivered, InstallSnapshot install) =>
-                $"{record.Peer} has discarded its entries up to {install.LastIncludedIndex}, so it sends the snapshot.",
+                $"{lagging} gets a snapshot, because {record.Peer} has discarded its entries up to "
+                + $"{install.LastIncludedIndex}.",
             (TraceKind.Delivered, AppendEntries { Entries.Count: > 0 }) => "The newer entries follow as usual.",
             _ => null,
         });

@@ -44,7 +44,7 @@ public sealed class RaftExerciseTests
     {
         var cluster = new RaftCluster(3, seed: 4, RaftRules.All with { NoOpAtTermStart = false }).RunUntilLeader();
         Assert.Contains(
-            "it is of the same term", RaftExercises.CheckDiverged(cluster).Reason, StringComparison.Ordinal);
+            "still agree on the term", RaftExercises.CheckDiverged(cluster).Reason, StringComparison.Ordinal);
 
         var old = cluster.Leader!;
         cluster.Partition(old.Self);
