@@ -17,6 +17,23 @@ internal static class Lab1View
         Explains = record => Explain(run, record),
     };
 
+    /// <summary>For a job that never ends: also says where each worker got stuck.</summary>
+    public static TraceView OfUnfinished(Simulation run) =>
+        Of(run) with { Explains = record => Explain(run, record) ?? ExplainEnd(run, record) };
+
+    private static string? ExplainEnd(Simulation run, TraceRecord record)
+    {
+        var later = run.Trace.Records.Where(other => other.Index > record.Index);
+        return record switch
+        {
+            { Kind: TraceKind.Delivered, Message: { } request } when record.Node == MapReduceBench.Coordinator
+                && !later.Any(other => other.Peer == record.Peer) =>
+                $"The coordinator does not answer {record.Peer}'s last message, {Label(request)}.",
+            { Text: "exits" } => $"{record.Node} exits, although the job is not done.",
+            _ => null,
+        };
+    }
+
     /// <summary>A reader's message shows its first number, which is usually the task's.</summary>
     private static string Label(Message message) => message switch
     {
@@ -39,13 +56,28 @@ internal static class Lab1View
             other => other.Kind == record.Kind && other.Text == record.Text && other.Message == record.Message);
         return record switch
         {
-            { Text: "crash" } when record.Node != MapReduceBench.Coordinator =>
+            { Text: "crash" } when record.Node != MapReduceBench.Coordinator && Matters(run, TaskAt(run, record)) =>
                 $"{record.Node} crashes in the middle of a task. Its files stay.",
-            { Kind: TraceKind.Sent, Message: LabTask { Number: >= 0 } task } when same.First() != record =>
+            { Kind: TraceKind.Sent, Message: LabTask { Number: >= 0 } task }
+                when same.First() != record && Matters(run, task) =>
                 $"After ten seconds, the coordinator hands out {Label(task)} again.",
             { Kind: TraceKind.Note } when record.Text!.Split(' ') is ["appends", var key] && same.Count() > 1 =>
                 $"{record.Node} appends the line for {key}{(same.First() == record ? "" : " a second time")}.",
             _ => null,
         };
     }
+
+    /// <summary>If lines were appended twice, only the tasks that wrote them matter.</summary>
+    private static bool Matters(Simulation run, LabTask? task)
+    {
+        var guilty = run.Trace.Records.Where(record => record.Text?.Split(' ') is ["appends", _])
+            .GroupBy(record => record.Text).Where(same => same.Count() > 1)
+            .Select(same => TaskAt(run, same.First())).ToList();
+        return guilty.Count == 0 || guilty.Contains(task);
+    }
+
+    private static LabTask? TaskAt(Simulation run, TraceRecord moment) => run.Trace.Records
+        .Where(record => record.Index < moment.Index && record.Kind == TraceKind.Delivered)
+        .Where(record => record.Node == moment.Node)
+        .Select(record => record.Message).OfType<LabTask>().LastOrDefault();
 }

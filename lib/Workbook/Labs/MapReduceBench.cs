@@ -79,7 +79,8 @@ public sealed class MapReduceBench : Bench
         {
             var gone = Servers.Skip(1).Where(HasLeft).Select(worker => worker.Name).ToList();
             var hint = gone.Count == 0 ? ""
-                : $" {Words.List(gone)} had ended by then, but an idle worker must ask again later.";
+                : $" {Words.List(gone)} exited too early. An idle worker must wait and ask again.";
+            Run.View = Lab1View.OfUnfinished(Run);
             Fail("Not done", $"the job is not done after {atMost.TotalSeconds:0} s. IsDone is still false, "
                 + $"after {Maps} calls of Map and {_calls.Count - Maps} calls of Reduce.{hint}");
         }

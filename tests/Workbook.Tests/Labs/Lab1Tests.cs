@@ -47,7 +47,7 @@ public sealed class Lab1Tests
 
     [Fact]
     public void Workers_that_go_while_there_is_nothing_to_do_are_named() => Assert.Contains(
-        "w1, w2 and w3 had ended by then", Lab1.TestWordCount(0, new() { Worker = () => new Leaver() }).Sentence);
+        "w1, w2 and w3 exited too early", Lab1.TestWordCount(0, new() { Worker = () => new Leaver() }).Sentence);
 
     [Fact]
     public void A_line_that_is_there_twice_or_not_at_all_is_quoted()
@@ -76,6 +76,7 @@ public sealed class Lab1Tests
         var failure = Lab1.All.Run(LabMapReduce.Careless, seeds: 5)[nameof(Lab1.TestCrash)].Smallest!;
 
         Assert.Matches("(?s)hands out reduce . again.*a second time", failure.SpaceTime().ToText());
+        Assert.DoesNotContain("hands out reduce 0 again", failure.SpaceTime().ToText());
     }
 
     private static void IsPassed([CallerMemberName] string test = "")
