@@ -113,7 +113,8 @@ public abstract class ClerkBench : GroupBench
         if (!_open.TryPeek(out var waiting) || Run.Now - waiting.Since < LongestRequest) return;
         Report(
             "No answer",
-            $"{waiting.What} has been open for {LongestRequest.TotalSeconds:0} s, longer than anything was broken; {WhoLeads()}.",
+            $"{waiting.What} has had no answer for {LongestRequest.TotalSeconds:0} s, and no fault lasted that long; "
+                + $"{WhoLeads()}.",
             isCertain: false);
     }
 

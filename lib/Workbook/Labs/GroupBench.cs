@@ -76,9 +76,11 @@ public abstract class GroupBench : Bench
             var leaders = Connected.Select(server => (Server: server, State: GetState(server)))
                 .Where(one => one.State.IsLeader)
                 .ToList();
+            foreach (var (server, _) in leaders) Remark(server, "says that it leads");
             if (leaders.Count > 0) return leaders.MaxBy(one => one.State.Term).Server;
         }
 
+        foreach (var server in Connected) Remark(server, "still does not lead");
         Fail("No leader", $"the test waited {Words.Time(Run.Now - since)} and found no leader, "
             + $"although {Names(Connected)} are connected ({Terms()}).");
         return default;
@@ -138,6 +140,12 @@ public abstract class GroupBench : Bench
     {
         var names = servers.Select(server => server.Name).ToList();
         return names.Count < 2 ? string.Concat(names) : $"{string.Join(", ", names.SkipLast(1))} and {names[^1]}";
+    }
+
+    /// <summary>Draws the answer of a reader's peer, which may not label its own roles.</summary>
+    private void Remark(NodeId server, string answer)
+    {
+        if (Peer(server) is not RaftServer) Run[server].Life?.Note(TraceKind.Note, answer);
     }
 
     private void LookAtLeader(NodeId server, RaftPeer peer)

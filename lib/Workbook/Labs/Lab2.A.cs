@@ -17,7 +17,7 @@ public static partial class Lab2
             agrees: false),
         Script(
             nameof(TestReElection),
-            "a new leader when the old one is cut off, none without a majority, one when it is back",
+            "a cut-off leader is replaced, and only a majority can elect a leader",
             3,
             ReElection,
             agrees: false),

@@ -8,7 +8,7 @@ public static partial class Lab3
     private static LabScript<LabStore>[] PartA =>
     [
         Script(nameof(TestBasic), "one client appends and gets", new StoreLoad { Clients = 1 }),
-        Script(nameof(TestSpeed), "1,000 appends, three between two heartbeats", 3, Speed),
+        Script(nameof(TestSpeed), "1,000 appends, at least three per heartbeat interval", 3, Speed),
         Script(nameof(TestConcurrent), "five clients", new StoreLoad { Clients = 5 }),
         Script(
             nameof(TestUnreliable),

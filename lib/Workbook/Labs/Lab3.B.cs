@@ -20,7 +20,7 @@ public static partial class Lab3
             SnapshotRpc,
             MostLog),
         Script(nameof(TestSnapshotSize), "snapshots are no larger than what the store holds", 3, SnapshotSize, MostLog),
-        Script(nameof(TestSpeed3B), "1,000 appends with snapshots, three between two heartbeats", 3, Speed, MostLog),
+        Script(nameof(TestSpeed3B), "1,000 appends with snapshots, three per heartbeat interval", 3, Speed, MostLog),
         Script(
             nameof(TestSnapshotRecover),
             "all servers crash and come back from snapshots",

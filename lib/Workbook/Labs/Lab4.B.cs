@@ -21,7 +21,7 @@ public static partial class Lab4
             3,
             Concurrent1,
             100),
-        Script(nameof(TestConcurrent2), "the same, and groups are down from which shards must come", 3, Concurrent2),
+        Script(nameof(TestConcurrent2), "the same, while groups that must hand over shards are down", 3, Concurrent2),
         Script(
             nameof(TestConcurrent3), "the same for 12 s, all groups restarting again and again", 3, Concurrent3, 300),
         Script(

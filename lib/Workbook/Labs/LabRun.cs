@@ -65,8 +65,26 @@ public sealed record LabRun(string Name, ulong Seed, SceneRun Scene) : IDisplay
         var broken = Scene is { Broken: { IsLiveness: false, Explains: null } plain, History: { } history }
             ? plain with { Explains = StoreJudge.Violation(history)?.Explains }
             : Scene.Broken;
+        if (broken?.Explains is { } explains)
+            broken = broken with { Explains = record => explains(record) is { } told ? WithCause(record, told) : null };
         return (Scene with { Broken = broken }).Ending(events, all);
     }
+
+    /// <summary>Names two common mistakes that the history alone cannot show.</summary>
+    private string WithCause(TraceRecord answer, string caption) => answer.Message switch
+    {
+        KeyValueReply { Err: Err.WrongLeader } =>
+            $"{answer.Peer} tells {answer.Node} to ask another server, but the clerk takes that for an answer.",
+        KeyValueReply when AnswersWriteAtOnce(answer) =>
+            $"{caption} {answer.Peer} answers at once, without waiting for Raft to commit anything.",
+        _ => caption,
+    };
+
+    private bool AnswersWriteAtOnce(TraceRecord answer) =>
+        Moment.Last(Scene.Run, record => record.Kind == TraceKind.Sent && record.MessageId == answer.MessageId)
+            is { } sent
+        && Moment.Trigger(Scene.Run, sent) is { Kind: TraceKind.Delivered, Message: Put or Append } request
+        && request.Peer == answer.Node;
 
     /// <inheritdoc/>
     public MimeBundle ToMimeBundle() => Passed || Scene.Run.Trace.Kept == 0

@@ -15,12 +15,12 @@ public sealed class WrongShardsTests
 {
     [Fact]
     public void A_controller_that_never_answers_is_told_what_waits() =>
-        Assert.Contains("a1's query(-1) has been open for 15 s", Play("TestBasic", Controller((_, _) => false)));
+        Assert.Contains("a1's query(-1) has had no answer for 15 s", Play("TestBasic", Controller((_, _) => false)));
 
     [Fact]
     public void A_server_that_never_answers_is_told_what_waits() =>
         Assert.Matches(
-            @"c1's put\(0, .*\) has been open for 15 s",
+            @"c1's put\(0, .*\) has had no answer for 15 s",
             Play("TestStaticShards", Server((message, _) => message is not KeyValueRequest)));
 
     [Fact]

@@ -30,6 +30,13 @@ public sealed class WrongStoreTests
     }
 
     [Fact]
+    public void The_picture_says_that_a_hasty_server_answered_at_once()
+    {
+        var outcome = Lab3.A.Test("TestConcurrent", new LabStore { Server = _ => new Hasty() }).Explore(2).Outcomes[0];
+        Assert.Contains("answers at once", outcome.Smallest!.SpaceTime().ToText());
+    }
+
+    [Fact]
     public void One_that_forgets_who_has_asked_appends_twice()
     {
         var store = LabStore.On(KeyValueOptions.Lab with { Rules = KeyValueRules.All with { DuplicateTable = false } });
@@ -46,7 +53,7 @@ public sealed class WrongStoreTests
     [Fact]
     public void One_that_never_answers_is_told_which_request_waits() =>
         Assert.Contains(
-            "c1's get(x) has been open for 15 s",
+            "c1's get(x) has had no answer for 15 s",
             Lab3.TestSpeed(0, new LabStore { Clerk = _ => new Silent() }).Sentence);
 
     [Fact]
