@@ -16,6 +16,8 @@ public sealed record DrivenServerState(IReadOnlyList<StoredShard> Shards, IReadO
 /// </summary>
 public sealed class DrivenServer : ReplicatedService<ShardEntry, DrivenServerState>
 {
+    internal const string Repeated = "ignores the repeat";
+
     private readonly DrivenRules _rules;
     private readonly Shard[] _shards;
     private long[] _obeyed;
@@ -111,6 +113,10 @@ public sealed class DrivenServer : ReplicatedService<ShardEntry, DrivenServerSta
         {
             _shards[shard] = new Shard(ShardState.Elsewhere);
             Note($"deletes shard {shard} (#{num})");
+        }
+        else if (order is InstallShard)
+        {
+            Note(Repeated);
         }
 
         return order is FreezeShard ? _shards[shard].Contents : new Obeyed(shard, num);

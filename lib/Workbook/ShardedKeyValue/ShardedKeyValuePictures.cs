@@ -33,7 +33,8 @@ public static class ShardedKeyValuePictures
     /// <summary>The same for the driven design; who reads the configuration is left out.</summary>
     internal static TraceView DrivenView { get; } = View with
     {
-        Title = "A mover gives orders, and the groups obey",
+        Title = "A mover gives numbered orders",
+        Mark = text => text == DrivenServer.Repeated ? text : View.Mark(text),
         Shows = message => View.Shows(message)
             && message is not (Get { Key: ConfigurationStore.Current or ConfigurationStore.Next }
                 or KeyValueReply { Value: ['[', ..] }),
@@ -57,7 +58,8 @@ public static class ShardedKeyValuePictures
         Query query => $"configuration {query.Num}?",
         Configuration configuration => $"configuration {configuration.Num}",
         FetchShard fetch => $"shard {fetch.Shard}?",
-        ShardContents contents => contents.Data.Count == 0 ? "empty" : string.Join(" ", contents.Data.Keys),
+        ShardContents contents =>
+            contents.Data.Count == 0 ? "no data" : $"data: {string.Join(" ", contents.Data.Keys)}",
         ReleaseShard release => $"I have {release.Shard}",
         Released => "deleted",
         FreezeShard freeze => $"freeze {freeze.Shard} (#{freeze.Num})",

@@ -108,7 +108,9 @@ public sealed record ShardedKeyValueRules
             "the controller's servers differ, and two groups own one shard",
             ShardedKeyValueScenes.EverythingAtOnce, 20 },
         { nameof(ReleaseMovedShards), "lab 4B, challenge 1", "old copies of shards fill the disks", CostOfCopies },
-        { nameof(ServeOtherShardsMeanwhile), "lab 4B, challenge 2", "a dead group stops living ones", CostOfWaiting },
+        { nameof(ServeOtherShardsMeanwhile), "lab 4B, challenge 2",
+            "a dead group blocks the groups that are alive",
+            CostOfWaiting },
         new Cure(nameof(InstallOnce), "the group ignores a shard that it already has", "reinstalls"),
         new Cure(nameof(OneConfigurationAtATime), "2a first fetches the shard, and then passes it on"),
     };
