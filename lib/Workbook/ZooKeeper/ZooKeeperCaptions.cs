@@ -15,6 +15,7 @@ internal static class ZooKeeperCaptions
         Revalidated word => $"{record.Node} {(word.IsAlive ? "accepts" : "refuses")} the session",
         Synced => $"{record.Node} tells {record.Peer} that the sync is complete",
         Refused => $"{record.Node} refuses the request from {record.Peer}",
+        ZooKeeperReply { Data: { } data } => $"{record.Node} answers {record.Peer}'s read with “{data}”",
         ZooKeeperReply or FileReply or Notification or Expired =>
             $"{record.Node} tells {record.Peer} “{ZooKeeperPictures.LabelOf(Content(record)!).Trim('“', '”')}”",
         AppendEntries { Entries.Count: > 0 } append =>
@@ -38,6 +39,36 @@ internal static class ZooKeeperCaptions
         Connected when record.Node == "c1" => $"{record.Node} has moved to {record.Peer}, which accepts its session.",
         _ => null,
     };
+
+    /// <summary>Names the znode of each read, for a client that reads one at a time.</summary>
+    public static string? NamedReads(ZooKeeperCluster zk, TraceRecord record) =>
+        Arrived(record) is ZooKeeperReply { Data: { } data }
+        && zk.Run.Trace.Records.Where(sent => sent.Index < record.Index && sent.Node == record.Node)
+            .Select(Content).OfType<GetData>().LastOrDefault() is { } read
+            ? $"{record.Node} reads “{data}” in {read.Path}."
+            : Reads(record);
+
+    public static string? Ready(TraceRecord record, bool keepsOrder) => (record.Kind, Content(record)) switch
+    {
+        (_, Forward { Request: SetData { Path: "/f2" } }) =>
+            "c1 sends four writes through s2. The write of /f2 is held up on its way to the leader, s1.",
+        (TraceKind.Delivered, Forward { Request: Create }) when !keepsOrder =>
+            "s1 does not wait for the missing write. It creates /ready again while /f2 is still old.",
+        (TraceKind.Delivered, Notification { Kind: EventKind.Deleted }) =>
+            "c2's watch fires, so c2 starts over. It will trust the parts as soon as it finds /ready again.",
+        _ => Writes(record),
+    };
+
+    public static string? Stale(TraceRecord record) => Arrived(record) switch
+    {
+        ZooKeeperReply { Data: "1" } => "s3 has not heard of the write, and answers “1” from its own copy.",
+        ZooKeeperReply { Stat: not null } when record.Node == "c1" => "s1 and s2 have the write, so c1 hears “ok”.",
+        _ => record.Kind == TraceKind.Fault ? "The link from the leader to s3 is slow." : Reads(record),
+    };
+
+    public static string? Waits(TraceRecord record) => Arrived(record) is Connect
+        ? $"{record.Peer} moves to {record.Node}, which lacks a write that {record.Peer} has seen. {record.Node} waits."
+        : null;
 
     /// <summary>The message that tells a follower that the next write is committed.</summary>
     public static Func<TraceRecord, string?> NextCommit(ZooKeeperCluster zk, string write, params NodeId[] followers)
@@ -69,10 +100,11 @@ internal static class ZooKeeperCaptions
         _ => IsExpiry(record) ? "The leader no longer hears from c1, and ends its session. c1 does not know." : null,
     };
 
-    public static string? Waiter(TraceRecord record) => Arrived(record) switch
+    public static string? Waiter(TraceRecord record, bool looksAgain) => Arrived(record) switch
     {
         Exists when record.Peer == "c3" => "c1 holds the lock. c3 waits, and watches the znode just ahead of its own.",
-        Notification => "c3's watch fires: the znode ahead of its own is gone.",
+        Notification => "c3's watch fires: the znode ahead of its own is gone. "
+            + (looksAgain ? "c3 lists the znodes again." : "c3 takes the lock without listing the znodes again."),
         _ when record.Text == "crash" => "That znode belongs to c2, which is also waiting. c2 crashes.",
         _ => IsExpiry(record) ? "The leader ends c2's session, which deletes c2's znode." : null,
     };

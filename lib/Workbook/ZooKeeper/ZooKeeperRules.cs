@@ -124,7 +124,7 @@ public sealed record ZooKeeperRules
         },
         new Cure(nameof(CheckAgainstPending), "s1 sees c2's pending create, and refuses c1's", "that c1 creates"),
         new Cure(nameof(FenceOutsideStore), "the file server refuses the lower epoch"),
-        new Cure(nameof(KeepClientOrder), "this request waits for the write of /f2", "create /ready"),
+        new Cure(nameof(KeepClientOrder), "this request waits for the write of /f2", "creates /ready"),
         new Cure(nameof(LogResults), "the log holds results, so a second replay changes nothing", "replays"),
         new Cure(nameof(NotifyFirst), "s3 notifies c2 now, before it answers another read", "learns"),
         new Cure(nameof(RefuseClosedSessions), "the leader refuses a request from an ended session", "request to set"),

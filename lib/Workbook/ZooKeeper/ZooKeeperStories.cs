@@ -60,9 +60,7 @@ public static partial class ZooKeeperStories
     public static SceneRun Ready(Schedule schedule, ZooKeeperRules? rules = null) => Begin(schedule, rules).Play(zk =>
     {
         Configure(zk);
-        zk.Explain(record => record is { Message: Packet { Content: Forward { Request: SetData { Path: "/f2" } } } }
-            ? "The write of /f2 is held up on its way to the leader."
-            : Writes(record));
+        zk.Explain(record => ZooKeeperCaptions.Ready(record, zk.Options.Rules.KeepClientOrder));
         zk.Run.Network.Hold(held => held.Message is Packet { Content: Forward { Request: SetData { Path: "/f2" } } });
         zk.Do("c1", one => one.Publish("", [("f1", "new"), ("f2", "new")]))
             .Do("c2", one => Use(one, zk))
@@ -80,7 +78,7 @@ public static partial class ZooKeeperStories
         {
             Configure(zk);
             var commit = NextCommit(zk, "c1 has deleted /ready. The new parts follow at once", "s3");
-            ClientsOnly(zk.FromNow("s1", "s3", "c2")).Explain(record => commit(record) ?? Reads(record));
+            ClientsOnly(zk.FromNow("s1", "s3", "c2")).Explain(record => commit(record) ?? NamedReads(zk, record));
             zk.Do("c1", one => one.Publish("", [("f1", "new"), ("f2", "new")]))
                 .RunFor(5.Milliseconds())
                 .Do("c2", one => Use(one, zk))
@@ -107,7 +105,8 @@ public static partial class ZooKeeperStories
         {
             zk.Create("/x", "old").RunFor(50.Milliseconds()).FromNow("s1", "s2", "c1", "s3");
             var commit = NextCommit(zk, "/x is “new”", "s2", "s3");
-            ClientsOnly(zk).Explain(record => commit(record) ?? Reads(record));
+            var waits = zk.Options.Rules.CatchUpBeforeServing;
+            ClientsOnly(zk).Explain(record => commit(record) ?? Reads(record) ?? (waits ? Waits(record) : null));
             zk.Run.Network.Hold(held => held.To == "s3" && held.Message is AppendEntries);
             zk.SetData("/x", "new", client: "c3").RunFor(5.Milliseconds()).GetData("/x");
             zk.Tell<ZooKeeperClient>("c1", one => one.Move())
@@ -126,8 +125,8 @@ public static partial class ZooKeeperStories
     /// <param name="seed">Decides the run.</param>
     public static ZooKeeperCluster StaleRead(bool sync = false, ulong seed = 1)
     {
-        var zk = Begin(seed, null).Create("/x", "1").RunFor(50.Milliseconds()).FromNow();
-        zk.Run.Network.Slow("s1", "s3", 30.Milliseconds());
+        var zk = Begin(seed, null).Create("/x", "1").RunFor(50.Milliseconds()).FromNow("c1", "s2", "s1", "s3", "c2");
+        zk.Explain(Stale).Run.Network.Slow("s1", "s3", 30.Milliseconds());
         zk.SetData("/x", "2").GetData("/x", "c2", sync);
         return zk;
     }
@@ -241,7 +240,8 @@ public static partial class ZooKeeperStories
                 }).RunFor(100.Milliseconds());
             }
 
-            ClientsOnly(zk).Explain(Waiter).Crash("c2").RunFor(1.5.Seconds());
+            ClientsOnly(zk).Explain(record => Waiter(record, zk.Options.Rules.LookAgainAfterEvent));
+            zk.Crash("c2").RunFor(1.5.Seconds());
         });
 
     private static ZooKeeperCluster Begin(
@@ -265,7 +265,7 @@ public static partial class ZooKeeperStories
     {
         IReadOnlyList<string>? used = null;
         zk.Run.Always(() => used?.Distinct().Count() > 1
-            ? new Violation(Promises.WholeConfiguration, $"{client.Self} uses f1 “{used[0]}” with f2 “{used[1]}”.")
+            ? new(Promises.WholeConfiguration, $"{client.Self} uses the {used[0]} /f1 with the {used[1]} /f2.")
             : null);
         while ((used = await client.ReadConfiguration("", "f1", "f2")) is not null)
             await client.Pause(10.Milliseconds());

@@ -12,7 +12,7 @@ public sealed class ZooKeeperRulesTests
     {
         [nameof(ZooKeeperRules.CheckAgainstPending)] = "Two clients are told that they created /lock",
         [nameof(ZooKeeperRules.LogResults)] = "s3 has /foo at version 5 with “f3”",
-        [nameof(ZooKeeperRules.KeepClientOrder)] = "c2 uses f1 “new” with f2 “old”",
+        [nameof(ZooKeeperRules.KeepClientOrder)] = "c2 uses the new /f1 with the old /f2",
         [nameof(ZooKeeperRules.ReadsWaitForOwnWrites)] = Promises.OwnWrites.Name,
         [nameof(ZooKeeperRules.NotifyFirst)] = Promises.NotificationOrder.Name,
         [nameof(ZooKeeperRules.CatchUpBeforeServing)] = Promises.MonotonicReads.Name,
@@ -63,7 +63,7 @@ public sealed class ZooKeeperRulesTests
     [InlineData(nameof(ZooKeeperRules.RefuseClosedSessions), "set /mr/state")]
     [InlineData(nameof(ZooKeeperRules.RefuseMovedSessions), "is stuck")]
     [InlineData(nameof(ZooKeeperRules.FenceOutsideStore), "c1's write reaches the file server")]
-    [InlineData(nameof(ZooKeeperRules.LookAgainAfterEvent), "c3's watch fires")]
+    [InlineData(nameof(ZooKeeperRules.LookAgainAfterEvent), "without listing the znodes again")]
     public void A_story_shows_why_its_rule_is_needed(string rule, string cause)
     {
         var scene = ZooKeeperRules.Table[rule].Scene!;
