@@ -86,7 +86,11 @@ public static class ChainStories
     }
 
     internal static void ReadCutOff<T>(this T chain, NodeId server) where T : StoreCluster<T> =>
-        chain.Begin().Partition(server, "c2").RunFor(100.Milliseconds()).Put("x", "new")
+        chain.Begin()
+            .Explain(record => record is { Kind: TraceKind.Delivered, Message: KeyValueReply { Value: "old" } }
+                ? $"{server} does not know that it was removed, and checks no lease. So c2 reads “old” there."
+                : Caption(record))
+            .Partition(server, "c2").RunFor(100.Milliseconds()).Put("x", "new")
             .Tell<ConfiguredClient>("c2", client => client.Nearest = server)
             .Do("c2", client => client.Get("x")).RunFor(5.Milliseconds());
 
@@ -116,7 +120,7 @@ public static class ChainStories
         (TraceKind.Fault, _) when record.Text!.Split(' ') is ["slow", "to", var peer, ..] =>
             $"The link from {record.Node} to {peer} is slow.",
         (TraceKind.Note, _) when record.Node == ChainCluster.Master =>
-            $"The master {record.Text}, which it no longer hears.",
+            $"The master no longer hears from {record.Text!.Split(' ')[^1]}, and removes it.",
         _ => null,
     };
 

@@ -58,6 +58,7 @@ public static class CraqExercises
             ? ExerciseResult.Right(
                 $"x is {found}. A client that loses the race notices, reads again, and adds to what is there now.")
             : ExerciseResult.NotYet(
-                $"Ten times 1 was added, and x is {found}: both clients read the same number, and one wrote over what the other had written.");
+                $"The clients added 1 ten times, but x is {found}. "
+                + "Both read the same number, and one overwrote the other's result.");
     }
 }

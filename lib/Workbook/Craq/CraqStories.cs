@@ -26,6 +26,16 @@ public static class CraqStories
     public static SceneRun TailDies(CraqRules? rules = null) => Craq(rules).Play(craq =>
     {
         craq.Begin().Run.Network.Cut("s3", "s2");
+        craq.Explain(record => (record.Kind, record.Message) switch
+        {
+            (TraceKind.Delivered, StateChange) => null,
+            (TraceKind.Dropped, Ack) => "The tail's acknowledgement never reaches s2, so “new” stays dirty there.",
+            (TraceKind.Note, _) when record.Node == ChainCluster.Master =>
+                "The master removes the dead s3, and makes s2 the tail.",
+            (TraceKind.Delivered, KeyValueReply { Value: "old" }) =>
+                "s2 did not mark “new” clean when it became the tail, so it answers with “old”.",
+            _ => ChainStories.Caption(record),
+        });
         craq.Write().ReadAt("s3").Crash("s3").RunFor(70.Milliseconds()).ReadAt("s2");
     });
 

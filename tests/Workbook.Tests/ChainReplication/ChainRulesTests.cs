@@ -57,7 +57,7 @@ public sealed class ChainRulesTests
     [InlineData(nameof(ChainRules.ReplyFromTail), "s2 tells c1 that “new” is written")]
     [InlineData(nameof(ChainRules.QueryAtTail), "c2 reads “new” at s2")]
     [InlineData(nameof(ChainRules.ResendSent), "Update #2 never reaches s3")]
-    [InlineData(nameof(ChainRules.TailLease), "takes out s3")]
+    [InlineData(nameof(ChainRules.TailLease), "checks no lease")]
     [InlineData(nameof(ChainRules.KeepOrder), "update 3 (x = newer)")]
     [InlineData(nameof(ChainRules.IgnoreOldHead), "s1 passes “old!” to s2")]
     public void A_story_shows_why_its_rule_is_needed(string rule, string cause)

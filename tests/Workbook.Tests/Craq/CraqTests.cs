@@ -125,7 +125,7 @@ public sealed class CraqTests
     [InlineData(nameof(CraqRules.KeepOldVersions), "The tail names version 1")]
     [InlineData(nameof(CraqRules.AskTailWhenDirty), "c2 reads “old” at s1")]
     [InlineData(nameof(CraqRules.CommitOnTakeover), "acknowledgement never reaches s2")]
-    [InlineData(nameof(CraqRules.LeaseForEveryServer), "takes out s2")]
+    [InlineData(nameof(CraqRules.LeaseForEveryServer), "checks no lease")]
     public void A_story_shows_why_its_rule_is_needed(string rule, string cause)
     {
         var scene = CraqStories.Scene(rule)!;
