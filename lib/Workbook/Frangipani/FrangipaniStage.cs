@@ -175,7 +175,7 @@ public sealed class FrangipaniStage() : SystemStage<FrangipaniCluster, Frangipan
             (TraceKind.Note, _, LockServer) when record.Text!.Split(' ') is ["assumes", "that", var dead, ..] =>
                 $"{dead} has been silent for 30 s, "
                 + "so its lease is over. The lock server looks for a live workstation to replay its log.",
-            (TraceKind.Note, _, Workstation) =>
+            (TraceKind.Note, _, Workstation) when record.Text == "has lost its lease" =>
                 $"{name} could not renew its lease, so it throws away its locks and its cache. Crash and restart it.",
             (TraceKind.Delivered, LogRead log, Workstation on) => BeginReplay(on, log),
             (TraceKind.Sent, Recovered, Workstation on) when _replays.Remove(on) => EndReplay(),
