@@ -86,7 +86,8 @@ public static class AuroraStories
         var answer = isDone ? "c2 is told “done”" : "c2 still has to wait";
         frames.Add(Frame(db, $"c2 writes e = new. Its record reaches all six nodes, and {answer}."));
         var read = db.Crash("db1").Crash("c1").Crash("c2").Restart("c2").Get("e", "c2");
-        frames.Add(Frame(db, $"The database crashes. Recovery ends the log at the gap, and c2 reads e = {read}."));
+        frames.Add(Frame(
+            db, $"The database crashes. Recovery discards the record after the gap, and c2 reads e = {read}."));
         return isDone && read != "new"
             ? new("c2's write is lost", frames) { SmallPrint = Guarantee.Linearizability.SmallPrint }
             : new("No finished write is lost", frames);
@@ -101,10 +102,13 @@ public static class AuroraStories
         db.Put("x", "old").RunFor(5.Milliseconds()).FromNow("c2", "db1", "A1", "db2", "c1");
         db.Explain(record => (record.Kind, record.Node.Name, record.Message) switch
         {
-            (TraceKind.Sent, "c2", Put) => "c2 has not heard of db2, and sends “new” to db1.",
-            (TraceKind.Sent, "A1", WriteRecordsReply) => "A1 and the other nodes acknowledge the old writer's record.",
-            (TraceKind.Delivered, "c2", KeyValueReply) => "db1 has its quorum, and says “done”.",
-            (TraceKind.Delivered, "c1", KeyValueReply) => "c1 reads from db2, whose log does not contain the write.",
+            (TraceKind.Sent, "c2", Put) => "db2 has taken over, with epoch 2. c2 still sends “new” to db1.",
+            (TraceKind.Sent, "A1", WriteRecordsReply) =>
+                "A1 and the other nodes have seen epoch 2, yet they acknowledge db1's record from epoch 1.",
+            (TraceKind.Delivered, "c2", KeyValueReply { Err: Err.Ok }) when record.Peer == "db1" =>
+                "db1 has its quorum, and says “done”.",
+            (TraceKind.Delivered, "c1", KeyValueReply { Value: "old" }) =>
+                "db2 read the log when it took over, and never looks for later records from db1. It answers “old”.",
             _ => null,
         });
         db.Do("c2", client => client.Put("x", "new")).RunFor(8.Milliseconds()).Get("x");

@@ -64,7 +64,7 @@ public static class FrangipaniScenes
                 left--;
             }
         }).ShownBy(trace => missing.Length == 0
-            ? trace.Remarks("holds").Concat(trace.Arrivals(message => message is Revoke))
+            ? trace.Remarks("has locked").Concat(trace.Arrivals(message => message is Revoke))
                 .Reverse().DistinctBy(record => (record.Node, record.Kind)).Where(record => record.Node != "ws3")
             : [.. trace.Remarks("takes").RemarksOn([missing]), .. trace.Remarks("sees").TakeLast(2)]);
     }

@@ -22,7 +22,7 @@ public static class FrangipaniStories
         fs.Read("photos/z", "ws2");
         return fs.Explain(record => (record.Kind, record.Message) switch
         {
-            (TraceKind.Sent, Acquire) => "ws2 may not read the file without its lock.",
+            (TraceKind.Sent, Acquire) => "ws2 wants to read the file z, so it requests the lock on z.",
             (TraceKind.Sent, Revoke) => "ws1 still holds that lock, so the lock server revokes it.",
             (TraceKind.Sent, WriteBlock) => "ws1 writes “new” back to Petal before it releases the lock.",
             (TraceKind.Sent, BlockRead { Inode: { } file }) => $"ws2 has the lock now, and gets “{file.Text}”.",
@@ -78,8 +78,8 @@ public static class FrangipaniStories
             fs.Run.Network.SetDelay("ws1", "locks", null);
             fs.Explain(record => (record.Kind, record.Node.Name, record.Message) switch
             {
-                (TraceKind.Note, "ws1", _) => $"ws1 {record.Text}. Its request for trash is slow.",
-                (TraceKind.Sent, "ws1", Released) => "ws1 gives up photos, which no longer contains cat.",
+                (TraceKind.Note, "ws1", _) => $"ws1 {record.Text}. Its request for that lock is slow.",
+                (TraceKind.Sent, "ws1", Released) => "ws1 unlocks photos, which no longer contains cat.",
                 (TraceKind.Note, "ws2", _) => $"ws2 {record.Text}.",
                 _ => null,
             });

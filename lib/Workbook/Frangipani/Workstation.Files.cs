@@ -60,7 +60,7 @@ public sealed partial class Workstation
             if (isThere) Change(With(old, name, null));
             Leave(from);
             if (!isThere) return false;
-            Note($"takes {name} out of {NameOf(from)} before it holds {NameOf(to)}");
+            Note($"takes {name} out of {NameOf(from)} before it locks {NameOf(to)}");
             Change(With((await Take(to, LockMode.Write))!, name, moved));
             Leave(to);
             return true;
@@ -69,7 +69,7 @@ public sealed partial class Workstation
         // All in one order, or two who move files in opposite directions wait for each other.
         var (first, second) = rules.LockInOrder && to < from ? (to, from) : (from, to);
         await Take(first, LockMode.Write);
-        Note($"holds {NameOf(first)}, and needs {NameOf(second)}");
+        Note($"has locked {NameOf(first)}, and needs {NameOf(second)}");
         await Take(second, LockMode.Write);
         var isFound = _cache[from].Names!.TryGetValue(name, out var file);
         if (isFound) Change(With(_cache[from], name, null), With(_cache[to], name, file));

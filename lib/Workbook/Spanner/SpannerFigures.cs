@@ -93,9 +93,9 @@ public static class SpannerFigures
         double[] times = [.. Enumerable.Range(0, 41).Select(step => step / 2.0)];
         return new Figure("A data center fails after 5 s")
             .XAxis("time", "s")
-            .YAxis("thousand reads answered")
-            .Line(times, times.Select(time => 50 * time), "it had no leaders")
-            .Line(times, times.Select(time => (50 * time) - Missing(time)), "it had all leaders");
+            .YAxis("reads so far, in thousands")
+            .Line(times, times.Select(time => 50 * time), "no leader was there")
+            .Line(times, times.Select(time => (50 * time) - Missing(time)), "all leaders were there");
     }
 
     /// <summary>The same, beside the paper's.</summary>

@@ -51,10 +51,11 @@ public static class SpannerStories
         .Transact(Transfer("x", "y", 0)).RunFor(20.Milliseconds()).FromNow()
         .Explain(record => (record.Kind, record.Message) switch
         {
-            (TraceKind.Delivered, Read) => "c1 reads each record at its group's leader, which locks it.",
+            (TraceKind.Delivered, Read) => "c1 reads x from A's leader and y from B's. Each leader locks its record.",
             (TraceKind.Sent, CommitRequest) => "c1 sends the new values, and picks group A as the coordinator.",
             (TraceKind.Sent, Prepared) => $"{record.Node} replicates its vote in group B, and then sends it.",
-            (TraceKind.Sent, Decided) => $"{record.Node} replicates the decision, waits, and announces it.",
+            (TraceKind.Sent, Decided) =>
+                $"{record.Node} replicates the decision, and announces it. (We explain the pause below.)",
             _ => null,
         })
         .Transact(Transfer("x", "y", 1)).RunFor(Pause / 2);
@@ -169,12 +170,14 @@ public static class SpannerStories
         bank.Clock(bank.Leader("A")!.Value).Ahead = fast / 5;
         bank.Clock("c2").Ahead = -slow / 5;
         bank.Transact(t => t.Get("x")).RunFor(50.Milliseconds()).FromNow("c1", bank.Leader("A")!.Value, "c2");
+        var margin = rules?.ReadAtLatest == false ? "" : ", and it adds the 5 ms margin";
         bank.Explain(record => (record.Kind, record.Message) switch
         {
             (TraceKind.Sent, Decided done) =>
-                $"{record.Node}'s clock is {fast} ms fast. It stamps x = 1 with {Text(done.At)}, and says “done”.",
+                $"{record.Node}'s clock is {fast} ms fast, and it adds the 5 ms margin. "
+                + $"It stamps x = 1 with {Text(done.At)}, and says “done”.",
             (TraceKind.Sent, SnapshotRead read) =>
-                $"c2 starts afterwards. Its clock is {slow} ms slow, and it asks for x as of {Text(read.At)}.",
+                $"c2 starts afterwards. Its clock is {slow} ms slow{margin}. It asks for x as of {Text(read.At)}.",
             (TraceKind.Delivered, SnapshotReply reply) => $"As of that time, x is {reply.Values[0].Number}.",
             _ => null,
         });

@@ -59,11 +59,12 @@ public static class TransactionExercises
             return ExerciseResult.NotYet($"There is no case {unknown}, only 1 to 5.");
         if (cases.Where(one => one < 4).Order().ToList() is [var early, ..])
             return ExerciseResult.NotYet(
-                $"Case {early}, {Moments[early - 1]}: nothing is on its disk yet. So it will answer “abort”.");
+                $"In case {early} the coordinator crashes {Moments[early - 1]}. "
+                + "No decision is on its disk yet, so it will answer “abort”.");
         return cases.Contains(4) && cases.Contains(5)
             ? ExerciseResult.Right("The transaction commits once the decision is on disk.")
             : ExerciseResult.NotYet(
-                $"And what if it crashes {Moments[cases.Contains(4) ? 4 : 3]}? When it is back, it reads its disk.");
+                $"What if the coordinator crashes {Moments[cases.Contains(4) ? 4 : 3]}? It then reads its disk.");
     }
 
     /// <summary>Exercise 3: a history that is serializable, and not strictly so.</summary>

@@ -27,7 +27,8 @@ public static class TransactionStories
         for (var seed = 1UL; seed <= (ulong)runs; seed++)
         {
             var pair = Audit(seed, rules);
-            found[pair] = found.GetValueOrDefault(pair) + 1;
+            var bar = pair is Moved or Before ? pair : $"{pair}: wrong total";
+            found[bar] = found.GetValueOrDefault(bar) + 1;
         }
 
         return new Figure("What the audit reads").XAxis("x and y").YAxis("runs").Bars(found);

@@ -88,7 +88,7 @@ public sealed class TransactionTests
         Assert.False(TransactionExercises.CheckOrders("x y").IsRight);
         Assert.True(TransactionExercises.CheckDone(4, 5).IsRight);
         Assert.Contains(
-            "nothing is on its disk", TransactionExercises.CheckDone(3, 4, 5).Reason, StringComparison.Ordinal);
+            "No decision is on", TransactionExercises.CheckDone(3, 4, 5).Reason, StringComparison.Ordinal);
         Assert.False(TransactionExercises.CheckDone(5).IsRight);
         Assert.True(TransactionExercises.CheckOutOfTime("T1 0-3: w x 1\nT2 4-5: r x 0").IsRight);
         Assert.Contains(
