@@ -223,7 +223,7 @@ public sealed partial class FarmMachine
         var read = transaction.Seen.Where(seen => !transaction.Writes.ContainsKey(seen.Key)).ToList();
         if (!_rules.ValidateReads)
         {
-            foreach (var (key, _) in read) Note($"does not validate {key} for {transaction.Name}");
+            foreach (var (key, _) in read) Note($"does not check whether {key} has changed");
             return true;
         }
 

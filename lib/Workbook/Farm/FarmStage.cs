@@ -39,7 +39,7 @@ public sealed class FarmStage() : SystemStage<FarmCluster, FarmRules>(FarmRules.
         2ms C1 y = x+1 — This transaction only reads x, so it will never lock x. How can it notice a conflict?
         """;
 
-    protected internal override string Layout => "C1 cm C2 / region 1: B1 P1 | region 2: P2 B2";
+    protected internal override string Layout => "C1 cm C2 / shard 1: B1 P1 | shard 2: P2 B2";
 
     protected internal override string Cables => "C1 P1, C1 P2, C2 P1, C2 P2";
 

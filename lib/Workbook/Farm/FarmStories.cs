@@ -42,7 +42,7 @@ public static class FarmStories
                 $"{record.Node} has found both objects at 0, so it locks {change.Key}.",
             (TraceKind.Delivered, ObjectRead { Object.LockedBy: not null } read) =>
                 $"{record.Node} validates {read.Key}, and finds it locked.",
-            (TraceKind.Note, _) when record.Text!.Contains("validate") => $"{record.Node} {record.Text}.",
+            (TraceKind.Note, _) when record.Text!.Contains("does not check") => $"{record.Node} {record.Text}.",
             _ => null,
         });
 

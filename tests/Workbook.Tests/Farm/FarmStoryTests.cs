@@ -9,7 +9,7 @@ public sealed class FarmStoryTests
     public void Without_validation_both_rivals_commit() => StagedFailure.Check(
         isOn => FarmStories.Skew(new() { ValidateReads = isOn }),
         "C1 and C2 each miss the other's write",
-        "does not validate");
+        "does not check whether");
 
     [Fact]
     public void A_reader_that_ignores_the_lock_bit_gets_the_old_value() => StagedFailure.Check(
