@@ -127,7 +127,7 @@ public static class PaperFigures
         .LeftOut("Figure 13: a traffic model", "1,521 s on 20 machines to 422 s on 80",
             "The paper does not describe its data and functions closely enough to run them.")
         .LeftOut("Figure 14: queries by hand on 1 TB", "5 to 7 s a query",
-            "It measures a scan of memory by 100 machines, about which a model can only repeat what is put in.");
+            "It measures how fast 100 machines scan their memory. A model would only repeat the speed we give it.");
 
     private static PaperFigure Figure(string name, string about, string axis) =>
         new(Source, name, about) { Axis = axis, Quantity = Time, Unit = "s" };
