@@ -46,7 +46,9 @@ public static class MemcacheFigures
     /// <summary>The lecture's two numbers beside ours.</summary>
     public static Comparison ColdClusters() =>
         new Comparison("Lecture 16", "a new cluster", "factor by which the database load grows")
-            .Row("1 % misses", 50, ColdCluster(0.01)).Row("1.76 % misses", 30, ColdCluster(0.0176));
+            .Row("1 % misses", 50, ColdCluster(0.01))
+            .Row("1.76 % misses, as in the paper's Table 2", 30, ColdCluster(0.0176))
+            .Because("The lecture says 50 in one place and 30 in another. The second fits the paper's miss rate.");
 
     internal static double QueriesOfAWrite(double readsPerSecond, MemcacheRules? rules = null)
     {

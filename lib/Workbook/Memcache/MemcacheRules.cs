@@ -117,14 +117,15 @@ public sealed record MemcacheRules
             MemcacheScenes.DeadServer },
         {
             nameof(LimitTokens), "§3.2.1", "every reader of a deleted key queries the database at once",
-            () =>
-                $"Queries per write, at 1,208 reads per second: {MemcacheFigures.QueriesOfAWrite(1208):0.#}; "
-                    + $"otherwise {MemcacheFigures.QueriesOfAWrite(1208, All with { LimitTokens = false }):0.#}."
+            () => "At 1,208 reads per second, a delete causes "
+                + $"{MemcacheFigures.QueriesOfAWrite(1208, All with { LimitTokens = false }):0.#} queries "
+                + $"instead of {MemcacheFigures.QueriesOfAWrite(1208):0.#}."
         },
         {
             nameof(UseGutter), "§3.3", "the database gets the whole load of a dead cache",
-            () => $"Queries while a cache is dead, with 1,000 reads: {MemcacheFigures.QueriesOfADeadServer()}; "
-                + $"otherwise {MemcacheFigures.QueriesOfADeadServer(All with { UseGutter = false }):N0}."
+            () => "While a cache is dead, about 1,000 reads cause "
+                + $"{MemcacheFigures.QueriesOfADeadServer(All with { UseGutter = false }):N0} queries "
+                + $"instead of {MemcacheFigures.QueriesOfADeadServer()}."
         },
         new Cure(nameof(CheckTokenOnSet), "the delete has cancelled c1's lease, so X refuses the fill"),
         new Cure(nameof(DeleteFromCommitLog), "the database sends a delete to every cluster", "no deletes"),

@@ -35,12 +35,15 @@ public static class MemcacheStories
         new MemcacheSite(network: Even, rules: rules, judgesOwnWrites: false).Play(site =>
         {
             site.Write("k", "old", by: "c1").RunFor(50.Milliseconds()).FromNow("c1", "X", "west", "c2");
+            var hasLeases = rules is not { CheckTokenOnSet: false };
             site.Explain(record => (record.Kind, record.Message) switch
             {
-                (TraceKind.Delivered, Answer { Row.Value: "old" }) => "c1 has missed, and reads “old” in the database.",
-                (TraceKind.Delivered, Delete) => "c2 has written “new”, and deletes k from the empty cache.",
+                (TraceKind.Delivered, Answer { Row.Value: "old" }) =>
+                    $"c1 has missed{(hasLeases ? ", holds a lease" : "")}, and reads “old” in the database.",
+                (TraceKind.Delivered, Delete) => "c2 has written “new”, and deletes k from the empty cache."
+                    + (hasLeases ? " That cancels c1's lease." : ""),
                 (TraceKind.Delivered, Fill) => "c1's slow fill arrives after both deletes. "
-                    + (rules is { CheckTokenOnSet: false } ? "X stores it." : "Its lease is void, so X refuses it."),
+                    + (hasLeases ? "Its lease is void, so X refuses it." : "X stores it."),
                 _ => null,
             });
             site.Do("c1", server => server.Read("k")).RunFor(3.Milliseconds());
@@ -57,6 +60,8 @@ public static class MemcacheStories
             {
                 (TraceKind.Delivered, Write write) => $"The database stores {write.Client}'s “{write.Value}”.",
                 (TraceKind.Delivered, Replace set) => $"The cache stores {record.Peer}'s “{set.Row.Value}”.",
+                (TraceKind.Delivered, Delete) when rules is { DeleteRatherThanSet: false } =>
+                    "The database's own deletes come too early to help.",
                 _ => null,
             });
             site.Run.Network.SetDelay("c1", "X", Delay.Constant(40.Milliseconds()));
