@@ -23,7 +23,7 @@ public sealed class CopsStage() : SystemStage<CopsCluster, CopsRules>(CopsRules.
     private int _taken;
 
     protected internal override string Invitation =>
-        "Add a photo in America, and view the album in Europe. Can you make the album name a photo that isn't there?";
+        "Add a photo in America, and view the album in Europe. Can you make it point to a photo that isn't there?";
 
     protected internal override string Introduction =>
         "Two datacenters keep the same photos and album. A user uploads a photo first, then lists it in the album.";
@@ -66,7 +66,7 @@ public sealed class CopsStage() : SystemStage<CopsCluster, CopsRules>(CopsRules.
                 30ms c2 view album — So does c2.
                 """,
         },
-        new("make the album name a photo that isn't there", () => _missingPhoto is not null)
+        new("make the album point to a photo that isn't there", () => _missingPhoto is not null)
         {
             Hint = "Cut the cable between A1 and B1, and add a photo on c1. When the album reaches B2, view it on c2.",
             Lesson = "c2 saw an effect without its cause, which eventual consistency allows. In COPS, each write names "

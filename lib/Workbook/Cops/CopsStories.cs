@@ -42,7 +42,8 @@ public static class CopsStories
         {
             cops.FromNow("A1", "B1", "c2", "C1", "c3").Explain(record => (record.Node.Name, record.Message) switch
             {
-                ("A1", PutThere { Key: "x" }) when record.Peer == "C1" => "c1's question x takes a slow way to C.",
+                ("A1", PutThere { Key: "x" }) when record.Peer == "C1" =>
+                    "A1 forwards the question x, but it travels slowly to the server C1.",
                 ("c2", Found) => "c2 reads the question in B.",
                 ("B1", PutAfter put) =>
                     $"c2 writes the answer y, {(put.Nearest.Count > 0 ? "with" : "without")} a dependency on x.",
@@ -57,8 +58,8 @@ public static class CopsStories
         });
 
     /// <summary>
-    /// c1 closes an album to strangers and adds a private photo. Meanwhile the stranger c2 reads
-    /// the access list and the album.
+    /// c1 closes an album to strangers and adds a private photo. Meanwhile c2 reads the access list
+    /// and the album for a stranger.
     /// </summary>
     /// <param name="together">Whether c2 reads both in one get transaction.</param>
     public static CopsCluster AccessList(bool together)
@@ -70,7 +71,10 @@ public static class CopsStories
             .FromNow("c1", "A1", "A2", "c2")
             .Explain(record => (record.Kind, record.Message) switch
             {
-                (TraceKind.Delivered, Found found) => $"c2 gets the {found.Key}: “{found.Stored.Value}”.",
+                (TraceKind.Delivered, Found { Stored.Value: "all" }) => "c2 gets the list, which lets everyone in.",
+                (TraceKind.Delivered, Found { Key: "list" }) => "c2 gets the new list, which keeps strangers out.",
+                (TraceKind.Delivered, Found) => "c2 gets the album, with the private photo in it."
+                    + (together ? "" : " c2 still trusts the old list, so it shows the photo to the stranger."),
                 (TraceKind.Sent, PutAfter { Key: "list" }) => "c1 locks strangers out, and then adds a private photo.",
                 (TraceKind.Sent, GetByVersion { Version: not null }) =>
                     "That album depends on a newer list, so c2 asks for exactly that version.",
@@ -90,7 +94,7 @@ public static class CopsStories
         });
         return cops.RunFor(1.Milliseconds())
             .Put("list", "friends", by: "c1")
-            .Put("album", "private", by: "c1")
+            .Put("album", "private photo", by: "c1")
             .RunFor(15.Milliseconds());
     }
 
