@@ -67,7 +67,7 @@ public static class SundrExercises
         var all = History.Parse(history);
         if (all.IsForkConsistent().Verdict != Verdict.No)
             return ExerciseResult.NotYet(
-                $"Both files together: {all.IsForkConsistent()}. Who must have seen what was hidden?");
+                "Both files together are still fork consistent. Let the reader miss one write, but see a later one.");
         var wrong = all.Operations.GroupBy(one => one.Key)
             .FirstOrDefault(file => new History(file).IsForkConsistent().Verdict == Verdict.No);
         return wrong is null ? ExerciseResult.Right(

@@ -16,7 +16,7 @@ internal static class SundrPictures
         Narrates = record => record.Kind == TraceKind.Note ? $"{record.Node} {record.Text}" : null,
         Colours =
         [
-            ("signed", message => message is AppendToLog or Commit),
+            ("signed", message => message is AppendToLog or Update or Commit),
             ("asks for another's signature", message => message is FetchPending or Signed),
         ],
     };
@@ -71,7 +71,7 @@ internal static class SundrPictures
         Shown { Latest.Count: 0, Pending: [.., var last] } =>
             $"{last.Certificate.User} {LabelOf(new Update(last.Certificate))}",
         Shown shown => shown.Latest.Count == 0
-            ? "nothing yet"
+            ? "no vectors yet"
             : string.Join(", ", shown.Latest.Values.Distinct().Select(one => $"{one.User}: {one.Vector}")),
         Commit commit => $"signed {commit.Structure.Vector}",
         FetchPending fetch => $"is {fetch.User}-{fetch.Number} signed?",

@@ -111,7 +111,7 @@ public sealed record SundrRules
             "the server passes off an old, hidden write as a new one",
             SundrScenes.LateChange },
         { nameof(CheckBlockHashes), "§3.3.1",
-            "the store replaces a file's contents",
+            "the server replaces a file's contents",
             SundrScenes.OtherText },
         { nameof(CheckGroupMembership), "§2, §3.1",
             "any user with a key can change any group's files",

@@ -35,9 +35,9 @@ public static class SundrStories
         return files.Explain(record => record.Message switch
         {
             Update { Certificate: { Change: { } change } announced } =>
-                $"{announced.User} announces that it will create {change.Path}.",
+                $"{announced.User} announces a change: it will create {change.Path}.",
             Shown { Pending: [var other] } when record.Kind == TraceKind.Delivered =>
-                $"{record.Node} learns of {other.Certificate.User}'s operation, which is not signed yet.",
+                $"{record.Node} learns of {other.Certificate.User}'s announcement, but gets no vector for it yet.",
             Commit { Structure: { Pending: [var other] } signed } =>
                 $"{signed.User} does not wait. It counts {other.User}-{other.Number} in the vector that it signs.",
             _ => null,
