@@ -85,14 +85,14 @@ public sealed class TransparencyCluster : Cluster<TransparencyCluster>
     /// <summary>
     /// The first entries and the size of the log, as each watcher would get them.
     /// </summary>
-    internal StripDiagram Views() => new("Two views of the log", Watchers.Select(watcher =>
+    internal StripDiagram Views() => new("What each would see if it asked now", Watchers.Select(watcher =>
     {
         const int most = 3;
         var entries = Log.Listed(watcher.Self);
         var cells = entries.Take(most).Select((entry, at) => TransparencyLog.IsForged(entry)
             ? new StripCell(at, at + 1, "forged shop", Accent: Accent.Culprit)
             : new(at, at + 1, entry.Certificate.Name.Split('.')[0]));
-        var rest = entries.Count > most ? $"{entries.Count - most} more" : "no more";
+        var rest = entries.Count > most ? $"{entries.Count - most} more" : "end of log";
         return new Strip(
             watcher.Self.Name, [.. cells, new(Math.Min(most, entries.Count), most + 1, rest, Accent: Accent.Pale)]);
     }))

@@ -118,8 +118,10 @@ public abstract class LogWatcher(NodeId friend, TimeSpan every, TransparencyRule
         var wrong = proof is null
             ? "it gives no proof"
             : HashTree.CheckProof((ulong)small.Count, (ulong)large.Count, small.Root, large.Root, proof);
-        if (wrong is not null)
-            Find($"The log has signed two inconsistent trees, with {small.Count} and {large.Count} entries.");
+        if (wrong is null) return;
+        Find(small.Count == large.Count
+            ? "The log has signed two different trees of the same size."
+            : "The log fails to prove that one of its signed trees extends the other.");
     }
 }
 

@@ -63,7 +63,9 @@ public static class TransparencyScenes
                 .Ask("browser", $"open {TransparencyLog.Victim}").RunFor(wait);
             Step($"M poses as the shop, and the browser {(net.Browser.IsFooled ? "accepts" : "refuses")} the forgery.");
             net.RunFor(12.Hours());
-            Step(Describe(trick));
+            var isMissed = trick == Trick.TakenOut && rules is not { WatchNames: false }
+                && net.Owner.Found is not { IsLie: false };
+            Step(Describe(trick) + (isMissed ? " The owner looks once a day, and has missed it." : ""));
             net.RunFor(108.Hours());
             var alarm = net.Owner.Found ?? net.Browser.Found;
             Step(alarm is null ? "Five days later, nobody has raised the alarm."

@@ -50,7 +50,9 @@ public sealed class SmallLog
             IsUpright = true,
             Legend = marked.Count == 0 ? [] : entry is null ? [(TreeLook.Marked, "what the log has to send")]
                 : [(TreeLook.Marked, "what the log has to send"), (TreeLook.Filled, "what you have")],
-            Note = marked.Count == 0 ? "" : $"These {marked.Count} hashes let you compute the root.",
+            Note = marked.Count == 0 ? ""
+                : entry is null ? $"These {marked.Count} hashes link the old root, which you saved, to this new root."
+                : $"These {marked.Count} hashes let you compute the root.",
         };
 
         (string Name, double Column, int Height) Add(int start, int count, int row)

@@ -78,14 +78,19 @@ public sealed class TransparencyTests
         Assert.False(TransparencyExercises.CheckPath("d0").IsRight);
     }
 
+    [Fact]
+    public void The_story_of_a_deleted_forgery_says_that_the_owner_missed_it() => Assert.Contains(
+        TransparencyScenes.TakenOut(6, TransparencyRules.All with { CheckConsistency = false }).Story().Frames,
+        frame => frame.Sentence.EndsWith("has missed it.", StringComparison.Ordinal));
+
     [Theory]
     [InlineData("RequirePromise", "browser: site1 (0 to 1), site2")]
     [InlineData("AuditPromises", "browser: site1 (0 to 1), site2")]
     [InlineData("CheckConsistency", "browser: site1 (0 to 1), site2")]
     [InlineData("RebuildRoot", "owner: site1 (0 to 1), decoy")]
     [InlineData("Gossip", "owner: site1 (0 to 1), site2")]
-    [InlineData("RefuseStaleTreeHeads", "1 more (3 to 4)\nowner: site1 (0 to 1), no more")]
-    [InlineData("RefuseSmallerTrees", "1 more (3 to 4)\nowner: site1 (0 to 1), no more")]
+    [InlineData("RefuseStaleTreeHeads", "1 more (3 to 4)\nowner: site1 (0 to 1), end of log")]
+    [InlineData("RefuseSmallerTrees", "1 more (3 to 4)\nowner: site1 (0 to 1), end of log")]
     [InlineData("WatchNames", "owner: site1 (0 to 1), forged shop")]
     public void The_story_of_a_missing_rule_draws_its_cause(string name, string cause)
     {
