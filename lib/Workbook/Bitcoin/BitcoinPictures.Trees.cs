@@ -57,7 +57,7 @@ public static partial class BitcoinPictures
         return new TreeDiagram("Who has the coin", boxes) { Legend = [(TreeLook.Marked, "paid with the same coin")] };
     }
 
-    /// <summary>Draws all blocks of a run, and marks those that hold the given payments.</summary>
+    /// <summary>Draws all blocks of a run, and names the given payments in their blocks.</summary>
     /// <param name="cluster">The run.</param>
     /// <param name="payments">Payments, each with what its blocks are to say: <c>("to p2",
     /// payment)</c>.</param>
@@ -70,11 +70,12 @@ public static partial class BitcoinPictures
         var holders = cluster.Found.Select(found =>
             (Box: $"{found.Hash}", Held: found.Block.Transactions.FirstOrDefault(one => names.ContainsKey(one.Txid))))
             .Where(found => found.Held is not null).ToDictionary(found => found.Box, found => names[found.Held!.Txid]);
-        var boxes = tree.Boxes.Select(box =>
-            holders.TryGetValue(box.Name, out var name) ? box with { Detail = name, Look = TreeLook.Marked } : box);
+        var boxes = tree.Boxes.Select(box => holders.TryGetValue(box.Name, out var name)
+            ? box with { Detail = name, Look = box.Look == TreeLook.Left ? TreeLook.Left : TreeLook.Marked }
+            : box);
         return new TreeDiagram(tree.Title, boxes)
         {
-            Legend = [.. tree.Legend, (TreeLook.Marked, "holds the payment")],
+            Legend = [.. tree.Legend, (TreeLook.Marked, "in the chain, with the payment that counts")],
             Note = tree.Note,
         };
     }
@@ -99,7 +100,7 @@ public static partial class BitcoinPictures
             var height = heights[found.Hash] = heights[previous] + 1;
             if (blocks.Count == 0 || !blocks.Exists(block => block.Name == $"{previous}"))
                 blocks.Add(new ForkBlock(
-                    $"{previous}", null, height - 1, true, $"height {height - 1}", "", "all had it at the start"));
+                    $"{previous}", null, height - 1, true, $"block {height - 1}", "", "all had it at the start"));
             var left = cluster.Peers.Where(peer => peer.Switches.Any(change => IsLeft(change, found.Hash)))
                 .Select(peer => peer.Self.Name)
                 .ToList();
@@ -108,7 +109,7 @@ public static partial class BitcoinPictures
                 $"{previous}",
                 height,
                 BitcoinCluster.IsIn(chain, found),
-                $"{found.Miner}",
+                $"by {found.Miner}",
                 Minutes(found.Time),
                 $"height {height}, {found.Block.Transactions.Count - 1} payments{(left.Count > 0 ? $", left by {string.Join(", ", left)}" : "")}"));
         }
@@ -178,8 +179,8 @@ public static partial class BitcoinPictures
         {
             IsUpright = true,
             Legend = transaction is null ? [] : ProofLegend,
-            Note =
-                "Each box shows the last eight digits of its hash. A node without a sibling is paired with itself.",
+            Note = "Each box shows the last eight digits of its hash."
+                + (int.IsPow2(count) ? "" : " A node without a sibling is paired with itself."),
         };
 
         // The last node of an odd level stands beside itself.

@@ -36,7 +36,7 @@ public static partial class BitcoinPictures
         var means = history.Chain.Chunk(window).Where(chunk => chunk.Length == window)
             .Select(chunk => (chunk[^1].Time.TotalDays,
                 (chunk[^1].Time - (chunk[0].Parent?.Time ?? TimeSpan.Zero)).TotalSeconds / window));
-        return new Figure(string.Create(CultureInfo.InvariantCulture, $"Time per block, averaged over {window}"))
+        return new Figure(string.Create(CultureInfo.InvariantCulture, $"Time per block, averaged over {window} blocks"))
             .Line(means, "time per block")
             .XAxis("time", "days")
             .YAxis("interval", "s")
@@ -86,7 +86,7 @@ public static partial class BitcoinPictures
         {
             var name = string.Create(CultureInfo.InvariantCulture, $"γ = {gamma}");
             figure =
-                figure.Line(powers, powers.Select(power => SelfishMining.Revenue(power, gamma)), $"{name}: equation 8");
+                figure.Line(powers, powers.Select(power => SelfishMining.Revenue(power, gamma)), $"{name}: formula");
             if (blocks == 0) continue;
             var run = Enumerable.Range(1, 9).Select(step => step / 20.0).ToList();
             figure = figure.Scatter(run, run.Select(power => SelfishMining.Run(power, gamma, blocks)), $"{name}: run");

@@ -251,7 +251,7 @@ public sealed class BitcoinStage() : SystemStage<BitcoinCluster, BitcoinRules>(B
         if (seller.Wallet.Accepted is not [var sale, ..] || !_sales.TryAdd(seller.Self.Name, sale)) return null;
         return sale.Confirmations == 0
             ? $"{seller.Self} sees a good signature and delivers at once."
-            : $"{seller.Self}'s payment is {sale.Confirmations} blocks deep, so it delivers. "
+            : $"The payment to {seller.Self} is {sale.Confirmations} blocks deep, so {seller.Self} delivers. "
                 + "Careful sellers wait for six such confirmations.";
     }
 

@@ -17,7 +17,7 @@ public static class MiningPictures
         var step = sample.Attempts[^1] / (double)Points;
         var curve = Enumerable.Range(0, Points + 1).Select(at => (at * step, sample.Law(at * step)));
         return Titled(sample).Distribution(sample.Attempts, "mined")
-            .Line(curve, "geometric law")
+            .Line(curve, "in theory")
             .XAxis("attempts")
             .YAxis("share of headers", range: (0, 1.02))
             .VerticalLine(1 / sample.Chance, "mean of the law");
@@ -38,7 +38,7 @@ public static class MiningPictures
         var expected = Enumerable.Range(0, bins).Select(bin => least + (bin * width))
             .Select(
                 from => (from + (width / 2), sample.Attempts.Count * (sample.Law(from + width) - sample.Law(from))));
-        return Titled(sample).Histogram(sample.Attempts, "mined", bins).Line(expected, "geometric law")
+        return Titled(sample).Histogram(sample.Attempts, "mined", bins).Line(expected, "in theory")
             .XAxis("attempts", range: (0, sample.Attempts[^1])).YAxis("headers");
     }
 

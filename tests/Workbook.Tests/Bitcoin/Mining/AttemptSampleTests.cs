@@ -52,7 +52,7 @@ public sealed class AttemptSampleTests
         {
             Assert.Contains("Attempts to mine 200 headers with 6 zero bits", figure.Alt, StringComparison.Ordinal);
             var names = figure.ToJsonObject()["data"]!.AsArray().Select(trace => (string?)trace!["name"]);
-            Assert.Equal(["mined", "geometric law"], names);
+            Assert.Equal(["mined", "in theory"], names);
         }
 
         var histogram = sample.Histogram().ToJsonObject()["data"]!.AsArray();

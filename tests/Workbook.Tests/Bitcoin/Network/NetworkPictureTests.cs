@@ -25,7 +25,7 @@ public sealed class NetworkPictureTests
     }
 
     [Fact]
-    public void One_coin_that_is_paid_to_two_stands_in_both_branches_and_is_marked_there()
+    public void A_coin_that_is_spent_twice_is_in_both_branches_but_counts_in_one()
     {
         var cluster = new BitcoinCluster(seed: 4);
         cluster.Partition("p1", "p2");
@@ -37,8 +37,10 @@ public sealed class NetworkPictureTests
         cluster.RunFor(cluster.Interval * 12).Heal().RunFor(cluster.Interval * 2);
 
         var holders = cluster.BlockTree(("to p2", toP2), ("to p3", toP3)).Boxes
-            .Where(box => box.Look == TreeLook.Marked);
-        Assert.Equal([("to p2", false), ("to p3", true)], holders.Select(box => (box.Detail, box.Row == 0)).Order());
+            .Where(box => box.Detail.StartsWith("to ", StringComparison.Ordinal));
+        Assert.Equal(
+            [("to p2", TreeLook.Left), ("to p3", TreeLook.Marked)],
+            holders.Select(box => (box.Detail, box.Look)).Order());
 
         var hands = BitcoinPictures.Hands(("p2", toP2), ("p3", toP3));
         Assert.All(hands.Boxes, box => Assert.Equal((TreeLook.Marked, "40 BTC"), (box.Look, box.Detail)));
@@ -86,7 +88,7 @@ public sealed class NetworkPictureTests
         Assert.Contains("interval", history.Intervals().Alt);
         Assert.Contains("m1", history.ShareBars().ToJson());
         Assert.Contains("approximation", BitcoinPictures.ForkRates(("ten peers", rates)).Alt);
-        Assert.Contains("equation 8", BitcoinPictures.SelfishRevenue([0, 0.5], 1_000).Alt);
-        Assert.Contains("stale share", ForkRate.ToTable(rates).ToString());
+        Assert.Contains("formula", BitcoinPictures.SelfishRevenue([0, 0.5], 1_000).Alt);
+        Assert.Contains("stale, of all blocks", ForkRate.ToTable(rates).ToString());
     }
 }

@@ -65,8 +65,8 @@ public sealed record ForkRate(TimeSpan Interval, TimeSpan Lateness, int Blocks, 
         rates,
         ("interval", rate => Seconds(rate.Interval)),
         ("delay", rate => Seconds(rate.Lateness)),
-        ("stale share", rate => Percent(rate.StaleShare)),
-        ("stale per block", rate => Percent(rate.StalePerBlock)),
+        ("stale, of all blocks", rate => Percent(rate.StaleShare)),
+        ("stale, per block that stays", rate => Percent(rate.StalePerBlock)),
         ("in theory", rate => Percent(rate.Approximation)));
 
     private static string Seconds(TimeSpan length) =>

@@ -58,8 +58,8 @@ public sealed record ChainSwitch(TimeSpan Time, NodeId Peer, KnownBlock From, Kn
 {
     /// <summary>Who, when, how many.</summary>
     public override string ToString() => string.Create(System.Globalization.CultureInfo.InvariantCulture,
-        $"{Peer} dropped {Depth} block{(Depth == 1 ? "" : "s")} for a branch of height {To.Height} "
-            + $"after {Time.TotalMinutes:0.0} minutes");
+        $"After {Time.TotalMinutes:0.0} minutes, {Peer} dropped {Depth} block{(Depth == 1 ? "" : "s")} "
+            + $"and switched to a branch that ends at block {To.Height}");
 }
 
 /// <summary>A block, who found it, and when.</summary>
