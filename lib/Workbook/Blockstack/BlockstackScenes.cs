@@ -147,14 +147,15 @@ public static partial class BlockstackScenes
         var rival = Payment.Spend(Coin.Of(x.Transaction, 1)).Pay(wallet.Script, Payment.Dust / 2).Sign(x.Owner);
         names.Labels[rival.Txid] = "p1 spends the coin";
         names["p5"].Submit(rival);
-        Step(names, "p1 and p2 are cut off. p1 transfers x.id to p2, but spends the same coin on p5's side.");
+        Step(names, "p1 and p2 are cut off together. p1 transfers x.id to p2, which takes a coin. "
+            + "But p1 also spends that coin on p5's side.");
         var back = names.Confirm(given).Transfer(y, "p1");
         Step(names.RunFor(5.Seconds()), "p2 sees p1's transfer in a block, and transfers y.id in return.");
 
         // The two stop mining, so that the others get ahead.
         foreach (var peer in (NodeId[])["p1", "p2"]) names[peer].HashRate = 0;
         names.Run.RunUntil(() => names["p5"].Chain.Height > names["p1"].Chain.Height, 20.Hours());
-        Step(names, "The branch on p5's side is longer, and p1's transfer can never be part of it.");
+        Step(names, "p5's branch is longer. There the coin is gone, so p2's transfer can be mined, but p1's can't.");
         names.Heal().RunBlocks(6);
         return (given, back);
     }

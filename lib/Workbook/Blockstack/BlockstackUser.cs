@@ -136,7 +136,7 @@ public sealed class BlockstackUser : ScriptedProcess<BlockstackUser>
 
         if (await Find(known.ZoneFileHash) is not var (atlas, zone))
             return Nothing(_place.Atlas[0], "no Atlas peer has a zone file with this hash");
-        Step(atlas, $"see {zone.Hub}, locker {zone.Locker[..4]}…", "the file has the hash from the chain");
+        Step(atlas, $"see {zone.Hub}, locker {zone.Locker[..4]}…", "the zone file matches the chain's hash");
 
         var profile = (await Insist<GetFileReply>(zone.Hub, new GetFile(zone.Locker, ProfileName), AskAgain)).File;
         if (profile is null || (rules.CheckSignatures
