@@ -45,8 +45,8 @@ public static class EthereumStories
         return new Figure("Double or nothing, for 1 ether per block")
             .XAxis("block")
             .YAxis("won so far", "ether")
-            .Line(blocks, bob, "bob plays")
-            .Line(blocks, mallory, "mallory looks first");
+            .Line(blocks, bob, "bob always bets")
+            .Line(blocks, mallory, "mallory sees the result before betting");
 
         static double Gain(Wallet player) => ((double)(System.Numerics.BigInteger)player.Balance / 1e18) - 1000;
     }
@@ -62,8 +62,10 @@ public static class EthereumStories
         world.Alice.Pay(lender, 50.Ethers());
         var borrower = world.Bob.Deploy(Contracts.Borrower);
         var loan = world.Bob.Prepare(borrower, "borrow", lender, 50.Ethers(), returns ? 50.Ethers() : default);
+        var outcome = returns ? "bob repays the loan." : "bob repays nothing, so the lender reverts the whole loan.";
         return Told(world, loan, () =>
-            $"The lender has {Ether.Text(world.State.BalanceOf(lender.Address))}, bob's program {Ether.Text(world.State.BalanceOf(borrower.Address))}");
+            $"{outcome} The lender has {Ether.Text(world.State.BalanceOf(lender.Address))}, "
+                + $"and bob's contract has {Ether.Text(world.State.BalanceOf(borrower.Address))}.");
     }
 
     /// <summary>

@@ -120,6 +120,7 @@ public sealed class EthereumTests
         Assert.EndsWith("holds 0", EthereumStories.CalleeFails(catches: false).Caption);
         Assert.True(EthereumStories.FlashLoan(returns: true).Receipt!.Succeeded);
         Assert.False(EthereumStories.FlashLoan(returns: false).Receipt!.Succeeded);
+        Assert.Contains("undone", EthereumStories.FlashLoan(returns: false).ToString(), StringComparison.Ordinal);
         var upgrades = EthereumStories.Upgrade().ToText();
         Assert.Matches(
             @"by 1, in slot 1 +1 +2\n.*by 2, in slot 1 +4 +6\n.*an address plus 1 +no answer\n"

@@ -33,7 +33,8 @@ public sealed class CallTree : IDisplay
 
     private Table Table => Draw.Table.Of(
         $"{Count} calls, {Depth} deep", _rows, ("depth", row => row.Depth), ("who calls", row => row.Call),
-        ("sends", row => row.Value), ("result", row => row.Ending)).Rows(MostRows);
+        ("sends", row => row.Value is "" ? "nothing" : row.Value),
+        ("result", row => row.Ending)).Rows(MostRows);
 
     /// <summary>The first calls, each indented under the call that waits for it.</summary>
     internal StripDiagram Nesting() => new($"The first of {Count} calls", _rows.Take(7).Select(row =>
@@ -53,6 +54,13 @@ public sealed class CallTree : IDisplay
                     _ => "out of gas",
                 },
             };
+
+            // A failure also undoes the calls inside it, which are all the later rows.
+            for (var inner = at + 1; ended.Ending != Ending.Stopped && inner < _rows.Count; inner++)
+            {
+                if (_rows[inner].Ending == "ok") _rows[inner] = _rows[inner] with { Ending = "undone" };
+            }
+
             return;
         }
 
