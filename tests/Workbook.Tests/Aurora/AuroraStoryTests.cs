@@ -10,7 +10,7 @@ public sealed class AuroraStoryTests
     public void Storage_must_ignore_the_old_writer() => StagedFailure.Check(
         isOn => AuroraStories.OldWriter(new() { RefuseOldEpoch = isOn }),
         "c1 misses c2's write",
-        "acknowledge the old writer");
+        "acknowledge db1's record from epoch 1");
 
     [Fact]
     public void A_write_behind_a_gap_is_lost_only_if_it_was_confirmed()

@@ -34,11 +34,11 @@ public sealed class CopsTests
     public void Who_reads_together_gets_a_list_that_goes_with_the_album()
     {
         Assert.EndsWith(
-            "get(list)=all get(album)=private photo",
+            "get(list)=all get(album)=\"private photo\"",
             CopsStories.AccessList(together: false).History.ToString(),
             StringComparison.Ordinal);
         Assert.EndsWith(
-            "get_trans(list,album)=(friends,private photo)",
+            "get_trans(list,album)=(friends,\"private photo\")",
             CopsStories.AccessList(together: true).History.ToString(),
             StringComparison.Ordinal);
     }

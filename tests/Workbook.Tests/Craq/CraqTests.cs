@@ -92,7 +92,7 @@ public sealed class CraqTests
             [false, false, true, false],
             new long[] { 3, 4, 5, 6 }.Select(version => CraqExercises.CheckShown(version).IsRight));
         Assert.Contains(
-            "both clients read the same number",
+            "Both read the same number",
             CraqExercises.CheckCounter(async client =>
                 await client.Put(
                     "x", $"{int.Parse((await client.Get("x")).Value!, CultureInfo.InvariantCulture) + 1}")).Reason,
