@@ -87,7 +87,8 @@ public sealed class AccessibilityTests(SiteInBrowser site)
 
     internal static Task ShowAllAsync(OpenPage open) => open.Page.EvaluateAsync("""
         async () => {
-          window.workbookCovers.showAll(true);
+          // The page covers its results again whenever it saves progress, unless this is saved, too.
+          progress.update(state => { state.showAll = true; });
           // A check must see the same moment each time.
           document.querySelectorAll('.wb-stage').forEach(({ stage }) => stage.seek(stage.tape.end));
           document.querySelectorAll('main details').forEach(fold => { fold.open = true; });

@@ -1,8 +1,9 @@
 (function scrolling() {
-  // What scrolls sideways must be reachable with the keyboard; what does not would only be in the way.
+  // The keyboard must reach a box that scrolls. Any other box would only be in its way.
   const boxes = "pre, .table-scroll, .output.rich, .output.figure, .wb-scroll, .formula.displayed";
   const mark = () => document.querySelectorAll(boxes).forEach(box => {
-    box.scrollWidth > box.clientWidth || box.matches(".tall") ? box.setAttribute("tabindex", "0") : box.removeAttribute("tabindex");
+    const scrolls = box.scrollWidth > box.clientWidth || box.matches(".tall, .rp-code");
+    scrolls ? box.setAttribute("tabindex", "0") : box.removeAttribute("tabindex");
     fade(box);
   });
   // The right side fades while there is more behind it.
