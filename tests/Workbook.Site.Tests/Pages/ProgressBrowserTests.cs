@@ -56,8 +56,7 @@ public sealed class ProgressBrowserTests(SiteInBrowser site)
 
         // ClickAsync would scroll the page first, though this link is in sight, and the reader
         // would have stopped elsewhere.
-        await open.Page.DispatchEventAsync(".brand", "click");
-        await open.Page.WaitForURLAsync("**/index.html");
+        await open.LeaveAsync(() => open.Page.DispatchEventAsync(".brand", "click"));
 
         Assert.Equal("Continue where you left off: Studying, “Exercises”", await open.Page.TextContentAsync(".go-on"));
         Assert.True(await open.Page.EvaluateAsync<int>("document.querySelector('.course-bar').value") > 0);

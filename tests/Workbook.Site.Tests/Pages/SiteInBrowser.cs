@@ -16,6 +16,8 @@ namespace Workbook.Site.Tests.Pages;
 /// </summary>
 public sealed class SiteInBrowser : IAsyncLifetime
 {
+    private const string HeadlessShell = "/usr/bin/chromium-headless-shell";
+
     private static readonly string[] Arguments =
     [
         "--no-sandbox", "--disable-gpu", "--disable-quic", "--no-first-run",
@@ -36,8 +38,12 @@ public sealed class SiteInBrowser : IAsyncLifetime
     private IPlaywright? _playwright;
     private IBrowser? _browser;
 
-    /// <summary>The browser's program, which need not be there.</summary>
-    internal static string Chromium { get; } = Environment.GetEnvironmentVariable("CHROMIUM") ?? "/usr/bin/chromium";
+    /// <summary>
+    /// The browser's program, which need not be there. The shell is Chromium without its windows
+    /// and menus, and takes less processor time.
+    /// </summary>
+    internal static string Chromium { get; } = Environment.GetEnvironmentVariable("CHROMIUM")
+        ?? (File.Exists(HeadlessShell) ? HeadlessShell : "/usr/bin/chromium");
 
     /// <summary>Whether the site's pages have plotly.js beside them.</summary>
     public bool HasPlotly => File.Exists(PlotlyFile);
@@ -184,11 +190,18 @@ public sealed class OpenPage : IAsyncDisposable
     }
 
     /// <summary>Clicks a link to another page, and waits until that page has been loaded.</summary>
-    public async Task FollowAsync(string link)
+    public Task FollowAsync(string link) => LeaveAsync(() => Page.ClickAsync(link));
+
+    /// <summary>
+    /// Does something that leads to another address, and waits until that has been loaded. The page
+    /// itself is asked, because a wait for Playwright's event can begin too late to hear it.
+    /// </summary>
+    public async Task LeaveAsync(Func<Task> action)
     {
-        var before = Page.Url;
-        await Page.ClickAsync(link);
-        await Page.WaitForURLAsync(url => url != before);
+        var before = await Page.EvaluateAsync<string>("location.href");
+        await action();
+        await Page.WaitForFunctionAsync(
+            "before => location.href !== before && document.readyState === 'complete'", before);
     }
 
     public async ValueTask DisposeAsync()
