@@ -8,8 +8,8 @@ namespace Workbook.Aurora;
 public static class AuroraExercises
 {
     /// <summary>
-    /// Exercise 1: five copies; how many must write, and how many must be read, so that a read
-    /// finds every write and two dead copies stop nothing?
+    /// Exercise 1: with five copies, how large must the write and read quorums be so that a read
+    /// finds every write and two dead copies block nothing?
     /// </summary>
     /// <param name="write">How many copies must have a write.</param>
     /// <param name="read">How many copies a read asks.</param>
@@ -29,8 +29,8 @@ public static class AuroraExercises
     }
 
     /// <summary>
-    /// Exercise 2: records 1 2 3* 4 6* are on four copies, 5 is on none; a star ends a
-    /// mini-transaction. Where does a recovery cut the log?
+    /// Exercise 2: where does recovery cut the log if records 1 2 3* 4 6* are on four copies and 5
+    /// is on none? A star ends a mini-transaction.
     /// </summary>
     /// <param name="last">The last record that counts.</param>
     public static ExerciseResult CheckEnd(long last) => last switch

@@ -5,16 +5,18 @@ using Workbook.Sim;
 
 namespace Workbook.Aurora;
 
-/// <summary>Why six copies, what travels to them, and how long it takes.</summary>
+/// <summary>
+/// Figures that show why there are six copies, what is sent to them, and how long that takes.
+/// </summary>
 public static class AuroraFigures
 {
     private const string Paper = "Aurora (SIGMOD 2017)";
     private const int Draws = 40_000;
 
     /// <summary>
-    /// What still works when copies are dead (§2.1), in the worst case: with six copies, two a
-    /// zone, of which four must write and three must read; and with three copies, one a zone, and
-    /// majorities.
+    /// Shows what still works in the worst case when copies are dead (§2.1). It compares six copies
+    /// (two per zone, write quorum of four, read quorum of three) with three copies (one per zone,
+    /// majority quorums).
     /// </summary>
     public static Table Survival()
     {
@@ -36,8 +38,8 @@ public static class AuroraFigures
     }
 
     /// <summary>
-    /// What a number of small updates sends to storage, counted in a run, and what the pages would
-    /// weigh that they change.
+    /// Compares the bytes that small updates send to storage, counted in a run, with the size of
+    /// the pages they change.
     /// </summary>
     /// <param name="updates">How many updates, 1 or more.</param>
     public static Table Traffic(int updates = 200)
@@ -58,9 +60,9 @@ public static class AuroraFigures
     }
 
     /// <summary>
-    /// How long a commit takes when one disk answer in a hundred takes up to 50 ms longer (§3.1):
-    /// with four of six copies, with all six, and with a mirrored database, which writes to a pair
-    /// of disks, then to another machine, and there to a pair again.
+    /// Shows how long a commit takes when one disk reply in a hundred is up to 50 ms late (§3.1).
+    /// It compares four of six copies, all six, and a mirrored database, which writes to a pair of
+    /// disks, then to another machine, and then to that machine's pair.
     /// </summary>
     public static Table Jitter()
     {
@@ -87,8 +89,8 @@ public static class AuroraFigures
     }
 
     /// <summary>
-    /// Table 4: how far behind a replica is. Aurora's is measured in runs, a replica of MySQL's as
-    /// a queue that applies 4,444 changes a second.
+    /// Table 4: how far a replica lags behind. Aurora's lag is measured in runs; a MySQL replica is
+    /// modelled as a queue that applies 4,444 changes per second.
     /// </summary>
     public static Comparison Table4()
     {

@@ -5,7 +5,7 @@ using Workbook.Sim;
 
 namespace Workbook.Aurora;
 
-/// <summary>Short runs that the notebook tells, always the same.</summary>
+/// <summary>Short runs for the notebook, which play out the same way every time.</summary>
 public static class AuroraStories
 {
     /// <summary>

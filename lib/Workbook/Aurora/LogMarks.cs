@@ -3,8 +3,8 @@ using Workbook.Sim;
 namespace Workbook.Aurora;
 
 /// <summary>
-/// The marks that the writer moves along its log instead of voting on each change (§4.1): up to
-/// where nothing is missing, and up to where the database is whole.
+/// The marks that the writer moves along its log instead of voting on each change (§4.1). One shows
+/// how far the log has no gaps, and the other how far the database is consistent.
 /// </summary>
 /// <param name="quorum">How many of six copies a record needs.</param>
 /// <param name="from">Where it begins.</param>

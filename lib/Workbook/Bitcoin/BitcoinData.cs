@@ -3,7 +3,7 @@ using System.Globalization;
 namespace Workbook.Bitcoin;
 
 /// <summary>
-/// Real blocks of the main network, from <c>data/bitcoin</c>; they travel inside the library.
+/// Real blocks from the main network, taken from <c>data/bitcoin</c> and embedded in the library.
 /// </summary>
 public static class BitcoinData
 {

@@ -8,7 +8,7 @@ namespace Workbook.Bitcoin;
 /// <param name="message">One sentence.</param>
 public sealed class BitcoinException(BitcoinError error, string message) : Exception(message)
 {
-    /// <summary>The name of what is wrong.</summary>
+    /// <summary>The kind of error.</summary>
     public BitcoinError Error { get; } = error;
 
     /// <summary>

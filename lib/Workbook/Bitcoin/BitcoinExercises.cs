@@ -9,7 +9,7 @@ namespace Workbook.Bitcoin;
 /// </summary>
 public static class BitcoinExercises
 {
-    /// <summary>Exercise 1: a payment out of a coin, with change and a fee.</summary>
+    /// <summary>Exercise 1: a payment that spends a coin, with change and a fee.</summary>
     /// <param name="transaction">The reader's transaction.</param>
     /// <param name="coin">The coin that it should spend.</param>
     /// <param name="to">Whom it should pay.</param>
@@ -52,8 +52,8 @@ public static class BitcoinExercises
     }
 
     /// <summary>
-    /// Exercise 2: after how many confirmations an attacker's chance is small enough, by the exact
-    /// law.
+    /// Exercise 2: how many confirmations make an attacker's chance small enough, according to the
+    /// exact distribution?
     /// </summary>
     /// <param name="attacker">The attacker's share of the power, between 0 and one half.</param>
     /// <param name="risk">The chance that the seller will take.</param>

@@ -27,7 +27,7 @@ public static partial class BitcoinPictures
             Intervals(history));
     }
 
-    /// <summary>How long blocks took, each time on average over some of them.</summary>
+    /// <summary>Plots the time per block, averaged over groups of blocks.</summary>
     /// <param name="history">The run.</param>
     public static Figure Intervals(this MiningHistory history)
     {
@@ -64,8 +64,8 @@ public static partial class BitcoinPictures
     }
 
     /// <summary>
-    /// A selfish miner's share of the chain against its share of the hashing: equation 8 of Eyal
-    /// and Sirer (2014), and runs of the algorithm.
+    /// Plots a selfish miner's share of the chain against its share of the hash power, from
+    /// equation 8 of Eyal and Sirer (2014) and from runs of the algorithm.
     /// </summary>
     /// <param name="gammas">Shares of the others that work on the miner's block in a race, each 0
     /// to 1.</param>

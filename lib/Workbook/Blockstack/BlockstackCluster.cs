@@ -8,9 +8,9 @@ using Workbook.Sim;
 namespace Workbook.Blockstack;
 
 /// <summary>
-/// Bitcoin's peers p1, p2… in virtual time, which know nothing of names; beside each a name server
-/// s1, s2… that reads its chain; Atlas peers a1 to a4 with zone files, and two providers of
-/// storage.
+/// A Blockstack system in virtual time, built on Bitcoin peers p1, p2… that know nothing about
+/// names. Each peer has a name server s1, s2… that reads its chain. There are also Atlas peers a1
+/// to a4 with zone files, and two storage providers.
 /// </summary>
 /// <example><code>
 /// var names = new BlockstackCluster(seed: 7);
@@ -117,7 +117,7 @@ public sealed partial class BlockstackCluster : Cluster<BlockstackCluster>
     public BnsServer Server(NodeId peer) => Run.Process<BnsServer>(ServerOf(peer));
 
     /// <summary>
-    /// Runs until p1's chain has grown by this many blocks, and they have spread.
+    /// Runs until p1's chain has grown by this many blocks and the new blocks have spread.
     /// </summary>
     public BlockstackCluster RunBlocks(int blocks)
     {
@@ -204,7 +204,7 @@ public sealed partial class BlockstackCluster : Cluster<BlockstackCluster>
     public NameClaim Revoke(NameClaim claim) =>
         Send(claim, new NameOperation(NameOperationKind.Revoke) { Name = claim.Name });
 
-    /// <summary>What each server says: who has the name?</summary>
+    /// <summary>Shows who owns the name according to each server.</summary>
     public Table Owners(string name) => Table.Of(
         $"Who has {name}?",
         _bitcoin.Names.Where(peer => Run[ServerOf(peer)].IsUp).GroupBy(peer => Server(peer).Lookup(name)?.Owner),

@@ -8,8 +8,8 @@ namespace Workbook.Blockstack;
 public static class BlockstackFigures
 {
     /// <summary>
-    /// §3.1, §3.5: one pool had 60 % of Namecoin's hashing, while it had 30 to 35 % of Bitcoin's.
-    /// How likely could it undo a name?
+    /// Shows how likely a mining pool is to undo a name. One pool had 60 % of Namecoin's hash power
+    /// and 30 to 35 % of Bitcoin's (§3.1, §3.5).
     /// </summary>
     public static Table Undone() => Table.Of(
         "Chance of undoing a registration",
@@ -23,7 +23,7 @@ public static class BlockstackFigures
         ("confirmations", each => each), ("blocks", each => 2 * each), ("minutes on average", each => 20 * each),
         ("over 4 hours", each => Percent(Fewer(2 * each, 24))));
 
-    /// <summary>§4.4.1: what some names cost.</summary>
+    /// <summary>The prices of some names (§4.4.1).</summary>
     public static Table Prices(params string[] names) =>
         Table.Of("Prices", names, ("name", name => name), ("satoshis", name => NameOperation.PriceOf(name)));
 
@@ -106,7 +106,10 @@ public static class PatientMiner
         return Enumerable.Range(0, races).Count(_ => Wins(share, random)) / (double)races;
     }
 
-    /// <summary>Measured and as expected, for some shares.</summary>
+    /// <summary>
+    /// Plots the measured and expected chance of stealing a name, for the given shares of the hash
+    /// power.
+    /// </summary>
     public static Figure Draw(params double[] shares) => new Figure("A miner wants your name")
         .XAxis("the miner's share of the power")
         .YAxis("chance of stealing the name")

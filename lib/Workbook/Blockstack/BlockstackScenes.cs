@@ -6,8 +6,8 @@ using static Workbook.Blockstack.BlockstackGuarantees;
 namespace Workbook.Blockstack;
 
 /// <summary>
-/// Runs that show what each precaution is for. Names are taken in a real chain; a scene is a
-/// function of its schedule, which a seed is one of.
+/// Runs that show what each precaution is for. Names are registered in a real chain. A scene is a
+/// function of its schedule, which can be just a seed.
 /// </summary>
 public static partial class BlockstackScenes
 {

@@ -3,10 +3,12 @@ using Workbook.Sim;
 
 namespace Workbook.Blockstack;
 
-/// <summary>The lecture's questions, each played once.</summary>
+/// <summary>The lecture's questions, each played out in one run.</summary>
 public static class BlockstackStories
 {
-    /// <summary>p1 registers rtm.id. A thief at p5 reads that in the pool, and pays more.</summary>
+    /// <summary>
+    /// p1 registers rtm.id. A thief at p5 sees the transaction in the pool, and pays more.
+    /// </summary>
     /// <param name="rules">The precautions.</param>
     public static BlockstackCluster FrontRunner(BlockstackRules? rules = null)
     {
@@ -47,8 +49,8 @@ public static class BlockstackStories
     }
 
     /// <summary>
-    /// Server “old” still runs the rules of last year, when names were free and taken in one step.
-    /// Somebody takes one that way.
+    /// Server “old” still follows last year's rules, under which names were free and registered in
+    /// one step. Somebody registers a name that way.
     /// </summary>
     public static Table ForkedServers()
     {
@@ -92,7 +94,7 @@ public sealed class TodoList
 
     private readonly Dictionary<(NodeId User, string File), string> _own = [];
 
-    /// <summary>Two people with names, profiles and empty lists.</summary>
+    /// <summary>Creates two users with names, profiles and empty lists.</summary>
     /// <param name="seed">Decides the run.</param>
     public TodoList(ulong seed = 1)
     {
@@ -127,7 +129,7 @@ public sealed class TodoList
         return Names.SpaceTime();
     }
 
-    /// <summary>How ann's program finds the items of a name.</summary>
+    /// <summary>Shows how ann's app finds the items that belong to a name.</summary>
     public Visit Lookup(string name) => Names.Ask(Users[1], one => one.Read(name, Application, Items));
 
     private TodoList Append(NodeId user, string file, string line)

@@ -22,7 +22,7 @@ public sealed record Visit(string Name, string? Text, IReadOnlyList<VisitStep> P
     /// <summary>Which version it is; 0 for none.</summary>
     public long Version { get; init; }
 
-    /// <summary>Each step of the lookup, with the reason to believe its answer.</summary>
+    /// <summary>Each step of the lookup, with the reason why its answer can be trusted.</summary>
     public Table Steps() => Table.Of(
         $"The way to {Name}'s file",
         Path,

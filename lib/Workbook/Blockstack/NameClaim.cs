@@ -6,7 +6,7 @@ using Workbook.Sim;
 namespace Workbook.Blockstack;
 
 /// <summary>
-/// Somebody's way to a name: the last transaction for it, and the key that owns it.
+/// A user's claim to a name: the latest transaction for the name, and the key that owns it.
 /// </summary>
 /// <param name="Name">The name.</param>
 /// <param name="Peer">Whose wallet pays.</param>

@@ -6,8 +6,8 @@ using Workbook.Parts;
 namespace Workbook.Blockstack;
 
 /// <summary>
-/// Simplified name verification (§4.5): from one consensus hash that it trusts, a phone checks what
-/// happened long ago, and reads a few hashes instead of all blocks between.
+/// Simplified name verification (§4.5): a phone uses one trusted consensus hash to check what
+/// happened long ago. It reads a few hashes instead of all the blocks in between.
 /// </summary>
 public static class NameProof
 {

@@ -182,7 +182,7 @@ public sealed class Browser(TransparencyRules rules) : LogWatcher("owner", 6.Hou
 }
 
 /// <summary>
-/// The owner of a name reads the log, and looks for certificates that it has not asked for (§5.3).
+/// The owner of a name, who searches the log for certificates that it did not request (§5.3).
 /// </summary>
 /// <param name="rules">The precautions.</param>
 public sealed class Owner(TransparencyRules rules) : LogWatcher("browser", 24.Hours(), rules)

@@ -4,8 +4,9 @@ using Workbook.Sim;
 namespace Workbook.CertificateTransparency;
 
 /// <summary>
-/// An authority has signed a forged certificate for shop.example. A browser is shown it, and the
-/// log cheats in one way or another. Five days later: does anybody know?
+/// Scenes in which an authority has signed a forged certificate for shop.example. A browser
+/// receives the certificate, and the log cheats in one way or another. Does anybody know five days
+/// later?
 /// </summary>
 public static class TransparencyScenes
 {
@@ -15,7 +16,7 @@ public static class TransparencyScenes
     public static SceneRun Honest(Schedule schedule, TransparencyRules? rules = null) =>
         Play(schedule, rules, Trick.None);
 
-    /// <summary>The authority tells no log.</summary>
+    /// <summary>The authority does not submit the certificate to any log.</summary>
     /// <inheritdoc cref="Honest"/>
     public static SceneRun NotLogged(Schedule schedule, TransparencyRules? rules = null) =>
         Play(schedule, rules, Trick.NotLogged);

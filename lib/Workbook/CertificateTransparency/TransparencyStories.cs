@@ -14,7 +14,7 @@ public sealed class SmallLog
     private readonly IReadOnlyList<string> _entries;
     private readonly HashTree _tree = new();
 
-    /// <summary>A log of these entries.</summary>
+    /// <summary>Creates a log with these entries.</summary>
     /// <param name="entries">Up to 16 of them.</param>
     public SmallLog(params IReadOnlyList<string> entries)
     {
@@ -37,7 +37,7 @@ public sealed class SmallLog
     }
 
     /// <summary>
-    /// Draws the consistency proof from an earlier size of the log to its size now.
+    /// Draws the consistency proof from an earlier size of the log to its current size.
     /// </summary>
     public TreeDiagram Proof(int from) => Draw($"Consistency with the first {from}", _tree.Proof(from), null);
 
@@ -101,7 +101,7 @@ public sealed class SmallLog
     }
 }
 
-/// <summary>What proofs cost, and how long a forgery stays unseen.</summary>
+/// <summary>Figures that show what proofs cost and how long a forgery goes unnoticed.</summary>
 public static class TransparencyFigures
 {
     /// <summary>How many hashes prove that an entry is in a log, at the most.</summary>
@@ -117,7 +117,8 @@ public static class TransparencyFigures
         ("bytes", entries => LongestPath(entries) * TreeHash.Length));
 
     /// <summary>
-    /// How long a forgery stays unseen: the log must add it, and then the owner must check the log.
+    /// How long a forgery goes unnoticed: the log must add it, and then the owner must check the
+    /// log.
     /// </summary>
     public static Table UntilNoticed()
     {
@@ -141,8 +142,8 @@ public static class TransparencyFigures
 public static class TransparencyExercises
 {
     /// <summary>
-    /// Exercise 1: seven entries, d0 to d6. Which hashes prove that d5 is in, from the leaf up? A
-    /// hash is named by the entries below it: <c>"d4"</c>, <c>"d0-d3"</c>.
+    /// Exercise 1: in a log of seven entries, d0 to d6, which hashes prove that d5 is included,
+    /// from the leaf up? A hash is named after the entries below it: <c>"d4"</c>, <c>"d0-d3"</c>.
     /// </summary>
     public static ExerciseResult CheckPath(params IReadOnlyList<string> path)
     {

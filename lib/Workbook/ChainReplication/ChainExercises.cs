@@ -9,8 +9,8 @@ namespace Workbook.ChainReplication;
 public static class ChainExercises
 {
     /// <summary>
-    /// Exercise 1: for how long may a tail trust the master's word, and after how much silence may
-    /// the master name another one, if a clock may be a fifth too slow? Both lengths are chosen.
+    /// Exercise 1: if a clock can run a fifth too slow, how long may a tail's lease last, and how
+    /// long must the master wait in silence before it names a new tail? You choose both durations.
     /// </summary>
     /// <param name="lease">For how long the tail goes on answering, by its own clock.</param>
     /// <param name="silence">After how much silence the master names another tail.</param>
@@ -33,7 +33,7 @@ public static class ChainExercises
     }
 
     /// <summary>
-    /// Exercise 2: the order of Figure 3's messages when the server in the middle has failed.
+    /// Exercise 2: the order of the messages in Figure 3 after the middle server fails.
     /// </summary>
     /// <param name="messages">Their names: <c>"NewPredecessor LastReceived …"</c>.</param>
     public static ExerciseResult CheckOrder(string messages)
@@ -56,8 +56,8 @@ public static class ChainExercises
     }
 
     /// <summary>
-    /// Exercise 3: which server of a chain of three sets the limit when that share of the requests
-    /// are updates (§5.1)?
+    /// Exercise 3: which server in a chain of three is the bottleneck when the given share of
+    /// requests are updates (§5.1)?
     /// </summary>
     /// <param name="updates">The share, 0 to 1.</param>
     /// <param name="answer"><c>head</c> or <c>tail</c>.</param>

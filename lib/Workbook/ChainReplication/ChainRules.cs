@@ -3,7 +3,7 @@ using Workbook.Check;
 namespace Workbook.ChainReplication;
 
 /// <summary>
-/// A chain's precautions, all on. Switch one off and look for the run in which that goes wrong.
+/// A chain's precautions, all switched on. Switch one off and look for a run that goes wrong.
 /// </summary>
 public sealed record ChainRules
 {
@@ -18,8 +18,8 @@ public sealed record ChainRules
     public bool ReplyFromTail { get; init; } = true;
 
     /// <summary>
-    /// Clients send queries to the tail (§5.1 calls the other way “weak”). Without it a client
-    /// reads a value, and later an older one.
+    /// Clients send queries to the tail (§5.1 calls the alternative “weak”). Without this rule, a
+    /// client reads a value, and later an older one.
     /// </summary>
     public bool QueryAtTail { get; init; } = true;
 
@@ -36,8 +36,8 @@ public sealed record ChainRules
     public bool ResendSent { get; init; } = true;
 
     /// <summary>
-    /// A new tail gets all updates before it serves (§3). Without it, it misses those that arrived
-    /// during the copy.
+    /// A new tail gets all updates before it serves (§3). Without this rule, the tail misses
+    /// updates that arrived during the copy.
     /// </summary>
     public bool CatchUpBeforeServing { get; init; } = true;
 
@@ -76,7 +76,7 @@ public sealed record ChainRules
     /// </summary>
     public bool ForgetAcknowledged { get; init; } = true;
 
-    /// <summary>Each rule with the scene in which its absence shows.</summary>
+    /// <summary>Each rule, with a scene that goes wrong without it.</summary>
     public static RuleTable<ChainRules> Table { get; } = new("Chain replication", staged: ChainStories.OfChain)
     {
         { nameof(ReplyFromTail), "§3", "a client is told “done” and then reads the old value", ChainScenes.SlowLinks },

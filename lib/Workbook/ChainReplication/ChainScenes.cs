@@ -5,9 +5,9 @@ using Workbook.Sim;
 namespace Workbook.ChainReplication;
 
 /// <summary>
-/// Runs that show what each precaution is for: half a second of a chain of three under clients that
-/// read and write, and faults of one kind, drawn from the seed. In the end all is mended, every
-/// client is answered, and reads all keys.
+/// Runs that show what each precaution is for. In each one, clients read and write on a chain of
+/// three for half a second, with one kind of fault drawn from the seed. At the end, all faults are
+/// repaired, and every client gets its answers and reads all keys.
 /// </summary>
 public static class ChainScenes
 {
@@ -18,8 +18,8 @@ public static class ChainScenes
         Play(schedule, rules, ChainTroubles.SlowLinks(schedule.Seed));
 
     /// <summary>
-    /// Servers crash, and come back with nothing, so that others become tails and heads, while
-    /// links are slow. One client does not hear of it by itself.
+    /// Servers crash and restart empty while links are slow, so other servers become heads and
+    /// tails. One client is not notified of the changes.
     /// </summary>
     /// <inheritdoc cref="SlowLinks"/>
     public static SceneRun Crashes(Schedule schedule, ChainRules? rules = null) =>

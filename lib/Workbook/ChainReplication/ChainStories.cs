@@ -30,7 +30,9 @@ public static class ChainStories
         chain.RunFor(4.5.Milliseconds());
     });
 
-    /// <summary>The link to the tail is slow. c2 reads at s2 if it may, and then at s3.</summary>
+    /// <summary>
+    /// The link to the tail is slow. c2 reads at s2 if that is allowed, and then at s3.
+    /// </summary>
     public static SceneRun ReadAnywhere(ChainRules? rules = null) => Chain(rules).Play(ReadAheadOfTheTail);
 
     /// <summary>s2 dies before it has passed the update on. Then c2 writes y.</summary>

@@ -5,14 +5,16 @@ using Workbook.Sim;
 namespace Workbook.ChainReplication;
 
 /// <summary>
-/// §4: how long a service stands still when one of its servers has crashed, in message delays from
-/// the moment when the master knows.
+/// How long a service is unavailable after a server crashes (§4), counted in message delays from
+/// when the master learns of the crash.
 /// </summary>
 public static class Outage
 {
     private static readonly NetworkOptions Even = new() { Delay = Delay.Constant(1.Milliseconds()) };
 
-    /// <summary>The paper's count beside ours, for three servers.</summary>
+    /// <summary>
+    /// Compares the paper's count of message delays with ours, for three servers.
+    /// </summary>
     public static Comparison Compare() => new Comparison(
         "Chain replication (OSDI 2004)", "§4", "message delays from when the master knows until service goes on")
         .Row("chain, the head fails: updates", 2, Of(Chain(), "s1", message => message is Put))

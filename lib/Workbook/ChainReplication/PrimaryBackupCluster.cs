@@ -5,8 +5,7 @@ using Workbook.Sim;
 namespace Workbook.ChainReplication;
 
 /// <summary>
-/// A primary with backups, their master and clients, in virtual time: what a chain is compared
-/// with.
+/// A primary with its backups, master and clients, in virtual time, for comparison with a chain.
 /// </summary>
 [TypeFormatterSource]
 public sealed class PrimaryBackupCluster : ConfiguredCluster<PrimaryBackupCluster, PrimaryBackupServer>

@@ -3,8 +3,8 @@ using Workbook.Check;
 namespace Workbook.ChainReplication;
 
 /// <summary>
-/// The precautions of primary/backup (lecture 10 asks for three things: show nothing uncommitted,
-/// agree after recovery, no split brain), all on.
+/// The precautions of primary/backup, all switched on. Lecture 10 asks for three things: show
+/// nothing uncommitted, agree after recovery, and avoid split brain.
 /// </summary>
 public sealed record PrimaryBackupRules
 {
@@ -47,7 +47,7 @@ public sealed record PrimaryBackupRules
     /// </summary>
     public bool PrimaryLease { get; init; } = true;
 
-    /// <summary>Each rule with the scene in which its absence shows.</summary>
+    /// <summary>Each rule, with a scene that goes wrong without it.</summary>
     public static RuleTable<PrimaryBackupRules> Table { get; } = new("Primary/backup", staged: ChainStories.OfPrimary)
     {
         { nameof(WaitForAllBackups), "L10",

@@ -23,7 +23,7 @@ public readonly record struct Finding(ulong Seed, string Violation, long Events)
 /// </summary>
 internal sealed record SmallestRun(ulong Seed, SceneRun Run, string Repeat);
 
-/// <summary>What exploring many runs of a scene found.</summary>
+/// <summary>The results of exploring many runs of a scene.</summary>
 /// <param name="Runs">How many runs there were.</param>
 /// <param name="Elapsed">How long they took, in real time on all cores.</param>
 /// <param name="Violations">The runs that broke a property, by seed.</param>
@@ -34,9 +34,9 @@ public sealed record Exploration(
     int Runs, TimeSpan Elapsed, IReadOnlyList<Finding> Violations, IReadOnlyDictionary<string, int> Met) : IDisplay
 {
     /// <summary>
-    /// The smallest run that breaks a property, with nothing in it that it can do without; null
-    /// when none does. It is looked for when it is first asked for: whoever only counts does not
-    /// wait for it.
+    /// The smallest run that breaks a property, with everything unnecessary removed; null if no run
+    /// breaks one. It is computed on first use, so code that only counts failures does not wait for
+    /// it.
     /// </summary>
     public SceneRun? Smallest => Found.Value?.Run;
 
@@ -72,7 +72,7 @@ public sealed record Exploration(
     /// <summary>How many runs were longer than the bound, and were cut off there.</summary>
     public int CutOff { get; init; }
 
-    /// <summary>Runs a second, on all cores.</summary>
+    /// <summary>Runs per second, across all cores.</summary>
     public double RunsPerSecond => Runs / Math.Max(Elapsed.TotalSeconds, 1e-9);
 
     /// <summary>The first run, whole; null where it cannot be run again.</summary>
@@ -85,8 +85,8 @@ public sealed record Exploration(
         ?? (First ?? throw new InvalidOperationException("Nothing went wrong in any run, so there is none to show."))();
 
     /// <summary>
-    /// The smallest run, drawn: its last events, where it went wrong. Where nothing did, the first
-    /// run, which says so.
+    /// Draws the last events of the smallest run, where it went wrong. If no run went wrong, it
+    /// draws the first run and says so.
     /// </summary>
     /// <param name="all">Draws all messages, those too that are left out as routine.</param>
     /// <param name="shows">Which of them are drawn: <c>message => message is Put</c>; all when left

@@ -20,9 +20,9 @@ public static partial class Explore
     private const int Lot = 256;
 
     /// <summary>
-    /// Runs the scene from seeds 0, 1, 2… and keeps the smallest run that breaks a property, with
-    /// as few faults, operations and messages as still break it. No trace is kept but that of the
-    /// run that is shown.
+    /// Runs the scene with seeds 0, 1, 2… and keeps the smallest run that breaks a property. That
+    /// run has as few faults, operations and messages as possible. Only the run that is shown keeps
+    /// its trace.
     /// </summary>
     /// <param name="count">How many seeds.</param>
     /// <param name="scene">The scene: a function of the schedule and of nothing else. It hands the
@@ -34,9 +34,9 @@ public static partial class Explore
         Many(count, Schedule.Times, Shrinkable(scene), "runs", (_, smallest) => Repetition(expression, smallest));
 
     /// <summary>
-    /// Runs the scene under that many priority schedules, each with a seed of its own
-    /// (<see cref="Schedule.Priorities"/>): finds bugs that need a few things in an unlikely order
-    /// far sooner than delays drawn at random do.
+    /// Runs the scene under the given number of priority schedules, each with its own seed
+    /// (<see cref="Schedule.Priorities"/>). This is much faster than random delays at finding bugs
+    /// that need a few events in an unlikely order.
     /// </summary>
     /// <param name="count">How many schedules.</param>
     /// <param name="scene">The scene: a function of the schedule and of nothing else. It hands the
@@ -63,8 +63,8 @@ public static partial class Explore
     }
 
     /// <summary>
-    /// Runs the scene in every order that its events can come in, each from the start and once: for
-    /// small scenes, whose orders can be counted.
+    /// Runs the scene from the start once for every possible order of its events. Use it for small
+    /// scenes, where all orders can be enumerated.
     /// </summary>
     /// <param name="scene">The scene: a function of the schedule and of nothing else. It hands the
     /// schedule to its simulation.</param>

@@ -138,8 +138,8 @@ public sealed class RuleTable<TRules>(
     public void Add(Cure cure) => _cures[this[cure.Rule].Name] = cure;
 
     /// <summary>
-    /// Explores each rule switched off, over that many seeds; more where an anomaly is too rare for
-    /// them.
+    /// Switches off each rule in turn and explores the given number of seeds, or more if an anomaly
+    /// is too rare to show up in them.
     /// </summary>
     public RuleFindings Explore(int seeds)
     {
@@ -154,7 +154,9 @@ public sealed class RuleTable<TRules>(
         return RuleFindings.Of(system, rows);
     }
 
-    /// <summary>Switches one rule off, and tells the smallest run that then goes wrong.</summary>
+    /// <summary>
+    /// Switches one rule off, and tells the story of the smallest run that then goes wrong.
+    /// </summary>
     /// <param name="name">The rule's name.</param>
     /// <param name="seeds">How many seeds are explored at least.</param>
     /// <exception cref="ArgumentException">There is no such rule, or no run goes wrong.</exception>

@@ -3,7 +3,7 @@ using Workbook.Sim;
 
 namespace Workbook.Check;
 
-/// <summary>What one run of a scene showed: a property broken, or none.</summary>
+/// <summary>The result of one run of a scene: the property that it broke, if any.</summary>
 /// <param name="Violation">One sentence about what went wrong; null when nothing did.</param>
 /// <param name="Run">The run itself, to read, to draw and to step through.</param>
 [TypeFormatterSource]
@@ -44,18 +44,16 @@ public sealed record SceneRun(string? Violation, Simulation Run) : IDisplay
     /// </summary>
     public bool IsSafety { get; init; }
 
-    /// <summary>
-    /// What the run came across: the scene's <em>sometimes</em> properties that came true.
-    /// </summary>
+    /// <summary>The scene's <em>sometimes</em> properties that came true in this run.</summary>
     public IReadOnlyList<string> Met { get; init; } = Run.Met;
 
     /// <summary>All of the scene's <em>sometimes</em> properties.</summary>
     public IReadOnlyList<string> Wanted { get; init; } = Run.Wanted;
 
-    /// <summary>The faults that were planned for it.</summary>
+    /// <summary>The faults that were planned for this run.</summary>
     public IReadOnlyList<PlannedFault> Faults { get; init; } = Run.Faults;
 
-    /// <summary>What the clients did and saw; null where a scene has none.</summary>
+    /// <summary>The history of what the clients did and saw; null if the scene has none.</summary>
     public History? History { get; init; }
 
     /// <summary>
@@ -127,8 +125,8 @@ public sealed record SceneRun(string? Violation, Simulation Run) : IDisplay
     public SceneRun Traced() => Run.Trace.IsOn ? this : Whole() ?? this;
 
     /// <summary>
-    /// This run drawn: its last events, what nodes held, and where it went wrong. It is run again
-    /// if its trace was not kept.
+    /// Draws this run: its last events, the nodes' state, and where it went wrong. The run is
+    /// repeated if its trace was not kept.
     /// </summary>
     /// <param name="all">Draws all messages, those too that are left out as routine.</param>
     /// <param name="shows">Which of them are drawn: <c>message => message is Put</c>; all when left
@@ -143,7 +141,9 @@ public sealed record SceneRun(string? Violation, Simulation Run) : IDisplay
         return TracePictures.Of(whole, all, shows).Last(events, whole.Run);
     }
 
-    /// <summary>Tells this run in at most six frames, with a sentence each.</summary>
+    /// <summary>
+    /// Tells the story of this run in at most six frames, with one sentence each.
+    /// </summary>
     /// <param name="withRule">The same scene and schedule with the rule on. The story then shows
     /// where the two runs part.</param>
     public Story Story(SceneRun? withRule = null) =>
@@ -163,7 +163,7 @@ public sealed record SceneRun(string? Violation, Simulation Run) : IDisplay
         return new(Headline, frames) { SmallPrint = Broken?.Guarantee.SmallPrint ?? "" };
     }
 
-    /// <summary>This run to step through; it is run again for that.</summary>
+    /// <summary>Repeats this run and returns a replay that you can step through.</summary>
     /// <exception cref="InvalidOperationException">The scene records no states.</exception>
     public Replay Replay() => (Recorded ?? Whole()?.Recorded)?.Invoke(Violation is null ? "A run" : Headline)
         ?? throw new InvalidOperationException(

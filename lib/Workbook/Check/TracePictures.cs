@@ -13,8 +13,8 @@ public static class TracePictures
     internal const int ManyEvents = 160;
 
     /// <summary>
-    /// Draws the run in the words of its <see cref="Simulation.View"/>: messages, faults, states
-    /// and remarks. Idle machines get no lane.
+    /// Draws the run's messages, faults, states and remarks, labelled by its
+    /// <see cref="Simulation.View"/>. Idle machines get no lane.
     /// </summary>
     /// <param name="run">The run.</param>
     /// <param name="title">The line above the picture. The default is the view's title.</param>

@@ -35,7 +35,10 @@ public sealed class CopsClient : ScriptedProcess<CopsClient>
     /// <summary>Whether something of its own is under way.</summary>
     public bool IsBusy => !_last.IsCompleted;
 
-    /// <summary>On what its next put depends, but for what those depend on themselves.</summary>
+    /// <summary>
+    /// The nearest dependencies of the client's next put. Versions that these already depend on are
+    /// left out.
+    /// </summary>
     public IReadOnlyList<Needed> Context => _nearest;
 
     /// <summary>A value that nobody has put before: <c>c1.14</c></summary>

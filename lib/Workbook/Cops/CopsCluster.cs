@@ -117,7 +117,7 @@ public sealed class CopsCluster : Cluster<CopsCluster>
     /// <summary>What the clients did and saw so far.</summary>
     public CausalHistory History => new(_history);
 
-    /// <summary>A client.</summary>
+    /// <summary>The client with this name.</summary>
     public CopsClient Client(NodeId name) => Run.Process<CopsClient>(name);
 
     /// <summary>Begins something in a client's name; it goes on while the run goes on.</summary>
@@ -130,11 +130,13 @@ public sealed class CopsCluster : Cluster<CopsCluster>
         ? this
         : throw new TimeoutException($"{client} has not ended in {Longest.TotalSeconds:0} s: is its datacenter down?");
 
-    /// <summary>Writes, and waits until it is written in the client's own datacenter.</summary>
+    /// <summary>
+    /// Writes a value, and waits until the client's own datacenter has stored it.
+    /// </summary>
     /// <inheritdoc cref="Wait"/>
     public CopsCluster Put(string key, string value, NodeId by) => Wait(by, client => client.Put(key, value));
 
-    /// <summary>Reads in the client's own datacenter.</summary>
+    /// <summary>Reads from the client's own datacenter.</summary>
     /// <inheritdoc cref="Wait"/>
     public string? Get(string key, NodeId by)
     {

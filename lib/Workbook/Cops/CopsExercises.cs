@@ -9,8 +9,8 @@ namespace Workbook.Cops;
 public static class CopsExercises
 {
     /// <summary>
-    /// Exercise 1: c1 has read x, then read y, then put z, and then read u. On which versions does
-    /// its next put depend, when those count for themselves that others depend on?
+    /// Exercise 1: if c1 reads x, reads y, puts z and then reads u, which versions does its next
+    /// put depend on? Leave out versions that the others already depend on.
     /// </summary>
     /// <param name="keys">The keys.</param>
     public static ExerciseResult CheckNearest(params IReadOnlyList<string> keys)
@@ -27,8 +27,7 @@ public static class CopsExercises
     }
 
     /// <summary>
-    /// Exercise 2: a history that is causal, and in which not all have seen changes of a key in the
-    /// same order.
+    /// Exercise 2: a causal history in which clients see the changes to a key in different orders.
     /// </summary>
     /// <param name="history">The history, as <see cref="CausalHistory.Parse"/> reads it.</param>
     public static ExerciseResult CheckDisagreement(string history)

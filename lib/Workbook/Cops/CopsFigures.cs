@@ -2,15 +2,17 @@ using Workbook.Draw;
 
 namespace Workbook.Cops;
 
-/// <summary>The paper's measurements, by a model of what an operation costs.</summary>
+/// <summary>
+/// The paper's measurements, reproduced with a model of what each operation costs.
+/// </summary>
 public static class CopsFigures
 {
     private const string Paper = "COPS (SOSP 2011)";
 
     /// <summary>
-    /// Figure 9b: on how many versions a write depends that comes after many others of one client.
-    /// With get transactions all count that may not be everywhere yet, those of the last 6 s; one
-    /// for each key.
+    /// Figure 9b: the number of dependencies of a write that follows many others from the same
+    /// client. With get transactions, this includes every version that may not be everywhere yet:
+    /// those from the last 6 s, one per key.
     /// </summary>
     /// <param name="keys">How many keys there are.</param>
     public static PaperFigure Figure9(int keys = 512)
@@ -29,7 +31,8 @@ public static class CopsFigures
     }
 
     /// <summary>
-    /// Figure 12: thousand operations a second, with more and more servers in each datacenter.
+    /// Figure 12: thousands of operations per second, as the number of servers per datacenter
+    /// grows.
     /// </summary>
     public static PaperFigure Figure12()
     {

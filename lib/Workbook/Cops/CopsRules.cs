@@ -4,8 +4,8 @@ using Workbook.Draw;
 namespace Workbook.Cops;
 
 /// <summary>
-/// The precautions of COPS and its get transactions, all on. Switch one off and look for the run in
-/// which that goes wrong.
+/// The precautions of COPS and its get transactions, all switched on. Switch one off and look for a
+/// run that goes wrong.
 /// </summary>
 public sealed record CopsRules
 {

@@ -33,8 +33,8 @@ public static class CopsStories
         });
 
     /// <summary>
-    /// c1 asks a question in A, and c2 answers it in B. The answer reaches C, where c3 reads both,
-    /// before the question does.
+    /// c1 asks a question in A, and c2 answers it in B. The answer reaches C before the question
+    /// does, and c3 reads both there.
     /// </summary>
     /// <param name="rules">The precautions.</param>
     public static SceneRun ThirdPerson(CopsRules? rules = null) =>
@@ -99,8 +99,8 @@ public static class CopsStories
     }
 
     /// <summary>
-    /// The clocks of datacenter A are an hour fast. c1 puts x = 1 there. In B c2 reads it, puts x =
-    /// 2, and reads x again.
+    /// The clocks in datacenter A are an hour fast. c1 puts x = 1 there. In B, c2 reads it, puts x
+    /// = 2, and reads x again.
     /// </summary>
     /// <param name="rules">The precautions.</param>
     public static CopsCluster FastClock(CopsRules? rules = null)

@@ -54,7 +54,7 @@ public sealed class CraqCluster : ConfiguredCluster<CraqCluster, CraqServer>
         ("dirty", server => string.Join(", ", server.Versions(key).Where(version => !server.IsClean(version)))));
 
     /// <summary>
-    /// Asks one server in a client's name (c1 when left out), and runs until there is an answer.
+    /// Queries one server on behalf of a client (c1 by default), and runs until the answer arrives.
     /// </summary>
     /// <param name="key">The object.</param>
     /// <param name="server">Whom to ask.</param>

@@ -7,9 +7,9 @@ using Workbook.Sim;
 namespace Workbook.Craq;
 
 /// <summary>
-/// The paper's measurements from what requests cost there. Clients who have 500 queries under way
-/// keep servers busy; a query takes 50 µs, as a plain chain's 20,000 a second say, and a question
-/// to the tail 12.6 µs, which is taken from one point of Figure 6.
+/// The paper's measurements, reproduced from its request costs. Clients keep the servers busy with
+/// 500 outstanding queries. A query takes 50 µs, based on a plain chain's 20,000 per second. Asking
+/// the tail takes 12.6 µs, based on one point in Figure 6.
 /// </summary>
 public static class CraqFigures
 {
@@ -22,7 +22,9 @@ public static class CraqFigures
     private static readonly TimeSpan Write = 30.Microseconds();
     private static readonly TimeSpan Acknowledgement = 5.Microseconds();
 
-    /// <summary>Figure 5: queries a second when nobody writes, on more and more servers.</summary>
+    /// <summary>
+    /// Figure 5: queries per second with no writes, as the number of servers grows.
+    /// </summary>
     public static PaperFigure Figure5()
     {
         double[] servers = [3, 5, 7];
@@ -43,8 +45,8 @@ public static class CraqFigures
     }
 
     /// <summary>
-    /// Figure 8: queries a second on three servers while one client writes to the object that all
-    /// others read.
+    /// Figure 8: queries per second on three servers while one client writes to the object that all
+    /// the others read.
     /// </summary>
     public static PaperFigure Figure8()
     {
@@ -67,9 +69,9 @@ public static class CraqFigures
     }
 
     /// <summary>
-    /// Figure 13: three datacenters, 80 ms there and back from each to the others. How long a
-    /// client waits for the server beside it, which is not the tail. These are runs of the protocol
-    /// itself.
+    /// Figure 13: how long a client waits for its local server, which is not the tail. There are
+    /// three datacenters, with an 80 ms round trip between any two. The numbers come from runs of
+    /// the protocol itself.
     /// </summary>
     public static PaperFigure Figure13()
     {

@@ -3,8 +3,8 @@ using Workbook.Check;
 namespace Workbook.Craq;
 
 /// <summary>
-/// What CRAQ adds to the precautions of a chain, all on. Switch one off and look for the run in
-/// which that goes wrong.
+/// The precautions that CRAQ adds to those of a chain, all switched on. Switch one off and look for
+/// a run that goes wrong.
 /// </summary>
 public sealed record CraqRules
 {
@@ -42,8 +42,8 @@ public sealed record CraqRules
     public bool LeaseForEveryServer { get; init; } = true;
 
     /// <summary>
-    /// A new tail commits all that it has (§2.5). Without it a value that was read at the old tail
-    /// is taken back.
+    /// A new tail commits every version that it has (§2.5). Without this rule, a value that was
+    /// read at the old tail is rolled back.
     /// </summary>
     public bool CommitOnTakeover { get; init; } = true;
 
@@ -63,7 +63,7 @@ public sealed record CraqRules
     /// </summary>
     public bool ReadAnywhere { get; init; } = true;
 
-    /// <summary>Each rule with the scene in which its absence shows.</summary>
+    /// <summary>Each rule, with a scene that goes wrong without it.</summary>
     public static RuleTable<CraqRules> Table { get; } = new("CRAQ", staged: CraqStories.Of)
     {
         { nameof(HideDirtyVersions), "§2.3", "a client reads a value, and later an older one", CraqScenes.SlowLinks },

@@ -7,7 +7,7 @@ using Workbook.Sim;
 namespace Workbook.Craq;
 
 /// <summary>
-/// The scenes of a plain chain, with clients who ask any server, and who test and set more often.
+/// The scenes of a plain chain, but clients query any server and use test-and-set more often.
 /// </summary>
 public static class CraqScenes
 {
@@ -45,8 +45,8 @@ public static class CraqScenes
     }
 
     /// <summary>
-    /// A write is held up between s2 and the tail. What does each server answer meanwhile, when it
-    /// is asked for the truth, and for less?
+    /// Shows each server's answer to a strong read and to an eventual read while a write is delayed
+    /// between s2 and the tail.
     /// </summary>
     public static Table Levels()
     {
@@ -64,8 +64,8 @@ public static class CraqScenes
     }
 
     /// <summary>
-    /// s2 has been cut off for a while, with a client beside it, and x has changed since. What is
-    /// the client told?
+    /// Shows the answer that a client gets at s2 after both have been cut off for a while and x has
+    /// changed.
     /// </summary>
     public static Table CutOff()
     {

@@ -4,13 +4,13 @@ using System.Text.Json.Nodes;
 
 namespace Workbook.Draw;
 
-/// <summary>What a published number says of the true one.</summary>
+/// <summary>How a published number relates to the true value.</summary>
 public enum Bound
 {
     /// <summary>That it is this.</summary>
     Exactly,
 
-    /// <summary>That it is more.</summary>
+    /// <summary>The true value is greater than the published number.</summary>
     MoreThan,
 
     /// <summary>That it is less.</summary>
@@ -28,9 +28,9 @@ public enum Bound
 public sealed record ComparedNumber(string Quantity, string Published, string? Ours, string Gap, string Why = "");
 
 /// <summary>
-/// A published figure or table beside ours: each number, the gap between them, and the reason for
-/// the gap. It shows itself as a table, and offers the same as facts, which a page of all figures
-/// collects.
+/// A published figure or table beside ours: each pair of numbers, the gap between them, and the
+/// reason for the gap. It is displayed as a table, and also provides its data to the page that
+/// collects all figures.
 /// </summary>
 /// <param name="Source">The paper: <c>MapReduce (OSDI 2004)</c>.</param>
 /// <param name="Figure">Which figure, table or section of it: <c>Figure 3</c>.</param>
@@ -84,11 +84,11 @@ public sealed record Comparison(string Source, string Figure, string About = "")
         Draw.Figure.Wanted(quantity, "the name of the quantity"), published, null, "not reproduced", Draw.Figure.Wanted(
             why, "the reason")));
 
-    /// <summary>Says why ours differ.</summary>
+    /// <summary>Explains why our numbers differ.</summary>
     public Comparison Because(string reason) => this with { Reason = reason };
 
     /// <summary>
-    /// Names the figure, by its title, that draws these numbers in the same notebook.
+    /// Gives the title of the figure that plots these numbers in the same notebook.
     /// </summary>
     public Comparison DrawnAs(string title) => this with { Drawn = title };
 

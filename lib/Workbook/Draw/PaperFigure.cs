@@ -19,8 +19,8 @@ public sealed record PaperNumber(string Panel, string Category, string Series, d
 }
 
 /// <summary>
-/// A published figure drawn again, its numbers beside ours, with the gaps and their reason for the
-/// page of all figures.
+/// A published figure, redrawn with its numbers beside ours. It also records the gaps and the
+/// reason for them, for the page that collects all figures.
 /// </summary>
 /// <example><code>
 /// new PaperFigure("Chain replication (OSDI 2004)", "Figure 5", "more and more servers") { Axis = "servers", Quantity = "requests a second", Reason = "…" }
@@ -138,7 +138,7 @@ public record PaperFigure(string Source, string Name, string About) : IDisplay
     }
 
     /// <summary>
-    /// The numbers with the gaps between the paper's and ours, and the reason for them.
+    /// Compares the paper's numbers with ours, showing the gaps and the reason for them.
     /// </summary>
     public Comparison Compared()
     {

@@ -8,9 +8,9 @@ using System.Text.RegularExpressions;
 namespace Workbook.Draw;
 
 /// <summary>
-/// Rows and columns, as HTML that a screen reader can walk through and as aligned text. Columns of
-/// numbers and times stand to the right, with the same format in the whole column. Of many rows the
-/// first 100 are shown, and the table says so.
+/// Rows and columns, shown as HTML that a screen reader can navigate and as aligned text. Columns
+/// of numbers and times are right-aligned, with one format per column. A long table shows only its
+/// first 100 rows, and says so.
 /// </summary>
 [TypeFormatterSource]
 public sealed partial record Table : IDisplay
@@ -43,9 +43,7 @@ public sealed partial record Table : IDisplay
 
     private int Shown => Math.Min(Count, Most);
 
-    /// <summary>
-    /// A table with a column for each public property, in the order of their declaration.
-    /// </summary>
+    /// <summary>A table with one column per public property, in declaration order.</summary>
     /// <exception cref="ArgumentException">The type has no public properties.</exception>
     public static Table Of<T>(string caption, IEnumerable<T> rows)
     {
@@ -75,7 +73,7 @@ public sealed partial record Table : IDisplay
             caption, [.. columns.Select(column => Made(column.Header, [.. all.Select(column.Value)]))], all.Count);
     }
 
-    /// <summary>Shows so many rows at most, instead of 100.</summary>
+    /// <summary>Shows at most this many rows, instead of 100.</summary>
     public Table Rows(int most) => most >= 1
         ? this with { Most = most }
         : throw new ArgumentException($"Cannot show {most} rows; give 1 or more.", nameof(most));

@@ -8,7 +8,7 @@ namespace Workbook.Ethereum;
 /// </summary>
 public static class EthereumExercises
 {
-    /// <summary>Exercise 1: a bank that nobody can empty, and that still pays.</summary>
+    /// <summary>Exercise 1: a bank that nobody can drain, but that still pays out.</summary>
     /// <param name="source">The contract's text.</param>
     public static ExerciseResult CheckBank(string source)
     {
@@ -63,7 +63,7 @@ public static class EthereumExercises
                 "mallory can copy the hash, but it is good for alice only. And without the secret she cannot make her own in time.");
     }
 
-    /// <summary>Exercise 3: how much gas may <c>Token.transfer</c> need at most?</summary>
+    /// <summary>Exercise 3: what is the most gas that <c>Token.transfer</c> can need?</summary>
     public static ExerciseResult CheckTransferGas(long gas)
     {
         var world = new World(nodes: 1);

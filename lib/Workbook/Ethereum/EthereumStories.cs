@@ -22,8 +22,8 @@ public static class EthereumStories
     }
 
     /// <summary>
-    /// bob plays for an ether again and again. mallory plays by a program that looks at the number
-    /// first.
+    /// bob bets one ether again and again, while mallory plays through a program that looks at the
+    /// number first.
     /// </summary>
     /// <param name="rounds">How many blocks each of them tries.</param>
     public static Figure Casino(int rounds = 60)
@@ -51,9 +51,7 @@ public static class EthereumStories
         static double Gain(Wallet player) => ((double)(System.Numerics.BigInteger)player.Balance / 1e18) - 1000;
     }
 
-    /// <summary>
-    /// bob borrows 50 ether from somebody who does not know him, within one transaction.
-    /// </summary>
+    /// <summary>bob borrows 50 ether from a stranger within a single transaction.</summary>
     /// <param name="returns">Whether he gives them back.</param>
     public static CallTree FlashLoan(bool returns)
     {

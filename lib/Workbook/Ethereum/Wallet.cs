@@ -12,7 +12,7 @@ public sealed record DeployedContract(Contract Contract, Address Address) : IHas
     /// <inheritdoc/>
     public MimeBundle ToMimeBundle() => MimeBundle.Text(ToString());
 
-    /// <summary>Its program, which nobody can change any more.</summary>
+    /// <summary>The contract's program, which nobody can change any more.</summary>
     public Code Code => Contract.Code;
 
     public override string ToString() => $"{Contract.Name} at {Address}";
@@ -36,7 +36,7 @@ public sealed class Wallet : IHasAddress, IDisplay
     /// <summary>What the notebook calls them.</summary>
     public string Name { get; }
 
-    /// <summary>All that the chain knows of them.</summary>
+    /// <summary>The user's address, which is all that the chain knows about them.</summary>
     public Address Address { get; }
 
     /// <summary>What they pay for each gas, in wei. Whoever pays more comes first.</summary>
@@ -59,7 +59,9 @@ public sealed class Wallet : IHasAddress, IDisplay
             receipt.Created ?? throw new EthereumException($"{contract.Name} could not be made: {receipt}.")));
     }
 
-    /// <summary>Calls a function of a contract, and waits until all nodes have done so.</summary>
+    /// <summary>
+    /// Calls a contract's function, and waits until all nodes have executed the call.
+    /// </summary>
     /// <param name="contract">The contract.</param>
     /// <param name="function">The function's name.</param>
     /// <param name="first">Its first argument: a text, a number, or somebody with an
@@ -89,7 +91,7 @@ public sealed class Wallet : IHasAddress, IDisplay
         return _world.Send(Sign(to.Address, [], amount, gasLimit));
     }
 
-    /// <summary>The transaction of a call, signed and not sent yet.</summary>
+    /// <summary>Builds and signs the transaction for a call, but does not send it.</summary>
     public Transaction Prepare(
         DeployedContract contract,
         string function,

@@ -6,8 +6,8 @@ using Workbook.Sim;
 namespace Workbook.Ethereum;
 
 /// <summary>
-/// A small Ethereum in virtual time: some nodes that mine, a block every 12 seconds, and alice, bob
-/// and mallory with 1,000 ether each. No node is more than another.
+/// A small Ethereum in virtual time: a few mining nodes, a block every 12 seconds, and alice, bob
+/// and mallory with 1,000 ether each. All nodes are equal.
 /// </summary>
 /// <example><code>
 /// var world = new World(seed: 1);
@@ -128,8 +128,8 @@ public sealed partial class World : Cluster<World>
     }
 
     /// <summary>
-    /// What a call would do, instruction by instruction: stack, memory, storage, gas. Nothing is
-    /// sent.
+    /// Shows what a call would do, instruction by instruction: stack, memory, storage, gas. Nothing
+    /// is sent.
     /// </summary>
     /// <inheritdoc cref="Wallet.Call"/>
     public Replay Step(
@@ -266,7 +266,7 @@ public sealed partial class World : Cluster<World>
 /// <param name="Nodes">The nodes, from the root on.</param>
 public sealed record AccountProof(Address Address, IReadOnlyList<byte[]> Nodes)
 {
-    /// <summary>Checks the proof against a state root, and returns the balance in words.</summary>
+    /// <summary>Checks the proof against a state root, and returns the balance as text.</summary>
     /// <param name="stateRoot">The 32 bytes that all nodes agree on, in hexadecimal.</param>
     /// <exception cref="FormatException">The proof is not of this state.</exception>
     public string Verify(string stateRoot)

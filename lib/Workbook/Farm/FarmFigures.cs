@@ -3,15 +3,15 @@ using Workbook.Sim;
 
 namespace Workbook.Farm;
 
-/// <summary>What FaRM's transactions cost, and when they pay.</summary>
+/// <summary>Figures that show what FaRM's transactions cost, and when they pay off.</summary>
 public static class FarmFigures
 {
     private const string Paper = "FaRM (SOSP 2015)";
 
     /// <summary>
-    /// The writes and reads of one commit (§4), counted in a run: the transaction of Figure 4
-    /// writes to two regions and reads a third one. Reads while its code runs and the putting away
-    /// of records are not counted, as in the paper.
+    /// Counts the writes and reads of one commit (§4) by running the transaction of Figure 4, which
+    /// writes to two regions and reads a third. As in the paper, reads during execution and the
+    /// truncation of records are not counted.
     /// </summary>
     public static Comparison Figure4()
     {
@@ -31,8 +31,9 @@ public static class FarmFigures
     }
 
     /// <summary>
-    /// Optimistic transactions and locking ones, on more and more objects: 32 transactions at a
-    /// time on four processors; each reads four objects and writes one of them.
+    /// Compares optimistic transactions with locking ones as the number of objects grows. Four
+    /// processors run 32 transactions at a time; each transaction reads four objects and writes one
+    /// of them.
     /// </summary>
     public static Figure AgainstLocking()
     {

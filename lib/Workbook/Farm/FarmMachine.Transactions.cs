@@ -21,7 +21,8 @@ public sealed class FarmTransaction
     internal SortedDictionary<string, long> Writes { get; } = new(StringComparer.Ordinal);
 
     /// <summary>
-    /// Reads an object; the second time, or after a write of its own, it is the same again.
+    /// Reads an object. If the transaction has already read or written the object, it gets that
+    /// same value again.
     /// </summary>
     public async Task<long> Read(string key)
     {

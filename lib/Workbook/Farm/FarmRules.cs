@@ -4,7 +4,7 @@ using Workbook.Draw;
 namespace Workbook.Farm;
 
 /// <summary>
-/// FaRM's precautions, all on. Switch one off and look for the run in which that goes wrong.
+/// FaRM's precautions, all on. Switch one off and look for a run that goes wrong.
 /// </summary>
 public sealed record FarmRules
 {
@@ -18,8 +18,8 @@ public sealed record FarmRules
     public bool LockAtVersion { get; init; } = true;
 
     /// <summary>
-    /// A transaction checks again the objects that it only read (§4, L14). Otherwise two
-    /// transactions each miss the other's write.
+    /// A transaction rechecks the objects that it only read (§4, L14). Otherwise two transactions
+    /// each miss the other's write.
     /// </summary>
     public bool ValidateReads { get; init; } = true;
 

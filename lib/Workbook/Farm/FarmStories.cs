@@ -5,7 +5,7 @@ using Workbook.Sim;
 
 namespace Workbook.Farm;
 
-/// <summary>Short runs that the notebook tells.</summary>
+/// <summary>Short example runs for the notebook.</summary>
 public static class FarmStories
 {
     /// <summary>Adds 1 to x.</summary>
@@ -95,7 +95,7 @@ public static class FarmStories
         return farm;
     }
 
-    /// <summary>Counts how many of two increments commit, for several head starts.</summary>
+    /// <summary>Counts how many of two increments commit, as the head start varies.</summary>
     public static Table Timings() =>
         Table.Of("Two machines add 1 to x", [0, 1, 2, 3, 5, 20], ("C2 starts later by (µs)", later => later),
             ("commits", later => Increments(later.Microseconds()).History.Transactions.Count(
@@ -117,8 +117,8 @@ public static class FarmStories
 public static class FarmExercises
 {
     /// <summary>
-    /// Exercise 1: a transaction has read x in version 3 and y in version 7, and writes x. Now the
-    /// words are x: 3, and y: 7 with the lock bit set. Does it commit?
+    /// Exercise 1: a transaction has read x at version 3 and y at version 7, and writes x. Now x's
+    /// version word is 3, and y's is 7 with the lock bit set. Does the transaction commit?
     /// </summary>
     public static ExerciseResult CheckCommits(bool commits) => commits
         ? ExerciseResult.NotYet(

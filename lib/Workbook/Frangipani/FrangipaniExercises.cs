@@ -25,8 +25,8 @@ public static class FrangipaniExercises
     }
 
     /// <summary>
-    /// Exercise 2: messages can be on their way for 8 s, and leases are renewed every 10 s. Choose
-    /// the lease, and how long before its end one stops writing.
+    /// Exercise 2: messages can be in flight for 8 s, and leases are renewed every 10 s. Choose the
+    /// length of the lease, and how long before it expires a workstation stops writing.
     /// </summary>
     /// <param name="lease">The lease, in s.</param>
     /// <param name="margin">The margin, in s.</param>

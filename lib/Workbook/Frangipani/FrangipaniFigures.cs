@@ -3,14 +3,14 @@ using Workbook.Sim;
 
 namespace Workbook.Frangipani;
 
-/// <summary>What it is good for, and what it is not.</summary>
+/// <summary>Figures that show what Frangipani is good at, and what it is not.</summary>
 public static class FrangipaniFigures
 {
     private const string Paper = "Frangipani (SOSP 1997)";
 
     /// <summary>
-    /// Figure 7: workstations write files of their own. One alone writes 15.3 MB/s, and the shared
-    /// disk takes 43.
+    /// Figure 7: each workstation writes its own file. A single workstation writes 15.3 MB/s, and
+    /// the shared disk can handle 43 MB/s.
     /// </summary>
     public static PaperFigure Figure7()
     {
@@ -26,8 +26,8 @@ public static class FrangipaniFigures
     }
 
     /// <summary>
-    /// §9.4: two or more write the same file, 64 KB at a time. Each time the lock and the data go
-    /// by way of the shared disk.
+    /// §9.4: two or more workstations write the same file, 64 KB at a time. Each time, the lock and
+    /// the data pass through the shared disk.
     /// </summary>
     public static Comparison OneFile()
     {
@@ -42,8 +42,8 @@ public static class FrangipaniFigures
     }
 
     /// <summary>
-    /// How many messages it takes to make files, alone in a directory and beside somebody who does
-    /// the same.
+    /// Counts the messages needed to create files, when workstations use separate directories and
+    /// when they share one.
     /// </summary>
     public static Table Messages() => Table.Of(
         "Messages for 100 new files",

@@ -4,7 +4,7 @@ using Workbook.Draw;
 namespace Workbook.Frangipani;
 
 /// <summary>
-/// Frangipani's precautions, all on. Switch one off and look for the run in which that goes wrong.
+/// Frangipani's precautions, all on. Switch one off and look for a run that goes wrong.
 /// </summary>
 public sealed record FrangipaniRules
 {

@@ -4,7 +4,7 @@ using Workbook.Sim;
 
 namespace Workbook.Frangipani;
 
-/// <summary>The lecture's runs.</summary>
+/// <summary>The lecture's example runs.</summary>
 public static class FrangipaniStories
 {
     private static readonly NetworkOptions Even = new() { Delay = Delay.Constant(0.5.Milliseconds()) };

@@ -4,9 +4,9 @@ using Workbook.Sim;
 namespace Workbook.Gfs;
 
 /// <summary>
-/// What GFS puts into every program that uses it (§2.4): it asks the master where chunks are,
-/// remembers that for a while, and talks to the servers itself. Its methods give what was asked
-/// for, or a <see cref="Refused"/> with the reason.
+/// The GFS library that every application links in (§2.4): it asks the master where chunks are,
+/// caches the answer for a while, and talks to the servers directly. Its methods return the
+/// requested result, or a <see cref="Refused"/> with the reason.
 /// </summary>
 /// <param name="master">The master.</param>
 /// <param name="rules">The precautions.</param>

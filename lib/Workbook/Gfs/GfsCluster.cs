@@ -16,8 +16,8 @@ namespace Workbook.Gfs;
 public sealed record ChunkCopy(int Chunk, NodeId Server, long Version, string Role, int Length, string Content);
 
 /// <summary>
-/// A master, chunkservers and clients in virtual time: a file system to use, to break and to look
-/// into.
+/// A master, chunkservers and clients in virtual time: a file system that you can use, break and
+/// inspect.
 /// </summary>
 /// <example><code>
 /// var gfs = new GfsCluster(chunkservers: 4, seed: 7);
@@ -34,8 +34,8 @@ public sealed class GfsCluster : Cluster<GfsCluster>
     private readonly GfsOptions _options;
 
     /// <summary>
-    /// Boots the master, chunkservers s1, s2… and clients c1, c2…, and lets the servers say what
-    /// they have.
+    /// Boots the master, chunkservers s1, s2… and clients c1, c2…, and has the servers report their
+    /// chunks.
     /// </summary>
     /// <param name="chunkservers">How many servers, 1 or more.</param>
     /// <param name="clients">How many clients, 1 or more.</param>
@@ -82,8 +82,8 @@ public sealed class GfsCluster : Cluster<GfsCluster>
     protected override TimeSpan Patience => 2 * (_options.KeepTrying + _options.LongestLease);
 
     /// <summary>
-    /// Lets a client (c1 by default) append a record, and runs until it is acknowledged. A missing
-    /// file is created.
+    /// Appends a record from a client (c1 by default), and runs until the append is acknowledged.
+    /// Creates the file if it is missing.
     /// </summary>
     /// <returns>Its offset in the file.</returns>
     /// <exception cref="IOException">It cannot be done; the reason is in the message.</exception>
@@ -125,7 +125,7 @@ public sealed class GfsCluster : Cluster<GfsCluster>
         return Encoding.UTF8.GetString(((ChunkData)Await(client, one => one.Read(file, offset, length))).Bytes);
     }
 
-    /// <summary>Lets a client (c1 by default) read all records of a file.</summary>
+    /// <summary>Reads all of a file's records through a client (c1 by default).</summary>
     /// <param name="file">The file.</param>
     /// <param name="client">The client.</param>
     /// <param name="filter">Whether a record that is there several times is given once.</param>

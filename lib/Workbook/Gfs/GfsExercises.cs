@@ -9,9 +9,9 @@ namespace Workbook.Gfs;
 public static class GfsExercises
 {
     /// <summary>
-    /// Exercise 1, the lecture's question: let client c1 read stale data. There are three servers,
-    /// c1 has read <c>/log</c> at s3, and c2 has not appended anything yet. When the steps are
-    /// done, c1 reads on.
+    /// Exercise 1, the lecture's question: make client c1 read stale data. There are three servers,
+    /// c1 has read <c>/log</c> from s3, and c2 has not appended anything yet. After your steps, c1
+    /// continues reading.
     /// </summary>
     /// <param name="steps">What happens in between.</param>
     public static ExerciseResult CheckStale(Action<GfsCluster> steps)
@@ -44,7 +44,7 @@ public static class GfsExercises
 
     /// <summary>
     /// Exercise 2: how many pages were viewed? Two visitors saw the same page, and one of the
-    /// records was appended twice, because an answer was lost.
+    /// records was appended twice because a reply was lost.
     /// </summary>
     /// <param name="count">Counts them.</param>
     public static ExerciseResult CheckReader(Func<IReadOnlyList<GfsRecord>, int> count)
@@ -62,8 +62,8 @@ public static class GfsExercises
     }
 
     /// <summary>
-    /// Exercise 3: make 600 GB again within 15 minutes, and leave clients half of each cable, which
-    /// carries 12.5 MB/s.
+    /// Exercise 3: re-replicate 600 GB within 15 minutes, while leaving half of each 12.5 MB/s link
+    /// for clients.
     /// </summary>
     /// <param name="clones">How many clones are made at once, 1 or more.</param>
     /// <param name="rate">MB/s for each, above 0.</param>

@@ -4,9 +4,10 @@ using Workbook.Sim;
 namespace Workbook.Gfs;
 
 /// <summary>
-/// Figure 3 (§6.1) and the repair of lost copies (§6.2.5), from the paper's parameters: 16 clients
-/// at one switch and 16 servers at another, 100 Mbit/s to each, 1 Gbit/s between the two. What the
-/// paper does not give is calibrated by its number for one client.
+/// Reproduces Figure 3 (§6.1) and the repair of lost replicas (§6.2.5) from the paper's parameters.
+/// There are 16 clients on one switch and 16 servers on another, with 100 Mbit/s to each machine
+/// and 1 Gbit/s between the switches. Parameters that the paper omits are calibrated to its result
+/// for one client.
 /// </summary>
 public static class GfsFigures
 {
@@ -27,9 +28,7 @@ public static class GfsFigures
     // A clone's own time besides moving its bytes.
     private static readonly TimeSpan AfterClone = 1.9.Seconds();
 
-    /// <summary>
-    /// Figure 3a: every client reads regions of 4 MB, each from a server at random.
-    /// </summary>
+    /// <summary>Figure 3a: every client reads 4 MB regions, each from a random server.</summary>
     public static PaperFigure Reads() => Figure("Figure 3a", "reads",
             "A pause of 80 ms after each read is taken from the paper's number for one client; the rest follows: two readers at one server share its cable.")
         .Curve(
@@ -39,8 +38,8 @@ public static class GfsFigures
             [10, null, null, null, null, 94]);
 
     /// <summary>
-    /// Figure 3b: every client writes to a file of its own, 1 MB at a time, to three servers in a
-    /// chain; each chunk of 64 MB has others.
+    /// Figure 3b: every client writes its own file, 1 MB at a time, to a chain of three servers.
+    /// Each 64 MB chunk uses different servers.
     /// </summary>
     public static PaperFigure Writes() => Figure("Figure 3b", "writes",
             "A pause of 79 ms after each write is taken from the paper's number for one client. The paper blames its network stack.")
@@ -57,7 +56,7 @@ public static class GfsFigures
             [Switches, Out(Machines + client.Number), In(0), Out(0), In(1), Out(1), In(2)]),
             [6.0, null, null, null, null, 4.8]);
 
-    /// <summary>§6.2.5: one server of 227 is lost, or two at once.</summary>
+    /// <summary>§6.2.5: the repair after one of 227 servers fails, or two fail at once.</summary>
     public static Comparison Repair() => new Comparison(Paper, "§6.2.5", "lost copies are made again") { Decimals = 0 }
         .Row("copying 15,000 chunks, 600 GB", 23.2, RepairTime(15_000, 91, Card / 2).TotalMinutes, "min")
         .Row("copying the 266 most urgent", 120, RepairTime(266, 91, Card / 2).TotalSeconds, "s", Bound.LessThan)

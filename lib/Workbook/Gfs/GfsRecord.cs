@@ -5,8 +5,9 @@ using Workbook.Parts;
 namespace Workbook.Gfs;
 
 /// <summary>
-/// What programs put around what they append (§2.7.2): an id, so that a record that was written
-/// twice is counted once, and a checksum, so that junk between records is not taken for one.
+/// The wrapper that applications put around appended data (§2.7.2). It has an id, so that a record
+/// written twice is counted once, and a checksum, so that junk between records is not mistaken for
+/// a record.
 /// </summary>
 /// <param name="Id">No other record has it.</param>
 /// <param name="Text">What was appended.</param>

@@ -2,9 +2,7 @@ using Workbook.Check;
 
 namespace Workbook.Gfs;
 
-/// <summary>
-/// GFS's precautions, all on. Switch one off and look for the run in which that goes wrong.
-/// </summary>
+/// <summary>GFS's precautions, all on. Switch one off and look for a run that goes wrong.</summary>
 public sealed record GfsRules
 {
     /// <summary>All precautions.</summary>
@@ -94,7 +92,7 @@ public sealed record GfsRules
     /// </summary>
     public bool FilterRecords { get; init; } = true;
 
-    /// <summary>Each rule with the scene in which its absence shows.</summary>
+    /// <summary>Each rule, with a scene that goes wrong without it.</summary>
     public static RuleTable<GfsRules> Table { get; } = new("GFS", staged: GfsStories.Of)
     {
         { nameof(WaitForAllReplicas), "§3.1",

@@ -4,9 +4,9 @@ using Workbook.Sim;
 namespace Workbook.Gfs;
 
 /// <summary>
-/// Runs that show what each precaution is for: clients append to a file and read it through while
-/// things go wrong, drawn from the seed. In the end all is mended, and every client reads the file
-/// once more. Leases last a second here, and some messages are late by more than that.
+/// Runs that show what each precaution is for: clients append to a file and read all of it, under
+/// faults drawn from the seed. At the end, all faults are repaired, and every client reads the file
+/// once more. Leases last one second here, and some messages are delayed for longer than that.
 /// </summary>
 public static class GfsScenes
 {
@@ -30,8 +30,8 @@ public static class GfsScenes
     private sealed record Deed(TimeSpan At, NodeId Client, string? Text);
 
     /// <summary>
-    /// Servers and the master crash, links are cut, messages are lost, doubled, and late by up to 3
-    /// s.
+    /// Servers and the master crash, links are cut, and messages are lost, duplicated, or delayed
+    /// by up to 3 s.
     /// </summary>
     /// <param name="schedule">Decides the run; a seed is one.</param>
     /// <param name="rules">The precautions.</param>

@@ -5,12 +5,12 @@ using Workbook.Sim;
 
 namespace Workbook.Gfs;
 
-/// <summary>Short runs that the notebook tells, always the same.</summary>
+/// <summary>Short example runs for the notebook, which go the same way every time.</summary>
 public static class GfsStories
 {
     /// <summary>
-    /// Lecture 3's first question: c1 writes 1 and c2 writes 2, each to both copies; when all is
-    /// done, c3 reads one copy and c4 the other.
+    /// Lecture 3's first question: c1 writes 1 and c2 writes 2, each to both copies. When both have
+    /// finished, c3 reads one copy and c4 reads the other.
     /// </summary>
     public static TwoCopies TwoCopies()
     {
@@ -29,8 +29,8 @@ public static class GfsStories
     }
 
     /// <summary>
-    /// Records a and b are appended to <c>/log</c>; one server does not hear where b belongs, and
-    /// the client tries again.
+    /// Records a and b are appended to <c>/log</c>; one server misses the message that says where b
+    /// goes, so the client retries.
     /// </summary>
     public static GfsCluster MissedByOne()
     {
@@ -55,8 +55,8 @@ public static class GfsStories
     }
 
     /// <summary>
-    /// Two clients write nine letters each to the same place of <c>/data</c>, in three operations
-    /// each; all succeed.
+    /// Two clients each write nine letters to the same offset in <c>/data</c>, using three
+    /// operations each. All the operations succeed.
     /// </summary>
     /// <param name="seed">Decides how long messages take, and so in which order the operations
     /// come.</param>
@@ -69,8 +69,9 @@ public static class GfsStories
     }
 
     /// <summary>
-    /// A primary loses the master; how many runs then lose a record, with and without each of the
-    /// two fences: the lease, and versions in orders.
+    /// Counts the runs that lose a record when a primary loses contact with the master. It tries
+    /// with and without each of the two fences: the lease, and version numbers in the primary's
+    /// orders.
     /// </summary>
     /// <param name="runs">How many seeds are tried.</param>
     public static Table Fences(int runs)
@@ -87,7 +88,7 @@ public static class GfsStories
                 fence => Explore.Seeds(runs, seed => GfsScenes.WithoutMaster(seed, fence.Rules)).Violations.Count));
     }
 
-    /// <summary>c1 appends a record, s3 loses power and reboots, and c2 reads at s3.</summary>
+    /// <summary>c1 appends a record, s3 loses power and reboots, and c2 reads from s3.</summary>
     /// <param name="seed">Decides the delays, and which unflushed bytes survive the crash.</param>
     /// <param name="rules">The precautions.</param>
     public static SceneRun PowerCut(Schedule seed, GfsRules? rules = null) =>

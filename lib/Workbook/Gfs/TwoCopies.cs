@@ -5,8 +5,8 @@ using Workbook.Sim;
 namespace Workbook.Gfs;
 
 /// <summary>
-/// What lecture 3 begins with, and what does not work: two servers with a copy each, and nobody in
-/// charge. Clients c1 and c2 write to both, c3 reads at s1, c4 at s2.
+/// The broken design that opens lecture 3: two servers with one copy each, and nobody in charge.
+/// Clients c1 and c2 write to both servers, c3 reads from s1, and c4 reads from s2.
 /// </summary>
 [TypeFormatterSource]
 public sealed class TwoCopies : StoreCluster<TwoCopies>

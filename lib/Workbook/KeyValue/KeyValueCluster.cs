@@ -6,8 +6,8 @@ using Workbook.Sim;
 namespace Workbook.KeyValue;
 
 /// <summary>
-/// A key/value store on Raft, and clients, in virtual time: drive it step by step, break it, look
-/// at what the clients saw.
+/// A key/value store on Raft and its clients, in virtual time. Drive it step by step, break it, and
+/// look at what the clients saw.
 /// </summary>
 /// <example><code>
 /// var store = new KeyValueCluster(servers: 5, clients: 3, seed: 7);
@@ -56,9 +56,7 @@ public sealed class KeyValueCluster : StoreCluster<KeyValueCluster>
     /// <inheritdoc/>
     public override IReadOnlyList<NodeId> Servers => Raft.Servers;
 
-    /// <summary>
-    /// The Raft server that leads the latest term, of those that are up; null while there is none.
-    /// </summary>
+    /// <summary>The running Raft leader with the latest term; null while there is none.</summary>
     public RaftServer? Leader => Raft.Leader;
 
     /// <summary>The server of that name, which must be up.</summary>
@@ -72,8 +70,8 @@ public sealed class KeyValueCluster : StoreCluster<KeyValueCluster>
             .OfType<KeyValueServer>();
 
     /// <summary>
-    /// Lets the run go on until there is a leader that a majority follows, or for that much virtual
-    /// time (10 s when left out).
+    /// Runs until a majority follows a leader, or until the given virtual time is up (10 s by
+    /// default).
     /// </summary>
     public KeyValueCluster RunUntilLeader(TimeSpan? atMost = null)
     {

@@ -13,9 +13,9 @@ namespace Workbook.KeyValue;
 public static class KeyValueExercises
 {
     /// <summary>
-    /// From the requests in a group's log, in their order, what value does each key end with?
-    /// The logs come from twenty runs in which messages are lost and doubled and leaders crash, so
-    /// that many requests are in the log twice.
+    /// Given the requests in a group's log, in order, what is each key's final value? The logs come
+    /// from twenty runs in which messages are lost and duplicated and leaders crash, so many
+    /// requests appear in the log twice.
     /// </summary>
     public static ExerciseResult CheckReplay(
         Func<IReadOnlyList<KeyValueRequest>, IReadOnlyDictionary<string, string>> replay)
@@ -48,10 +48,10 @@ public static class KeyValueExercises
     }
 
     /// <summary>
-    /// Followers vote for nobody else before <paramref name="timeout"/> has passed on their own
-    /// clocks since they heard the leader. Clocks run apart by up to <paramref name="drift"/>. For
-    /// how long by its own clock may a leader answer reads, from the moment when it sent what a
-    /// majority then answered?
+    /// For how long, by its own clock, may a leader answer reads after sending a message that a
+    /// majority acknowledged? After hearing from the leader, followers vote for nobody else until
+    /// <paramref name="timeout"/> has passed on their own clocks. Clocks drift apart by up to
+    /// <paramref name="drift"/>.
     /// </summary>
     public static ExerciseResult CheckLease(TimeSpan timeout, double drift, TimeSpan answer)
     {
@@ -68,9 +68,9 @@ public static class KeyValueExercises
     }
 
     /// <summary>
-    /// Make a store answer a get with a stale value. Its only missing precaution is that gets
-    /// are confirmed: make it with <c>rules: KeyValueRules.All with { ConfirmGets = false }</c>,
-    /// and drive it with partitions, puts and gets.
+    /// Make a store answer a get with a stale value. The store lacks only one precaution: it does
+    /// not confirm gets. Create it with <c>rules: KeyValueRules.All with { ConfirmGets = false
+    /// }</c>, and drive it with partitions, puts and gets.
     /// </summary>
     public static ExerciseResult CheckStaleGet(KeyValueCluster store)
     {

@@ -5,9 +5,8 @@ namespace Workbook.KeyValue;
 
 /// <summary>
 /// The precautions of a key/value store on Raft (lecture 7, lab 3), all on. Switch one off and look
-/// for the run in which that goes wrong. Those of reads that do not pass through the log are
-/// Raft's: <see cref="Raft.RaftRules.ConfirmBeforeRead"/>,
-/// <see cref="Raft.RaftRules.NoOpAtTermStart"/>,
+/// for a run that goes wrong. The precautions for reads that bypass the log belong to Raft:
+/// <see cref="Raft.RaftRules.ConfirmBeforeRead"/>, <see cref="Raft.RaftRules.NoOpAtTermStart"/>,
 /// <see cref="Raft.RaftRules.DenyVotesWhileLeaderIsHeard"/>.
 /// </summary>
 public sealed record KeyValueRules
@@ -35,8 +34,7 @@ public sealed record KeyValueRules
     public bool SameSequenceOnRetry { get; init; } = true;
 
     /// <summary>
-    /// Servers remember the last request of each client. Without it: a request that is sent again
-    /// is done twice.
+    /// Servers remember each client's last request. Otherwise a resent request is executed twice.
     /// </summary>
     public bool DuplicateTable { get; init; } = true;
 
@@ -60,8 +58,8 @@ public sealed record KeyValueRules
     public bool DuplicateTableInSnapshot { get; init; } = true;
 
     /// <summary>
-    /// A get passes through the log, or the leader first makes sure that it still is the leader
-    /// (§8). Without it: a deposed leader answers with a stale value.
+    /// A get goes through the log, or the leader first confirms that it is still the leader (§8).
+    /// Otherwise a deposed leader answers with a stale value.
     /// </summary>
     public bool ConfirmGets { get; init; } = true;
 

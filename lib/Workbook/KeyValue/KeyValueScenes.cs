@@ -24,11 +24,11 @@ public static class KeyValueScenes
     private static readonly NetworkOptions Lossy = new() { Loss = 0.1, Duplication = 0.1, Reordering = 0.1 };
 
     /// <summary>
-    /// Ten seconds of five servers and five clients that get, put, append, compare and set, while
-    /// servers crash, come back and are cut off from each other and from clients, and messages are
-    /// lost, doubled and overtaken; nothing fails in the last three. Broken when what the clients
-    /// saw is not linearizable, one of Figure 3's properties is broken, or a client has no answer
-    /// in the end.
+    /// Five clients send gets, puts, appends and compare-and-sets to five servers for ten seconds,
+    /// under faults. Servers crash, restart, and are cut off from each other and from clients;
+    /// messages are lost, duplicated and reordered. Nothing fails in the last three seconds. The
+    /// run fails if the clients' history is not linearizable, a property of Figure 3 is violated,
+    /// or a client is still waiting for an answer at the end.
     /// </summary>
     /// <param name="schedule">Decides the run; a seed is one.</param>
     /// <param name="rules">The store's precautions.</param>

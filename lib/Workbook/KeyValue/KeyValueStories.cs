@@ -9,8 +9,9 @@ namespace Workbook.KeyValue;
 public static class KeyValueStories
 {
     /// <summary>
-    /// Reads from a deposed leader. The leader, one follower and c1 are cut off. The other three
-    /// elect a new leader, and c2 changes x from <c>old</c> to <c>new</c>. Then c1 reads x.
+    /// A client reads from a deposed leader. The leader, one follower and c1 are cut off. The other
+    /// three servers elect a new leader, and c2 changes x from <c>old</c> to <c>new</c>. Then c1
+    /// reads x.
     /// </summary>
     /// <param name="reads">How gets are answered.</param>
     /// <param name="confirmGets">Off: the server answers from its own table because it believes to
@@ -33,8 +34,8 @@ public static class KeyValueStories
 
     /// <summary>
     /// Lecture 7's question: c2 reads 10, the reply is lost, c1 puts 20, and c2 asks again. The
-    /// servers answer from the table of duplicates: 10. That is right, because the read was open
-    /// all the time.
+    /// servers answer 10, from the duplicate table. That is correct, because the read was in
+    /// progress the whole time.
     /// </summary>
     /// <param name="rememberReply">Off: the table knows that the get was done, but not what it
     /// found.</param>
@@ -77,10 +78,10 @@ public static class KeyValueStories
     }
 
     /// <summary>
-    /// Reads by lease when the leader's clock runs slow: five rounds in which the leader and a
-    /// client that reads are cut off, and the others elect a new one and write. Broken when the
-    /// read is stale, which needs a clock that is slower than
-    /// <see cref="RaftOptions.ClockDriftBound"/> says.
+    /// Tests lease-based reads when the leader's clock runs slow. In each of five rounds, the
+    /// leader and a reading client are cut off, while the others elect a new leader and write. The
+    /// run fails if the read is stale, which requires a slower clock than
+    /// <see cref="RaftOptions.ClockDriftBound"/> allows.
     /// </summary>
     /// <param name="schedule">Decides the run; a seed is one.</param>
     /// <param name="slow">By how much the leader's clock is slow: 0.3 counts 70 ms while 100 ms

@@ -5,7 +5,9 @@ using Workbook.Sim;
 
 namespace Workbook.KeyValue;
 
-/// <summary>What a read costs, by the way the leader answers it; and how fast writes are.</summary>
+/// <summary>
+/// The cost of a read, depending on how the leader answers it, and the speed of writes.
+/// </summary>
 /// <param name="Mode">How the leader makes sure that it leads.</param>
 /// <param name="Times">From a client's request to its answer, one a read.</param>
 /// <param name="Messages">Messages for one read, those of the client included, and without the
@@ -14,7 +16,7 @@ namespace Workbook.KeyValue;
 [TypeFormatterSource]
 public sealed record ReadCost(ReadMode Mode, IReadOnlyList<TimeSpan> Times, double Messages, double LogBytes) : IDisplay
 {
-    /// <summary>The mean.</summary>
+    /// <summary>The mean time per read.</summary>
     public TimeSpan Mean => new((long)Times.Average(time => time.Ticks));
 
     /// <summary>As a person would say it.</summary>
@@ -26,7 +28,8 @@ public sealed record ReadCost(ReadMode Mode, IReadOnlyList<TimeSpan> Times, doub
     };
 
     /// <summary>
-    /// One client reads one key again and again from five servers; a message takes 0.5 to 1.5 ms.
+    /// Measures one client that reads one key repeatedly from five servers. A message takes 0.5 to
+    /// 1.5 ms.
     /// </summary>
     /// <param name="mode">How the leader makes sure that it leads.</param>
     /// <param name="reads">How many reads, 1 or more.</param>
@@ -69,7 +72,7 @@ public sealed record ReadCost(ReadMode Mode, IReadOnlyList<TimeSpan> Times, doub
         return requests / ((store.Run.Now - began) / KeyValueOptions.Lab.Raft.HeartbeatInterval);
     }
 
-    /// <summary>What lab 3 asks of the store's speed, and what it has.</summary>
+    /// <summary>Compares the store's speed with the speed that lab 3 requires.</summary>
     public static Comparison TestSpeed() =>
         new Comparison("Lab 3 (6.824)", "TestSpeed", "one client that waits for each answer")
             .Row("requests between two heartbeats", 3, RequestsPerHeartbeat(), bound: Bound.MoreThan)

@@ -5,11 +5,11 @@ using Workbook.Sim;
 namespace Workbook.Labs;
 
 /// <summary>
-/// A client of the stores of labs 3 and 4: it asks server after server until its request is done.
-/// The library has <see cref="KeyValueClient"/> and <see cref="ShardedKeyValue.ShardClient"/>. A
-/// reader's own is a class derived from this one, which sends the reader's messages or the
-/// library's: <see cref="Parts.Get"/>, <see cref="Parts.Put"/> and <see cref="Parts.Append"/>. The
-/// tests call it, one request at a time.
+/// A client for the stores of labs 3 and 4: it tries one server after another until its request
+/// completes. The library has <see cref="KeyValueClient"/> and
+/// <see cref="ShardedKeyValue.ShardClient"/>. To write your own, derive from this class, and send
+/// either your own messages or the library's: <see cref="Parts.Get"/>, <see cref="Parts.Put"/> and
+/// <see cref="Parts.Append"/>. The tests call the clerk with one request at a time.
 /// </summary>
 public abstract class Clerk : Process
 {

@@ -5,8 +5,8 @@ using Workbook.Sim;
 namespace Workbook.Labs;
 
 /// <summary>
-/// Lab 1, MapReduce: the seven tests of <c>test-mr.sh</c> in virtual time, on the library's
-/// coordinator and worker or on a reader's, see <see cref="LabMapReduce"/>.
+/// Lab 1, MapReduce: the seven tests of <c>test-mr.sh</c>, in virtual time. They run on the
+/// library's coordinator and worker, or on your own; see <see cref="LabMapReduce"/>.
 /// </summary>
 public static class Lab1
 {

@@ -29,7 +29,10 @@ public static partial class Lab2
             agrees: false),
     ];
 
-    /// <summary>One leader, terms that agree, and no election while nothing fails.</summary>
+    /// <summary>
+    /// Checks that there is one leader, that the servers agree on the term, and that no election
+    /// starts while nothing fails.
+    /// </summary>
     /// <inheritdoc cref="TestReElection" path="/param"/>
     public static LabRun TestInitialElection(
         ulong seed,

@@ -5,8 +5,8 @@ using Workbook.Sim;
 namespace Workbook.Labs;
 
 /// <summary>
-/// Lab 2, Raft: the tests of its parts 2A to 2D by their names, in virtual time. They run on
-/// <see cref="RaftServer"/>, or on a class of the reader's own that is a <see cref="RaftPeer"/>.
+/// Lab 2, Raft: the tests of parts 2A to 2D, under their original names, in virtual time. They run
+/// on <see cref="RaftServer"/>, or on your own subclass of <see cref="RaftPeer"/>.
 /// </summary>
 /// <example><code>
 /// Lab2.A.Run(servers => new MyRaft(servers))               // the tests of part 2A, 20 seeds each
@@ -20,7 +20,7 @@ public static partial class Lab2
     /// <summary>The log.</summary>
     public static LabPart<Func<IReadOnlyList<NodeId>, RaftPeer>> B { get; } = Part("2B", PartB);
 
-    /// <summary>Persistence, and networks that lose and reorder.</summary>
+    /// <summary>Persistence, and networks that lose and reorder messages.</summary>
     public static LabPart<Func<IReadOnlyList<NodeId>, RaftPeer>> C { get; } = Part("2C", PartC);
 
     /// <summary>Snapshots.</summary>

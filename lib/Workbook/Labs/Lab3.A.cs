@@ -60,7 +60,7 @@ public static partial class Lab3
             }),
     ];
 
-    /// <summary>One client appends to its key and gets it.</summary>
+    /// <summary>One client appends to its key and reads it back.</summary>
     /// <inheritdoc cref="TestOnePartition" path="/param"/>
     public static LabRun TestBasic(
         ulong seed, LabStore? store = null, [CallerArgumentExpression(nameof(store))] string expression = "") =>

@@ -3,8 +3,8 @@ using System.Runtime.CompilerServices;
 namespace Workbook.Labs;
 
 /// <summary>
-/// Lab 3, a key/value store on Raft: the tests of its parts 3A and 3B by their names, in virtual
-/// time. They run on the library's store, or on a reader's server, clerk and Raft, see
+/// Lab 3, a key/value store on Raft: the tests of parts 3A and 3B, under their original names, in
+/// virtual time. They run on the library's store, or on your own server, clerk and Raft; see
 /// <see cref="LabStore"/>.
 /// </summary>
 /// <example><code>

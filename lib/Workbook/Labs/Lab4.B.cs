@@ -54,8 +54,8 @@ public static partial class Lab4
     ];
 
     /// <summary>
-    /// Two groups share ten keys; when one of them is down, exactly the other one's five are
-    /// answered.
+    /// Two groups share ten keys; when one group is down, exactly the other group's five keys are
+    /// served.
     /// </summary>
     /// <inheritdoc cref="TestBasic" path="/param"/>
     public static LabRun TestStaticShards(
@@ -63,7 +63,7 @@ public static partial class Lab4
         Play(B, seed, shards, expression);
 
     /// <summary>
-    /// Shards move to a second group, then the first one leaves, and is shut down.
+    /// Shards move to a second group; then the first group leaves and is shut down.
     /// </summary>
     /// <inheritdoc cref="TestBasic" path="/param"/>
     public static LabRun TestJoinLeave(

@@ -3,9 +3,9 @@ using System.Runtime.CompilerServices;
 namespace Workbook.Labs;
 
 /// <summary>
-/// Lab 4, a sharded key/value store: the tests of the controller (4A) and of the groups (4B) by
-/// their names, in virtual time. They run on the library's store, or on a reader's controller,
-/// server, clerk and Raft, see <see cref="LabShards"/>.
+/// Lab 4, a sharded key/value store: the tests for the controller (4A) and the groups (4B), under
+/// their original names, in virtual time. They run on the library's store, or on your own
+/// controller, server, clerk and Raft; see <see cref="LabShards"/>.
 /// </summary>
 /// <example><code>
 /// Lab4.A.Run(new() { Controller = () => new MyController() })             // the tests of part 4A, 20 seeds each
@@ -16,7 +16,7 @@ public static partial class Lab4
     /// <summary>The controller.</summary>
     public static LabPart<LabShards> A { get; } = Part("4A", PartA);
 
-    /// <summary>The groups, between which shards move.</summary>
+    /// <summary>The groups, and moving shards between them.</summary>
     public static LabPart<LabShards> B { get; } = Part("4B", PartB);
 
     /// <summary>
@@ -25,7 +25,7 @@ public static partial class Lab4
     /// </summary>
     public static LabPart<LabShards> Challenges { get; } = Part("4B, challenges", PartChallenges);
 
-    /// <summary>Runs all tests, each from many seeds.</summary>
+    /// <summary>Runs all tests, each with many seeds.</summary>
     /// <param name="shards">The store's parts; the library's own when left out.</param>
     /// <param name="seeds">How many seeds each.</param>
     /// <param name="expression">The store, as it was written; the compiler fills it in.</param>

@@ -21,13 +21,12 @@ public sealed record LabMapReduce
     public static readonly LabMapReduce Careless = new() { Worker = () => new CarelessWorker() };
 
     /// <summary>
-    /// Makes the coordinator, which is told the names of the input files and the number of reduce
-    /// tasks.
+    /// Creates the coordinator, given the names of the input files and the number of reduce tasks.
     /// </summary>
     public Func<IReadOnlyList<string>, int, LabCoordinator> Coordinator { get; init; } =
         (files, reducers) => new LibraryCoordinator(files, reducers);
 
-    /// <summary>Makes a worker.</summary>
+    /// <summary>Creates a worker.</summary>
     public Func<LabWorker> Worker { get; init; } = () => new LibraryWorker();
 }
 
@@ -63,7 +62,7 @@ public abstract class LabWorker : Process
     /// <summary>The worker's whole life: it exits when this completes.</summary>
     protected abstract Task Work();
 
-    /// <summary>The file's text; the empty text where there is no such file.</summary>
+    /// <summary>Returns the file's text, or an empty string if the file does not exist.</summary>
     protected string Read(string file) => Bench.Files.GetValueOrDefault(file, "");
 
     /// <summary>Appends to a file, and creates the file if necessary.</summary>
@@ -80,8 +79,8 @@ public abstract class LabWorker : Process
     }
 
     /// <summary>
-    /// The job's map function: pairs of a key and a value. It may take some time, and the worker
-    /// may crash in it.
+    /// The job's map function, which returns key/value pairs. It may take some time, and the worker
+    /// may crash while running it.
     /// </summary>
     /// <param name="file">The name of an input file.</param>
     /// <param name="text">What is in it.</param>

@@ -24,7 +24,7 @@ public sealed class LabPart<TMake> : IDisplay
     /// <summary>The names of its tests.</summary>
     public IReadOnlyList<string> Tests => [.. _scripts.Select(script => script.Name)];
 
-    /// <summary>Runs all its tests, each from many seeds.</summary>
+    /// <summary>Runs all the tests in this part, each with many seeds.</summary>
     /// <param name="make">Makes one server; the library's own when left out.</param>
     /// <param name="seeds">How many seeds each.</param>
     /// <param name="expression">How the servers are made, as it was written; the compiler fills it
@@ -33,7 +33,7 @@ public sealed class LabPart<TMake> : IDisplay
         TMake? make = null, int seeds = 20, [CallerArgumentExpression(nameof(make))] string expression = "") =>
         LabReport.Of($"Lab {Name}", [.. _scripts.Select(script => On(script, make, expression))], seeds);
 
-    /// <summary>One of its tests.</summary>
+    /// <summary>One of the tests in this part.</summary>
     /// <param name="name">The test's name.</param>
     /// <param name="make">Makes one server; the library's own when left out.</param>
     /// <param name="expression">How the servers are made, as it was written; the compiler fills it

@@ -6,8 +6,8 @@ using Workbook.Draw;
 namespace Workbook.Labs;
 
 /// <summary>
-/// How the tests of a lab went: a table, and each reason to fail once, with all tests that it
-/// stopped; the first two are drawn.
+/// The results of a lab's tests: a table, then each cause of failure, listed once with all the
+/// tests that it stopped. The first two failures are drawn.
 /// </summary>
 /// <param name="Title">What was tested.</param>
 /// <param name="Outcomes">The tests, in the order of the lab.</param>
@@ -44,7 +44,7 @@ public sealed record LabReport(string Title, IReadOnlyList<LabOutcome> Outcomes)
         return new(title, outcomes);
     }
 
-    /// <summary>The reports of several parts as one.</summary>
+    /// <summary>Combines the reports of several parts into one.</summary>
     public static LabReport Of(string title, params IEnumerable<LabReport> parts) =>
         new(title, [.. parts.SelectMany(part => part.Outcomes)]);
 

@@ -5,9 +5,9 @@ using Workbook.Sim;
 namespace Workbook.Labs;
 
 /// <summary>
-/// The four parts of lab 4's store: the controller's server, the groups' server, the clerk, and
-/// Raft below the servers. Each is the library's own where the reader gives none, so that one can
-/// be written at a time.
+/// The four parts of lab 4's store: the controller's server, the groups' server, the clerk, and the
+/// Raft layer under the servers. Each defaults to the library's own, so you can write one at a
+/// time.
 /// </summary>
 /// <example><code>
 /// Lab4.A.Run(new() { Controller = () => new MyController() })
@@ -18,13 +18,13 @@ public sealed record LabShards
     /// <summary>All four parts are the library's.</summary>
     public static readonly LabShards Library = On(ShardedKeyValueRules.All);
 
-    /// <summary>Makes the service of one of the controller's servers.</summary>
+    /// <summary>Creates the service for one of the controller's servers.</summary>
     public Func<ReplicatedService> Controller { get; init; } = () => new ShardController();
 
     /// <summary>
-    /// Makes the service of one server of a group. It is told the number of its group, the names of
-    /// the controller's servers, and how many bytes of log Raft may hold before it should take a
-    /// snapshot; null where it takes none.
+    /// Creates the service for one server in a group. It receives the group's number, the names of
+    /// the controller's servers, and how many bytes of log Raft may hold before the service should
+    /// take a snapshot (null for no snapshots).
     /// </summary>
     public Func<GroupId, IReadOnlyList<NodeId>, long?, ReplicatedService> Server { get; init; } =
         (group, controller, most) => new ShardServer(
@@ -38,7 +38,7 @@ public sealed record LabShards
     public Func<IReadOnlyList<NodeId>, RaftPeer> Raft { get; init; } =
         servers => new RaftServer(servers, RaftOptions.Lab);
 
-    /// <summary>The library's own parts with some precautions.</summary>
+    /// <summary>The library's own parts, with the given precautions.</summary>
     public static LabShards On(ShardedKeyValueRules rules) => new()
     {
         Controller = () => new ShardController(rules),

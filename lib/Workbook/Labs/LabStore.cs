@@ -5,8 +5,8 @@ using Workbook.Sim;
 namespace Workbook.Labs;
 
 /// <summary>
-/// The three parts of lab 3's store: the server, the clerk that asks it, and Raft below the server.
-/// Each is the library's own where the reader gives none, so that one can be written at a time.
+/// The three parts of lab 3's store: the server, the clerk that calls it, and the Raft layer under
+/// the server. Each defaults to the library's own, so you can write one at a time.
 /// </summary>
 /// <example><code>
 /// var mine = new LabStore { Server = most => new MyServer(most), Clerk = servers => new MyClerk(servers) };
@@ -19,14 +19,14 @@ public sealed record LabStore
     public static readonly LabStore Library = new();
 
     /// <summary>
-    /// Makes the service of one server. It is told how many bytes of log Raft may hold before it
-    /// should take a snapshot (the labs' <c>maxraftstate</c>); null in part 3A, where it takes
-    /// none.
+    /// Creates the service for one server. It receives how many bytes of log Raft may hold before
+    /// the service should take a snapshot (the labs' <c>maxraftstate</c>). This is null in part 3A,
+    /// which has no snapshots.
     /// </summary>
     public Func<long?, ReplicatedService> Server { get; init; } =
         most => new KeyValueServer(KeyValueOptions.Lab with { MaxRaftState = most });
 
-    /// <summary>Makes one clerk, given the names of the servers.</summary>
+    /// <summary>Creates one clerk, given the names of the servers.</summary>
     public Func<IReadOnlyList<NodeId>, Clerk> Clerk { get; init; } =
         servers => new LibraryClerk(new KeyValueClient(servers, KeyValueOptions.Lab));
 

@@ -36,7 +36,7 @@ public sealed class LabTest
     /// <summary>Runs it once.</summary>
     public LabRun Run(BenchSetting setting) => LabRunner.Play(this, setting);
 
-    /// <summary>Runs it from many seeds, on all cores.</summary>
+    /// <summary>Runs the test with many seeds, on all cores.</summary>
     /// <param name="seeds">How many: seeds 0, 1, 2…</param>
     /// <param name="figure3">Whether the properties of Figure 3 are watched as well.</param>
     public LabReport Explore(int seeds = 200, Figure3Watch figure3 = Figure3Watch.Off) =>

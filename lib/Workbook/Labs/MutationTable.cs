@@ -4,9 +4,9 @@ using Workbook.Draw;
 namespace Workbook.Labs;
 
 /// <summary>
-/// Each rule of Raft and of the store switched off: which tests of the lab notice, which property
-/// is broken, in what share of the seeds. A test suite that does not notice a missing rule does not
-/// test it.
+/// Shows what happens when each rule of Raft or the store is switched off: which lab tests notice,
+/// which property is violated, and for what fraction of the seeds. If a test suite does not notice
+/// that a rule is missing, it does not test that rule.
 /// </summary>
 /// <param name="Seeds">How many seeds each test was run from.</param>
 /// <param name="Rows">One row per rule.</param>
@@ -16,7 +16,7 @@ public sealed record MutationTable(int Seeds, IReadOnlyList<Mutation> Rows) : ID
     /// <summary>Of the tests that fail so many are named; their names are long.</summary>
     private const int MostTests = 2;
 
-    /// <summary>Computes it: as many runs as rules × (tests + 1) × seeds.</summary>
+    /// <summary>Computes the table, which takes rules × (tests + 1) × seeds runs.</summary>
     /// <param name="seeds">How many seeds for each rule and test.</param>
     /// <param name="rules">The names of the rules; all when left out.</param>
     /// <exception cref="ArgumentException">There is no such rule.</exception>
@@ -30,7 +30,7 @@ public sealed record MutationTable(int Seeds, IReadOnlyList<Mutation> Rows) : ID
     /// </summary>
     public static IReadOnlyList<string> Rules { get; } = [.. RuleOff.All.Select(rule => rule.Name)];
 
-    /// <summary>The names of Raft's rules, which are put to the tests of lab 2.</summary>
+    /// <summary>The names of Raft's rules, which are checked against lab 2's tests.</summary>
     public static IReadOnlyList<string> Lab2Rules { get; } = [.. RuleOff.OfLab2.Select(rule => rule.Name)];
 
     /// <summary>The names of the store's rules, which are put to the tests of lab 3.</summary>

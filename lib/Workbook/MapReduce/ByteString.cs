@@ -4,8 +4,8 @@ using Workbook.Parts;
 namespace Workbook.MapReduce;
 
 /// <summary>
-/// A run of bytes inside a larger buffer: a word of a line, say, without the cost of making a
-/// <see cref="string"/> of it.
+/// A slice of bytes in a larger buffer, such as a word in a line, without the cost of creating a
+/// <see cref="string"/>.
 /// </summary>
 /// <remarks>
 /// What a map function gets is a view of the input split, good until that call of the map function
@@ -35,7 +35,7 @@ public readonly struct ByteString : IEquatable<ByteString>, IComparable<ByteStri
         _length = length;
     }
 
-    /// <summary>How many bytes.</summary>
+    /// <summary>The number of bytes.</summary>
     public int Length => _length;
 
     /// <summary>The bytes.</summary>
@@ -56,7 +56,7 @@ public readonly struct ByteString : IEquatable<ByteString>, IComparable<ByteStri
     /// <summary>The bytes of a text in UTF-8.</summary>
     public static ByteString From(string text) => new(Encoding.UTF8.GetBytes(text));
 
-    /// <summary>The bytes read as UTF-8; what is not valid UTF-8 becomes U+FFFD.</summary>
+    /// <summary>Decodes the bytes as UTF-8; invalid sequences become U+FFFD.</summary>
     public override string ToString() => Encoding.UTF8.GetString(Span);
 
     /// <summary>

@@ -4,8 +4,8 @@ using Workbook.Parts;
 namespace Workbook.MapReduce;
 
 /// <summary>
-/// A whole job, with the types of its intermediate pairs and of its results. See <see cref="Job"/>
-/// for what can be done with it.
+/// A complete job, with the types of its intermediate pairs and results. See <see cref="Job"/> for
+/// what you can do with it.
 /// </summary>
 public sealed class Job<TKey, TValue, TResult> : Job
     where TKey : notnull

@@ -19,10 +19,10 @@ public delegate void Reducer<in TKey, in TValue, out TResult>(
     TKey key, IEnumerable<TValue> values, Action<TResult> write);
 
 /// <summary>
-/// A MapReduce job: a map function, a reduce function, and nothing about machines. The same job
-/// runs on this machine's cores (<c>Run</c>), as the plain sequential program that says what the
-/// answer is (<c>RunSequentially</c>), and task by task under any engine, a simulated cluster for
-/// one (<see cref="RunMapTask"/>, <see cref="RunReduceTask"/>).
+/// A MapReduce job: a map function, a reduce function, and nothing about machines. The same job can
+/// run on this machine's cores (<c>Run</c>), as a plain sequential program that defines the right
+/// answer (<c>RunSequentially</c>), or task by task under any engine, such as a simulated cluster
+/// (<see cref="RunMapTask"/>, <see cref="RunReduceTask"/>).
 /// </summary>
 public abstract partial class Job
 {

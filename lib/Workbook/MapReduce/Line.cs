@@ -1,8 +1,7 @@
 namespace Workbook.MapReduce;
 
 /// <summary>
-/// One line of the input: what a map function is called with. Its line break (LF or CRLF) is not
-/// part of it.
+/// One line of input, as passed to a map function. It does not include the line break (LF or CRLF).
 /// </summary>
 public readonly struct Line
 {
@@ -29,8 +28,8 @@ public readonly struct Line
     public string Text => Bytes.ToString();
 
     /// <summary>
-    /// Its words. A word is the longest run of letters: A to Z, a to z, and every character outside
-    /// ASCII. Not lower-cased.
+    /// The words in the line. A word is a maximal run of letters: A to Z, a to z, and any non-ASCII
+    /// character. Words are not lower-cased.
     /// </summary>
     public Words Words() => new(Bytes);
 

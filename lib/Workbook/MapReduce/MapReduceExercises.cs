@@ -19,8 +19,8 @@ public static class MapReduceExercises
     ];
 
     /// <summary>
-    /// Exercise 1: for each word length, how many different words have it. One line per length,
-    /// such as <c>3 6</c>.
+    /// Exercise 1: count the distinct words of each length. Output one line per length, such as
+    /// <c>3 6</c>.
     /// </summary>
     public static ExerciseResult CheckWordLengths(Job job) => CheckLines(
         job,
@@ -69,8 +69,8 @@ public static class MapReduceExercises
     }
 
     /// <summary>
-    /// Exercise 3: how often map tasks run in all when the only worker that has finished maps dies
-    /// before anyone fetched them.
+    /// Exercise 3: how many times do map tasks run in total, if the only worker that has finished
+    /// any maps dies before their output is fetched?
     /// </summary>
     /// <param name="maps">How many maps it had finished, of how many in all.</param>
     /// <param name="total">M.</param>

@@ -86,7 +86,7 @@ public static class MapReducePictures
     /// </summary>
     public static Figure Rates(this ModelRun run, string title, int span = 10) => Rates(run, title, run.Elapsed, span);
 
-    /// <summary>Several runs beside each other, as Figure 3 has them.</summary>
+    /// <summary>Draws several runs side by side, as in Figure 3.</summary>
     public static Figure Rates(string title, params (string Name, ModelRun Run)[] runs) =>
         Figure.Columns(title, [.. runs.Select(run => Rates(
             run.Run,

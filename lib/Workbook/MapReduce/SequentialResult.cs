@@ -4,7 +4,7 @@ using Workbook.Draw;
 namespace Workbook.MapReduce;
 
 /// <summary>
-/// What the sequential program wrote: the right answer, to compare an engine's answer with.
+/// The sequential program's output: the right answer, against which an engine's answer is checked.
 /// </summary>
 /// <param name="Files">The bytes of <c>mr-out-0</c>, <c>mr-out-1</c> and so on.</param>
 [TypeFormatterSource]

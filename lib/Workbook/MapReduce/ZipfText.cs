@@ -1,8 +1,8 @@
 namespace Workbook.MapReduce;
 
 /// <summary>
-/// Text of any size whose words are as unevenly spread as those of a natural language: the word of
-/// rank k comes up in proportion to 1/k (Zipf's law). The same seed gives the same text.
+/// Text of any size whose word frequencies are as skewed as in a natural language. The word of rank
+/// k appears with a frequency proportional to 1/k (Zipf's law). The same seed gives the same text.
 /// </summary>
 public static partial class ZipfText
 {

@@ -8,10 +8,10 @@ namespace Workbook.Memcache;
 public static class MemcacheExercises
 {
     /// <summary>
-    /// Exercise 1: without tokens. At 0 ms a web server reads the old value in the database. At 10
-    /// another one's new value is there, and at 11 the cache is told to delete. The database's log
-    /// has the cache delete once more, at 30. When must the first one's old value come to the
-    /// cache, to stay there?
+    /// Exercise 1: without tokens, when must an old value reach the cache in order to stay there?
+    /// At 0 ms, a web server reads the old value from the database. At 10 ms, another web server's
+    /// new value is in the database, and at 11 ms the cache is told to delete the key. The
+    /// database's log triggers a second delete at 30 ms.
     /// </summary>
     /// <param name="at">The time, in ms.</param>
     public static ExerciseResult CheckLateFill(double at) => at switch
@@ -24,8 +24,8 @@ public static class MemcacheExercises
     };
 
     /// <summary>
-    /// Exercise 2: a cluster's cache finds 98 % of all reads. A second, empty one takes half of
-    /// them. How many times more is the database asked?
+    /// Exercise 2: a cluster's cache has a 98 % hit rate, and then a second, empty cluster takes
+    /// over half of the reads. By what factor does the database load grow?
     /// </summary>
     public static ExerciseResult CheckColdCluster(double times) => times switch
     {

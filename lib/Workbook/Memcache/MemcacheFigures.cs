@@ -3,12 +3,14 @@ using Workbook.Sim;
 
 namespace Workbook.Memcache;
 
-/// <summary>What a cache keeps away from the database, and when it does not.</summary>
+/// <summary>Figures that show how a cache shields the database, and when it fails to.</summary>
 public static class MemcacheFigures
 {
     private const string Paper = "Scaling Memcache at Facebook (NSDI 2013)";
 
-    /// <summary>How many queries one write costs, for a key that more and more want.</summary>
+    /// <summary>
+    /// Plots how many database queries one write causes, as the key gets more popular.
+    /// </summary>
     public static Figure Herd()
     {
         double[] rates = [100, 500, 1208, 2500, 5000];
@@ -24,8 +26,7 @@ public static class MemcacheFigures
     }
 
     /// <summary>
-    /// §3.2.1: how much less the database was asked at the peak, for keys that many want and
-    /// somebody writes.
+    /// §3.2.1: how much leases cut the peak database load, for popular keys that are also written.
     /// </summary>
     public static Comparison Leases() =>
         new Comparison(Paper, "§3.2.1", "queries without leases, for each one with them")
@@ -43,7 +44,7 @@ public static class MemcacheFigures
     /// <param name="missRate">Which share of reads the first cluster does not find.</param>
     public static double ColdCluster(double missRate) => (missRate + 1) / (2 * missRate);
 
-    /// <summary>The lecture's two numbers beside ours.</summary>
+    /// <summary>Compares the lecture's two numbers with ours.</summary>
     public static Comparison ColdClusters() =>
         new Comparison("Lecture 16", "a new cluster", "factor by which the database load grows")
             .Row("1 % misses", 50, ColdCluster(0.01))

@@ -4,8 +4,8 @@ using Workbook.Draw;
 namespace Workbook.Memcache;
 
 /// <summary>
-/// The precautions of a look-aside cache, all on. Switch one off and look for the run in which that
-/// goes wrong.
+/// The precautions of a look-aside cache, all on. Switch one off and look for a run that goes
+/// wrong.
 /// </summary>
 public sealed record MemcacheRules
 {

@@ -25,7 +25,7 @@ public sealed record Hit(Row Row) : Message;
 /// know yet (§5).</param>
 public sealed record Miss(ulong Token, bool HasMarker) : Message;
 
-/// <summary>Somebody else is filling it: ask again soon.</summary>
+/// <summary>Tells a client to retry soon, because another client is filling the key.</summary>
 public sealed record Wait : Message;
 
 /// <summary>Fills a key.</summary>
@@ -56,10 +56,10 @@ public sealed record Done : Message;
 /// <summary>Asks a database.</summary>
 public sealed record Query(string Key) : Message;
 
-/// <summary>What the database holds.</summary>
+/// <summary>The database's reply, with the row that it holds.</summary>
 public sealed record Answer(Row Row) : Message;
 
-/// <summary>Changes a row; only the master region's database does.</summary>
+/// <summary>A request to change a row; only the master region's database executes it.</summary>
 /// <param name="Key">The key.</param>
 /// <param name="Value">The value.</param>
 /// <param name="HasMarker">Whether there is a marker to be deleted.</param>

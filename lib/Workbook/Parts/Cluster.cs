@@ -35,7 +35,7 @@ public abstract class Cluster<TSelf>(Simulation run) : ICluster, IDisplay where 
 {
     private readonly List<StoryFrame> _frames = [];
 
-    /// <summary>The run underneath: network, disks, clocks, trace.</summary>
+    /// <summary>The underlying simulation: network, disks, clocks and trace.</summary>
     public Simulation Run => run;
 
     /// <summary>
@@ -48,7 +48,7 @@ public abstract class Cluster<TSelf>(Simulation run) : ICluster, IDisplay where 
 
     private TSelf Self => (TSelf)this;
 
-    /// <summary>Lets the run go on for that much virtual time.</summary>
+    /// <summary>Runs for the given amount of virtual time.</summary>
     /// <exception cref="SimulationException">A process threw, or a property did not
     /// hold.</exception>
     public virtual TSelf RunFor(TimeSpan length)
@@ -57,7 +57,7 @@ public abstract class Cluster<TSelf>(Simulation run) : ICluster, IDisplay where 
         return Self;
     }
 
-    /// <summary>Pictures of this run begin here: what led up to it is not drawn.</summary>
+    /// <summary>Makes pictures of this run start here; earlier events are not drawn.</summary>
     /// <param name="nodes">Whom they show; everybody when left out.</param>
     public TSelf FromNow(params NodeId[] nodes)
     {
@@ -87,7 +87,7 @@ public abstract class Cluster<TSelf>(Simulation run) : ICluster, IDisplay where 
         return Self;
     }
 
-    /// <summary>Boots a node that is down, from its disk.</summary>
+    /// <summary>Reboots a crashed node from its disk.</summary>
     public virtual TSelf Restart(NodeId node)
     {
         run.Restart(node);
@@ -95,7 +95,8 @@ public abstract class Cluster<TSelf>(Simulation run) : ICluster, IDisplay where 
     }
 
     /// <summary>
-    /// Cuts nodes off from all others, until <see cref="Heal"/>; among themselves they still talk.
+    /// Cuts the given nodes off from all others until <see cref="Heal"/> is called. They can still
+    /// talk to each other.
     /// </summary>
     public TSelf Partition(params NodeId[] nodes)
     {
@@ -103,7 +104,7 @@ public abstract class Cluster<TSelf>(Simulation run) : ICluster, IDisplay where 
         return Self;
     }
 
-    /// <summary>Ends all cuts and partitions.</summary>
+    /// <summary>Heals all cut links and partitions.</summary>
     public TSelf Heal()
     {
         run.Network.HealAll();
@@ -205,7 +206,7 @@ public abstract class Cluster<TSelf>(Simulation run) : ICluster, IDisplay where 
         run.Judge(Guarantee.Answered, run.Unanswered());
     });
 
-    /// <summary>Who said what to whom.</summary>
+    /// <summary>Draws a space-time diagram of the messages between the nodes.</summary>
     /// <param name="all">Draws all messages, those too that are left out as routine.</param>
     /// <param name="shows">Which of them are drawn: <c>message => message is Put</c>; all when left
     /// out.</param>
@@ -213,7 +214,8 @@ public abstract class Cluster<TSelf>(Simulation run) : ICluster, IDisplay where 
         run.SpaceTime(all: all, shows: shows);
 
     /// <summary>
-    /// The run so far, to step through: what each node knows, messages in flight, properties.
+    /// Lets you step through the run so far, showing each node's state, the messages in flight, and
+    /// the properties.
     /// </summary>
     /// <exception cref="InvalidOperationException">Less than the whole run is kept.</exception>
     public Replay Replay() => Recorder?.ToReplay(run.View.Title)

@@ -39,9 +39,9 @@ public readonly record struct TreeHash(ulong A, ulong B, ulong C, ulong D)
 }
 
 /// <summary>
-/// A tree of hashes over a list that only grows (RFC 6962, §2.1): a few hashes prove that an entry
-/// is in it, and that nothing that was in it has gone. It is not Bitcoin's tree: nothing is
-/// doubled, and leaves cannot be taken for nodes.
+/// A hash tree over an append-only list (RFC 6962, §2.1): a few hashes prove that an entry is in
+/// the list, and that nothing has been removed. Unlike in Bitcoin's tree, nothing is duplicated,
+/// and leaves cannot be mistaken for inner nodes.
 /// </summary>
 public sealed class HashTree
 {
@@ -52,7 +52,7 @@ public sealed class HashTree
     /// <summary>How many entries it has.</summary>
     public long Count => _whole[0].Count;
 
-    /// <summary>The root over all entries.</summary>
+    /// <summary>The root hash over all entries.</summary>
     public TreeHash Root => RootOf(Count);
 
     /// <summary>The hash of an entry: SHA-256 of a zero byte and the entry.</summary>
@@ -97,7 +97,8 @@ public sealed class HashTree
     }
 
     /// <summary>
-    /// The hashes that prove that an entry is among the first so many, from the leaf up (§2.1.1).
+    /// The hashes, from the leaf up, that prove that an entry is among the given number of initial
+    /// entries (§2.1.1).
     /// </summary>
     /// <param name="index">The entry's place, from 0.</param>
     /// <param name="count">Of how many entries; all when left out.</param>

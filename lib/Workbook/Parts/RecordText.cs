@@ -10,9 +10,9 @@ using System.Text.Json.Serialization.Metadata;
 namespace Workbook.Parts;
 
 /// <summary>
-/// A record as one line of text, which is how it stands in Raft's log and in a snapshot: its name
-/// and then what its constructor takes, <c>["Put","c1",7,"x","1"]</c>. A record inside it bears its
-/// name only where the declared type is abstract and leaves open which one it is.
+/// A record as one line of text, the form used in Raft's log and in snapshots. The line has the
+/// record's name and then its constructor arguments: <c>["Put","c1",7,"x","1"]</c>. A nested record
+/// includes its name only if the declared type is abstract, and so does not identify it.
 /// </summary>
 public static class RecordText
 {
@@ -33,7 +33,7 @@ public static class RecordText
     // ones.
     static RecordText() => AppDomain.CurrentDomain.AssemblyLoad += (_, _) => Named.Clear();
 
-    /// <summary>The line.</summary>
+    /// <summary>Writes a record as one line of text.</summary>
     /// <param name="record">A record; a list or dictionary of them will do as well.</param>
     /// <exception cref="ArgumentException">Some member would not come back as it was.</exception>
     public static string Of(object record)
@@ -49,7 +49,7 @@ public static class RecordText
         return Encoding.UTF8.GetString(line.WrittenSpan);
     }
 
-    /// <summary>Reads the line back.</summary>
+    /// <summary>Parses a line back into a record.</summary>
     /// <typeparam name="T">The record, or what it derives from.</typeparam>
     /// <exception cref="FormatException">It is no such line.</exception>
     public static T Parse<T>(string line)

@@ -9,13 +9,13 @@ public abstract class ScriptedProcess<TSelf> : Process where TSelf : ScriptedPro
     /// <summary>Random numbers of its own, for scripts.</summary>
     public Rng Dice => Random;
 
-    /// <summary>The time on its clock, for scripts.</summary>
+    /// <summary>The time on this process's clock, for use in scripts.</summary>
     public Instant Time => Now;
 
     /// <summary>Does this beside what it does already.</summary>
     public void Do(Func<TSelf, Task> script) => Spawn(() => script((TSelf)this));
 
-    /// <summary>Lets that much time pass, for scripts.</summary>
+    /// <summary>Waits for the given time, for use in scripts.</summary>
     public Task Pause(TimeSpan length) => Sleep(length);
 
     /// <summary>Nothing, for whoever only asks: answers come to the calls.</summary>

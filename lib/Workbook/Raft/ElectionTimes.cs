@@ -6,8 +6,8 @@ using Workbook.Sim;
 namespace Workbook.Raft;
 
 /// <summary>
-/// Figure 16: how long five servers are without a leader after theirs has crashed, for election
-/// timeouts drawn from <paramref name="Min"/> to <paramref name="Max"/>.
+/// Figure 16: how long five servers go without a leader after their leader crashes, for election
+/// timeouts between <paramref name="Min"/> and <paramref name="Max"/>.
 /// </summary>
 /// <remarks>
 /// As §9.3 tells it: the leader sends a heartbeat to all right before it crashes, so that all
@@ -32,8 +32,8 @@ public sealed record ElectionTimes(TimeSpan Min, TimeSpan Max, IReadOnlyList<Tim
     public static Delay WideJitter { get; } = Delay.Uniform(0.1.Milliseconds(), 9.9.Milliseconds());
 
     /// <summary>
-    /// One-way latencies from 2 to 4 ms: of all we tried the nearest to the paper's curves, though
-    /// its broadcasts took longer.
+    /// One-way latencies from 2 to 4 ms. Of all the ranges we tried, this one comes closest to the
+    /// paper's curves, although the paper's broadcasts took longer.
     /// </summary>
     public static Delay SomeJitter { get; } = Delay.Uniform(2.Milliseconds(), 4.Milliseconds());
 
@@ -52,7 +52,8 @@ public sealed record ElectionTimes(TimeSpan Min, TimeSpan Max, IReadOnlyList<Tim
     public TimeSpan Worst => Times[^1];
 
     /// <summary>
-    /// Lets the leader crash in as many trials, each from a seed of its own, and measures.
+    /// Crashes the leader in each trial, and measures the time without a leader. Each trial has its
+    /// own seed.
     /// </summary>
     /// <param name="min">The shortest timeout, above 0.</param>
     /// <param name="max">The longest timeout.</param>
@@ -66,8 +67,8 @@ public sealed record ElectionTimes(TimeSpan Min, TimeSpan Max, IReadOnlyList<Tim
     }
 
     /// <summary>
-    /// The numbers that §9.3 gives for Figure 16, beside ours on a network with latencies of 2 to 4
-    /// ms, and on two others.
+    /// Compares the numbers that §9.3 gives for Figure 16 with ours, on a network with latencies of
+    /// 2 to 4 ms and on two other networks.
     /// </summary>
     /// <param name="trials">How many for each; the paper has 1,000.</param>
     public static Comparison Figure16(int trials = 1000)
@@ -97,7 +98,9 @@ public sealed record ElectionTimes(TimeSpan Min, TimeSpan Max, IReadOnlyList<Tim
         }
     }
 
-    /// <summary>The share of trials that had a leader by then, as the paper draws it.</summary>
+    /// <summary>
+    /// Plots the fraction of trials that had a leader by a given time, as the paper does.
+    /// </summary>
     public static Figure Draw(string title, params ElectionTimes[] measured)
     {
         var figure = measured.Aggregate(new Figure(title), (drawn, range) => range.AddTo(drawn));

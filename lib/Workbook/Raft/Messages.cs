@@ -3,8 +3,8 @@ using Workbook.Sim;
 namespace Workbook.Raft;
 
 /// <summary>
-/// What the Raft servers of one group say to each other; everything else a replica receives is for
-/// the service above.
+/// A message between the Raft servers of one group. Any other message that a replica receives is
+/// for the service above Raft.
 /// </summary>
 public abstract record RaftMessage : Message;
 
@@ -51,7 +51,7 @@ public sealed record RequestVote(
     public override long WireBytes() => 48;
 }
 
-/// <summary>The answer.</summary>
+/// <summary>The reply to a vote request.</summary>
 /// <param name="Term">The voter's term, for the candidate to catch up; of a granted pre-vote the
 /// term asked about.</param>
 /// <param name="VoteGranted">Whether the candidate has the vote.</param>
@@ -62,7 +62,9 @@ public sealed record RequestVoteReply(long Term, bool VoteGranted, bool IsPreVot
     public override long WireBytes() => 16;
 }
 
-/// <summary>The leader replicates entries; without entries it is a heartbeat (§5.3).</summary>
+/// <summary>
+/// The leader replicates entries; a message with no entries is a heartbeat (§5.3).
+/// </summary>
 /// <param name="Term">The leader's term.</param>
 /// <param name="LeaderId">So that followers can redirect clients.</param>
 /// <param name="PrevLogIndex">The index of the entry right before the new ones.</param>
@@ -89,7 +91,7 @@ public sealed record AppendEntries(
     }
 }
 
-/// <summary>The answer.</summary>
+/// <summary>A follower's reply to AppendEntries.</summary>
 /// <param name="Term">The follower's term, for the leader to catch up.</param>
 /// <param name="Success">Whether the follower had the entry at <c>PrevLogIndex</c> with the right
 /// term.</param>

@@ -5,8 +5,8 @@ using Workbook.Sim;
 namespace Workbook.Raft;
 
 /// <summary>
-/// A group of Raft servers in virtual time: drive it step by step, break it, look at it. Figure 3's
-/// properties are watched after every step.
+/// A group of Raft servers in virtual time: drive it step by step, break it, and inspect it. Figure
+/// 3's properties are checked after every step.
 /// </summary>
 /// <example><code>
 /// var cluster = new RaftCluster(servers: 5, seed: 7);
@@ -121,9 +121,9 @@ public sealed class RaftCluster : Cluster<RaftCluster>
     public RaftServer this[NodeId id] => (RaftServer)Run.Process<Replica>(id).Raft;
 
     /// <summary>
-    /// Boots servers in the middle of a story, with the logs given, as the lecture writes them:
-    /// <c>"3"</c>, <c>"3 3 4"</c>, <c>"3 3 5"</c>. Every server has seen the latest term of its own
-    /// log, or <paramref name="term"/>.
+    /// Boots servers in the middle of a story, with the given logs in the lecture's notation:
+    /// <c>"3"</c>, <c>"3 3 4"</c>, <c>"3 3 5"</c>. Each server starts in the latest term of its own
+    /// log, or in <paramref name="term"/>.
     /// </summary>
     public static RaftCluster WithLogs(
         IReadOnlyList<string> logs,
@@ -148,8 +148,8 @@ public sealed class RaftCluster : Cluster<RaftCluster>
     }
 
     /// <summary>
-    /// Gives the leader a command. Without a leader, the run first goes on until there is one. The
-    /// servers keep the commands in their logs; for a store with <c>Put</c> and <c>Get</c> take a
+    /// Gives the leader a command. If there is no leader, it first runs until there is one. The
+    /// servers keep the commands in their logs; for a store with <c>Put</c> and <c>Get</c>, use a
     /// <c>KeyValueCluster</c>.
     /// </summary>
     /// <exception cref="TimeoutException">No server became the leader within 10 s.</exception>

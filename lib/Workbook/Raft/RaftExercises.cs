@@ -11,9 +11,10 @@ namespace Workbook.Raft;
 public static class RaftExercises
 {
     /// <summary>
-    /// Lecture 5, exercise 1: timing for five servers between which a message takes 40 to 60 ms,
-    /// and one in ten is lost. In a minute without crashes no leader may be deposed; after a crash
-    /// there must be a new one within 5 seconds. Twenty seeds each.
+    /// Lecture 5, exercise 1: choose the timing for five servers, where messages take 40 to 60 ms
+    /// and one in ten is lost. No leader may be deposed during a minute without crashes, and after
+    /// a crash there must be a new leader within 5 seconds. Each condition is checked with twenty
+    /// seeds.
     /// </summary>
     public static ExerciseResult CheckTiming(RaftOptions options)
     {
@@ -45,8 +46,8 @@ public static class RaftExercises
     }
 
     /// <summary>
-    /// Lecture 5, exercise 2: of three servers with these logs, s1's first, which can be elected
-    /// while all three are up?
+    /// Lecture 5, exercise 2: given the logs of three servers (s1's first), which servers can be
+    /// elected while all three are up?
     /// </summary>
     /// <param name="logs">As the lecture writes them.</param>
     /// <param name="answer">Names, in any order: <c>"s2 s3"</c>.</param>
@@ -72,8 +73,8 @@ public static class RaftExercises
     }
 
     /// <summary>
-    /// Lecture 7, exercise 1: the logs of a running group must differ at one index in their terms,
-    /// without any rule switched off.
+    /// Lecture 7, exercise 1: make the logs of a running group hold different terms at the same
+    /// index, without switching off any rule.
     /// </summary>
     public static ExerciseResult CheckDiverged(RaftCluster cluster)
     {

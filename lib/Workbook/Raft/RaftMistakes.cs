@@ -23,7 +23,7 @@ public static class RaftMistakes
         Reboot(cluster).RunFor(Gap).Heal().RunFor(Gap).Stand("s3").RunFor(Pause);
     });
 
-    /// <summary>s2 confirms an entry, and reboots.</summary>
+    /// <summary>s2 acknowledges an entry, and reboots.</summary>
     public static SceneRun ForgottenEntry(RaftRules rules) =>
         Led(rules).FromNow("s1", "s2").Play(cluster => Reboot(Commit(cluster, "A")).RunFor(Pause));
 

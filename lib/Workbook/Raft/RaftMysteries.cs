@@ -5,16 +5,16 @@ using Workbook.Sim;
 namespace Workbook.Raft;
 
 /// <summary>
-/// Rafts that each lack one rule, for the reader to diagnose. The answers are in this file.
+/// Versions of Raft that each lack one rule, for you to diagnose. The answers are in this file.
 /// </summary>
 public static class RaftMysteries
 {
-    /// <summary>Runs the numbered Raft under random faults.</summary>
+    /// <summary>Runs the version of Raft with the given number, under random faults.</summary>
     /// <param name="number">1 to 8 are those of lecture 8; 9 and 10 are exercises.</param>
     /// <param name="schedule">Decides the run; a seed is one.</param>
     public static SceneRun Run(int number, Schedule schedule) => Of(number).Run(schedule);
 
-    /// <summary>The same mistake, staged by hand in a few messages.</summary>
+    /// <summary>Shows the mystery's mistake, staged by hand in a few messages.</summary>
     /// <param name="number">1 to 10, except 6.</param>
     /// <exception cref="ArgumentException">That mystery needs a longer run.</exception>
     public static SceneRun Staged(int number) => RaftMistakes.Scene(Of(number).Name, isOn: false)

@@ -2,15 +2,15 @@ using Workbook.Sim;
 
 namespace Workbook.Raft;
 
-/// <summary>How the leader answers what only reads.</summary>
+/// <summary>How the leader answers read-only requests.</summary>
 public enum ReadMode
 {
     /// <summary>Through the log, as a write (lecture 7: what the labs ask for).</summary>
     Log,
 
     /// <summary>
-    /// From its own state, once a round of heartbeats has shown that it still leads (§8,
-    /// ReadIndex).
+    /// The leader answers from its own state, once a round of heartbeats has confirmed that it is
+    /// still the leader (§8, ReadIndex).
     /// </summary>
     ReadIndex,
 
@@ -36,14 +36,20 @@ public sealed record RaftOptions
         Rules = RaftRules.All with { NoOpAtTermStart = false },
     };
 
-    /// <summary>The shortest election timeout; the paper's own choice (§9.3).</summary>
+    /// <summary>
+    /// The shortest election timeout; the default is the paper's own choice (§9.3).
+    /// </summary>
     public TimeSpan ElectionTimeoutMin { get; init; } = 150.Milliseconds();
 
-    /// <summary>The longest election timeout; timeouts are drawn evenly in between.</summary>
+    /// <summary>
+    /// The longest election timeout; timeouts are drawn uniformly between the shortest and the
+    /// longest.
+    /// </summary>
     public TimeSpan ElectionTimeoutMax { get; init; } = 300.Milliseconds();
 
     /// <summary>
-    /// How often a leader is heard at the least; well under the shortest election timeout.
+    /// The longest time between a leader's heartbeats; it should be well under the shortest
+    /// election timeout.
     /// </summary>
     public TimeSpan HeartbeatInterval { get; init; } = 50.Milliseconds();
 

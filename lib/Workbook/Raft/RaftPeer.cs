@@ -3,9 +3,9 @@ using Workbook.Sim;
 namespace Workbook.Raft;
 
 /// <summary>
-/// What the layer above may ask of a Raft server, and what it is told: the interface of lab 2
-/// (lecture 5). <see cref="RaftServer"/> is one; a reader's own class is another, and runs in every
-/// place where the library's does.
+/// The interface between a Raft server and the layer above it, as in lab 2 (lecture 5).
+/// <see cref="RaftServer"/> implements it. Your own class can too, and then runs anywhere that the
+/// library's does.
 /// </summary>
 /// <remarks>
 /// A peer is a <see cref="Process"/>: <c>Start()</c> without arguments is its boot, messages
@@ -21,8 +21,8 @@ public abstract class RaftPeer : Process
     public abstract (long Term, bool IsLeader) GetState();
 
     /// <summary>
-    /// Asks for agreement on a command; returns at once. The command is agreed on only when it is
-    /// applied, which may be never.
+    /// Starts agreement on a command, and returns at once. The command counts as agreed only once
+    /// it is applied, which may never happen.
     /// </summary>
     /// <returns>The index it will have if it is ever committed, the term, and whether this server
     /// leads; if not, nothing was begun.</returns>
@@ -88,13 +88,13 @@ public abstract class RaftPeer : Process
 }
 
 /// <summary>
-/// The layer above Raft on each server: it executes committed commands, and talks to clients. To
-/// Raft a command is a line of text; <see cref="ReplicatedService{TCommand, TState}"/> makes
-/// records of them.
+/// The layer above Raft on each server: it executes committed commands, and talks to clients. Raft
+/// treats a command as a line of text; <see cref="ReplicatedService{TCommand, TState}"/> turns
+/// those lines into records.
 /// </summary>
 public abstract class ReplicatedService : Process
 {
-    /// <summary>The Raft server below.</summary>
+    /// <summary>The Raft server underneath this service.</summary>
     protected RaftPeer Raft { get; private set; } = null!;
 
     /// <summary>A command is committed: execute it.</summary>

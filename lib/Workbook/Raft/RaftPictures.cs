@@ -207,8 +207,8 @@ public static class RaftPictures
     }
 
     /// <summary>
-    /// Lecture 7's roll-back: s1 has another log than s2, which leads term 6. Each numbered arrow
-    /// is one AppendEntries, and points at the entry that it checks.
+    /// Lecture 7's roll-back: s1's log differs from that of s2, the leader of term 6. Each numbered
+    /// arrow is one AppendEntries, and points at the entry that it checks.
     /// </summary>
     /// <param name="follower">S1's log, as its terms: <c>4 5 5</c>, <c>4 4 4</c> or <c>4</c> in the
     /// lecture.</param>

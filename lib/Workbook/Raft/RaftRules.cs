@@ -3,7 +3,7 @@ using Workbook.Check;
 namespace Workbook.Raft;
 
 /// <summary>
-/// Raft's precautions, all on. Switch one off and look for the run in which that goes wrong.
+/// Raft's precautions, all on. Switch one off and look for a run that goes wrong.
 /// </summary>
 public sealed record RaftRules
 {
@@ -11,15 +11,15 @@ public sealed record RaftRules
     public static readonly RaftRules All = new();
 
     /// <summary>
-    /// A leader counts replicas only for entries of its own term; older ones are committed along
-    /// with them (§5.4.2). Without it: an entry that a majority holds is overwritten after it was
-    /// committed, as in Figure 8.
+    /// A leader counts replicas only for entries from its own term; older entries are committed
+    /// along with them (§5.4.2). Otherwise an entry that a majority holds is overwritten after it
+    /// was committed, as in Figure 8.
     /// </summary>
     public bool CommitOnlyOwnTerm { get; init; } = true;
 
     /// <summary>
-    /// A vote is only for a candidate whose log is at least as up to date (§5.4.1). Without it: a
-    /// leader lacks committed entries.
+    /// A server votes only for a candidate whose log is at least as up to date as its own (§5.4.1).
+    /// Otherwise a leader lacks committed entries.
     /// </summary>
     public bool ElectionRestriction { get; init; } = true;
 
@@ -30,20 +30,20 @@ public sealed record RaftRules
     public bool OneVotePerTerm { get; init; } = true;
 
     /// <summary>
-    /// Term and vote are on disk before the server sends them (Figure 2). Without it: a server
-    /// votes twice in one term, and there are two leaders.
+    /// A server writes its term and vote to disk before sending them (Figure 2). Otherwise it votes
+    /// twice in one term, and there are two leaders.
     /// </summary>
     public bool PersistVote { get; init; } = true;
 
     /// <summary>
-    /// Entries are on the disk before they are acknowledged (Figure 2). Without it: a committed
-    /// entry vanishes with the power.
+    /// A server writes entries to disk before acknowledging them (Figure 2). Otherwise a committed
+    /// entry is lost in a power failure.
     /// </summary>
     public bool PersistLog { get; init; } = true;
 
     /// <summary>
-    /// A follower takes entries only if it has the one before them (§5.3). Without it: logs agree
-    /// at an index and differ before it.
+    /// A follower accepts entries only if it has the preceding entry (§5.3). Otherwise logs agree
+    /// at one index but differ at an earlier one.
     /// </summary>
     public bool ConsistencyCheck { get; init; } = true;
 
@@ -61,15 +61,15 @@ public sealed record RaftRules
     public bool IgnoreOldReplies { get; init; } = true;
 
     /// <summary>
-    /// Election timeouts are chosen at random each time (§5.2). Without it: servers stand for
-    /// election together, again and again, and votes are split.
+    /// Election timeouts are chosen at random each time (§5.2). Otherwise servers keep starting
+    /// elections at the same moment, and split the vote.
     /// </summary>
     public bool RandomizedTimeouts { get; init; } = true;
 
     /// <summary>
-    /// A server restarts its election timer only when it grants a vote, hears the current leader,
-    /// or starts an election. Without it: hopeless candidates keep the possible winners from timing
-    /// out.
+    /// A server restarts its election timer only when it grants a vote, hears from the current
+    /// leader, or starts an election. Otherwise candidates that cannot win keep the possible
+    /// winners from timing out.
     /// </summary>
     public bool ResetTimerSparingly { get; init; } = true;
 
@@ -98,8 +98,8 @@ public sealed record RaftRules
     public bool PersistSnapshotWithLog { get; init; } = true;
 
     /// <summary>
-    /// The group passes from one set of servers to another through a time in which both must agree
-    /// (§6). Without it: two disjoint majorities, two leaders.
+    /// The group moves from one set of servers to another through a phase in which both sets must
+    /// agree (§6). Otherwise two disjoint majorities elect two leaders.
     /// </summary>
     public bool JointConsensus { get; init; } = true;
 
@@ -112,9 +112,9 @@ public sealed record RaftRules
     public bool CommitBeforeChange { get; init; } = true;
 
     /// <summary>
-    /// A server that hears from a leader grants no vote before the shortest election timeout has
-    /// passed (§6). Without it: a server that was removed deposes one leader after the other. Reads
-    /// by lease rest on it too.
+    /// After hearing from a leader, a server refuses to vote until the shortest election timeout
+    /// has passed (§6). Otherwise a removed server deposes one leader after another. Lease-based
+    /// reads also depend on this rule.
     /// </summary>
     public bool DenyVotesWhileLeaderIsHeard { get; init; } = true;
 
@@ -125,8 +125,8 @@ public sealed record RaftRules
     public bool ConflictTermBackup { get; init; } = true;
 
     /// <summary>
-    /// The rules whose absence shows in Raft alone, each with its scene. What only clients can see,
-    /// the reads, is in the key/value store's table.
+    /// The rules whose absence is visible in Raft alone, each with its scene. The rules for reads,
+    /// whose effects only clients can see, are in the key/value store's table.
     /// </summary>
     public static RuleTable<RaftRules> Table { get; } = new("Raft", staged: RaftMistakes.Tell)
     {

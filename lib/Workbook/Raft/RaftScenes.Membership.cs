@@ -71,8 +71,8 @@ public static partial class RaftScenes
     }
 
     /// <summary>
-    /// A server is taken out of the group and never hears of it. Broken when the others, of which
-    /// none fails, change their leader in the five seconds after.
+    /// A server is removed from the group and never finds out. The run fails if the other servers,
+    /// which all stay up, change leaders in the next five seconds.
     /// </summary>
     public static SceneRun RemovedServer(Schedule schedule, RaftRules? rules = null)
     {
@@ -105,8 +105,8 @@ public static partial class RaftScenes
     }
 
     /// <summary>
-    /// A server that was cut off for two seconds comes back. Broken when the others, of which none
-    /// fails, change their leader then.
+    /// A server comes back after being cut off for two seconds. The run fails if the other servers,
+    /// which all stay up, then change leaders.
     /// </summary>
     /// <param name="schedule">Decides the run; a seed is one.</param>
     /// <param name="preVote">Whether servers ask first if an election could be won (dissertation

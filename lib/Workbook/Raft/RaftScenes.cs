@@ -21,9 +21,9 @@ public static partial class RaftScenes
     private static readonly TimeSpan FaultsUntil = 7.Seconds();
 
     /// <summary>
-    /// Five servers take commands for seven seconds of crashes, partitions and unreliable messages.
-    /// Figure 3 must hold throughout, and the group must then commit a command within three
-    /// seconds.
+    /// Five servers accept commands during seven seconds of crashes, partitions and unreliable
+    /// messages. Figure 3's properties must hold throughout, and the group must then commit a
+    /// command within three seconds.
     /// </summary>
     public static SceneRun Chaos(Schedule schedule, RaftRules? rules = null)
     {
@@ -54,7 +54,8 @@ public static partial class RaftScenes
     }
 
     /// <summary>
-    /// Invites Figure 8: leaders keep crashing when only some followers have their latest entry.
+    /// Tries to trigger the case in Figure 8: leaders keep crashing when only some followers have
+    /// their latest entry.
     /// </summary>
     public static SceneRun Figure8(Schedule schedule, RaftRules? rules = null)
     {
@@ -108,7 +109,9 @@ public static partial class RaftScenes
             _ => cluster.Run.Eventually(RaftGuarantees.Election, () => NoLeader(cluster), within: 2.Seconds()));
     }
 
-    /// <summary>Five servers boot at once. Broken when nobody leads after ten seconds.</summary>
+    /// <summary>
+    /// Five servers boot at the same time. The run fails if there is no leader after ten seconds.
+    /// </summary>
     public static SceneRun FirstElection(Schedule schedule, RaftRules? rules = null, RaftOptions? options = null)
     {
         var cluster = new RaftCluster(5, schedule, rules, options).Explain(record => record switch
@@ -124,8 +127,8 @@ public static partial class RaftScenes
     }
 
     /// <summary>
-    /// Servers that have voted crash and boot at once, while candidates' requests straggle. Broken
-    /// when two servers lead the same term.
+    /// Servers crash after voting and reboot immediately, while candidates' requests are delayed.
+    /// The run fails if two servers lead the same term.
     /// </summary>
     public static SceneRun VotersCrash(Schedule schedule, RaftRules? rules = null)
     {

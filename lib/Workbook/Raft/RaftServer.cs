@@ -3,7 +3,7 @@ using Workbook.Sim;
 
 namespace Workbook.Raft;
 
-/// <summary>What a server is at the moment (Figure 4).</summary>
+/// <summary>A server's current role (Figure 4).</summary>
 public enum Role
 {
     /// <summary>Answers leaders and candidates.</summary>
@@ -12,14 +12,14 @@ public enum Role
     /// <summary>Stands for election.</summary>
     Candidate,
 
-    /// <summary>Takes commands and replicates them.</summary>
+    /// <summary>The leader accepts commands and replicates them.</summary>
     Leader,
 }
 
 /// <summary>
-/// A Raft server: Figure 2 of the extended paper (Ongaro and Ousterhout, 2014), one part a box.
-/// This part has the state and the rules for servers; the others are named after the message they
-/// are about.
+/// A Raft server, as in Figure 2 of the extended paper (Ongaro and Ousterhout, 2014). The class has
+/// one part per box in the figure. This part holds the state and the rules for servers; the others
+/// are named after the messages that they handle.
 /// </summary>
 public sealed partial class RaftServer : RaftPeer
 {
@@ -53,7 +53,7 @@ public sealed partial class RaftServer : RaftPeer
     /// <summary>Its vote in this term. Persistent.</summary>
     public NodeId? VotedFor { get; private set; }
 
-    /// <summary>Its log. Persistent.</summary>
+    /// <summary>The server's log, which is persistent.</summary>
     public RaftLog Log { get; private set; } = new();
 
     /// <summary>The highest index known to be committed.</summary>
@@ -64,7 +64,7 @@ public sealed partial class RaftServer : RaftPeer
     /// </summary>
     public long LastApplied { get; private set; }
 
-    /// <summary>What it is at the moment.</summary>
+    /// <summary>The server's current role.</summary>
     public Role Role { get; private set; }
 
     /// <summary>Who leads this term, as far as it knows.</summary>

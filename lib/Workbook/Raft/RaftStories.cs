@@ -28,8 +28,8 @@ public static partial class RaftStories
     ];
 
     /// <summary>
-    /// Figure 7 with the top server dead: one of the six others stands for election. Says who votes
-    /// for it; four votes of seven make a leader (lecture 7).
+    /// Figure 7 with the top server dead: one of the other six starts an election. Reports which
+    /// servers vote for it; a candidate needs four of the seven votes (lecture 7).
     /// </summary>
     /// <param name="candidate">a to f.</param>
     /// <exception cref="ArgumentException">There is no such server in the figure.</exception>
@@ -59,8 +59,8 @@ public static partial class RaftStories
             .RunFor(1.Seconds());
 
     /// <summary>
-    /// Lecture 7's roll-back: S1 comes back with a log of its own, and S2 leads term 6. Counts the
-    /// AppendEntries that it takes until S1's log is S2's.
+    /// Lecture 7's roll-back: S1 comes back with a different log, and S2 leads term 6. Counts the
+    /// AppendEntries needed until S1's log matches S2's.
     /// </summary>
     /// <param name="follower">S1's log: <c>4 5 5</c>, <c>4 4 4</c> or <c>4</c> in the lecture's
     /// cases.</param>
@@ -91,8 +91,8 @@ public static partial class RaftStories
     }
 
     /// <summary>
-    /// A follower is cut off while the others take snapshots. When it returns, the leader no longer
-    /// has the entries that it needs (§7).
+    /// A follower is cut off while the others take snapshots. When the follower returns, it needs
+    /// entries that the leader no longer has (§7).
     /// </summary>
     /// <param name="seed">Decides the run.</param>
     public static RaftCluster LaggingFollower(ulong seed = 1)

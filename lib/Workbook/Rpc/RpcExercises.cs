@@ -11,7 +11,7 @@ public static class RpcExercises
 {
     /// <summary>
     /// In the run of <see cref="RpcScenes.ForgottenTooEarly"/> with all precautions, when may the
-    /// server forget what it answered to the first call?
+    /// server forget its reply to the first call?
     /// </summary>
     /// <param name="moment">The first moment at which it may, to the millisecond.</param>
     public static ExerciseResult CheckForget(TimeSpan moment)

@@ -4,7 +4,9 @@ using Workbook.Sim;
 
 namespace Workbook.Rpc;
 
-/// <summary>How often a server does a call that is sent until it is answered.</summary>
+/// <summary>
+/// Shows how often a server executes a call that the client resends until it gets a reply.
+/// </summary>
 public static class RpcFigures
 {
     private static readonly double[] Losses = [0, 0.1, 0.2, 0.3, 0.4, 0.5];

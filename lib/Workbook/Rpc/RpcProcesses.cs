@@ -6,7 +6,7 @@ using Workbook.Live;
 namespace Workbook.Rpc;
 
 /// <summary>
-/// The same server and client as processes of this machine, which talk over TCP (<c>workbook node
+/// Runs the same server and client as local processes that talk over TCP (<c>workbook node
 /// rpc-server</c>, <c>rpc-client</c>).
 /// </summary>
 public static class RpcProcesses
@@ -15,10 +15,10 @@ public static class RpcProcesses
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
 
     /// <summary>
-    /// c1 appends <c>a</c> to an empty key. The server does it, but cannot be heard, so c1 asks
-    /// again and again. The server is killed (<c>kill -9</c>) and started again on its disk,
-    /// answers, and c1 reads the key. All that twice: with the replies on the server's disk, and
-    /// with replies in its memory only.
+    /// Kills the server while c1 appends <c>a</c> to an empty key. The server executes the append,
+    /// but its replies are lost, so c1 keeps retrying. The server is killed (<c>kill -9</c>),
+    /// restarts from its disk and answers. Then c1 reads the key. This runs twice: with the replies
+    /// saved on the server's disk, and with the replies only in memory.
     /// </summary>
     /// <exception cref="PlatformNotSupportedException">No program can be started here, as in a
     /// browser.</exception>

@@ -53,7 +53,7 @@ public sealed record RpcRules
     /// </summary>
     public bool SayMaybe { get; init; } = true;
 
-    /// <summary>Each rule with the scene in which its absence shows.</summary>
+    /// <summary>Each rule, with a scene that goes wrong without it.</summary>
     public static RuleTable<RpcRules> Table { get; } = new("Remote procedure calls", isShrunk: false)
     {
         { nameof(FilterDuplicates), "L2", "a late copy of an old put overwrites a newer value", RpcScenes.LatePut },

@@ -96,7 +96,7 @@ public static class RpcScenes
     public static SceneRun Lock(Schedule schedule, RpcRules? rules = null) =>
         Lock(new Simulation(schedule, Steady with { Loss = 0.1 }), rules, ["c1", "c2"]);
 
-    /// <summary>c1 takes a lock by a put with a version, and the reply is lost.</summary>
+    /// <summary>c1 takes a lock with a versioned put, and the reply is lost.</summary>
     /// <inheritdoc cref="Troubles" path="/param"/>
     public static SceneRun LockWithLostReply(Schedule schedule, RpcRules? rules = null)
     {

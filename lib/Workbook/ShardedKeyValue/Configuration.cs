@@ -3,13 +3,13 @@ using Workbook.Sim;
 namespace Workbook.ShardedKeyValue;
 
 /// <summary>
-/// The number of a group of servers: a type of its own, since it is easily taken for the number of
-/// a shard.
+/// The number of a server group. It has its own type because it is easily mistaken for a shard
+/// number.
 /// </summary>
 /// <param name="Number">1 or more; 0 is nobody.</param>
 public readonly record struct GroupId(int Number)
 {
-    /// <summary>Owns what no group owns.</summary>
+    /// <summary>The owner of any shard that no group owns.</summary>
     public static readonly GroupId Nobody;
 
     /// <summary><c>2</c></summary>
@@ -27,7 +27,7 @@ public sealed record Group(GroupId Id, IReadOnlyList<NodeId> Servers)
     public override string ToString() => $"group {Id} ({string.Join(" ", Servers)})";
 }
 
-/// <summary>Who has which shard, from one change to the next.</summary>
+/// <summary>An assignment of shards to groups, valid from one change to the next.</summary>
 /// <param name="Num">Its number, from 0.</param>
 /// <param name="Shards">For each of the ten shards the group that owns it.</param>
 /// <param name="Groups">The groups there are, by number.</param>
@@ -36,7 +36,7 @@ public sealed record Configuration(long Num, IReadOnlyList<GroupId> Shards, IRea
     /// <summary>Keys are divided into that many shards.</summary>
     public const int ShardCount = 10;
 
-    /// <summary>Number 0: there are no groups, and nobody owns a shard.</summary>
+    /// <summary>Configuration 0, which has no groups and no shard owners.</summary>
     public static readonly Configuration First = new(0, Array.AsReadOnly(new GroupId[ShardCount]), []);
 
     /// <summary>

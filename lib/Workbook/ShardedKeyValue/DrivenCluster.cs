@@ -7,8 +7,8 @@ using Workbook.Sim;
 namespace Workbook.ShardedKeyValue;
 
 /// <summary>
-/// The driven design (2025) in virtual time: groups that know no configuration, movers m1, m2, m3,
-/// the store of configurations, and clients.
+/// A cluster of the driven design (2025), in virtual time. It has groups that know nothing of
+/// configurations, movers m1, m2 and m3, the configuration store, and clients.
 /// </summary>
 /// <example><code>
 /// var store = new DrivenCluster(groups: 3, seed: 7);
@@ -22,7 +22,7 @@ public sealed class DrivenCluster : StoreCluster<DrivenCluster>
     private const string Store = "store";
 
     /// <summary>
-    /// Boots everything. All groups have joined, and have their share of the shards.
+    /// Boots the whole cluster. All groups have already joined and own their share of the shards.
     /// </summary>
     /// <param name="groups">How many groups, from 1 on: their servers are 1a, 1b, 1c, 2a…</param>
     /// <param name="clients">How many clients: c1, c2…</param>
@@ -96,11 +96,11 @@ public sealed class DrivenCluster : StoreCluster<DrivenCluster>
     /// <summary>The server of that name, which must be up.</summary>
     public DrivenServer this[NodeId server] => (DrivenServer)Run.Process<Replica>(server).Service;
 
-    /// <summary>Begins something in a mover's name; it goes on while the run goes on.</summary>
+    /// <summary>Starts a script on a mover. The script continues as the simulation runs.</summary>
     public DrivenCluster Begin(NodeId mover, Func<ShardMover, Task> script) =>
         Tell<ShardMover>(mover, one => one.Do(script));
 
-    /// <summary>Does something in a mover's name, and runs until it is done.</summary>
+    /// <summary>Runs a script on a mover until the script finishes.</summary>
     /// <exception cref="TimeoutException">It was not in 10 s of virtual time.</exception>
     public DrivenCluster Drive(NodeId mover, Func<ShardMover, Task> script) => Finish(mover, script, 10.Seconds())
         ? this : throw new TimeoutException(

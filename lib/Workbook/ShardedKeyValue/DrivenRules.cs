@@ -32,7 +32,7 @@ public sealed record DrivenRules
     /// </summary>
     public bool RememberEarlierTry { get; init; } = true;
 
-    /// <summary>Each rule with the scene in which its absence shows.</summary>
+    /// <summary>Each rule, with a scene that goes wrong without it.</summary>
     public static RuleTable<DrivenRules> Table { get; } = new(
         "Sharded key/value store with movers",
         isShrunk: false,

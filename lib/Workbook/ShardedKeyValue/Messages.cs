@@ -5,14 +5,14 @@ using Workbook.Sim;
 namespace Workbook.ShardedKeyValue;
 
 /// <summary>
-/// What the controller is asked. It answers with a <see cref="Configuration"/>; a server that does
-/// not lead with <see cref="Raft.AskAnother"/>.
+/// A request to the controller. The reply is a <see cref="Configuration"/>, or
+/// <see cref="Raft.AskAnother"/> from a server that is not the leader.
 /// </summary>
 public abstract record ControllerRequest : Message;
 
 /// <summary>
-/// Which configuration has that number? The latest one, for -1 and for numbers that do not exist
-/// yet.
+/// Asks for the configuration with the given number. For -1, or a number that does not exist yet,
+/// the reply is the latest configuration.
 /// </summary>
 public sealed record Query(long Num = -1) : ControllerRequest;
 
@@ -23,13 +23,13 @@ public sealed record Query(long Num = -1) : ControllerRequest;
 /// <param name="Sequence">Numbers the client's changes from 1 on.</param>
 public abstract record Change(string ClientId, long Sequence) : ControllerRequest;
 
-/// <summary>These groups are there from now on, and get their share.</summary>
+/// <summary>Adds these groups and gives them their share of the shards.</summary>
 public sealed record Join(string ClientId, long Sequence, IReadOnlyList<Group> Groups) : Change(ClientId, Sequence);
 
-/// <summary>These groups go; the others get what they had.</summary>
+/// <summary>Removes these groups and gives their shards to the others.</summary>
 public sealed record Leave(string ClientId, long Sequence, IReadOnlyList<GroupId> Groups) : Change(ClientId, Sequence);
 
-/// <summary>This group owns that shard from now on, until the next Join or Leave.</summary>
+/// <summary>Assigns a shard to a group until the next Join or Leave.</summary>
 public sealed record Move(string ClientId, long Sequence, int Shard, GroupId Group) : Change(ClientId, Sequence);
 
 /// <summary>What stands in a group's log.</summary>

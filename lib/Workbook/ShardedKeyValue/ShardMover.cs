@@ -31,11 +31,11 @@ public sealed class ShardMover(NodeId store, DrivenRules? rules = null) : Script
     /// <inheritdoc cref="Join"/>
     public Task<bool> Leave(params IReadOnlyList<GroupId> groups) => ChangeConfigTo(new Leave(Self.Name, 0, groups));
 
-    /// <summary>This group gets that shard.</summary>
+    /// <summary>Moves a shard to the given group.</summary>
     /// <inheritdoc cref="Join"/>
     public Task<bool> Move(int shard, GroupId group) => ChangeConfigTo(new Move(Self.Name, 0, shard, group));
 
-    /// <summary>Finishes what somebody has begun who may be dead.</summary>
+    /// <summary>Finishes a change begun by a mover that may have died.</summary>
     /// <returns>The configuration that counts then; null when another mover has taken
     /// over.</returns>
     public async Task<Configuration?> FinishOpen()

@@ -7,8 +7,8 @@ using Workbook.Sim;
 namespace Workbook.ShardedKeyValue;
 
 /// <summary>
-/// A controller, groups of servers and clients in virtual time: drive them step by step, break
-/// them, look at what clients saw. All groups run from the start; they own nothing before they
+/// A controller, server groups and clients in virtual time. You can drive them step by step, break
+/// them, and see what the clients saw. All groups run from the start, but own no shards until they
 /// join.
 /// </summary>
 /// <example><code>
@@ -110,8 +110,8 @@ public sealed class ShardedKeyValueCluster : StoreCluster<ShardedKeyValueCluster
     public ShardServer this[NodeId server] => (ShardServer)Run.Process<Replica>(server).Service;
 
     /// <summary>
-    /// These groups join, in one request. It runs until the controller has answered; the shards
-    /// still travel then.
+    /// Adds these groups in one request. Runs until the controller has answered; the shards are
+    /// still moving at that point.
     /// </summary>
     /// <exception cref="TimeoutException">There was no answer in 10 s of virtual time.</exception>
     public ShardedKeyValueCluster Join(params IReadOnlyList<int> groups)
@@ -120,7 +120,7 @@ public sealed class ShardedKeyValueCluster : StoreCluster<ShardedKeyValueCluster
         return Change(admin => admin.Join(joining));
     }
 
-    /// <summary>These groups leave, in one request.</summary>
+    /// <summary>Removes these groups in one request.</summary>
     /// <inheritdoc cref="Join"/>
     public ShardedKeyValueCluster Leave(params IReadOnlyList<int> groups)
     {
@@ -185,7 +185,7 @@ public sealed class ShardedKeyValueCluster : StoreCluster<ShardedKeyValueCluster
     }
 
     /// <summary>
-    /// Draws which group served each shard, and when. A gap is a shard on its way.
+    /// Draws which group served each shard, and when. A gap means that the shard is in transit.
     /// </summary>
     public Figure Owners() => _times.Draw();
 

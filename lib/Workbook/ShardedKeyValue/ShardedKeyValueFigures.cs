@@ -4,14 +4,15 @@ using Workbook.Sim;
 
 namespace Workbook.ShardedKeyValue;
 
-/// <summary>What sharding brings, and what a move costs.</summary>
+/// <summary>Shows the benefit of sharding and the cost of a move.</summary>
 public static class ShardedKeyValueFigures
 {
     private const int Keys = 30, Bytes = 1000;
 
     /// <summary>
-    /// Requests a second with one group, two, and so on. Each group does one request at a time;
-    /// clients ask for any key. The group with most shards sets the pace.
+    /// Measures requests per second with one group, two groups, and so on. Each group handles one
+    /// request at a time, and clients may ask for any key. The group with the most shards sets the
+    /// pace.
     /// </summary>
     /// <param name="mostGroups">Up to how many groups, 1 to 20.</param>
     public static Figure Rate(int mostGroups = 10)

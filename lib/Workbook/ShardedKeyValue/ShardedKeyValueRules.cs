@@ -3,8 +3,8 @@ using Workbook.Check;
 namespace Workbook.ShardedKeyValue;
 
 /// <summary>
-/// The precautions of the sharded store, all on. Switch one off and look for the run in which that
-/// goes wrong.
+/// The sharded store's precautions, all switched on. Switch one off and look for a run that goes
+/// wrong.
 /// </summary>
 public sealed record ShardedKeyValueRules
 {
@@ -77,7 +77,7 @@ public sealed record ShardedKeyValueRules
     /// </summary>
     public bool ServeOtherShardsMeanwhile { get; init; } = true;
 
-    /// <summary>Each rule with the scene in which its absence shows.</summary>
+    /// <summary>Each rule, with a scene that goes wrong without it.</summary>
     public static RuleTable<ShardedKeyValueRules> Table { get; } = new(
         "Sharded key/value store", isShrunk: false, staged: ShardedKeyValueStories.Of)
     {

@@ -5,7 +5,7 @@ using Workbook.Sim;
 
 namespace Workbook.ShardedKeyValue;
 
-/// <summary>Stories about moves, by script.</summary>
+/// <summary>Scripted stories about moving shards.</summary>
 public static partial class ShardedKeyValueStories
 {
     /// <summary>x is in shard 0. Group 2 joins while c1 appends to x again and again.</summary>
@@ -35,8 +35,8 @@ public static partial class ShardedKeyValueStories
         });
 
     /// <summary>
-    /// Groups 1 and 2 share ten keys. Group 1 dies; then it leaves; then it boots. How many of ten
-    /// gets are answered each time?
+    /// Counts how many of ten gets are answered after group 1 dies, after it leaves, and after it
+    /// reboots. Groups 1 and 2 share the ten keys.
     /// </summary>
     /// <param name="rules">The precautions.</param>
     public static IReadOnlyList<int> DeadOwner(ShardedKeyValueRules? rules = null)

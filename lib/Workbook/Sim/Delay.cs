@@ -1,12 +1,12 @@
 namespace Workbook.Sim;
 
-/// <summary>How long a message is under way, drawn anew for each.</summary>
+/// <summary>The time a message spends in transit, drawn separately for each message.</summary>
 public abstract record Delay
 {
     /// <summary>One draw.</summary>
     public abstract TimeSpan Draw(Rng random);
 
-    /// <summary>Always the same.</summary>
+    /// <summary>The same delay for every message.</summary>
     public static Delay Constant(TimeSpan length) => new ConstantDelay(Checked(length));
 
     /// <summary>

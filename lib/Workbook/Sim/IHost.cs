@@ -82,7 +82,7 @@ public interface IHost
     void Note(TraceKind kind, string text);
 }
 
-/// <summary>An action that is still to come.</summary>
+/// <summary>An action scheduled to run later.</summary>
 public abstract class Alarm
 {
     /// <summary>Whether the action is still to come.</summary>

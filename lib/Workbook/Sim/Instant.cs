@@ -3,8 +3,8 @@ using System.Globalization;
 namespace Workbook.Sim;
 
 /// <summary>
-/// A point in virtual time, counted from the start of the run in ticks of 100 ns. A length of time
-/// is a <see cref="TimeSpan"/>; the two do not mix by accident.
+/// A point in virtual time, counted from the start of the run in ticks of 100 ns. A duration is a
+/// <see cref="TimeSpan"/>, so the two cannot be mixed up by accident.
 /// </summary>
 /// <param name="Ticks">Ticks of 100 ns since the run began.</param>
 public readonly record struct Instant(long Ticks) : IComparable<Instant>

@@ -1,8 +1,8 @@
 namespace Workbook.Sim;
 
 /// <summary>
-/// What one process says to another: an immutable record. All messages of a system stand in its
-/// <c>Messages.cs</c>, in the order of the exchange, under the paper's names.
+/// An immutable record that one process sends to another. A system's messages are all in its
+/// <c>Messages.cs</c>, in the order they are exchanged and with the paper's names.
 /// </summary>
 public abstract record Message
 {

@@ -9,8 +9,8 @@ public sealed partial class Network
     public void SetDelay(NodeId from, NodeId to, Delay? delay) => Link(from, to).Delay = delay;
 
     /// <summary>
-    /// Makes each message of one link, one way, take that much longer than it would, on top of what
-    /// it was slowed before.
+    /// Adds a delay to every message on one link, in one direction, on top of any delay added
+    /// earlier.
     /// </summary>
     public void Slow(NodeId from, NodeId to, TimeSpan by)
     {
@@ -20,7 +20,7 @@ public sealed partial class Network
             : FormattableString.Invariant($"slow to {to} by {link.Slowness.TotalMilliseconds:0.###}ms"));
     }
 
-    /// <summary>Cuts one link, one way: nothing sent from now on gets across.</summary>
+    /// <summary>Cuts one link in one direction: nothing sent from now on gets through.</summary>
     public void Cut(NodeId from, NodeId to)
     {
         var link = Link(from, to);

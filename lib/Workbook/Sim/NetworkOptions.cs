@@ -5,7 +5,7 @@ namespace Workbook.Sim;
 /// </summary>
 public sealed record NetworkOptions
 {
-    /// <summary>How long messages are under way.</summary>
+    /// <summary>The time that messages spend in transit.</summary>
     public Delay Delay { get; init; } = Delay.Uniform(0.5.Milliseconds(), 1.5.Milliseconds());
 
     /// <summary>The share of messages that are lost.</summary>

@@ -34,7 +34,7 @@ public abstract class Process
     /// <summary>What this node's own clock says, which need not be right.</summary>
     protected Instant Now => Host.Now;
 
-    /// <summary>Random numbers of this process's own.</summary>
+    /// <summary>This process's own random number generator.</summary>
     protected Rng Random => Host.Random;
 
     /// <summary>This node's disk, which outlasts the process.</summary>
@@ -59,12 +59,12 @@ public abstract class Process
     /// </summary>
     protected abstract void Receive(Message message, Sender from);
 
-    /// <summary>Sends a message that may be lost, late, doubled or overtaken.</summary>
+    /// <summary>Sends a message, which may be lost, delayed, duplicated or reordered.</summary>
     protected void Send(NodeId to, Message message) => Host.Send(to, message);
 
     /// <summary>
-    /// Sends a request and waits for its reply; null when none of that type came within
-    /// <paramref name="timeout"/>.
+    /// Sends a request and waits for its reply. Returns null if no reply of that type arrives
+    /// within <paramref name="timeout"/>.
     /// </summary>
     /// <param name="to">The node that is asked.</param>
     /// <param name="request">The request.</param>
@@ -99,12 +99,12 @@ public abstract class Process
     protected void Reply(Caller to, Message reply) => Host.Reply(to.Node, to.Call, reply);
 
     /// <summary>
-    /// Runs the action once, after that much time, unless the timer is cancelled first. A named
-    /// timer is in the trace.
+    /// Runs the action once after the delay, unless the timer is cancelled first. A named timer
+    /// appears in the trace.
     /// </summary>
     protected Alarm After(TimeSpan delay, Action action, string? name = null) => Host.After(delay, action, name);
 
-    /// <summary>Lets that much time pass.</summary>
+    /// <summary>Waits for the given length of time.</summary>
     protected Task Sleep(TimeSpan length) => Host.Sleep(length);
 
     /// <summary>
@@ -118,7 +118,8 @@ public abstract class Process
     protected Task Transfer(long bytes) => Host.Transfer(bytes);
 
     /// <summary>
-    /// Starts code that runs beside the handlers, on the same thread. What it throws ends the run.
+    /// Starts code that runs alongside the handlers, on the same thread. If the code throws an
+    /// exception, the run ends.
     /// </summary>
     protected void Spawn(Func<Task> code) => Host.Spawn(code);
 
@@ -139,7 +140,7 @@ public abstract class Process
         if (text.IsRead) Host.Note(TraceKind.Note, text.TakeText());
     }
 
-    /// <summary>A change of state for the trace: <c>leader of term 3</c>.</summary>
+    /// <summary>Records a change of state in the trace, such as <c>leader of term 3</c>.</summary>
     protected void Became(string state) => Host.Note(TraceKind.State, state);
 
     /// <summary>
@@ -169,7 +170,7 @@ public abstract class Process
     internal void Deliver(Message message, Sender from) => Receive(message, from);
 }
 
-/// <summary>Who sent a message, and where its answer goes.</summary>
+/// <summary>The sender of a message, and the destination of its reply.</summary>
 public readonly struct Sender
 {
     private readonly IHost _host;
@@ -195,8 +196,8 @@ public readonly struct Sender
     public Caller Caller => new(Node, _call);
 
     /// <summary>
-    /// Answers: the sender's <c>Call</c> completes. A sender that does not wait gets the reply as a
-    /// message.
+    /// Sends the reply, which completes the sender's <c>Call</c>. A sender that is not waiting gets
+    /// the reply as a message.
     /// </summary>
     public void Reply(Message reply) => _host.Reply(Node, _call, reply);
 

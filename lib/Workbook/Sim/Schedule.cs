@@ -1,16 +1,17 @@
 namespace Workbook.Sim;
 
 /// <summary>
-/// What decides a run, besides its code and its configuration: the seed, and which of several
-/// things that may come next does. A seed alone leaves the order to the times that it draws;
-/// <see cref="Priorities"/> and <see cref="Choices"/> put the order before the times. A number and
-/// a text each are a schedule: <c>Scenes.Election(4127)</c>, <c>Scenes.Election("0 0 2 1")</c>.
+/// The seed and the choices of next event that, together with the code and configuration, determine
+/// a run. With a seed alone, the randomly drawn times decide the order; with
+/// <see cref="Priorities"/> and <see cref="Choices"/>, the order takes precedence over the times.
+/// Either a number or a string can be a schedule: <c>Scenes.Election(4127)</c>,
+/// <c>Scenes.Election("0 0 2 1")</c>.
 /// </summary>
 public sealed record Schedule
 {
     private Schedule(ulong seed) => Seed = seed;
 
-    /// <summary>The seed of all that is drawn.</summary>
+    /// <summary>The seed for all random draws.</summary>
     public ulong Seed { get; init; }
 
     /// <summary>
@@ -110,7 +111,7 @@ public sealed record Schedule
 }
 
 /// <summary>
-/// What there is to choose from where every step of a run is chosen, and how far that goes.
+/// The available choices and their limits, for a run in which every step is chosen.
 /// </summary>
 public sealed record Bounds
 {
@@ -137,16 +138,16 @@ public sealed record Bounds
     public TimeSpan Slack { get; init; }
 
     /// <summary>
-    /// Nodes that share nothing with others but messages: no variable, no history that tells who
-    /// came first. Of runs that differ only in the order of events at two nodes, one of which is
-    /// listed here, one is enough (sleep sets, Godefroid 1996), and all states are still met. Empty
-    /// tells all orders apart.
+    /// Nodes that interact with others only through messages: they share no variable, and no
+    /// history that records which came first. If runs differ only in the order of events at two
+    /// nodes, and one of those nodes is listed here, exploring one run is enough (sleep sets,
+    /// Godefroid 1996) and still reaches every state. An empty list treats all orders as different.
     /// </summary>
     public IReadOnlyList<NodeId> Independent { get; init; } = [];
 
     /// <summary>
-    /// The same for threads that share memory: of runs that differ only in the order of steps that
-    /// touch nothing in common, or only read it, one is enough.
+    /// Skips equivalent runs of threads that share memory. If runs differ only in the order of
+    /// steps that share no data, or only read it, exploring one run is enough.
     /// </summary>
     public bool SkipAlike { get; init; }
 }

@@ -21,8 +21,8 @@ public sealed partial class Simulation
     }
 
     /// <summary>
-    /// Lets the run go on until the condition holds, or that much virtual time has passed; says
-    /// whether it came to hold.
+    /// Runs until the condition holds or the given virtual time has passed, and returns whether the
+    /// condition was met.
     /// </summary>
     /// <exception cref="SimulationException">A process threw, or a property did not
     /// hold.</exception>

@@ -2,8 +2,7 @@ namespace Workbook.Sim;
 
 /// <summary>
 /// A run of a distributed system: nodes, network, disks and clocks in virtual time, on one thread.
-/// It is a function of the code, the configuration and the seed; the same three give the same
-/// trace, in this process and in another.
+/// The same code, configuration and seed always give the same trace, in this process or any other.
 /// </summary>
 /// <example><code>
 /// var run = new Simulation(seed: 7);
@@ -66,7 +65,7 @@ public sealed partial class Simulation
     public ulong Seed { get; }
 
     /// <summary>
-    /// What decided the run so far, every choice included: the same schedule repeats it.
+    /// The schedule of the run so far, including every choice. The same schedule repeats the run.
     /// </summary>
     public Schedule Schedule => Chosen is null
         ? _schedule
@@ -100,7 +99,7 @@ public sealed partial class Simulation
     /// <summary>The network between the nodes.</summary>
     public Network Network { get; }
 
-    /// <summary>What has happened so far.</summary>
+    /// <summary>The record of everything that has happened so far.</summary>
     public Trace Trace { get; }
 
     /// <summary>How the run is drawn; the system that runs in it says so.</summary>

@@ -90,7 +90,7 @@ public sealed class Trace
 
     internal Trace(TraceLimit limit) => _limit = limit;
 
-    /// <summary>How many things have happened, those no longer kept included.</summary>
+    /// <summary>The total number of records, including those no longer kept.</summary>
     public long Total { get; private set; }
 
     /// <summary>How many records are kept.</summary>
@@ -105,13 +105,13 @@ public sealed class Trace
         for (index = Math.Max(index, Total - Kept); index < Total; index++) yield return Slot(index);
     }
 
-    /// <summary>The records kept as lines for a reader.</summary>
+    /// <summary>The retained records, as readable lines of text.</summary>
     public IEnumerable<string> Lines => Records.Select(record => record.ToString());
 
     /// <summary>
-    /// A fingerprint of the run: every record's time, kind, nodes and message type, and the whole
-    /// text of the records kept. Equal for the same code, configuration and seed, in this process
-    /// and in another.
+    /// A fingerprint of the run, covering every record's time, kind, nodes and message type, and
+    /// the full text of the retained records. The same code, configuration and seed give the same
+    /// fingerprint, in this process or any other.
     /// </summary>
     public string Hash
     {

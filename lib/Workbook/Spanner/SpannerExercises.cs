@@ -8,9 +8,9 @@ namespace Workbook.Spanner;
 public static class SpannerExercises
 {
     /// <summary>
-    /// Exercise 1: two groups have prepared, at 12 and 17. When the request came in, the
-    /// coordinator's clock said 9 to 15; the last time-stamp that it gave out is 16. Which is the
-    /// lowest that it may give to this transaction?
+    /// Exercise 1: what is the lowest timestamp that the coordinator may give this transaction? Two
+    /// groups have prepared, at 12 and 17. When the request arrived, the coordinator's clock said 9
+    /// to 15. The last timestamp it assigned was 16.
     /// </summary>
     public static ExerciseResult CheckTimestamp(int timestamp) => timestamp switch
     {
@@ -26,8 +26,9 @@ public static class SpannerExercises
     };
 
     /// <summary>
-    /// Exercise 2: the last entry in a replica's log is of 30, and a transaction was prepared at
-    /// 25, of which it knows no more. Which reads can it answer: as of 10, 24, 25, 30?
+    /// Exercise 2: which of the reads as of 10, 24, 25 and 30 can a replica answer? Its last log
+    /// entry has timestamp 30, and it does not know the outcome of a transaction that was prepared
+    /// at 25.
     /// </summary>
     public static ExerciseResult CheckSafe(params IReadOnlyList<int> times)
     {

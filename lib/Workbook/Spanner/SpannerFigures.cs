@@ -4,7 +4,7 @@ using Workbook.Sim;
 
 namespace Workbook.Spanner;
 
-/// <summary>What clocks cost, and the paper's measurements.</summary>
+/// <summary>Shows the cost of clock uncertainty, and the paper's measurements.</summary>
 public static class SpannerFigures
 {
     private const string Paper = "Spanner (OSDI 2012)";
@@ -12,7 +12,9 @@ public static class SpannerFigures
     // Table 3: a write to one replica without any wait, in ms.
     private const double LogWrite = 9.4;
 
-    /// <summary>A machine's interval over time, around the true time (§3).</summary>
+    /// <summary>
+    /// Draws a machine's clock interval around the true time, as time passes (§3).
+    /// </summary>
     /// <param name="length">How long to watch it.</param>
     public static Figure Clock(TimeSpan length)
     {
@@ -34,7 +36,7 @@ public static class SpannerFigures
         double Off(TimeSpan time) => (time - now.SinceStart).TotalMilliseconds;
     }
 
-    /// <summary>How long a write takes, for clocks that are better and worse.</summary>
+    /// <summary>Shows how long a write takes with more and less accurate clocks.</summary>
     public static Figure CommitWait()
     {
         double[] errors = [0, 1, 2, 3, 5, 7, 10];
@@ -50,8 +52,8 @@ public static class SpannerFigures
     }
 
     /// <summary>
-    /// Table 3: how long a write takes with one replica. Computed from the same write without the
-    /// wait, and clocks that are wrong by 1 to 7 ms.
+    /// Table 3: how long a write takes with one replica. It is computed from the same write without
+    /// commit wait, and from clock errors of 1 to 7 ms.
     /// </summary>
     public static Comparison Table3()
     {
@@ -64,8 +66,8 @@ public static class SpannerFigures
     }
 
     /// <summary>
-    /// Table 4: a commit that more and more groups take part in. The model: two writes to a log,
-    /// and some work for each group beyond two.
+    /// Table 4: a commit with a growing number of participating groups. The model assumes two log
+    /// writes, plus some work for each group beyond two.
     /// </summary>
     public static PaperFigure Table4()
     {
@@ -85,8 +87,8 @@ public static class SpannerFigures
     }
 
     /// <summary>
-    /// Figure 5: 1,250 groups answer 50,000 reads a second. After 5 s the city with all their
-    /// leaders is lost; leases run for 10 s.
+    /// Figure 5: 1,250 groups answer 50,000 reads per second. After 5 s, the city with all their
+    /// leaders fails. Leases last 10 s.
     /// </summary>
     public static Figure KilledCity()
     {
@@ -98,7 +100,7 @@ public static class SpannerFigures
             .Line(times, times.Select(time => (50 * time) - Missing(time)), "all leaders were there");
     }
 
-    /// <summary>The same, beside the paper's.</summary>
+    /// <summary>Compares our Figure 5 with the paper's.</summary>
     public static Comparison Figure5() => new Comparison(Paper, "Figure 5", "all leaders fail at once")
         .Row("thousand reads fewer, 5 s later", 150, Missing(10))
         .Row("all caught up after, s", 11, 10)
@@ -107,8 +109,9 @@ public static class SpannerFigures
                 + "an election takes a little longer.");
 
     /// <summary>
-    /// How many reads that begin 1 ms after a write has ended do not see it. One clock is fast and
-    /// another one slow, together by so much; both say that they are wrong by 5 ms at most.
+    /// Counts the reads that miss a write although they begin 1 ms after it has finished. One clock
+    /// is fast and another is slow, and the figure varies the gap between them. Both claim an error
+    /// of at most 5 ms.
     /// </summary>
     public static Figure StaleReads()
     {

@@ -4,7 +4,7 @@ using Workbook.Draw;
 namespace Workbook.Spanner;
 
 /// <summary>
-/// Spanner's precautions, all on. Switch one off and look for the run in which that goes wrong.
+/// Spanner's precautions, all switched on. Switch one off and look for a run that goes wrong.
 /// </summary>
 public sealed record SpannerRules
 {

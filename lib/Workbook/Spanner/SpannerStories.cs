@@ -27,7 +27,7 @@ public static class SpannerStories
     public static SceneRun Late(SpannerRules? rules = null) => ((ICluster)Late(4, 4, rules)).Verdict();
 
     /// <summary>
-    /// Draws the timestamps of <see cref="Late(SpannerRules)"/> on the true time.
+    /// Draws the timestamps of <see cref="Late(SpannerRules)"/> against the true time.
     /// </summary>
     /// <param name="rules">The precautions.</param>
     public static StripDiagram Timestamps(SpannerRules? rules = null)

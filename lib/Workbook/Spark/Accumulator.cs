@@ -52,7 +52,7 @@ public sealed class Accumulator<T> : Accumulator
         }
     }
 
-    /// <summary>Adds to it.</summary>
+    /// <summary>Adds an amount to the sum.</summary>
     public void Add(T amount)
     {
         if (TaskContext.Current is { } task)

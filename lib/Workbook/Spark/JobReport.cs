@@ -21,7 +21,7 @@ public sealed record StageReport(int Number, Rdd Rdd, int Tasks, bool EndsInShuf
 public sealed record TaskReport(
     int Stage, int Partition, string Machine, TimeSpan Start, TimeSpan End, TaskMetrics? Metrics)
 {
-    /// <summary>Whether it came to a result.</summary>
+    /// <summary>Whether the task produced a result.</summary>
     public bool Succeeded => Metrics is not null;
 }
 

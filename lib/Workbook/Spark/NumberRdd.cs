@@ -5,7 +5,10 @@ namespace Workbook.Spark;
 /// <summary>Actions of numbers.</summary>
 public static class NumberRdd
 {
-    /// <summary>The sum, taken in the order of records and then of partitions; 0 of none.</summary>
+    /// <summary>
+    /// Adds up the records in order, first within each partition and then across partitions. The
+    /// sum of an empty dataset is 0.
+    /// </summary>
     public static T Sum<T>(this Rdd<T> numbers)
         where T : INumber<T> => numbers.Aggregate(T.Zero, (sum, each) => sum + each, (left, right) => left + right);
 

@@ -56,9 +56,9 @@ public static partial class PairRdd
     }
 
     /// <summary>
-    /// All values of each key. To sum or count them,
-    /// <see cref="ReduceByKey{TKey, TValue}(Rdd{ValueTuple{TKey, TValue}}, Func{TValue, TValue, TValue}, int?)"/>
-    /// moves far less.
+    /// Groups the values by key. To sum or count them, use <see cref="ReduceByKey{TKey,
+    /// TValue}(Rdd{ValueTuple{TKey, TValue}}, Func{TValue, TValue, TValue}, int?)"/>, which moves
+    /// far less data.
     /// </summary>
     public static Rdd<(TKey Key, ImmutableArray<TValue> Value)> GroupByKey<TKey, TValue>(
         this Rdd<(TKey Key, TValue Value)> pairs, int? partitions = null) =>
@@ -76,7 +76,7 @@ public static partial class PairRdd
 
     /// <summary>
     /// Combines the values of each key into one, with a function that is associative and
-    /// commutative. Map tasks combine what they have before anything is moved.
+    /// commutative. Map tasks combine their own values before any data is moved.
     /// </summary>
     public static Rdd<(TKey Key, TValue Value)> ReduceByKey<TKey, TValue>(
         this Rdd<(TKey Key, TValue Value)> pairs, Func<TValue, TValue, TValue> reduce, int? partitions = null) =>
@@ -137,9 +137,9 @@ public static partial class PairRdd
     }
 
     /// <summary>
-    /// Sorted by key, over all partitions: partition 0 has the smallest. Where to cut is found from
-    /// a sample, for which a job is run at once (as in Spark). Records of one key stand in the
-    /// order that they came in.
+    /// Sorts by key across all partitions, with the smallest keys in partition 0. The partition
+    /// boundaries come from a sample, which runs a job immediately (as in Spark). Records with the
+    /// same key keep their original order.
     /// </summary>
     public static Rdd<(TKey Key, TValue Value)> SortByKey<TKey, TValue>(
         this Rdd<(TKey Key, TValue Value)> pairs, bool ascending = true, int? partitions = null)

@@ -7,7 +7,7 @@ namespace Workbook.Spark;
 public abstract partial class Rdd<T>
 {
     /// <summary>
-    /// All records, in the order of partitions. They must fit in the program's memory.
+    /// Returns all records, in partition order. They must fit in the program's memory.
     /// </summary>
     public T[] Collect()
     {
@@ -88,7 +88,7 @@ public abstract partial class Rdd<T>
         Take(1) is [var first] ? first : throw new SparkException($"{Label} has no records, so there is no first one.");
 
     /// <summary>
-    /// The largest records, the largest first; of equal ones those that come first.
+    /// Returns the largest records, in descending order. Ties go to the earlier record.
     /// </summary>
     public T[] Top(int count) => Top(count, record => record);
 

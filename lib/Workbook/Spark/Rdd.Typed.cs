@@ -19,7 +19,7 @@ public abstract partial class Rdd<T> : Rdd
     {
     }
 
-    /// <summary>Gives it a name for pictures, reports and errors.</summary>
+    /// <summary>Gives the dataset a name for pictures, reports and errors.</summary>
     public Rdd<T> Named(string name)
     {
         ArgumentException.ThrowIfNullOrWhiteSpace(name);
@@ -28,7 +28,7 @@ public abstract partial class Rdd<T> : Rdd
     }
 
     /// <summary>
-    /// Keeps its partitions in memory when they are first computed:
+    /// Keeps the dataset's partitions in memory once they are computed, like
     /// <c>Persist(StorageLevel.MemoryOnly)</c>.
     /// </summary>
     public Rdd<T> Cache() => Persist(StorageLevel.MemoryOnly);

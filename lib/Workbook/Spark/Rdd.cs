@@ -36,7 +36,7 @@ public abstract class Rdd : IDisplay
                 $"{operation} would be narrow transformation {NarrowSteps:N0} in a row: every few hundred rounds, call Checkpoint on a dataset and then an action.");
     }
 
-    /// <summary>The context that it was made in.</summary>
+    /// <summary>The context in which the dataset was created.</summary>
     public SparkContext Context { get; }
 
     /// <summary>The number of the dataset in its context, from 0.</summary>

@@ -6,8 +6,8 @@ namespace Workbook.Spark;
 public sealed partial class SparkContext
 {
     /// <summary>
-    /// The lines of a text file, or of all files of a folder. Nothing is read before an action, and
-    /// each action reads it again unless something after it is kept.
+    /// The lines of a text file, or of all files in a folder. Nothing is read until an action runs,
+    /// and each action reads the input again unless a dataset derived from it is cached.
     /// </summary>
     /// <param name="path">The file or folder. UTF-8; lines end in LF or CR LF.</param>
     /// <param name="partitions">How many partitions at least. A part of a file has at most 64

@@ -5,8 +5,8 @@ using Workbook.Spark.Scheduling;
 namespace Workbook.Spark;
 
 /// <summary>
-/// Where datasets are made and jobs are run: the driver's view (§2.1, Figure 2). A context of its
-/// own runs jobs on this machine's cores; one that is given a cluster runs the same program on
+/// The driver's interface for creating datasets and running jobs (§2.1, Figure 2). By default, a
+/// context runs jobs on this machine's cores. Given a cluster, it runs the same program on
 /// simulated machines, in virtual time.
 /// </summary>
 public sealed partial class SparkContext
@@ -27,8 +27,8 @@ public sealed partial class SparkContext
     }
 
     /// <summary>
-    /// A context on a simulated cluster that has none yet. An action runs in virtual time; results
-    /// are those of this machine.
+    /// Creates a context on a simulated cluster that does not have one yet. Actions run in virtual
+    /// time, and give the same results as on this machine.
     /// </summary>
     /// <param name="cluster">The cluster.</param>
     /// <param name="options">As on this machine, but for the threads; the memory is that of each

@@ -16,8 +16,8 @@ public sealed record SparkOptions
     public int Partitions { get; init; } = 8;
 
     /// <summary>
-    /// How many bytes of kept partitions memory may hold; on a simulated cluster, the memory of
-    /// each worker.
+    /// The memory available for cached partitions, in bytes. On a simulated cluster, this is the
+    /// memory of each worker.
     /// </summary>
     public long Memory { get; init; } = 2L << 30;
 

@@ -6,8 +6,8 @@ using Workbook.Spark.Cluster;
 namespace Workbook.Spark;
 
 /// <summary>
-/// Spark's pictures: lineage with its stages (Figures 3 and 5), partitions (Figure 4), tasks over
-/// threads or workers, what jobs have cost.
+/// Spark's pictures: lineage with its stages (Figures 3 and 5), partitions (Figure 4), tasks on
+/// threads or workers, and the cost of jobs.
 /// </summary>
 public static class SparkPictures
 {
@@ -94,8 +94,8 @@ public static class SparkPictures
             run => (run.Name, run.Rounds.Select(round => round.Elapsed.TotalSeconds))));
 
     /// <summary>
-    /// How many partitions each job computed, of all datasets together: one line for each way to
-    /// run the same program.
+    /// How many partitions each job computed across all datasets: one line for each way to run the
+    /// same program.
     /// </summary>
     /// <param name="runs">The name of each way, and its jobs, one a round.</param>
     public static Figure Computed(params (string Name, IReadOnlyList<JobReport> Jobs)[] runs) => PerRound(

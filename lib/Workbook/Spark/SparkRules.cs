@@ -9,7 +9,7 @@ namespace Workbook.Spark;
 /// </summary>
 public sealed record SparkRules
 {
-    /// <summary>Every precaution is taken.</summary>
+    /// <summary>All rules switched on.</summary>
     public static SparkRules All { get; } = new();
 
     /// <summary>

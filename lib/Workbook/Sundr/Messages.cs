@@ -56,7 +56,8 @@ public sealed record UpdateCertificate(string User, int Number, Change? Change, 
 public sealed record PendingOperation(string User, int Number, string Hash);
 
 /// <summary>
-/// What a user signs with each operation: all that it has seen, in a few numbers and hashes (§3.3).
+/// The structure that a user signs with each operation (§3.3). It sums up everything the user has
+/// seen in a few numbers and hashes.
 /// </summary>
 /// <param name="User">Who.</param>
 /// <param name="Vector">How many operations of each it has seen, this one included.</param>
@@ -108,7 +109,7 @@ public sealed record Look(string User) : Message;
 public sealed record Shown(IReadOnlyDictionary<string, VersionStructure> Latest, IReadOnlyList<Declared> Pending)
     : Message;
 
-/// <summary>Signed. The operation is over.</summary>
+/// <summary>Delivers the signed version structure, which completes the operation.</summary>
 public sealed record Commit(VersionStructure Structure) : Message;
 
 /// <summary>Tell me when that operation is signed.</summary>

@@ -59,7 +59,10 @@ public abstract class SundrClient : ScriptedProcess<SundrClient>
     /// <summary>The number of its last operation.</summary>
     private protected int Number { get; set; }
 
-    /// <summary>What a file holds; null when there is none, or it has found a lie.</summary>
+    /// <summary>
+    /// Returns a file's contents, or null if the file does not exist or the client has detected a
+    /// lie.
+    /// </summary>
     /// <param name="path">The file: <c>A/login.c</c>.</param>
     public Task<string?> Read(string path) => Do(path, null);
 

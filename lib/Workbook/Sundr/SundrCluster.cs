@@ -67,13 +67,15 @@ public sealed class SundrCluster : Cluster<SundrCluster>
     /// <summary>The server.</summary>
     public SundrServer Server => Run.Process<SundrServer>(SundrWorld.Server);
 
-    /// <summary>What the users did and saw so far.</summary>
+    /// <summary>The users' operations and their results so far.</summary>
     public History History => _recorder.ToHistory();
 
     /// <summary>A user.</summary>
     public SundrClient User(string name) => Run.Process<SundrClient>(name);
 
-    /// <summary>Begins something in a user's name; it goes on while the run goes on.</summary>
+    /// <summary>
+    /// Starts a script as the given user. The script continues as the simulation runs.
+    /// </summary>
     public SundrCluster Do(string user, Func<SundrClient, Task> script) =>
         Tell<SundrClient>(user, one => one.Do(script));
 
@@ -109,8 +111,8 @@ public sealed class SundrCluster : Cluster<SundrCluster>
     }
 
     /// <summary>
-    /// The server begins to lie: from now on these users see nothing of the others, nor the others
-    /// of them.
+    /// Makes the server fork the users: from now on, these users and the others cannot see each
+    /// other's operations.
     /// </summary>
     public SundrCluster Fork(params string[] users) => users.Length > 0 ? Show(Server.ShownTo(users[0]), users)
         : throw new ArgumentException("Name those who are to see nothing of the others: files.Fork(\"C\").");
@@ -119,7 +121,7 @@ public sealed class SundrCluster : Cluster<SundrCluster>
     public SundrCluster Join() =>
         Show(Users.Select(Server.ShownTo).Aggregate((all, one) => all.JoinedWith(one)), [.. Users]);
 
-    /// <summary>The server leaves a user's last change out of what it shows another one.</summary>
+    /// <summary>Makes the server hide one user's last change from another user.</summary>
     public SundrCluster LeaveOut(string user, string from)
     {
         var state = Server.ShownTo(from);
@@ -168,10 +170,12 @@ public sealed class SundrCluster : Cluster<SundrCluster>
         static string Words(VersionVector vector) => vector.ToString() is { Length: > 0 } text ? text : "nothing";
     }
 
-    /// <summary>The straw man's log, as a user is shown it.</summary>
+    /// <summary>The straw man's log, as the server shows it to a user.</summary>
     public Table Log(string? user = null) => SundrPictures.Log(Server.ShownTo(user ?? Users[0]));
 
-    /// <summary>What the server shows to each user now: log lines, or version vectors.</summary>
+    /// <summary>
+    /// Draws each user's current view from the server: log lines or version vectors.
+    /// </summary>
     public StripDiagram Views() => SundrPictures.Views(Users, Server);
 
     /// <summary>All signed version vectors in order, as the lecture draws them.</summary>

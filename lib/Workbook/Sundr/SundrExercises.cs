@@ -20,7 +20,7 @@ public static class SundrExercises
     ];
 
     /// <summary>
-    /// Exercise 1: which two of the users' signatures (U1's is the first) do not go together?
+    /// Exercise 1: which two of the users' signatures (U1's is the first) are incompatible?
     /// </summary>
     /// <param name="one">One of them, from 1.</param>
     /// <param name="other">The other one.</param>
@@ -58,7 +58,7 @@ public static class SundrExercises
     }
 
     /// <summary>
-    /// Exercise 3: a history that is fork consistent for each file alone, and not for both
+    /// Exercise 3: write a history that is fork consistent for each file alone, but not for both
     /// together.
     /// </summary>
     /// <param name="history">A drawing, a line a user: <c>|-Wx1-|   |-Ry0-|</c>.</param>

@@ -5,7 +5,7 @@ using Workbook.Sim;
 
 namespace Workbook.Sundr;
 
-/// <summary>What the designs cost, and how soon a fork is known.</summary>
+/// <summary>Shows the cost of each design, and how soon a fork is detected.</summary>
 public static class SundrFigures
 {
     private const string Paper = "Secure Untrusted Data Repository (OSDI 2004)";
@@ -14,8 +14,8 @@ public static class SundrFigures
     private static readonly TimeSpan Stamped = 5.Seconds();
 
     /// <summary>
-    /// How many bytes a user is sent for its n-th operation: the whole log, or everybody's last
-    /// signature.
+    /// How many bytes a user receives for their n-th operation: the whole log, or everybody's
+    /// latest signature.
     /// </summary>
     public static Figure Bytes()
     {
@@ -29,8 +29,8 @@ public static class SundrFigures
     }
 
     /// <summary>
-    /// §3.2: how long a fork stays unknown, when users look at the time-stamp box more or less
-    /// often.
+    /// Shows how long a fork goes undetected, depending on how often users check the time-stamp box
+    /// (§3.2).
     /// </summary>
     /// <param name="lookEvery">How often a user looks, in seconds; more than 5, the time from one
     /// stamp to the next.</param>
@@ -44,8 +44,8 @@ public static class SundrFigures
         ("at most", one => one.known.Most.Seconds()));
 
     /// <summary>
-    /// Figure 10: 1,000 files made by one, two and three clients. The server's time for one file is
-    /// taken from three clients.
+    /// Figure 10: one, two and three clients create 1,000 files. The server's time per file is
+    /// derived from the result for three clients.
     /// </summary>
     public static PaperFigure Creating()
     {

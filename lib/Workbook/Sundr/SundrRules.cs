@@ -5,7 +5,7 @@ namespace Workbook.Sundr;
 /// <summary>The paper's three designs. Each is faster than the one before.</summary>
 public enum SundrDesign
 {
-    /// <summary>One log with everybody's operations, which all must read (§3.1).</summary>
+    /// <summary>A single log of all operations, which every user must read (§3.1).</summary>
     StrawMan,
 
     /// <summary>

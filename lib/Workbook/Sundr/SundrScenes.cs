@@ -4,7 +4,7 @@ using Workbook.Sim;
 
 namespace Workbook.Sundr;
 
-/// <summary>Lies, each of which works without one precaution, and runs of many users.</summary>
+/// <summary>Lies that each succeed when one precaution is off, and runs with many users.</summary>
 public static class SundrScenes
 {
     private static readonly string[] Names = ["A/f", "B/f", "g/f", "g/h"];

@@ -3,8 +3,8 @@ using System.Collections.Immutable;
 namespace Workbook.Sundr;
 
 /// <summary>
-/// All that a server was told. Nothing in it is ever changed, so a server that lies can show every
-/// state again that it ever had.
+/// Everything that a server has been told. A state is immutable, so a lying server can show any of
+/// its earlier states again.
 /// </summary>
 public sealed record SundrState
 {
@@ -12,8 +12,8 @@ public sealed record SundrState
     public ImmutableList<LogEntry> Log { get; init; } = [];
 
     /// <summary>
-    /// The newest signature of each user, and for each group's directory: the version structure
-    /// list.
+    /// The version structure list: the newest signature for each user and for each group's
+    /// directory.
     /// </summary>
     public ImmutableSortedDictionary<string, VersionStructure> Latest { get; init; } =
         ImmutableSortedDictionary.Create<string, VersionStructure>(StringComparer.Ordinal);
@@ -57,7 +57,7 @@ public sealed record SundrState
     public SundrState With(UpdateCertificate certificate) =>
         this with { Pending = Pending.Add(new(certificate, Expect(Latest, Pending, certificate))) };
 
-    /// <summary>The same after somebody has signed.</summary>
+    /// <summary>Returns this state with a newly signed version structure added.</summary>
     public SundrState With(VersionStructure signed)
     {
         var latest = Latest.SetItem(signed.User, signed);

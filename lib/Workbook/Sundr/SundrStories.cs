@@ -6,8 +6,8 @@ namespace Workbook.Sundr;
 public static class SundrStories
 {
     /// <summary>
-    /// Two users take turns (L18, and the paper's Figure 4). When U1's second operation is hidden
-    /// from U2 their vectors never fit again.
+    /// Two users take turns (L18, and the paper's Figure 4). If U1's second operation is hidden
+    /// from U2, their vectors are never compatible again.
     /// </summary>
     /// <param name="hidden">Whether it is.</param>
     public static SundrCluster Turns(bool hidden = false)

@@ -3,8 +3,8 @@ using Workbook.Parts;
 namespace Workbook.Sundr;
 
 /// <summary>
-/// How many operations of each user and group somebody has seen (§3.3.2), <c>A-2 B-1</c>. Who is
-/// not named has done none.
+/// Counts the operations that a user has seen from each user and group (§3.3.2), such as <c>A-2
+/// B-1</c>. A user or group that is not listed has a count of zero.
 /// </summary>
 /// <param name="Numbers">The number of each.</param>
 public sealed record VersionVector(IReadOnlyDictionary<string, int> Numbers)

@@ -19,7 +19,7 @@ public sealed class Channel<T> : SharedObject
 
     internal Channel(ThreadGroup threads, string name, int capacity) : base(threads, name) => _capacity = capacity;
 
-    /// <summary>Sends something, and waits until there is room for it.</summary>
+    /// <summary>Sends an item, and waits until the channel has room for it.</summary>
     public async Task Send(T item)
     {
         var place = 0;
@@ -35,7 +35,7 @@ public sealed class Channel<T> : SharedObject
             () => HasRoom(place), () => $"a receiver on {this}"));
     }
 
-    /// <summary>Waits until there is something, and takes it.</summary>
+    /// <summary>Waits until an item is available, and takes it.</summary>
     public Task<T> Receive() => Threads.Step("receives from", this, thread =>
     {
         var parcel = _parcels.Dequeue();

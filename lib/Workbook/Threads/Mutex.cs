@@ -1,8 +1,8 @@
 namespace Workbook.Threads;
 
 /// <summary>
-/// A lock: one thread has it at a time, and the others wait. It protects data only by agreement;
-/// Go's <c>sync.Mutex</c>.
+/// A lock, like Go's <c>sync.Mutex</c>: one thread holds it at a time, and the others wait. It
+/// protects data only by convention.
 /// </summary>
 public sealed class Mutex : SharedObject
 {
@@ -22,7 +22,7 @@ public sealed class Mutex : SharedObject
     /// </summary>
     public Task Lock() => Threads.Step("locks", this, Take, wait: new(() => IsFree, () => Held));
 
-    /// <summary>Gives the lock back.</summary>
+    /// <summary>Releases the lock.</summary>
     /// <exception cref="InvalidOperationException">The thread does not have it.</exception>
     public Task Unlock() => Threads.Step("unlocks", this, thread => Release(thread, "unlocks"));
 
@@ -77,7 +77,7 @@ public sealed class Condition : SharedObject
             waiter.Signal is null ? $"a signal on {this}" : _mutex.Held));
     }
 
-    /// <summary>Wakes the thread that has waited longest, if any does.</summary>
+    /// <summary>Wakes the thread that has waited longest, if there is one.</summary>
     public Task Signal() => Threads.Step($"signals {this} of", _mutex, thread => Wake(thread, 1));
 
     /// <summary>Wakes all that wait.</summary>

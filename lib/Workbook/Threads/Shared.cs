@@ -17,9 +17,9 @@ public abstract class SharedObject
 }
 
 /// <summary>
-/// A variable that several threads share. Reading and writing it are steps, and other threads may
-/// come between any two. Two accesses that nothing orders, one of them a write, are a
-/// <see cref="Race"/>, and are noted whether or not they do harm.
+/// A variable that several threads share. Each read or write is a step, and other threads may run
+/// between any two steps. Two unordered accesses, at least one of them a write, are a
+/// <see cref="Race"/>, which is recorded even if it does no harm.
 /// </summary>
 /// <typeparam name="T">What it holds: a number, or a collection that is changed in
 /// place.</typeparam>

@@ -5,7 +5,8 @@ using Workbook.Sim;
 namespace Workbook.Threads;
 
 /// <summary>
-/// Ten servers are asked for their votes, by a thread each; a candidate waits for five.
+/// A candidate asks ten servers for their votes, with one thread per server, and waits for five
+/// votes.
 /// </summary>
 public sealed class Ballot
 {
@@ -51,7 +52,7 @@ public sealed class Ballot
     }
 }
 
-/// <summary>Thirteen pages, linked as a tree of three levels. Each takes 100 ms.</summary>
+/// <summary>Thirteen pages, linked as a tree of three levels. Each takes 100 ms to fetch.</summary>
 public sealed class PageTree
 {
     internal const int Pages = 13;
@@ -64,7 +65,7 @@ public sealed class PageTree
     public ThreadGroup Threads { get; } = new();
 
     /// <summary>
-    /// A channel with room for three: sending takes a place, and receiving gives one back.
+    /// A channel with three slots: sending takes a slot, and receiving frees one.
     /// </summary>
     public Channel<string> Places { get; }
 
@@ -98,7 +99,7 @@ public sealed class PageTree
 public static class ThreadExercises
 {
     /// <summary>
-    /// Count the votes of ten servers, and let the candidate go on as soon as there are five.
+    /// Count the votes of ten servers, and let the candidate continue as soon as it has five.
     /// </summary>
     /// <param name="vote">What the thread of each server does: waits for the answer, and counts
     /// it.</param>
@@ -137,7 +138,7 @@ public static class ThreadExercises
     }
 
     /// <summary>
-    /// Crawl a tree of pages with as many threads as you like, of which three fetch at a time.
+    /// Crawl a tree of pages with as many threads as you like, but let only three fetch at a time.
     /// </summary>
     /// <param name="crawl">Fetches a page, and all that it leads to.</param>
     public static ExerciseResult CheckLimit(Func<PageTree, string, Task> crawl)

@@ -10,9 +10,9 @@ public static class ThreadFigures
     private static readonly ThreadRules Open = ThreadRules.All with { LockSharedData = false };
 
     /// <summary>
-    /// In how many runs a page is fetched twice when nobody locks and pages take no time: with a
-    /// thread chosen at random for each step, and by priorities, beside what their theorem promises
-    /// (Burckhardt and others, ASPLOS 2010).
+    /// Measures how many runs fetch a page twice when there is no lock and fetches take no time. It
+    /// compares picking a random thread for each step with scheduling by priorities, and shows the
+    /// bound that the theorem guarantees for priorities (Burckhardt and others, ASPLOS 2010).
     /// </summary>
     /// <param name="runs">How many runs for each bar.</param>
     public static Figure WhoFindsTheRace(int runs = 2_000)

@@ -82,7 +82,7 @@ public sealed partial class ThreadGroup
         : throw new ArgumentOutOfRangeException(nameof(capacity), capacity, "A channel has room for 0 things or more.");
 
     /// <summary>
-    /// Starts a thread. Its code begins when the code that starts it comes to its next step.
+    /// Starts a thread. The new thread begins when the calling code reaches its next step.
     /// </summary>
     /// <param name="name">Its name; a number is added where there is one of that name.</param>
     /// <param name="code">What it does.</param>

@@ -12,7 +12,9 @@ public static class ThreadPictures
     private const int Most = 60;
     private const int MostItems = 8;
 
-    /// <summary>Runs two threads that add 1 to n in the order you choose, and draws them.</summary>
+    /// <summary>
+    /// Runs two threads that each add 1 to n, interleaved in the order you choose, and draws them.
+    /// </summary>
     /// <param name="order">Which thread takes each step: <c>1212</c>. A thread's steps alternate
     /// between reading n and writing it. Spaces are ignored.</param>
     /// <exception cref="ArgumentException">The order has other characters, or is empty.</exception>
@@ -67,8 +69,8 @@ public static class ThreadPictures
     }
 
     /// <summary>
-    /// The steps of a run, a column for each thread that took one. Of a long run the last ones are
-    /// shown.
+    /// The steps of a run, with a column for each thread that took a step. For a long run, only the
+    /// last steps are shown.
     /// </summary>
     public static Table Steps(this ThreadGroup threads) => Steps(threads.Simulation, "Step by step");
 

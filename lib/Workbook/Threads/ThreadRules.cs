@@ -11,8 +11,8 @@ public sealed record ThreadRules
     public static readonly ThreadRules All = new();
 
     /// <summary>
-    /// Shared data is used under a lock (L2). Without it two threads both find a page not fetched,
-    /// and fetch it twice; additions are lost.
+    /// Shared data is accessed under a lock (L2). Without it, two threads both see a page as not
+    /// yet fetched and both fetch it, and additions are lost.
     /// </summary>
     public bool LockSharedData { get; init; } = true;
 
@@ -51,7 +51,7 @@ public sealed record ThreadRules
     /// </summary>
     public bool FetchWithoutLock { get; init; } = true;
 
-    /// <summary>Each rule with the scene in which its absence shows.</summary>
+    /// <summary>Each rule, with a scene that goes wrong without it.</summary>
     public static RuleTable<ThreadRules> Table { get; } = new("Threads")
     {
         {

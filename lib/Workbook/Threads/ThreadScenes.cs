@@ -6,7 +6,7 @@ using Workbook.Sim;
 namespace Workbook.Threads;
 
 /// <summary>
-/// Small programs of a few threads, each right in most orders, or in all. All of them can be
+/// Small programs with a few threads, each correct in most or all interleavings. All of them can be
 /// explored.
 /// </summary>
 public static class ThreadScenes
@@ -66,8 +66,8 @@ public static class ThreadScenes
         new WebCrawl(web, CrawlStyle.Channel, schedule, rules, pageTime).Play();
 
     /// <summary>
-    /// The serial crawler with <c>go</c> before its recursive call, and nobody who waits: the main
-    /// thread ends after the first page.
+    /// The serial crawler with <c>go</c> before its recursive call. Nothing waits for the new
+    /// threads, so the main thread ends after the first page.
     /// </summary>
     /// <param name="schedule">Decides the run; a seed is one.</param>
     public static SceneRun GoBeforeSerial(Schedule schedule)
@@ -90,8 +90,8 @@ public static class ThreadScenes
     }
 
     /// <summary>
-    /// The coordinator sends the first list itself. With no room in the channel it waits for a
-    /// receiver, and the receiver would be itself.
+    /// The coordinator sends the first list itself. The channel has no buffer, so the coordinator
+    /// waits for a receiver, but it is the only receiver.
     /// </summary>
     /// <param name="schedule">Decides the run; a seed is one.</param>
     public static SceneRun NobodyReceives(Schedule schedule)

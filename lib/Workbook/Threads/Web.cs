@@ -3,8 +3,8 @@ using System.Collections;
 namespace Workbook.Threads;
 
 /// <summary>
-/// Pages and their links, to be crawled from the first page on. Links may go in circles, and lead
-/// to pages that are missing.
+/// Pages and their links, to be crawled starting from the first page. Links may form cycles or lead
+/// to missing pages.
 /// </summary>
 /// <example><code>
 /// var web = new Web { { "home", "news", "shop" }, { "news", "home" } };   // shop is missing

@@ -29,8 +29,8 @@ public enum CrawlStyle
 public sealed record CrawlRun(CrawlStyle Style, int Fetches, TimeSpan Time, int Threads);
 
 /// <summary>
-/// Fetches all pages of a web, each once, as the lecture's <c>crawler.go</c> does. A fetch takes a
-/// while, also that of a missing page.
+/// Fetches each page of a web once, as the lecture's <c>crawler.go</c> does. Every fetch takes
+/// time, even for a missing page.
 /// </summary>
 public sealed class WebCrawl
 {
@@ -73,7 +73,7 @@ public sealed class WebCrawl
     public static IReadOnlyList<CrawlRun> Compare(Web web) =>
         [.. Enum.GetValues<CrawlStyle>().Select(style => new WebCrawl(web, style).Run())];
 
-    /// <summary>Crawls.</summary>
+    /// <summary>Runs the crawl.</summary>
     /// <exception cref="SimulationException">Nobody can go on.</exception>
     public CrawlRun Run()
     {

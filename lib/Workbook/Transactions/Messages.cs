@@ -40,7 +40,9 @@ public sealed record Begun(string Transaction) : Message;
 /// <param name="Step">What it does.</param>
 public sealed record Execute(string Transaction, int Number, Step Step) : Message;
 
-/// <summary>It was done; nobody else sees it yet.</summary>
+/// <summary>
+/// The server has executed the operation, but no other transaction can see it yet.
+/// </summary>
 /// <param name="Result">The value that this transaction sees now.</param>
 /// <param name="Before">The value before the operation.</param>
 /// <param name="Life">Which life of the server this was.</param>
@@ -57,8 +59,7 @@ public sealed record Refused(string Why) : Message;
 public sealed record Share(string Server, long Life, int Operations);
 
 /// <summary>
-/// The client's code has ended: the coordinator is to see to it that all servers do their share, or
-/// none.
+/// Asks the coordinator to commit on all servers or on none, once the client's code has finished.
 /// </summary>
 public sealed record TryToCommit(string Transaction, IReadOnlyList<Share> Shares) : Message;
 

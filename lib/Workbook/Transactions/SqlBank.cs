@@ -8,9 +8,9 @@ namespace Workbook.Transactions;
 public static class SqlBank
 {
     /// <summary>
-    /// Two transactions run at the same time. If x is 10, T1 puts 0 into y; if y is 10, T2 puts 0
-    /// into x. One after the other, one of them finds that it must not. They work in a table of
-    /// their own, which is gone afterwards.
+    /// Runs two transactions at the same time. If x is 10, T1 sets y to 0; if y is 10, T2 sets x to
+    /// 0. If they ran one after the other, the second would not write. They use their own table,
+    /// which is dropped afterwards.
     /// </summary>
     /// <param name="address">Where the database is, as its provider wants it; null where there is
     /// none, and the answer says how to get one.</param>

@@ -18,8 +18,8 @@ public static class TransactionExercises
     ];
 
     /// <summary>
-    /// Exercise 1: three transfers, between x and y, y and z, z and x. In which order does each
-    /// lock its two records, so that they can never wait for each other in a circle?
+    /// Exercise 1: in which order should each of three transfers lock its two records, so that they
+    /// can never deadlock? The transfers are between x and y, y and z, and z and x.
     /// </summary>
     /// <param name="orders">One text for each: <c>"x y"</c> locks x first.</param>
     public static ExerciseResult CheckOrders(params IReadOnlyList<string> orders)
@@ -48,9 +48,10 @@ public static class TransactionExercises
     }
 
     /// <summary>
-    /// Exercise 2: A and B are asked, and both are willing. The coordinator crashes and boots
-    /// again: 1 before it has asked anybody, 2 when A has said yes, 3 when both have, 4 when it has
-    /// written down its decision, 5 when it has told A. In which cases is the transaction done?
+    /// Exercise 2: in which cases does the transaction commit although the coordinator crashes and
+    /// reboots? The participants, A and B, are both willing. The crash comes (1) before the
+    /// coordinator has asked anybody, (2) after A has said yes, (3) after both have, (4) after it
+    /// has written down its decision, or (5) after it has told A.
     /// </summary>
     /// <param name="cases">The numbers.</param>
     public static ExerciseResult CheckDone(params IReadOnlyList<int> cases)
@@ -67,7 +68,9 @@ public static class TransactionExercises
                 $"What if the coordinator crashes {Moments[cases.Contains(4) ? 4 : 3]}? It then reads its disk.");
     }
 
-    /// <summary>Exercise 3: a history that is serializable, and not strictly so.</summary>
+    /// <summary>
+    /// Exercise 3: write a history that is serializable, but not strictly serializable.
+    /// </summary>
     /// <param name="history">The history, as <see cref="TransactionHistory.Parse"/> reads
     /// it.</param>
     public static ExerciseResult CheckOutOfTime(string history)

@@ -4,7 +4,7 @@ using Workbook.Sim;
 
 namespace Workbook.Transactions;
 
-/// <summary>What transactions cost.</summary>
+/// <summary>Shows the cost of transactions.</summary>
 public static class TransactionFigures
 {
     /// <summary>

@@ -4,8 +4,8 @@ using Workbook.Draw;
 namespace Workbook.Transactions;
 
 /// <summary>
-/// The precautions of two-phase locking and two-phase commit, all on. Switch one off and look for
-/// the run in which that goes wrong.
+/// The precautions of two-phase locking and two-phase commit, all switched on. Switch one off and
+/// look for a run that goes wrong.
 /// </summary>
 public sealed record TransactionRules
 {

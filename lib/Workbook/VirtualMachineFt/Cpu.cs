@@ -26,9 +26,9 @@ public enum CpuStop
 public sealed record DiskOperation(long At, int Block, IReadOnlyList<int>? Words);
 
 /// <summary>
-/// A machine small enough to be read whole: registers <c>a</c> to <c>h</c>, 64 words of memory, all
-/// of 32 bits, and a program that is apart from them. Its next state is a function of its state,
-/// until an instruction asks the world outside: there it stops, as a virtual machine traps to its
+/// A machine small enough to read in full: registers <c>a</c> to <c>h</c>, 64 words of memory (all
+/// 32 bits wide), and a separate program. Its next state depends only on its current state, until
+/// an instruction needs the outside world. Then it stops, just as a virtual machine traps to its
 /// hypervisor.
 /// </summary>
 public sealed class Cpu
@@ -92,7 +92,8 @@ public sealed class Cpu
     public Cpu Copy() => new(this);
 
     /// <summary>
-    /// Executes until it has executed that many instructions in all, or cannot go on by itself.
+    /// Runs until the machine has executed the given total number of instructions, or cannot
+    /// continue by itself.
     /// </summary>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public CpuStop Run(long until)

@@ -6,7 +6,7 @@ using Workbook.Sim;
 namespace Workbook.VirtualMachineFt;
 
 /// <summary>
-/// One virtual machine on two computers, a disk that both reach, and clients that know of one
+/// One virtual machine on two computers, a disk that both share, and clients that see a single
 /// server.
 /// </summary>
 /// <example><code>
@@ -106,7 +106,7 @@ public sealed class FtCluster : Cluster<FtCluster>
     /// <summary>The virtual machine's side on that computer, which must be up.</summary>
     public Hypervisor this[NodeId server] => Run.Process<Hypervisor>(server);
 
-    /// <summary>Makes a request in a client's name, and runs until there is an answer.</summary>
+    /// <summary>Sends a request from a client, and runs until the answer arrives.</summary>
     /// <param name="client">The client, from 1.</param>
     /// <param name="data">What it says besides; at most 6 words.</param>
     /// <returns>What it is told.</returns>

@@ -22,9 +22,9 @@ public static class FtExercises
     };
 
     /// <summary>
-    /// Exercise 1: whose <em>data</em> must be in the log? Choose from <c>timer</c>, <c>packet
-    /// in</c>, <c>packet out</c>, <c>disk read</c>, <c>disk write</c>, <c>clock</c>, <c>memory</c>,
-    /// <c>add</c>.
+    /// Exercise 1: for which of these must the log hold the <em>data</em>? Choose from
+    /// <c>timer</c>, <c>packet in</c>, <c>packet out</c>, <c>disk read</c>, <c>disk write</c>,
+    /// <c>clock</c>, <c>memory</c>, <c>add</c>.
     /// </summary>
     public static ExerciseResult CheckLogged(params IReadOnlyList<string> things)
     {
@@ -46,9 +46,9 @@ public static class FtExercises
     }
 
     /// <summary>
-    /// Exercise 2: a lottery. Client n wins if <c>clock</c> gives an even number. The answer's
-    /// third word is 1 for who wins and 0 for who does not, and the word <c>book+n</c> keeps the
-    /// same. Nobody asks twice.
+    /// Exercise 2: write a lottery in which client n wins if <c>clock</c> gives an even number. The
+    /// answer's third word is 1 for a winner and 0 for a loser, and the word <c>book+n</c> stores
+    /// the same value. No client asks twice.
     /// </summary>
     /// <param name="text">The program, with <c>book: word 0 0 0 0 0</c>.</param>
     public static ExerciseResult CheckLottery(string text)
@@ -82,9 +82,9 @@ public static class FtExercises
     }
 
     /// <summary>
-    /// Exercise 3: one message in twenty is lost. How long should a silence be that counts as
-    /// death, and how often should both sides speak, so that there is no false alarm in an hour
-    /// (but for one hour in a hundred), and somebody serves again within a second?
+    /// Exercise 3: choose the failure timeout and the heartbeat interval for both sides, when one
+    /// message in twenty is lost. At most one hour in a hundred may have a false alarm, and service
+    /// must resume within a second.
     /// </summary>
     public static ExerciseResult CheckTiming(TimeSpan silence, TimeSpan heartbeat)
     {

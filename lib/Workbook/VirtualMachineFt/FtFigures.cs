@@ -3,7 +3,7 @@ using Workbook.Sim;
 
 namespace Workbook.VirtualMachineFt;
 
-/// <summary>The paper's measurements (§3.2, §5, §6), and what comes out here.</summary>
+/// <summary>The paper's measurements (§3.2, §5, §6), compared with our results.</summary>
 public static class FtFigures
 {
     private const string Paper = "VMware FT (OSR 2010)";
@@ -43,7 +43,7 @@ public static class FtFigures
     }
 
     /// <summary>
-    /// Table 2: what a virtual machine sends and receives over a line of 1 Gbit/s.
+    /// Table 2: how fast a virtual machine sends and receives over a 1 Gbit/s link.
     /// </summary>
     public static Comparison Table2()
     {
@@ -82,8 +82,8 @@ public static class FtFigures
     }
 
     /// <summary>
-    /// Bytes per second for the log of a quiet machine, for the log of one that reads a disk, and
-    /// for 40 full copies of the memory.
+    /// Compares the bytes per second for an idle machine's log, for the log of a machine that reads
+    /// a disk, and for 40 full copies of the memory.
     /// </summary>
     public static Figure LogAgainstState()
     {

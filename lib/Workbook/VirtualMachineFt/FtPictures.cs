@@ -46,8 +46,8 @@ public static class FtPictures
     }
 
     /// <summary>
-    /// Gives a machine a packet, and shows what it executes until it waits: each instruction, and
-    /// what it changed; at most 100.
+    /// Gives a machine a packet, and shows each instruction that it executes until it waits. The
+    /// table lists at most 100 instructions, each with the changes it made.
     /// </summary>
     /// <param name="cpu">The machine, which goes on.</param>
     /// <param name="packet">The packet's words: the client, the number of its request, and what it

@@ -63,8 +63,8 @@ public sealed record FtOptions
 }
 
 /// <summary>
-/// The precautions of fault-tolerant virtual machines, all on. Switch one off and look for the run
-/// in which that goes wrong.
+/// The precautions of fault-tolerant virtual machines, all switched on. Switch one off and look for
+/// a run that goes wrong.
 /// </summary>
 public sealed record FtRules
 {
@@ -72,8 +72,8 @@ public sealed record FtRules
     public static readonly FtRules All = new();
 
     /// <summary>
-    /// The Output Rule (§2.2): nothing leaves before the backup has what led to it. Without it two
-    /// clients are told the same number.
+    /// The Output Rule (§2.2): the primary holds each output until the backup has the log entries
+    /// that led to it. Without it, two clients get the same number.
     /// </summary>
     public bool HoldOutput { get; init; } = true;
 
@@ -102,8 +102,8 @@ public sealed record FtRules
     public bool UseBounceBuffer { get; init; } = true;
 
     /// <summary>
-    /// The backup executes only as far as it knows what happened (§3.2). Without it an interrupt
-    /// comes for an instruction that is long done.
+    /// The backup never runs ahead of the log that it has received (§3.2). Without it, an interrupt
+    /// arrives for an instruction that the backup passed long ago.
     /// </summary>
     public bool StayBehindLog { get; init; } = true;
 
@@ -137,7 +137,7 @@ public sealed record FtRules
     /// </summary>
     public bool SlowPrimary { get; init; } = true;
 
-    /// <summary>Each rule with the scene in which its absence shows.</summary>
+    /// <summary>Each rule, with a scene that goes wrong without it.</summary>
     public static RuleTable<FtRules> Table { get; } = new("Fault-tolerant virtual machines", isShrunk: false)
     {
         { nameof(HoldOutput), "§2.2",

@@ -4,16 +4,19 @@ using Workbook.Sim;
 namespace Workbook.VirtualMachineFt;
 
 /// <summary>
-/// Runs that show what each precaution is for. Messages take half a millisecond, a silence of 100
-/// ms counts as death; what is drawn from the seed is the moment at which something fails. In the
-/// end the network is whole, and every client must be answered.
+/// Runs that show what each precaution is for. Messages take half a millisecond, and a computer
+/// that is silent for 100 ms is presumed dead. The seed decides when a failure happens. At the end,
+/// the network is repaired, and every client must get an answer.
 /// </summary>
 public static class FtScenes
 {
     private static readonly FtOptions Quick = new()
     { Silence = 100.Milliseconds(), Heartbeat = 20.Milliseconds(), RetryAfter = 60.Milliseconds() };
 
-    /// <summary>The log is cut, a client asks, the primary dies, another client asks.</summary>
+    /// <summary>
+    /// The logging channel is cut, a client sends a request, the primary dies, and then another
+    /// client sends a request.
+    /// </summary>
     /// <param name="schedule">Decides the run; a seed is one.</param>
     /// <param name="rules">The precautions.</param>
     public static SceneRun ElevenTwice(Schedule schedule, FtRules? rules = null) =>
@@ -44,7 +47,7 @@ public static class FtScenes
         new PlannedPacket(Draw(schedule, 1, 9), "c1"));
 
     /// <summary>
-    /// A packet comes in while the program looks at the place where packets come in. Nothing fails.
+    /// A packet arrives while the program is reading the packet buffer. Nothing fails.
     /// </summary>
     /// <inheritdoc cref="ElevenTwice"/>
     public static SceneRun HalfAPacket(Schedule schedule, FtRules? rules = null)
@@ -80,8 +83,8 @@ public static class FtScenes
         new CrashFault(Draw(schedule, 5, 11), "s1"), new PlannedPacket(250.Milliseconds(), "c2"));
 
     /// <summary>
-    /// The two computers lose sight of each other, and each has a client beside it. The disk is
-    /// reached by both.
+    /// The two computers are cut off from each other, each with a client on its side. Both can
+    /// still reach the disk.
     /// </summary>
     /// <inheritdoc cref="ElevenTwice"/>
     public static SceneRun Partition(Schedule schedule, FtRules? rules = null)

@@ -6,8 +6,8 @@ namespace Workbook.VirtualMachineFt;
 public static class Programs
 {
     /// <summary>
-    /// Counts requests, from 10 on. It remembers each client's last request: one that is sent again
-    /// is answered again, not counted again.
+    /// Counts requests, starting from 10. It remembers each client's last request, so a duplicate
+    /// is answered again but not counted again.
     /// </summary>
     public static GuestProgram Counter { get; } = Counts("""
         value:  word 10
@@ -41,8 +41,9 @@ public static class Programs
         StringComparison.Ordinal));
 
     /// <summary>
-    /// Takes in homework. Midnight is the fifth tick, at 50 ms: 1 is on time, 2 is late. A student
-    /// whose packet comes while another's is marked sends it again.
+    /// Accepts homework, and answers 1 for on time or 2 for late. Midnight is the fifth tick, at 50
+    /// ms. If a student's packet arrives while another student's homework is being marked, the
+    /// student resends it.
     /// </summary>
     public static GuestProgram Homework { get; } = GuestProgram.Parse("""
         todo:   word 0                ; whose homework is to be marked
@@ -128,7 +129,8 @@ public static class Programs
         """;
 
     /// <summary>
-    /// Only counts in a register, as fast as it can; each tick keeps how far it has come.
+    /// Counts in a register as fast as it can, and does nothing else. Each tick saves the current
+    /// count.
     /// </summary>
     public static GuestProgram Spin { get; } = """
         kept:   word 0

@@ -2,18 +2,18 @@ using Workbook.Sim;
 
 namespace Workbook.ZooKeeper;
 
-/// <summary>What kind of znode is created (§2.2).</summary>
+/// <summary>The kind of znode to create (§2.2).</summary>
 [Flags]
 public enum CreateFlags
 {
     /// <summary>It stays until somebody deletes it.</summary>
     None = 0,
 
-    /// <summary>It is deleted when the session of its creator ends.</summary>
+    /// <summary>The znode is deleted when its creator's session ends.</summary>
     Ephemeral = 1,
 
     /// <summary>
-    /// Its name ends in a number that grows with each znode created under its parent.
+    /// The znode's name ends in a number that grows with each znode created under its parent.
     /// </summary>
     Sequential = 2,
 }
@@ -138,26 +138,26 @@ public sealed record Ping(long Xid) : Request(Xid);
 /// <summary>Ends the session, and deletes its ephemeral znodes.</summary>
 public sealed record CloseSession(long Xid) : WriteRequest(Xid);
 
-/// <summary>The answer to each of them.</summary>
+/// <summary>The reply to any client request.</summary>
 /// <param name="Xid">Which request.</param>
 /// <param name="Zxid">Of a write, its place in the order of all writes; of a read, the last write
 /// that the server had done.</param>
 /// <param name="Error">What came of it.</param>
 public sealed record ZooKeeperReply(long Xid, long Zxid, ErrorCode Error) : Message
 {
-    /// <summary>Whether it was done.</summary>
+    /// <summary>Whether the request succeeded.</summary>
     public bool IsOk => Error == ErrorCode.Ok;
 
     /// <summary>The path of a znode just created.</summary>
     public string? Path { get; init; }
 
-    /// <summary>What the znode holds.</summary>
+    /// <summary>The znode's data.</summary>
     public string? Data { get; init; }
 
     /// <summary>All else about the znode.</summary>
     public Stat? Stat { get; init; }
 
-    /// <summary>The names of the children, without their path, in their order.</summary>
+    /// <summary>The names of the children, in order and without their path.</summary>
     public IReadOnlyList<string>? Children { get; init; }
 }
 
@@ -190,8 +190,8 @@ public sealed record Synced(ConnectionId Connection, long Xid, long Zxid) : Mess
 public sealed record Refused(ConnectionId Connection) : Message;
 
 /// <summary>
-/// What stands in the log: not a request, but what came of it, so that it may be applied twice
-/// (§4.1).
+/// A log entry, which holds the result of a request rather than the request itself, so that it can
+/// safely be applied twice (§4.1).
 /// </summary>
 /// <param name="Session">Whose request it was.</param>
 /// <param name="Xid">Which one.</param>
@@ -203,7 +203,9 @@ public abstract record Transaction(long Session, long Xid);
 public sealed record CreateSessionTxn(long Session, long Xid, ConnectionId Connection, long Password, TimeSpan Timeout)
     : Transaction(Session, Xid);
 
-/// <summary>A znode is there, and its parent has so many that were ever created under it.</summary>
+/// <summary>
+/// Records a new znode, and how many children have ever been created under its parent.
+/// </summary>
 public sealed record CreateTxn(long Session, long Xid, string Path, string Data, long Owner, int ParentSequence)
     : Transaction(Session, Xid);
 
@@ -211,7 +213,7 @@ public sealed record CreateTxn(long Session, long Xid, string Path, string Data,
 public sealed record SetDataTxn(long Session, long Xid, string Path, string Data, int Version)
     : Transaction(Session, Xid);
 
-/// <summary>A znode is gone.</summary>
+/// <summary>Records that a znode was deleted.</summary>
 public sealed record DeleteTxn(long Session, long Xid, string Path) : Transaction(Session, Xid);
 
 /// <summary>A session is over, and its ephemeral znodes are gone.</summary>

@@ -38,9 +38,9 @@ public sealed class Watch
 }
 
 /// <summary>
-/// ZooKeeper's client library: a session that moves from server to server, requests that are sent
-/// without waiting and answered in their order, watches that are set again after a move (§2, §4.4).
-/// What was under way when a connection ended is not sent again: whether it was done nobody knows.
+/// ZooKeeper's client library (§2, §4.4). Its session moves from server to server, and watches are
+/// set again after a move. Requests are sent without waiting and are answered in order. A request
+/// that was in flight when a connection ended is not resent, and its outcome is unknown.
 /// </summary>
 /// <param name="servers">Whom it may connect to, in the order in which it tries.</param>
 /// <param name="options">Its session's timeout.</param>
@@ -87,7 +87,7 @@ public sealed partial class ZooKeeperClient(
     public Task<ZooKeeperReply> Create(string path, string data = "", CreateFlags flags = CreateFlags.None) =>
         Ask(new Create(++_lastXid, path, data, flags));
 
-    /// <summary>Deletes a znode if it has that version; −1 is any.</summary>
+    /// <summary>Deletes a znode if it has the given version; −1 matches any version.</summary>
     public Task<ZooKeeperReply> Delete(string path, int version = -1) => Ask(new Delete(++_lastXid, path, version));
 
     /// <summary>Sets what a znode holds if it has that version; −1 is any.</summary>
@@ -98,7 +98,7 @@ public sealed partial class ZooKeeperClient(
     public Task<ZooKeeperReply> Exists(string path, Watch? watch = null) =>
         Ask(new Exists(++_lastXid, path, watch is not null), watch);
 
-    /// <summary>What a znode holds.</summary>
+    /// <summary>Reads a znode's data.</summary>
     public Task<ZooKeeperReply> GetData(string path, Watch? watch = null) =>
         Ask(new GetData(++_lastXid, path, watch is not null), watch);
 

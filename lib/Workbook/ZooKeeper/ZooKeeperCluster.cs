@@ -7,8 +7,8 @@ using Workbook.Sim;
 namespace Workbook.ZooKeeper;
 
 /// <summary>
-/// ZooKeeper's servers and clients in virtual time: drive them step by step, break them, look at
-/// the tree. What ZooKeeper promises is watched all the while.
+/// ZooKeeper's servers and clients in virtual time. You can drive them step by step, break them,
+/// and look at the tree. ZooKeeper's guarantees are checked throughout.
 /// </summary>
 /// <example><code>
 /// var zk = new ZooKeeperCluster(servers: 3, clients: 3, seed: 7);
@@ -25,8 +25,8 @@ public sealed class ZooKeeperCluster : Cluster<ZooKeeperCluster>
     private readonly ZooKeeperOperations _operations;
 
     /// <summary>
-    /// Boots servers s1, s2… and clients c1, c2…; c1 connects to s2, c2 to s3 and so on. Runs until
-    /// s1 leads and all have a session.
+    /// Boots servers s1, s2… and clients c1, c2…; c1 connects to s2, c2 to s3, and so on. Runs
+    /// until s1 is the leader and every client has a session.
     /// </summary>
     /// <param name="servers">How many servers; 3 survive one crash, 5 survive two.</param>
     /// <param name="clients">How many clients.</param>
@@ -105,7 +105,8 @@ public sealed class ZooKeeperCluster : Cluster<ZooKeeperCluster>
     public IReadOnlyList<NodeId> Clients { get; } = [];
 
     /// <summary>
-    /// What was written and read by this cluster's own verbs so far, each znode as a key.
+    /// The reads and writes made so far through this cluster's own methods, with each znode as a
+    /// key.
     /// </summary>
     public History History => _history.ToHistory();
 
@@ -119,8 +120,8 @@ public sealed class ZooKeeperCluster : Cluster<ZooKeeperCluster>
     public IEnumerable<ZooKeeperServer> Up => Raft.Up.Select(raft => Server(raft.Self));
 
     /// <summary>
-    /// Begins something in a client's name; it goes on while the run goes on. A client that is down
-    /// does nothing.
+    /// Starts a script on a client. The script continues as the simulation runs. A client that is
+    /// down does nothing.
     /// </summary>
     public ZooKeeperCluster Do(NodeId client, Func<ZooKeeperClient, Task> script) =>
         Tell<ZooKeeperClient>(client, one => one.Do(script));
@@ -138,7 +139,7 @@ public sealed class ZooKeeperCluster : Cluster<ZooKeeperCluster>
     }
 
     /// <summary>
-    /// Creates a znode in a client's name, c1's when left out, and runs until that is done.
+    /// Has a client (c1 by default) create a znode, and runs until the request completes.
     /// </summary>
     /// <exception cref="InvalidOperationException">It was refused.</exception>
     public ZooKeeperCluster Create(

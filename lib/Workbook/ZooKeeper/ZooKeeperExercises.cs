@@ -11,8 +11,9 @@ namespace Workbook.ZooKeeper;
 public static class ZooKeeperExercises
 {
     /// <summary>
-    /// Exercise 1: a lock that gives up. Others are before the reader's code in the line under
-    /// <c>/lock</c>, for more or less than the 2 s that it waits.
+    /// Exercise 1: write a lock that gives up after waiting 2 s. Other clients are ahead of the
+    /// reader's code in the queue under <c>/lock</c>, sometimes for more than 2 s and sometimes for
+    /// less.
     /// </summary>
     /// <param name="tryLock">Puts a znode into the line, waits for its turn for at most 2 s, and
     /// says whether it has the lock.</param>
@@ -57,8 +58,8 @@ public static class ZooKeeperExercises
     }
 
     /// <summary>
-    /// Exercise 2: a queue under <c>/queue</c>, from which several take at the same time. Items are
-    /// sequential znodes, put there under different names.
+    /// Exercise 2: take items from a queue under <c>/queue</c> while other clients do the same. The
+    /// items are sequential znodes, created with different names.
     /// </summary>
     /// <param name="take">Takes the oldest item and gives what it holds; null when there is
     /// none.</param>
@@ -101,8 +102,8 @@ public static class ZooKeeperExercises
     }
 
     /// <summary>
-    /// Exercise 3: from the transactions of a log, in their order, which znodes are there in the
-    /// end, when session 2 is over?
+    /// Exercise 3: given a log's transactions in order, which znodes remain after session 2 has
+    /// ended?
     /// </summary>
     /// <param name="left">Gives their paths, without the root.</param>
     public static ExerciseResult CheckLeft(Func<IReadOnlyList<Transaction>, IEnumerable<string>> left)

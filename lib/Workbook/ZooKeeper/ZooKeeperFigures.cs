@@ -5,9 +5,10 @@ using Workbook.Sim;
 namespace Workbook.ZooKeeper;
 
 /// <summary>
-/// The paper's measurements (§5), from a model of queues. The paper does not say what a request
-/// costs, so that is fitted to Table 1: a read keeps the server that answers it busy for 30 µs, a
-/// write keeps every server busy for 19 µs and 7.8 µs more for each server there is.
+/// The paper's measurements (§5), reproduced with a queueing model. The paper does not give the
+/// cost of a request, so the costs are fitted to Table 1. A read keeps the server that answers it
+/// busy for 30 µs. A write keeps every server busy for 19 µs, plus 7.8 µs per server in the
+/// cluster.
 /// </summary>
 public static class ZooKeeperFigures
 {
@@ -17,8 +18,8 @@ public static class ZooKeeperFigures
     private static readonly double[] Servers = [3, 5, 7, 9, 13];
 
     /// <summary>
-    /// Table 1 (§5.1): what saturated servers get done when all requests are reads, and when all
-    /// are writes.
+    /// Table 1 (§5.1): the throughput of saturated servers when all requests are reads, and when
+    /// all are writes.
     /// </summary>
     public static PaperFigure Table1() => new PaperFigure(Paper, "Table 1", "reads alone and writes alone")
     {
@@ -31,7 +32,10 @@ public static class ZooKeeperFigures
     .Curve("reads", Servers, Servers.Select(servers => Throughput((int)servers, 1)), [87, 165, 257, 296, 460])
     .Curve("writes", Servers, Servers.Select(servers => Throughput((int)servers, 0)), [21, 18, 14, 12, 8]);
 
-    /// <summary>Figure 5 (§5.1): the same for mixtures. Its ends are those of Table 1.</summary>
+    /// <summary>
+    /// Figure 5 (§5.1): the throughput for mixes of reads and writes. Its endpoints are the values
+    /// in Table 1.
+    /// </summary>
     public static PaperFigure Figure5()
     {
         double[] shares = [0, 25, 50, 75, 90, 100];
@@ -59,8 +63,8 @@ public static class ZooKeeperFigures
     }
 
     /// <summary>
-    /// Table 2 (§5.2): one client creates a znode, waits, and creates the next. What disk and
-    /// network take is set by the first number.
+    /// Table 2 (§5.2): one client creates a znode, waits, and creates the next. The disk and
+    /// network time is fitted to the first number.
     /// </summary>
     public static PaperFigure Table2()
     {
@@ -95,9 +99,9 @@ public static class ZooKeeperFigures
     }
 
     /// <summary>
-    /// Figure 8 (§5.1): five servers under load, 30 % of it writes. A follower is down from 1 s to
-    /// 2 s; the leader fails at 3 s, and for 200 ms, until there is another, writes wait, and all
-    /// that the leader's own clients want.
+    /// Figure 8 (§5.1): five servers under a load with 30 % writes. A follower is down from 1 s to
+    /// 2 s, and the leader fails at 3 s. For the 200 ms until there is a new leader, all writes
+    /// wait, and so do all requests from the old leader's clients.
     /// </summary>
     public static Figure Figure8()
     {

@@ -48,8 +48,8 @@ public static class ZooKeeperPictures
     };
 
     /// <summary>
-    /// The tree as a server has it, its znodes with what they hold and their versions; those that
-    /// go with a session are marked.
+    /// Draws a server's copy of the tree, with each znode's data and version. Ephemeral znodes are
+    /// marked.
     /// </summary>
     /// <param name="zk">The cluster.</param>
     /// <param name="server">Whose tree; that of the server that leads, or of any that is up, when
@@ -85,7 +85,7 @@ public static class ZooKeeperPictures
         }
     }
 
-    /// <summary>What each server has under each path in the end, with its version.</summary>
+    /// <summary>Each server's final data and version for each path.</summary>
     public static Table Versions(this SceneRun run)
     {
         var trees = new Dictionary<string, ZnodeTree>();
@@ -104,8 +104,8 @@ public static class ZooKeeperPictures
     }
 
     /// <summary>
-    /// Who coordinated the job and who did which task, when, as ZooKeeper was told
-    /// (<see cref="ZooKeeperStories.Coordinators"/>).
+    /// Draws which machine coordinated the job and which ran each task over time, as reported to
+    /// ZooKeeper (<see cref="ZooKeeperStories.Coordinators"/>).
     /// </summary>
     public static Figure Timeline(this SceneRun job)
     {

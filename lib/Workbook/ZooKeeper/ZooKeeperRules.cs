@@ -3,8 +3,8 @@ using Workbook.Check;
 namespace Workbook.ZooKeeper;
 
 /// <summary>
-/// ZooKeeper's precautions, all on; the last three are kept by its clients' programs. Switch one
-/// off and look for the run in which that goes wrong.
+/// ZooKeeper's precautions, all switched on. The last three are up to the client programs. Switch
+/// one off and look for a run that goes wrong.
 /// </summary>
 public sealed record ZooKeeperRules
 {
@@ -18,14 +18,14 @@ public sealed record ZooKeeperRules
     public bool CheckAgainstPending { get; init; } = true;
 
     /// <summary>
-    /// The log holds results, which may be applied twice, and not requests (§4.1, §4.3). Without it
-    /// a server that boots from a snapshot does things again.
+    /// The log holds results, which can safely be applied twice, rather than requests (§4.1, §4.3).
+    /// Without it, a server that boots from a snapshot repeats operations.
     /// </summary>
     public bool LogResults { get; init; } = true;
 
     /// <summary>
-    /// A client's requests are done in their order (§2.3). Without it <c>ready</c> is there before
-    /// the configuration that it announces.
+    /// A client's requests are executed in the order they were sent (§2.3). Without it,
+    /// <c>ready</c> appears before the configuration that it announces.
     /// </summary>
     public bool KeepClientOrder { get; init; } = true;
 
@@ -42,8 +42,8 @@ public sealed record ZooKeeperRules
     public bool NotifyFirst { get; init; } = true;
 
     /// <summary>
-    /// A server serves nobody who has seen more than itself (§4.4). Without it a client that moves
-    /// sees time run backwards.
+    /// A server does not serve a client that has seen newer state than the server has (§4.4).
+    /// Without it, a client that switches servers sees time run backwards.
     /// </summary>
     public bool CatchUpBeforeServing { get; init; } = true;
 
@@ -54,8 +54,8 @@ public sealed record ZooKeeperRules
     public bool ConfirmLeaderOnSync { get; init; } = true;
 
     /// <summary>
-    /// A session that is over changes nothing any more (L9). Without it a coordinator that was
-    /// replaced still writes.
+    /// A session that has ended can no longer change anything (L9). Without it, a replaced
+    /// coordinator can still write.
     /// </summary>
     public bool RefuseClosedSessions { get; init; } = true;
 
@@ -72,8 +72,8 @@ public sealed record ZooKeeperRules
     public bool FenceOutsideStore { get; init; } = true;
 
     /// <summary>
-    /// A woken client checks again whether it is first (§2.4). Without it, it takes the lock when a
-    /// client ahead of it merely gives up.
+    /// A woken client checks again whether it is first (§2.4). Without this rule, the client takes
+    /// the lock when one ahead of it merely gives up.
     /// </summary>
     public bool LookAgainAfterEvent { get; init; } = true;
 
@@ -83,7 +83,7 @@ public sealed record ZooKeeperRules
     /// </summary>
     public bool WatchOnlyPredecessor { get; init; } = true;
 
-    /// <summary>Each rule with the story in which its absence shows.</summary>
+    /// <summary>Each rule, with a story that goes wrong without it.</summary>
     public static RuleTable<ZooKeeperRules> Table { get; } = new("ZooKeeper", isShrunk: false)
     {
         { nameof(CheckAgainstPending), "§4.1",

@@ -19,11 +19,11 @@ public static class ZooKeeperScenes
     ];
 
     /// <summary>
-    /// Five servers and five clients who do all that can be done to a few znodes, while machines
-    /// crash, come back and are cut off from each other, messages are lost and doubled, and
-    /// snapshots are taken. Then all is mended. Broken when ZooKeeper's promises are
-    /// (<see cref="ZooKeeperGuarantees"/>), a client is left without an answer, or an ephemeral
-    /// znode without a session.
+    /// Five clients run every kind of operation on a few znodes, on five servers, while faults
+    /// occur. Machines crash, restart and are partitioned, messages are lost and duplicated, and
+    /// snapshots are taken. Then all faults are repaired. The run fails if ZooKeeper's guarantees
+    /// are violated (<see cref="ZooKeeperGuarantees"/>), a client gets no answer, or an ephemeral
+    /// znode outlives its session.
     /// </summary>
     /// <param name="schedule">Decides the run; a seed is one.</param>
     /// <param name="rules">The precautions.</param>

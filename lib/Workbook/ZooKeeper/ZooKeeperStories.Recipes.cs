@@ -6,9 +6,9 @@ namespace Workbook.ZooKeeper;
 public static partial class ZooKeeperStories
 {
     /// <summary>
-    /// c1 gets its place in the line, and the answer is lost with its server. It tries again. With
-    /// a mark in the name it finds the place that it has; without, it waits behind itself until its
-    /// session is over.
+    /// c1 joins the queue for a lock, but its server crashes and the reply is lost. c1 tries again.
+    /// With a marker in the znode's name, c1 finds its existing place. Without one, it waits behind
+    /// itself until its session ends.
     /// </summary>
     /// <param name="isMarked">Whether its place bears a random number.</param>
     /// <returns>How long c1 waited, and for how long it went on waiting at most: 3 s.</returns>

@@ -6,9 +6,9 @@ using static Workbook.ZooKeeper.ZooKeeperCaptions;
 namespace Workbook.ZooKeeper;
 
 /// <summary>
-/// The lecture's and the paper's own examples, by script. s1 leads, c1 is at s2 and c2 at s3, and a
-/// message is under way for about 5 ms. Each is a function of its schedule, of which a seed is one,
-/// and of the precautions.
+/// The lecture's and the paper's own examples, as scripts. s1 is the leader, c1 is connected to s2
+/// and c2 to s3, and a message takes about 5 ms. Each story depends only on its schedule, which may
+/// be just a seed, and on the precautions.
 /// </summary>
 public static partial class ZooKeeperStories
 {
@@ -18,8 +18,8 @@ public static partial class ZooKeeperStories
     };
 
     /// <summary>
-    /// Both clients create <c>/lock</c> in the same millisecond. The second is checked before the
-    /// first is applied.
+    /// Both clients create <c>/lock</c> in the same millisecond. The second request is checked
+    /// before the first is applied.
     /// </summary>
     public static SceneRun TwoCreates(Schedule schedule, ZooKeeperRules? rules = null) =>
         Begin(schedule, rules).Play(zk =>
@@ -30,8 +30,8 @@ public static partial class ZooKeeperStories
         });
 
     /// <summary>
-    /// The paper's example (§4.3): s3 writes a snapshot, in which <c>/goo</c> is from before three
-    /// changes and <c>/foo</c> from after them. Then it boots from it.
+    /// The paper's example (§4.3): s3 writes a snapshot that has <c>/goo</c> from before three
+    /// changes and <c>/foo</c> from after them. Then s3 boots from that snapshot.
     /// </summary>
     public static SceneRun FuzzySnapshot(Schedule schedule, ZooKeeperRules? rules = null)
     {
@@ -54,8 +54,8 @@ public static partial class ZooKeeperStories
     }
 
     /// <summary>
-    /// c1 writes a configuration without waiting for answers; the message with its second part is
-    /// held up. c2 reads what is <c>/ready</c>.
+    /// c1 writes a configuration without waiting for replies, and the message with the second part
+    /// is delayed. c2 reads the configuration once <c>/ready</c> exists.
     /// </summary>
     public static SceneRun Ready(Schedule schedule, ZooKeeperRules? rules = null) => Begin(schedule, rules).Play(zk =>
     {
@@ -70,8 +70,8 @@ public static partial class ZooKeeperStories
     });
 
     /// <summary>
-    /// The lecture's order: c2 sees <c>ready</c> and reads the first part; c1 deletes <c>ready</c>
-    /// and changes both; c2 reads the second.
+    /// The lecture's order of events: c2 sees <c>ready</c> and reads the first part of the
+    /// configuration; c1 deletes <c>ready</c> and changes both parts; c2 reads the second part.
     /// </summary>
     public static SceneRun LateEvent(Schedule schedule, ZooKeeperRules? rules = null) =>
         Begin(schedule, rules).Play(zk =>
@@ -97,8 +97,8 @@ public static partial class ZooKeeperStories
         });
 
     /// <summary>
-    /// s3 does not hear of entries for 100 ms. c3 sets x; c1 reads the new value at s2, goes to s3
-    /// and reads again.
+    /// s3 receives no log entries for 100 ms. c3 sets x. c1 reads the new value at s2, switches to
+    /// s3, and reads again.
     /// </summary>
     public static SceneRun Move(Schedule schedule, ZooKeeperRules? rules = null) =>
         Begin(schedule, rules, clients: 3).Play(zk =>
@@ -117,9 +117,9 @@ public static partial class ZooKeeperStories
         });
 
     /// <summary>
-    /// c1 sets x and is told that it is done; then c2 reads x at a server that has not heard of it
-    /// yet. That is allowed: whoever wants more asks for a sync first. The run's history says
-    /// whether it is linearizable.
+    /// c1's write to x completes, and then c2 reads x at a server that has not seen the write yet.
+    /// This is allowed: a client that needs a fresh value asks for a sync first. The run's history
+    /// says whether it is linearizable.
     /// </summary>
     /// <param name="sync">Whether c2 does.</param>
     /// <param name="seed">Decides the run.</param>
@@ -172,9 +172,9 @@ public static partial class ZooKeeperStories
         });
 
     /// <summary>
-    /// c1 is the coordinator, and is cut off from ZooKeeper, but not from the files. c2 takes over
-    /// when c1's session is over, and writes. c1 knows nothing of it, and writes too: first a file,
-    /// then, when it is connected again, into ZooKeeper.
+    /// c1, the coordinator, is cut off from ZooKeeper but not from the files. When c1's session
+    /// ends, c2 takes over and writes. c1 is unaware of this and also writes: first to a file and
+    /// then, once it reconnects, to ZooKeeper.
     /// </summary>
     public static SceneRun Deposed(Schedule schedule, ZooKeeperRules? rules = null)
     {
@@ -201,9 +201,10 @@ public static partial class ZooKeeperStories
     }
 
     /// <summary>
-    /// A word count with three workers, and two machines that can be its coordinator
-    /// (<see cref="CoordinatedJob"/>). c1 is elected and crashes in the middle; c2 goes on where it
-    /// stopped. Broken when the answer is not that of one machine, or there is none.
+    /// A word count with three workers and two candidates for coordinator
+    /// (<see cref="CoordinatedJob"/>). c1 is elected and crashes partway through, and c2 continues
+    /// where c1 stopped. The run fails if there is no answer, or if the answer differs from a
+    /// single machine's.
     /// </summary>
     public static SceneRun Coordinators(Schedule schedule, ZooKeeperRules? rules = null)
     {
@@ -222,8 +223,8 @@ public static partial class ZooKeeperStories
     }
 
     /// <summary>
-    /// c1 has the lock, c2 is next and c3 waits behind it. c2 crashes: its znode goes, and c3 is
-    /// woken. Is it its turn?
+    /// c1 holds the lock, c2 is next, and c3 waits behind c2. When c2 crashes, its znode is deleted
+    /// and c3 is woken. Is it c3's turn?
     /// </summary>
     public static SceneRun WaiterDies(Schedule schedule, ZooKeeperRules? rules = null) =>
         Begin(schedule, rules, clients: 3).Play(zk =>

@@ -5,7 +5,7 @@ using Workbook.Parts.Keys;
 namespace Workbook.Bitcoin;
 
 /// <summary>
-/// An output's script as people hand it to each other: it names a key or a script by a hash, and
+/// An output script in the form that people share: it identifies a key or a script by its hash, and
 /// has a checksum.
 /// </summary>
 [TypeFormatterSource]
@@ -62,7 +62,8 @@ public sealed record Address : IDisplay
         Of(StandardOutput.ToHashOf(key, compressed), network);
 
     /// <summary>
-    /// The address of a key's hash that a witness unlocks: it begins with bc1q on the main network.
+    /// The address for a key's hash, unlocked by a witness. It begins with bc1q on the main
+    /// network.
     /// </summary>
     /// <param name="key">The key.</param>
     /// <param name="network">The network that it is written for.</param>

@@ -30,8 +30,8 @@ public sealed partial class BlockChain
     public KnownBlock? BlockOf(Hash256 txid) => _blockOf.GetValueOrDefault(txid);
 
     /// <summary>
-    /// How many blocks of the chain confirm a transaction: 1 when it is in the last one, 0 when
-    /// it is in none (§11's z is one less).
+    /// The number of blocks in the chain that confirm a transaction: 1 if it is in the last block,
+    /// 0 if it is in none (z in §11 is one less).
     /// </summary>
     public int Confirmations(Hash256 txid) => BlockOf(txid) is { } block ? Height - block.Height + 1 : 0;
 

@@ -11,7 +11,7 @@ public sealed partial class BlockChain
     private readonly List<KnownBlock> _chain = [];
     private readonly Dictionary<Hash256, KnownBlock> _blockOf = [];
 
-    /// <summary>A chain of the network's first block alone.</summary>
+    /// <summary>Creates a chain that holds only the network's first block.</summary>
     /// <param name="rules">The network's numbers.</param>
     /// <param name="precautions">Which precautions are taken; all when left out.</param>
     /// <param name="known">Transactions whose scripts need not be checked again; a list of its own
@@ -54,7 +54,7 @@ public sealed partial class BlockChain
     /// <summary>Transactions whose scripts need not be checked again.</summary>
     public CheckedScripts Checked { get; }
 
-    /// <summary>Brings a block. Those that have waited for it follow it.</summary>
+    /// <summary>Adds a block, followed by any blocks that were waiting for it.</summary>
     /// <param name="block">The block.</param>
     /// <param name="now">The peer's clock, in seconds since 1970; when left out no block is from
     /// the future.</param>

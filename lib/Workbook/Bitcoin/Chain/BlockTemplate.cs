@@ -5,7 +5,7 @@ using Workbook.Draw;
 namespace Workbook.Bitcoin;
 
 /// <summary>
-/// A block that only lacks its proof of work: what a miner works on (§5, step 3).
+/// The block that a miner works on, complete except for its proof of work (§5, step 3).
 /// </summary>
 [TypeFormatterSource]
 public sealed record BlockTemplate : IDisplay

@@ -4,15 +4,15 @@ namespace Workbook.Bitcoin;
 public sealed partial record ChainRules
 {
     /// <summary>
-    /// The time of the main network's first block, in seconds since 1970, and of the small
-    /// networks': 3 January 2009.
+    /// The time of the first block on the main network and the small networks, in seconds since
+    /// 1970: 3 January 2009.
     /// </summary>
     public const uint FirstTime = 1231006505;
 
     /// <summary>
-    /// The main network: 50 bitcoins halved every 210,000 blocks, spent 100 blocks later at the
-    /// earliest, a new target every 2,016 blocks of 600 seconds, and each rule for scripts from the
-    /// height at which it came into force.
+    /// The main network's rules. The reward of 50 bitcoins halves every 210,000 blocks and can be
+    /// spent after 100 blocks. The target changes every 2,016 blocks of 600 seconds each. Each
+    /// script rule applies from the height at which it took effect.
     /// </summary>
     public static ChainRules Main { get; } = new()
     {
@@ -27,13 +27,13 @@ public sealed partial record ChainRules
     };
 
     /// <summary>
-    /// A small network: every second hash is good enough, the target never changes, a coinbase can
-    /// be spent two blocks later, all of today's rules for scripts hold from the first block on.
-    /// <c>ChainRules.Small with { … }</c> makes others.
+    /// The rules of a small network, where half of all hashes meet the target. The target never
+    /// changes, a coinbase can be spent two blocks later, and all of today's script rules apply
+    /// from the first block. Use <c>ChainRules.Small with { … }</c> for variants.
     /// </summary>
     public static ChainRules Small { get; } = OfTarget(CompactTarget.Easiest);
 
-    /// <summary>As <see cref="Small"/>, with another target to begin with.</summary>
+    /// <summary>Like <see cref="Small"/>, but with a different initial target.</summary>
     /// <param name="target">The target of the first block, and the easiest that there may be; from
     /// 20 bits on its first block takes a while to find.</param>
     /// <param name="retargetInterval">Blocks from one change of the target to the next, 2 or more;

@@ -19,7 +19,7 @@ public sealed class KnownBlock : IDisplay
         MedianTime = Median();
     }
 
-    /// <summary>The 80 bytes.</summary>
+    /// <summary>The block's 80-byte header.</summary>
     public BlockHeader Header { get; }
 
     /// <summary>The hash that names the block.</summary>

@@ -12,7 +12,7 @@ public sealed partial class MemoryPool
     private readonly Dictionary<OutPoint, PooledTransaction> _spender = [];
     private int _order;
 
-    /// <summary>An empty pool for the transactions that follow on a chain.</summary>
+    /// <summary>Creates an empty pool for transactions that are waiting to enter a chain.</summary>
     /// <param name="chain">The chain; tell the pool of its changes with
     /// <see cref="Follow"/>.</param>
     /// <param name="most">How many transactions it takes; those that come back from orphaned blocks

@@ -33,9 +33,10 @@ public sealed partial record Block
     }
 
     /// <summary>
-    /// What is wrong with the block by itself; null when nothing is: its proof of work for the
-    /// target it claims, the Merkle root, the commitment to the witnesses, coinbase first and only,
-    /// weight, each transaction by itself, signature checks.
+    /// The error found by checking the block on its own, or null if there is none. The checks cover
+    /// the proof of work for the claimed target, the Merkle root, the witness commitment, that only
+    /// the first transaction is a coinbase, the weight, each transaction on its own, and signature
+    /// checks.
     /// </summary>
     /// <param name="proofOfWork">Whether the hash must not exceed the header's own target.</param>
     /// <param name="witnesses">

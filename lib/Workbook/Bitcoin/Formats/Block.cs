@@ -4,9 +4,7 @@ using Workbook.Draw;
 
 namespace Workbook.Bitcoin;
 
-/// <summary>
-/// A block: a header and the transactions that its Merkle root stands for (§3, §4).
-/// </summary>
+/// <summary>A block: a header and the transactions that its Merkle root covers (§3, §4).</summary>
 /// <param name="Header">The 80 bytes that are hashed.</param>
 /// <param name="Transactions">The transactions, the coinbase first.</param>
 [TypeFormatterSource]

@@ -4,9 +4,9 @@ using Workbook.Draw;
 namespace Workbook.Bitcoin;
 
 /// <summary>
-/// The number that a block's hash must not exceed, in the four bytes of a header ("nBits"): a
-/// floating-point number to base 256, whose first byte is the length of the target in bytes and
-/// whose other three are its highest digits.
+/// The number that a block's hash must not exceed, packed into four bytes of the header ("nBits").
+/// It is a base-256 floating-point number: the first byte is the target's length in bytes, and the
+/// other three are its leading digits.
 /// </summary>
 /// <param name="Bits">The four bytes as a number: <c>0x1d00ffff</c> in the first block.</param>
 [TypeFormatterSource]

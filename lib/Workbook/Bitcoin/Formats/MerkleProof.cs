@@ -3,8 +3,8 @@ using Workbook.Draw;
 namespace Workbook.Bitcoin;
 
 /// <summary>
-/// What shows a client that has only headers that a transaction is in a block (§8): the hashes
-/// beside the path from the transaction to the root.
+/// A proof that a transaction is in a block, for a client that has only headers (§8). It consists
+/// of the sibling hashes along the path from the transaction to the root.
 /// </summary>
 /// <param name="Index">The transaction's number in the block, from 0: each bit says whether the
 /// path comes from the left or the right.</param>
@@ -44,8 +44,8 @@ public sealed record MerkleProof(int Index, int Count, IReadOnlyList<Hash256> Br
     }
 
     /// <summary>
-    /// Whether the proof shows that the transaction is in the block of the header, taking the count
-    /// on trust.
+    /// Whether the proof shows that the transaction is in the block with this header, assuming that
+    /// the transaction count is correct.
     /// </summary>
     public bool Proves(Transaction transaction, BlockHeader header) => Fault(transaction, header) is null;
 

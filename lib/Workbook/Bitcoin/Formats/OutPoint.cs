@@ -3,7 +3,7 @@ using Workbook.Draw;
 
 namespace Workbook.Bitcoin;
 
-/// <summary>Which output of which transaction: the identity of a coin (§2).</summary>
+/// <summary>Identifies a coin by its transaction and output number (§2).</summary>
 /// <param name="Txid">The transaction.</param>
 /// <param name="Index">The output's number in it, from 0.</param>
 [TypeFormatterSource]
@@ -12,7 +12,7 @@ public readonly record struct OutPoint(Hash256 Txid, uint Index) : IDisplay
     /// <summary>How many bytes it takes.</summary>
     public const int Size = Hash256.Size + 4;
 
-    /// <summary>No output: what the input of a coinbase names.</summary>
+    /// <summary>A reference to no output, used by the input of a coinbase.</summary>
     public static OutPoint Null { get; } = new(Hash256.Zero, uint.MaxValue);
 
     /// <summary>Whether this is no output.</summary>

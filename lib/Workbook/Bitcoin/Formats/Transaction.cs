@@ -4,8 +4,8 @@ using Workbook.Draw;
 namespace Workbook.Bitcoin;
 
 /// <summary>
-/// A payment (§2): it spends outputs of earlier transactions and makes new ones. Outputs that
-/// nobody has spent are all the coins there are.
+/// A payment (§2), which spends outputs of earlier transactions and creates new ones. The unspent
+/// outputs are the only coins that exist.
 /// </summary>
 [TypeFormatterSource]
 public sealed partial record Transaction : IDisplay
@@ -14,7 +14,7 @@ public sealed partial record Transaction : IDisplay
     // own.
     private Named? _named;
 
-    /// <summary>A transaction of its parts.</summary>
+    /// <summary>Creates a transaction from its parts.</summary>
     /// <param name="inputs">The outputs that it spends.</param>
     /// <param name="outputs">The outputs that it makes.</param>
     /// <param name="version">From 2 on, sequence numbers can be waiting times (BIP 68).</param>
@@ -35,16 +35,18 @@ public sealed partial record Transaction : IDisplay
     /// <summary>The outputs that it spends.</summary>
     public IReadOnlyList<TxInput> Inputs { get; init => field = [.. value]; }
 
-    /// <summary>The outputs that it makes.</summary>
+    /// <summary>The outputs that the transaction creates.</summary>
     public IReadOnlyList<TxOutput> Outputs { get; init => field = [.. value]; }
 
     /// <summary>
-    /// The height (below 500,000,000) or time (seconds since 1970) up to which it must wait, if
-    /// some input is not final.
+    /// The height (below 500,000,000) or time (seconds since 1970) until which the transaction must
+    /// wait, if any input is not final.
     /// </summary>
     public uint LockTime { get; init; }
 
-    /// <summary>The hash that names the transaction: of its bytes without witnesses.</summary>
+    /// <summary>
+    /// The hash that identifies the transaction, computed from its bytes without witnesses.
+    /// </summary>
     public Hash256 Txid => Names.Txid;
 
     /// <summary>

@@ -6,9 +6,9 @@ using Workbook.Sim;
 namespace Workbook.Bitcoin;
 
 /// <summary>
-/// How many attempts each of many headers took at one difficulty. Each attempt succeeds with the
-/// same probability, whatever was tried before; so the number of attempts follows the geometric
-/// law, which this is held against.
+/// The number of attempts needed for each of many headers at one difficulty. Each attempt succeeds
+/// with the same probability, regardless of earlier ones, so the number follows a geometric
+/// distribution. The sample is compared with that distribution.
 /// </summary>
 [TypeFormatterSource]
 public sealed record AttemptSample : IDisplay
@@ -73,7 +73,7 @@ public sealed record AttemptSample : IDisplay
         }
     }
 
-    /// <summary>Mines headers that differ in their Merkle roots, and counts.</summary>
+    /// <summary>Mines headers that differ in their Merkle roots, and counts the attempts.</summary>
     /// <param name="leadingZeroBits">The difficulty, 1 to 24 bits of zero.</param>
     /// <param name="headers">How many headers, 1 or more.</param>
     /// <param name="seed">Decides the Merkle roots, and with them everything.</param>

@@ -1,13 +1,13 @@
 namespace Workbook.Bitcoin;
 
 /// <summary>
-/// Proof of work (§4): looks for the nonce with which a header's double SHA-256, read as a number,
-/// is not above a target. All cores, and on each as many headers at a time as the processor's
-/// vectors hold.
+/// Proof of work (§4): searches for a nonce that makes a header's double SHA-256, read as a number,
+/// no greater than a target. It uses all cores, and each core hashes as many headers at once as its
+/// vector registers hold.
 /// </summary>
 public static class Miner
 {
-    /// <summary>Looks for the nonce at the difficulty that the header itself states.</summary>
+    /// <summary>Searches for a nonce at the difficulty given in the header.</summary>
     /// <param name="header">The header; its nonce does not matter.</param>
     /// <param name="options">Which nonces, how many cores; all when left out.</param>
     /// <param name="cancellation">Ends the search.</param>

@@ -5,7 +5,7 @@ namespace Workbook.Bitcoin;
 /// </summary>
 public sealed record MiningOptions
 {
-    /// <summary>The nonces to try; all 2^32 of them when left out.</summary>
+    /// <summary>The nonces to try; all 2^32 by default.</summary>
     public NonceRange Range { get; init; } = NonceRange.All;
 
     /// <summary>

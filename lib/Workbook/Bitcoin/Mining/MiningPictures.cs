@@ -24,7 +24,8 @@ public static class MiningPictures
     }
 
     /// <summary>
-    /// How many headers took how many attempts, and how many the geometric law expects.
+    /// Draws a histogram of attempts per header, with the counts that the geometric distribution
+    /// predicts.
     /// </summary>
     /// <param name="sample">The sample.</param>
     /// <param name="bins">How many bars, 2 to 200.</param>

@@ -41,7 +41,7 @@ public sealed record MiningResult : IDisplay
     /// <summary>How likely it is that one hash meets the target.</summary>
     public required double Chance { get; init; }
 
-    /// <summary>Headers hashed in a second.</summary>
+    /// <summary>Headers hashed per second.</summary>
     public double Rate => Elapsed > TimeSpan.Zero ? Hashes / Elapsed.TotalSeconds : 0;
 
     /// <inheritdoc/>

@@ -2,13 +2,13 @@ using Workbook.Draw;
 
 namespace Workbook.Bitcoin;
 
-/// <summary>An unspent output, with its place in its transaction.</summary>
+/// <summary>An unspent output, with its position in its transaction.</summary>
 /// <param name="OutPoint">The transaction that made it, and its number there.</param>
 /// <param name="Output">Its amount and script.</param>
 [TypeFormatterSource]
 public sealed record Coin(OutPoint OutPoint, TxOutput Output) : IDisplay
 {
-    /// <summary>The output of a transaction with this number.</summary>
+    /// <summary>The coin for a transaction's output at this index.</summary>
     /// <exception cref="ArgumentOutOfRangeException">There is no such output.</exception>
     public static Coin Of(Transaction transaction, int index)
     {

@@ -4,8 +4,9 @@ using Workbook.Parts.Keys;
 namespace Workbook.Bitcoin;
 
 /// <summary>
-/// Makes a transaction step by step (§2): coins that are spent, who is paid, where the change goes;
-/// then the owners' keys sign. Each step gives a new payment and leaves the old one as it was.
+/// Builds a transaction step by step (§2): the coins to spend, the payees, the change address, and
+/// finally the owners' signatures. Each step returns a new payment and leaves the old one
+/// unchanged.
 /// </summary>
 /// <example><code>Payment.Spend(Coin.Of(t6, 0)).Pay(addressOfZ, 10.Bitcoins()).Change(addressOfY, fee: 1000).Sign(keyOfY)</code></example>
 [TypeFormatterSource]
@@ -66,7 +67,7 @@ public sealed record Payment : IDisplay
         return Pay(address.ScriptPubKey, amount);
     }
 
-    /// <summary>Pays to an output's script.</summary>
+    /// <summary>Pays to an output script.</summary>
     /// <param name="scriptPubKey">What it takes to spend it.</param>
     /// <param name="amount">Satoshis; 0 only for data.</param>
     /// <exception cref="BitcoinException">The amount is not above zero, or more than there
@@ -83,8 +84,8 @@ public sealed record Payment : IDisplay
     }
 
     /// <summary>
-    /// Gives back what is left above the fee; where that is not worth an output
-    /// (<see cref="Dust"/>) it goes to the miner too.
+    /// Returns the amount left after the fee as change. If that is too small to be worth an output
+    /// (<see cref="Dust"/>), it also goes to the miner.
     /// </summary>
     /// <param name="address">Whom the rest is given back to, as a rule the one who pays.</param>
     /// <param name="fee">What the miner gets, in satoshis.</param>
@@ -104,7 +105,8 @@ public sealed record Payment : IDisplay
     public Payment Wait(uint lockTime) => this with { LockTime = lockTime };
 
     /// <summary>
-    /// Signs every input: all inputs and outputs, each with the key that its coin asks for.
+    /// Signs each input with the key that its coin requires. Each signature covers all inputs and
+    /// outputs.
     /// </summary>
     /// <param name="keys">The owners' keys, in any order.</param>
     /// <returns>The transaction, ready to be sent.</returns>

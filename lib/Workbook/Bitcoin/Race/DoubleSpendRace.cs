@@ -1,9 +1,9 @@
 namespace Workbook.Bitcoin;
 
 /// <summary>
-/// The race of §11: an attacker who has paid mines in secret on the block before the payment, while
-/// the payee waits until the payment has so many confirmations. How likely is it that the
-/// attacker's chain ever gets as long as the honest one, and the payment is undone?
+/// The race in §11: an attacker pays, then secretly mines on the block before the payment, while
+/// the payee waits for a given number of confirmations. How likely is it that the attacker's chain
+/// ever catches up with the honest one and undoes the payment?
 /// </summary>
 /// <remarks>
 /// Each next block is the attacker's with probability q, its share of all the hashing, and with p =
@@ -29,8 +29,9 @@ public static class DoubleSpendRace
     }
 
     /// <summary>
-    /// The paper's formula: while the others mine z blocks the attacker's blocks follow Poisson's
-    /// law with mean z q/p, and from there it has to catch up.
+    /// The attacker's chance of success, by the paper's formula. While the others mine z blocks,
+    /// the attacker's block count follows a Poisson distribution with mean z q/p; from there the
+    /// attacker has to catch up.
     /// </summary>
     /// <param name="attacker">q, the attacker's share of the hashing, from 0 up to but not
     /// 1.</param>
@@ -40,9 +41,9 @@ public static class DoubleSpendRace
         Success(attacker, confirmations, RaceLaw.Poisson);
 
     /// <summary>
-    /// The same race without the approximation: the attacker's blocks follow the negative binomial
-    /// law (Rosenfeld, 2014). In closed form it is the regularised incomplete beta function I(4pq;
-    /// z, 1/2) (Grunspan and Pérez-Marco, 2017).
+    /// The attacker's chance of success without the approximation: its block count follows a
+    /// negative binomial distribution (Rosenfeld, 2014). The closed form is the regularised
+    /// incomplete beta function I(4pq; z, 1/2) (Grunspan and Pérez-Marco, 2017).
     /// </summary>
     /// <inheritdoc cref="AttackerSuccess"/>
     public static double ExactSuccess(double attacker, int confirmations) =>
@@ -73,8 +74,8 @@ public static class DoubleSpendRace
     }
 
     /// <summary>
-    /// The fewest confirmations with which the attacker's chance is below a bound: the paper's last
-    /// table, for 0.1 %.
+    /// The fewest confirmations that bring the attacker's chance below a bound. For 0.1 %, this is
+    /// the paper's last table.
     /// </summary>
     /// <param name="attacker">q, the attacker's share of the hashing, from 0 up to but not
     /// 0.5.</param>
@@ -112,7 +113,7 @@ public static class DoubleSpendRace
         return enough;
     }
 
-    /// <summary>Runs the race itself, block by block, many times on all cores.</summary>
+    /// <summary>Simulates the race many times, block by block, on all cores.</summary>
     /// <param name="attacker">q, the attacker's share of the hashing, from 0 to 0.49.</param>
     /// <param name="confirmations">z, 0 or more.</param>
     /// <param name="races">How many races, 1 or more.</param>
@@ -166,7 +167,9 @@ public static class DoubleSpendRace
     }
 }
 
-/// <summary>How many blocks the attacker mines while the others mine z.</summary>
+/// <summary>
+/// The distribution of the number of blocks that the attacker mines while the others mine z.
+/// </summary>
 public enum RaceLaw
 {
     /// <summary>
@@ -175,7 +178,7 @@ public enum RaceLaw
     Poisson,
 
     /// <summary>
-    /// The exact one: z blocks sometimes take longer, and then the attacker has more time.
+    /// The exact distribution: z blocks sometimes take longer, which gives the attacker more time.
     /// </summary>
     NegativeBinomial,
 }

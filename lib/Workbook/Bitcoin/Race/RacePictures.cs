@@ -4,8 +4,8 @@ using Workbook.Draw;
 namespace Workbook.Bitcoin;
 
 /// <summary>
-/// Pictures of the race of §11: what the paper prints, its formula, the exact chance, and races
-/// that were run.
+/// Pictures of the race in §11: the paper's numbers, its formula, the exact chance, and simulated
+/// races.
 /// </summary>
 public static class RacePictures
 {
@@ -13,8 +13,8 @@ public static class RacePictures
     private const string ChancesTitle = "The attacker's chance to undo a payment";
 
     /// <summary>
-    /// The attacker's chance over confirmations, on a logarithmic axis: for each attacker the exact
-    /// chance, and dotted the paper's formula.
+    /// Plots the attacker's chance against the number of confirmations, on a logarithmic axis. Each
+    /// attacker gets a line for the exact chance and a dotted line for the paper's formula.
     /// </summary>
     /// <param name="attackers">Shares of the hashing, each above 0 and below 0.5.</param>
     /// <param name="most">The most confirmations, 1 to 500.</param>
@@ -53,8 +53,8 @@ public static class RacePictures
     }
 
     /// <summary>
-    /// How many blocks the attacker has mined when the others have mined z: Poisson's law with the
-    /// same mean is narrower than the true one.
+    /// Plots how many blocks the attacker has mined when the others have mined z. The Poisson
+    /// distribution with the same mean is narrower than the true one.
     /// </summary>
     /// <param name="attacker">q, the attacker's share of the hashing, above 0 and below
     /// 0.5.</param>
@@ -88,7 +88,8 @@ public static class RacePictures
     }
 
     /// <summary>
-    /// The chances that §11 prints, beside what its formula gives here; and what is exact.
+    /// Compares the chances listed in §11 with our results from its formula, and with the exact
+    /// values.
     /// </summary>
     public static Comparison PublishedChances() => PublishedRace.Chances.Aggregate(
             new Comparison(Paper, "§11", "the attacker's chance, by the paper's formula") { Decimals = 7 },
@@ -102,8 +103,8 @@ public static class RacePictures
         .Beside("exact", "", PublishedRace.Chances.Select(chance => chance.Exact));
 
     /// <summary>
-    /// The confirmations that §11 prints for a chance below 0.1 %, beside what its formula gives
-    /// here; and what is exact.
+    /// Compares the confirmations listed in §11 for a chance below 0.1 % with our results from its
+    /// formula, and with the exact values.
     /// </summary>
     public static Comparison PublishedWaits() => PublishedRace.Waits.Aggregate(
             new Comparison(Paper, "§11, last table", "confirmations for a chance below 0.1 %, by the paper's formula"),

@@ -68,7 +68,7 @@ public sealed partial class Script : IEquatable<Script>, IDisplay
     }
 
     /// <summary>
-    /// A script of instructions, bytes and numbers: <c>Script.Of(Opcode.OP_HASH160, hash,
+    /// Builds a script from instructions, bytes and numbers: <c>Script.Of(Opcode.OP_HASH160, hash,
     /// Opcode.OP_EQUAL)</c>.
     /// </summary>
     public static Script Of(params ReadOnlySpan<ScriptItem> items)
@@ -89,7 +89,7 @@ public sealed partial class Script : IEquatable<Script>, IDisplay
     /// <exception cref="BitcoinException">A word is neither.</exception>
     public static Script Parse(string text) => ScriptText.Parse(text);
 
-    /// <summary>The bytes, as a copy.</summary>
+    /// <summary>A copy of the script's bytes.</summary>
     public byte[] ToBytes() => [.. _bytes];
 
     /// <summary>The bytes in hexadecimal.</summary>

@@ -3,8 +3,8 @@ using System.Security.Cryptography;
 namespace Workbook.Bitcoin;
 
 /// <summary>
-/// Whether an input may spend its output: the input's script runs, then the output's, then what
-/// those ask for (BIP 16, BIP 141).
+/// Checks whether an input may spend its output. The input's script runs first, then the output's,
+/// then any script that they call for (BIP 16, BIP 141).
 /// </summary>
 public sealed class ScriptCheck
 {

@@ -35,10 +35,12 @@ public enum OutputKind
     Taproot,
 }
 
-/// <summary>The scripts of outputs that wallets make, and what can be read from one.</summary>
+/// <summary>
+/// The standard output scripts that wallets create, and the information that can be read from them.
+/// </summary>
 public static class StandardOutput
 {
-    /// <summary>To a public key.</summary>
+    /// <summary>An output script that pays to a public key.</summary>
     /// <param name="key">The key.</param>
     /// <param name="compressed">Whether it is written in 33 bytes, not 65.</param>
     public static Script To(PublicKey key, bool compressed = true) =>

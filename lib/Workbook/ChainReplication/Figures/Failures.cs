@@ -5,8 +5,8 @@ using Workbook.Sim;
 namespace Workbook.ChainReplication;
 
 /// <summary>
-/// Figures 6 and 7: what clients notice when servers fail (§5.3), and when the last copy of
-/// something is gone (§5.4).
+/// Figures 6 and 7: what clients notice when servers fail (§5.3), and when the last copy of an
+/// object is lost (§5.4).
 /// </summary>
 public static class Failures
 {
@@ -41,7 +41,8 @@ public static class Failures
     }
 
     /// <summary>
-    /// Figure 6: requests a second before, while and after one or two of 24 servers fail.
+    /// Figure 6: requests per second before, during and after the failure of one or two of 24
+    /// servers.
     /// </summary>
     /// <param name="failed">How many fail together, 1 or 2.</param>
     /// <param name="seed">Decides where the volumes are, and which are asked for.</param>

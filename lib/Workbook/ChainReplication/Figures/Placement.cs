@@ -18,8 +18,8 @@ public enum Spread
 }
 
 /// <summary>
-/// Many chains on a few servers: what is lost when servers fail together, and how long it takes
-/// until a server's copies are made again.
+/// Many chains on a few servers: what is lost when servers fail together, and how long it takes to
+/// rebuild a server's replicas.
 /// </summary>
 public sealed class Placement
 {
@@ -98,8 +98,8 @@ public sealed class Placement
     };
 
     /// <summary>
-    /// The three ways to place chains of three: what is lost when three servers fail together,
-    /// beside the time to repair one.
+    /// Compares the three ways to place chains of three: what is lost when three servers fail
+    /// together, and how long it takes to repair one.
     /// </summary>
     public static Table Compare(int servers = 24, int chains = 5000, ulong seed = 1) => Table.Of(
         $"{Words.Number(chains)} chains of three on {servers} servers",

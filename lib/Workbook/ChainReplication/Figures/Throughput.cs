@@ -10,7 +10,7 @@ public enum Scheme
     /// <summary>Updates go along the chain, queries to its tail.</summary>
     Chain,
 
-    /// <summary>The primary does all and asks its backups, at the same time, to follow.</summary>
+    /// <summary>The primary does all the work and updates its backups in parallel.</summary>
     PrimaryBackup,
 
     /// <summary>
@@ -33,7 +33,7 @@ public static class Cost
     /// <summary>An update, at each other replica.</summary>
     public static readonly TimeSpan OfCopy = 20.Milliseconds();
 
-    /// <summary>How long a client waits for an update when nobody else wants anything.</summary>
+    /// <summary>How long a client waits for an update when there are no other requests.</summary>
     /// <param name="scheme">How the replicas work together.</param>
     /// <param name="replicas">How many, 1 or more.</param>
     public static TimeSpan Update(Scheme scheme, int replicas) => Alone(UpdateOn(Replicas(replicas), scheme));
@@ -64,9 +64,7 @@ public static class Cost
         new ClosedLoop(1, _ => request).Run(1.Minutes())[request.Kind].Median;
 }
 
-/// <summary>
-/// Figures 4 and 5: what clients get done, on one set of replicas (§5.1) and on many (§5.2).
-/// </summary>
+/// <summary>Figures 4 and 5: throughput on one set of replicas (§5.1) and on many (§5.2).</summary>
 public static class Throughput
 {
     internal const string Paper = "Chain replication (OSDI 2004)";
@@ -100,8 +98,7 @@ public static class Throughput
     }
 
     /// <summary>
-    /// Figure 4 (§5.1): requests a second, with more and more updates among them, for the three
-    /// schemes.
+    /// Figure 4 (§5.1): requests per second for the three schemes, as the share of updates grows.
     /// </summary>
     /// <param name="replicas">How many, 2 or more; the paper has 2, 3 and 10.</param>
     /// <param name="seed">Decides which requests are updates.</param>

@@ -15,8 +15,9 @@ public sealed record CausalOperation(string Session, bool IsPut, IReadOnlyList<(
 }
 
 /// <summary>
-/// What sessions did, each in its order. There are no times: causality knows no clock. No value of
-/// a key is put twice, or nobody could say whose was read.
+/// The operations of each session, in that session's order. There are no times, because causality
+/// does not depend on clocks. No value is put twice for the same key, or it would be unclear which
+/// put was read.
 /// </summary>
 /// <example><code>
 /// CausalHistory.Parse("""
@@ -49,8 +50,8 @@ public sealed partial class CausalHistory : IDisplay
     public IReadOnlyList<CausalOperation> Operations { get; }
 
     /// <summary>
-    /// Reads a history, a line a session: <c>c1: Wx1 Ry-</c>, or <c>c1: put(photo,new) get(list)=-
-    /// get_trans(acl,album)=(open,old)</c>. A dash means that nothing was there yet.
+    /// Parses a history with one line per session: <c>c1: Wx1 Ry-</c>, or <c>c1: put(photo,new)
+    /// get(list)=- get_trans(acl,album)=(open,old)</c>. A dash means that there was no value yet.
     /// </summary>
     /// <exception cref="FormatException">A line is written in another way; the message says
     /// which.</exception>
@@ -69,8 +70,9 @@ public sealed partial class CausalHistory : IDisplay
     }
 
     /// <summary>
-    /// Whether nobody saw an effect without its cause, and all saw changes of the same key in one
-    /// order (causal+). The first anomaly is named and explained.
+    /// Checks that no session saw an effect without its cause, and that all sessions saw the
+    /// changes to each key in the same order (causal+). The result names and explains the first
+    /// anomaly.
     /// </summary>
     public Causality IsCausal() => new CausalCheck(Operations).Run();
 

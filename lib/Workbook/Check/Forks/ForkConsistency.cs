@@ -40,7 +40,7 @@ public sealed record ForkTree(
 [TypeFormatterSource]
 public sealed record ForkConsistency : IDisplay
 {
-    /// <summary>Yes; no; or unknown, when the search was given up.</summary>
+    /// <summary>Yes, no, or unknown if the search gave up.</summary>
     public required Verdict Verdict { get; init; }
 
     /// <summary>Why not, in a sentence without its full stop; otherwise empty.</summary>
@@ -57,7 +57,7 @@ public sealed record ForkConsistency : IDisplay
     /// <inheritdoc/>
     public MimeBundle ToMimeBundle() => Forks == 0 ? MimeBundle.Text(ToString()) : Picture().ToMimeBundle();
 
-    /// <summary>The tree of what each saw.</summary>
+    /// <summary>Draws a tree of what each client saw.</summary>
     /// <exception cref="InvalidOperationException">There is none.</exception>
     public TreeDiagram Picture()
     {

@@ -9,8 +9,7 @@ namespace Workbook.Check;
 public sealed partial class History
 {
     /// <summary>
-    /// Reads a history from a text in any of the formats of <see cref="HistoryFormat"/>, and
-    /// guesses which it is.
+    /// Parses a history in any <see cref="HistoryFormat"/>, and guesses the format from the text.
     /// </summary>
     /// <exception cref="HistoryFormatException">The text cannot be read; one sentence says which
     /// line is wrong.</exception>

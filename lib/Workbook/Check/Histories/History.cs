@@ -1,7 +1,7 @@
 namespace Workbook.Check;
 
 /// <summary>
-/// What clients did and saw: the operations of all of them, in any order. It can be checked against
+/// The operations of all clients and their results, in any order. A history can be checked against
 /// a model.
 /// </summary>
 public sealed partial class History

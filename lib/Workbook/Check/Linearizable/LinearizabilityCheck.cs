@@ -6,9 +6,10 @@ namespace Workbook.Check;
 public sealed partial class History
 {
     /// <summary>
-    /// Whether the operations can be put into one order that keeps every operation that was over
-    /// before another began before it, and in which each returns what the model says (Herlihy and
-    /// Wing 1990). Never throws: what it cannot decide is <em>unknown</em>.
+    /// Checks whether the operations fit one order that respects real time and in which each
+    /// returns what the model says (Herlihy and Wing 1990). An operation that ended before another
+    /// began must come first. The check never throws: if it cannot decide, the verdict is
+    /// <em>unknown</em>.
     /// </summary>
     /// <param name="model">What the object does; guessed from the functions when not given.</param>
     /// <param name="limits">How much the search may take; 30 seconds and 2 GB when not

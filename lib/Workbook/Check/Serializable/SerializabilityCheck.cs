@@ -18,7 +18,8 @@ public sealed partial class TransactionHistory
         new SerializabilityCheck(this, false, limits ?? new()).Run();
 
     /// <summary>
-    /// The same, for an order in which no transaction comes after one that began when it was over.
+    /// Checks for strict serializability: the serial order must also respect real time, so a
+    /// transaction that ended before another began comes first.
     /// </summary>
     /// <param name="limits">How much the search may take; 30 seconds when not given.</param>
     /// <exception cref="ArgumentException">A value was read that two transactions wrote to the same

@@ -7,8 +7,9 @@ namespace Workbook.Check;
 public sealed partial class TransactionHistory
 {
     /// <summary>
-    /// Reads transactions a line each, <c>T1 0-8: r x 10, w x 11, a log 3, r log [1 3]</c>, or as
-    /// Jepsen and Elle write them, in EDN or JSON; <c>Formats/README.md</c> has the rules.
+    /// Parses transactions, either one per line, as in <c>T1 0-8: r x 10, w x 11, a log 3, r log [1
+    /// 3]</c>, or in the EDN or JSON that Jepsen and Elle write. See <c>Formats/README.md</c> for
+    /// the rules.
     /// </summary>
     /// <exception cref="HistoryFormatException">The text cannot be read; one sentence says which
     /// line is wrong.</exception>

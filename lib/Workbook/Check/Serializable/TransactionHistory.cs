@@ -5,8 +5,8 @@ using Workbook.Sim;
 namespace Workbook.Check;
 
 /// <summary>
-/// Transactions as their clients saw them, in any order. It can be asked whether they look as if
-/// one had run after the other.
+/// Transactions as their clients saw them, in any order. You can check whether they appear to have
+/// run one after another.
 /// </summary>
 public sealed partial class TransactionHistory
 {

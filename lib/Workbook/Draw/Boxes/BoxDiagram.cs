@@ -28,8 +28,8 @@ public sealed record DiagramBox(string Name, double Column, double Row, string D
 public sealed record DiagramLink(string From, string To, string Label = "", Accent Accent = Accent.Normal);
 
 /// <summary>
-/// Boxes and arrows, as on a whiteboard: the parts of a system, or the steps of an idea. A phone
-/// swaps rows and columns where that makes the drawing narrower.
+/// Boxes and arrows, as on a whiteboard: the parts of a system, or the steps of an idea. On a
+/// phone, rows and columns are swapped if that makes the drawing narrower.
 /// </summary>
 [TypeFormatterSource]
 public sealed record BoxDiagram : IDisplay

@@ -17,8 +17,8 @@ public sealed partial record Figure
     private const double BarHeight = 0.85;
 
     /// <summary>
-    /// Who did what when: a row for each worker, a bar for each piece of work, a colour for each
-    /// kind.
+    /// Draws a Gantt chart: one row per worker, one bar per piece of work, and one colour per kind
+    /// of work.
     /// </summary>
     /// <param name="bars">The bars, in any order.</param>
     /// <param name="rows">The rows from the top; without it they are those of the bars, in natural

@@ -60,8 +60,8 @@ public sealed partial record Figure
     }
 
     /// <summary>
-    /// One bar a category. Several calls put their bars side by side; <see cref="Stacked"/> puts
-    /// them on each other.
+    /// Draws one bar per category. Bars from several calls appear side by side;
+    /// <see cref="Stacked"/> stacks them instead.
     /// </summary>
     /// <param name="categories">What each bar stands for.</param>
     /// <param name="values">As many values.</param>

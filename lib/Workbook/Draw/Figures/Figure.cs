@@ -4,10 +4,10 @@ using System.Text.Json.Nodes;
 namespace Workbook.Draw;
 
 /// <summary>
-/// A figure for Plotly, as a value: each method gives a new figure and leaves the old one as it
-/// was. Colours, legend, fonts and a text alternative are chosen; whatever else Plotly can do is
-/// reached through <see cref="Trace"/>, <see cref="Layout"/> and <see cref="Config"/>. Names,
-/// titles and labels are shown as they stand; markup in them is not read.
+/// An immutable Plotly figure: each method returns a new figure and leaves the old one unchanged.
+/// Colours, legend, fonts and alt text are chosen for you; for other Plotly features, use
+/// <see cref="Trace"/>, <see cref="Layout"/> and <see cref="Config"/>. Names, titles and labels are
+/// shown literally; markup in them is not interpreted.
 /// </summary>
 /// <remarks>
 /// The members are those of plotly.js 4, kept to what versions 2 and 3 understand too.
@@ -100,7 +100,7 @@ public sealed partial record Figure : IDisplay
     public Figure Config(string path, object? value) => this with { ConfigMembers = ConfigMembers.With(path, value) };
 
     /// <summary>
-    /// Plotly's own JSON: <c>data</c>, <c>layout</c>, <c>frames</c> (when it moves) and
+    /// Plotly's own JSON: <c>data</c>, <c>layout</c>, <c>frames</c> (if the figure is animated) and
     /// <c>config</c>.
     /// </summary>
     public string ToJson() => FigureJson.Of(this);

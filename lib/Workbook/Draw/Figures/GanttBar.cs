@@ -9,7 +9,9 @@ namespace Workbook.Draw;
 /// <param name="Label">What the bar says under the pointer; without one, the kind.</param>
 public sealed record GanttBar(string Row, double Start, double End, string Kind = "task", string? Label = null)
 {
-    /// <summary>Wasted work. A kind is hatched when all its bars are wasted.</summary>
+    /// <summary>
+    /// Whether the bar shows wasted work. A kind is hatched when all its bars are wasted.
+    /// </summary>
     public bool IsHatched { get; init; }
 
     /// <summary>A wait. A kind is drawn pale when all its bars are waits.</summary>
@@ -21,7 +23,7 @@ public sealed record GanttBar(string Row, double Start, double End, string Kind 
     /// </summary>
     public int? Hue { get; init; }
 
-    /// <summary>The same with lengths of time since the start of the run.</summary>
+    /// <summary>Creates a bar whose start and end are measured from the start of the run.</summary>
     public GanttBar(string row, TimeSpan start, TimeSpan end, string kind = "task", string? label = null)
         : this(row, start.TotalSeconds, end.TotalSeconds, kind, label)
     {

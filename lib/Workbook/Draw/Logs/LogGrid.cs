@@ -1,9 +1,9 @@
 namespace Workbook.Draw;
 
 /// <summary>
-/// The logs of several servers under each other, index by index, as in Raft's Figures 6 to 8 and in
-/// the notes of lecture 7: a cell an entry, coloured by term, with a firm outline when committed.
-/// Of long logs the last 40 indexes are shown, and the grid says so.
+/// The logs of several servers, one per row and aligned by index, as in Raft's Figures 6 to 8 and
+/// the notes for lecture 7. Each entry is a cell, coloured by term, with a bold outline once
+/// committed. Long logs show only their last 40 indexes, and the grid says so.
 /// </summary>
 [TypeFormatterSource]
 public sealed record LogGrid : IDisplay

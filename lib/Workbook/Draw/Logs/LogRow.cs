@@ -8,7 +8,7 @@ namespace Workbook.Draw;
 /// <param name="First">The index of the first of them.</param>
 public sealed record LogRow(string Name, IReadOnlyList<LogCell> Cells, long First = 1)
 {
-    /// <summary>The index up to which its entries are committed; 0 for none.</summary>
+    /// <summary>The index up to which this log's entries are committed; 0 if none are.</summary>
     public long Committed { get; init; }
 
     /// <summary>
@@ -46,8 +46,8 @@ public sealed record LogRow(string Name, IReadOnlyList<LogCell> Cells, long Firs
     public long Last => First + Cells.Count - 1;
 
     /// <summary>
-    /// The same row, ringed wherever the other log has another entry, or one of the two has none;
-    /// what is in a snapshot is not compared.
+    /// A copy of this row, circled wherever the two logs have different entries or one has none.
+    /// Entries in a snapshot are not compared.
     /// </summary>
     public LogRow ComparedTo(LogRow other)
     {
@@ -63,8 +63,8 @@ public sealed record LogRow(string Name, IReadOnlyList<LogCell> Cells, long Firs
     }
 
     /// <summary>
-    /// A log as the lecture notes write it: terms with blanks between them, each with a label
-    /// behind a colon if it has one.
+    /// Parses a log in the notation of the lecture notes: terms separated by spaces, each
+    /// optionally followed by a colon and a label.
     /// </summary>
     /// <param name="name">The server.</param>
     /// <param name="entries"><c>3 3 4</c>, or <c>1:x=3 1:y=1</c>.</param>

@@ -75,7 +75,9 @@ public sealed record Replay : IDisplay
         ? this with { Id = Slug(id) }
         : throw new ArgumentException($"'{id}' has no letter or digit to name a replay by.", nameof(id));
 
-    /// <summary>The last steps only; the state before them is the one it begins with.</summary>
+    /// <summary>
+    /// Keeps only the last steps; the replay begins in the state just before them.
+    /// </summary>
     /// <exception cref="ArgumentOutOfRangeException">The count is below 1.</exception>
     public Replay Last(int steps)
     {
@@ -90,8 +92,8 @@ public sealed record Replay : IDisplay
     }
 
     /// <summary>
-    /// Two runs side by side, stepped through by time in lock step, with the first difference
-    /// marked: a rule on and off, say.
+    /// Shows two runs side by side, such as with a rule on and off, and marks the first difference.
+    /// Both advance through time in lockstep.
     /// </summary>
     /// <param name="title">Stands above both.</param>
     /// <param name="left">The run at the left and its name.</param>

@@ -57,6 +57,6 @@ public readonly struct Address : IEquatable<Address>, IComparable<Address>
 
     public int CompareTo(Address other) => _number.CompareTo(other._number);
 
-    /// <summary>0x and 40 digits.</summary>
+    /// <summary>The address as 0x followed by 40 digits.</summary>
     public override string ToString() => $"0x{Convert.ToHexStringLower(ToBytes())}";
 }

@@ -9,8 +9,8 @@ namespace Workbook.Ethereum;
 public sealed record AccessEntry(Address Address, IReadOnlyList<UInt256> Slots);
 
 /// <summary>
-/// A payment, a call, or a new contract, signed by whoever pays for it. Prices are in wei, of which
-/// an ether has 10¹⁸.
+/// A payment, a call, or a new contract, signed by the account that pays for it. Prices are in wei;
+/// one ether is 10¹⁸ wei.
 /// </summary>
 public sealed record Transaction
 {

@@ -5,9 +5,9 @@ using Workbook.Draw;
 namespace Workbook.Ethereum;
 
 /// <summary>
-/// A small language for contracts: each instruction of the machine is a function, and <c>f(a,
-/// b)</c> means the code of b, that of a, then f. What it adds are names, labels, functions that
-/// others can call, and a few short forms.
+/// A small language for contracts, in which each machine instruction is a function. <c>f(a, b)</c>
+/// means the code for b, then the code for a, then f. The language adds names, labels, functions
+/// that others can call, and a few shorthands.
 /// </summary>
 /// <example><code>
 /// message = 0; price = 1

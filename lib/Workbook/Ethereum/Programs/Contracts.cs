@@ -1,8 +1,7 @@
 namespace Workbook.Ethereum;
 
 /// <summary>
-/// The lecture's contracts, and some that were famous. Storage is private to nobody: everybody can
-/// read it.
+/// The lecture's contracts, and some famous ones. Storage is never private: anyone can read it.
 /// </summary>
 public static class Contracts
 {
@@ -89,7 +88,9 @@ public static class Contracts
         done: stop
         """);
 
-    /// <summary>L21: double or nothing, by a number that the block brings.</summary>
+    /// <summary>
+    /// A double-or-nothing game, decided by a number that comes from the block (L21).
+    /// </summary>
     public static Contract Casino { get; } = Assembly.Parse("Casino", """
         on play():
           if and(prevrandao, 1) goto won
@@ -99,7 +100,9 @@ public static class Contracts
         on fill(): stop
         """);
 
-    /// <summary>Looks at the number first, and plays only when it will win.</summary>
+    /// <summary>
+    /// A contract that looks at the casino's number first, and plays only when it will win.
+    /// </summary>
     public static Contract Cheat { get; } = Assembly.Parse("Cheat", """
         on attack(address):
           require(and(prevrandao, 1))
@@ -137,7 +140,7 @@ public static class Contracts
         returndatacopy(0, 0, returndatasize); return(0, returndatasize)
         """);
 
-    /// <summary>Never ends.</summary>
+    /// <summary>A contract that loops forever.</summary>
     public static Contract Loop { get; } = Assembly.Parse("Loop", """
         on run():
         again: goto again

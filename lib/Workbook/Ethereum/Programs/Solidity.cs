@@ -1,8 +1,8 @@
 namespace Workbook.Ethereum;
 
 /// <summary>
-/// The same contracts in the language that most people use, from <c>data/contracts</c>. They were
-/// compiled beforehand.
+/// The same contracts in Solidity, the language that most people use, from <c>data/contracts</c>.
+/// They are precompiled.
 /// </summary>
 public static class Solidity
 {

@@ -26,7 +26,9 @@ public static partial class PublishedTests
         ("", "everything else"),
     ];
 
-    /// <summary>Runs the selection, and shows for each theme how many results are right.</summary>
+    /// <summary>
+    /// Runs the selected tests, and shows how many results are correct for each topic.
+    /// </summary>
     public static Table Run()
     {
         var tests = Selection("state").Select(RunTransactions)

@@ -5,8 +5,8 @@ namespace Workbook.MapReduce;
 public static partial class Jobs
 {
     /// <summary>
-    /// The lines that match a regular expression (§2.3), each behind the name of its file, in the
-    /// order of the file.
+    /// Finds the lines that match a regular expression (§2.3), and lists them in file order, each
+    /// prefixed with its file name.
     /// </summary>
     /// <exception cref="ArgumentException">The pattern is not a regular expression.</exception>
     public static Job<string, ByteString, ByteString> Grep(string pattern)

@@ -3,8 +3,8 @@ namespace Workbook.MapReduce;
 public static partial class Jobs
 {
     /// <summary>
-    /// For each word, in how many files it occurs and in which (§2.3), as the lab's <c>indexer</c>
-    /// writes it: <c>word 2 a.txt,b.txt</c>.
+    /// For each word, lists how many files contain it, and which ones (§2.3). The format is that of
+    /// the lab's <c>indexer</c>: <c>word 2 a.txt,b.txt</c>.
     /// </summary>
     public static Job<ByteString, string, string> InvertedIndex { get; } = Job
         .Map((Line line, Emit<ByteString, string> emit) =>

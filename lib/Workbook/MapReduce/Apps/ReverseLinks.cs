@@ -8,7 +8,8 @@ public static partial class Jobs
         """<a\s[^>]*href\s*=\s*["'](?<target>[^"'#]+)""", RegexOptions.IgnoreCase | RegexOptions.CultureInvariant);
 
     /// <summary>
-    /// For each page, the pages that link to it (§2.3), from HTML files: <c>target page,page,…</c>.
+    /// Reads HTML files and lists, for each page, the pages that link to it (§2.3): <c>target
+    /// page,page,…</c>.
     /// </summary>
     public static Job<string, string, string> ReverseLinks { get; } = Job
         .Map((Line line, Emit<string, string> emit) =>

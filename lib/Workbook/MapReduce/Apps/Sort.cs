@@ -3,9 +3,9 @@ namespace Workbook.MapReduce;
 public static partial class Jobs
 {
     /// <summary>
-    /// Sorts lines by their first bytes (§5.3: ten of the hundred). Reduce task 0 gets the smallest
-    /// keys and so on, so the output files one after the other are the sorted input; lines with
-    /// equal keys stay in their order.
+    /// Sorts lines by their leading bytes (§5.3: the first ten of a hundred). Reduce task 0 gets
+    /// the smallest keys, and so on, so concatenating the output files gives the sorted input.
+    /// Lines with equal keys keep their order.
     /// </summary>
     /// <param name="borders">The keys that part the reduce tasks: R − 1 of them, sorted. See
     /// <see cref="KeyRanges.Borders"/>.</param>

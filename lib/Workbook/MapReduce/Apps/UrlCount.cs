@@ -3,9 +3,9 @@ namespace Workbook.MapReduce;
 public static partial class Jobs
 {
     /// <summary>
-    /// How often each URL was asked for (§2.3), from web servers' logs in the Common Log Format,
-    /// where the request stands in quotes: <c>… "GET /index.html HTTP/1.1" 200 5120</c>. Lines
-    /// without a request are passed over.
+    /// Counts how often each URL was requested (§2.3). It reads web server logs in the Common Log
+    /// Format, where the request appears in quotes: <c>… "GET /index.html HTTP/1.1" 200 5120</c>.
+    /// Lines without a request are skipped.
     /// </summary>
     public static Job<string, long, long> UrlCount { get; } = Job
         .Map((Line line, Emit<string, long> emit) =>

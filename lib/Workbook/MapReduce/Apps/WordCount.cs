@@ -4,7 +4,8 @@ namespace Workbook.MapReduce;
 public static partial class Jobs
 {
     /// <summary>
-    /// How often each word occurs (§2.1). The words stay bytes from the input to the output file.
+    /// Counts how often each word occurs (§2.1). The words are kept as bytes all the way from the
+    /// input to the output file.
     /// </summary>
     public static Job<ByteString, long, long> WordCount { get; } = Job
         .Map((Line line, Emit<ByteString, long> emit) =>

@@ -3,8 +3,8 @@ using Workbook.Sim;
 namespace Workbook.MapReduce.Cluster;
 
 /// <summary>
-/// How long a worker's parts of a task take in virtual time; nothing takes time for real workers,
-/// except the time it takes.
+/// How long each part of a task takes a worker, in virtual time. Real workers add no delay: they
+/// take only as long as the work does.
 /// </summary>
 /// <param name="Map">A map task.</param>
 /// <param name="Reduce">A reduce task, without its waiting and writing.</param>

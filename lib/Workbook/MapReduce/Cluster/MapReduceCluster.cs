@@ -6,10 +6,10 @@ using Workbook.Sim;
 
 namespace Workbook.MapReduce.Cluster;
 
-/// <summary>What a small cluster looks like.</summary>
+/// <summary>The configuration of a small cluster.</summary>
 public sealed record ClusterOptions
 {
-    /// <summary>How many workers; they are called w1, w2…</summary>
+    /// <summary>The number of workers, which are named w1, w2…</summary>
     public int Workers { get; init; } = 3;
 
     /// <summary>The number of reduce tasks, which the paper calls R.</summary>
@@ -37,8 +37,8 @@ public sealed record ClusterOptions
 }
 
 /// <summary>
-/// A MapReduce job on a simulated cluster, over real bytes: a coordinator, some workers, and a
-/// global file system. Drive it step by step, break it, look at its output.
+/// A MapReduce job that processes real data on a simulated cluster: a coordinator, some workers,
+/// and a global file system. Drive it step by step, break it, and look at its output.
 /// </summary>
 /// <example><code>
 /// var cluster = new MapReduceCluster(WordCount.Job, inputs, seed: 7);
@@ -126,8 +126,8 @@ public sealed class MapReduceCluster : Cluster<MapReduceCluster>
     internal SequentialResult Sequential => field ??= _job.RunSequentially(_inputs, _options.Reducers);
 
     /// <summary>
-    /// Lets the run go on until the job is done or has failed, or for that much virtual time (10
-    /// minutes when left out).
+    /// Runs until the job finishes or fails, or until the given virtual time is up (10 minutes by
+    /// default).
     /// </summary>
     public MapReduceCluster RunToEnd(TimeSpan? atMost = null)
     {

@@ -5,7 +5,7 @@ using Workbook.MapReduce.Model;
 namespace Workbook.MapReduce.Cluster;
 
 /// <summary>
-/// MapReduce's precautions, all on. Switch one off and look for the run in which that goes wrong.
+/// MapReduce's precautions, all on. Switch one off and look for a run that goes wrong.
 /// </summary>
 public sealed record MapReduceRules
 {
@@ -19,7 +19,7 @@ public sealed record MapReduceRules
     public bool AtomicRename { get; init; } = true;
 
     /// <summary>
-    /// Only the first completion of a map task counts (§3.3). Without it: its pairs are
+    /// Only the first completion of a map task counts (§3.3). Otherwise the task's pairs are
     /// counted twice.
     /// </summary>
     public bool FirstCompletionOnly { get; init; } = true;
@@ -31,26 +31,26 @@ public sealed record MapReduceRules
     public bool RerunCompletedMaps { get; init; } = true;
 
     /// <summary>
-    /// A reduce task begins to reduce when it has the output of every map. Without it: words are
-    /// missing.
+    /// A reduce task starts reducing only when it has the output of every map task. Otherwise words
+    /// are missing.
     /// </summary>
     public bool ReduceWaitsForAllMaps { get; init; } = true;
 
     /// <summary>
-    /// All workers send a key to the same reducer (§4.1). Without it each process hashes in its own
-    /// way, as <c>string.GetHashCode</c> does: a key appears in two output files.
+    /// All workers send a given key to the same reducer (§4.1). Otherwise each process hashes
+    /// differently, as <c>string.GetHashCode</c> does, and a key appears in two output files.
     /// </summary>
     public bool SamePartitionEverywhere { get; init; } = true;
 
     /// <summary>
-    /// Towards the end, idle workers run the tasks still in progress a second time (§3.6). Without
-    /// it: one slow machine holds up the job.
+    /// Near the end of the job, idle workers run backup copies of the tasks still in progress
+    /// (§3.6). Otherwise one slow machine holds up the job.
     /// </summary>
     public bool BackupTasks { get; init; } = true;
 
     /// <summary>
-    /// Map tasks go to a worker that has the split on its disk, where one is free (§3.4). Without
-    /// it: the input crosses the network.
+    /// A map task goes to a worker that has the split on its disk, if such a worker is free (§3.4).
+    /// Otherwise the input crosses the network.
     /// </summary>
     public bool Locality { get; init; } = true;
 

@@ -27,11 +27,13 @@ public static class MapReduceScenes
 
     private static readonly string[] Words = ["a", "b", "c", "d", "e", "f", "g", "h"];
 
-    /// <summary>The notes' three inputs: <c>a b</c>, <c>b</c> and <c>a c</c>.</summary>
+    /// <summary>
+    /// The three inputs from the lecture notes: <c>a b</c>, <c>b</c> and <c>a c</c>.
+    /// </summary>
     public static IReadOnlyList<InputFile> ThreeInputs =>
         [Text("input1", "a b\n"), Text("input2", "b\n"), Text("input3", "a c\n")];
 
-    /// <summary>Word count, written as the lecture writes it: no combiner.</summary>
+    /// <summary>Word count as written in the lecture, with no combiner.</summary>
     public static Job Count { get; } = Job
         .Map((Line line, Emit<string, int> emit) =>
         {

@@ -91,7 +91,9 @@ public readonly record struct MapOutput(int Map, NodeId Worker, long Session);
 /// </summary>
 public sealed record FetchSegment(int Map, int Reduce, long Session) : Message;
 
-/// <summary>Worker → worker: here it is; no bytes where I do not have it (any more).</summary>
+/// <summary>
+/// Worker → worker: the requested segment, or no bytes if the sender does not have it (any more).
+/// </summary>
 public sealed record FetchedSegment(int Map, int Reduce, byte[]? Bytes) : Message
 {
     public override long WireBytes() => Bytes?.Length ?? 0;

@@ -36,7 +36,7 @@ public sealed class TaskAttempt
     /// <summary>Which map or reduce task.</summary>
     public int Task { get; }
 
-    /// <summary>Who runs it.</summary>
+    /// <summary>The worker that runs this attempt.</summary>
     public NodeId Worker { get; }
 
     /// <summary>When it was handed out.</summary>

@@ -4,37 +4,39 @@ using Workbook.Sim;
 namespace Workbook.MapReduce.Model;
 
 /// <summary>
-/// A cluster as a set of queues: a processor and a disk in every machine, a network card each way,
-/// and one switch at the root. Rates are bytes a second.
+/// A cluster modelled as a set of queues: a processor and a disk per machine, a network card in
+/// each direction, and one root switch. Rates are in bytes per second.
 /// </summary>
 public sealed record ClusterModel
 {
-    /// <summary>How many machines; each runs one map and one reduce at a time.</summary>
+    /// <summary>
+    /// The number of machines; each runs one map task and one reduce task at a time.
+    /// </summary>
     public int Machines { get; init; } = 1746;
 
     /// <summary>
-    /// What a disk reads or writes in one sweep. The paper's healthy disks do 30 MB/s (§3.6).
+    /// A disk's sequential read or write rate. The paper's healthy disks reach 30 MB/s (§3.6).
     /// </summary>
     public double DiskRate { get; init; } = 30e6;
 
     /// <summary>
-    /// What it costs a disk to begin to read somewhere else, in seconds. A machine of the paper had
-    /// two disks: two seeks at once.
+    /// A disk's seek time, in seconds. The paper's machines had two disks each, so they could do
+    /// two seeks at once.
     /// </summary>
     public double SeekSeconds { get; init; } = 0.005;
 
-    /// <summary>What a network card carries, each way (gigabit Ethernet).</summary>
+    /// <summary>A network card's bandwidth in each direction (gigabit Ethernet).</summary>
     public double CardRate { get; init; } = 125e6;
 
     /// <summary>
-    /// What the root switch carries in all (100 to 200 Gbit/s, §5.1); half of the traffic between
-    /// random machines crosses it.
+    /// The root switch's total bandwidth (100 to 200 Gbit/s, §5.1). Half of the traffic between
+    /// random machines crosses this switch.
     /// </summary>
     public double RootRate { get; init; } = 150e9 / 8;
 
     /// <summary>
-    /// What one client can write to GFS; GFS's paper measures 35 MB/s for 16 clients (§6.1.2
-    /// there).
+    /// The rate at which one client can write to GFS. The GFS paper measures 35 MB/s for 16 clients
+    /// (§6.1.2 of that paper).
     /// </summary>
     public double FileSystemWriteRate { get; init; } = 2.2e6;
 
@@ -47,12 +49,12 @@ public sealed record ClusterModel
     public int InputCopies { get; init; } = 3;
 
     /// <summary>
-    /// Machines join one after the other over that many seconds, while the program is copied to
-    /// them (§5.2: about a minute).
+    /// The number of seconds over which machines join, one by one, as the program is copied to them
+    /// (§5.2: about a minute).
     /// </summary>
     public double StartUpSeconds { get; init; } = 60;
 
-    /// <summary>The share of machines that are stragglers.</summary>
+    /// <summary>The fraction of machines that are stragglers.</summary>
     public double StragglerShare { get; init; } = 0.005;
 
     /// <summary>How much longer a straggler's tasks take, at the least.</summary>
@@ -96,13 +98,14 @@ public sealed record ClusterModel
     }
 }
 
-/// <summary>Clusters that somebody measured.</summary>
+/// <summary>Models of clusters that have been measured.</summary>
 public static class Clusters
 {
     /// <summary>
-    /// The cluster of §5.1 in its sort runs: 1,746 workers. What the paper gives is taken from it
-    /// (disk, cards, switch, copies, start-up); processor costs, the write rate and stragglers are
-    /// set so that the normal run of Figure 3(a) comes out. The other two then follow.
+    /// The cluster of §5.1, as used in the sort runs: 1,746 workers. The disk, network cards,
+    /// switch, replicas and start-up come from the paper. Processor costs, the write rate and
+    /// stragglers are tuned to match the normal run of Figure 3(a). The other two runs follow from
+    /// those settings.
     /// </summary>
     public static readonly ClusterModel Osdi2004 = new();
 }

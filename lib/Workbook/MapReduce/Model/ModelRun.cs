@@ -17,8 +17,8 @@ public sealed class ByteRate
     public double Total => _bytes.Sum();
 
     /// <summary>
-    /// Means over spans of some seconds, in MB/s (10⁶ bytes): (middle of the span in seconds,
-    /// rate).
+    /// The mean rate over each span of the given number of seconds, in MB/s (10⁶ bytes). Each pair
+    /// is (middle of the span in seconds, rate).
     /// </summary>
     public IEnumerable<(double Seconds, double MegabytesPerSecond)> Smoothed(int span) => _bytes
         .Chunk(span).Select((seconds, index) => (index * span + seconds.Length / 2.0, seconds.Average() / 1e6));
@@ -49,8 +49,8 @@ public sealed class ByteCounters
     public ByteRate Output { get; } = new();
 
     /// <summary>
-    /// Bytes that crossed the network: input that was not local, the shuffle, and further copies of
-    /// the output.
+    /// Bytes that crossed the network: non-local input, the shuffle, and extra copies of the
+    /// output.
     /// </summary>
     public double Network { get; internal set; }
 }
@@ -71,7 +71,7 @@ public sealed record ModelRun(
         .Where(attempt => attempt is { Kind: TaskKind.Reduce, Outcome: AttemptOutcome.Completed })
         .Select(attempt => attempt.End!.Value.SinceStart).Order().SkipLast(rest).LastOrDefault();
 
-    /// <summary>When the last map task had finished.</summary>
+    /// <summary>The time at which the last map task finished.</summary>
     public TimeSpan MapsDone => Attempts
         .Where(attempt => attempt is { Kind: TaskKind.Map, Outcome: AttemptOutcome.Completed })
         .Max(attempt => attempt.End!.Value.SinceStart);
@@ -79,7 +79,7 @@ public sealed record ModelRun(
     /// <summary>The share of task executions that were backups.</summary>
     public double BackupShare => Attempts.Count(attempt => attempt.IsBackup) / (double)Attempts.Count;
 
-    /// <summary>The share of map executions whose input was on the machine's own disk.</summary>
+    /// <summary>The fraction of map executions whose input was on the machine's own disk.</summary>
     public double LocalShare
     {
         get

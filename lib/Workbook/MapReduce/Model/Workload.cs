@@ -56,11 +56,12 @@ public sealed record Workload(string Name, double InputBytes, int Maps, int Redu
 /// <summary>The paper's two programs (§5).</summary>
 public static class Workloads
 {
-    /// <summary>Sort of 10¹⁰ records of 100 bytes (§5.3): M = 15,000, R = 4,000.</summary>
+    /// <summary>Sorts 10¹⁰ records of 100 bytes each (§5.3): M = 15,000, R = 4,000.</summary>
     public static readonly Workload Sort = new("sort", 1e12, 15_000, 4_000);
 
     /// <summary>
-    /// Grep for a rare pattern through the same bytes (§5.2): M = 15,000, R = 1, hardly any output.
+    /// Searches the same data as the sort for a rare pattern (§5.2): M = 15,000, R = 1, hardly any
+    /// output.
     /// </summary>
     public static readonly Workload Grep = new("grep", 1e12, 15_000, 1)
     {

@@ -5,8 +5,8 @@ namespace Workbook.MapReduce;
 public abstract partial class Job
 {
     /// <summary>
-    /// Runs the job over files, on this machine's cores. The output folder appears when all of it
-    /// is there, and not before; a job that fails, is cancelled or killed leaves none.
+    /// Runs the job over files, on this machine's cores. The output folder appears only once it is
+    /// complete; a job that fails, is cancelled or is killed leaves no folder.
     /// </summary>
     /// <param name="files">The input files. Map tasks are numbered in their order.</param>
     /// <param name="output">

@@ -23,7 +23,7 @@ public enum TaskKind
 public sealed record TaskTiming(
     TaskKind Kind, int Number, int Worker, TimeSpan Start, TimeSpan End, TaskCounters Counters);
 
-/// <summary>What came of a job on this machine.</summary>
+/// <summary>The result of running a job on this machine.</summary>
 /// <param name="Folder">The output folder.</param>
 /// <param name="Files">The output files in it, <c>mr-out-0</c> to <c>mr-out-(R−1)</c>.</param>
 /// <param name="Tasks">Every task, in the order in which they began.</param>
@@ -43,12 +43,12 @@ public sealed record JobResult(
     /// <summary>Megabytes (10⁶ bytes) of input in a second, output included.</summary>
     public double MegabytesPerSecond => Maps.BytesIn / 1e6 / Elapsed.TotalSeconds;
 
-    /// <summary>All output lines, file after file, read as they are asked for.</summary>
+    /// <summary>All output lines, file by file, read on demand.</summary>
     public IEnumerable<string> Lines() => Files.SelectMany(file => File.ReadLines(file));
 
     /// <summary>
-    /// One sentence about the first place in which the output differs from the sequential
-    /// program's; null when it does not.
+    /// A sentence that describes the first difference from the sequential program's output; null if
+    /// there is none.
     /// </summary>
     public string? DifferenceFrom(SequentialResult oracle) =>
         oracle.DifferenceFrom([.. Files.Select(File.ReadAllBytes)]);

@@ -7,9 +7,9 @@ public sealed record RunOptions
     public int? Workers { get; init; }
 
     /// <summary>
-    /// How many bytes of input a map task gets, about: splits end at the end of a line. Null: 64
-    /// MB, the most that the paper has in mind (§3.1), or less for a small input, so that every
-    /// core has three tasks. A file smaller than that is a task of its own.
+    /// The approximate number of input bytes per map task; splits always end at the end of a line.
+    /// Null means 64 MB, the largest size that the paper suggests (§3.1), or less for a small
+    /// input, so that every core gets three tasks. A smaller file gets its own task.
     /// </summary>
     public long? SplitSize { get; init; }
 

@@ -3,8 +3,8 @@ namespace Workbook.MapReduce;
 public static partial class ZipfText
 {
     /// <summary>
-    /// As <see cref="Write(Stream, long, int, ulong)"/>, to a file, which is replaced if it is
-    /// there.
+    /// Like <see cref="Write(Stream, long, int, ulong)"/>, but writes to a file, replacing it if it
+    /// exists.
     /// </summary>
     /// <returns>The file's name, to hand to a job.</returns>
     public static string Write(string file, long bytes, int words = 100_000, ulong seed = 1)

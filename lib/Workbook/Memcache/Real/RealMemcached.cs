@@ -4,13 +4,14 @@ using Workbook.Draw;
 namespace Workbook.Memcache.Real;
 
 /// <summary>
-/// Leases in a real memcached, which has them in its “meta” commands since version 1.6.
+/// Leases in a real memcached, whose “meta” commands have supported them since version 1.6.
 /// </summary>
 public static class RealMemcached
 {
     /// <summary>
-    /// The lecture's late fill. c1 finds nothing, and will ask the database. Meanwhile c2 changes
-    /// the value there, and tells the cache. c1's old value comes after that.
+    /// The lecture's late fill: c1's old value reaches the cache after c2's write. c1 misses in the
+    /// cache, and goes to the database. Meanwhile c2 changes the value in the database, and tells
+    /// the cache.
     /// </summary>
     /// <param name="address">Where the server is, <c>127.0.0.1:11211</c>; null where there is none,
     /// and the answer says how to get one.</param>

@@ -5,7 +5,7 @@ using System.Text;
 namespace Workbook.Parts.Keys;
 
 /// <summary>
-/// A private key of secp256k1: a number d from 1 to n - 1, n being the order of the curve's
+/// A secp256k1 private key: a number d from 1 to n - 1, where n is the order of the curve's
 /// generator G. Its public key is the point d·G.
 /// </summary>
 /// <remarks>
@@ -22,7 +22,7 @@ public sealed class PrivateKey : IEquatable<PrivateKey>
         PublicKey = new PublicKey(Multiplication.OfGenerator(d).ToAffine());
     }
 
-    /// <summary>The point d·G, by which others verify what this key signs.</summary>
+    /// <summary>The point d·G, which others use to verify this key's signatures.</summary>
     public PublicKey PublicKey { get; }
 
     /// <summary>Reads a key of 32 bytes, the highest first.</summary>
@@ -36,9 +36,9 @@ public sealed class PrivateKey : IEquatable<PrivateKey>
         Read(bytes, out key) is null;
 
     /// <summary>
-    /// The key that a text stands for, such as <c>FromText("Alice")</c>: the SHA-256 hash of its
-    /// UTF-8 bytes. The same text gives the same key everywhere, so whoever guesses the text has
-    /// the key. For notebooks and tests, never for money.
+    /// Derives a key from a text, as in <c>FromText("Alice")</c>: the key is the SHA-256 hash of
+    /// the text's UTF-8 bytes. The same text gives the same key everywhere, so anyone who guesses
+    /// the text has the key. Use it for notebooks and tests, never for money.
     /// </summary>
     public static PrivateKey FromText(string text)
     {

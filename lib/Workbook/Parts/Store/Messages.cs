@@ -12,14 +12,14 @@ public enum Err
     NoKey,
 
     /// <summary>
-    /// This server does not lead, or no longer: ask another. The request may be done all the same,
-    /// now or later.
+    /// This server is not the leader, or is no longer the leader: ask another server. The request
+    /// may still be executed, now or later.
     /// </summary>
     WrongLeader,
 
     /// <summary>
-    /// This group of servers does not have the key's shard, or not yet: ask the controller who has
-    /// (lab 4). Nothing was done.
+    /// This group does not have the key's shard, or does not have it yet: ask the controller which
+    /// group does (lab 4). The request was not executed.
     /// </summary>
     WrongGroup,
 
@@ -31,7 +31,7 @@ public enum Err
 }
 
 /// <summary>
-/// What a client asks a key/value store for, whatever keeps its servers together.
+/// A client's request to a key/value store, regardless of how the store keeps its servers in sync.
 /// </summary>
 /// <param name="ClientId">Who asks; no two clients have the same.</param>
 /// <param name="Sequence">Numbers the client's requests from 1 on. A request that is sent again
@@ -95,7 +95,7 @@ public sealed record CompareAndSet(string ClientId, long Sequence, string Key, s
     public override long WireBytes() => 24 + Key.Length + Expected.Length + Value.Length;
 }
 
-/// <summary>The answer to each of them.</summary>
+/// <summary>The reply to any key/value request.</summary>
 /// <param name="Err">The outcome.</param>
 /// <param name="Value">What a get found, and whether a compare-and-set wrote; null
 /// otherwise.</param>

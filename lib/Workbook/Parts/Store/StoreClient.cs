@@ -78,8 +78,8 @@ public abstract class StoreClient(StoreClientOptions? options = null) : Scripted
         Ask(number => new Append(ClientId, number, key, value), "append", value);
 
     /// <summary>
-    /// Puts a value under a key where the expected one stands; the reply's value says <c>true</c>
-    /// or <c>false</c>.
+    /// Sets a key's value if it currently holds the expected value. The reply's value is
+    /// <c>true</c> or <c>false</c>.
     /// </summary>
     public Task<KeyValueReply> CompareAndSet(string key, string expected, string value) =>
         Ask(number => new CompareAndSet(ClientId, number, key, expected, value), "cas", value, expected);

@@ -20,7 +20,7 @@ public abstract class StoreCluster<TSelf>(Simulation run) : Cluster<TSelf>(run) 
     /// <summary>The names of the clients: c1, c2…</summary>
     public IReadOnlyList<NodeId> Clients => _clients;
 
-    /// <summary>What the clients did and saw so far.</summary>
+    /// <summary>The history of what the clients have done and seen so far.</summary>
     public History History => _recorder.ToHistory();
 
     /// <summary>The names of the servers.</summary>
@@ -29,7 +29,7 @@ public abstract class StoreCluster<TSelf>(Simulation run) : Cluster<TSelf>(run) 
     /// <summary>The client of that name, which must be up.</summary>
     public StoreClient Client(NodeId name) => Run.Process<StoreClient>(name);
 
-    /// <summary>Begins something in a client's name; it goes on while the run goes on.</summary>
+    /// <summary>Starts a script on a client; the script proceeds as the run continues.</summary>
     public TSelf Do(NodeId client, Func<StoreClient, Task> script)
     {
         Client(client).Do(script);
@@ -37,15 +37,14 @@ public abstract class StoreCluster<TSelf>(Simulation run) : Cluster<TSelf>(run) 
     }
 
     /// <summary>
-    /// Reads a key in a client's name (c1 when left out), and runs until there is an answer.
+    /// Has a client (c1 by default) read a key, and runs until the reply arrives.
     /// </summary>
     /// <returns>The value; null where there is nothing under the key.</returns>
     /// <exception cref="TimeoutException">There was no answer in 10 s of virtual time.</exception>
     public string? Get(string key, NodeId? client = null) => Await(client, one => one.Get(key)).Value;
 
     /// <summary>
-    /// Puts a value under a key in a client's name (c1 when left out), and runs until there is an
-    /// answer.
+    /// Has a client (c1 by default) set a key's value, and runs until the reply arrives.
     /// </summary>
     /// <exception cref="TimeoutException">There was no answer in 10 s of virtual time.</exception>
     public TSelf Put(string key, string value, NodeId? client = null)
@@ -55,7 +54,7 @@ public abstract class StoreCluster<TSelf>(Simulation run) : Cluster<TSelf>(run) 
     }
 
     /// <summary>
-    /// Appends to a key in a client's name (c1 when left out), and runs until there is an answer.
+    /// Has a client (c1 by default) append to a key, and runs until the reply arrives.
     /// </summary>
     /// <exception cref="TimeoutException">There was no answer in 10 s of virtual time.</exception>
     public TSelf Append(string key, string value, NodeId? client = null)
@@ -65,8 +64,8 @@ public abstract class StoreCluster<TSelf>(Simulation run) : Cluster<TSelf>(run) 
     }
 
     /// <summary>
-    /// Puts a value where the expected one stands, in a client's name (c1 when left out), and runs
-    /// until there is an answer.
+    /// Has a client (c1 by default) set a key's value if it holds the expected value, and runs
+    /// until the reply arrives.
     /// </summary>
     /// <returns>Whether it was there.</returns>
     /// <exception cref="TimeoutException">There was no answer in 10 s of virtual time.</exception>

@@ -6,7 +6,7 @@ namespace Workbook.Spark.Apps;
 /// is to be computed.</param>
 public sealed record IterativeRun<TResult>(TResult Result, IReadOnlyList<IterationReport> Iterations);
 
-/// <summary>What one round has cost. The first one pays for reading the input, too.</summary>
+/// <summary>The cost of one round. The first round also pays for reading the input.</summary>
 /// <param name="Number">Which round, from 1.</param>
 /// <param name="Jobs">The jobs that it ran, checkpoints included.</param>
 public sealed record IterationReport(int Number, IReadOnlyList<JobReport> Jobs)

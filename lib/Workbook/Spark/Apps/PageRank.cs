@@ -3,8 +3,8 @@ using System.Collections.Immutable;
 namespace Workbook.Spark.Apps;
 
 /// <summary>
-/// PageRank as the paper (§3.2.2) and lecture 15's notes write it: a page gives its rank to the
-/// pages it links to, in equal parts, again and again.
+/// PageRank as written in the paper (§3.2.2) and the notes of lecture 15. In every round, each page
+/// divides its rank equally among the pages it links to.
 /// </summary>
 /// <remarks>
 /// A rank is 0.15 + 0.85 × what the page is given, and begins at 1. As in the notes, a page that no
@@ -14,13 +14,15 @@ namespace Workbook.Spark.Apps;
 /// </remarks>
 public static class PageRank
 {
-    /// <summary>Ranks of pages whose links are lines of text, such as <c>u1 u3</c>.</summary>
+    /// <summary>
+    /// Computes page ranks from links given as lines of text, such as <c>u1 u3</c>.
+    /// </summary>
     /// <inheritdoc cref="Run{TPage}(Rdd{ValueTuple{TPage, TPage}}, int, PageRankRules?, bool)"/>
     public static IterativeRun<Rdd<(string Key, double Value)>> Run(
         Rdd<string> lines, int iterations = 10, PageRankRules? rules = null, bool eachIteration = false) =>
         Run(EdgeLines.Parse(lines), iterations, rules, eachIteration);
 
-    /// <summary>Ranks of pages.</summary>
+    /// <summary>Computes the rank of each page.</summary>
     /// <param name="links">From which page to which; one that is there twice counts once.</param>
     /// <param name="iterations">How many rounds, 0 or more.</param>
     /// <param name="rules">What the program takes care of.</param>

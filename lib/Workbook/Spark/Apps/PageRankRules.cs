@@ -15,8 +15,9 @@ public sealed record PageRankRules
     public bool PersistLinks { get; init; } = true;
 
     /// <summary>
-    /// Links and ranks are partitioned alike, so that their join moves nothing (§3.2.2). Off, all
-    /// links go through a shuffle in every round. The ranks are the same but for rounding.
+    /// Links and ranks are partitioned the same way, so joining them moves no data (§3.2.2).
+    /// Without this rule, all links go through a shuffle in every round. The ranks are the same,
+    /// apart from rounding.
     /// </summary>
     public bool CoPartition { get; init; } = true;
 

@@ -3,10 +3,10 @@ using Workbook.Sim;
 namespace Workbook.Spark.Apps;
 
 /// <summary>
-/// Graphs drawn at random whose degrees are as uneven as those of the web (Chakrabarti, Zhan,
-/// Faloutsos: <em>R-MAT</em>, SDM 2004). The matrix of links is halved both ways again and again; a
-/// link falls into its upper left quarter with chance 0.57, upper right or lower left 0.19 each,
-/// lower right 0.05.
+/// Random graphs whose degrees are as skewed as the web's (Chakrabarti, Zhan, Faloutsos:
+/// <em>R-MAT</em>, SDM 2004). The link matrix is split into quarters recursively. A link falls into
+/// the upper left quarter with probability 0.57, the upper right or lower left with 0.19 each, and
+/// the lower right with 0.05.
 /// </summary>
 public static class Rmat
 {
@@ -17,8 +17,8 @@ public static class Rmat
     private const int Block = 1024;
 
     /// <summary>
-    /// The links, the same for the same seed whatever the number of partitions. Some are there
-    /// twice, some lead from a page to itself.
+    /// Generates the links, which are the same for a given seed regardless of the number of
+    /// partitions. Some are duplicates, and some lead from a page to itself.
     /// </summary>
     /// <param name="spark">Where they are made.</param>
     /// <param name="nodes">How many pages, a power of two; they are the numbers from 0.</param>

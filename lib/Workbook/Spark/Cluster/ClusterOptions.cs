@@ -13,9 +13,8 @@ public sealed record ClusterOptions
     public int Cores { get; init; } = 2;
 
     /// <summary>
-    /// How many records each record stands for, and each of its bytes: in a source, through
-    /// functions and shuffles, in memory, and in checkpoints. What goes to the program, and what it
-    /// broadcasts, is what it is.
+    /// The scale factor for records and their bytes: in sources, functions, shuffles, memory and
+    /// checkpoints. Data that the program receives or broadcasts is not scaled.
     /// </summary>
     public double Scale { get; init; } = 1;
 

@@ -7,8 +7,8 @@ namespace Workbook.Spark.Cluster;
 
 /// <summary>
 /// A simulated cluster for one <see cref="SparkContext"/>: a driver, and workers called w1, w2…
-/// that crash when they are told to, or by themselves. Functions run for real, so results are those
-/// of one machine, bit for bit; how long things take is virtual, and the same for the same seed.
+/// that crash on command or by themselves. Functions really run, so the results match a single
+/// machine's, bit for bit. Durations are virtual, and the same for the same seed.
 /// </summary>
 /// <example><code>
 /// var cluster = new SparkCluster(workers: 5, seed: 7).CrashInJob("w2", job: 1, after: 50.Milliseconds());
@@ -26,7 +26,7 @@ public sealed class SparkCluster : Cluster<SparkCluster>
     private bool _isTaken;
 
     /// <summary>
-    /// A cluster at virtual time 0. Nothing runs on it before a context is made for it.
+    /// Creates a cluster at virtual time 0. Nothing runs on it until a context is created for it.
     /// </summary>
     /// <param name="workers">How many workers; 1 or more.</param>
     /// <param name="seed">Decides how long each message is under way, and which workers crash by

@@ -2,7 +2,7 @@ using Workbook.Draw;
 
 namespace Workbook.Spark.Paper;
 
-/// <summary>Figure 11, and the run that it is of.</summary>
+/// <summary>Figure 11, and the run that it shows.</summary>
 /// <param name="Source">The paper.</param>
 /// <param name="Name">Which figure.</param>
 /// <param name="About">What it shows.</param>
@@ -96,8 +96,8 @@ public static class PaperFigures
     }
 
     /// <summary>
-    /// Figure 12: later iterations of logistic regression on 25 machines, with memory for a part of
-    /// the points.
+    /// Figure 12: later iterations of logistic regression on 25 machines, when only some of the
+    /// points fit in memory.
     /// </summary>
     public static PaperFigure Figure12(ulong seed = 7) =>
         Figure("Figure 12", "less memory than points", "share of the points that fits in memory") with

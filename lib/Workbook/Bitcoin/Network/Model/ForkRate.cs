@@ -4,7 +4,7 @@ using Workbook.Draw;
 
 namespace Workbook.Bitcoin;
 
-/// <summary>How much work is lost when blocks come so fast: measured, and as expected.</summary>
+/// <summary>The measured and expected amount of work lost at a given block interval.</summary>
 /// <param name="Interval">How long a block took on average.</param>
 /// <param name="Lateness">How long those who hash did not know of a block, on average
 /// (<see cref="MiningHistory.Lateness"/>).</param>
@@ -37,7 +37,7 @@ public sealed record ForkRate(TimeSpan Interval, TimeSpan Lateness, int Blocks, 
         return 1 - Math.Exp(-delay / interval);
     }
 
-    /// <summary>Runs a network once for each interval.</summary>
+    /// <summary>Runs a network once for each block interval.</summary>
     /// <param name="network">The network; its own interval does not count.</param>
     /// <param name="intervals">How long a block is to take.</param>
     /// <param name="blocks">How long each chain gets.</param>
@@ -59,7 +59,7 @@ public sealed record ForkRate(TimeSpan Interval, TimeSpan Lateness, int Blocks, 
             history.MeanInterval, history.Lateness, history.Blocks.Count, history.Blocks.Count - history.Chain.Count);
     }
 
-    /// <summary>Measured and expected, as a table.</summary>
+    /// <summary>A table of the measured and expected fork rates.</summary>
     public static Table ToTable(IEnumerable<ForkRate> rates) => Table.Of(
         "Stale blocks against the interval",
         rates,

@@ -1,8 +1,8 @@
 namespace Workbook.Bitcoin;
 
 /// <summary>
-/// How much all miners together hash as time goes by. With 1, a difficulty of 1 gives one block an
-/// interval; with 2 twice as many, until the difficulty follows.
+/// The total hash power of all miners over time. At difficulty 1, a power of 1 gives one block per
+/// interval, and a power of 2 gives twice as many until the difficulty adjusts.
 /// </summary>
 public abstract record HashPower
 {
@@ -24,7 +24,7 @@ public abstract record HashPower
         : throw new ArgumentOutOfRangeException(
             nameof(every), every, "Power cannot double in no time; give a length above 0.");
 
-    /// <summary>Begins at 1 and jumps to another value at each time given.</summary>
+    /// <summary>Hash power that starts at 1 and jumps to a new value at each given time.</summary>
     /// <param name="steps">When, and to what; times ascending.</param>
     public static HashPower Steps(params (TimeSpan At, double Power)[] steps)
     {

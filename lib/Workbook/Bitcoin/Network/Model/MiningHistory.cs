@@ -10,7 +10,7 @@ namespace Workbook.Bitcoin;
 /// <param name="To">The number of the block that it went over to.</param>
 public readonly record struct Reorganisation(TimeSpan Time, int Depth, int From, int To);
 
-/// <summary>What came of a run of a <see cref="MiningNetwork"/>.</summary>
+/// <summary>The result of running a <see cref="MiningNetwork"/>.</summary>
 [TypeFormatterSource]
 public sealed class MiningHistory : IDisplay
 {
@@ -38,7 +38,7 @@ public sealed class MiningHistory : IDisplay
     /// </summary>
     public IReadOnlyList<ModelBlock> Blocks { get; }
 
-    /// <summary>Those on which peers agree in the end, by height.</summary>
+    /// <summary>The blocks that the peers agree on in the end, ordered by height.</summary>
     public IReadOnlyList<ModelBlock> Chain { get; }
 
     /// <summary>How long the run took in virtual time.</summary>

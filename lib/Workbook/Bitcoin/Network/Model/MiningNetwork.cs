@@ -48,7 +48,7 @@ public sealed record MiningNetwork
     /// </summary>
     public int RetargetEvery { get; init; } = 2016;
 
-    /// <summary>How much all miners hash together.</summary>
+    /// <summary>The total hash power of all miners.</summary>
     public HashPower Power { get; init; } = HashPower.Constant();
 
     /// <summary>

@@ -30,7 +30,7 @@ public sealed class ModelBlock
     /// <summary>How many blocks stand before it.</summary>
     public int Height { get; }
 
-    /// <summary>When it was found, since the start.</summary>
+    /// <summary>The time at which the block was found, measured from the start.</summary>
     public TimeSpan Time => new(Ticks);
 
     /// <summary>

@@ -45,8 +45,8 @@ public sealed record BitcoinClusterOptions
 }
 
 /// <summary>
-/// Peers on a simulated network, with real blocks, proofs of work and signatures (§5). At the start
-/// all share a short history in which each has mined a coin.
+/// Peers on a simulated network, with real blocks, proofs of work and signatures (§5). They start
+/// with a short shared history in which each peer has mined a coin.
 /// </summary>
 /// <example><code>
 /// var cluster = new BitcoinCluster(seed: 7);
@@ -66,7 +66,7 @@ public sealed partial class BitcoinCluster : Cluster<BitcoinCluster>
     private readonly IReadOnlyList<Block> _history;
     private readonly NodeId _attacker;
 
-    /// <summary>Peers under a seed or another schedule.</summary>
+    /// <summary>Creates peers that run under a seed or another schedule.</summary>
     /// <param name="seed">Decides the run; 1 when left out.</param>
     /// <param name="options">How it is set up; eight honest peers when left out.</param>
     /// <exception cref="ArgumentException">A number cannot be.</exception>

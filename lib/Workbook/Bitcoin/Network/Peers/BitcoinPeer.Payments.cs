@@ -46,7 +46,7 @@ public partial class BitcoinPeer
         while (!hasHappened()) await Sleep(AskAgain);
     }
 
-    /// <summary>Hands the peer a transaction, as its own user would.</summary>
+    /// <summary>Submits a transaction to the peer, as its own user would.</summary>
     /// <returns>Why the peer does not take it; null when it does.</returns>
     public BitcoinException? Submit(Transaction transaction)
     {

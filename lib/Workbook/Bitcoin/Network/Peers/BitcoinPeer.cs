@@ -51,7 +51,10 @@ public partial class BitcoinPeer : Process
     /// <summary>To whom it is connected.</summary>
     public IReadOnlyList<NodeId> Neighbours => _neighbours;
 
-    /// <summary>Each time that it left blocks of its chain for others.</summary>
+    /// <summary>
+    /// The occasions on which the peer dropped blocks from its chain and switched to another
+    /// branch.
+    /// </summary>
     public IReadOnlyList<ChainSwitch> Switches => _switches;
 
     /// <summary>What the peer's clock shows, in seconds since 1970.</summary>

@@ -10,9 +10,9 @@ namespace Workbook.Bitcoin;
 public sealed record Acceptance(Hash256 Txid, long Amount, int Confirmations, TimeSpan Time);
 
 /// <summary>
-/// A peer's wallet: one key, the coins that it owns, and the payments to it. A payment is accepted
-/// when as many blocks confirm it as the wallet waits for (§11); before that, nothing is handed
-/// out.
+/// A peer's wallet: one key, the coins that it owns, and the payments to it. The wallet accepts a
+/// payment once it has the required number of confirmations (§11); until then, nothing is handed
+/// over.
 /// </summary>
 public sealed class BitcoinWallet
 {

@@ -56,7 +56,7 @@ public enum PeerStrategy
 /// <param name="Depth">How many blocks it left.</param>
 public sealed record ChainSwitch(TimeSpan Time, NodeId Peer, KnownBlock From, KnownBlock To, int Depth)
 {
-    /// <summary>Who, when, how many.</summary>
+    /// <summary>Says which peer switched, when, and how many blocks it dropped.</summary>
     public override string ToString() => string.Create(System.Globalization.CultureInfo.InvariantCulture,
         $"After {Time.TotalMinutes:0.0} minutes, {Peer} dropped {Depth} block{(Depth == 1 ? "" : "s")} "
             + $"and switched to a branch that ends at block {To.Height}");

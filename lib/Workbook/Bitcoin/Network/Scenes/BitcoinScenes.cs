@@ -6,8 +6,8 @@ using static Workbook.Bitcoin.BitcoinGuarantees;
 namespace Workbook.Bitcoin;
 
 /// <summary>
-/// Runs that show what each of Bitcoin's precautions is for: whole peers with real blocks and
-/// signatures. A scene is a function of its schedule, which a seed is one of:
+/// Runs that show what each of Bitcoin's precautions is for, using full peers with real blocks and
+/// signatures. A scene is a function of its schedule, which can be just a seed:
 /// <c>BitcoinScenes.TwoSellers(172)</c>.
 /// </summary>
 public static partial class BitcoinScenes
