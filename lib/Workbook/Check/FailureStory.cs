@@ -104,15 +104,20 @@ internal sealed class FailureStory(SceneRun scene, SceneRun? withRule)
     private SpaceTimeDiagram Picture(List<TraceRecord> events, int index)
     {
         var (subject, after) = (events[index], index == 0 ? -1 : events[index - 1].Index);
-        var cast = events.SelectMany(Machines).Distinct().ToList();
+        var culprit = Culprit();
+        var cast = events.Concat(culprit).SelectMany(Machines).Distinct().ToList();
         var before = _records.Where(record => record.Index > after && record.Index < subject.Index && IsDrawn(record))
             .Where(record => record.Kind != TraceKind.Sent && Machines(record).All(cast.Contains))
             .TakeLast(Context);
         var ring = index == events.Count - 1 ? _fatal : null;
-        List<TraceRecord> shown = [.. before, subject, ring is { Message: null } remark ? remark : subject];
+        var untold = culprit.Where(arrival => arrival.Index > after && arrival.Index < subject.Index
+            && !events.Exists(other => AreOne(arrival, other)));
+        List<TraceRecord> shown =
+            [.. before, .. untold, subject, ring is { Message: null } remark ? remark : subject];
         var excerpt = _records.FindAll(record => shown.Exists(other => AreOne(record, other)));
         var accent = ring is null ? Accent.Strong : Accent.Culprit;
-        var drawing = new TraceDrawing(_run, [new(subject, "", accent)])
+        var causes = culprit.Select(cause => new Moment(cause, "", subject.Message is null ? accent : Accent.Strong));
+        var drawing = new TraceDrawing(_run, [.. causes, new(subject, "", accent)])
         {
             Background = Accent.Pale,
             Cast = cast,
@@ -123,6 +128,13 @@ internal sealed class FailureStory(SceneRun scene, SceneRun? withRule)
         var frame = drawing.Diagram($"Step {index + 1}") with { IsFrame = true };
         return frame.Between(times.Min(), times.Max() + TimeSpan.FromTicks(1));
     }
+
+    /// <summary>
+    /// The message whose arrival set off the fatal event, if one did. It is thick even in a frame
+    /// whose caption belongs to another event.
+    /// </summary>
+    private List<TraceRecord> Culprit() =>
+        [.. Moment.Culprit(_run, _fatal).Select(moment => moment.Record).Where(record => record.Time == _fatal?.Time)];
 
     private TraceRecord Start(TraceRecord record) => _records.Find(other => AreOne(record, other));
 

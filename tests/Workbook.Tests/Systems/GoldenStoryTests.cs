@@ -28,6 +28,7 @@ public sealed class GoldenStoryTests
     {
         var (rule, scene) = Tables[name].Scenes.First();
         var story = Tables[name].Staged(rule) ?? FirstFailure(scene);
+        AssertThatTheCulpritIsThick(story);
         var frames = story.Frames.Select((frame, index) => $"Frame {index + 1}\n{Drawn(frame.Picture)}");
         var lines = $"Without {rule}\n\n{story}\n\n{string.Join("\n\n", frames)}".Split('\n');
         var told = string.Concat(lines.Select(line => $"{line.TrimEnd()}\n"));
@@ -37,6 +38,21 @@ public sealed class GoldenStoryTests
         Assert.True(File.Exists(file) && File.ReadAllText(file) == told, $"The story of {name} has changed. "
             + "Run WORKBOOK_ACCEPT=1 dotnet test --project tests/Workbook.Tests --filter-class \"*GoldenStoryTests\", "
             + "and read the diff.");
+    }
+
+    /// <summary>If messages arrive in the ring, one of them set off the fatal event.</summary>
+    private static void AssertThatTheCulpritIsThick(Story story)
+    {
+        var pictures = story.Frames.Select(frame => frame.Picture).OfType<SpaceTimeDiagram>().ToList();
+        foreach (var ring in pictures.SelectMany(picture => picture.Marks).Where(mark => mark.Kind == MarkKind.Fatal))
+        {
+            var arrivals = pictures.SelectMany(picture => picture.Arrows)
+                .Where(arrow => arrow.Fate == ArrowFate.Received && arrow.To == ring.Node && arrow.Ended == ring.At)
+                .ToList();
+            Assert.True(
+                arrivals.Count == 0 || arrivals.Exists(arrow => arrow.Accent is Accent.Strong or Accent.Culprit),
+                $"In “{story.Headline}”, the message that sets off the fatal event is not thick.");
+        }
     }
 
     private static Story FirstFailure(Func<Schedule, bool, SceneRun> scene)

@@ -33,6 +33,9 @@ public sealed class PictureTests
 
         Assert.Contains("“a” should be 2, but the job says 3", twice.Violation);
         Assert.Equal(Accent.Culprit, reports.OrderBy(arrow => arrow.Ended).ElementAt(1).Accent);
+        Assert.Contains(
+            ((SpaceTimeDiagram)twice.Story().Frames[^1].Picture).Arrows,
+            arrow => arrow is { Label: "map 2 is done", Accent: Accent.Culprit });
         Assert.Null(MapReduceScenes.TwoWorkers(1).Violation);
     }
 
