@@ -26,8 +26,11 @@ public sealed record Guarantee(string Name, string Definition, string Headline)
     /// <summary>A promise that has only a name, such as <c>there is a leader</c>.</summary>
     public static implicit operator Guarantee(string name) => new(name, "", $"“{name}” does not hold");
 
-    /// <summary>The small print under a headline; empty without a definition.</summary>
-    internal string SmallPrint => Definition.Length == 0 ? "" : $"Broken promise: {Name}. {Definition}";
+    /// <summary>
+    /// The small print under a headline; empty without a definition. The definition is quoted, or
+    /// it would read as a report that all went well.
+    /// </summary>
+    internal string SmallPrint => Definition.Length == 0 ? "" : $"Broken promise: {Name}. It says: “{Definition}”";
 
     /// <summary>The name.</summary>
     public override string ToString() => Name;
