@@ -54,12 +54,17 @@ internal sealed class RaftEvidence(Simulation run)
     {
         var changes = GroupChanges().TakeLast(2).ToList();
         foreach (var clue in changes.Count > 0 ? changes : Authors(leader, commit)) yield return clue;
+        var isOld = changes.Count == 0 && commit.Entry.Term < commit.InTerm;
+        if (isOld) yield return Election(commit.InTerm, $" It has entry {commit.Index} from term {commit.Entry.Term}.");
         yield return Committed(commit);
         yield return Last(leader.Self, record => record is { Kind: TraceKind.Sent, Message: RequestVote request }
             && leader.Votes.Contains(record.Peer)
                 ? $"{leader.Self} asks for votes in term {request.Term}. Its log " + (request.LastLogIndex == 0
                     ? "is empty."
                     : $"ends with entry {request.LastLogIndex}, from term {request.LastLogTerm}.")
+                    + (isOld && request.LastLogTerm > commit.Entry.Term
+                        ? $" That beats a log that ends in term {commit.Entry.Term}."
+                        : "")
                 : null);
         var group = changes.Count > 0 ? $", a majority of the group that it knows ({leader.Configuration})" : "";
         var voters = Words.List(leader.Votes.Select(voter => voter.Name).Order());
@@ -110,10 +115,12 @@ internal sealed class RaftEvidence(Simulation run)
         var stored = Last(server, record => record.Kind == TraceKind.Sent && Confirmed(record.Message) >= index
             ? $"{server} tells {record.Peer} that it has the log up to entry {Confirmed(record.Message)}."
             : null);
-        yield return stored;
         var restart = Last(server, record => record.Text == "restart" && record.Index > stored?.Record.Index
             ? $"{server} restarts with what its disk holds."
             : null);
+        yield return stored is null || restart is null || Rules.PersistLog
+            ? stored
+            : stored with { Sentence = $"{stored.Sentence} But entry {index} is only in its memory, not on its disk." };
         foreach (var clue in restart is null ? LateMessage(server, index) : Crash(restart)) yield return clue;
     }
 
@@ -147,7 +154,20 @@ internal sealed class RaftEvidence(Simulation run)
     private IEnumerable<Clue?> Authors(RaftServer rival, Commitment commit) =>
         new[] { commit.Entry.Term, rival.Log.TermAt(commit.Index) }.OfType<long>()
             .Where(term => rival.Role != Role.Leader || term != rival.CurrentTerm)
-            .Select(term => Election(term, $" In this term it writes its own entry {commit.Index}."));
+            .Select(term => NewEntry(term, commit.Index)
+                ?? Election(term, $" Later it adds entry {commit.Index} to its log."));
+
+    /// <summary>The first message with the entry that a term's leader put at this index.</summary>
+    private Clue? NewEntry(long term, long index)
+    {
+        var copies = run.Trace.Records.Where(record => record.Message is AppendEntries append && append.Term == term
+            && append.PrevLogIndex < index && End(append) >= index).ToList();
+        if (copies is not [{ Kind: TraceKind.Sent } first, ..]) return null;
+        var isLost = copies.Where(sent => sent.Kind == TraceKind.Sent && sent.Time == first.Time)
+            .All(sent => copies.Exists(end => end.Kind == TraceKind.Dropped && end.MessageId == sent.MessageId));
+        return new(first, $"{first.Node} leads term {term}, and adds entry {index} to its log."
+            + (isLost ? " The copies that it sends are lost." : ""));
+    }
 
     private IEnumerable<Clue?> GroupChanges() =>
         (from record in run.Trace.Records

@@ -32,7 +32,7 @@ public static class RaftExercises
             var later = cluster.Up.Max(server => server.CurrentTerm);
             if (later != term)
                 return ExerciseResult.NotYet(string.Create(CultureInfo.InvariantCulture,
-                    $"Seed {seed}: nobody crashed, and in a minute the group went from term {term} to term {later}. Followers run out of patience between two heartbeats: one that is lost or late must not be enough."));
+                    $"Seed {seed}: nobody crashed, and in a minute the group went from term {term} to term {later}. Followers time out too soon. One lost or late heartbeat must not start an election."));
 
             cluster.Crash(cluster.Leader!);
             if (!cluster.Run.RunUntil(() => cluster.Leader is not null, 5.Seconds()))
@@ -64,7 +64,7 @@ public static class RaftExercises
             var wins = votes.Count > logs.Count / 2;
             if (wins == named.Contains(server.Name)) continue;
             return ExerciseResult.NotYet(wins
-                ? $"{server} can win: {string.Join(" and ", votes)} vote for it. Compare last terms first, lengths only when they are equal (§5.4.1)."
+                ? $"{server} can win: the votes of {string.Join(" and ", votes)} are enough. Compare last terms first, lengths only when they are equal (§5.4.1)."
                 : $"{server} cannot win: only {string.Join(" and ", votes)} would vote for it. Compare last terms first, lengths only when they are equal (§5.4.1).");
         }
 

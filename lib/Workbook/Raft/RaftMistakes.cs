@@ -92,8 +92,8 @@ public static class RaftMistakes
     /// <summary>Figure 8 with three servers: s1 and s3 are cut off in turn, and s2 votes.</summary>
     private static SceneRun OldEntry(RaftRules rules) => Led(rules).Play(cluster =>
     {
-        Commit(cluster.Partition("s1"), "A").Stand("s3").RunFor(2 * Pause);
-        Commit(cluster.Heal().Partition("s3"), "B").RunFor(20 * Pause).Stand("s1").RunFor(3 * Pause);
+        Commit(cluster.Partition("s1").RunFor(Gap), "A").Stand("s3").RunFor(2 * Pause);
+        Commit(cluster.Heal().Partition("s3").RunFor(Gap), "B").RunFor(20 * Pause).Stand("s1").RunFor(3 * Pause);
         cluster.Heal().Partition("s1").RunFor(20 * Pause).Stand("s3").RunFor(Pause);
     });
 

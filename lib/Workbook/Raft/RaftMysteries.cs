@@ -31,7 +31,7 @@ public static class RaftMysteries
         return answer == name
             ? ExerciseResult.Right(because)
             : ExerciseResult.NotYet(
-                $"Without {answer}, the same seeds go wrong in another way, or not at all. "
+                $"It is not {answer}. Without that rule, the same seeds go wrong in another way, or not at all. "
                 + "Step backwards from the broken promise: which step does the paper forbid?");
     }
 

@@ -198,12 +198,19 @@ public static class RaftPictures
             {
                 Committed = raft.CommitIndex,
                 Snapshot = raft.Log.SnapshotIndex,
-                Note = raft.Role == Role.Leader ? $"leader of term {raft.CurrentTerm}" : "",
+                Note = (raft.Role == Role.Leader, IsCutOff(server.Name)) switch
+                {
+                    (true, var isCutOff) => $"leader of term {raft.CurrentTerm}{(isCutOff ? ", cut off" : "")}",
+                    (false, var isCutOff) => isCutOff ? "cut off" : "",
+                },
             }
             : new LogRow(server.Name, []) { IsDown = true }).ToList();
         if (before is not null) return new LogGrid("Logs", rows).After(before);
         var model = rows.Find(row => row.Name == leader?.Self.Name);
         return new LogGrid("Logs", rows.Select(row => model is null || row.IsDown ? row : row.ComparedTo(model)));
+
+        bool IsCutOff(string name) =>
+            2 * servers.Count(other => other.Name == name || run.Network.Connects(name, other.Name)) <= servers.Count;
     }
 
     /// <summary>

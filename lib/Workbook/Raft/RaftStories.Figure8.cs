@@ -53,7 +53,7 @@ public static partial class RaftStories
             new($"s5 crashes. s1 returns, wins term 4, copies A to s3 and adds C. Three of five have A. {decision}",
                 new LogGrid("(c) A majority has A", logs[2]))
             {
-                Otherwise = isCommitted ? "With the rule, s1 waits until a majority has C, from its own term." : "",
+                Otherwise = isCommitted ? "A correct s1 waits until a majority has C, an entry from its own term." : "",
             },
             new($"s1 crashes. s5 returns and wins, because its last term, 3, beats 2. It replaces A with B. {harm}",
                 new LogGrid("(d) B overwrites A", overwritten) { Ring = "A was here" }),
@@ -96,12 +96,15 @@ public static partial class RaftStories
         RaftCluster Return(NodeId server) =>
             cluster.Restart(server).Stand(server).RunFor(Pause).Stand(server).RunFor(Pause);
 
+        // The partitions only stage the figure, and are not part of it.
+        static string Office(LogRow row) => row.LeaderTerm is { } term ? $"leader of term {term}" : "";
+
         // A server that is down still has the log that it was last seen with.
         LogRow[] Logs() =>
         [
             .. cluster.Run.Logs().Rows.Select(row => row.IsDown
                 ? row with { Cells = disks[row.Name].Cells, Committed = disks[row.Name].Committed }
-                : disks[row.Name] = row with { Ringed = [] }),
+                : disks[row.Name] = row with { Ringed = [], Note = Office(row) }),
         ];
     }
 }

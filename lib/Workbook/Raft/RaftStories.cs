@@ -105,7 +105,8 @@ public static partial class RaftStories
         cluster.FromNow(cluster.Leader!.Self, lagging).Explain(record => (record.Kind, record.Message) switch
         {
             (TraceKind.Delivered, AppendEntriesReply { Success: false } reply) =>
-                $"{record.Node} learns that {lagging} is back, and that its log ends at entry {reply.XLen}.",
+                $"{lagging} is back, but lacks entry {reply.PrevLogIndex} and refuses. "
+                + $"It tells {record.Node} that it has the log only up to entry {reply.XLen}.",
             (TraceKind.Delivered, InstallSnapshot install) =>
                 $"{lagging} gets a snapshot, because {record.Peer} has discarded its entries up to "
                 + $"{install.LastIncludedIndex}.",

@@ -20,7 +20,7 @@ public sealed class RaftExerciseTests
 
         Assert.True(RaftExercises.CheckTiming(patient).IsRight, RaftExercises.CheckTiming(patient).Reason);
         Assert.Contains(
-            "run out of patience", RaftExercises.CheckTiming(new RaftOptions()).Reason, StringComparison.Ordinal);
+            "time out too soon", RaftExercises.CheckTiming(new RaftOptions()).Reason, StringComparison.Ordinal);
         var slow = patient with { ElectionTimeoutMin = 8.Seconds(), ElectionTimeoutMax = 9.Seconds() };
         Assert.Contains(
             "no leader after the crash (5 s)", RaftExercises.CheckTiming(slow).Reason, StringComparison.Ordinal);
@@ -30,7 +30,7 @@ public sealed class RaftExerciseTests
     [InlineData("s2 s3", true, "s2 and s3, and nobody else.")]
     [InlineData("s3, s2", true, "nobody else")]
     [InlineData("s1 s2 s3", false, "s1 cannot win: only s1 would vote for it.")]
-    [InlineData("s2", false, "s3 can win: s3 and s2 vote for it.")]
+    [InlineData("s2", false, "s3 can win: the votes of s3 and s2 are enough.")]
     public void Who_can_win_is_compared_with_an_election_of_each(string answer, bool isRight, string reason)
     {
         var result = RaftExercises.CheckWhoCanWin(["5 6 7", "5 8", "5 8"], answer);

@@ -11,7 +11,7 @@ public sealed class RaftMistakesTests
     [InlineData("ElectionRestriction", "Leader Completeness", "Its log is empty")]
     [InlineData("OneVotePerTerm", "Election Safety", "s2 votes again in term 1")]
     [InlineData("PersistVote", "Election Safety", "restarts with no memory of that vote")]
-    [InlineData("PersistLog", "Match Index", "s2 restarts")]
+    [InlineData("PersistLog", "Match Index", "only in its memory")]
     [InlineData("ConsistencyCheck", "State Machine Safety", "yet s1 accepts")]
     [InlineData("TruncateOnlyOnConflict", "Match Index", "old AppendEntries arrives late")]
     [InlineData("IgnoreOldReplies", "Match Index", "It confirms the log up to entry 1")]
@@ -53,8 +53,20 @@ public sealed class RaftMistakesTests
     [Fact]
     public void Three_servers_are_enough_for_the_mistake_of_Figure_8()
     {
-        Assert.Contains("commits entry 1, which is from term 1", RaftMysteries.Staged(5).Story().ToString());
+        var story = RaftMysteries.Staged(5).Story().ToString();
+
+        Assert.Contains("s3 leads term 2, and adds entry 1 to its log. The copies that it sends are lost.", story);
+        Assert.Contains("s1 wins term 3", story);
+        Assert.Contains("commits entry 1, which is from term 1", story);
         Assert.Null(RaftMistakes.Scene("CommitOnlyOwnTerm", isOn: true)!.Violation);
+    }
+
+    [Fact]
+    public void The_logs_say_which_servers_are_cut_off_from_the_majority()
+    {
+        var logs = new RaftCluster(servers: 5, seed: 3).Partition("s1", "s2").Run.Logs();
+
+        Assert.Equal(["s1", "s2"], logs.Rows.Where(row => row.Note == "cut off").Select(row => row.Name));
     }
 
     [Fact]
