@@ -107,12 +107,12 @@ public static class PatientMiner
     }
 
     /// <summary>Measured and as expected, for some shares.</summary>
-    public static Figure Draw(params double[] shares) => new Figure("A miner wants your name")
+    public static Figure Draw(params double[] shares) => new Figure("A miner steals a name with two blocks in a row")
         .XAxis("the miner's share of the power")
         .YAxis("chance of stealing the name")
         .Line(shares, shares.Select(share => Measure(share)), "measured")
-        .Line(shares, shares.Select(share => Chance(share)), "as expected: share × share")
-        .Line(shares, shares.Select(share => Chance(share, 12)), "with a required gap of 12 blocks");
+        .Line(shares, shares.Select(share => Chance(share)), "its preorder, then its registration: share × share")
+        .Line(shares, shares.Select(share => Chance(share, 12)), "if registrations had to wait 12 blocks");
 
     private static bool Wins(double share, Rng random)
     {

@@ -112,7 +112,7 @@ public static partial class BlockstackScenes
             var (given, back) = Exchange(names);
             isLeft = names["p1"].Chain.Confirmations(given.Txid) == 0;
             var (hasX, hasY) = (HasName(names, given), HasName(names, back));
-            Step(names, $"The network heals, and the longer branch wins. {Owner(names, "p1", "y.id")}");
+            SwapStep(names, $"The network heals, and the longer branch wins. {Owner(names, "p2", "y.id")}");
             names.Run.Judge(Swap, hasX == hasY ? null
                 : $"{(hasY ? "p1" : "p2")} now has both names, and {(hasY ? "p2" : "p1")} has neither.");
         });
@@ -147,15 +147,16 @@ public static partial class BlockstackScenes
         var rival = Payment.Spend(Coin.Of(x.Transaction, 1)).Pay(wallet.Script, Payment.Dust / 2).Sign(x.Owner);
         names.Labels[rival.Txid] = "p1 spends the coin";
         names["p5"].Submit(rival);
-        Step(names, "p1 and p2 are cut off together. p1 transfers x.id to p2, which takes a coin. "
-            + "But p1 also spends that coin on p5's side.");
+        SwapStep(names, "p1 and p2 are cut off from the other peers, such as p5. p1 transfers x.id to p2, in a "
+            + "transaction that spends a coin. But p1 also gives p5 a transaction that spends the same coin.");
         var back = names.Confirm(given).Transfer(y, "p1");
-        Step(names.RunFor(5.Seconds()), "p2 sees p1's transfer in a block, and transfers y.id in return.");
+        SwapStep(names.RunFor(5.Seconds()), "p2 sees p1's transfer in a block, and transfers y.id in return.");
 
         // The two stop mining, so that the others get ahead.
         foreach (var peer in (NodeId[])["p1", "p2"]) names[peer].HashRate = 0;
         names.Run.RunUntil(() => names["p5"].Chain.Height > names["p1"].Chain.Height, 20.Hours());
-        Step(names, "p5's branch is longer. There the coin is gone, so p2's transfer can be mined, but p1's can't.");
+        SwapStep(names, "p5's branch is longer. There the coin is gone, so p1's transfer can't be mined. "
+            + "But p2's transfer is still valid.");
         names.Heal().RunBlocks(6);
         return (given, back);
     }
@@ -175,6 +176,10 @@ public static partial class BlockstackScenes
         return $"{peer}'s server says that {owner} owns {name}.";
     }
 
-    private static void Step(BlockstackCluster names, string sentence) =>
-        names.Frame(sentence, names.Bitcoin.Chains(["p1", "p5"], sent => names.Labels.GetValueOrDefault(sent.Txid)));
+    private static void Step(BlockstackCluster names, string sentence) => Step(names, sentence, ["p1", "p5"]);
+
+    private static void SwapStep(BlockstackCluster names, string sentence) => Step(names, sentence, ["p1", "p2", "p5"]);
+
+    private static void Step(BlockstackCluster names, string sentence, NodeId[] rows) =>
+        names.Frame(sentence, names.Bitcoin.Chains(rows, sent => names.Labels.GetValueOrDefault(sent.Txid)));
 }

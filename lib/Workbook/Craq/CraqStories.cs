@@ -16,9 +16,13 @@ public static class CraqStories
     public static SceneRun SlowAck(CraqRules? rules = null) => Craq(rules).Play(craq =>
     {
         craq.Begin().Run.Network.Slow("s3", "s2", 6.Milliseconds());
-        craq.Explain(record => record is { Kind: TraceKind.Delivered, Message: Ack, Node.Name: "s1" }
-            ? "Only now does s1 learn that “new” is clean."
-            : ChainStories.Caption(record));
+        craq.Explain(record => (record.Kind, record.Message) switch
+        {
+            (TraceKind.Delivered, Ack) when record.Node == "s1" => "Only now does s1 learn that “new” is clean.",
+            (TraceKind.Delivered, KeyValueReply { Value: "old" }) => "c2 reads “old” at s1. “new” is still dirty "
+                + "there, and s1 returns its clean value without asking the tail.",
+            _ => ChainStories.Caption(record),
+        });
         craq.Write().ReadAt("s3").ReadAt("s1").RunFor(4.5.Milliseconds());
     });
 

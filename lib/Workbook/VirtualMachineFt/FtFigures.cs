@@ -59,7 +59,8 @@ public static class FtFigures
             .Row("sending, log over 1 Gbit/s", 855, Math.Min(line, Window / (rest + 150)), "Mbit/s")
             .Row("sending, log over 10 Gbit/s", 935, Math.Min(line, Window / (rest + 90)), "Mbit/s")
             .LeftOut("receiving, log over 1 Gbit/s", "604 Mbit/s",
-                "The log alone would allow 777 (940 / 1.21). The paper does not say what else slows it down.")
+                "The paper logs 1.21 bytes per byte received, so the log's link would allow 940 / 1.21 = 777 Mbit/s. "
+                + "The paper does not say what else slows it down.")
             .LeftOut("receiving, log over 10 Gbit/s", "860 Mbit/s",
                 "The paper gives no more to go on than for the slower log.")
             .Because(

@@ -37,16 +37,18 @@ internal sealed class FtNarrator(GuestProgram program, Simulation run)
             $"The log entry with the request never reaches {record.Node}.",
         { Kind: TraceKind.Delivered, Message: Packet packet } when Answer(packet) is { } answer =>
             $"{record.Peer} answers {record.Node}'s request {packet.Words[1]} with “{answer}”."
-            + (IsAnswered(record, packet) ? $" {record.Node} already has an answer, and ignores this one." : ""),
+            + (IsAnswered(record, packet) ? $" {record.Node} already has an answer, and ignores this one." : "")
+            + (IsUnlogged(record) ? $" But {record.Peer} logs no “Output” entry, so its backup still waits." : ""),
         { Kind: TraceKind.Delivered, Message: WriteBlock write } when !run[record.Peer].IsUp =>
             $"{record.Peer}'s write of {write.Words[0]} reaches the disk.",
         { Kind: TraceKind.State, Text: "live" } when IsUngraded(record) =>
-            $"{record.Node} goes live after midnight. It takes the overdue tick first, and only then grades.",
+            $"{record.Node} goes live, but midnight (at 50 ms) has passed. "
+            + "It takes the overdue tick first, and only then grades.",
         { Kind: TraceKind.State, Text: "live" } =>
             $"{record.Node} assumes that its partner is dead, and goes live.",
         { Kind: TraceKind.Delivered, Message: LogEntries { Entries: [{ Kind: EntryKind.Packet }] } }
             when program == Programs.Homework =>
-            $"{record.Node} gets the homework, but must wait for another log entry before it can grade it.",
+            $"{record.Node} gets the homework, but can't grade it yet: a backup never runs past the end of its log.",
         { Kind: TraceKind.Note, Text: Hypervisor.SkipsLog } => $"{record.Node} {record.Text}.",
         { Kind: TraceKind.Sent, Message: ReadBlock } when run.Failure is { IsLiveness: true } =>
             $"The program on {record.Node} begins to update the counter on the disk, and waits for the disk.",
@@ -67,6 +69,13 @@ internal sealed class FtNarrator(GuestProgram program, Simulation run)
 
     private bool IsAnswered(TraceRecord arrival, Packet answer) => Arrivals(arrival)
         .Any(message => message is Packet earlier && earlier.Words[1] == answer.Words[1]);
+
+    /// <summary>The grade comes from a primary that has logged inputs, but no output.</summary>
+    private bool IsUnlogged(TraceRecord answer) => program == Programs.Homework
+        && run.Trace.Records.Where(record => record.Kind == TraceKind.Sent && record.Node == answer.Peer)
+            .SelectMany(record => (record.Message as LogEntries)?.Entries ?? [])
+            .ToList() is [_, ..] entries
+        && entries.TrueForAll(entry => entry.Kind != EntryKind.Output);
 
     /// <summary>Midnight has passed, and the node's log still ends with the homework.</summary>
     private bool IsUngraded(TraceRecord record) => program == Programs.Homework

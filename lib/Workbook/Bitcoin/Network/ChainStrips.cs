@@ -23,7 +23,10 @@ internal static class ChainStrips
             var (cells, plain) = (new List<StripCell>(), 0);
             foreach (var block in chains[row].Blocks)
             {
-                var (names, hue) = (Names(block.Block!.Transactions), block.Height > shared ? row : (int?)null);
+                // Peers on the same branch share its colour.
+                var branch = chains.FindIndex(
+                    chain => chain.Height >= block.Height && chain[block.Height].Hash.Equals(block.Hash));
+                var (names, hue) = (Names(block.Block!.Transactions), block.Height > shared ? branch : (int?)null);
                 plain = names.Length > 0 ? 0 : block.Height == shared + 1 ? 1 : plain + 1;
 
                 // Consecutive blocks without a named transaction share one cell.
