@@ -80,7 +80,7 @@ public static class AuroraStories
         List<StoryFrame> frames = [Frame(db, "The keys a and e are both “old”, and all six nodes have both records.")];
         db.Run.Network.Hold(held => held.Message is WriteRecords { Group: 0 } && held.From == "db1");
         db.Do("c1", client => client.Put("a", "new")).RunFor(3.Milliseconds());
-        frames.Add(Frame(db, $"c1 writes a. Its record {db.Log.Last().Lsn} is stuck in the network."));
+        frames.Add(Frame(db, $"c1 writes the key a. Its record {db.Log.Last().Lsn} is stuck in the network."));
         db.Do("c2", client => client.Put("e", "new")).RunFor(8.Milliseconds());
         var isDone = db.History.Operations[^1].Outcome != Outcome.Unknown;
         var answer = isDone ? "c2 is told “done”" : "c2 still has to wait";

@@ -75,7 +75,7 @@ public static class GfsExercises
         if (rate > GfsFigures.Card) return ExerciseResult.NotYet("A cable carries 12.5 MB/s.");
         if (rate > GfsFigures.Card / 2)
             return ExerciseResult.NotYet(
-                $"{time}, but a server that clones has less than half of its cable left for clients.");
+                $"{time}, but a server that copies a chunk has less than half of its link left for clients.");
         if (clones > 226)
             return ExerciseResult.NotYet("There are 226 servers left, and each makes one clone at a time.");
         return minutes > 15

@@ -63,7 +63,7 @@ public static class KeyValueExercises
         return ExerciseResult.NotYet(answer < most
             ? "That is safe, but wastes time in which the leader could answer."
             : answer >= timeout
-                ? "By then a follower whose clock is right may have voted for somebody else, and the leader does not know."
+                ? "Before this lease ends, a follower with a correct clock may vote for somebody else."
                 : "Let the leader's clock be as slow as it may be. How much time has really passed when it has counted that?");
     }
 

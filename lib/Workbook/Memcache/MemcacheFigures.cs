@@ -28,7 +28,7 @@ public static class MemcacheFigures
     /// somebody writes.
     /// </summary>
     public static Comparison Leases() =>
-        new Comparison(Paper, "§3.2.1", "queries without leases, for each one with them")
+        new Comparison(Paper, "§3.2.1", "the factor by which leases cut the queries")
             .Row(
                 "17,000 against 1,300 a second",
                 17.0 / 1.3,

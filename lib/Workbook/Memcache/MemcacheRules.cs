@@ -113,7 +113,7 @@ public sealed record MemcacheRules
             "a user in a remote region reads the old value after their own write",
             MemcacheScenes.Site },
         { nameof(ExpireInGutter), "§3.3",
-            "the gutter keeps stale values until the next failure brings them back",
+            "the gutter keeps stale values, and serves them after the next failure",
             MemcacheScenes.DeadServer },
         {
             nameof(LimitTokens), "§3.2.1", "every reader of a deleted key queries the database at once",

@@ -91,7 +91,7 @@ public static class SpannerStories
         bank.Explain(record => (record.Kind, record.Message) switch
         {
             (TraceKind.Dropped, AppendEntries { Entries.Count: > 0 }) => $"The write x = 1 does not reach {replica}.",
-            (TraceKind.Delivered, SnapshotRead) => $"c2 asks {replica} for a time that its log has not reached.",
+            (TraceKind.Delivered, SnapshotRead) => $"c2 asks for x as of a time that {replica}'s log has not reached.",
             (TraceKind.Delivered, AppendEntries { Entries.Count: > 1 }) when record.Node == replica =>
                 $"{replica} catches up with its leader.",
             (TraceKind.Sent, SnapshotReply reply) => $"{replica} answers x = {reply.Values[0].Number}.",

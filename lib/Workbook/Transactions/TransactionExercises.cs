@@ -86,6 +86,7 @@ public static class TransactionExercises
             return ExerciseResult.NotYet($"It has no serial order at all: {never.Reason}");
         return parsed.IsStrictlySerializable() is { Verdict: Verdict.No } late
             ? ExerciseResult.Right(late.Reason)
-            : ExerciseResult.NotYet("The clock allows it: overlapping transactions may run in either order.");
+            : ExerciseResult.NotYet(
+                "This history is strictly serializable. Transactions that overlap may count in either order.");
     }
 }

@@ -127,7 +127,7 @@ public static class TransactionStories
             (TraceKind.Sent, "B", Vote) => "B votes yes, and so does A.",
             (TraceKind.Delivered, "A", Decide) => "A commits, and adds the dollar to x.",
             (TraceKind.Dropped, _, Decide) => "The decision does not reach B.",
-            (TraceKind.Note, "B", _) => "B gives up and aborts, so y keeps the same dollar.",
+            (TraceKind.Note, "B", _) => "B gives up and aborts, so the dollar also stays in y.",
             _ => null,
         });
         bank.Run.View = bank.Run.View with { IsFatal = record => record.Kind == TraceKind.Note };

@@ -78,7 +78,7 @@ public sealed class CheckCommandTests : IDisposable
             (
                 1,
                 "no (4 operations of 2 sessions, causal)\nc2 sees an effect without its cause (missing put)\n"
-                    + "c2 read no x. But before that, c1 put x = 1, then c1 put y = 1, then c2 read y = 1.\n",
+                    + "c1 put x = 1, then c1 put y = 1, then c2 read y = 1. Yet after that, c2 read no x.\n",
                 ""),
             await RunAsync("check", effect, "--model", "causal"));
         await RefusedAsync(

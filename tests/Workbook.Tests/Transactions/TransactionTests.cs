@@ -92,7 +92,7 @@ public sealed class TransactionTests
         Assert.False(TransactionExercises.CheckDone(5).IsRight);
         Assert.True(TransactionExercises.CheckOutOfTime("T1 0-3: w x 1\nT2 4-5: r x 0").IsRight);
         Assert.Contains(
-            "clock allows",
+            "is strictly serializable",
             TransactionExercises.CheckOutOfTime("T1 0-3: w x 1\nT2 2-5: r x 0").Reason,
             StringComparison.Ordinal);
         Assert.Contains(

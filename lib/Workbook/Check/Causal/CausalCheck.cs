@@ -169,7 +169,7 @@ internal sealed class CausalCheck
             : _session[chain[1]] == _session[missed] ? "monotonic writes" : "writes follow reads";
         List<CausalOperation> links = [.. Links(chain).Prepend(_steps[missed]).Distinct()];
         var before = _session[chain[^2]] == _session[read] ? links : links[..^1];
-        return new(anomaly, $"{_steps[read]}. But before that, {string.Join(", then ", before)}.", guarantee)
+        return new(anomaly, $"{string.Join(", then ", before)}. Yet after that, {_steps[read]}.", guarantee)
         {
             Evidence = [.. links, Narrowed(read, missed)],
         };

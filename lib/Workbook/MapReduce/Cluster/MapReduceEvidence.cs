@@ -67,7 +67,8 @@ internal sealed class MapReduceEvidence(MapReduceCluster cluster)
         if (twice?.Key is not var (reducer, map)) return;
         if (Arrivals<MapFinished>(report => report.Map == map) is not [var first, var second, ..]) return;
         var orders = Arrivals<RunMap>(order => order.Map == map);
-        Tell(orders.Take(1), order => $"The coordinator gives map {map}, which reads “{_key}”, to {order.Node}.");
+        Tell(orders.Take(1),
+            order => $"The coordinator gives map {map}, whose input contains “{_key}”, to {order.Node}.");
         Tell(orders.Skip(1).Take(1), order => $"{order.Node} is idle, so it gets map {map}, too.");
         Tell(first, $"{first.Peer} is the first to report that map {map} is done.");
         Tell(twice.Last(), $"{reducer} fetches the output of map {map} a second time, and counts its words again.");
@@ -102,7 +103,8 @@ internal sealed class MapReduceEvidence(MapReduceCluster cluster)
         Tell(fetches, fetch => $"{fetch.Peer}'s hash function sends “{_key}” to reduce {Segment(fetch).Reduce}"
             + $"{(fetch == fetches[0] ? "" : " instead")}. That task runs on {fetch.Node}.");
         Tell(fetches.SelectMany(Finish).OrderBy(end => end.Index),
-            end => $"{end.Peer} counts only its own share of “{_key}”, and {Writes(end.Message!) ?? "finishes"}.");
+            end => $"{end.Peer} counts only the “{_key}” pairs that it received, "
+                + $"and {Writes(end.Message!) ?? "finishes"}.");
         var label = _view.Label;
         _view = _view with
         {

@@ -151,6 +151,6 @@ public sealed class CausalHistoryTests
         var seen = CausalHistory.Parse("c1: Wx1 Wz1 Wy1\nc2: Ry1 Ru- Rx-").IsCausal();
         Assert.Equal("c2 sees an effect without its cause", seen.Headline);
         Assert.Equal(
-            "c2 read no x. But before that, c1 put x = 1, then c1 put y = 1, then c2 read y = 1.", seen.Reason);
+            "c1 put x = 1, then c1 put y = 1, then c2 read y = 1. Yet after that, c2 read no x.", seen.Reason);
     }
 }
