@@ -29,7 +29,7 @@ public static class MemcacheFigures
     /// §3.2.1: how much leases cut the peak database load, for popular keys that are also written.
     /// </summary>
     public static Comparison Leases() =>
-        new Comparison(Paper, "§3.2.1", "queries without leases, for each one with them")
+        new Comparison(Paper, "§3.2.1", "the factor by which leases cut the queries")
             .Row(
                 "17,000 against 1,300 a second",
                 17.0 / 1.3,
