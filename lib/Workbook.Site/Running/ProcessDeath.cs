@@ -13,7 +13,9 @@ internal static partial class ProcessDeath
     /// <param name="lastReport">That it exits or fails, if it could still say so.</param>
     /// <param name="exitCode">Its exit code; on Unix 128 and more stand for a signal.</param>
     /// <param name="lastWords">What the runtime wrote to standard error at the end.</param>
-    internal static ErrorOutput Explain(HostReport? lastReport, int exitCode, string lastWords) =>
+    /// <param name="cells">The cells that it has run.</param>
+    internal static ErrorOutput Explain(
+        HostReport? lastReport, int exitCode, string lastWords, IReadOnlyList<RunCell>? cells = null) =>
         (lastReport, lastWords) switch
         {
             (ProcessFails fails, _) => new(
@@ -21,7 +23,7 @@ internal static partial class ProcessDeath
                 $"An uncaught exception on a cell's thread ended the process: {fails.Error.Message}",
                 fails.Error.Trace),
             (_, ['S', 't', 'a', 'c', 'k', ..]) =>
-                new("StackOverflow", $"The stack overflowed{Culprit(lastWords)}.", ""),
+                new("StackOverflow", $"The stack overflowed{Culprit(lastWords, cells ?? [])}.", ""),
             (_, ['O', 'u', 't', ' ', 'o', 'f', ..]) =>
                 new("OutOfMemory", "The cell exceeded the notebook's memory limit.", ""),
             (_, ['P', 'r', 'o', 'c', 'e', 's', 's', ' ', ..]) => new(
@@ -35,10 +37,23 @@ internal static partial class ProcessDeath
             _ => new("Exit", $"The process ended with exit code {exitCode}.", ""),
         };
 
-    private static string Culprit(string lastWords) =>
-        FirstFrame().Match(lastWords) is { Success: true, Groups: [_, var method] }
-            ? $": {LocalFunction().Replace(method.Value, "$1")} calls itself endlessly"
-            : "";
+    /// <summary>The reader's function among the frames that repeat, and its cell.</summary>
+    private static string Culprit(string lastWords, IReadOnlyList<RunCell> cells)
+    {
+        var repeated = lastWords[Math.Max(0, lastWords.IndexOf("Repeat", StringComparison.Ordinal))..];
+        var frames = Frame().Matches(repeated).Select(frame => frame.Groups[1].Value).ToList();
+        var own = frames.Find(frame => frame.StartsWith("Submission#", StringComparison.Ordinal));
+        if ((own ?? frames.FirstOrDefault()) is not { } culprit) return "";
+        var written = Written().Match(culprit).Groups["name"].Value;
+        if (written.Length == 0) written = "a function";
+        var type = OwnType().Match(culprit).Groups[1].Value;
+        var declaration = type.Length > 0
+            ? $@"\b(class|record|struct)\s+{type}\b"
+            : $@"\b{written}\s*\(.*\)\s*(=>|\{{)";
+        var cell = cells.LastOrDefault(
+            cell => own is not null && Regex.IsMatch(cell.Source, declaration, RegexOptions.NonBacktracking));
+        return $": {written}{(cell is null ? "" : $" in cell {cell.Number}")} calls itself endlessly";
+    }
 
     private static string Said(string lastWords)
     {
@@ -55,9 +70,13 @@ internal static partial class ProcessDeath
         _ => $"signal {signal}",
     };
 
-    [GeneratedRegex(@"^\s+at \S*?([^\s.(]+)\(", RegexOptions.Multiline)]
-    private static partial Regex FirstFrame();
+    [GeneratedRegex(@"^\s+at ([^(\n]+)\(", RegexOptions.Multiline)]
+    private static partial Regex Frame();
 
-    [GeneratedRegex(@"^.*>g__([^|]+)\|.*$")]
-    private static partial Regex LocalFunction();
+    /// <summary>The name in the source of a local function, or of any method.</summary>
+    [GeneratedRegex(@"^(.*>g__(?<name>\w+)\||.*<(?<name>\w+)>d__|.*\.([gs]et_)?(?<name>\w+)(\[.*)?$)")]
+    private static partial Regex Written();
+
+    [GeneratedRegex(@"^Submission#\d+\+(\w+)")]
+    private static partial Regex OwnType();
 }

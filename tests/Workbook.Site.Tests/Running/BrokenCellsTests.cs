@@ -19,7 +19,9 @@ public sealed class BrokenCellsTests : IDisposable
     [Theory]
     [InlineData("Environment.Exit(3);", "The cell ended the process with Environment.Exit(3).")]
     [InlineData("Environment.FailFast(\"enough\");", "The cell ended the process with Environment.FailFast: enough.")]
-    [InlineData("int Down(int n) => 1 + Down(n + 1);\nDown(0)", "The stack overflowed: Down calls itself endlessly.")]
+    [InlineData(
+        "class Peer { public async Task Ask() { await Ask(); } }\nawait new Peer().Ask();",
+        "The stack overflowed: Ask in cell 2 calls itself endlessly.")]
     [InlineData(
         "new System.Threading.Thread(() => throw new InvalidOperationException(\"lost\")).Start(); await Task.Delay(-1);",
         "An uncaught exception on a cell's thread ended the process: lost")]
@@ -36,6 +38,35 @@ public sealed class BrokenCellsTests : IDisposable
         Assert.Equal(reason, run.Cells[1].Reason);
         Assert.Equal("Not run: cell 2 ended the notebook's process, so all variables are lost.", run.Cells[2].Reason);
         Assert.Equal(1, run.Failed);
+    }
+
+    [Fact]
+    public async Task Endless_recursion_fails_with_its_line_and_the_next_cell_runs()
+    {
+        var run = await Sketch.RunAsync(
+            _folder.Path,
+            """
+            class Peer
+            {
+                public int Term => Term;
+                public int Vote { get => 0; set => Vote = value; }
+                public void Follow() => Campaign();
+                void Campaign()
+                {
+                    if (Vote == 0) Follow();
+                }
+            }
+            int Sum(int n) => n == 0 ? 0 : n + Sum(n - 1);
+            """,
+            "new Peer().Term",
+            "new Peer().Vote = 1;",
+            "new Peer().Follow();",
+            "Sum(1000)");
+
+        Assert.Contains("Term calls itself endlessly. (at Peer.get_Term in cell 1, line 3)", run.Cells[1].Reason);
+        Assert.Contains("cell 1, line 4", run.Cells[2].Reason);
+        Assert.Matches("(Follow calls itself .* line 5|Campaign calls itself .* line 8)", run.Cells[3].Reason);
+        Assert.Contains("500500", run.Cells[4].Text());
     }
 
     [Fact]
