@@ -100,6 +100,20 @@ public abstract partial class Bench
         Connect(Servers);
     }
 
+    /// <summary>All messages that are sent during a piece of the test, oldest first.</summary>
+    internal async Task<List<HeldMessage>> Overhear(Func<Task> piece)
+    {
+        List<HeldMessage> sent = [];
+        Run.Network.Hold(message =>
+        {
+            sent.Add(message);
+            return false;
+        });
+        await piece();
+        Run.Network.Hold(null);
+        return sent;
+    }
+
     /// <summary>
     /// Numbers what the test does, and says whether this is done; in a smaller run it may be left
     /// out.

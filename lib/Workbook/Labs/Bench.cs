@@ -161,6 +161,8 @@ public abstract partial class Bench
         catch (SimulationException error)
         {
             Report("Exception", Thrown.Sentence(error));
+            if (error.InnerException is InsufficientExecutionStackException)
+                _failure = _failure! with { CanBeRepeated = false };
         }
         finally
         {

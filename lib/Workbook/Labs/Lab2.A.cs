@@ -27,6 +27,13 @@ public static partial class Lab2
             7,
             ManyElections,
             agrees: false),
+        Script(nameof(TestLateVotes), "votes that arrive a term too late elect nobody", 3, LateVotes, agrees: false),
+        Script(
+            nameof(TestOldRequests),
+            "refused requests do not put off an election",
+            5,
+            OldRequests,
+            agrees: false),
     ];
 
     /// <summary>One leader, terms that agree, and no election while nothing fails.</summary>

@@ -20,6 +20,7 @@ public static partial class Lab2
         Script(nameof(TestRejoin), "a leader that was cut off comes back with entries nobody else has", 3, Rejoin),
         Script(nameof(TestBackup), "logs that are wrong for 50 entries are repaired with few requests", 5, Backup),
         Script(nameof(TestCount), "not many more requests than needed", 3, Count),
+        Script(nameof(TestLateAppend), "a late AppendEntries erases nothing", 3, LateAppend),
     ];
 
     /// <summary>Three commands at the indices expected, and none before it was given.</summary>

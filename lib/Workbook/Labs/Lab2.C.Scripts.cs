@@ -113,6 +113,8 @@ public static partial class Lab2
             if (bench.Servers.Count(bench.IsConnected) < 3) bench.Connect(bench.AnyServer());
         }
 
+        // While answers straggle for seconds, a right Raft may find no leader in time.
+        bench.Use(Bench.Unreliable);
         bench.Connect(bench.Servers);
         await bench.One(bench.AnyCommand(), 5, retry: true);
     }

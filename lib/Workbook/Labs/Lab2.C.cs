@@ -34,6 +34,12 @@ public static partial class Lab2
             ReliableChurn),
         Script(
             nameof(TestUnreliableChurn), "the same over a network that loses one message in ten", 5, UnreliableChurn),
+        Script(nameof(TestPersistVote), "a voter that restarts does not vote twice in a term", 3, PersistVote),
+        Script(
+            nameof(TestOldTermCommit),
+            "Figure 8, step by step: a majority does not commit an entry of an earlier term",
+            3,
+            OldTermCommit),
     ];
 
     /// <summary>Crash and restart of all servers, of the leader, of a follower.</summary>

@@ -45,6 +45,7 @@ public static partial class Lab2
             3,
             SnapshotInit,
             snapshots: true),
+        Script(nameof(TestSnapshotLate), "a late snapshot undoes nothing", 3, SnapshotLate, snapshots: true),
     ];
 
     /// <summary>The log stays short.</summary>

@@ -58,6 +58,11 @@ public static partial class Lab3
                 IsUnreliable = true,
                 SharesKeys = true,
             }),
+        Script(
+            nameof(TestOverwrittenEntry),
+            "a client waits at a deposed leader, whose entries are overwritten",
+            3,
+            OverwrittenEntry),
     ];
 
     /// <summary>One client appends to its key and gets it.</summary>

@@ -57,6 +57,12 @@ public static partial class Lab3
                 SharesKeys = true,
                 MaxRaftState = MostLog,
             }),
+        Script(
+            nameof(TestSnapshotLateRetry),
+            "a retry arrives after all servers have restarted from snapshots",
+            3,
+            SnapshotLateRetry,
+            maxRaftState: 1000),
     ];
 
     /// <summary>A server that was cut off gets a snapshot, and logs stay short.</summary>

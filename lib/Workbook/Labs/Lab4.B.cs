@@ -33,6 +33,7 @@ public static partial class Lab4
         Script(nameof(TestUnreliable2), "the same while ten clients append", 3, Unreliable2, 100),
         Script(
             nameof(TestUnreliable3), "the same while clients put, append and get the same keys", 3, Unreliable3, 100),
+        Script(nameof(TestLateShards), "a shard that arrives again wipes out no write", 3, LateShards),
     ];
 
     private static LabScript<LabShards>[] PartChallenges =>

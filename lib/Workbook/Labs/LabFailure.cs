@@ -11,7 +11,7 @@ namespace Workbook.Labs;
 /// </param>
 internal sealed record LabFailure(string Kind, string Sentence, bool IsCertain)
 {
-    /// <summary>Off for what would leave another thread behind.</summary>
+    /// <summary>Off for what would leave another thread behind, or fill the stack again.</summary>
     public bool CanBeRepeated { get; init; } = true;
 
     /// <summary>A checker's own verdict, with its evidence; null where the test judges.</summary>

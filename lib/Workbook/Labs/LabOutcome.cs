@@ -33,6 +33,9 @@ public sealed record LabOutcome(LabTest Test, int Runs, int Failed)
     /// </summary>
     internal string? Reason => Smallest?.Failure?.Kind;
 
+    /// <summary>How many runs failed, for each kind of failure.</summary>
+    internal IReadOnlyDictionary<string, int> Kinds { get; init; } = new Dictionary<string, int>();
+
     /// <summary>What it came across, and in how many runs.</summary>
     public IReadOnlyDictionary<string, int> Met { get; private init; } = new Dictionary<string, int>();
 
@@ -62,6 +65,7 @@ public sealed record LabOutcome(LabTest Test, int Runs, int Failed)
         {
             Smallest = failed.Length == 0 ? null
                 : Shown(test, failed.MinBy(run => (run.Scene.Run.Events, run.Seed))!, figure3, isDrawn),
+            Kinds = failed.CountBy(run => run.Failure!.Kind).ToDictionary(),
             Met = runs.SelectMany(run => run.Scene.Met.Distinct())
                 .GroupBy(met => met)
                 .OrderBy(group => group.Key, StringComparer.Ordinal)

@@ -21,6 +21,12 @@ public sealed record LabReport(string Title, IReadOnlyList<LabOutcome> Outcomes)
     /// <summary>Whether all tests were passed from every seed.</summary>
     public bool Passed => Outcomes.All(outcome => outcome.Passed);
 
+    /// <summary>
+    /// The rule that the servers probably lack. Null when all tests passed, or when the failures
+    /// resemble no known mistake, or several.
+    /// </summary>
+    public Diagnosis? Diagnosis => Passed ? null : Diagnosis.Of(Outcomes, Symptoms.Table);
+
     /// <summary>The outcome of the test of that name.</summary>
     /// <exception cref="ArgumentException">No such test was run.</exception>
     public LabOutcome this[string test] => Outcomes.FirstOrDefault(outcome => outcome.Test.Name == test)
@@ -52,6 +58,12 @@ public sealed record LabReport(string Title, IReadOnlyList<LabOutcome> Outcomes)
     public MimeBundle ToMimeBundle()
     {
         var html = new StringBuilder(Table().ToHtml());
+        if (Diagnosis is { } diagnosis)
+        {
+            html.Append(CultureInfo.InvariantCulture,
+                $"<p class=\"wb-lab\"><strong>A hint.</strong> {WebUtility.HtmlEncode(diagnosis.Sentence)}</p>");
+        }
+
         foreach (var failed in Reasons())
         {
             html.Append(CultureInfo.InvariantCulture, $"<p class=\"wb-lab\">{WebUtility.HtmlEncode(Said(failed))}</p>");
@@ -67,10 +79,13 @@ public sealed record LabReport(string Title, IReadOnlyList<LabOutcome> Outcomes)
     }
 
     /// <summary>
-    /// The table; then for each reason what was seen, in which tests, and the lines that repeat it.
+    /// The table and the diagnosis; then for each reason what was seen, in which tests, and the
+    /// lines that repeat it.
     /// </summary>
     public override string ToString() => string.Join(
-        "\n\n", Reasons().Select(failed => $"{Said(failed)}\n{Repeated(failed)}").Prepend(Table().ToText()));
+        "\n\n",
+        Reasons().Select(failed => $"{Said(failed)}\n{Repeated(failed)}")
+            .Prepend(Table().ToText() + (Diagnosis is { } diagnosis ? $"\n\nA hint. {diagnosis}" : "")));
 
     /// <summary>The tests that failed, those together that failed for one reason.</summary>
     private IEnumerable<IReadOnlyList<LabOutcome>> Reasons() =>

@@ -17,6 +17,9 @@ internal static class LabRunner
     /// </summary>
     private const long FewEvents = 10_000;
 
+    /// <summary>The same everywhere, and so small that endless recursion ends soon.</summary>
+    private const int StackBytes = 1 << 20;
+
     private static readonly TimeSpan LookEvery = TimeSpan.FromMilliseconds(20);
     private static readonly List<Thread> LeftBehind = [];
 
@@ -116,6 +119,9 @@ internal static class LabRunner
             try
             {
                 results[index] = test.Play(settings[index] with { Stage = stage });
+
+                // Endless recursion takes long to unwind, and the other seeds would show the same.
+                if (index == 0 && results[0]!.Failure is { CanBeRepeated: false }) _isGivenUp = true;
             }
             catch (Exception error)
             {
@@ -138,7 +144,7 @@ internal static class LabRunner
         public Player(Work work)
         {
             _work = work;
-            _thread = new Thread(() => _work.PlayAll(_stage, index => _index = index))
+            _thread = new Thread(() => _work.PlayAll(_stage, index => _index = index), StackBytes)
             {
                 IsBackground = true,
                 Name = "lab test",

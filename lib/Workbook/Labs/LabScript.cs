@@ -13,9 +13,13 @@ internal sealed record LabScript<TMake>(string Name, string Asks, Func<BenchSett
     /// <param name="make">Makes the servers.</param>
     /// <param name="fair">Makes servers that pass.</param>
     /// <param name="lab">The class that has a method of this test's name.</param>
+    /// <param name="part">The name of its part.</param>
     /// <param name="expression">How the servers are made, as it was written; empty for the
     /// library's own.</param>
-    public LabTest On(TMake make, TMake fair, string lab, string expression) => new(
+    public LabTest On(TMake make, TMake fair, string lab, string part, string expression) => new(
         Name, Asks, setting => Bench(setting, make), setting => Bench(setting, fair),
-        seed => $"{lab}.{Name}({seed}{(expression.Length > 0 ? $", {expression}" : "")})");
+        seed => $"{lab}.{Name}({seed}{(expression.Length > 0 ? $", {expression}" : "")})")
+    {
+        Part = part,
+    };
 }

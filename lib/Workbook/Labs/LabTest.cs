@@ -28,6 +28,12 @@ public sealed class LabTest
     /// <summary>What it asks for, in a line.</summary>
     public string Asks { get; }
 
+    /// <summary>The part of a lab that it belongs to: <c>2A</c>.</summary>
+    internal string Part { get; init; } = "0";
+
+    /// <summary>The number of its lab.</summary>
+    internal int Lab => Part[0] - '0';
+
     internal Func<ulong, string> Repeat { get; }
 
     /// <summary>Runs it from one seed; the whole run is kept.</summary>

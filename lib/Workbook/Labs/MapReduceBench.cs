@@ -17,8 +17,8 @@ internal sealed record LabApp(
     public Delay ReduceTakes { get; init; } = Delay.Constant(1.Milliseconds());
 
     /// <summary>
-    /// The chance that the worker crashes in a call; and, as often, that it stalls for up to
-    /// ten seconds.
+    /// The chance that the worker crashes in a call. It stalls twice as often, for 5 to 15 s:
+    /// so its report may come after another worker has taken over.
     /// </summary>
     public double Crashes { get; init; }
 }
@@ -31,10 +31,15 @@ public sealed class MapReduceBench : Bench
     internal static readonly NodeId Coordinator = "coordinator";
     private const int Reducers = 3;
 
+    /// <summary>No fault begins later, so that bad luck cannot fail a right job.</summary>
+    private static readonly TimeSpan LastFault = 50.Seconds();
+
     private readonly LabMapReduce _parts;
     private readonly Func<MapReduceBench, Task> _script;
     private readonly List<(bool IsMap, NodeId Worker, Instant From, Instant To)> _calls = [];
     private readonly string[] _inputs;
+    private readonly SortedDictionary<string, bool> _isMapped = new(StringComparer.Ordinal);
+    private string? _earlyReduce;
     private (string Who, string Output)? _firstExit;
 
     /// <summary>A bench whose nodes have not booted yet.</summary>
@@ -86,19 +91,28 @@ public sealed class MapReduceBench : Bench
         }
 
         Exit("the coordinator");
+        CheckOutput();
+    }
+
+    private void CheckOutput()
+    {
         var (right, mine) = (Sequential().Split('\n'), Output.Split('\n'));
         var line = Enumerable.Range(0, Math.Max(right.Length, mine.Length))
             .FirstOrDefault(at => right.ElementAtOrDefault(at) != mine.ElementAtOrDefault(at), -1);
         if (line < 0) return;
         var (wanted, found) = (right.ElementAtOrDefault(line), mine.ElementAtOrDefault(line));
-        if (found is not null && !right.Contains(found))
+        if (_earlyReduce is { } early)
+            Fail("Reduce starts too early", $"the output is wrong, because {early}.");
+        else if (Output.Length == 0)
+            Fail("No output", $"the coordinator is done, but “{wanted}” is in no mr-out file. All of them are empty.");
+        else if (found is not null && !right.Contains(found))
             Fail("Wrong output",
                 $"line {line + 1} of all mr-out files, sorted, should be “{wanted ?? "the end"}”, but is “{found}”.");
         else if (wanted is null || mine.Contains(wanted))
-            Fail("Wrong output",
+            Fail("A line is repeated",
                 $"“{found}” is in the mr-out files {mine.Count(other => other == found)} times instead of once.");
         else
-            Fail("Wrong output", $"“{wanted}” is in no mr-out file.");
+            Fail("A line is missing", $"“{wanted}” is in no mr-out file.");
     }
 
     /// <summary>Two workers must have been in the same function at the same time.</summary>
@@ -142,20 +156,24 @@ public sealed class MapReduceBench : Bench
         var time = (isMap ? App.MapTakes : App.ReduceTakes).Draw(random);
         var call = _calls.Count;
         _calls.Add((isMap, worker, Run.Now, Run.Now + time));
-        var fate = random.NextDouble();
+        if (isMap) _isMapped.TryAdd(what, false);
+        else if (_isMapped.FirstOrDefault(file => !file.Value).Key is { } open)
+            _earlyReduce ??= $"{worker} began to reduce before anybody had finished the map of {open}";
+        var fate = Run.Now.SinceStart < LastFault ? random.NextDouble() : 1;
         if (fate < App.Crashes && Step(1_000_000 + call, $"crash {worker} in {(isMap ? "map" : "reduce")}({what})"))
         {
             Run.At(Run.Now.SinceStart, () => Run.Crash(worker));
             Run.At((Run.Now + 1.Seconds()).SinceStart, () => Run.Restart(worker));
             await sleep(1.Seconds());
         }
-        else if (fate < 2 * App.Crashes
+        else if (fate < 3 * App.Crashes
             && Step(1_000_000 + call, $"{worker} stalls in {(isMap ? "map" : "reduce")}({what})"))
         {
-            time += random.Next(TimeSpan.Zero, 10.Seconds());
+            time += random.Next(5.Seconds(), 15.Seconds());
         }
 
         await sleep(time);
+        if (isMap) _isMapped[what] = true;
     }
 
     /// <inheritdoc/>

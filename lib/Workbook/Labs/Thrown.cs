@@ -18,16 +18,21 @@ internal static class Thrown
         ("AEIOU".Contains(name[0], StringComparison.Ordinal) ? "an " : "a ") + name;
 
     /// <summary>
-    /// The innermost method that is not the library's or .NET's own: there the reader looks first.
+    /// The innermost method that is not the library's or .NET's own, with its line: there the
+    /// reader looks first.
     /// </summary>
     private static string Place(Exception thrown)
     {
-        foreach (var frame in new StackTrace(thrown).GetFrames())
+        foreach (var frame in new StackTrace(thrown, fNeedFileInfo: true).GetFrames())
         {
             if (frame.GetMethod() is not { DeclaringType: { } type } method || type.Assembly == typeof(Thrown).Assembly)
                 continue;
             if (type.Assembly.GetName().Name?.StartsWith("System.", StringComparison.Ordinal) == true) continue;
-            return $" in {Written(method.Name, type)}";
+            if (method.IsDefined(typeof(StackTraceHiddenAttribute), inherit: false)) continue;
+            var line = frame.GetFileName() is { } file && frame.GetFileLineNumber() is > 0 and var number
+                ? $" ({Path.GetFileName(file)}, line {number})"
+                : "";
+            return $" in {Written(method.Name, type)}{line}";
         }
 
         return "";

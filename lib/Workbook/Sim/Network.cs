@@ -80,6 +80,9 @@ public sealed partial class Network
         foreach (var message in _held.ToArray()) Release(message);
     }
 
+    /// <summary>Delivers one more copy of a message that was sent earlier.</summary>
+    internal void Repeat(HeldMessage message) => _simulation.Plan(_simulation.Now, message.Delivery.Again());
+
     internal void Send(Delivery delivery)
     {
         Sent++;

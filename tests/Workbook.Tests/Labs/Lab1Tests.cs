@@ -43,7 +43,7 @@ public sealed class Lab1Tests
 
     [Fact]
     public void One_that_is_done_too_early_is_told_which_line_is_missing() => Assert.Contains(
-        "is “", Lab1.TestWordCount(0, new() { Coordinator = (_, _) => new Done() }).Sentence);
+        "” is in no mr-out file", Lab1.TestWordCount(0, new() { Coordinator = (_, _) => new Done() }).Sentence);
 
     [Fact]
     public void Workers_that_go_while_there_is_nothing_to_do_are_named() => Assert.Contains(

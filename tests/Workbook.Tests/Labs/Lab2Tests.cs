@@ -98,6 +98,24 @@ public sealed class Lab2Tests
     [Fact]
     public void TestSnapshotInit() => IsPassed(Lab2.D);
 
+    [Fact]
+    public void TestLateVotes() => IsPassed(Lab2.A, [SecondLeader]);
+
+    [Fact]
+    public void TestOldRequests() => IsPassed(Lab2.A, [SecondLeader]);
+
+    [Fact]
+    public void TestLateAppend() => IsPassed(Lab2.B, [SecondLeader]);
+
+    [Fact]
+    public void TestPersistVote() => IsPassed(Lab2.C);
+
+    [Fact]
+    public void TestOldTermCommit() => IsPassed(Lab2.C, [SecondLeader]);
+
+    [Fact]
+    public void TestSnapshotLate() => IsPassed(Lab2.D, [Snapshot]);
+
     private static void IsPassed(
         LabPart<Func<IReadOnlyList<NodeId>, RaftPeer>> part,
         string[]? sometimes = null,

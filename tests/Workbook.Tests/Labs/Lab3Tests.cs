@@ -84,7 +84,14 @@ public sealed class Lab3Tests
         IsPassed(Lab3.B, [Partition, SecondLeader]);
 
     [Fact]
-    public void There_are_the_23_tests_of_the_lab() => Assert.Equal([14, 9], [Lab3.A.Tests.Count, Lab3.B.Tests.Count]);
+    public void TestOverwrittenEntry() => IsPassed(Lab3.A, [Partition, SecondLeader]);
+
+    [Fact]
+    public void TestSnapshotLateRetry() => IsPassed(Lab3.B, [SecondLeader]);
+
+    [Fact]
+    public void There_are_the_labs_23_tests_and_2_more() =>
+        Assert.Equal([15, 10], [Lab3.A.Tests.Count, Lab3.B.Tests.Count]);
 
     private static void IsPassed(
         LabPart<LabStore> part, string[]? sometimes = null, [CallerMemberName] string test = "")

@@ -55,8 +55,11 @@ public sealed class Lab4Tests
     public void TestChallenge2Partial() => IsPassed(Lab4.Challenges);
 
     [Fact]
-    public void There_are_the_15_tests_of_the_lab() =>
-        Assert.Equal([2, 10, 3], [Lab4.A.Tests.Count, Lab4.B.Tests.Count, Lab4.Challenges.Tests.Count]);
+    public void TestLateShards() => IsPassed(Lab4.B);
+
+    [Fact]
+    public void There_are_the_labs_15_tests_and_1_more() =>
+        Assert.Equal([2, 11, 3], [Lab4.A.Tests.Count, Lab4.B.Tests.Count, Lab4.Challenges.Tests.Count]);
 
     private static void IsPassed(LabPart<LabShards> part, int seeds = 2, [CallerMemberName] string test = "")
     {

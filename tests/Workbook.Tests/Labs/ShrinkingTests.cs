@@ -68,11 +68,11 @@ public sealed class ShrinkingTests
     public void A_failure_is_drawn_up_to_its_last_moment()
     {
         var report = Lab2.A.Run(servers => new Silent(), seeds: 1);
-        // All three fail because nobody leads: that is said once, and each has its line.
+        // All five fail because nobody leads: that is said once, and each has its line.
         var html = report.ToMimeBundle().Html;
         Assert.Single(System.Text.RegularExpressions.Regex.Matches(html, "<details"));
-        Assert.Contains("The same failure stopped TestReElection and TestManyElections.", html);
-        Assert.Equal(3, System.Text.RegularExpressions.Regex.Count(html, "Repeat: "));
+        Assert.Contains("stopped TestReElection, TestManyElections, TestLateVotes and TestOldRequests.", html);
+        Assert.Equal(5, System.Text.RegularExpressions.Regex.Count(html, "Repeat: "));
         var run = Lab2.C.Test("TestPersist1", servers => new Forgetful(servers)).Explore(5).Outcomes[0].Smallest!;
         Assert.Contains("<svg", run.ToMimeBundle().Html);
         Assert.Contains("s2: leader", run.SpaceTime().ToText());
@@ -96,7 +96,7 @@ public sealed class ShrinkingTests
     [Fact]
     public void A_test_that_is_not_there_is_told_with_those_that_are() =>
         Assert.Contains(
-            "Lab 2A has no TestBasicAgree; it has TestInitialElection, TestReElection, TestManyElections.",
+            "Lab 2A has no TestBasicAgree; it has TestInitialElection, TestReElection, TestManyElections, TestLateVotes, TestOldRequests.",
             Assert.Throws<ArgumentException>(() => Lab2.A.Test("TestBasicAgree")).Message);
 
     /// <summary>Takes no entries once it has refused some.</summary>

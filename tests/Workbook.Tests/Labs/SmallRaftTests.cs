@@ -10,12 +10,7 @@ namespace Workbook.Tests.Labs;
 /// </summary>
 public sealed class SmallRaftTests
 {
-    /// <summary>
-    /// All but one: where messages straggle for seconds, this plain Raft is without a leader for
-    /// longer than the test waits in one seed of ten.
-    /// </summary>
-    public static TheoryData<string> Tests =>
-        [.. Parts.SelectMany(part => part.Tests).Where(test => test != nameof(Lab2.TestFigure8Unreliable))];
+    public static TheoryData<string> Tests => [.. Parts.SelectMany(part => part.Tests)];
 
     private static LabPart<Func<IReadOnlyList<NodeId>, RaftPeer>>[] Parts => [Lab2.A, Lab2.B, Lab2.C, Lab2.D];
 
@@ -30,5 +25,5 @@ public sealed class SmallRaftTests
     }
 
     [Fact]
-    public void There_are_the_28_tests_of_the_lab() => Assert.Equal(28, Parts.Sum(part => part.Tests.Count));
+    public void There_are_the_labs_28_tests_and_6_more() => Assert.Equal(34, Parts.Sum(part => part.Tests.Count));
 }

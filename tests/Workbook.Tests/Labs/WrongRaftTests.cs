@@ -19,7 +19,9 @@ public sealed class WrongRaftTests
     public void One_that_throws_is_quoted_with_server_time_and_method()
     {
         var run = Elect(_ => throw new KeyNotFoundException("no s4 here"));
-        Assert.Matches(@"^At 0\.\d{3} s: s\d threw a KeyNotFoundException in \w+: no s4 here\.$", run.Sentence);
+        Assert.Matches(
+            @"^At 0\.\d{3} s: s\d threw a KeyNotFoundException in \w+ \(WrongRaftTests\.cs, line \d+\): no s4 here\.$",
+            run.Sentence);
         Assert.False(run.Passed);
     }
 
@@ -99,6 +101,16 @@ public sealed class WrongRaftTests
         {
             while (true) await peer.Rest(TimeSpan.Zero);
         })).Sentence);
+
+    [Fact]
+    public void One_that_fills_its_stack_is_played_from_one_seed_only()
+    {
+        var outcome = Lab2.A.Test(
+                "TestInitialElection",
+                servers => new Spoiled(servers, (_, _, _) => throw new InsufficientExecutionStackException()))
+            .Explore(5).Outcomes[0];
+        Assert.Equal((1, 1), (outcome.Runs, outcome.Failed));
+    }
 
     [Fact]
     public void One_that_sends_without_end_is_stopped() =>
@@ -202,7 +214,7 @@ public sealed class WrongRaftTests
             }
         }), seeds: 2);
         Volatile.Write(ref stop, true);
-        Assert.Equal([true, true, false], report.Outcomes.Select(outcome => outcome.Passed));
+        Assert.Equal([true, true, false, true, true], report.Outcomes.Select(outcome => outcome.Passed));
         Assert.Contains("Repeat: Lab2.TestManyElections(0, servers => new Spoiled", report.ToString());
     }
 

@@ -1,0 +1,66 @@
+namespace Workbook.Labs;
+
+/// <summary>
+/// The rule that a solution probably lacks: wrong solutions that lack it fail the same tests in the
+/// same way. It is a hint and no proof.
+/// </summary>
+/// <param name="Rule">The rule's name, such as <c>IgnoreOldVotes</c>.</param>
+/// <param name="Sentence">What the solution behaves like, and where to read about it.</param>
+public sealed record Diagnosis(string Rule, string Sentence)
+{
+    /// <summary>A known mistake must be this much like the results, from 0 to 1.</summary>
+    private const double LeastLikeness = 0.7;
+
+    /// <summary>Every other mistake must be this much less like them.</summary>
+    private const double LeastLead = 0.12;
+
+    /// <summary>The sentence.</summary>
+    public override string ToString() => Sentence;
+
+    /// <summary>Compares the results with a table; null when the evidence is weak.</summary>
+    internal static Diagnosis? Of(IReadOnlyList<LabOutcome> outcomes, IEnumerable<Symptoms> table)
+    {
+        // Parts that are not written yet say nothing, and a single test says too little.
+        var evidence = outcomes.Where(outcome => outcome.Runs > 0)
+            .GroupBy(outcome => outcome.Test.Part)
+            .Where(part => !part.All(DoesNothing))
+            .SelectMany(part => part)
+            .DistinctBy(outcome => (outcome.Test.Lab, outcome.Test.Name))
+            .ToList();
+        if (evidence.Count < 2 || evidence.Exists(outcome => outcome.Test.Lab != evidence[0].Test.Lab)) return null;
+        var lab = evidence[0].Test.Lab;
+        var tests = evidence.Select(outcome => outcome.Test.Name).ToHashSet();
+        var seen = Weights(evidence.SelectMany(outcome => outcome.Kinds.Select(
+            kind => (outcome.Test.Name, kind.Key, (double)kind.Value / outcome.Runs))));
+        if (seen.Count == 0) return null;
+
+        var ranked = table.Where(row => row.Lab == lab)
+            .Select(row => (row.Rule, Likeness: Likeness(seen, Weights(row.Failures
+                .Where(failure => tests.Contains(failure.Test))
+                .Select(failure => (failure.Test, failure.Kind, (double)failure.Runs / row.Seeds))))))
+            .OrderByDescending(match => match.Likeness)
+            .DistinctBy(match => match.Rule)
+            .ToList();
+        return ranked is [var best, var next, ..]
+            && best.Likeness >= LeastLikeness && best.Likeness - next.Likeness >= LeastLead
+            ? KnownMistakes.Of(lab, best.Rule)
+            : null;
+    }
+
+    private static bool DoesNothing(LabOutcome outcome) => outcome.Failed == outcome.Runs && outcome.Kinds.Keys.All(
+        kind => kind is "Not done" or "No output" or "No leader" or "No agreement" or "No answer" or "Exception");
+
+    /// <summary>
+    /// The root of each share, because two solutions with one mistake agree on where they fail
+    /// much more than on how often.
+    /// </summary>
+    private static Dictionary<(string Test, string Kind), double> Weights(
+        IEnumerable<(string Test, string Kind, double Share)> failures) =>
+        failures.ToDictionary(failure => (failure.Test, failure.Kind), failure => Math.Sqrt(failure.Share));
+
+    /// <summary>Dice's coefficient: 1 for the same failures, and 0 when none is shared.</summary>
+    private static double Likeness(
+        Dictionary<(string Test, string Kind), double> seen, Dictionary<(string Test, string Kind), double> known) =>
+        2 * seen.Sum(failure => failure.Value * known.GetValueOrDefault(failure.Key))
+            / seen.Values.Concat(known.Values).Sum(weight => weight * weight);
+}

@@ -1,0 +1,75 @@
+namespace Workbook.Labs;
+
+/// <summary>What a report says about each rule in the table of symptoms.</summary>
+internal static class KnownMistakes
+{
+    /// <summary>The diagnosis for a rule; null where it looks like unfinished work.</summary>
+    public static Diagnosis? Of(int lab, string rule) =>
+        (lab switch { 1 => OfLab1(rule), 2 => OfLab2(rule), 3 => OfLab3(rule), _ => OfLab4(rule) }) is { } words
+            ? new(rule, $"This behaves like {words}.")
+            : null;
+
+    private static string? OfLab1(string rule) => rule switch
+    {
+        "CountEachTaskOnce" => "a coordinator that counts a task twice when two workers report it. See §3.3",
+        "ReduceAfterAllMaps" => "a coordinator that hands out reduce tasks before all maps are done. See §3.1",
+        "DoneAfterAllReduces" => "a coordinator that is done once it has handed out the last task. See §3.1",
+        "ReissueTasks" => "a job in which nobody takes over the task of a crashed worker. See §3.3",
+        "WaitBeforeReissue" => "a coordinator that hands a task out again in less than ten seconds. See §3.3",
+        "FreshTemporaryFiles" => "a worker that writes into the file of an earlier attempt. See §3.3",
+        "ExitWhenDone" => "a worker that keeps asking for tasks after the job is done. See §3.1",
+        _ => null,
+    };
+
+    private static string? OfLab2(string rule) => rule switch
+    {
+        "IgnoreOldVotes" => "a Raft that counts votes of earlier terms. See §5.2",
+        "ResetTimerSparingly" => "a Raft that restarts its election timer for requests that it refuses. See §5.2",
+        "OneVotePerTerm" => "a Raft that votes more than once in a term. See §5.2",
+        "WinByMajority" => "a Raft whose candidates win without a majority. See §5.2",
+        "HeartbeatsResetTimer" => "a Raft whose followers time out although they have a leader. See §5.2",
+        "StepDown" => "a Raft whose leader stays in office when it sees a later term. See §5.1",
+        "ElectionRestriction" => "a Raft that votes for candidates whose logs are out of date. See §5.4.1",
+        "CommitOnlyOwnTerm" => "a Raft that commits entries of earlier terms by counting copies. See §5.4.2",
+        "ConsistencyCheck" => "a Raft that accepts entries without checking the entry before them. See §5.3",
+        "TruncateOnlyOnConflict" => "a Raft that deletes entries which do not conflict. See Figure 2",
+        "IgnoreOldReplies" => "a Raft that takes an old reply for the reply to its latest request. See §5.3",
+        "ConflictTermBackup" => "a Raft that repairs a log one entry at a time. See the end of §5.3",
+        "PersistVote" => "a Raft that forgets its vote in a crash. See Figure 2",
+        "PersistLog" => "a Raft that forgets entries in a crash. See Figure 2",
+        "IgnoreOldSnapshots" => "a Raft that installs a snapshot which is older than its state. See §7",
+        _ => null,
+    };
+
+    private static string? OfLab3(string rule) => rule switch
+    {
+        "ReplyAfterCommit" => "a server that replies before the request is committed. See §8",
+        "CheckEntryIsMine" => "a server that replies without checking whose entry was applied. See §8",
+        "DuplicateTable" => "a store that executes a retry again. Check the clerk's numbers, and check the "
+            + "duplicate table when a command is applied. See §8",
+        "RememberReply" => "a server that answers a repeated get without its value. See §8",
+        "DuplicateTableInSnapshot" => "a server whose snapshots lack the duplicate table. See §7 and §8",
+        "ConfirmGets" => "a server that answers gets without going through the log. See §8",
+        "AskUntilDone" => "a clerk that returns before a leader has done its request. See §8",
+        "TakeSnapshots" => "a server that lets Raft's log grow past its limit. See §7",
+        _ => null,
+    };
+
+    private static string? OfLab4(string rule) => rule switch
+    {
+        "BreakTiesByNumber" => "a controller whose servers break ties in different ways. See “Your controller”",
+        "KeepOldConfigurations" => "a controller that changes its old configurations. See “Your controller”",
+        "MoveFewShards" => "a controller that moves more shards than it must. See “Your controller”",
+        "ConfigureThroughLog" => "a group that takes a configuration without its log. See “Your groups”",
+        "CheckShardWhenApplied" => "a group that checks the owner only when a request arrives. See “Your groups”",
+        "OneConfigurationAtATime" => "a group that skips configurations. See “Your groups”",
+        "FinishBeforeNext" => "a group that moves on before its shards have arrived. See “Your groups”",
+        "ServeOnlyArrivedShards" => "a group that serves a shard before it has arrived. See “Your groups”",
+        "MoveDuplicateTable" => "a group that sends a shard without its duplicate table. See “Your groups”",
+        "InstallOnce" => "a group that installs a shard again when it arrives twice. See “Your groups”",
+        "KeepUntilInstalled" => "a group that deletes a shard before the new owner has it. See “Your groups”",
+        "ReleaseMovedShards" => "a group that keeps the shards that it has given away. See the first challenge",
+        "ServeOtherShardsMeanwhile" => "a group that serves nothing while it waits. See the second challenge",
+        _ => null,
+    };
+}
