@@ -1,0 +1,85 @@
+using Workbook.Labs;
+using Workbook.Raft;
+using Workbook.Tests.House;
+using Workbook.Tests.Labs.Students;
+
+namespace Workbook.Tests.Labs;
+
+/// <summary>From the tests that fail to the rule that is missing.</summary>
+public sealed class DiagnosisTests
+{
+    private const string Stale = "data/labs/symptoms.tsv is not current. Run WORKBOOK_ACCEPT=1 dotnet test "
+        + "--project tests/Workbook.Tests --filter-class \"*DiagnosisTests\", and build again.";
+
+    /// <summary>
+    /// The whole table takes minutes, so only the students' rows repeat a test: their surest one.
+    /// </summary>
+    [Fact]
+    public void The_table_of_symptoms_is_current()
+    {
+        if (Environment.GetEnvironmentVariable("WORKBOOK_ACCEPT") == "1")
+        {
+            var rows = Solution.Wrong.AsParallel().AsOrdered().Select(solution => $"{solution.Measure()}\n");
+            File.WriteAllText(Repository.FullPath("data/labs/symptoms.tsv"), string.Concat(rows));
+            return;
+        }
+
+        Assert.True(
+            Solution.Wrong.Select(solution => (solution.Lab, solution.Rule, solution.Name, solution.TableSeeds))
+                .SequenceEqual(Symptoms.Table.Select(row => (row.Lab, row.Rule, row.Solution, row.Seeds))),
+            Stale);
+        foreach (var (solution, row) in Solution.OfStudents.Zip(Symptoms.Table))
+        {
+            var test = solution.SurestTest();
+            Assert.True(
+                solution.Failures(test).SequenceEqual(row.Failures.Where(failure => failure.Test == test.Name)),
+                $"{solution.Name} fails {test.Name} in another way: {Stale}");
+        }
+    }
+
+    [Fact]
+    public void Every_rule_has_a_sentence_unless_its_absence_looks_like_an_empty_class() => Assert.Equal(
+        [nameof(RaftRules.RandomizedTimeouts)],
+        Symptoms.Table.Where(row => KnownMistakes.Of(row.Lab, row.Rule) is null).Select(row => row.Rule));
+
+    [Theory]
+    [InlineData(nameof(Slip.CountsEveryReport), "1", 20)]
+    [InlineData(nameof(Slip.OneTemporaryName), "1", 20)]
+    [InlineData(nameof(Slip.ReducesWhenMapsAreHandedOut), "1", 5)]
+    [InlineData(nameof(Slip.AnyMessageResetsTimer), "2A", 5)]
+    [InlineData(nameof(Slip.AlwaysTruncates), "2B", 3)]
+    [InlineData(nameof(Slip.SnapshotsOnlyData), "3B", 1)]
+    [InlineData(nameof(Slip.DealsAllShardsAgain), "4A", 1)]
+    public void A_mistake_is_named_on_seeds_that_the_table_has_not_seen(string name, string part, int seeds)
+    {
+        var solution = Solution.Wrong.Single(solution => solution.Name == name);
+        var outcomes = solution.Tests.Where(test => test.Part == part)
+            .Select(test => LabOutcome.Of(test, seeds, Figure3Watch.Off, isDrawn: _ => false));
+
+        Assert.Equal(solution.Rule, new LabReport(name, [.. outcomes]).Diagnosis?.Rule);
+    }
+
+    [Fact]
+    public void A_combined_report_prints_the_diagnosis_and_ignores_a_part_that_is_not_written()
+    {
+        var report = LabReport.Of(
+            "Lab 2",
+            Lab2.A.Run(servers => new StudentRaft(servers, Slip.CountsOldVotes), seeds: 3),
+            Lab2.B.Run(_ => new Silent(), seeds: 1));
+
+        const string Sentence = "This behaves like a Raft that counts votes of earlier terms. See §5.2.";
+        Assert.Equal(new Diagnosis("IgnoreOldVotes", Sentence), report.Diagnosis);
+        Assert.Contains(Sentence, report.ToString());
+        Assert.Contains(Sentence, System.Net.WebUtility.HtmlDecode(report.ToMimeBundle().Html));
+    }
+
+    [Fact]
+    public void Weak_evidence_gets_no_diagnosis()
+    {
+        Assert.Null(Lab2.A.Run(seeds: 1).Diagnosis);
+        Assert.Null(Lab2.A.Run(_ => new Silent(), seeds: 1).Diagnosis);
+        Assert.Null(Lab2.A.Run(servers => new Hasty(servers), seeds: 1).Diagnosis);
+        Assert.Null(Lab2.A.Test("TestLateVotes", servers => new StudentRaft(servers, Slip.CountsOldVotes))
+            .Explore(2).Diagnosis);
+    }
+}

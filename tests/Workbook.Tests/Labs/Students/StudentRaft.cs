@@ -1,0 +1,228 @@
+using Workbook.Raft;
+using Workbook.Sim;
+
+namespace Workbook.Tests.Labs.Students;
+
+/// <summary>
+/// Lab 2 as a student writes it, with a handler for each message and one timer. Unlike
+/// <see cref="SmallRaft"/> it never stops waiting for a reply, so it sees all late ones.
+/// </summary>
+internal sealed class StudentRaft(IReadOnlyList<NodeId> servers, Slip slip) : RaftPeer
+{
+    private readonly Dictionary<NodeId, long> _next = [], _match = [];
+    private long _term, _commit, _applied, _start, _startTerm;
+    private int _votes;
+    private NodeId? _vote;
+    private Role _role = Role.Follower;
+    private List<LogEntry> _log = [];
+    private string _snapshot = "";
+    private Alarm? _timer;
+
+    private long Last => _start + _log.Count;
+
+    private IEnumerable<NodeId> Others => servers.Where(server => server != Self);
+
+    private SmallState State => new(_term, slip == Slip.VoteIsNotSaved ? null : _vote, _start, _startTerm, _log);
+
+    public override (long Term, bool IsLeader) GetState() => (_term, _role == Role.Leader);
+
+    public override (long Index, long Term, bool IsLeader) Start(string command)
+    {
+        if (_role != Role.Leader) return (0, _term, false);
+        _log.Add(new LogEntry(_term, command));
+        Persist(State);
+        foreach (var server in Others.Where(server => _next[server] == Last)) Replicate(server);
+        return (Last, _term, true);
+    }
+
+    public override void Snapshot(long index, string state)
+    {
+        if (index > _start) Forget(index, TermAt(index), state);
+    }
+
+    protected override void Start()
+    {
+        if (ReadPersisted<SmallState>() is { } saved)
+        {
+            (_term, _vote, _start, _startTerm, _log) = saved;
+            (_snapshot, _commit, _applied) = (ReadSnapshot() ?? "", _start, _start);
+            if (_start > 0) ApplySnapshot(_start, _snapshot);
+        }
+
+        ResetTimer();
+    }
+
+    protected override void Receive(Message message, Sender from)
+    {
+        if (slip == Slip.AnyMessageResetsTimer) ResetTimer();
+        switch (message)
+        {
+            case RequestVote request: from.Reply(Vote(request)); break;
+            case RequestVoteReply reply: Count(reply); break;
+            case AppendEntries request: from.Reply(Append(request)); break;
+            case AppendEntriesReply reply when IsCurrent(reply.Term): Appended(reply, from); break;
+            case InstallSnapshot request: from.Reply(Install(request)); break;
+            case InstallSnapshotReply reply when IsCurrent(reply.Term): Matched(from, reply.LastIncludedIndex); break;
+        }
+    }
+
+    private void ResetTimer()
+    {
+        _timer?.Cancel();
+        _timer = After(Random.Next(300.Milliseconds(), 600.Milliseconds()), Campaign);
+    }
+
+    private void Campaign()
+    {
+        ResetTimer();
+        if (_role == Role.Leader) return;
+        (_term, _vote, _votes, _role) = (_term + 1, Self, 1, Role.Candidate);
+        Persist(State);
+        foreach (var server in Others) Send(server, new RequestVote(_term, Self, Last, TermAt(Last)));
+    }
+
+    private RequestVoteReply Vote(RequestVote request)
+    {
+        See(request.Term);
+        if (request.Term < _term) return new(_term, false);
+        if (slip == Slip.RefusedVoteResetsTimer) ResetTimer();
+        var isUpToDate = slip switch
+        {
+            Slip.NeverComparesLogs => true,
+            Slip.ComparesOnlyLogLengths => request.LastLogIndex >= Last,
+            _ => (request.LastLogTerm, request.LastLogIndex).CompareTo((TermAt(Last), Last)) >= 0,
+        };
+        var isFree = _vote is null || _vote == request.CandidateId || slip == Slip.VotesForEverybody;
+        if (!isFree || !isUpToDate) return new(_term, false);
+        _vote = request.CandidateId;
+        Persist(State);
+        ResetTimer();
+        return new(_term, true);
+    }
+
+    private void Count(RequestVoteReply reply)
+    {
+        See(reply.Term);
+        if (_role != Role.Candidate || !reply.VoteGranted) return;
+        if (reply.Term != _term && slip != Slip.CountsOldVotes) return;
+        if (++_votes < (servers.Count / 2) + (slip == Slip.MajorityRoundedDown ? 0 : 1)) return;
+        _role = Role.Leader;
+        foreach (var server in Others) (_next[server], _match[server]) = (Last + 1, 0);
+        var term = _term;
+        Spawn(async () =>
+        {
+            for (; _role == Role.Leader && _term == term; await Sleep(100.Milliseconds()))
+            {
+                foreach (var server in Others) Replicate(server);
+            }
+        });
+    }
+
+    private void Replicate(NodeId server)
+    {
+        var previous = Math.Min(_next[server] - 1, Last);
+        Send(server, previous < _start
+            ? new InstallSnapshot(_term, Self, _start, _startTerm, "", _snapshot)
+            : new AppendEntries(_term, Self, previous, TermAt(previous), _log[(int)(previous - _start)..], _commit));
+    }
+
+    private bool Follow(long term)
+    {
+        See(term);
+        if (slip == Slip.OldHeartbeatResetsTimer) ResetTimer();
+        if (term < _term) return false;
+        if (_role == Role.Candidate) _role = Role.Follower;
+        if (slip != Slip.HeartbeatLeavesTimer) ResetTimer();
+        return true;
+    }
+
+    private AppendEntriesReply Append(AppendEntries request)
+    {
+        var index = request.PrevLogIndex;
+        if (!Follow(request.Term) || index > Last) return new(_term, false, index, 0, XLen: Last);
+        if (index > _start && TermAt(index) != request.PrevLogTerm && slip != Slip.IgnoresPreviousTerm)
+        {
+            var before = index - 1;
+            while (before > _start && TermAt(before) == TermAt(index)) before--;
+            return new(_term, false, index, 0, XLen: before);
+        }
+
+        var length = _log.Count;
+        if (slip == Slip.AlwaysTruncates && index >= _start) _log = _log[..(int)(index - _start)];
+        var isChanged = _log.Count != length;
+        foreach (var entry in request.Entries)
+        {
+            if (++index <= _start || (index <= Last && TermAt(index) == entry.Term)) continue;
+            _log.RemoveRange((int)(index - _start - 1), (int)(Last - index + 1));
+            _log.Add(entry);
+            isChanged = true;
+        }
+
+        if (isChanged && slip != Slip.FollowerDoesNotSave) Persist(State);
+        Commit(Math.Min(request.LeaderCommit, index));
+        return new(_term, true, request.PrevLogIndex, index);
+    }
+
+    private void Appended(AppendEntriesReply reply, NodeId server)
+    {
+        if (reply.Success)
+        {
+            Matched(server, slip == Slip.MatchesWholeLog ? Last : reply.MatchIndex);
+        }
+        else if (reply.PrevLogIndex == _next[server] - 1 && reply.PrevLogIndex > 0)
+        {
+            var refused = reply.PrevLogIndex;
+            _next[server] = slip == Slip.BacksUpByOne ? refused : Math.Min(reply.XLen + 1, refused);
+            Replicate(server);
+        }
+    }
+
+    private InstallSnapshotReply Install(InstallSnapshot request)
+    {
+        if (!Follow(request.Term)) return new(_term, 0);
+        var index = request.LastIncludedIndex;
+        if (index <= _applied && slip != Slip.InstallsOldSnapshots) return new(_term, index);
+        Forget(index, request.LastIncludedTerm, request.Data);
+        _commit = _applied = index;
+        ApplySnapshot(index, request.Data);
+        return new(_term, index);
+    }
+
+    private void Matched(NodeId server, long index)
+    {
+        if (index <= _match[server]) return;
+        (_match[server], _next[server]) = (index, index + 1);
+        var reached = _match.Values.Append(Last).Order().ElementAt(servers.Count / 2);
+        if (reached > _commit && (TermAt(reached) == _term || slip == Slip.CommitsOldTerms)) Commit(reached);
+        if (index < Last) Replicate(server);
+    }
+
+    private void Commit(long index)
+    {
+        _commit = Math.Max(_commit, index);
+        while (_applied < _commit) Apply(++_applied, _log[(int)(_applied - _start - 1)].Command);
+    }
+
+    private void Forget(long index, long term, string state)
+    {
+        _log = index >= _start && index < Last && TermAt(index) == term ? _log[(int)(index - _start)..] : [];
+        (_start, _startTerm, _snapshot) = (index, term, state);
+        Persist(State, state);
+    }
+
+    private bool IsCurrent(long term)
+    {
+        See(term);
+        return _role == Role.Leader && term == _term;
+    }
+
+    private void See(long term)
+    {
+        if (term <= _term) return;
+        (_term, _vote) = (term, null);
+        if (_role != Role.Leader || slip != Slip.LeaderNeverStepsDown) _role = Role.Follower;
+        Persist(State);
+    }
+
+    private long TermAt(long index) => index == _start ? _startTerm : _log[(int)(index - _start - 1)].Term;
+}

@@ -1,0 +1,166 @@
+using Workbook.Parts;
+using Workbook.Raft;
+using Workbook.ShardedKeyValue;
+using Workbook.Sim;
+
+namespace Workbook.Tests.Labs.Students;
+
+/// <summary>Lab 4's controller as a student writes it.</summary>
+internal sealed class StudentController(Slip slip) : StudentService(new AskAnother(), Slip.None)
+{
+    private readonly List<(GroupId[] Shards, Group[] Groups)> _all = [(new GroupId[Configuration.ShardCount], [])];
+    private readonly Dictionary<string, long> _seen = [];
+
+    protected override void Receive(Message message, Sender from) => Submit(message, from);
+
+    protected override Message Execute(long index, string command)
+    {
+        var request = RecordText.Parse<ControllerRequest>(command);
+        if (request is Change change && change.Sequence > _seen.GetValueOrDefault(change.ClientId))
+        {
+            _seen[change.ClientId] = change.Sequence;
+            Add(change);
+        }
+
+        var number = request is Query { Num: >= 0 and var asked } && asked < _all.Count ? (int)asked : _all.Count - 1;
+        return new Configuration(number, [.. _all[number].Shards], _all[number].Groups);
+    }
+
+    private void Add(Change change)
+    {
+        var (shards, groups) = _all[^1];
+        if (slip != Slip.SharesShardArray) shards = [.. shards];
+        if (change is Join join) groups = [.. join.Groups.UnionBy(groups, group => group.Id)];
+        if (change is Leave leave) groups = [.. groups.ExceptBy(leave.Groups, group => group.Id)];
+        if (change is Move move) shards[move.Shard] = move.Group;
+        else if (groups.Length == 0) Array.Clear(shards);
+        else Balance(shards, [.. groups.Select(group => group.Id).OrderBy(group => group.Number)]);
+        _all.Add((shards, groups));
+    }
+
+    private void Balance(GroupId[] shards, GroupId[] groups)
+    {
+        // Each server's own random order stands for a hash order, which no seed could repeat.
+        if (slip == Slip.TiesInHashOrder) Random.Shuffle<GroupId>(groups);
+        if (slip == Slip.DealsAllShardsAgain) Array.Clear(shards);
+        for (var shard = 0; shard < shards.Length; shard++)
+        {
+            if (!groups.Contains(shards[shard])) shards[shard] = groups.MinBy(Load);
+        }
+
+        while (groups.Max(Load) - groups.Min(Load) > 1)
+            shards[Array.IndexOf(shards, groups.MaxBy(Load))] = groups.MinBy(Load);
+
+        int Load(GroupId group) => shards.Count(owner => owner == group);
+    }
+}
+
+internal abstract record GroupEntry : Message;
+
+internal sealed record ClientEntry(KeyValueRequest Request) : GroupEntry;
+
+internal sealed record ConfigurationEntry(Configuration Next) : GroupEntry;
+
+internal sealed record ShardArrival(int Shard, long Num, Shelf Shelf) : GroupEntry;
+
+internal sealed record Pull(int Shard, long Num) : Message;
+
+internal sealed record GroupState(
+    Configuration Current, Configuration Previous, Shelf[] Shelves, List<int> Awaited, List<ShardArrival> Given);
+
+/// <summary>Lab 4's server as a student writes it. It deletes no shards.</summary>
+internal sealed class StudentGroup(GroupId me, IReadOnlyList<NodeId> controller, long? most, Slip slip)
+    : StudentService(new KeyValueReply(Err.WrongLeader), Slip.None)
+{
+    private static readonly KeyValueReply WrongGroup = new(Err.WrongGroup);
+
+    private GroupState _state = new(
+        Configuration.First,
+        Configuration.First,
+        [.. Enumerable.Range(0, Configuration.ShardCount).Select(_ => new Shelf([], []))],
+        [],
+        []);
+
+    private bool MayMoveOn => _state.Awaited.Count == 0 || slip == Slip.MovesOnWhileWaiting;
+
+    protected internal override void Restored(long index, string state) => _state = RecordText.Parse<GroupState>(state);
+
+    protected override void Start() => Spawn(async () =>
+    {
+        while (true)
+        {
+            await Sleep(100.Milliseconds());
+            if (!Raft.GetState().IsLeader) continue;
+            foreach (var shard in _state.Awaited.ToList()) Fetch(shard);
+            if (MayMoveOn) await Poll();
+        }
+    });
+
+    protected override void Receive(Message message, Sender from)
+    {
+        if (message is KeyValueRequest request)
+        {
+            if (Raft.GetState().IsLeader && !Serves(request)) from.Reply(WrongGroup);
+            else Submit(new ClientEntry(request), from);
+        }
+        else if (message is Pull pull
+            && _state.Given.Find(given => pull == new Pull(given.Shard, given.Num)) is { } found)
+        {
+            from.Reply(slip == Slip.SendsOnlyData ? found with { Shelf = found.Shelf with { Seen = [] } } : found);
+        }
+        else if (message is ShardArrival arrival)
+        {
+            Raft.Start(RecordText.Of(arrival));
+        }
+    }
+
+    protected override Message Execute(long index, string command)
+    {
+        var (entry, reply) = (RecordText.Parse<GroupEntry>(command), WrongGroup);
+        if (entry is ClientEntry { Request: var request } && (Serves(request) || slip == Slip.OwnerCheckedOnArrival))
+            reply = _state.Shelves[Configuration.ShardOf(request.Key)].Execute(request);
+        if (entry is ConfigurationEntry { Next: var next } && next.Num > _state.Current.Num && MayMoveOn) Follow(next);
+        if (entry is ShardArrival arrival && arrival.Num == _state.Current.Num
+            && (_state.Awaited.Remove(arrival.Shard) || slip == Slip.InstallsEveryCopy))
+        {
+            _state.Shelves[arrival.Shard] = arrival.Shelf;
+        }
+
+        if (Raft.LogBytes >= most) Raft.Snapshot(index, RecordText.Of(_state));
+        return reply;
+    }
+
+    private bool Serves(KeyValueRequest request) =>
+        Configuration.ShardOf(request.Key) is var shard
+        && _state.Current.Shards[shard] == me
+        && (!_state.Awaited.Contains(shard) || slip == Slip.ServesAwaitedShards);
+
+    private void Fetch(int shard)
+    {
+        foreach (var server in _state.Previous.ServersOf(_state.Previous.Shards[shard]))
+            Send(server, new Pull(shard, _state.Current.Num));
+    }
+
+    private async Task Poll()
+    {
+        var query = new Query(slip == Slip.AsksForLatestConfiguration ? -1 : _state.Current.Num + 1);
+        foreach (var server in controller)
+        {
+            if (await Call<Configuration>(server, query, 150.Milliseconds()) is not { } found) continue;
+            if (found.Num > _state.Current.Num) Raft.Start(RecordText.Of(new ConfigurationEntry(found)));
+            return;
+        }
+    }
+
+    private void Follow(Configuration next)
+    {
+        _state = _state with { Current = next, Previous = _state.Current, Awaited = [] };
+        foreach (var (shard, before) in _state.Previous.Shards.Index())
+        {
+            if (before != me && before != GroupId.Nobody && next.Shards[shard] == me) _state.Awaited.Add(shard);
+            if (before != me || next.Shards[shard] == me) continue;
+            _state.Given.Add(new ShardArrival(shard, next.Num, _state.Shelves[shard]));
+            _state.Shelves[shard] = new([], []);
+        }
+    }
+}

@@ -1,0 +1,101 @@
+using Workbook.Labs;
+using Workbook.Parts;
+using Workbook.Raft;
+using Workbook.Sim;
+
+namespace Workbook.Tests.Labs.Students;
+
+/// <summary>Some keys, and the number of each client's latest write.</summary>
+internal sealed record Shelf(Dictionary<string, string> Data, Dictionary<string, long> Seen)
+{
+    public bool HasSeen(KeyValueRequest request) => request.Sequence <= Seen.GetValueOrDefault(request.ClientId);
+
+    public KeyValueReply Execute(KeyValueRequest request, bool skipsDuplicates = true)
+    {
+        var (value, reply) = request.On(Data.GetValueOrDefault(request.Key));
+        if (request is Get || (skipsDuplicates && HasSeen(request))) return reply;
+        (Data[request.Key], Seen[request.ClientId]) = (value!, request.Sequence);
+        return reply;
+    }
+}
+
+/// <summary>A service that answers a client when the index of its request is applied.</summary>
+internal abstract class StudentService(Message askAnother, Slip slip) : ReplicatedService
+{
+    private readonly Dictionary<long, (string Command, Sender From)> _waiting = [];
+
+    protected internal sealed override void Applied(long index, string command)
+    {
+        var reply = Execute(index, command);
+        if (_waiting.Remove(index, out var client))
+            client.From.Reply(client.Command == command || slip == Slip.TrustsTheIndex ? reply : askAnother);
+    }
+
+    protected abstract Message Execute(long index, string command);
+
+    protected void Submit(object request, Sender from)
+    {
+        var command = RecordText.Of(request);
+        if (Raft.Start(command) is (var index, _, true)) _waiting[index] = (command, from);
+        else from.Reply(askAnother);
+    }
+}
+
+/// <summary>Lab 3's server as a student writes it.</summary>
+internal sealed class StudentServer(long? most, Slip slip) : StudentService(new KeyValueReply(Err.WrongLeader), slip)
+{
+    private readonly Slip _slip = slip;
+    private Shelf _shelf = new([], []);
+
+    protected internal override void Restored(long index, string state) => _shelf = RecordText.Parse<Shelf>(state);
+
+    protected override void Receive(Message message, Sender from)
+    {
+        var request = (KeyValueRequest)message;
+        var isAnsweredAtOnce = Raft.GetState().IsLeader && _slip switch
+        {
+            Slip.RepliesAtOnce => Raft.Start(RecordText.Of(request)).IsLeader,
+            Slip.ReadsLocally => request is Get,
+            Slip.DuplicatesCheckedOnArrival => _shelf.HasSeen(request),
+            _ => false,
+        };
+        if (isAnsweredAtOnce) from.Reply(request.On(_shelf.Data.GetValueOrDefault(request.Key)).Reply);
+        else Submit(request, from);
+    }
+
+    protected override Message Execute(long index, string command)
+    {
+        var reply = _shelf.Execute(
+            RecordText.Parse<KeyValueRequest>(command),
+            skipsDuplicates: _slip is not (Slip.NoDuplicateTable or Slip.DuplicatesCheckedOnArrival));
+        if (Raft.LogBytes >= most && _slip != Slip.NeverSnapshots)
+            Raft.Snapshot(index, RecordText.Of(_slip == Slip.SnapshotsOnlyData ? _shelf with { Seen = [] } : _shelf));
+        return reply;
+    }
+}
+
+/// <summary>Lab 3's clerk as a student writes it.</summary>
+internal sealed class StudentClerk(IReadOnlyList<NodeId> servers, Slip slip) : Clerk
+{
+    private long _sequence;
+    private int _leader;
+
+    public override Task<string> Get(string key) => Ask(number => new Get(Self.Name, number, key));
+
+    public override Task Put(string key, string value) => Ask(number => new Put(Self.Name, number, key, value));
+
+    public override Task Append(string key, string value) => Ask(number => new Append(Self.Name, number, key, value));
+
+    private async Task<string> Ask(Func<long, KeyValueRequest> request)
+    {
+        if (slip == Slip.SendsNoWrites && request(0) is not Workbook.Parts.Get) return "";
+        for (_sequence++; ; _leader = (_leader + 1) % servers.Count)
+        {
+            var reply = await Call<KeyValueReply>(servers[_leader], request(_sequence), 250.Milliseconds());
+            if (reply is { Err: not Err.WrongLeader }) return reply.Value ?? "";
+            if (reply is not null && slip == Slip.TakesRefusalForAnswer) return "";
+            if (slip == Slip.RenumbersRetries) _sequence++;
+            await Sleep(20.Milliseconds());
+        }
+    }
+}
