@@ -11,8 +11,16 @@ internal static class Thrown
         var server = error.Node.Name is null ? "a server" : error.Node.Name;
         if (error.InnerException is not { } thrown) return $"{server}: {error.Message}";
         if (thrown is ForeignThreadException) return $"{server}: {thrown.Message}.";
-        return $"{server} threw {Article(thrown.GetType().Name)}{Place(thrown)}: {thrown.Message.ReplaceLineEndings(" ").TrimEnd('.')}.";
+        return $"{server} threw {Article(thrown.GetType().Name)}{Place(thrown)}{LineInPage(thrown)}: "
+            + $"{thrown.Message.ReplaceLineEndings(" ").TrimEnd('.')}.";
     }
+
+    /// <summary>
+    /// A browser's stack traces have no lines, so the page notes the line in the exception
+    /// (<c>Workbook.Browser/CellLine.cs</c>).
+    /// </summary>
+    private static string LineInPage(Exception thrown) =>
+        thrown.Data["Workbook.Place"] is string place ? $" ({place})" : "";
 
     private static string Article(string name) =>
         ("AEIOU".Contains(name[0], StringComparison.Ordinal) ? "an " : "a ") + name;
