@@ -64,18 +64,19 @@ internal sealed class CellEngine
     /// <returns>Why it failed, in the order of its lines: nothing when it came to its end; and
     /// whether it began at all.</returns>
     internal async Task<(IReadOnlyList<ErrorOutput> Errors, bool HasBegun)> RunAsync(
-        string name, string source, CellStage stage)
+        int number, string source, CellStage stage)
     {
-        var cell = Compile(name, CellLine.Told(source, Script));
+        var name = PageRun.Name(number);
+        var own = Compile(name, source, Last);
         using var image = new MemoryStream();
+        var isParsed = !own.GetParseDiagnostics().Any(IsError);
+        var cell = isParsed ? Compile(name, TracedCell.Of(own, number), Last) : own;
         var emitted = cell.Emit(image);
-        if (emitted.Diagnostics.Any(diagnostic => diagnostic.Severity == DiagnosticSeverity.Error))
+        if (emitted.Diagnostics.Any(IsError))
         {
-            // The complaints are to be about the reader's own text.
-            var own = Compile(name, source);
-            var complaints = own.Emit(Stream.Null).Diagnostics
-                .Where(diagnostic => diagnostic.Severity == DiagnosticSeverity.Error);
-            return (CompilerErrors.From(own, [.. complaints]), false);
+            // Complaints are about the reader's own text. If that has none, it runs untraced.
+            if (isParsed) emitted = (cell = own).Emit(image);
+            if (emitted.Diagnostics.Any(IsError)) return (Complaints(own, emitted.Diagnostics), false);
         }
 
         if (!emitted.Success)
@@ -85,33 +86,53 @@ internal sealed class CellEngine
             return ([], true);
         }
 
+        return (await RunAsync(name, cell, image.ToArray(), stage) is { } error ? [error] : [], true);
+    }
+
+    /// <summary>
+    /// A cell as the compiler reads it after another one. By default the class of a script is
+    /// called Script, and hides Bitcoin's type of that name.
+    /// </summary>
+    internal CSharpCompilation Compile(string name, string source, CSharpCompilation? last) =>
+        CSharpCompilation.CreateScriptCompilation(
+            $"cell{++_count}", Parse(name, source), last is null ? _platform : null,
+            _options.WithScriptClassName($"Submission#{_count}"), last, typeof(object));
+
+    internal static SyntaxTree Parse(string name, string source) => CSharpSyntaxTree.ParseText(source, Script, name);
+
+    private async Task<ErrorOutput?> RunAsync(string name, CSharpCompilation cell, byte[] image, CellStage stage)
+    {
         var entry = cell.GetEntryPoint(default)!;
-        var method = _assemblies.Load(image.ToArray()).GetType(entry.ContainingType.MetadataName)!
+        var method = _assemblies.Load(image).GetType(entry.ContainingType.MetadataName)!
             .GetMethod(entry.MetadataName, BindingFlags.Static | BindingFlags.Public | BindingFlags.NonPublic)!;
         try
         {
+            CellLine.Begin();
             var value = await method.CreateDelegate<Func<object?[], Task<object>>>()(_state);
             Last = cell;
             if (FinalValue.IsIn(cell) && value is not DisplayedValue)
                 stage.Show(CellFunctions.Data(value, [], stage.WithPlainText));
-            return ([], true);
+            return null;
         }
         catch (Exception exception)
         {
             var error = CellErrors.From(exception);
             // A frame of the cell itself has no name and no line here.
-            var frames = error.Trace.Split('\n').Where(frame => frame.Trim() is not ("" or "at"));
+            var frames = error.Trace.Split('\n').Where(frame => frame.Trim() is not ("" or "at")).Distinct();
+            if (CellLine.PlaceOf(exception) is { } place) frames = frames.Prepend($"thrown in {place}");
             error = error with { Trace = string.Join('\n', frames.Append($"at {name}, line {CellLine.Now}")) };
-            return ([IsMissingHere(exception) ? new ErrorOutput("NotInAPage", NotHere, error.Trace) : error], true);
+            return IsMissingHere(exception) ? new ErrorOutput("NotInAPage", NotHere, error.Trace) : error;
         }
     }
 
-    /// <summary>
-    /// By default the class of a script is called Script, and hides Bitcoin's type of that name.
-    /// </summary>
-    private CSharpCompilation Compile(string name, string source) => CSharpCompilation.CreateScriptCompilation(
-        $"cell{++_count}", CSharpSyntaxTree.ParseText(source, Script, name), Last is null ? _platform : null,
-        _options.WithScriptClassName($"Submission#{_count}"), Last, typeof(object));
+    private static bool IsError(Diagnostic diagnostic) => diagnostic.Severity == DiagnosticSeverity.Error;
+
+    private static List<ErrorOutput> Complaints(Compilation cell, IEnumerable<Diagnostic> diagnostics)
+    {
+        var errors = diagnostics.Where(IsError).OrderBy(error => error.Location.SourceSpan.Start).ToList();
+        return [.. CompilerErrors.From(cell, errors).Zip(errors, (output, error) =>
+            output.Name == error.Id ? output with { Message = BriefErrors.Of(cell, error) } : output)];
+    }
 
     /// <summary>
     /// Whether something wants what .NET does not have in a browser, or what the program leaves out

@@ -1,32 +1,102 @@
-using Microsoft.CodeAnalysis.CSharp;
-using Microsoft.CodeAnalysis.CSharp.Syntax;
+using System.Text.RegularExpressions;
 
 namespace Workbook.Browser;
 
 /// <summary>
-/// Where a cell is. The runtime of a browser knows no lines of code unless it is made slow, so each
-/// of a cell's own statements says where it begins.
+/// Where a cell is. The runtime of a browser knows no lines of code unless it is made slow, so
+/// <see cref="TracedCell"/> makes cells call this class.
 /// </summary>
-public static class CellLine
+public static partial class CellLine
 {
-    /// <summary>The line of the statement that runs, from 1 on.</summary>
+    /// <summary>
+    /// The key of the place in an exception's <c>Data</c>. The lab tests read it, too
+    /// (<c>Labs/Thrown.cs</c>).
+    /// </summary>
+    private const string PlaceKey = "Workbook.Place";
+
+    /// <summary>The interpreter ends the program when its stack of 1 MB is full.</summary>
+    private const int MostStack = 400_000;
+
+    /// <summary>
+    /// A full stack takes a second to unwind, and a lab meets the same recursion in every run. So
+    /// after the first one, the rest of the cell gets a smaller stack.
+    /// </summary>
+    private const int MostStackAfterRecursion = 40_000;
+
+    private const string TooDeep = "The calls go too deep. Does this method call itself for ever?";
+
+    private static readonly HashSet<(int Cell, int Line)> Callers = [];
+    private static readonly Dictionary<string, Thrown> Seen = [];
+    private static nint _bottom;
+    private static int _mostStack;
+
+    /// <summary>The line of the cell's own statement that runs, from 1 on.</summary>
     internal static int Now { get; private set; }
 
-    /// <summary>Called by cells.</summary>
+    /// <summary>Each of a cell's own statements calls this first.</summary>
     public static void At(int line) => Now = line;
 
-    /// <summary>A cell that tells where it is; its lines stay where they are.</summary>
-    internal static string Told(string source, CSharpParseOptions options)
+    /// <summary>Each function calls this first. It throws before the stack is full.</summary>
+    public static void Enter()
     {
-        var tree = CSharpSyntaxTree.ParseText(source, options);
-        foreach (var member in tree.GetCompilationUnitRoot().Members
-            .Reverse()
-            .Where(member => member is GlobalStatementSyntax or FieldDeclarationSyntax))
-        {
-            source = source.Insert(member.SpanStart,
-                $"global::{typeof(CellLine).FullName}.At({tree.GetLineSpan(member.Span).StartLinePosition.Line + 1});");
-        }
-
-        return source;
+        if (Math.Abs(StackTop() - _bottom) <= _mostStack) return;
+        Callers.Clear();
+        throw new InsufficientExecutionStackException(TooDeep);
     }
+
+    /// <summary>An exception leaves a function. The innermost function names the place.</summary>
+    /// <returns>Whether this line is part of an endless recursion: the stack is full, and has the
+    /// line twice. The innermost function may be an innocent one.</returns>
+    public static bool Passes(Exception exception, int cell, int line)
+    {
+        if (exception.Data.Contains(PlaceKey)) return false;
+        if (exception is InsufficientExecutionStackException) return !Callers.Add((cell, line));
+        Note(exception, cell, line);
+        return false;
+    }
+
+    /// <summary>The exception that a line of an endless recursion throws.</summary>
+    public static Exception Recursion(int cell, int line)
+    {
+        _mostStack = MostStackAfterRecursion;
+        return Note(new InsufficientExecutionStackException(TooDeep), cell, line);
+    }
+
+    /// <summary>A cell begins to run.</summary>
+    internal static void Begin()
+    {
+        (_bottom, _mostStack) = (StackTop(), MostStack);
+        Seen.Clear();
+    }
+
+    /// <summary>Where an exception or its cause was thrown; null if not in a function.</summary>
+    internal static string? PlaceOf(Exception? exception) =>
+        exception is null ? null : PlaceOf(exception.InnerException) ?? exception.Data[PlaceKey] as string;
+
+    /// <summary>
+    /// The exceptions whose places an output names. Others were caught, and are nobody's worry.
+    /// </summary>
+    internal static IEnumerable<Thrown> NamedIn(string output) => Seen.Count == 0
+        ? []
+        : Place().Matches(output).Select(place => Seen.GetValueOrDefault(place.Value)).OfType<Thrown>().Distinct();
+
+    private static Exception Note(Exception exception, int cell, int line)
+    {
+        var place = $"{PageRun.Name(cell)}, line {line}";
+        exception.Data[PlaceKey] = place;
+        Seen[place] = new Thrown(cell, line, exception);
+        return exception;
+    }
+
+    private static unsafe nint StackTop()
+    {
+        var local = 0;
+        return (nint)(&local);
+    }
+
+    [GeneratedRegex(@"cell \d+, line \d+")]
+    private static partial Regex Place();
+
+    /// <summary>An exception, with its cell (from 0 on) and its line (from 1 on).</summary>
+    internal sealed record Thrown(int Cell, int Line, Exception Exception);
 }

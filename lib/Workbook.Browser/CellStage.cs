@@ -93,8 +93,18 @@ internal sealed class CellStage
         _places++;
     }
 
+    /// <summary>Marks the lines of exceptions that a text names, as a lab's report does.</summary>
+    internal static void MarkThrown(string text)
+    {
+        foreach (var (cell, line, exception) in CellLine.NamedIn(text))
+            Program.Mark(cell, line, $"{exception.GetType().Name}: {exception.Message}");
+    }
+
     private void Send(int place, CellOutput output)
     {
-        if (_isSeen) Program.Show(place, OutputHtml.Of(_reader.Read(output)));
+        if (!_isSeen) return;
+        var html = OutputHtml.Of(_reader.Read(output));
+        Program.Show(place, html);
+        MarkThrown(html);
     }
 }

@@ -28,12 +28,16 @@ internal sealed partial class PageRun(CellEngine engine)
         {
             Program.Begin(cell);
             var stage = new CellStage(cell == number ? Name(cell) : null);
-            var (errors, hasBegun) = await engine.RunAsync(Name(cell), sources[cell], stage);
+            var (errors, hasBegun) = await engine.RunAsync(cell, sources[cell], stage);
             stage.EndText();
             if (hasBegun)
                 _ran.Add(new RanCell(cell, errors.Count == 0 ? sources[cell] : null, plan.NamesIn(cell), engine.Last));
             if (errors.Count == 0) continue;
-            Tell(errors, Name(cell), cell == number ? stage : new CellStage(Name(number)));
+            if (cell == number)
+                foreach (var error in errors) stage.Fail(error);
+            else
+                new CellStage(Name(number)).Fail(new ErrorOutput("Error in an earlier cell", errors[0].Message, ""));
+            Mark(errors, cell);
             return false;
         }
 
@@ -41,7 +45,7 @@ internal sealed partial class PageRun(CellEngine engine)
     }
 
     /// <summary>As traces name it: cells of code are counted from 1.</summary>
-    private static string Name(int cell) => $"cell {cell + 1}";
+    internal static string Name(int cell) => $"cell {cell + 1}";
 
     /// <summary>Goes back to the last moment from which the cell can go on.</summary>
     private void GoBack(
@@ -65,18 +69,16 @@ internal sealed partial class PageRun(CellEngine engine)
         }
     }
 
-    /// <summary>Shows errors, and marks their lines.</summary>
-    private static void Tell(IReadOnlyList<ErrorOutput> errors, string cell, CellStage stage)
+    /// <summary>Marks the lines of a cell's errors.</summary>
+    private static void Mark(IReadOnlyList<ErrorOutput> errors, int cell)
     {
         foreach (var error in errors)
         {
-            stage.Fail(error);
+            CellStage.MarkThrown(error.Trace);
             if (Place().Matches(error.Trace).FirstOrDefault(
-                place => !place.Groups["cell"].Success || place.Groups["cell"].Value == cell) is { } place)
+                place => !place.Groups["cell"].Success || place.Groups["cell"].Value == Name(cell)) is { } place)
             {
-                Program.Mark(
-                    int.Parse(place.Groups["line"].Value, CultureInfo.InvariantCulture),
-                    $"{error.Name}: {error.Message}");
+                Program.Mark(cell, int.Parse(place.Groups["line"].Value, CultureInfo.InvariantCulture), error.Message);
             }
         }
     }

@@ -16,10 +16,16 @@ public static partial class Program
     /// <summary>
     /// The compiler starts with the first cell, because a stage does not need it.
     /// </summary>
-    private static readonly Lazy<PageRun> Page = new(() => new PageRun(new CellEngine(Assemblies)));
+    private static readonly Lazy<CellEngine> Engine = new(() => new CellEngine(Assemblies));
+
+    private static readonly Lazy<PageRun> Page = new(() => new PageRun(Engine.Value));
+    private static readonly Lazy<CellHelp> Help = new(() => new CellHelp(Engine.Value));
 
     /// <summary>The questions that a page can ask beside running cells, by topic.</summary>
-    private static readonly Dictionary<string, Func<string, string>> Topics = [];
+    private static readonly Dictionary<string, Func<string, string>> Topics = new()
+    {
+        ["editor"] = question => Help.Value.Answer(question),
+    };
 
     private static async Task Main()
     {
@@ -75,9 +81,10 @@ public static partial class Program
     [JSImport("show", "page")]
     internal static partial void Show(int place, string html);
 
-    /// <summary>A line of the running cell is what went wrong.</summary>
+    /// <summary>A line is what went wrong.</summary>
+    /// <param name="cell">Its cell, from 0 on: the running one, or one that it needs.</param>
     /// <param name="line">Which, from 1 on.</param>
     /// <param name="message">One sentence.</param>
     [JSImport("mark", "page")]
-    internal static partial void Mark(int line, string message);
+    internal static partial void Mark(int cell, int line, string message);
 }

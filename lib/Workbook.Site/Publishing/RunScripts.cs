@@ -1,6 +1,8 @@
 using System.IO.Compression;
 using System.Security.Cryptography;
+using System.Text.Json;
 using System.Text.RegularExpressions;
+using Workbook.Site.Sources;
 
 namespace Workbook.Site.Publishing;
 
@@ -28,7 +30,7 @@ internal static partial class RunScripts
         var folder = Directory.CreateDirectory(Path.Combine(site, "assets", Folder)).FullName;
         foreach (var file in Directory.EnumerateFiles(program))
             File.Copy(file, Path.Combine(folder, Path.GetFileName(file)));
-        var scripts = await PackAsync([.. Libraries(site, root), .. Data(root)], cache, cancellationToken);
+        var scripts = await PackAsync([.. Libraries(site, root)], [.. Data(root)], cache, cancellationToken);
         await PagePack.WriteAsync(folder, "notebooks", scripts, cancellationToken);
         return
         [
@@ -39,15 +41,56 @@ internal static partial class RunScripts
         ];
     }
 
-    private static async Task<IReadOnlyList<string>> PackAsync(
-        IReadOnlyList<(string Name, string File)> files, ContentCache cache, CancellationToken cancellationToken)
+    /// <summary>
+    /// Writes each notebook once more, as a script. A page puts its reader's code into the notebook
+    /// that it offers for download, and a page that was opened from a file can load only scripts.
+    /// </summary>
+    public static void WriteNotebooks(string site)
     {
-        var contents = string.Join('\n', files.Select(file => $"{file.Name} {HashOf(file.File)}"));
+        var folder = Directory.CreateDirectory(Path.Combine(site, "assets", "notebooks")).FullName;
+        foreach (var notebook in Directory.EnumerateFiles(site, "*.ipynb"))
+        {
+            var text = JsonEncodedText.Encode(File.ReadAllText(notebook));
+            var script = Path.Combine(folder, Path.GetFileName(notebook) + ".js");
+            File.WriteAllText(script, $"document.currentScript.notebook = \"{text}\";");
+        }
+    }
+
+    private static async Task<IReadOnlyList<string>> PackAsync(
+        IReadOnlyList<(string Name, string File)> libraries,
+        IReadOnlyList<(string Name, string File)> data,
+        ContentCache cache,
+        CancellationToken cancellationToken)
+    {
+        var documentation = libraries
+            .Select(library => (library.Name, File: Path.ChangeExtension(library.File, ".xml")))
+            .Where(file => File.Exists(file.File)).ToList();
+        var contents = string.Join(
+            '\n', libraries.Concat(data).Concat(documentation).Select(file => $"{file.Name} {HashOf(file.File)}"));
         var key = NotebookKeys.Hash($"{typeof(RunScripts).Module.ModuleVersionId} {contents}");
         if (cache.Read(Packs, key) is { } kept) return kept.Split('\n');
-        var scripts = await PagePack.PackAsync("notebooks", files, CompressionLevel.Optimal, cancellationToken);
-        cache.Write(Packs, key, string.Join('\n', scripts));
-        return scripts;
+        var scratch = Directory.CreateTempSubdirectory("workbook-");
+        try
+        {
+            var summaries = documentation.Select(file => WriteSummaries(file.File, scratch.FullName));
+            var scripts = await PagePack.PackAsync(
+                "notebooks", [.. libraries, .. data, .. summaries], CompressionLevel.Optimal, cancellationToken);
+            cache.Write(Packs, key, string.Join('\n', scripts));
+            return scripts;
+        }
+        finally
+        {
+            scratch.Delete(recursive: true);
+        }
+    }
+
+    /// <summary>Cuts a library's documentation down to what the editor shows.</summary>
+    private static (string Name, string File) WriteSummaries(string documentation, string folder)
+    {
+        var library = Path.GetFileNameWithoutExtension(documentation);
+        var file = Path.Combine(folder, library);
+        File.WriteAllText(file, Summaries.Beside(documentation).Lines());
+        return (SummaryLines.FileOf(library), file);
     }
 
     private static string HashOf(string file)

@@ -74,6 +74,7 @@ internal sealed class SiteWriter(
             new LectureFacts(lectures[place].Facts, pages[place].Mentions)
                 .Write(folder.Staging, lectures[place].Card.Name);
         });
+        if (site.Runner.Count > 0) RunScripts.WriteNotebooks(folder.Staging);
         var others = await Task.WhenAll(
             course.WriteAsync(
                 site, KeyOf(site), [.. pages.Select(page => page.Mentions)], WriteAsync, cancellationToken),

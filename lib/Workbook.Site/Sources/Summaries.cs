@@ -49,30 +49,24 @@ internal sealed partial class Summaries
     }
 
     /// <summary>The sentence as plain text; null when nothing is said of the symbol.</summary>
-    public string? Of(ISymbol symbol)
-    {
-        var definition = (symbol as IMethodSymbol)?.ReducedFrom ?? symbol;
-        if (definition.OriginalDefinition.GetDocumentationCommentId() is not { } id) return null;
-        if (_members.TryGetValue(id, out var member) && member.Element("summary") is { } summary)
-            return Sentence(summary);
-        if (definition.ContainingType?.OriginalDefinition.GetDocumentationCommentId() is not { } typeId
-            || !_members.TryGetValue(typeId, out var type))
-        {
-            return null;
-        }
+    public string? Of(ISymbol symbol) => SummaryLines.Places(symbol)
+        .Select(place => Of(place.Member, place.Parameter))
+        .FirstOrDefault(sentence => sentence is not null);
 
-        // A record's documentation speaks of its properties as parameters, and a constructor makes
-        // what the type is.
-        return definition switch
-        {
-            IPropertySymbol when type.Elements("param")
-                .FirstOrDefault(one => (string?)one.Attribute("name") == definition.Name) is { } parameter =>
-                Sentence(parameter),
-            IMethodSymbol { MethodKind: MethodKind.Constructor } when type.Element("summary") is { } made =>
-                Sentence(made),
-            _ => null,
-        };
-    }
+    /// <summary>All sentences, as <see cref="SummaryLines"/>.</summary>
+    public string Lines() => string.Concat(
+        from member in _members
+        from parameter in member.Value.Elements("param").Where(_ => member.Key.StartsWith('T'))
+            .Select(element => (string?)element.Attribute("name")).Prepend(null)
+        let sentence = Of(member.Key, parameter)
+        where sentence is not null
+        select SummaryLines.Line(member.Key, parameter, sentence));
+
+    private string? Of(string member, string? parameter) =>
+        _members.GetValueOrDefault(member)?.Elements(parameter is null ? "summary" : "param")
+            .FirstOrDefault(element => (string?)element.Attribute("name") == parameter) is { } found
+            ? Sentence(found)
+            : null;
 
     private static string? Sentence(XElement element)
     {

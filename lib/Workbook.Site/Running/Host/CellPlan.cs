@@ -16,9 +16,11 @@ internal sealed class CellPlan
     private readonly List<HashSet<string>> _names;
 
     /// <param name="sources">The code of all cells, in order.</param>
-    internal CellPlan(IEnumerable<string> sources)
+    /// <param name="earlier">A plan whose unchanged cells need not be parsed again.</param>
+    internal CellPlan(IEnumerable<string> sources, CellPlan? earlier = null)
     {
-        _cells = [.. sources.Select(source => CSharpSyntaxTree.ParseText(source, Script).GetCompilationUnitRoot())];
+        _cells = [.. sources.Select(source => earlier?._cells.Find(cell => cell.SyntaxTree.ToString() == source)
+            ?? CSharpSyntaxTree.ParseText(source, Script).GetCompilationUnitRoot())];
         var declared = _cells.SelectMany(Declared).ToHashSet();
 
         // What a package does with others' objects is left out, so that only who uses its results

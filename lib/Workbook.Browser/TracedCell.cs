@@ -1,0 +1,153 @@
+using System.Text;
+using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.CSharp;
+using Microsoft.CodeAnalysis.CSharp.Syntax;
+
+namespace Workbook.Browser;
+
+/// <summary>
+/// Rewrites a cell so that it tells <see cref="CellLine"/> where it is. Each function keeps its
+/// current line in a variable, and an exception filter reports it. All lines stay where they are.
+/// </summary>
+internal sealed class TracedCell
+{
+    private const string Line = "__line";
+    private static readonly string Tracer = $"global::{typeof(CellLine).FullName}";
+
+    private readonly SemanticModel _model;
+    private readonly string _source;
+    private readonly string _ending;
+    private readonly StringBuilder _traced = new();
+    private int _copied;
+
+    private TracedCell(Compilation cell, int number)
+    {
+        _model = cell.GetSemanticModel(cell.SyntaxTrees.Single());
+        _source = _model.SyntaxTree.ToString();
+        _ending = $"}}catch(global::System.Exception __thrown)when({Tracer}.Passes(__thrown,{number},{Line}))"
+            + $"{{throw {Tracer}.Recursion({number},{Line});}}}}";
+    }
+
+    /// <summary>The rewritten text of the cell with this number, from 0 on.</summary>
+    internal static string Of(Compilation cell, int number)
+    {
+        var traced = new TracedCell(cell, number);
+        foreach (var member in traced._model.SyntaxTree.GetCompilationUnitRoot().Members)
+        {
+            if (member is GlobalStatementSyntax or FieldDeclarationSyntax)
+                traced.Put(member.SpanStart, $"{Tracer}.At({LineOf(member)});");
+            traced.Visit(member, hasLine: false);
+        }
+
+        traced.Put(traced._source.Length, "");
+        return traced._traced.ToString();
+    }
+
+    private void Visit(SyntaxNode node, bool hasLine)
+    {
+        switch (node)
+        {
+            case BlockSyntax body when IsFunction(body.Parent):
+                VisitBody(body);
+                break;
+            case ArrowExpressionClauseSyntax arrow:
+                VisitArrow(arrow);
+                break;
+            case ParenthesizedLambdaExpressionSyntax { ExpressionBody: { } body } lambda
+                when ActionOf(lambda) is { } action:
+                Put(body.SpanStart, Opening(body));
+                VisitResult(body, hasValue: !action.ReturnsVoid && !(action.IsAsync && IsPlain(action.ReturnType)));
+                Put(body.Span.End, ";" + _ending);
+                break;
+            case StatementSyntax statement when hasLine:
+                VisitStatement(statement);
+                break;
+            default:
+                VisitChildren(node, hasLine);
+                break;
+        }
+
+        static bool IsPlain(ITypeSymbol task) => task is INamedTypeSymbol { Arity: 0 };
+    }
+
+    private void VisitChildren(SyntaxNode node, bool hasLine)
+    {
+        foreach (var child in node.ChildNodes()) Visit(child, hasLine);
+    }
+
+    private void VisitBody(BlockSyntax body)
+    {
+        // C# allows no `yield` inside a `try` that has a `catch`. The caller's line is named.
+        var canCatch = !body.DescendantNodes(node => !IsFunction(node)).OfType<YieldStatementSyntax>().Any();
+        Put(body.SpanStart, canCatch ? Opening(body.Parent!) : $"{{{Tracer}.Enter();");
+        VisitChildren(body, canCatch);
+        Put(body.Span.End, canCatch ? _ending : "}");
+    }
+
+    private void VisitArrow(ArrowExpressionClauseSyntax arrow)
+    {
+        var isGetter = arrow.Parent is BasePropertyDeclarationSyntax;
+        Put(arrow.SpanStart, (isGetter ? "{get" : "") + Opening(arrow.Expression), instead: "=>");
+        VisitResult(arrow.Expression, HasValue(arrow.Parent!));
+        Put(arrow.Parent!.Span.End, _ending + (isGetter ? "}" : ""));
+    }
+
+    private void VisitResult(ExpressionSyntax result, bool hasValue)
+    {
+        if (hasValue && result is not ThrowExpressionSyntax) Put(result.SpanStart, "return ");
+        Visit(result, hasLine: true);
+    }
+
+    private void VisitStatement(StatementSyntax statement)
+    {
+        var loop = statement.Parent switch
+        {
+            DoStatementSyntax repeated => repeated.Condition,
+            WhileStatementSyntax or ForStatementSyntax or CommonForEachStatementSyntax => statement.Parent,
+            _ => null,
+        };
+        var isListed = statement.Parent is BlockSyntax or SwitchSectionSyntax or LabeledStatementSyntax;
+        var needsBraces = loop is not null || (!isListed && statement is not BlockSyntax);
+        if (needsBraces) Put(statement.SpanStart, "{");
+        if (statement is not BlockSyntax) Put(statement.SpanStart, $"{Line}={LineOf(statement)};");
+        VisitChildren(statement, hasLine: true);
+
+        // After a loop's body, its head runs again.
+        if (needsBraces) Put(statement.Span.End, loop is null ? "}" : $"{Line}={LineOf(loop)};}}");
+    }
+
+    /// <summary>
+    /// A class gives lambdas without parameters to timers, so no traced function is below them when
+    /// they run. Other short lambdas are left alone, because asking for their types takes time.
+    /// </summary>
+    private IMethodSymbol? ActionOf(ParenthesizedLambdaExpressionSyntax lambda) =>
+        lambda.ParameterList.Parameters.Count == 0 && lambda.FirstAncestorOrSelf<TypeDeclarationSyntax>() is not null
+            ? _model.GetSymbolInfo(lambda).Symbol as IMethodSymbol
+            : null;
+
+    private static bool IsFunction(SyntaxNode? node) => node is BaseMethodDeclarationSyntax
+        or AccessorDeclarationSyntax or LocalFunctionStatementSyntax or AnonymousFunctionExpressionSyntax;
+
+    private static bool HasValue(SyntaxNode function) => function switch
+    {
+        MethodDeclarationSyntax method => HasValue(method.ReturnType, method.Modifiers),
+        LocalFunctionStatementSyntax local => HasValue(local.ReturnType, local.Modifiers),
+        AccessorDeclarationSyntax accessor => accessor.Keyword.IsKind(SyntaxKind.GetKeyword),
+        _ => function is not (ConstructorDeclarationSyntax or DestructorDeclarationSyntax),
+    };
+
+    private static bool HasValue(TypeSyntax result, SyntaxTokenList modifiers) =>
+        modifiers.Any(SyntaxKind.AsyncKeyword)
+            ? result.GetLastToken().IsKind(SyntaxKind.GreaterThanToken)
+            : !result.GetLastToken().IsKind(SyntaxKind.VoidKeyword);
+
+    private static string Opening(SyntaxNode start) => $"{{{Tracer}.Enter();int {Line}={LineOf(start)};try{{";
+
+    private static int LineOf(SyntaxNode node) => node.SyntaxTree.GetLineSpan(node.Span).StartLinePosition.Line + 1;
+
+    private void Put(int position, string text, string instead = "")
+    {
+        _traced.Append(_source, _copied, position - _copied).Append(text);
+        _copied = position + instead.Length;
+    }
+}

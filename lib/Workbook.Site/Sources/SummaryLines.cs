@@ -1,0 +1,47 @@
+using Microsoft.CodeAnalysis;
+
+namespace Workbook.Site.Sources;
+
+/// <summary>
+/// A library's summaries as the editor in a page gets them: one line for each, with a key and a
+/// sentence. A browser would need seconds to read the documentation file itself.
+/// </summary>
+internal static class SummaryLines
+{
+    /// <summary>The name of a library's lines among the files that a page brings along.</summary>
+    internal static string FileOf(string library) => $"summaries/{library}.txt";
+
+    internal static string Line(string member, string? parameter, string sentence) =>
+        $"\n{member}\t{parameter}\t{sentence}";
+
+    /// <summary>The sentence about a symbol; null when there is none.</summary>
+    internal static string? Find(string lines, ISymbol symbol)
+    {
+        foreach (var (member, parameter) in Places(symbol))
+        {
+            var key = Line(member, parameter, "");
+            if (lines.IndexOf(key, StringComparison.Ordinal) is not (>= 0 and var start)) continue;
+            var end = lines.IndexOf('\n', start + 1);
+            return lines[(start + key.Length)..(end < 0 ? lines.Length : end)];
+        }
+
+        return null;
+    }
+
+    /// <summary>
+    /// Where a documentation file may speak of a symbol, the best place first: in a member's
+    /// summary, or in one of its parameters.
+    /// </summary>
+    internal static IEnumerable<(string Member, string? Parameter)> Places(ISymbol symbol)
+    {
+        var definition = (symbol as IMethodSymbol)?.ReducedFrom ?? symbol;
+        if (definition.OriginalDefinition.GetDocumentationCommentId() is not { } id) yield break;
+        yield return (id, null);
+        if (definition.ContainingType?.OriginalDefinition.GetDocumentationCommentId() is not { } type) yield break;
+
+        // A record's documentation speaks of its properties as parameters, and a constructor makes
+        // what the type is.
+        if (definition is IPropertySymbol) yield return (type, definition.Name);
+        if (definition is IMethodSymbol { MethodKind: MethodKind.Constructor }) yield return (type, null);
+    }
+}
