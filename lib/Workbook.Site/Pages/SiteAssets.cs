@@ -41,11 +41,12 @@ public static class SiteAssets
     private static readonly string[] Scripts =
     [
         "element",
+        "code-store",
         "progress-store",
-        "run-worker",
         "runner",
         "stages",
         "cell-text",
+        "cell-problems",
         "theme-switch",
         "sidebar",
         "contents",
@@ -64,10 +65,14 @@ public static class SiteAssets
         "exercises",
         "running",
         "knobs",
+        "download",
         "sections",
         "progress",
         "progress-file",
     ];
+
+    /// <summary>The parts of the script that comes only when somebody edits a cell.</summary>
+    private static readonly string[] EditorScripts = ["editor-text", "editor-help", "editor"];
 
     /// <summary>
     /// The files that every site holds under <c>assets/</c>: their names and texts.
@@ -76,8 +81,10 @@ public static class SiteAssets
     {
         ["workbook.css"] = string.Join('\n', Styles.SelectMany(name => CodeLines($"style/{name}.css"))),
         ["course.css"] = string.Join('\n', CourseStyles.SelectMany(name => CodeLines($"style/{name}.css"))),
-        ["workbook.js"] = "\"use strict\";\n\n"
-            + string.Join('\n', Scripts.SelectMany(name => CodeLines($"script/{name}.js"))),
+        ["workbook.js"] = Script(Scripts),
+        ["editor.css"] = string.Join('\n', CodeLines("style/editor.css")),
+        ["editor.js"] = Script(EditorScripts),
+        ["run-worker.js"] = Script(["run-worker"]),
     };
 
     /// <summary>
@@ -100,6 +107,9 @@ public static class SiteAssets
     /// <summary>Changes whenever one of the files does.</summary>
     public static string Version { get; } =
         Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(string.Concat(Files.Values))))[..10];
+
+    private static string Script(string[] parts) =>
+        "\"use strict\";\n\n" + string.Join('\n', parts.SelectMany(name => CodeLines($"script/{name}.js")));
 
     /// <summary>A file without indentation and comment lines, which no browser needs.</summary>
     private static IEnumerable<string> CodeLines(string name) => Read(name)

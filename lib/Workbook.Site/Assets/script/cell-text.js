@@ -1,29 +1,13 @@
 // The code of this page's cells as its reader has it: changed in place, kept in this browser, and taken back.
 const cellText = (function cellText() {
-  const key = "workbook.cells.v1";
   const cells = [...document.querySelectorAll("section.cell")].map(cell => ({ cell, id: cell.id, code: cell.querySelector(".code-box code") }));
   for (const each of cells) Object.assign(each, { nodes: [...each.code.childNodes].map(node => node.cloneNode(true)), text: each.code.textContent });
   const of = new Map(cells.map(each => [each.cell, each]));
 
-  function read() {
-    try {
-      return JSON.parse(localStorage.getItem(key)) ?? {};
-    } catch {
-      return {};
-    }
-  }
-
   const isChanged = cell => of.get(cell).code.textContent.trimEnd() !== of.get(cell).text.trimEnd();
 
-  function keep(cell) {
-    const all = read(), page = all[progress.page] ??= {};
-    if (isChanged(cell)) page[cell.id] = of.get(cell).code.textContent;
-    else delete page[cell.id];
-    if (Object.keys(page).length === 0) delete all[progress.page];
-    try {
-      localStorage.setItem(key, JSON.stringify(all));
-    } catch { /* it lasts as long as the page */ }
-  }
+  // Says whether the code will outlast the page.
+  const keep = cell => keptCode.put([[progress.page, cell.id, isChanged(cell) ? of.get(cell).code.textContent : null]], true);
 
   // Puts a text in, and leaves alone what is the same at both ends, with its colours and links.
   function write(code, text) {
@@ -61,19 +45,24 @@ const cellText = (function cellText() {
     // Shows the cell's `using` lines, because a selection or a line number would miss hidden ones.
     unfold: cell => cell.querySelector(".setup")?.setAttribute("open", ""),
 
-    // Brings back what was kept; says whether there was something.
+    // Makes the cell show what is kept for it; says whether that has changed its text. Changed code is never hidden: it may come from a file.
     recall(cell) {
-      const kept = read()[progress.page]?.[cell.id];
-      if (typeof kept !== "string") return false;
-      write(of.get(cell).code, kept);
+      const { code, text } = of.get(cell), kept = keptCode.read()[progress.page]?.[cell.id] ?? text;
+      if (kept.trimEnd() === code.textContent.trimEnd()) return false;
+      this.write(cell, kept);
       this.unfold(cell);
-      return isChanged(cell);
+      cell.querySelector("details.input")?.setAttribute("open", "");
+      return true;
     },
 
-    restore(cell) {
+    // Without a text, the published code comes back.
+    write(cell, text = of.get(cell).text) {
       const { code, nodes } = of.get(cell);
       code.replaceChildren(...nodes.map(node => node.cloneNode(true)));
-      keep(cell);
+      if (text !== code.textContent) write(code, text);
     },
+
+    // The node and the offset in it for an offset in a cell's text.
+    place,
   };
 })();

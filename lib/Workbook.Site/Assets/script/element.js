@@ -5,6 +5,9 @@ function element(name, attributes, ...content) {
   return made;
 }
 
+// The address of a file that lies beside this script, and has the same version.
+const assetAddress = (script => name => script.replace(/workbook\.js(?=\?|$)/, name))(document.currentScript.src);
+
 function loadScript(src) {
   return new Promise((done, failed) => document.head.append(Object.assign(document.createElement("script"), { src, onload: done, onerror: failed })));
 }
@@ -24,4 +27,10 @@ function placeTip(tip, box) {
   tip.style.left = Math.max(edge, Math.min(box.left, document.documentElement.clientWidth - tip.offsetWidth - edge)) + scrollX + "px";
   const fits = box.bottom + tip.offsetHeight + edge < innerHeight || box.top < tip.offsetHeight + edge;
   tip.style.top = (fits ? box.bottom + 4 : box.top - tip.offsetHeight - 4) + scrollY + "px";
+}
+
+function saveFile(name, text, type) {
+  const href = URL.createObjectURL(new Blob([text], { type }));
+  element("a", { href, download: name }).click();
+  setTimeout(() => URL.revokeObjectURL(href), 10_000);
 }

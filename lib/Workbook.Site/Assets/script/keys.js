@@ -39,6 +39,9 @@
           <div><dt><kbd>[</kbd> <kbd>]</kbd></dt><dd>Previous and next lecture</dd></div>
           <div><dt><kbd>?</kbd></dt><dd>Show this list</dd></div>
           <div><dt><kbd>Esc</kbd></dt><dd>Close a dialog or tooltip</dd></div>
+          <div><dt><kbd>Ctrl</kbd> <kbd>Enter</kbd></dt><dd>Run the cell that you edit</dd></div>
+          <div><dt><kbd>Ctrl</kbd> <kbd>Space</kbd></dt><dd>Suggest names in a cell</dd></div>
+          <div><dt><kbd>Esc</kbd>, then <kbd>Tab</kbd></dt><dd>Leave a cell</dd></div>
         </dl>
         <label><input type="checkbox"> Enable single-key shortcuts</label>
         <form method="dialog"><button>Close</button></form>`;

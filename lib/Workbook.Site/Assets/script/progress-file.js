@@ -12,7 +12,7 @@
   for (const button of document.querySelectorAll(".open-progress"))
     button.addEventListener("click", () => {
       said("");
-      find(".sure").hidden = true;
+      find(".sure").hidden = find(".clash").hidden = true;
       dialog.showModal();
       dispatchEvent(new Event("resize"));
       document.getElementById("progress-title").focus();
@@ -22,12 +22,9 @@
   find(".show-all").addEventListener("change", event => progress.update(state => { state.showAll = event.target.checked; }));
 
   find(".save").addEventListener("click", () => {
-    const link = document.createElement("a");
-    link.href = URL.createObjectURL(new Blob([progress.toFile()], { type: "application/json" }));
-    link.download = `workbook-progress-${new Date().toISOString().slice(0, 10)}.json`;
-    link.click();
-    setTimeout(() => URL.revokeObjectURL(link.href), 10_000);
-    said(`Saved as ${link.download}.`);
+    const name = `workbook-progress-${new Date().toISOString().slice(0, 10)}.json`;
+    saveFile(name, progress.toFile(), "application/json");
+    said(`Saved as ${name}.`);
   });
 
   const file = find("input[type=file]");
@@ -35,16 +32,39 @@
   file.addEventListener("change", async () => {
     const [chosen] = file.files;
     if (!chosen) return;
+    find(".clash").hidden = true;
     try {
       if (chosen.size > 5_000_000) throw new Error("This is not a progress file: it is far too large.");
       const theirs = progress.fromFile(await chosen.text());
       progress.update(state => progress.merge(state, theirs));
-      said(`Added ${chosen.name} to your progress.`);
+      const hasCode = Object.keys(theirs.code).length > 0;
+      said(`Added ${chosen.name} to your progress.${hasCode ? " Its code runs only when you run a cell. If the file isn't yours, read the code first." : ""}`);
+      ask(keptCode.add(theirs.code));
     } catch (error) {
       said(error.message);
     }
     file.value = "";
   });
+
+  // Where the file and this browser have different code for a cell, the reader chooses.
+  function ask(clashes) {
+    if (clashes.length === 0) return;
+    const title = page => [...dialog.querySelectorAll("tr[data-lecture]")].find(row => row.dataset.lecture === page)?.cells[0].textContent.trim() ?? page;
+    const pages = [...new Set(clashes.map(([page]) => `“${title(page)}”`))].join(", ");
+    const answer = words => {
+      find(".clash").hidden = true;
+      said(words);
+      find(".take").focus();
+    };
+    find(".clash p").textContent = `The file has different code for ${clashes.length === 1 ? "a cell" : `${clashes.length} cells`} that you have changed in ${pages}. To keep both versions, save yours to a file first.`;
+    find(".mine").onclick = () => answer("Your code stays as it is.");
+    find(".theirs").onclick = () => {
+      keptCode.put(clashes);
+      answer("The file's code has replaced yours.");
+    };
+    find(".clash").hidden = false;
+    find(".mine").focus();
+  }
 
   find(".forget").addEventListener("click", () => sure(true));
   find(".keep").addEventListener("click", () => sure(false));

@@ -99,7 +99,7 @@ const progress = (function progressStore() {
     return { pick: later.pick ?? earlier.pick, text: text.slice(0, longestText), shown: a.shown || b.shown, at: later.at };
   }
 
-  const toFile = () => JSON.stringify({ ...read(), kind: "workbook progress" }, null, 1);
+  const toFile = () => JSON.stringify({ ...read(), code: keptCode.read(), kind: "workbook progress" }, null, 1);
 
   // What a file holds; an error says in one sentence what is wrong with it.
   function fromFile(text) {
@@ -111,12 +111,13 @@ const progress = (function progressStore() {
     }
     if (!isObject(raw) || raw.kind !== "workbook progress") throw new Error("This is not a progress file: it contains other data.");
     if (raw.version !== 1) throw new Error("This file comes from another version of the site and can't be read.");
-    return clean(raw);
+    return { ...clean(raw), code: keptCode.clean(raw.code) };
   }
 
   function forget() {
     memory = null;
     write(fresh());
+    keptCode.forget();
   }
 
   addEventListener("storage", event => { if (event.key === key) dispatchEvent(new Event("workbook:progress")); });

@@ -15,7 +15,8 @@ const runner = (function runner() {
         tell(++come / scripts.length);
         if (come === scripts.length) done({ program: new Blob(parts.program), notebooks: new Blob(parts.notebooks) });
       };
-      for (const src of scripts) loadScript(src).catch(() => failed(new Error(`${src.split("?")[0]} could not be loaded.`)));
+      const load = src => loadScript(src).catch(() => failed(new Error(`${src.split("?")[0]} could not be loaded.`)));
+      load(assetAddress("run-worker.js")).then(isLoaded => isLoaded && scripts.forEach(load));
     }).catch(error => {
       packs = null;
       throw error;
@@ -49,6 +50,10 @@ const runner = (function runner() {
 
   return {
     isPossible,
+    hasStarted: () => ready !== null,
+
+    // A running cell has the worker to itself.
+    isBusy: () => hear !== null,
 
     // Asks .NET something for which no cell has to run. `tell` hears the share of the files that is there.
     async ask(topic, question, tell) {

@@ -2,28 +2,30 @@
   // Each cell can be changed and run where it stands; what it shows then takes the place of what is published, until that is restored.
   if (!runner.isPossible) return document.body.classList.remove("runs");
   const longRun = 10;
-  let current = null;
+  // Only a reader who writes code needs the editor. Without it, a cell is a plain text field.
+  let current = null, editor = null;
+  function loadEditor() {
+    if (!editor) document.head.append(element("link", { rel: "stylesheet", href: assetAddress("editor.css") }));
+    editor ??= loadScript(assetAddress("editor.js")).catch(() => {});
+  }
   document.querySelectorAll(".run-bar").forEach(prepare);
 
   function prepare(bar) {
     const cell = bar.closest(".cell");
     const code = cellText.code(cell);
-    const [run, edit, restore] = ["Run", "Edit", "Restore"].map(text => element("button", { type: "button" }, text));
+    const [run, edit, restore, undo] = ["Run", "Edit", "Restore", "Bring my code back"].map(text => element("button", { type: "button" }, text));
     const status = element("span", { class: "run-status", role: "status" });
     run.className = "run";
     run.title = "Run this cell and any earlier cells it needs (Ctrl+Enter)";
     restore.title = "Restore the original code and result";
-    bar.append(run, edit, restore, status);
-    const state = { cell, run, status, published: null, shown: [], marks: [] };
+    bar.append(run, edit, restore, undo, status, element("span", { class: "problems", role: "status" }));
+    const state = { cell, run, status, published: null, shown: [], wrongCells: [], paint };
+    let discarded = null;
 
     // Code is a text to read and to follow links in, until somebody wants to write.
-    function write() {
-      if (code.isContentEditable) return;
-      code.contentEditable = "plaintext-only";
-      Object.assign(code, { spellcheck: false, autocapitalize: "off", role: "textbox", ariaMultiLine: "true", ariaLabel: "Code of this cell" });
-    }
-    code.addEventListener("mousedown", event => { if (!event.target.closest("a") && !matchMedia("(hover: none)").matches) write(); });
-    edit.addEventListener("click", () => { cellText.unfold(cell); write(); code.focus(); });
+    code.addEventListener("mousedown", event => { if (!event.target.closest("a") && !matchMedia("(hover: none)").matches) cellProblems.open(cell); });
+    code.addEventListener("focus", loadEditor);
+    edit.addEventListener("click", () => { cellText.unfold(cell); cellProblems.open(cell); code.focus(); });
     // Not on the click itself: the text would move away under the pointer.
     for (const name of ["keydown", "beforeinput"]) code.addEventListener(name, () => code.isContentEditable && cellText.unfold(cell));
     code.addEventListener("blur", () => { if (document.hasFocus()) for (const name of ["contenteditable", "role", "aria-multiline", "aria-label"]) code.removeAttribute(name); });
@@ -32,27 +34,47 @@
       event.preventDefault();
       begin(state);
     });
-    code.addEventListener("input", () => {
-      unmark(state);
-      cellText.keep(cell);
+    code.addEventListener("input", ({ isTrusted }) => {
+      if (isTrusted) code.classList.add("written");
+      discarded = null;
+      cellProblems.clear(cell);
+      if (!cellText.keep(cell)) status.textContent = "This browser can't store your code. Save it to a file, under Your progress.";
       paint();
     });
     run.addEventListener("click", () => current === state ? stop("Stopped.") : begin(state));
     restore.addEventListener("click", () => {
+      const mine = cellText.isChanged(cell) && code.classList.contains("written") ? code.textContent : null;
       if (current === state) stop("");
-      cellText.restore(cell);
+      cellText.write(cell);
       unmark(state);
       unshow(state);
-      status.textContent = "";
-      code.dispatchEvent(new Event("input", { bubbles: true }));
+      replaced();
+      discarded = mine;
+      paint();
       run.focus();
     });
-    state.paint = paint;
-    if (cellText.recall(cell)) status.textContent = "You edited this code. Run it to update the result.";
+    undo.addEventListener("click", () => {
+      cellText.write(cell, discarded);
+      replaced();
+      run.focus();
+    });
+    const recall = () => { if (cellText.recall(cell)) replaced(); };
+    addEventListener("workbook:code", recall);
+    recall();
     paint();
+
+    // The text has changed, and not by typing.
+    function replaced() {
+      const isChanged = cellText.isChanged(cell);
+      status.textContent = isChanged ? "You edited this code. Run it to update the result." : "";
+      code.classList.toggle("written", isChanged);
+      code.dispatchEvent(new Event("input", { bubbles: true }));
+      if (isChanged) loadEditor();
+    }
 
     function paint() {
       restore.hidden = !state.published && !cellText.isChanged(cell);
+      undo.hidden = discarded === null;
     }
   }
 
@@ -69,6 +91,7 @@
     current = Object.assign(state, { clock, isFresh: true });
     run.textContent = "Stop";
     cell.classList.add("running");
+    cell.dispatchEvent(new Event("workbook:run"));
     unmark(state);
     tell();
     try {
@@ -82,7 +105,9 @@
       });
       if (current === state && state.clock === clock) {
         if (state.isFresh) publishedAway(state);
-        end(state, isDone ? `Ran in ${((performance.now() - since) / 1000).toFixed(1)} s.` : "The cell failed.");
+        const seconds = (performance.now() - since) / 1000, elsewhere = state.wrongCells.find(wrong => wrong.cell !== cell);
+        end(state, isDone ? `Ran in ${seconds.toFixed(1)} s.` : "The cell failed.", seconds);
+        if (elsewhere) status.append(" ", cellProblems.link(elsewhere.cell, elsewhere.line, `Go to the error in line ${elsewhere.line}`));
       }
     } catch (error) {
       if (current === state && state.clock === clock) end(state, `The cell could not run: ${error.message}`);
@@ -95,13 +120,16 @@
     end(state, words);
   }
 
-  function end(state, words) {
+  // `seconds` is how long the run took; null if it was stopped.
+  function end(state, words, seconds = null) {
     clearInterval(state.clock);
     current = null;
     state.run.textContent = "Run";
     state.cell.classList.remove("running");
     state.status.textContent = words;
     state.paint();
+    // Later, so that a listener which starts another run finds this one over.
+    queueMicrotask(() => state.cell.dispatchEvent(new CustomEvent("workbook:ran", { bubbles: true, detail: seconds })));
   }
 
   // The first thing that a run shows takes the place of all that stood there.
@@ -140,16 +168,18 @@
     state.published = null;
   }
 
-  function mark(state, line, message) {
-    const bar = element("span", { class: "wrong-line", title: message });
-    bar.style.setProperty("--line", line - 1);
-    cellText.unfold(state.cell);
-    cellText.code(state.cell).after(bar);
-    state.marks.push(bar);
+  // The running cell's own errors are in its output. An error in another cell is told there.
+  function mark(state, number, line, words) {
+    const cell = cellText.cellAt(number), earlier = state.wrongCells.filter(wrong => wrong.cell === cell);
+    if (earlier.some(wrong => wrong.line === line)) return;
+    if (earlier.length === 0) cellProblems.clear(cell);
+    const wrong = { cell, line, words };
+    state.wrongCells.push(wrong);
+    cellProblems.mark(cell, line);
+    if (cell !== state.cell) cellProblems.list(cell, [...earlier, wrong]);
   }
 
   function unmark(state) {
-    state.marks.forEach(bar => bar.remove());
-    state.marks = [];
+    for (const { cell } of state.wrongCells.splice(0)) cellProblems.clear(cell);
   }
 })();
