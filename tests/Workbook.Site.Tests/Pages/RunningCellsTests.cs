@@ -8,7 +8,7 @@ namespace Workbook.Site.Tests.Pages;
 /// Cells that readers change and run, in the site that WORKBOOK_SITE names: a render has published
 /// what runs them, and no test does.
 /// </summary>
-public sealed class RunningCellsTests(SiteInBrowser chromium)
+public sealed partial class RunningCellsTests(SiteInBrowser chromium)
 {
     /// <summary>
     /// How long a run may take on a machine that does much else; the first has all of .NET to
@@ -28,10 +28,14 @@ public sealed class RunningCellsTests(SiteInBrowser chromium)
         var published = await cell.Output.TextContentAsync();
         Assert.DoesNotContain("s5", published, StringComparison.Ordinal);
 
-        await cell.Offer("servers", 5).ClickAsync();
+        // The second value comes while the first one runs, and must not be lost.
+        await cell.Slider("servers").PressAsync("ArrowRight");
+        await cell.Slider("servers").PressAsync("ArrowRight");
         await Assertions.Expect(cell.Output)
             .ToContainTextAsync("Logs of 5 servers (s1, s2, s3, s4 and s5)", new() { Timeout = Patience.Timeout });
         await Assertions.Expect(cell.Run).ToHaveTextAsync("Run");
+        await Assertions.Expect(cell.Slider("servers")).ToBeFocusedAsync();
+        Assert.Equal(0, await open.Page.Locator("script[src*='editor.js']").CountAsync());
         Assert.Empty(open.Complaints);
         Assert.Empty(open.RequestsElsewhere);
 
@@ -41,6 +45,45 @@ public sealed class RunningCellsTests(SiteInBrowser chromium)
         await cell.Button("Restore").ClickAsync();
         await Assertions.Expect(cell.Code).ToContainTextAsync("servers: 3");
         Assert.Equal(published, await cell.Output.TextContentAsync());
+    }
+
+    [Fact]
+    public async Task A_slider_runs_a_quick_cell_while_it_moves_and_a_slow_one_when_it_is_let_go()
+    {
+        SkipWithoutProgram();
+        await using var open = await chromium.OpenFileAsync(
+            Path.Combine(Folder!, "05-raft.html"), "", 1280, 900, ColorScheme.Light, scripts: true);
+        var cell = await CellOnPage.FindAsync(open.Page, "new RaftCluster(servers: 5, seed: 7)");
+        var (servers, player) = (cell.Slider("servers"), cell.Output.Locator("input[type=range]"));
+        await player.FillAsync("5");
+
+        // The page times its runs by this clock: first it stands still, then it races.
+        await open.Page.EvaluateAsync("window.pace = window.time = 0; performance.now = () => time += pace; 0");
+        await MoveAsync(6);
+        await ShowsAsync("s6");
+        await Assertions.Expect(player).ToHaveValueAsync("5");
+        await open.Page.EvaluateAsync("pace = 1000");
+        await MoveAsync(7);
+        await ShowsAsync("s7");
+
+        Assert.Equal("Run", await MoveAsync(8));
+        await servers.DispatchEventAsync("change");
+        await ShowsAsync("s8");
+
+        Task<string> MoveAsync(int value) => servers.EvaluateAsync<string>("""
+            (slider, value) => {
+              slider.value = value;
+              slider.dispatchEvent(new Event('input'));
+              return slider.closest('.run-bar').querySelector('.run').textContent;
+            }
+            """, value);
+
+        async Task ShowsAsync(string server)
+        {
+            await Assertions.Expect(cell.Run).ToHaveTextAsync("Run", Patience);
+            await Assertions.Expect(cell.Output.Locator("svg title", new() { HasText = server }).First)
+                .ToBeAttachedAsync();
+        }
     }
 
     [Fact]
@@ -87,40 +130,5 @@ public sealed class RunningCellsTests(SiteInBrowser chromium)
         Assert.SkipWhen(Folder is null, "WORKBOOK_SITE names no rendered site.");
         Assert.SkipUnless(Directory.Exists(Path.Combine(Folder!, "assets", "run")),
             "The site has nothing that runs cells: `render` says why.");
-    }
-
-    private sealed record CellOnPage(IPage Page, string Id)
-    {
-        /// <summary>
-        /// The first cell with this code as it was published; the reader may then change it.
-        /// </summary>
-        public static async Task<CellOnPage> FindAsync(IPage page, string code)
-        {
-            var cell = page.Locator(
-                "section.cell", new() { Has = page.Locator("code", new() { HasTextString = code }) }).First;
-            return new(page, (await cell.GetAttributeAsync("id"))!["cell-".Length..]);
-        }
-
-        public ILocator Code => Page.Locator($"#cell-{Id} code").First;
-
-        public ILocator Run => Page.Locator($"#cell-{Id} .run");
-
-        public ILocator Output => Page.Locator($"#cell-{Id} > .output").First;
-
-        public ILocator WrongLine => Page.Locator($"#cell-{Id} .wrong-line");
-
-        /// <summary>What the page offers beside the cell for a number in it.</summary>
-        public ILocator Offer(string name, int value) =>
-            Page.Locator($"#cell-{Id}").GetByTitle($"Run this cell with {name} {value}", new() { Exact = true });
-
-        public ILocator Button(string text) =>
-            Page.Locator($"#cell-{Id}").GetByRole(AriaRole.Button, new() { Name = text, Exact = true });
-
-        public async Task WriteAsync(string text)
-        {
-            await Button("Edit").ClickAsync();
-            await Page.Keyboard.PressAsync("Control+A");
-            await Page.Keyboard.InsertTextAsync(text);
-        }
     }
 }

@@ -1,0 +1,66 @@
+using Microsoft.Playwright;
+
+namespace Workbook.Site.Tests.Pages;
+
+/// <summary>A code cell of an open page, as its reader uses it.</summary>
+internal sealed record CellOnPage(IPage Page, string Id)
+{
+    /// <summary>
+    /// The first cell with this code as it was published; the reader may then change it.
+    /// </summary>
+    public static async Task<CellOnPage> FindAsync(IPage page, string code)
+    {
+        var cell = page.Locator(
+            "section.cell", new() { Has = page.Locator("code", new() { HasTextString = code }) }).First;
+        return new(page, (await cell.GetAttributeAsync("id"))!["cell-".Length..]);
+    }
+
+    public ILocator Code => Page.Locator($"#cell-{Id} code").First;
+
+    public ILocator Run => Page.Locator($"#cell-{Id} .run");
+
+    public ILocator Output => Page.Locator($"#cell-{Id} > .output").First;
+
+    public ILocator WrongLine => Page.Locator($"#cell-{Id} .wrong-line");
+
+    public ILocator Status => Page.Locator($"#cell-{Id} .run-status");
+
+    public ILocator Problems => Page.Locator($"#cell-{Id} .problems");
+
+    public ILocator Slider(string name) =>
+        Page.Locator($"#cell-{Id}").GetByRole(AriaRole.Slider, new() { Name = name, Exact = true });
+
+    /// <summary>What the page offers beside the cell for a number in it.</summary>
+    public ILocator Offer(string name, int value) =>
+        Page.Locator($"#cell-{Id}").GetByTitle($"Run this cell with {name} {value}", new() { Exact = true });
+
+    public ILocator Button(string text) =>
+        Page.Locator($"#cell-{Id}").GetByRole(AriaRole.Button, new() { Name = text, Exact = true });
+
+    public async Task WriteAsync(string text)
+    {
+        await Button("Edit").ClickAsync();
+        await Page.Keyboard.PressAsync("Control+A");
+        await Page.Keyboard.InsertTextAsync(text);
+    }
+
+    /// <summary>Starts to edit, with the first place where this text stands selected.</summary>
+    public async Task SelectAsync(string text)
+    {
+        await Button("Edit").ClickAsync();
+        await Page.WaitForSelectorAsync(".leave-hint", new() { State = WaitForSelectorState.Attached });
+        await Code.EvaluateAsync("""
+            (code, text) => {
+              const start = code.textContent.indexOf(text);
+              if (start < 0) throw new Error(`The cell has no ${text}`);
+              editorText.select(code, start, start + text.length);
+            }
+            """, text);
+    }
+
+    public async Task ReplaceAsync(string old, string text)
+    {
+        await SelectAsync(old);
+        await Page.Keyboard.InsertTextAsync(text);
+    }
+}
