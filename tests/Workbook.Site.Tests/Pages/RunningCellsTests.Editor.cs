@@ -72,13 +72,27 @@ public sealed partial class RunningCellsTests
 
     private static readonly LocatorAssertionsToContainTextOptions Soon = new() { Timeout = Patience.Timeout };
 
+    /// <summary>One story, because each page takes seconds to start its compiler.</summary>
     [Fact]
-    public async Task An_election_that_is_typed_into_the_skeleton_passes_2A()
+    public async Task A_student_sees_errors_at_their_lines_and_types_an_election_that_passes_2A()
     {
         await using var open = await OpenLabAsync();
         var (raft, tests) = await LabCellsAsync(open.Page);
-        var keys = open.Page.Keyboard;
 
+        await MakeMistakesAsync(raft, tests);
+        await raft.Button("Restore").ClickAsync();
+        await tests.Button("Restore").ClickAsync();
+        await TypeElectionAsync(raft);
+        await tests.Run.ClickAsync();
+
+        await Expect(tests.Status).ToContainTextAsync("Ran in", Soon);
+        await Expect(tests.Output).ToContainTextAsync("3 of 3");
+        Assert.Empty(open.Complaints);
+    }
+
+    private static async Task TypeElectionAsync(CellOnPage raft)
+    {
+        var keys = raft.Page.Keyboard;
         foreach (var (empty, full) in new[] { (EmptyStart, Election), (EmptyReceive, Votes) })
         {
             // The editor indents, so the student types no blanks at the start of a line.
@@ -91,17 +105,10 @@ public sealed partial class RunningCellsTests
         }
 
         Assert.Contains(Election.Replace("\n", "\n    "), await raft.Code.TextContentAsync());
-        await tests.Run.ClickAsync();
-        await Expect(tests.Status).ToContainTextAsync("Ran in", Soon);
-        await Expect(tests.Output).ToContainTextAsync("3 of 3");
-        Assert.Empty(open.Complaints);
     }
 
-    [Fact]
-    public async Task Errors_are_shown_at_their_lines_in_the_class_that_the_tests_need()
+    private static async Task MakeMistakesAsync(CellOnPage raft, CellOnPage tests)
     {
-        await using var open = await OpenLabAsync();
-        var (raft, tests) = await LabCellsAsync(open.Page);
         await tests.WriteAsync("Lab2.TestInitialElection(0, servers => new MyRaft(servers))");
 
         await raft.ReplaceAsync(EmptyStart, "protected override void Start()\n{\n_ = servers.Cuont;\n}");
@@ -117,7 +124,7 @@ public sealed partial class RunningCellsTests
         await Expect(tests.Output).ToContainTextAsync($", line {endless})");
 
         await tests.Button($"Go to the error in line {endless}").ClickAsync();
-        await open.Page.Keyboard.InsertTextAsync("// ");
+        await raft.Page.Keyboard.InsertTextAsync("// ");
         await Expect(raft.Code).ToContainTextAsync("// Start(); // again");
         await Expect(raft.WrongLine).ToHaveCountAsync(0);
 
