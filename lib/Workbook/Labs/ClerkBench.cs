@@ -113,7 +113,7 @@ public abstract class ClerkBench : GroupBench
         if (!_open.TryPeek(out var waiting) || Run.Now - waiting.Since < LongestRequest) return;
         Report(
             "No answer",
-            $"{waiting.What} has had no answer for {LongestRequest.TotalSeconds:0} s, and no fault lasted that long; "
+            $"{waiting.What} has had no answer for {LongestRequest.TotalSeconds:0} s, and no crash or partition explains that; "
                 + $"{WhoLeads()}.",
             isCertain: false);
     }

@@ -10,7 +10,7 @@ public static partial class Lab2
     private static LabScript<Func<IReadOnlyList<NodeId>, RaftPeer>>[] PartB =>
     [
         Script(
-            nameof(TestBasicAgree), "three commands at indices 1, 2, 3, and none before it was given", 3, BasicAgree),
+            nameof(TestBasicAgree), "three commands get indices 1, 2 and 3, and none is applied early", 3, BasicAgree),
         Script(nameof(TestRPCBytes), "each 5,000 byte command is sent to each server once", 3, RPCBytes),
         Script(nameof(TestFollowerFailure), "progress with one follower cut off, none with two", 3, FollowerFailure),
         Script(nameof(TestLeaderFailure), "progress with one leader cut off, none with two", 3, LeaderFailure),
@@ -23,7 +23,7 @@ public static partial class Lab2
         Script(nameof(TestLateAppend), "a late AppendEntries erases nothing", 3, LateAppend),
     ];
 
-    /// <summary>Three commands at the indices expected, and none before it was given.</summary>
+    /// <summary>Three commands get indices 1, 2 and 3, and none is applied early.</summary>
     /// <inheritdoc cref="TestReElection" path="/param"/>
     public static LabRun TestBasicAgree(
         ulong seed,

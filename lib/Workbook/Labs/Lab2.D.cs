@@ -41,7 +41,7 @@ public static partial class Lab2
             snapshots: true),
         Script(
             nameof(TestSnapshotInit),
-            "a snapshot that was read at a restart is still there at the next",
+            "a snapshot survives two restarts in a row",
             3,
             SnapshotInit,
             snapshots: true),

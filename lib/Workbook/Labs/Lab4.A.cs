@@ -8,7 +8,7 @@ public static partial class Lab4
 {
     private static LabScript<LabShards>[] PartA =>
     [
-        Script(nameof(TestBasic), "join, leave, move, old configurations; as few shards as possible move", 0, Basic),
+        Script(nameof(TestBasic), "all four requests work, and rebalancing moves as few shards as it can", 0, Basic),
         Script(nameof(TestMulti), "the same with several groups in one request; all servers agree", 0, Multi),
     ];
 

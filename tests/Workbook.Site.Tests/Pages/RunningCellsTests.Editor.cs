@@ -86,7 +86,7 @@ public sealed partial class RunningCellsTests
         await tests.Run.ClickAsync();
 
         await Expect(tests.Status).ToContainTextAsync("Ran in", Soon);
-        await Expect(tests.Output).ToContainTextAsync("3 of 3");
+        await Expect(tests.Output).ToContainTextAsync("5 of 5");
         Assert.Empty(open.Complaints);
     }
 

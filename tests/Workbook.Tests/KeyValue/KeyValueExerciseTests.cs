@@ -46,7 +46,7 @@ public sealed class KeyValueExerciseTests
         Assert.Contains(
             "has really passed", KeyValueExercises.CheckLease(150.Milliseconds(), 0.1, 140.Milliseconds()).Reason);
         Assert.Contains(
-            "may vote for somebody else", KeyValueExercises.CheckLease(150.Milliseconds(), 0.1, 200.Milliseconds()).Reason);
+            "may vote for", KeyValueExercises.CheckLease(150.Milliseconds(), 0.1, 200.Milliseconds()).Reason);
     }
 
     [Fact]

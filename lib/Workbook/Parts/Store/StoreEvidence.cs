@@ -55,13 +55,17 @@ internal static class StoreEvidence
 
     private static string Answer(Operation operation) => operation switch
     {
-        { Function: "get" } => $"{operation.Key} holds {Value(operation.Result)}",
-        { Result: "false" } => $"its conditional write of {Value(operation.Argument)} to {operation.Key} is refused",
+        { Function: "get" } => $"{Key(operation)} holds {Value(operation.Result)}",
+        { Result: "false" } => $"its conditional write of {Value(operation.Argument)} to {Key(operation)} is refused",
         { Result: "true" } =>
-            $"it changed {operation.Key} from {Value(operation.Expected)} to {Value(operation.Argument)}",
-        { Function: "append" } => $"its append of {Value(operation.Argument)} to {operation.Key} is done",
-        _ => $"its write of {Value(operation.Argument)} to {operation.Key} is done",
+            $"it changed {Key(operation)} from {Value(operation.Expected)} to {Value(operation.Argument)}",
+        { Function: "append" } => $"its append of {Value(operation.Argument)} to {Key(operation)} is done",
+        _ => $"its write of {Value(operation.Argument)} to {Key(operation)} is done",
     };
+
+    /// <summary>The labs' keys are numbers, and a bare number would read as a value.</summary>
+    private static string? Key(Operation operation) =>
+        operation.Key is [>= '0' and <= '9', ..] ? $"key {operation.Key}" : operation.Key;
 
     private static string Value(string? value) =>
         string.IsNullOrEmpty(value) ? "nothing" : $"“{StoreWords.Short(value, 30)}”";
