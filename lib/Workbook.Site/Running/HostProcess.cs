@@ -16,7 +16,7 @@ internal sealed class HostProcess : IAsyncDisposable
     /// In the environment of the process and of all that it starts: the name of its pipe.
     /// </summary>
     internal const string MarkVariable = "WORKBOOK_NOTEBOOK_PROCESS";
-    private const string HeapLimitVariable = "DOTNET_GCHeapHardLimit";
+    internal const string HeapLimitVariable = "DOTNET_GCHeapHardLimit";
 
     /// <summary>
     /// What is set for this process alone, and must not reach the programs that cells start.

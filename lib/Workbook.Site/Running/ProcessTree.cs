@@ -52,6 +52,11 @@ internal sealed class ProcessTree
         return new ProcessTree(ids, total, rootBytes);
     }
 
+    /// <summary>
+    /// The processor time that they have used; one that has ended counts no more.
+    /// </summary>
+    internal TimeSpan ProcessorTime() => TimeSpan.FromTicks(_ids.Sum(id => ProcessorTimeOf(id).Ticks));
+
     /// <summary>Ends those that the first process has started and that still run.</summary>
     internal void Kill()
     {
@@ -66,6 +71,21 @@ internal sealed class ProcessTree
     {
         for (var tries = 0; tries < 100 && _ids.Skip(1).Any(id => BytesOf(id) is not null); tries++)
             await Task.Delay(10);
+    }
+
+    private static TimeSpan ProcessorTimeOf(int id)
+    {
+        try
+        {
+            using var process = Process.GetProcessById(id);
+            return process.TotalProcessorTime;
+        }
+        catch (Exception error) when (error is ArgumentException
+            or InvalidOperationException
+            or System.ComponentModel.Win32Exception)
+        {
+            return TimeSpan.Zero;
+        }
     }
 
     private static long WorkingSetOf(Process process)
