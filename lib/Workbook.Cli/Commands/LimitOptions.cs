@@ -54,7 +54,7 @@ internal sealed class LimitOptions
         MemoryLimitBytes = arguments.GetValue(_memory),
     };
 
-    private static TimeSpan Time(ArgumentResult result)
+    internal static TimeSpan Time(ArgumentResult result)
     {
         var text = result.Tokens[0].Value;
         var number = text.TrimEnd('s', 'm', 'h');
@@ -73,7 +73,7 @@ internal sealed class LimitOptions
         return default;
     }
 
-    private static long Size(ArgumentResult result)
+    internal static long Size(ArgumentResult result)
     {
         var text = result.Tokens[0].Value;
         if (ByteSize.Parse(text) is { } bytes and >= LeastMemory and <= MostMemory) return bytes;

@@ -1,0 +1,62 @@
+using System.Globalization;
+using Workbook.Site.Running;
+
+namespace Workbook.Site.Grading;
+
+/// <summary>A part of a lab.</summary>
+/// <param name="Name">Its name on the command line: <c>2A</c>.</param>
+/// <param name="Tests">The names of its tests, in order.</param>
+/// <param name="Classes">The student's classes that the tests run on.</param>
+public sealed record GradedPart(string Name, IReadOnlyList<string> Tests, IReadOnlyList<string> Classes);
+
+/// <summary>Everything that decides a result, besides the submission.</summary>
+/// <param name="Lab">The lab, 1 to 4.</param>
+/// <param name="Parts">The parts that are graded.</param>
+/// <param name="Seeds">Each test runs from the seeds 0, 1, 2…, this many.</param>
+/// <param name="RunTime">The processor time that one run of a test may take on average.</param>
+/// <param name="MemoryBytes">The memory that a submission may use.</param>
+/// <param name="Build">Tells the builds of the library apart.</param>
+public sealed record GradeSettings(
+    int Lab, IReadOnlyList<GradedPart> Parts, int Seeds, TimeSpan RunTime, long MemoryBytes, Guid Build)
+{
+    /// <summary>Enough to start and compile, or to shrink and draw a part's failures.</summary>
+    private const int SpareRuns = 30;
+
+    /// <summary>The student's classes that any of the parts needs.</summary>
+    public IEnumerable<string> Classes() => Parts.SelectMany(part => part.Classes).Distinct();
+
+    /// <summary>The processor time for a part; for compiling when the part is null.</summary>
+    internal TimeSpan TimeFor(GradedPart? part) => RunTime * (SpareRuns + (double)(part?.Tests.Count ?? 0) * Seeds);
+
+    /// <summary>Each setting in words, so that a sentence can name the one that differs.</summary>
+    internal string[] InWords() =>
+    [
+        $"--lab {Lab}",
+        $"the parts {string.Join(", ", Parts.Select(part => part.Name))}",
+        $"the classes {string.Join(", ", Classes())}",
+        $"--seeds {Seeds}",
+        $"--run-time {Durations.Seconds(RunTime)}",
+        $"--memory {ByteSize.Text(MemoryBytes)}",
+        $"build {Build} of the workbook",
+    ];
+}
+
+/// <summary>One of several equal shares of the submissions.</summary>
+/// <param name="Number">Which share, from 1 on.</param>
+/// <param name="Count">How many shares there are.</param>
+public sealed record Shard(int Number, int Count)
+{
+    private const int Most = 10_000;
+
+    /// <summary>Reads <c>3/20</c>; null when the text names no shard.</summary>
+    public static Shard? Parse(string text) =>
+        text.Split('/') is [var first, var second]
+        && int.TryParse(first, NumberStyles.None, CultureInfo.InvariantCulture, out var number)
+        && int.TryParse(second, NumberStyles.None, CultureInfo.InvariantCulture, out var count)
+        && number >= 1 && number <= count && count <= Most
+            ? new Shard(number, count)
+            : null;
+
+    /// <summary><c>3/20</c></summary>
+    public override string ToString() => $"{Number}/{Count}";
+}

@@ -1,0 +1,78 @@
+using System.Text.Json;
+using Workbook.Site.Publishing;
+
+namespace Workbook.Site.Grading;
+
+/// <summary>The results of one shard, with all that a merge must check.</summary>
+/// <param name="Shard">The shard; 1/1 holds the whole class.</param>
+/// <param name="Settings">How it was graded.</param>
+/// <param name="Submissions">A hash of all submissions, also those of other shards.</param>
+/// <param name="Students">The results.</param>
+public sealed record ShardFile(
+    Shard Shard, GradeSettings Settings, string Submissions, IReadOnlyList<StudentResult> Students)
+{
+    private const string Pattern = "shard-*-of-*.json";
+
+    /// <summary>
+    /// Writes the file, and gives its path. A job that is killed leaves no half file.
+    /// </summary>
+    public string Write(string folder)
+    {
+        var path = Path.Combine(folder, $"shard-{Shard.Number}-of-{Shard.Count}.json");
+        File.WriteAllBytes($"{path}.part", JsonSerializer.SerializeToUtf8Bytes(this, GradeJson.Default.ShardFile));
+        File.Move($"{path}.part", path, overwrite: true);
+        return path;
+    }
+
+    /// <summary>Puts together the shards in a folder, and in the folders below it.</summary>
+    /// <exception cref="SiteException">A shard is missing, doubled, damaged or
+    /// different.</exception>
+    public static ShardFile Merge(string folder)
+    {
+        var paths = Directory.Exists(folder) ? Directory.GetFiles(folder, Pattern, SearchOption.AllDirectories) : [];
+        if (paths.Length == 0)
+            throw new SiteException($"{folder} holds no shards; name the folder that `grade --shard` wrote to.");
+        var files = paths.Order(StringComparer.Ordinal).Select(Read).OrderBy(file => file.Shard.Number).ToList();
+        var first = files[0];
+        foreach (var file in files) first.RefuseDifferent(file);
+        var byNumber = files.ToLookup(file => file.Shard.Number);
+        if (byNumber.FirstOrDefault(copies => copies.Count() > 1) is { } doubled)
+            throw new SiteException($"Shard {doubled.First().Shard} is in {folder} twice; delete one of its files.");
+        var missing = Enumerable.Range(1, first.Shard.Count).Where(number => !byNumber.Contains(number)).ToList();
+        if (missing.Count > 0)
+            throw new SiteException(missing is [var only]
+                ? $"Shard {only} of {first.Shard.Count} is missing in {folder}; grade it, and merge again."
+                : $"Shards {string.Join(", ", missing)} of {first.Shard.Count} are missing in {folder}; grade them, and merge again.");
+        return first with { Shard = new(1, 1), Students = [.. files.SelectMany(file => file.Students)] };
+    }
+
+    private void RefuseDifferent(ShardFile other)
+    {
+        if (other.Shard.Count != Shard.Count)
+            throw new SiteException(
+                $"Shards {Shard} and {other.Shard} split the class differently; delete the shards of the older run.");
+        foreach (var (ours, theirs) in Settings.InWords().Zip(other.Settings.InWords()))
+        {
+            if (ours != theirs)
+                throw new SiteException(
+                    $"Shard {other.Shard} was graded with {theirs}, but shard {Shard} with {ours}; grade all shards alike.");
+        }
+
+        if (other.Submissions != Submissions)
+            throw new SiteException(
+                $"Shards {Shard} and {other.Shard} saw different submissions; grade all shards from the same folder.");
+    }
+
+    private static ShardFile Read(string path)
+    {
+        try
+        {
+            var file = JsonSerializer.Deserialize(File.ReadAllBytes(path), GradeJson.Default.ShardFile);
+            return file is not null && Shard.Parse($"{file.Shard}") is not null ? file : throw new JsonException();
+        }
+        catch (JsonException error)
+        {
+            throw new SiteException($"{path} is damaged; grade that shard again.", error);
+        }
+    }
+}

@@ -1,0 +1,170 @@
+using System.Diagnostics;
+using System.Security.Cryptography;
+using System.Text.Json;
+using Workbook.Site.Running;
+using Workbook.Site.Running.Host;
+
+namespace Workbook.Site.Grading;
+
+/// <summary>
+/// A submission's process, seen from the grader: its limits, its reports and its end. Nothing that
+/// the process sends is trusted.
+/// </summary>
+internal sealed class SubmissionProcess : IAsyncDisposable
+{
+    private const int MostPrograms = 16;
+    private const int LongestSentence = 400;
+    private const string Tampered = "The submission wrote into the grader's own reports, so none of its results count.";
+
+    private static readonly TimeSpan LookEvery = TimeSpan.FromMilliseconds(200);
+    private static readonly TimeSpan LongestFarewell = TimeSpan.FromSeconds(5);
+
+    /// <summary>
+    /// Code that only waits uses no processor time, so it needs a limit in real time.
+    /// </summary>
+    private static readonly TimeSpan LongestIdle = TimeSpan.FromMinutes(2);
+
+    private readonly GradeRequest _request;
+    private readonly Process _process;
+    private readonly Stream _reports;
+    private readonly NativeOutput _errors;
+    private readonly RunLimits _limits;
+    private readonly CancellationToken _exceeded;
+
+    private SubmissionProcess(Sandbox sandbox, GradeRequest request, CancellationToken stop)
+    {
+        var options = new RunOptions
+        {
+            MemoryLimitBytes = request.Settings.MemoryBytes,
+            ProgramLimit = MostPrograms,
+            CellTimeout = Timeout.InfiniteTimeSpan,
+        };
+        _request = request;
+        _process = Process.Start(sandbox.StartInfo(options))!;
+        _reports = new BufferedStream(_process.StandardOutput.BaseStream);
+        _errors = new NativeOutput(_process.StandardError, Guid.NewGuid().ToString(), _ => { });
+        _limits = new RunLimits(() => ProcessTree.Of(_process), options, stop);
+        _exceeded = _limits.ForCell();
+    }
+
+    /// <summary>
+    /// Grades one submission. Whatever it does, the result is a row of the table.
+    /// </summary>
+    internal static async Task<StudentResult> GradeAsync(
+        Submission submission, GradeSettings settings, Sandbox sandbox, CancellationToken stop)
+    {
+        var result = new StudentResult(submission.Student, [], null, null);
+        try
+        {
+            var request = new GradeRequest(settings, submission.Read(settings.Lab), RandomNumberGenerator.GetBytes(32));
+            await using var process = new SubmissionProcess(sandbox, request, stop);
+            await process.AskAsync();
+            foreach (var part in settings.Parts.Prepend(null))
+            {
+                var report = await process.NextAsync(part);
+                if (report.Problem is { } problem) throw new SubmissionException(problem);
+                if (!report.Tests.Select(test => test?.Name).SequenceEqual(part?.Tests ?? []))
+                    throw new InvalidDataException();
+                result = result with { Tests = [.. result.Tests, .. report.Tests], Rule = report.Rule };
+            }
+
+            return result;
+        }
+        catch (SubmissionException error)
+        {
+            return result with { Problem = Line(error.Message) };
+        }
+        catch (InvalidDataException)
+        {
+            return new StudentResult(submission.Student, [], null, Tampered);
+        }
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        _limits.Dispose();
+        var tree = ProcessTree.Of(_process);
+        tree.Kill();
+        OwnProcessGroup.End(_process.Id);
+        _process.Kill(entireProcessTree: !OperatingSystem.IsLinux());
+        await _process.WaitForExitAsync();
+        await tree.WaitForExitAsync();
+        _process.StandardInput.BaseStream.Dispose();
+        _process.StandardOutput.Dispose();
+        _process.StandardError.Dispose();
+        _process.Dispose();
+    }
+
+    /// <summary>
+    /// One line of limited length, without characters that would steer a terminal.
+    /// </summary>
+    internal static string Line(string text) =>
+        string.Concat(text.EnumerateRunes().Take(LongestSentence)
+            .Select(letter => System.Text.Rune.IsControl(letter) ? " " : letter.ToString()))
+        + (text.EnumerateRunes().Skip(LongestSentence).Any() ? "…" : "");
+
+    private async Task AskAsync()
+    {
+        try
+        {
+            await _process.StandardInput.WriteLineAsync(
+                JsonSerializer.Serialize(_request, GradeJson.Default.GradeRequest));
+        }
+        catch (IOException)
+        {
+            // The process has died, and the end of its reports will show that.
+        }
+    }
+
+    /// <summary>Waits for the report on a part, or on compiling when the part is null.</summary>
+    private async Task<GradeReport> NextAsync(GradedPart? part)
+    {
+        var where = part is null ? "while it was compiled" : $"in part {part.Name}";
+        var allowed = _request.Settings.TimeFor(part);
+        var reading = Task.Factory.StartNew(
+            () => SignedLines.Read(_reports, _request.Key), TaskCreationOptions.LongRunning);
+        var start = ProcessTree.Of(_process).ProcessorTime();
+        var (progress, idle) = (start, TimeSpan.Zero);
+        while (await Task.WhenAny(reading, Task.Delay(LookEvery)) != reading)
+        {
+            RefuseExcess(where);
+            var used = ProcessTree.Of(_process).ProcessorTime();
+            if (used - start > allowed)
+                throw new SubmissionException(
+                    $"The submission was stopped {where}: it used more than {Durations.Seconds(allowed)} of processor time.");
+            (progress, idle) = used - progress > LongestIdle / 100 ? (used, default) : (progress, idle + LookEvery);
+            if (idle > LongestIdle)
+                throw new SubmissionException($"The submission was stopped {where}: it waits and never goes on.");
+        }
+
+        return await reading ?? throw await DeathAsync(where);
+    }
+
+    private void RefuseExcess(string where)
+    {
+        _limits.Stop.ThrowIfCancellationRequested();
+        if (!_exceeded.IsCancellationRequested) return;
+        throw _limits.Verdict()?.Name == "ProgramLimit"
+            ? new SubmissionException($"The submission was stopped {where}: it started too many programs.")
+            : OutOfMemory(where);
+    }
+
+    private async Task<SubmissionException> DeathAsync(string where)
+    {
+        await Task.WhenAny(Task.WhenAll(_process.WaitForExitAsync(), _errors.Ended), Task.Delay(LongestFarewell));
+        RefuseExcess(where);
+        var exitCode = _process.HasExited ? _process.ExitCode : 0;
+        var death = ProcessDeath.Explain(null, exitCode, _errors.Ended.IsCompleted ? _errors.LastWords : "");
+        return death.Name switch
+        {
+            _ when exitCode == SubmissionProgram.OutOfMemory => OutOfMemory(where),
+            "OutOfMemory" => OutOfMemory(where),
+            "StackOverflow" or "Crash" =>
+                new($"The submission crashed {where}: {char.ToLowerInvariant(death.Message[0])}{death.Message[1..]}"),
+            _ => new($"The submission's process ended {where}, before the tests were over."),
+        };
+    }
+
+    private SubmissionException OutOfMemory(string where) => new(
+        $"The submission was stopped {where}: it used more than {ByteSize.Text(_request.Settings.MemoryBytes)} of memory.");
+}

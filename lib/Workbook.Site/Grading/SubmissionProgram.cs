@@ -1,0 +1,65 @@
+using System.Reflection;
+using System.Runtime.InteropServices;
+using System.Text.Json;
+using Workbook.Site.Running.Host;
+
+namespace Workbook.Site.Grading;
+
+/// <summary>The process in which one submission is compiled and tested.</summary>
+public static partial class SubmissionProgram
+{
+    /// <summary>The only argument of that process. The request comes on standard input.</summary>
+    public const string Command = "grade-submission";
+
+    /// <summary>The exit code when the heap is full.</summary>
+    internal const int OutOfMemory = 86;
+
+    private const int SetDumpable = 4;
+
+    /// <summary>Serves one request.</summary>
+    /// <param name="library">Gives the library for a lab.</param>
+    /// <param name="test">Runs the tests on the compiled submission, and reports each part.</param>
+    /// <returns>The exit code.</returns>
+    public static int Run(Func<int, LabLibrary> library, Func<GradeSettings, Assembly, IEnumerable<GradeReport>> test)
+    {
+        OwnProcessGroup.Found();
+        // This closes /proc/self/mem, through which plain file access could find the key.
+        if (OperatingSystem.IsLinux()) _ = Control(SetDumpable, 0, 0, 0, 0);
+        var (input, output) = (Console.In, Console.OpenStandardOutput());
+        // Without a request, the grader only wants to know that this process can start.
+        if (input.ReadLine() is not { } line) return 0;
+        var request = JsonSerializer.Deserialize(line, GradeJson.Default.GradeRequest)!;
+        Console.SetIn(TextReader.Null);
+        Console.SetOut(TextWriter.Null);
+        Console.SetError(TextWriter.Null);
+        EndWithGrader(input);
+        // The lab would catch this exception, and blame whichever server happened to allocate last.
+        AppDomain.CurrentDomain.FirstChanceException += (_, thrown) =>
+        {
+            if (thrown.Exception is OutOfMemoryException) Environment.Exit(OutOfMemory);
+        };
+        try
+        {
+            var submission = SubmissionCompiler.Load(request, library(request.Settings.Lab));
+            foreach (var report in test(request.Settings, submission).Prepend(new GradeReport([])))
+                SignedLines.Write(output, request.Key, report);
+        }
+        catch (SubmissionException refused)
+        {
+            SignedLines.Write(output, request.Key, new GradeReport([], Problem: refused.Message));
+        }
+
+        return 0;
+    }
+
+    /// <summary>The input ends when the grader is gone, even if it was killed.</summary>
+    private static void EndWithGrader(TextReader input) => new Thread(() =>
+    {
+        input.ReadToEnd();
+        OwnProcessGroup.End();
+    })
+    { IsBackground = true }.Start();
+
+    [LibraryImport("libc", EntryPoint = "prctl")]
+    private static partial int Control(int option, nuint value, nuint third, nuint fourth, nuint fifth);
+}
