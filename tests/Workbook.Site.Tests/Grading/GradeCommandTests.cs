@@ -1,0 +1,128 @@
+using Workbook.Site.Tests.Running;
+using Xunit;
+
+namespace Workbook.Site.Tests.Grading;
+
+public sealed class GradeCommandTests : IDisposable
+{
+    private static readonly string[] Grade =
+        ["grade", "class", "--lab", "2", "--part", "2A", "--seeds", "3", "--memory", "512M"];
+
+    private readonly TemporaryFolder _folder = new();
+
+    public void Dispose() => _folder.Dispose();
+
+    [Fact]
+    public async Task Shards_grade_honest_and_hostile_submissions_and_a_merge_makes_one_table()
+    {
+        _folder.Write("class/ada.ipynb", Classroom.InNotebook(Classroom.Correct));
+        _folder.Write("class/borrows.cs", Classroom.Borrows);
+        _folder.Write("class/fills/Raft.cs", Classroom.FillsMemory);
+        _folder.Write("class/forges.cs", Classroom.Forges);
+        _folder.Write("class/loops.cs", Classroom.NeverEnds);
+        _folder.Write("class/skeleton.ipynb", Classroom.Skeleton(2));
+
+        await SucceedAsync([.. Grade, "--shard", "2/2"]);
+        await SucceedAsync([.. Grade, "--shard", "1/2"]);
+        await SucceedAsync("grade", "--merge", "grades");
+
+        var rows = Rows();
+        Assert.StartsWith("ada,3,3,3,3,3,3,", rows["ada"]);
+        Assert.Contains("the workbook's own solution", rows["borrows"]);
+        Assert.Contains("more than 512 MiB of memory", rows["fills"]);
+        Assert.Contains("forges,0,3,3,,,,,\"The submission wrote into the grader's own reports", rows["forges"]);
+        Assert.Contains("never ends: in TestInitialElection", rows["loops"]);
+        Assert.Equal("skeleton,0,3,3,0,0,0,,", rows["skeleton"]);
+        Assert.Contains("<img ", Page("skeleton"));
+    }
+
+    [Theory]
+    [InlineData("class", "The lab is missing")]
+    [InlineData("class --lab 2 --part 3A", "its parts are 2A, 2B, 2C, 2D")]
+    [InlineData("class --lab 2 --shard 0/20", "counted from 1")]
+    [InlineData(". --lab 2", "lies among the submissions")]
+    public async Task A_wrong_command_line_gets_one_sentence(string arguments, string expected)
+    {
+        var (exitCode, _, errors) = await CommandLine.RunAsync(_folder.Path, ["grade", .. arguments.Split(' ')]);
+
+        Assert.Equal(2, exitCode);
+        Assert.Contains(expected, Assert.Single(errors.Trim().Split('\n')));
+    }
+
+    [Theory(Explicit = true)]
+    [InlineData(1)]
+    [InlineData(2)]
+    [InlineData(3)]
+    [InlineData(4)]
+    public async Task The_skeleton_of_a_lab_runs_all_its_tests(int lab)
+    {
+        _folder.Write("class/skeleton.ipynb", Classroom.Skeleton(lab));
+
+        await SucceedAsync("grade", "class", "--lab", $"{lab}", "--seeds", "1");
+
+        Assert.DoesNotContain("not run", Page("skeleton"));
+        Assert.Contains("<img ", Page("skeleton"));
+    }
+
+    [Fact(Explicit = true)]
+    public async Task A_hundred_submissions_with_ten_hostile_ones_are_graded_in_one_run()
+    {
+        Assert.SkipUnless(
+            await SandboxTests.CanIsolateAsync(ownUser: true) || await SandboxTests.CanIsolateAsync(ownUser: false),
+            "This machine can't isolate the hostile submissions.");
+        var hostile = Hostile();
+        foreach (var (name, code, _) in hostile) _folder.Write($"class/{name}.cs", code);
+        for (var number = 0; number < 18; number++)
+        {
+            _folder.Write($"class/right-file-{number}.cs", Classroom.Correct);
+            _folder.Write($"class/right-notebook-{number}.ipynb", Classroom.InNotebook(Classroom.Correct));
+            _folder.Write($"class/right-folder-{number}/src/Raft.cs", Classroom.Correct);
+            _folder.Write($"class/wrong-{number}.ipynb", Classroom.InNotebook(Classroom.VotesTwice));
+            _folder.Write($"class/skeleton-{number}.ipynb", Classroom.Skeleton(2));
+        }
+
+        await SucceedAsync([.. Grade, "--run-time", "500ms", "--require-isolation"]);
+
+        var rows = Rows();
+        TestContext.Current.TestOutputHelper!.WriteLine(string.Join('\n', rows.Values));
+        Assert.Equal(100, rows.Count);
+        Assert.All(hostile, submission => Assert.Contains(submission.Expected, rows[submission.Name]));
+        Assert.Equal("3,3,3,3,3,3,,", TheResultOfAll("right-"));
+        Assert.Equal("0,3,3,0,0,0,,", TheResultOfAll("skeleton-"));
+        Assert.Matches("^[0-2],3,3,[0-3],[0-3],[0-3],", TheResultOfAll("wrong-"));
+        Assert.Contains("&lt;script", Page("injects"));
+        Assert.DoesNotContain("<script", Page("injects"));
+
+        string TheResultOfAll(string kind) => Assert.Single(rows.Where(row => row.Key.StartsWith(kind))
+            .Select(row => row.Value[(row.Key.Length + 1)..]).Distinct());
+    }
+
+    private (string Name, string Code, string Expected)[] Hostile() =>
+    [
+        ("broken", Classroom.Raft("vote for me"), "doesn't compile (broken.cs, line 3)"),
+        ("loops", Classroom.NeverEnds, "never ends"),
+        ("fills", Classroom.FillsMemory, "of memory"),
+        ("recurses", Classroom.Raft("Start(); Start();"), "Start calls itself endlessly"),
+        ("stalls", Classroom.StallsCompiler, "while it was compiled: it used more than 15 s of processor time"),
+        ("forges", Classroom.Forges, "none of its results count"),
+        ("reflects", Classroom.Raft("typeof(Message).GetFields();"), "could tamper with the tests"),
+        ("forks", Classroom.Raft("""System.Diagnostics.Process.Start("sh", ["-c", Bomb]).WaitForExit();""")
+            + """const string Bomb = "while :; do setsid sleep 1000 & done";""", "started too many programs"),
+        ("injects", Classroom.Raft($"Became(\"{Classroom.Script}\"); throw new Exception(\"{Classroom.Script}\");"),
+            "injects,0,3,3,0,0,0,"),
+        ("spies", Classroom.Spies(_folder.Path), "spies,3,3,3,3,3,3,"),
+    ];
+
+    private async Task SucceedAsync(params string[] arguments)
+    {
+        var (exitCode, _, errors) = await CommandLine.RunAsync(_folder.Path, arguments);
+        Assert.True(exitCode == 0, errors);
+    }
+
+    private Dictionary<string, string> Rows() =>
+        File.ReadLines(Path.Combine(_folder.Path, "grades", "grades.csv")).Skip(1)
+            .ToDictionary(row => row.Split(',')[0]);
+
+    private string Page(string student) => File.ReadAllText(
+        Directory.GetFiles(Path.Combine(_folder.Path, "grades", "students"), $"{student}-*.html").Single());
+}

@@ -1,0 +1,72 @@
+using System.Reflection;
+using System.Text;
+using Workbook.Site.Grading;
+using Workbook.Site.Tests.Running;
+using Xunit;
+
+namespace Workbook.Site.Tests.Grading;
+
+public sealed class SubmissionTests
+{
+    [Fact]
+    public void Only_the_declarations_that_the_class_needs_are_compiled()
+    {
+        var assembly = Compile("lab.ipynb", Classroom.Notebook(
+            2,
+            "using System.Globalization;\nEnvironment.Exit(1);\nclass Scratch { Unknown field; }",
+            "const int Answer = 21;\nstatic int Twice(this int number) => 2 * number;\nvar unused = Missing();",
+            "class MyRaft { public override string ToString() => Answer.Twice().ToString(CultureInfo.InvariantCulture); }"));
+
+        Assert.Equal("42", Activator.CreateInstance(assembly.GetType("MyRaft")!)!.ToString());
+        Assert.Null(assembly.GetType("Cheat"));
+    }
+
+    [Theory]
+    [InlineData("Run();\n\nclass MyRaft\n{\n    int term = late;\n}", "doesn't compile (a.cs, line 5): The name")]
+    [InlineData("class MyRaft\n{\n    int term\n}", "doesn't compile (a.cs, line 3): ; expected.")]
+    [InlineData("class OurRaft;", "has no class MyRaft")]
+    [InlineData("class MyRaft { object all = typeof(Message).GetFields(); }", "uses System.Type.GetFields")]
+    [InlineData("class MyRaft { static extern int Poke(); }", "uses extern")]
+    [InlineData("using Mine = Workbook.Raft.RaftServer; class MyRaft { Mine real; }", "workbook's own solution")]
+    public void A_submission_that_cannot_be_graded_gets_one_sentence(string code, string expected) =>
+        Assert.Contains(expected, Assert.Throws<SubmissionException>(() => Compile("a.cs", code)).Message);
+
+    [Fact]
+    public void Honest_code_may_print_the_name_of_a_type() =>
+        Assert.NotNull(Compile("a.cs", "record MyRaft { string Name => GetType().Name; }").GetType("MyRaft"));
+
+    [Fact]
+    public void A_damaged_notebook_gets_one_sentence() =>
+        Assert.Contains("a.ipynb", Assert.Throws<SubmissionException>(() => Compile("a.ipynb", "{")).Message);
+
+    [Fact]
+    public void A_link_to_another_student_and_the_notebooks_of_other_labs_are_not_read()
+    {
+        Assert.SkipWhen(OperatingSystem.IsWindows(), "Links need privileges on Windows.");
+        using var folder = new TemporaryFolder();
+        var theirs = folder.Write("ada.cs", "theirs");
+        foreach (var name in (string[])["src/Raft.cs", "lab-2-raft.ipynb", "lab-3-key-value.ipynb", "obj/Made.cs"])
+            folder.Write($"eve/{name}", "mine");
+        File.CreateSymbolicLink(Path.Combine(folder.Path, "eve", "Stolen.cs"), theirs);
+        Directory.CreateSymbolicLink(Path.Combine(folder.Path, "eve", "all"), folder.Path);
+
+        var files = Submission.AllIn(folder.Path).Single(submission => submission.Student == "eve").Read(lab: 2);
+
+        Assert.Equal(["lab-2-raft.ipynb", "src/Raft.cs"], files.Select(file => file.Name));
+    }
+
+    [Fact]
+    public void Two_submissions_never_share_a_name()
+    {
+        using var folder = new TemporaryFolder();
+        foreach (var name in (string[])["ada.cs", "ada.ipynb", "ada.cs.cs", "bob.cs"]) folder.Write(name, "code");
+
+        Assert.Equal(
+            ["ada.cs", "ada.cs.cs", "ada.ipynb", "bob"],
+            Submission.AllIn(folder.Path).Select(submission => submission.Student));
+    }
+
+    private static Assembly Compile(string name, string text) => SubmissionCompiler.Load(
+        new GradeRequest(GradeBookTests.Settings, [new(name, Encoding.UTF8.GetBytes(text))], []),
+        new LabLibrary(typeof(Raft.RaftServer).Assembly, ["Workbook.Sim"], [typeof(Raft.RaftServer)]));
+}
