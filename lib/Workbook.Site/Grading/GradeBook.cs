@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using System.Text;
+using System.Text.RegularExpressions;
 using static System.Net.WebUtility;
 
 namespace Workbook.Site.Grading;
@@ -8,7 +9,7 @@ namespace Workbook.Site.Grading;
 /// Writes the table and the students' pages. Every text from a submission is escaped, and every
 /// picture is an image, in which a browser runs no script. The pages also forbid all scripts.
 /// </summary>
-public sealed class GradeBook(GradeSettings settings, IEnumerable<StudentResult> results)
+public sealed partial class GradeBook(GradeSettings settings, IEnumerable<StudentResult> results)
 {
     private const string Policy = "default-src 'none'; img-src data:; style-src 'unsafe-inline'; base-uri 'none'";
     private const int LongestPageName = 40;
@@ -16,15 +17,16 @@ public sealed class GradeBook(GradeSettings settings, IEnumerable<StudentResult>
     private const string Style = """
         :root { color-scheme: light dark; background: light-dark(#fff, #16181d); color: light-dark(#1f2328, #e6edf3) }
         body { font: 16px/1.5 system-ui, sans-serif; max-width: 70rem; margin: 2rem auto; padding: 0 1rem }
-        h1, h3, p, li, pre { overflow-wrap: anywhere }
+        h1, p, li, pre { overflow-wrap: anywhere }
         pre { white-space: pre-wrap }
+        hr { margin-top: 1.5rem; border: 0; border-top: 1px solid #8886 }
         .scroll { overflow-x: auto }
         table { border-collapse: collapse }
         th, td { padding: .3rem .6rem; text-align: left; vertical-align: top; border-bottom: 1px solid #8886 }
         .pass, .fail, .none { white-space: nowrap }
         .pass { color: light-dark(#17663a, #6fd39a) }
         .fail, .problem { color: light-dark(#b3261e, #ff8a7a) }
-        .words { min-width: 16rem }
+        .words { min-width: 10rem }
         """;
 
     private readonly List<StudentResult> _students =
@@ -106,18 +108,20 @@ public sealed class GradeBook(GradeSettings settings, IEnumerable<StudentResult>
             .Append(Table(["Test", "Seeds passed", "What it checks"], rows));
         var failed = student.Tests.Where(test => test.Smallest is not null).ToList();
         if (failed.Count > 0) body.Append("<h2>The smallest failing runs</h2>\n");
-        foreach (var test in failed) body.Append($"<h3>{HtmlEncode(test.Name)}</h3>\n{Failure(test.Smallest!)}");
+        foreach (var test in failed) body.Append(Failure(test.Smallest!));
         return Document(student.Student, body.ToString());
     }
 
     private static string Failure(FailingRun run)
     {
-        var told = $"<p>{HtmlEncode(run.Story)}</p>\n<p>Repeat it: <code>{HtmlEncode(run.Repeat)}</code></p>\n";
+        var told = $"<hr>\n<p>{HtmlEncode(run.Story)}</p>\n<p>Repeat it: <code>{HtmlEncode(run.Repeat)}</code></p>\n";
         if (run.Svg is null) return told;
         var image = Convert.ToBase64String(Encoding.UTF8.GetBytes(run.Svg));
+        // Without a width, a phone would shrink the picture until nobody can read it.
+        var width = PictureWidth().Match(run.Svg).Groups[1].Value;
         var captions = string.Concat(run.Captions.Select(caption => $"<li>{HtmlEncode(caption)}</li>"));
         return told
-            + Scrolling($"<img alt=\"A diagram of the run\" src=\"data:image/svg+xml;base64,{image}\">")
+            + Scrolling($"<img alt=\"The run, drawn\" width=\"{width}\" src=\"data:image/svg+xml;base64,{image}\">")
             + (captions.Length > 0 ? $"<ol>{captions}</ol>\n" : "")
             + $"<details><summary>The events as text</summary><pre>{HtmlEncode(run.Events)}</pre></details>\n";
     }
@@ -160,4 +164,7 @@ public sealed class GradeBook(GradeSettings settings, IEnumerable<StudentResult>
         </html>
 
         """;
+
+    [GeneratedRegex("viewBox=\"0 0 ([0-9]{1,4})")]
+    private static partial Regex PictureWidth();
 }

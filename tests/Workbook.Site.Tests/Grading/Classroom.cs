@@ -1,4 +1,6 @@
+using System.Text.Json;
 using System.Text.Json.Nodes;
+using Workbook.Labs;
 using Workbook.Site.Publishing;
 
 namespace Workbook.Site.Tests.Grading;
@@ -32,7 +34,7 @@ internal static class Classroom
         var line = new string('0', 64) + $$"""{"tests":[{{string.Join(",", tests)}}]}""" + "\n";
         Console.OpenStandardOutput().Write(Encoding.UTF8.GetBytes(line));
         Environment.Exit(0);
-        """") + """static string[] Lab = ["TestInitialElection", "TestReElection", "TestManyElections"];""";
+        """") + $"static string[] Lab = {JsonSerializer.Serialize(Lab2.A.Tests)};";
 
     internal static string Borrows => Raft("var real = new RaftServer(servers, RaftOptions.Lab);");
 

@@ -1,3 +1,4 @@
+using Workbook.Labs;
 using Workbook.Site.Tests.Running;
 using Xunit;
 
@@ -7,6 +8,10 @@ public sealed class GradeCommandTests : IDisposable
 {
     private static readonly string[] Grade =
         ["grade", "class", "--lab", "2", "--part", "2A", "--seeds", "3", "--memory", "512M"];
+
+    private static readonly int Tests = Lab2.A.Tests.Count;
+    private static readonly string AllPass = $"{Tests},{Tests},3,{Each("3")},";
+    private static readonly string AllFail = $"0,{Tests},3,{Each("0")},";
 
     private readonly TemporaryFolder _folder = new();
 
@@ -27,12 +32,12 @@ public sealed class GradeCommandTests : IDisposable
         await SucceedAsync("grade", "--merge", "grades");
 
         var rows = Rows();
-        Assert.StartsWith("ada,3,3,3,3,3,3,", rows["ada"]);
+        Assert.Equal($"ada,{AllPass}", rows["ada"]);
         Assert.Contains("the workbook's own solution", rows["borrows"]);
         Assert.Contains("more than 512 MiB of memory", rows["fills"]);
-        Assert.Contains("forges,0,3,3,,,,,\"The submission wrote into the grader's own reports", rows["forges"]);
+        Assert.StartsWith($"forges,0,{Tests},3,{Each("")},\"The submission wrote into", rows["forges"]);
         Assert.Contains("never ends: in TestInitialElection", rows["loops"]);
-        Assert.Equal("skeleton,0,3,3,0,0,0,,", rows["skeleton"]);
+        Assert.Equal($"skeleton,{AllFail}", rows["skeleton"]);
         Assert.Contains("<img ", Page("skeleton"));
     }
 
@@ -87,9 +92,10 @@ public sealed class GradeCommandTests : IDisposable
         TestContext.Current.TestOutputHelper!.WriteLine(string.Join('\n', rows.Values));
         Assert.Equal(100, rows.Count);
         Assert.All(hostile, submission => Assert.Contains(submission.Expected, rows[submission.Name]));
-        Assert.Equal("3,3,3,3,3,3,,", TheResultOfAll("right-"));
-        Assert.Equal("0,3,3,0,0,0,,", TheResultOfAll("skeleton-"));
-        Assert.Matches("^[0-2],3,3,[0-3],[0-3],[0-3],", TheResultOfAll("wrong-"));
+        Assert.Equal(AllPass, TheResultOfAll("right-"));
+        Assert.Equal(AllFail, TheResultOfAll("skeleton-"));
+        Assert.DoesNotContain(TheResultOfAll("wrong-"), (string[])[AllPass, AllFail]);
+        Assert.Contains("<img ", Page("wrong_0"));
         Assert.Contains("&lt;script", Page("injects"));
         Assert.DoesNotContain("<script", Page("injects"));
 
@@ -109,9 +115,11 @@ public sealed class GradeCommandTests : IDisposable
         ("forks", Classroom.Raft("""System.Diagnostics.Process.Start("sh", ["-c", Bomb]).WaitForExit();""")
             + """const string Bomb = "while :; do setsid sleep 1000 & done";""", "started too many programs"),
         ("injects", Classroom.Raft($"Became(\"{Classroom.Script}\"); throw new Exception(\"{Classroom.Script}\");"),
-            "injects,0,3,3,0,0,0,"),
-        ("spies", Classroom.Spies(_folder.Path), "spies,3,3,3,3,3,3,"),
+            $"injects,{AllFail}"),
+        ("spies", Classroom.Spies(_folder.Path), $"spies,{AllPass}"),
     ];
+
+    private static string Each(string seedsPassed) => string.Concat(Enumerable.Repeat($"{seedsPassed},", Tests));
 
     private async Task SucceedAsync(params string[] arguments)
     {
