@@ -8,6 +8,9 @@ namespace Workbook.Labs;
 /// <param name="Failed">In how many of them the test failed.</param>
 public sealed record LabOutcome(LabTest Test, int Runs, int Failed)
 {
+    /// <summary>A finished run can hold a megabyte, so only this many are kept.</summary>
+    private const int RunsAtOnce = 100;
+
     /// <summary>Whether it was passed from every seed.</summary>
     public bool Passed => Failed == 0 && !IsCrowdedOut;
 
@@ -55,22 +58,30 @@ public sealed record LabOutcome(LabTest Test, int Runs, int Failed)
     /// made smaller, which takes longer than the test itself.</param>
     internal static LabOutcome Of(LabTest test, int seeds, Figure3Watch figure3, Func<string, bool> isDrawn)
     {
-        var settings = Enumerable.Range(0, seeds)
-            .Select(seed => new BenchSetting((ulong)seed) { Figure3 = figure3 })
-            .ToList();
         if (LabRunner.IsCrowdedOut) return new LabOutcome(test, 0, 0) { IsCrowdedOut = true };
-        LabRun[] runs = [.. LabRunner.Play(test, settings).OfType<LabRun>()];
-        LabRun[] failed = [.. runs.Where(run => !run.Passed)];
-        return new LabOutcome(test, runs.Length, failed.Length)
+        var runs = new List<(string? Kind, string[] Met, long Events)>();
+        LabRun? smallest = null;
+        var settings = Enumerable.Range(0, seeds).Select(seed => new BenchSetting((ulong)seed) { Figure3 = figure3 });
+        foreach (var batch in settings.Chunk(RunsAtOnce))
         {
-            Smallest = failed.Length == 0 ? null
-                : Shown(test, failed.MinBy(run => (run.Scene.Run.Events, run.Seed))!, figure3, isDrawn),
-            Kinds = failed.CountBy(run => run.Failure!.Kind).ToDictionary(),
-            Met = runs.SelectMany(run => run.Scene.Met.Distinct())
+            LabRun[] played = [.. LabRunner.Play(test, batch).OfType<LabRun>()];
+            runs.AddRange(played.Select(run =>
+                (run.Passed ? null : run.Failure!.Kind, run.Scene.Met.Distinct().ToArray(), run.Scene.Run.Events)));
+            smallest = played.Where(run => !run.Passed).Append(smallest).OfType<LabRun>()
+                .MinBy(run => (run.Scene.Run.Events, run.Seed));
+            if (played.Any(run => run.Failure is { CanBeRepeated: false })) break;
+        }
+
+        string[] kinds = [.. runs.Select(run => run.Kind).OfType<string>()];
+        return new LabOutcome(test, runs.Count, kinds.Length)
+        {
+            Smallest = smallest is null ? null : Shown(test, smallest, figure3, isDrawn),
+            Kinds = kinds.CountBy(kind => kind).ToDictionary(),
+            Met = runs.SelectMany(run => run.Met)
                 .GroupBy(met => met)
                 .OrderBy(group => group.Key, StringComparer.Ordinal)
                 .ToDictionary(group => group.Key, group => group.Count()),
-            Events = runs.Sum(run => run.Scene.Run.Events),
+            Events = runs.Sum(run => run.Events),
         };
     }
 
