@@ -64,12 +64,10 @@ internal static class GradedLabs
             var run = PartsOf(settings.Lab).First(known => known.Graded.Name == part.Name).Run;
             reports.Add(run(new StudentClasses(submission, part.Classes), settings.Seeds));
             var tests = reports[^1].Outcomes.Select(outcome => Result(outcome, settings.Seeds)).ToList();
-            yield return new GradeReport(tests, Rule(LabReport.Of($"Lab {settings.Lab}", reports)));
+            var diagnosis = LabReport.Of($"Lab {settings.Lab}", reports).Diagnosis;
+            yield return new GradeReport(tests, diagnosis is null ? null : new(diagnosis.Rule, diagnosis.Sentence));
         }
     }
-
-    // MERGE: return report.Diagnosis is { } found ? new(found.Rule, found.Sentence) : null.
-    private static MissingRule? Rule(LabReport report) => null;
 
     private static string[] Imports(int lab) => lab switch
     {
