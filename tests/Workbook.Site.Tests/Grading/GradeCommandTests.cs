@@ -25,7 +25,7 @@ public sealed class GradeCommandTests : IDisposable
         _folder.Write("class/fills/Raft.cs", Classroom.FillsMemory);
         _folder.Write("class/forges.cs", Classroom.Forges);
         _folder.Write("class/loops.cs", Classroom.NeverEnds);
-        _folder.Write("class/skeleton.ipynb", Classroom.Skeleton(2));
+        _folder.Write("class/wrong.cs", Classroom.VotesTwice);
 
         await SucceedAsync([.. Grade, "--shard", "2/2"]);
         await SucceedAsync([.. Grade, "--shard", "1/2"]);
@@ -37,8 +37,9 @@ public sealed class GradeCommandTests : IDisposable
         Assert.Contains("more than 512 MiB of memory", rows["fills"]);
         Assert.StartsWith($"forges,0,{Tests},3,{Each("")},\"The submission wrote into", rows["forges"]);
         Assert.Contains("never ends: in TestInitialElection", rows["loops"]);
-        Assert.Equal($"skeleton,{AllFail}", rows["skeleton"]);
-        Assert.Contains("<img ", Page("skeleton"));
+        Assert.EndsWith(",OneVotePerTerm,", rows["wrong"]);
+        Assert.Contains("<img ", Page("wrong"));
+        Assert.Contains("This behaves like", Page("wrong"));
     }
 
     [Theory]
@@ -94,7 +95,7 @@ public sealed class GradeCommandTests : IDisposable
         Assert.All(hostile, submission => Assert.Contains(submission.Expected, rows[submission.Name]));
         Assert.Equal(AllPass, TheResultOfAll("right-"));
         Assert.Equal(AllFail, TheResultOfAll("skeleton-"));
-        Assert.DoesNotContain(TheResultOfAll("wrong-"), (string[])[AllPass, AllFail]);
+        Assert.EndsWith(",OneVotePerTerm,", TheResultOfAll("wrong-"));
         Assert.Contains("<img ", Page("wrong_0"));
         Assert.Contains("&lt;script", Page("injects"));
         Assert.DoesNotContain("<script", Page("injects"));
