@@ -13,9 +13,7 @@ namespace Workbook.Site.Grading;
 /// </summary>
 internal static class Declarations
 {
-    /// <summary>
-    /// Holds the constants and static members that a cell declares outside a class.
-    /// </summary>
+    /// <summary>Holds a cell's declarations, as the class of a script does.</summary>
     private const string Holder = "CellMembers";
 
     /// <summary>A script may not declare a namespace, but a submitted file may.</summary>
@@ -33,14 +31,19 @@ internal static class Declarations
     internal static List<SyntaxTree> Of(
         IEnumerable<SubmittedFile> files, IReadOnlyList<string> classes, IEnumerable<string> imports)
     {
-        var sources = files.Select(Parse).ToList();
-        var declared = sources.SelectMany(Current).ToList();
-        var needed = Reachable(declared.ToLookup(pair => pair.Name, pair => pair.Member), classes);
+        List<string> damaged = [];
+        var sources = files.Select(file => Parse(file, damaged)).ToList();
+        var declared = Current(sources)
+            .SelectMany(member => Names(member).Concat(Extensions(member)), (member, name) => (member, name))
+            .ToLookup(pair => pair.name, pair => pair.member);
+        var needed = Reachable(declared, classes);
         SubmissionCompiler.RefuseErrors(needed.Select(member => member.SyntaxTree).Distinct()
             .SelectMany(tree => tree.GetDiagnostics()).Where(error => error.Id != NamespaceInScript));
-        if (classes.FirstOrDefault(name => declared.All(pair => pair.Name != name)) is { } missing)
-            throw new SubmissionException($"The submission has no class {missing}; keep the name from the skeleton.");
+        if (classes.FirstOrDefault(name => !declared.Contains(name)) is { } missing)
+            throw new SubmissionException(damaged.FirstOrDefault()
+                ?? $"The submission has no class {missing}; keep the name from the skeleton.");
         var header = string.Concat(CellEngine.Imports.Concat(imports).Select(name => $"global using {name};"))
+            + Text(sources.SelectMany(cells => cells).SelectMany(Usings).Where(IsGlobal))
             + $"global using static {Holder}; static partial class {Holder};";
         return
         [
@@ -53,9 +56,9 @@ internal static class Declarations
     }
 
     /// <summary>A tree for each code cell of a notebook, or one for a C# file.</summary>
-    private static List<SyntaxTree> Parse(SubmittedFile file)
+    private static List<SyntaxTree> Parse(SubmittedFile file, List<string> damaged)
     {
-        if (file.Name.EndsWith(".cs", StringComparison.OrdinalIgnoreCase))
+        if (IsFile(file.Name))
         {
             using var reader = new StreamReader(new MemoryStream(file.Bytes));
             return [CellEngine.Parse(reader.ReadToEnd(), file.Name)];
@@ -68,34 +71,42 @@ internal static class Declarations
         }
         catch (NotebookException error)
         {
-            throw new SubmissionException(error.Message);
+            damaged.Add(error.Message);
+            return [];
         }
     }
 
-    /// <summary>As in a notebook, a later cell replaces a declaration of the same name.</summary>
-    private static IEnumerable<(string Name, MemberDeclarationSyntax Member)> Current(List<SyntaxTree> cells) =>
-        from tree in cells
-        from member in tree.GetCompilationUnitRoot().Members
-        where IsType(member) || member.Modifiers.Any(SyntaxKind.StaticKeyword)
-            || member.Modifiers.Any(SyntaxKind.ConstKeyword)
-        from name in Names(member)
-        group member by name into versions
-        from member in versions
-        where member.SyntaxTree == versions.Last().SyntaxTree
-        select (versions.Key, member);
-
-    private static bool IsType(MemberDeclarationSyntax member) =>
-        member is BaseTypeDeclarationSyntax or DelegateDeclarationSyntax or BaseNamespaceDeclarationSyntax;
+    private static bool IsFile(string name) => name.EndsWith(".cs", StringComparison.OrdinalIgnoreCase);
 
     /// <summary>
-    /// Code uses an extension method without naming its class, so its name counts, too.
+    /// A later cell replaces a declaration, as in a notebook. A C# file replaces a notebook's,
+    /// because a student who works in a file may hand in the untouched skeleton beside it.
     /// </summary>
+    private static IEnumerable<MemberDeclarationSyntax> Current(List<List<SyntaxTree>> sources)
+    {
+        var latest = (
+            from cells in sources
+            from versions in cells.SelectMany(Members).GroupBy(Signature)
+            from member in versions
+            where member.SyntaxTree == versions.Last().SyntaxTree
+            select member).ToList();
+        var inFiles = latest.Where(member => IsFile(member.SyntaxTree.FilePath)).Select(Signature).ToHashSet();
+        return latest.Where(member => IsFile(member.SyntaxTree.FilePath) || !inFiles.Contains(Signature(member)));
+    }
+
+    /// <summary>The types, constants and static members, also those inside namespaces.</summary>
+    private static IEnumerable<MemberDeclarationSyntax> Members(SyntaxTree tree) => tree.GetRoot()
+        .DescendantNodes(node => node is CompilationUnitSyntax or BaseNamespaceDeclarationSyntax)
+        .OfType<MemberDeclarationSyntax>()
+        .Where(member => member is BaseTypeDeclarationSyntax or DelegateDeclarationSyntax
+            || member.Modifiers.Any(SyntaxKind.StaticKeyword) || member.Modifiers.Any(SyntaxKind.ConstKeyword));
+
+    /// <summary>Overloads of a method do not replace each other.</summary>
+    private static string Signature(MemberDeclarationSyntax member) => string.Join(' ', Names(member).Concat(
+        (member as MethodDeclarationSyntax)?.ParameterList.Parameters.Select(parameter => $"{parameter.Type}") ?? []));
+
     private static IEnumerable<string> Names(MemberDeclarationSyntax member) => member switch
     {
-        BaseNamespaceDeclarationSyntax space => space.Members.SelectMany(Names),
-        ExtensionBlockDeclarationSyntax block => block.Members.SelectMany(Names),
-        ClassDeclarationSyntax type when type.Modifiers.Any(SyntaxKind.StaticKeyword) =>
-            type.Members.SelectMany(Names).Select(name => $".{name}").Append(type.Identifier.ValueText),
         BaseTypeDeclarationSyntax type => [type.Identifier.ValueText],
         DelegateDeclarationSyntax type => [type.Identifier.ValueText],
         MethodDeclarationSyntax method => [method.Identifier.ValueText],
@@ -104,6 +115,18 @@ internal static class Declarations
         _ => [],
     };
 
+    /// <summary>Code uses an extension without naming its class, so its name counts, too.</summary>
+    private static IEnumerable<string> Extensions(MemberDeclarationSyntax member) =>
+        (member as ClassDeclarationSyntax)?.Members.SelectMany(inner => inner switch
+        {
+            ExtensionBlockDeclarationSyntax block => block.Members.SelectMany(Names),
+            _ => IsExtension(inner) ? Names(inner) : [],
+        }) ?? [];
+
+    private static bool IsExtension(MemberDeclarationSyntax member) =>
+        member is MethodDeclarationSyntax { ParameterList.Parameters: [var first, ..] }
+        && first.Modifiers.Any(SyntaxKind.ThisKeyword);
+
     private static List<MemberDeclarationSyntax> Reachable(
         ILookup<string, MemberDeclarationSyntax> declared, IEnumerable<string> classes)
     {
@@ -111,40 +134,56 @@ internal static class Declarations
         var needed = classes.SelectMany(name => declared[name]).Where(seen.Add).ToList();
         for (var at = 0; at < needed.Count; at++)
         {
-            var names = needed[at].DescendantNodes().OfType<SimpleNameSyntax>()
-                .Concat(Usings(needed[at].SyntaxTree).SelectMany(line => line.DescendantNodes())
-                    .OfType<SimpleNameSyntax>())
-                .Select(name => name.Identifier.ValueText).Distinct();
-            needed.AddRange(names.SelectMany(name => declared[name].Concat(declared[$".{name}"])).Where(seen.Add));
+            var names = needed[at].DescendantNodes()
+                .Concat(Usings(needed[at].SyntaxTree).SelectMany(line => line.DescendantNodes()))
+                .OfType<SimpleNameSyntax>().Select(name => name.Identifier.ValueText).Distinct();
+            needed.AddRange(names.SelectMany(name => declared[name]).Where(seen.Add));
         }
 
         return needed;
     }
 
-    private static IEnumerable<UsingDirectiveSyntax> Usings(SyntaxTree tree) => tree.GetCompilationUnitRoot().Usings;
+    private static IEnumerable<UsingDirectiveSyntax> Usings(SyntaxTree tree) => tree.GetRoot()
+        .DescendantNodes(node => node is CompilationUnitSyntax or BaseNamespaceDeclarationSyntax)
+        .OfType<UsingDirectiveSyntax>();
+
+    private static bool IsGlobal(UsingDirectiveSyntax line) => !line.GlobalKeyword.IsKind(SyntaxKind.None);
+
+    /// <summary>Using directives in one line. Of two equal aliases, the last counts.</summary>
+    private static string Text(IEnumerable<UsingDirectiveSyntax> usings) => string.Concat(usings
+        .Select(line => line.WithoutTrivia().NormalizeWhitespace())
+        .GroupBy(line => $"{line.Alias ?? (SyntaxNode)line}", (_, same) => same.Last()));
 
     private static SyntaxTree Rewrite(
         SyntaxTree tree, IEnumerable<SyntaxTree> earlierCells, List<MemberDeclarationSyntax> needed)
     {
-        var text = new StringBuilder(string.Concat(earlierCells.Append(tree).SelectMany(Usings)
-            .OrderBy(line => line.GlobalKeyword.IsKind(SyntaxKind.None))
-            .Select(line => line.WithoutTrivia().NormalizeWhitespace().ToString()).Distinct()));
+        var usings = earlierCells.Append(tree).SelectMany(Usings);
+        var text = new StringBuilder(Text(usings.Where(line => !IsGlobal(line))));
         var lineNumber = 0;
-        foreach (var member in tree.GetCompilationUnitRoot().Members.Where(needed.Contains))
+        foreach (var member in Members(tree).Where(needed.Contains))
         {
             var lines = member.GetLocation().GetLineSpan();
-            text.Append('\n', lines.StartLinePosition.Line - lineNumber);
-            text.Append(IsType(member) ? member.ToString() : $"static partial class {Holder} {{ {Shared(member)} }}");
+            text.Append('\n', lines.StartLinePosition.Line - lineNumber).Append(InItsPlace(member));
             lineNumber = lines.EndLinePosition.Line;
         }
 
         return CSharpSyntaxTree.ParseText(text.ToString(), Regular, tree.FilePath, Encoding.UTF8);
     }
 
-    /// <summary>In a notebook, every class can use the members that a cell declares.</summary>
-    private static MemberDeclarationSyntax Shared(MemberDeclarationSyntax member) => member.WithModifiers(
-    [
-        SyntaxFactory.Token(SyntaxKind.InternalKeyword).WithTrailingTrivia(SyntaxFactory.Space),
-        .. member.WithoutLeadingTrivia().Modifiers.Where(word => !SyntaxFacts.IsAccessibilityModifier(word.Kind())),
-    ]);
+    /// <summary>
+    /// Inside the holder, a cell's own names hide imported ones. Namespaces and classes with
+    /// extensions can't be in there.
+    /// </summary>
+    private static string InItsPlace(MemberDeclarationSyntax member)
+    {
+        var spaces = member.Ancestors().OfType<BaseNamespaceDeclarationSyntax>().Select(space => space.Name).Reverse();
+        if (string.Join('.', spaces) is { Length: > 0 } name) return $"namespace {name} {{ {member} }}";
+        var bare = member.WithoutTrivia();
+        var shared = bare.WithModifiers(
+        [
+            SyntaxFactory.Token(SyntaxKind.InternalKeyword).WithTrailingTrivia(SyntaxFactory.Space),
+            .. bare.Modifiers.Where(word => !SyntaxFacts.IsAccessibilityModifier(word.Kind())),
+        ]);
+        return Extensions(member).Any() ? $"{shared}" : $"static partial class {Holder} {{ {shared} }}";
+    }
 }

@@ -4,6 +4,7 @@ using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp;
 using Microsoft.CodeAnalysis.CSharp.Syntax;
 using Microsoft.CodeAnalysis.Emit;
+using Microsoft.CodeAnalysis.Text;
 using Workbook.Site.Exporting;
 using Workbook.Site.Running.Host;
 
@@ -52,6 +53,7 @@ internal static class SubmissionCompiler
                 Framework.Reference(typeof(CellFunctions).Assembly.Location),
             ],
             new(OutputKind.DynamicallyLinkedLibrary, deterministic: true, concurrentBuild: false));
+        compilation = compilation.SyntaxTrees.Aggregate(compilation, WithoutUnknownImports);
         var (code, symbols) = (new MemoryStream(), new MemoryStream());
         var portable = new EmitOptions(debugInformationFormat: DebugInformationFormat.PortablePdb);
         RefuseErrors(compilation.Emit(code, symbols, options: portable).Diagnostics);
@@ -70,6 +72,20 @@ internal static class SubmissionCompiler
         if (first is null) return;
         var message = first.GetMessage(CultureInfo.InvariantCulture).TrimEnd('.');
         throw new SubmissionException($"The submission doesn't compile ({Place(first.Location)}): {message}.");
+    }
+
+    /// <summary>
+    /// A submission may import namespaces for code that stays behind. Those imports are dropped.
+    /// </summary>
+    private static CSharpCompilation WithoutUnknownImports(CSharpCompilation compilation, SyntaxTree tree)
+    {
+        var model = compilation.GetSemanticModel(tree);
+        var unknown = tree.GetCompilationUnitRoot().Usings
+            .Where(line => line.Alias is null && model.GetSymbolInfo(line.NamespaceOrType).Symbol is null)
+            .Select(line => new TextChange(line.Span, "")).ToList();
+        return unknown.Count == 0
+            ? compilation
+            : compilation.ReplaceSyntaxTree(tree, tree.WithChangedText(tree.GetText().WithChanges(unknown)));
     }
 
     private static void RefuseShortcuts(SemanticModel model, LabLibrary library)

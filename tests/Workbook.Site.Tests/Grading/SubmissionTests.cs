@@ -17,9 +17,34 @@ public sealed class SubmissionTests
             "const int Answer = 21;\nstatic int Twice(this int number) => 2 * number;\nvar unused = Missing();",
             "class MyRaft { public override string ToString() => Answer.Twice().ToString(CultureInfo.InvariantCulture); }"));
 
-        Assert.Equal("42", Activator.CreateInstance(assembly.GetType("MyRaft")!)!.ToString());
-        Assert.Null(assembly.GetType("Cheat"));
+        Assert.Equal("42", Answer(assembly));
+        Assert.DoesNotContain(assembly.GetTypes(), type => type.Name == "Cheat");
     }
+
+    [Theory]
+    [InlineData("(int)Role.Leader", "private enum Role { Leader = 42 }")]
+    [InlineData("Math.Max(0, Times.Low)", "static class Times { int Max; }", "static class Times { public const int Low = 42; }")]
+    [InlineData("int.Parse(\"42\")", "static class Mine { static void Parse(Workbook.Raft.RaftServer real) { } }")]
+    [InlineData("Sum(40) + Sum(1, 1)", "static int Sum(int a) => a;", "static int Sum(int a, int b) => a + b;")]
+    [InlineData("Range", "const int Range = 42;")]
+    [InlineData("(Id)42", "using Id = string;", "using Id = long;")]
+    [InlineData("21.Twice()", "using Acme.Unknown;", "static class More { public static int Twice(this int n) => 2 * n; }")]
+    public void Cells_that_compile_in_a_notebook_compile_here(string answer, params string[] cells) => Assert.Equal(
+        "42", Answer(Compile("lab.ipynb", Classroom.Notebook(2, [.. cells, Answering(answer)]))));
+
+    [Fact]
+    public void A_project_is_graded_by_its_files_whatever_lies_beside_them() => Assert.Equal("42", Answer(Compile(
+        ("Usings.cs", "global using System.Globalization; global using Ada.Parts;"),
+        ("Parts.cs", "namespace Ada.Parts { class Size { public const int Full = 42; } class Broken { Unknown x; } }"),
+        ("Raft.cs", $$"""
+            namespace Ada;
+            #region Mine
+            class Program { Workbook.Raft.RaftServer real; }
+            {{Answering("Size.Full.ToString(CultureInfo.InvariantCulture)")}}
+            #endregion
+            """),
+        ("lab-2-raft.ipynb", Classroom.Notebook(2)),
+        ("notes.ipynb", "{}"))));
 
     [Theory]
     [InlineData("Run();\n\nclass MyRaft\n{\n    int term = late;\n}", "doesn't compile (a.cs, line 5): The name")]
@@ -33,7 +58,7 @@ public sealed class SubmissionTests
 
     [Fact]
     public void Honest_code_may_print_the_name_of_a_type() =>
-        Assert.NotNull(Compile("a.cs", "record MyRaft { string Name => GetType().Name; }").GetType("MyRaft"));
+        Assert.Equal("MyRaft", Answer(Compile("a.cs", Answering("GetType().Name"))));
 
     [Fact]
     public void A_damaged_notebook_gets_one_sentence() =>
@@ -66,7 +91,18 @@ public sealed class SubmissionTests
             Submission.AllIn(folder.Path).Select(submission => submission.Student));
     }
 
-    private static Assembly Compile(string name, string text) => SubmissionCompiler.Load(
-        new GradeRequest(GradeBookTests.Settings, [new(name, Encoding.UTF8.GetBytes(text))], []),
+    private static string Answering(string answer) =>
+        $"class MyRaft {{ public override string ToString() => \"\" + ({answer}); }}";
+
+    private static string? Answer(Assembly submission) =>
+        Activator.CreateInstance(submission.GetTypes().Single(type => type.Name == "MyRaft"))!.ToString();
+
+    private static Assembly Compile(string name, string text) => Compile((name, text));
+
+    private static Assembly Compile(params (string Name, string Text)[] files) => SubmissionCompiler.Load(
+        new GradeRequest(
+            GradeBookTests.Settings,
+            [.. files.Select(file => new SubmittedFile(file.Name, Encoding.UTF8.GetBytes(file.Text)))],
+            []),
         new LabLibrary(typeof(Raft.RaftServer).Assembly, ["Workbook.Sim"], [typeof(Raft.RaftServer)]));
 }
