@@ -61,12 +61,27 @@ public sealed class BrokenCellsTests : IDisposable
             "new Peer().Term",
             "new Peer().Vote = 1;",
             "new Peer().Follow();",
-            "Sum(1000)");
+            "Sum(1000)",
+            """
+            class Log(List<int> entries)
+            {
+                public int Count => entries.Count;
+                public int Walk(int n) => Count + Walk(n + 1);
+            }
+            new Log([]).Walk(0)
+            """,
+            """
+            string Quote(Action it, [System.Runtime.CompilerServices.CallerArgumentExpression("it")] string text = "") => text;
+            string Again() => Quote(() => { Again(); });
+            Again()
+            """);
 
         Assert.Contains("Term calls itself endlessly. (at Peer.get_Term in cell 1, line 3)", run.Cells[1].Reason);
         Assert.Contains("cell 1, line 4", run.Cells[2].Reason);
         Assert.Matches("(Follow calls itself .* line 5|Campaign calls itself .* line 8)", run.Cells[3].Reason);
         Assert.Contains("500500", run.Cells[4].Text());
+        Assert.Contains("Walk calls itself endlessly", run.Cells[5].Reason);
+        Assert.Equal("[() => { Again(); }]", run.Cells[6].Text());
     }
 
     [Fact]

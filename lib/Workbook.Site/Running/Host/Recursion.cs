@@ -22,11 +22,15 @@ public static class Recursion
     }
 
     /// <summary>The cell with its checks, on the same lines; null when it needs none.</summary>
-    internal static string? WithChecks(SyntaxTree cell)
+    internal static string? WithChecks(SemanticModel model)
     {
-        // Names stand for functions here. One check too many does no harm.
+        // Names stand for the cell's own functions here. `Count => list.Count` is no recursion.
+        var cell = model.SyntaxTree;
+        var functions = cell.GetRoot().DescendantNodes().Select(NameOf).ToHashSet();
         var calls = (
             from use in cell.GetRoot().DescendantNodes().OfType<SimpleNameSyntax>()
+            where functions.Contains(use.Identifier.ValueText)
+            where model.GetSymbolInfo(use).Symbol?.Locations.Any(place => place.SourceTree == cell) == true
             let function = use.Ancestors().FirstOrDefault(node => NameOf(node) is not null)
             where function is not null && !IsAsync(function)
             select (Use: use, Function: function, Caller: NameOf(function)!)).ToList();
@@ -50,8 +54,11 @@ public static class Recursion
     private static TextChange[] Changes(SyntaxNode use, SyntaxNode function)
     {
         var check = $"global::{typeof(Recursion).FullName}.{nameof(Check)}(\"{NameOf(function)}\");";
-        var place = use.Ancestors().TakeWhile(node => node != function).FirstOrDefault(
-            node => node is ArrowExpressionClauseSyntax or StatementSyntax { Parent: BlockSyntax });
+
+        // The check stays outside of lambdas, because a lab's report quotes their text.
+        var place = use.Ancestors().TakeWhile(node => node != function).Reverse()
+            .TakeWhile(node => node is not AnonymousFunctionExpressionSyntax)
+            .LastOrDefault(node => node is ArrowExpressionClauseSyntax or StatementSyntax { Parent: BlockSyntax });
         if (place is StatementSyntax) return [new(new TextSpan(place.SpanStart, 0), check)];
         if (place is not ArrowExpressionClauseSyntax { Parent: { } owner } arrow) return [];
 
