@@ -112,8 +112,8 @@ public sealed record LabReport(string Title, IReadOnlyList<LabOutcome> Outcomes)
         $"{Title}: {Outcomes.Count(outcome => outcome.Passed)} of {Outcomes.Count} tests passed",
         Outcomes,
         ("test", outcome => $"{(outcome.Passed ? "✓" : "✗")} {outcome.Test.Name}"),
-        ("what it checks", outcome => outcome.Test.Asks),
         ("passed", outcome => outcome.IsCrowdedOut
             ? outcome.Sentence
-            : FormattableString.Invariant($"{outcome.Runs - outcome.Failed:N0} of {outcome.Runs:N0} runs")));
+            : FormattableString.Invariant($"{outcome.Runs - outcome.Failed:N0} of {outcome.Runs:N0} runs")),
+        ("what it checks", outcome => outcome.Test.Asks));
 }

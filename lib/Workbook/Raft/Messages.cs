@@ -95,14 +95,14 @@ public sealed record AppendEntries(
 /// <param name="Term">The follower's term, for the leader to catch up.</param>
 /// <param name="Success">Whether the follower had the entry at <c>PrevLogIndex</c> with the right
 /// term.</param>
-/// <param name="PrevLogIndex">As it was asked.</param>
+/// <param name="PrevLogIndex">Copied from the request.</param>
 /// <param name="MatchIndex">On success the last index that is now known to be the leader's:
 /// <c>PrevLogIndex</c> and the entries sent.</param>
 /// <param name="XTerm">On refusal: the term of the entry in conflict; 0 when there is none (lecture
 /// 7).</param>
 /// <param name="XIndex">On refusal: the first index of that term.</param>
 /// <param name="XLen">On refusal: the index of the follower's last entry.</param>
-/// <param name="Round">As it was asked.</param>
+/// <param name="Round">Copied from the request.</param>
 public sealed record AppendEntriesReply(
     long Term,
     bool Success,
@@ -143,7 +143,7 @@ public sealed record InstallSnapshot(
 /// <summary>The answer.</summary>
 /// <param name="Term">The follower's term, for the leader to catch up.</param>
 /// <param name="LastIncludedIndex">As it was asked: the follower now has all up to there.</param>
-/// <param name="Round">As it was asked.</param>
+/// <param name="Round">Copied from the request.</param>
 public sealed record InstallSnapshotReply(long Term, long LastIncludedIndex, long Round = 0) : RaftMessage
 {
     /// <inheritdoc/>

@@ -83,6 +83,7 @@ public sealed partial class RunningCellsTests
         await raft.Button("Restore").ClickAsync();
         await tests.Button("Restore").ClickAsync();
         await TypeElectionAsync(raft);
+        await Expect(tests.Status).ToContainTextAsync("This result is from before your change.");
         await tests.Run.ClickAsync();
 
         await Expect(tests.Status).ToContainTextAsync("Ran in", Soon);

@@ -14,6 +14,7 @@
     code.addEventListener("pointermove", event => point(code, event));
     code.addEventListener("pointerleave", () => point(code, null));
     repaint(code);
+    if (code.classList.contains("written")) outdate(cell);
     // The reader was faster than this script.
     if (document.activeElement === code && code.classList.contains("written")) checkSoon(code);
   }
@@ -33,6 +34,7 @@
 
   function changed(code, { isTrusted, inputType, data }) {
     repaint(code);
+    if (code.classList.contains("written")) outdate(code.closest(".cell"));
     if (!isTrusted) return hide();
     checkSoon(code);
     const letter = inputType === "insertText" && data?.length === 1 ? data : "", [, place] = editorText.selection(code);
@@ -45,6 +47,17 @@
     else if (!isInCall || /[);{]/.test(letter)) {
       isInCall = false;
       editorHelp.hideTip();
+    }
+  }
+
+  // A later result is out of date if its cell uses a class or a variable of the changed cell, directly or through other cells.
+  function outdate(edited) {
+    const cells = [...document.querySelectorAll("section.cell")], names = new Set();
+    for (const cell of cells.slice(cells.indexOf(edited))) {
+      const text = cellText.code(cell).textContent, status = cell.querySelector(".run-status");
+      if (cell !== edited && !text.match(/\w+/g)?.some(word => names.has(word))) continue;
+      for (const [, name] of text.matchAll(/^(?:\w+ )*?(?:class|record|var) (\w+)/gm)) names.add(name);
+      if (cell !== edited && status) status.textContent = "This result is from before your change. Run the cell to update it.";
     }
   }
 
