@@ -89,6 +89,7 @@ public sealed class SiteInBrowser : IAsyncLifetime
             var context = await browser.NewContextAsync(new() { Offline = true, JavaScriptEnabled = scripts });
             context.SetDefaultTimeout(30_000);
             window = await context.NewPageAsync();
+            if (scripts) await OpenPage.GuardStorageAsync(window);
         }
 
         await window.SetViewportSizeAsync(width, height);
@@ -216,12 +217,32 @@ public sealed class OpenPage : IAsyncDisposable
         Page.PageError -= HearError;
         Page.Request -= HearRequest;
         await Page.UnrouteAllAsync();
-        // Pages keep what readers did in the local storage, which all files share. The window
-        // itself clears it: what the browser clears from outside may reach the window during the
-        // next test.
-        await Page.GotoAsync(new Uri(AnyFile).AbsoluteUri);
-        await Page.EvaluateAsync("localStorage.clear()");
+        await ClearStorageAsync(Page);
         _windows.Add(Page);
+    }
+
+    /// <summary>
+    /// On a busy machine, Chromium now and then gives a file that has just been opened a storage
+    /// that is empty and keeps nothing. Such a page lacks our mark, and is loaded again.
+    /// </summary>
+    internal static async Task GuardStorageAsync(IPage window)
+    {
+        await ClearStorageAsync(window);
+        await window.AddInitScriptAsync("""
+            try {
+              if (location.protocol === 'file:' && !localStorage.getItem('test.mark')) location.reload();
+            } catch { /* the test forbids storage */ }
+            """);
+    }
+
+    /// <summary>
+    /// Pages keep what readers did in the local storage, which all files share. The window itself
+    /// clears it, because a clearing from outside may reach the window during the next test.
+    /// </summary>
+    private static async Task ClearStorageAsync(IPage window)
+    {
+        await window.GotoAsync(new Uri(AnyFile).AbsoluteUri);
+        await window.EvaluateAsync("localStorage.clear(); localStorage.setItem('test.mark', 'here')");
     }
 
     private void HearConsole(object? sender, IConsoleMessage message)
