@@ -31,13 +31,13 @@ public sealed record SpannerRules
 
     /// <summary>
     /// A prepared transaction holds back all later reads until it is decided (§4.1.3). Otherwise a
-    /// reader misses a transaction that is about to commit in its past.
+    /// reader misses a transaction that then commits with an earlier timestamp.
     /// </summary>
     public bool PreparedHoldsSafeTime { get; init; } = true;
 
     /// <summary>
     /// A commit timestamp is at least as late as every prepare timestamp (§4.2.1). Otherwise a
-    /// write lands in a past that another group has already served.
+    /// write gets a timestamp for which another group has already answered reads.
     /// </summary>
     public bool CommitAfterPrepares { get; init; } = true;
 
@@ -82,10 +82,10 @@ public sealed record SpannerRules
             SpannerScenes.Bank },
         { nameof(WaitForSafeTime), "§4.1.3", "a replica that lags behind returns an old value", SpannerScenes.Bank },
         { nameof(PreparedHoldsSafeTime), "§4.1.3",
-            "a reader misses a transaction that is about to commit in its past",
+            "a reader misses a prepared transaction that then commits with an earlier timestamp",
             SpannerScenes.Bank },
         { nameof(CommitAfterPrepares), "§4.2.1",
-            "a write lands in a past that another group has already served",
+            "a write gets a timestamp for which another group has already answered reads",
             SpannerScenes.Bank },
         { nameof(MonotonicTimestamps), "§4.1.2",
             "a leader stamps a write with a time that has already been read",

@@ -35,7 +35,7 @@ public static class FtExercises
         if (things.FirstOrDefault(thing => Things[thing] is null) is { } computed)
         {
             return ExerciseResult.NotYet(computed is "packet out" or "disk write"
-                ? $"“{computed}”: the backup computes that itself. Only the place where it leaves is in the log, for the Output Rule."
+                ? $"“{computed}”: the backup computes that itself. For the Output Rule, the log records only when it is sent."
                 : $"“{computed}”: that follows from the state, and the backup has the same.");
         }
 
