@@ -23,12 +23,17 @@ public sealed class SubmissionTests
 
     [Theory]
     [InlineData("(int)Role.Leader", "private enum Role { Leader = 42 }")]
-    [InlineData("Math.Max(0, Times.Low)", "static class Times { int Max; }", "static class Times { public const int Low = 42; }")]
+    [InlineData(
+        "Math.Max(0, Times.Low)",
+        "static class Times { int Max; }",
+        "static class Times { public const int Low = 42; }")]
     [InlineData("int.Parse(\"42\")", "static class Mine { static void Parse(Workbook.Raft.RaftServer real) { } }")]
     [InlineData("Sum(40) + Sum(1, 1)", "static int Sum(int a) => a;", "static int Sum(int a, int b) => a + b;")]
     [InlineData("Range", "const int Range = 42;")]
     [InlineData("(Id)42", "using Id = string;", "using Id = long;")]
-    [InlineData("21.Twice()", "using Acme.Unknown;", "static class More { public static int Twice(this int n) => 2 * n; }")]
+    [InlineData(
+        "21.Twice()", "using Acme.Unknown;",
+        "static class More { public static int Twice(this int n) => 2 * n; }")]
     public void Cells_that_compile_in_a_notebook_compile_here(string answer, params string[] cells) => Assert.Equal(
         "42", Answer(Compile("lab.ipynb", Classroom.Notebook(2, [.. cells, Answering(answer)]))));
 
