@@ -73,8 +73,8 @@ internal sealed partial class TraceWords
     /// <summary>A trace is terse about links. Their faults hold for one direction only.</summary>
     private static string? FaultLabel(string? text) => text?.Split(' ') switch
     {
-        ["cut", "to", var peer] => $"can't send to {peer}",
-        ["mended", "to", var peer] => $"link to {peer} is back",
+        ["cut", "to", var peer] => $"no link to {peer}",
+        ["mended", "to", _] => "link is back",
         ["slow", "to", var peer, ..] => $"slow link to {peer}",
         ["no", "longer", "slow", "to", var peer] => $"link to {peer} is fast again",
         _ => text,
