@@ -263,6 +263,8 @@ internal sealed class HostProcess : IAsyncDisposable
             // first takes a third less.
             info.Environment["DOTNET_TieredCompilation"] = "1";
             info.Environment["DOTNET_TieredPGO"] = "0";
+            // Only a method that was called 1024 times is worth compiling again.
+            info.Environment["DOTNET_TC_CallCountThreshold"] = "400";
         }
 
         info.Environment[HeapLimitVariable] = options.MemoryLimitBytes.ToString("X", CultureInfo.InvariantCulture);
