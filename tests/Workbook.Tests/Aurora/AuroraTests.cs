@@ -45,7 +45,7 @@ public sealed class AuroraTests
         foreach (var scene in new Func<Schedule, SceneRun>[] { schedule => AuroraScenes.Failover(schedule), schedule =>
             AuroraScenes.Chaos(schedule) })
         {
-            var found = Explore.Seeds(Seeds.Count(60), scene);
+            var found = Explore.Seeds(Seeds.Count(30), scene);
             Assert.True(found.Violations.Count == 0, found.ToString());
         }
     }

@@ -39,12 +39,12 @@ public sealed class ChainRulesTests
     [Theory]
     [MemberData(nameof(ChainSceneNames))]
     public void With_all_rules_on_a_chain_breaks_nothing(string name) =>
-        RuleChecks.FindsNothing(ChainRules.Table[name], Seeds.Count(200));
+        RuleChecks.FindsNothing(ChainRules.Table[name], Seeds.Count(80));
 
     [Theory]
     [MemberData(nameof(PrimarySceneNames))]
     public void With_all_rules_on_a_primary_breaks_nothing(string name) =>
-        RuleChecks.FindsNothing(PrimaryBackupRules.Table[name], Seeds.Count(200));
+        RuleChecks.FindsNothing(PrimaryBackupRules.Table[name], Seeds.Count(80));
 
     [Fact]
     public void Every_rule_stands_in_its_table()

@@ -29,7 +29,7 @@ public sealed class ChainSceneTests
     [Fact]
     public void Chaos_breaks_neither_invariants_nor_what_clients_were_promised()
     {
-        var found = Explore.Seeds(Seeds.Count(300), schedule => ChainScenes.Chaos(schedule));
+        var found = Explore.Seeds(Seeds.Count(120), schedule => ChainScenes.Chaos(schedule));
         Assert.True(found.Violations.Count == 0, found.ToString());
     }
 

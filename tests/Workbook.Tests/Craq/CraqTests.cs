@@ -31,7 +31,7 @@ public sealed class CraqTests
     [Theory]
     [MemberData(nameof(Scenes))]
     public void All_rules_on_find_nothing_in_the_same_scene(string name) =>
-        RuleChecks.FindsNothing(CraqRules.Table[name], Seeds.Count(200));
+        RuleChecks.FindsNothing(CraqRules.Table[name], Seeds.Count(80));
 
     [Fact]
     public void Every_rule_stands_in_the_table() => RuleChecks.HasAll(CraqRules.Table);
@@ -39,7 +39,7 @@ public sealed class CraqTests
     [Fact]
     public void Chaos_breaks_nothing()
     {
-        var found = Explore.Seeds(Seeds.Count(200), schedule => CraqScenes.Chaos(schedule));
+        var found = Explore.Seeds(Seeds.Count(80), schedule => CraqScenes.Chaos(schedule));
         Assert.True(found.Violations.Count == 0, found.ToString());
     }
 

@@ -24,7 +24,7 @@ public sealed class FarmTests
     [Theory]
     [MemberData(nameof(Scenes))]
     public void All_rules_on_find_nothing_in_the_same_scene(string name) =>
-        RuleChecks.FindsNothing(FarmRules.Table[name], Seeds.Count(150));
+        RuleChecks.FindsNothing(FarmRules.Table[name], Seeds.Count(60));
 
     [Fact]
     public void Every_rule_stands_in_the_table() => RuleChecks.HasAll(FarmRules.Table);

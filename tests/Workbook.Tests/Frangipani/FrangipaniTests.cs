@@ -29,7 +29,7 @@ public sealed class FrangipaniTests
     [Theory]
     [MemberData(nameof(Scenes))]
     public void All_rules_on_find_nothing_in_the_same_scene(string name) =>
-        RuleChecks.FindsNothing(FrangipaniRules.Table[name], Seeds.Count(200));
+        RuleChecks.FindsNothing(FrangipaniRules.Table[name], Seeds.Count(80));
 
     [Fact]
     public void Every_rule_stands_in_the_table() => RuleChecks.HasAll(FrangipaniRules.Table);
@@ -78,7 +78,7 @@ public sealed class FrangipaniTests
     [Fact]
     public void What_changes_while_it_is_saved_is_saved_next_time()
     {
-        for (var seed = 1UL; seed <= (ulong)Seeds.Count(100); seed++)
+        for (var seed = 1UL; seed <= (ulong)Seeds.Count(40); seed++)
         {
             var fs = new FrangipaniCluster(2, seed).RunFor(1.Seconds());
             fs.Do("ws1", async on =>

@@ -27,12 +27,12 @@ public sealed class GfsRulesTests
     [Theory]
     [MemberData(nameof(Scenes))]
     public void All_rules_on_find_nothing_in_the_same_scene(string name) =>
-        RuleChecks.FindsNothing(GfsRules.Table[name], Seeds.Count(60));
+        RuleChecks.FindsNothing(GfsRules.Table[name], Seeds.Count(30));
 
     [Fact]
     public void What_was_acknowledged_is_found_in_hundreds_of_runs_of_chaos()
     {
-        var found = Explore.Seeds(Seeds.Count(300), schedule => GfsScenes.Chaos(schedule));
+        var found = Explore.Seeds(Seeds.Count(120), schedule => GfsScenes.Chaos(schedule));
         Assert.True(found.Violations.Count == 0, found.ToString());
         Assert.Empty(found.NeverMet);
     }

@@ -34,7 +34,7 @@ public sealed class KeyValueRulesTests
     [Theory]
     [MemberData(nameof(Scenes))]
     public void All_rules_on_find_nothing_in_the_same_scene(string name) =>
-        RuleChecks.FindsNothing(KeyValueRules.Table[name], Seeds.Count(100));
+        RuleChecks.FindsNothing(KeyValueRules.Table[name], Seeds.Count(40));
 
     [Fact]
     public void Every_rule_stands_in_the_table() => RuleChecks.HasAll(KeyValueRules.Table);

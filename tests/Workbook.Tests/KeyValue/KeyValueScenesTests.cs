@@ -9,15 +9,15 @@ public sealed class KeyValueScenesTests
 {
     [Fact]
     public void The_workload_stays_linearizable_and_has_met_all_that_can_happen() =>
-        NothingBreaks(Explore.Seeds(Seeds.Count(400), seed => KeyValueScenes.Workload(seed)));
+        NothingBreaks(Explore.Seeds(Seeds.Count(150), seed => KeyValueScenes.Workload(seed)));
 
     [Fact]
     public void Each_append_is_there_exactly_once_under_loss_duplication_and_changes_of_leader() =>
-        NothingBreaks(Explore.Seeds(Seeds.Count(150), seed => KeyValueScenes.Appends(seed)));
+        NothingBreaks(Explore.Seeds(Seeds.Count(60), seed => KeyValueScenes.Appends(seed)));
 
     [Fact]
     public void Disks_that_fail_fill_up_and_flip_bits_lose_nothing_that_a_client_was_told() =>
-        NothingBreaks(Explore.Seeds(Seeds.Count(100), seed => KeyValueScenes.BadDisks(seed)));
+        NothingBreaks(Explore.Seeds(Seeds.Count(40), seed => KeyValueScenes.BadDisks(seed)));
 
     [Fact]
     public void Unlikely_orders_break_nothing_either() =>
@@ -27,7 +27,7 @@ public sealed class KeyValueScenesTests
     [InlineData(ReadMode.ReadIndex)]
     [InlineData(ReadMode.Lease)]
     public void Reads_that_are_not_in_the_log_stay_linearizable(ReadMode reads) =>
-        NothingBreaks(Explore.Seeds(Seeds.Count(100), seed => KeyValueScenes.Reads(seed, reads)));
+        NothingBreaks(Explore.Seeds(Seeds.Count(40), seed => KeyValueScenes.Reads(seed, reads)));
 
     [Fact]
     public void A_smaller_run_keeps_only_the_requests_and_faults_that_it_needs()

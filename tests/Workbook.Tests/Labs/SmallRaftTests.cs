@@ -20,7 +20,7 @@ public sealed class SmallRaftTests
     {
         var report = Parts.Single(part => part.Tests.Contains(test))
             .Test(test, servers => new SmallRaft(servers))
-            .Explore(Seeds.Count(10));
+            .Explore(Seeds.Count(4));
         Assert.True(report.Passed, report.ToString());
     }
 

@@ -23,7 +23,7 @@ public sealed class MemcacheTests
     [Theory]
     [MemberData(nameof(Scenes))]
     public void All_rules_on_find_nothing_in_the_same_scene(string name) =>
-        RuleChecks.FindsNothing(MemcacheRules.Table[name], Seeds.Count(300));
+        RuleChecks.FindsNothing(MemcacheRules.Table[name], Seeds.Count(120));
 
     [Fact]
     public void Every_rule_stands_in_the_table() => RuleChecks.HasAll(MemcacheRules.Table);

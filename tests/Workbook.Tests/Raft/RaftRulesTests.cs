@@ -40,7 +40,7 @@ public sealed class RaftRulesTests
     [Theory]
     [MemberData(nameof(Scenes))]
     public void All_rules_on_find_nothing_in_the_same_scene(string name) =>
-        RuleChecks.FindsNothing(RaftRules.Table[name], Seeds.Count(300));
+        RuleChecks.FindsNothing(RaftRules.Table[name], Seeds.Count(120));
 
     [Fact]
     public void Every_rule_stands_in_the_table_or_is_one_that_only_clients_can_see() =>

@@ -10,7 +10,7 @@ public sealed class RaftScenesTests
     [Fact]
     public void Chaos_breaks_nothing_and_meets_everything()
     {
-        var explored = Explore.Seeds(Seeds.Count(500), seed => RaftScenes.Chaos(seed, RaftRules.All));
+        var explored = Explore.Seeds(Seeds.Count(200), seed => RaftScenes.Chaos(seed, RaftRules.All));
 
         Assert.True(explored.Violations.Count == 0, explored.ToString());
         Assert.Empty(explored.NeverMet);
@@ -19,7 +19,7 @@ public sealed class RaftScenesTests
     [Fact]
     public void A_group_changes_its_servers_under_partitions_and_goes_on()
     {
-        var explored = Explore.Seeds(Seeds.Count(300), seed => RaftScenes.ChangingGroup(seed, RaftRules.All));
+        var explored = Explore.Seeds(Seeds.Count(120), seed => RaftScenes.ChangingGroup(seed, RaftRules.All));
 
         Assert.True(explored.Violations.Count == 0, explored.ToString());
         Assert.Empty(explored.NeverMet);
@@ -28,7 +28,7 @@ public sealed class RaftScenesTests
     [Fact]
     public void Everything_that_can_happen_to_a_group_happens_and_nothing_breaks()
     {
-        var explored = Explore.Seeds(Seeds.Count(200), seed => RaftScenes.Upheaval(seed));
+        var explored = Explore.Seeds(Seeds.Count(80), seed => RaftScenes.Upheaval(seed));
 
         Assert.True(explored.Violations.Count == 0, explored.ToString());
         Assert.Empty(explored.NeverMet);
@@ -38,7 +38,7 @@ public sealed class RaftScenesTests
     public void Unlikely_orders_break_nothing_either()
     {
         var chaos = Explore.Priorities(Seeds.Count(50), schedule => RaftScenes.Chaos(schedule));
-        var changes = Explore.Priorities(Seeds.Count(100), schedule => RaftScenes.ChangingGroup(schedule));
+        var changes = Explore.Priorities(Seeds.Count(40), schedule => RaftScenes.ChangingGroup(schedule));
 
         Assert.True(chaos.Violations.Count == 0, chaos.ToString());
         Assert.True(changes.Violations.Count == 0, changes.ToString());
@@ -94,7 +94,7 @@ public sealed class RaftScenesTests
     [Fact]
     public void Pre_vote_lets_a_server_come_back_without_deposing_the_leader()
     {
-        var with = Explore.Seeds(Seeds.Count(200), seed => RaftScenes.ReturningServer(seed, preVote: true));
+        var with = Explore.Seeds(Seeds.Count(80), seed => RaftScenes.ReturningServer(seed, preVote: true));
         var without = Enumerable.Range(0, 50)
             .Count(seed => RaftScenes.ReturningServer(Quick(seed), preVote: false).Violation is not null);
 

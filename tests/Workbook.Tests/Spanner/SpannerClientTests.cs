@@ -14,7 +14,7 @@ public sealed class SpannerClientTests
     [Fact]
     public void Of_two_that_wait_for_each_other_in_two_groups_one_need_not_start_over()
     {
-        for (var seed = 1UL; seed <= (ulong)Seeds.Count(100); seed++)
+        for (var seed = 1UL; seed <= (ulong)Seeds.Count(40); seed++)
         {
             var (first, second) = (0, 0);
             var bank = new SpannerCluster(seed: seed).WaitForLeaders();

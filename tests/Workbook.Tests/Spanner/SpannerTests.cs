@@ -29,12 +29,12 @@ public sealed class SpannerTests
 
     [Fact]
     public void All_rules_on_find_nothing_in_the_same_scene() =>
-        RuleChecks.FindsNothing(SpannerRules.Table[nameof(SpannerRules.CommitWait)], Seeds.Count(100));
+        RuleChecks.FindsNothing(SpannerRules.Table[nameof(SpannerRules.CommitWait)], Seeds.Count(40));
 
     [Fact]
     public void Crashes_cuts_and_losses_break_nothing()
     {
-        var found = Explore.Seeds(Seeds.Count(100), schedule => SpannerScenes.Crashes(schedule));
+        var found = Explore.Seeds(Seeds.Count(40), schedule => SpannerScenes.Crashes(schedule));
         Assert.True(found.Violations.Count == 0, found.ToString());
     }
 

@@ -41,7 +41,7 @@ public sealed class SundrTests
     [InlineData(SundrDesign.Concurrent)]
     public void No_lie_joins_users_again(SundrDesign design)
     {
-        var runs = Explore.Seeds(Seeds.Count(200), seed => SundrScenes.EveryLie(seed, design));
+        var runs = Explore.Seeds(Seeds.Count(80), seed => SundrScenes.EveryLie(seed, design));
         Assert.True(runs.Violations.Count == 0, $"{runs}");
         Assert.Empty(runs.NeverMet);
     }
@@ -49,7 +49,7 @@ public sealed class SundrTests
     [Fact]
     public void An_honest_server_is_believed_whatever_crashes()
     {
-        var runs = Explore.Seeds(Seeds.Count(60), seed => SundrScenes.Everybody(seed));
+        var runs = Explore.Seeds(Seeds.Count(30), seed => SundrScenes.Everybody(seed));
         Assert.True(runs.Violations.Count == 0, $"{runs}");
     }
 

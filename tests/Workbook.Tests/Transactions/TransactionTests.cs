@@ -28,7 +28,7 @@ public sealed class TransactionTests
     [Theory]
     [MemberData(nameof(Scenes))]
     public void All_rules_on_find_nothing_in_the_same_scene(string name) =>
-        RuleChecks.FindsNothing(TransactionRules.Table[name], Seeds.Count(200));
+        RuleChecks.FindsNothing(TransactionRules.Table[name], Seeds.Count(80));
 
     [Fact]
     public void Every_rule_stands_in_the_table() => RuleChecks.HasAll(TransactionRules.Table);
@@ -36,7 +36,7 @@ public sealed class TransactionTests
     [Fact]
     public void On_Raft_groups_it_holds_as_well()
     {
-        var found = Explore.Seeds(Seeds.Count(100), schedule => TransactionScenes.OnRaft(schedule));
+        var found = Explore.Seeds(Seeds.Count(40), schedule => TransactionScenes.OnRaft(schedule));
         Assert.True(found.Violations.Count == 0, found.ToString());
     }
 

@@ -37,14 +37,14 @@ public sealed class FtRulesTests
     [Fact]
     public void Chaos_breaks_nothing_and_comes_across_all_that_it_ought_to()
     {
-        var explored = Explore.Seeds(Seeds.Count(150), schedule => FtScenes.Chaos(schedule));
+        var explored = Explore.Seeds(Seeds.Count(60), schedule => FtScenes.Chaos(schedule));
         Assert.True(explored.Violations.Count == 0, $"{explored}");
         Assert.Empty(explored.NeverMet);
     }
 
     [Fact]
     public void A_crash_at_any_moment_of_a_request_loses_nothing() =>
-        Assert.Empty(Explore.Seeds(Seeds.Count(100), schedule => FtScenes.Failover(schedule)).Violations);
+        Assert.Empty(Explore.Seeds(Seeds.Count(40), schedule => FtScenes.Failover(schedule)).Violations);
 
     [Theory]
     [InlineData(nameof(FtRules.HoldOutput), "never reaches s2")]

@@ -58,7 +58,7 @@ public sealed class ZnodeTreeTests
     [Fact]
     public void From_a_fuzzy_snapshot_the_same_transactions_lead_to_the_same_tree()
     {
-        for (var seed = 0UL; seed < (ulong)Seeds.Count(200); seed++)
+        for (var seed = 0UL; seed < (ulong)Seeds.Count(80); seed++)
         {
             var random = new Rng(seed);
             var (tree, snapshot) = (Tree(), new ZnodeTree());

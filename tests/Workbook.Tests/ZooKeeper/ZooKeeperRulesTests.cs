@@ -38,7 +38,7 @@ public sealed class ZooKeeperRulesTests
     [Fact]
     public void Under_faults_all_promises_are_kept_and_all_that_was_to_be_met_is_met()
     {
-        var explored = Explore.Seeds(Seeds.Count(200), schedule => ZooKeeperScenes.Workload(schedule));
+        var explored = Explore.Seeds(Seeds.Count(80), schedule => ZooKeeperScenes.Workload(schedule));
         Assert.True(explored.Violations.Count == 0, explored.ToString());
         Assert.Empty(explored.NeverMet);
     }

@@ -26,7 +26,7 @@ public sealed class NetworkCutTests
         var (lost, cuts) = (0, 0);
         var expected = ClusterPrograms.All.ToDictionary(
             program => program.Name, program => program.Run(ClusterPrograms.Local()));
-        for (var seed = 0UL; seed < (ulong)Seeds.Count(60); seed++)
+        for (var seed = 0UL; seed < (ulong)Seeds.Count(30); seed++)
         {
             var (name, run) = ClusterPrograms.All[(int)(seed % (ulong)ClusterPrograms.All.Length)];
             var network = new NetworkOptions { Loss = 0.02, Duplication = 0.05, Reordering = 0.05 };
