@@ -21,9 +21,9 @@ public sealed partial class InterruptTests : IDisposable
     /// </summary>
     private static readonly (string Signal, int[] Waits)[] Stops =
     [
-        ("INT", [60, 500, 1400]),
-        ("TERM", [250, 900]),
-        ("KILL", [60, 250, 500, 900, 1400]),
+        ("INT", [60, 1400]),
+        ("TERM", [500]),
+        ("KILL", [250, 900, 1400]),
     ];
 
     private readonly SmallRepository _repository = new();

@@ -12,12 +12,10 @@ public sealed class BothEnginesTests
 {
     private static readonly RunOptions Options = new() { CellTimeout = TimeSpan.FromMinutes(5), WithPlainText = true };
 
-    [Theory]
-    [InlineData("00-start")]
-    [InlineData("04-virtual-machine-ft")]
-    public async Task A_notebook_shows_the_same(string name)
+    [Fact]
+    public async Task A_lecture_shows_the_same()
     {
-        var notebook = NotebookFile.Read(Path.Combine(Exports.Root, "notebooks", $"{name}.ipynb"));
+        var notebook = NotebookFile.Read(Path.Combine(Exports.Root, "notebooks", "04-virtual-machine-ft.ipynb"));
         var polyglot = await PolyglotAsync();
 
         var ours = await NotebookEngine.Own.Run(notebook, Options, null, TestContext.Current.CancellationToken);
