@@ -1,3 +1,4 @@
+using Workbook.MapReduce.Streaming;
 using Workbook.MapReduce.Tasks;
 using Workbook.Parts;
 
@@ -43,6 +44,14 @@ public sealed class Job<TKey, TValue, TResult> : Job
     /// <inheritdoc/>
     public override SequentialResult RunSequentially(IEnumerable<InputFile> inputs, int reducers = 1) =>
         Sequential.Run(this, inputs, reducers);
+
+    /// <inheritdoc/>
+    public override void StreamMap(Stream input, Stream output, string file) =>
+        new StreamingMap<TKey, TValue, TResult>(this, output).Run(input, file);
+
+    /// <inheritdoc/>
+    public override void StreamReduce(Stream input, Stream output) =>
+        new StreamingReduce<TKey, TValue, TResult>(this, input, output).Run();
 
     /// <summary>The reduce task that a key belongs to.</summary>
     internal int PartitionOf(ReadOnlySpan<byte> keyBytes, ulong hash, int reducers)
