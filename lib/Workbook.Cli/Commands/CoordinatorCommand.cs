@@ -1,5 +1,4 @@
 using System.CommandLine;
-using Workbook.MapReduce;
 using Workbook.MapReduce.Real;
 
 namespace Workbook.Cli.Commands;
@@ -12,12 +11,7 @@ internal static class CoordinatorCommand
 {
     private static readonly TimeSpan LookEvery = TimeSpan.FromMilliseconds(200);
 
-    private static readonly Option<string> App = new("--app")
-    {
-        Description = $"The job: {string.Join(", ", JobCatalog.BuiltIn.Names)}, or a job from --apps-from.",
-        HelpName = "NAME",
-        Required = true,
-    };
+    private static readonly Option<string> App = NodeCommand.App();
 
     private static readonly Option<int> Reducers = new("--reducers")
     {

@@ -9,7 +9,7 @@ namespace Workbook.Cli.Commands;
 /// </summary>
 internal static class NodeCommand
 {
-    private const int Failed = 1;
+    internal const int Failed = 1;
     private const int Interrupted = 130;
 
     public static Command Create() => new("node", "Run one of the library's nodes as a separate process.")
@@ -17,6 +17,8 @@ internal static class NodeCommand
         CoordinatorCommand.Create(),
         WorkerCommand.Create(),
         NodeJobCommand.Create(),
+        StreamingCommands.CreateMap(),
+        StreamingCommands.CreateReduce(),
         ZooKeeperCommand.Create(),
         RpcCommands.CreateServer(),
         RpcCommands.CreateClient(),
@@ -45,9 +47,16 @@ internal static class NodeCommand
     internal static JobCatalog Jobs(string? library) =>
         library is null ? JobCatalog.BuiltIn : JobCatalog.BuiltIn.With(library);
 
+    internal static Option<string> App() => new("--app")
+    {
+        Description = $"The job: {string.Join(", ", JobCatalog.BuiltIn.Names)}, or a job from --apps-from.",
+        HelpName = "NAME",
+        Required = true,
+    };
+
     internal static Option<string?> AppsFrom() => new("--apps-from")
     {
-        Description = "A .NET library with jobs of your own; give it to the coordinator and to the workers.",
+        Description = "A .NET library with jobs of your own; give it to every process of the job.",
         HelpName = "DLL",
     };
 

@@ -1,0 +1,57 @@
+using System.CommandLine;
+using Workbook.MapReduce;
+
+namespace Workbook.Cli.Commands;
+
+/// <summary>
+/// <c>workbook node map</c> and <c>node reduce</c>: the halves of a job, for Hadoop Streaming,
+/// Spark's <c>pipe</c> or a shell.
+/// </summary>
+internal static class StreamingCommands
+{
+    private static readonly Option<string> App = NodeCommand.App();
+    private static readonly Option<string?> AppsFrom = NodeCommand.AppsFrom();
+    private static readonly Argument<string[]> Files = new("FILE")
+    {
+        Description = "The input files. Without any, the lines come from standard input.",
+        Arity = ArgumentArity.ZeroOrMore,
+    };
+
+    public static Command CreateMap()
+    {
+        var command = new Command("map", "Map lines to pairs: the key, a tab, the value (Hadoop Streaming).")
+        {
+            App,
+            AppsFrom,
+            Files,
+        };
+        command.SetAction(arguments => Run(arguments, ["map", .. arguments.GetValue(Files) ?? []]));
+        return command;
+    }
+
+    public static Command CreateReduce()
+    {
+        var command = new Command("reduce", "Reduce the sorted pairs on standard input (Hadoop Streaming).")
+        {
+            App,
+            AppsFrom,
+        };
+        command.SetAction(arguments => Run(arguments, ["reduce"]));
+        return command;
+    }
+
+    // The action is not asynchronous, so Ctrl+C ends the process at once, even during a read.
+    private static int Run(ParseResult arguments, string[] half)
+    {
+        try
+        {
+            var job = NodeCommand.Jobs(arguments.GetValue(AppsFrom)).Find(arguments.GetRequiredValue(App));
+            return job.RunStreaming(half);
+        }
+        catch (MapReduceException error)
+        {
+            Console.Error.WriteLine(error.Message);
+            return NodeCommand.Failed;
+        }
+    }
+}
