@@ -1,0 +1,100 @@
+using System.Diagnostics;
+using System.Text.Json.Nodes;
+using Workbook.Live;
+using Workbook.MapReduce;
+using Workbook.Tests.House;
+
+namespace Workbook.Tests.MapReduce.Live;
+
+/// <summary><c>node map</c> and <c>node reduce</c> in a shell, and under a real Spark.</summary>
+public sealed class StreamingCommandTests : IDisposable
+{
+    private readonly MapReduceInputs.Folder _folder = new();
+
+    public void Dispose() => _folder.Dispose();
+
+    [Fact]
+    public async Task The_pipeline_of_lecture_1_counts_as_our_engine_does()
+    {
+        var (code, output, errors) = await Shell(Block("01-mapreduce", "sh", "LC_ALL=C sort"));
+        Assert.Equal((0, ""), (code, errors));
+        Assert.Equal(HarbourCounts(), output.Split('\n')[..^1]);
+    }
+
+    [Fact]
+    public async Task A_real_Spark_runs_the_script_of_lecture_15_and_counts_as_our_engine_does()
+    {
+        Assert.SkipWhen(
+            (await Shell("command -v spark-submit")).Code != 0,
+            "There is no spark-submit on the PATH; lecture 15 says how to get Spark.");
+        _folder.Write("count.py", Block("15-spark", "python", "pipe"));
+        foreach (var name in new[] { "lib", "data" })
+            Directory.CreateSymbolicLink(Path.Combine(_folder.Path, name), Repository.FullPath(name));
+
+        var (code, _, errors) = await Shell($"cd '{_folder.Path}'\n{Block("15-spark", "sh", "spark-submit")}");
+
+        Assert.True(code == 0, errors);
+        var parts = Directory.GetFiles(Path.Combine(_folder.Path, "counts"), "part-*");
+        Assert.Equal(4, parts.Length);
+        Assert.Equal(HarbourCounts(), parts.SelectMany(File.ReadLines).Order(StringComparer.Ordinal));
+    }
+
+    [Fact]
+    public async Task Map_takes_the_name_from_Hadoop_or_from_its_arguments_and_appends_to_a_shared_file()
+    {
+        _folder.Write("named", "pepper\n");
+        var run = await Shell($$"""
+            cd '{{_folder.Path}}'
+            {
+                echo salt | mapreduce_map_input_file=hdfs:/1871.txt dotnet "$program" node map --app indexer
+                workbook node map --app indexer named
+            } > pairs
+            cat pairs
+            """);
+        Assert.Equal((0, "salt\thdfs:/1871.txt\npepper\tnamed\n", ""), run);
+    }
+
+    [Fact]
+    public async Task Map_ends_quietly_when_the_pipe_is_closed() => Assert.Equal(
+        (0, "salt\tstdin\n", "141\n"),
+        await Shell("""
+            yes salt 2>/dev/null | head -n 5000000 2>/dev/null |
+                { workbook node map --app indexer; echo $? >&2; } | head -n 1
+            """));
+
+    [Fact]
+    public async Task Unsorted_input_ends_reduce_with_one_sentence()
+    {
+        var (code, output, errors) = await Shell(@"printf 'b\t1\na\t1\n' | workbook node reduce --app wc");
+        Assert.Equal((1, ""), (code, output));
+        Assert.StartsWith("The input is not sorted", Assert.Single(errors.TrimEnd().Split('\n')));
+    }
+
+    private static IEnumerable<string> HarbourCounts() => Jobs.WordCount
+        .RunSequentially(Repository.Under("data/harbour", ".txt")
+            .Select(file => MapReduceInputs.Input(file, Repository.Text(file))))
+        .Lines().Select(line => line.Replace(' ', '\t'));
+
+    /// <summary>The one block of code in a lecture's text that contains the given words.</summary>
+    private static string Block(string lecture, string language, string words) =>
+        JsonNode.Parse(Repository.Text($"notebooks/{lecture}.ipynb"))!["cells"]!.AsArray()
+            .SelectMany(cell => string.Concat(cell!["source"]!.AsArray().GetValues<string>()).Split("```"))
+            .Single(block => block.StartsWith($"{language}\n", StringComparison.Ordinal) && block.Contains(words))
+            [language.Length..];
+
+    private static async Task<(int Code, string Output, string Errors)> Shell(string script)
+    {
+        Assert.SkipWhen(OperatingSystem.IsWindows(), "These commands need a Unix shell.");
+        var start = new ProcessStartInfo("sh", ["-c", $"workbook() {{ dotnet \"$program\" \"$@\"; }}\n{script}"])
+        {
+            WorkingDirectory = Repository.Root,
+            RedirectStandardOutput = true,
+            RedirectStandardError = true,
+            Environment = { ["program"] = NodeProcess.Workbook[1] },
+        };
+        using var shell = Process.Start(start)!;
+        var (output, errors) = (shell.StandardOutput.ReadToEndAsync(), shell.StandardError.ReadToEndAsync());
+        await shell.WaitForExitAsync();
+        return (shell.ExitCode, await output, await errors);
+    }
+}
