@@ -18,7 +18,8 @@ public sealed partial class LayerTests
         // What exploring has found shows itself in a cell.
         ["Check"] = ["Sim", "Draw"],
         ["Parts"] = ["Sim", "Check", "Draw"],
-        ["Live"] = ["Sim"],
+        // Trials of real servers are judged and drawn.
+        ["Live"] = ["Sim", "Check", "Draw"],
         ["Raft"] = ["Sim", "Check", "Draw", "Parts"],
         // Lab 3 is lab 2's upper layer.
         ["KeyValue"] = ["Sim", "Check", "Draw", "Parts", "Raft"],

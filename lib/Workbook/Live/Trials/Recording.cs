@@ -1,0 +1,110 @@
+using Workbook.Check;
+using Workbook.Draw;
+using Workbook.Sim;
+
+namespace Workbook.Live.Trials;
+
+/// <summary>A fault in a trial.</summary>
+/// <param name="Where">The node, link or partition: <c>r1</c>, <c>r1 → r2</c>, <c>e3 c3</c>.</param>
+/// <param name="What"><c>down</c>, <c>paused</c>, <c>cut</c>, <c>cut off</c> or <c>slow by …</c>.</param>
+/// <param name="From">The time when it began.</param>
+public sealed record Mishap(string Where, string What, Instant From)
+{
+    internal const string Down = "down", Paused = "paused";
+
+    /// <summary>The time when it ended; null if it lasted to the end.</summary>
+    public Instant? To { get; init; }
+
+    /// <summary><c>r1 was down</c>.</summary>
+    public override string ToString() => $"{Where} was {What}";
+}
+
+/// <summary>
+/// The calls, transactions and faults of a <see cref="Trial"/>. No seed repeats a real run, but a
+/// recording can be saved and judged again anywhere, also in a browser.
+/// </summary>
+/// <param name="History">The calls. Times are ticks of 100 ns since the trial began.</param>
+/// <param name="Transactions">The transactions, on the same clock.</param>
+/// <param name="Mishaps">The faults.</param>
+/// <param name="Date">The day of the trial, in UTC.</param>
+public sealed record Recording(
+    History History, TransactionHistory Transactions, IReadOnlyList<Mishap> Mishaps, DateOnly Date)
+{
+    /// <summary>The most frequent reason why a call failed; files do not keep it.</summary>
+    internal string? CommonFailure { get; init; }
+
+    /// <summary>Reads a file that <see cref="Save"/> wrote.</summary>
+    /// <exception cref="FormatException">A line is wrong; the message names it.</exception>
+    public static Recording Load(string path) => Parse(File.ReadAllText(path));
+
+    /// <summary>Reads a text that <see cref="ToText"/> wrote.</summary>
+    /// <exception cref="FormatException">A line is wrong; the message names it.</exception>
+    public static Recording Parse(string text) => RecordingText.Read(text);
+
+    /// <summary>Writes <see cref="ToText"/> to a file, and makes its folder if needed.</summary>
+    public void Save(string path)
+    {
+        Directory.CreateDirectory(Path.GetDirectoryName(Path.GetFullPath(path))!);
+        File.WriteAllText(path, ToText());
+    }
+
+    /// <summary>One line per fault, call and transaction, with times in milliseconds.</summary>
+    public string ToText() => RecordingText.Write(this);
+
+    /// <summary>Judges if the calls are linearizable (lecture 7).</summary>
+    /// <param name="model">The behaviour of a single correct server. If not given, it is guessed
+    /// from the names of the operations.</param>
+    public TrialVerdict JudgeLinearizable(Model? model = null)
+    {
+        var found = History.IsLinearizable(model);
+        return new(this, TrialEvidence.Of(History, Mishaps), "linearizable", found.Verdict, found.Reason)
+        {
+            Linearizability = found,
+        };
+    }
+
+    /// <summary>Judges if the transactions are serializable (lecture 11).</summary>
+    /// <param name="strictly">If true, their order must also agree with real time.</param>
+    public TrialVerdict JudgeSerializable(bool strictly = false)
+    {
+        var found = strictly ? Transactions.IsStrictlySerializable() : Transactions.IsSerializable();
+        var promise = strictly ? "strictly serializable" : "serializable";
+        return new(this, TrialEvidence.Of(Transactions, Mishaps), promise, found.Verdict, found.Reason)
+        {
+            Serializability = found,
+        };
+    }
+
+    /// <summary>Judges if the reads and writes are causally consistent (lecture 17).</summary>
+    /// <exception cref="InvalidOperationException">The history has other operations.</exception>
+    public TrialVerdict JudgeCausal()
+    {
+        var found = new CausalHistory(CausalSteps()).IsCausal();
+        return new(this, TrialEvidence.Of(History, Mishaps), "causally consistent", found.Verdict, found.Reason)
+        {
+            Causality = found,
+        };
+    }
+
+    /// <summary><c>120 calls, 0 transactions and 2 faults, recorded on 2026-12-25</c>.</summary>
+    public override string ToString() =>
+        $"{Words.Count(History.Operations.Count, "call")}, {Words.Count(Transactions.Transactions.Count, "transaction")}"
+        + $" and {Words.Count(Mishaps.Count, "fault")}, recorded on {Date:O}";
+
+    /// <summary>
+    /// A write without an answer may happen at any later time or never. So it gets a session of its
+    /// own: its client's later reads need not see it.
+    /// </summary>
+    private IEnumerable<CausalOperation> CausalSteps()
+    {
+        foreach (var (number, call) in History.Operations.OrderBy(call => call.Invoked).Index())
+        {
+            var isWrite = call.Function is "write" or "put";
+            if (!isWrite && call.Function is not ("read" or "get"))
+                throw new InvalidOperationException($"JudgeCausal knows only reads and writes: judge {call} with JudgeLinearizable.");
+            (string, string?)[] values = [(call.Key ?? "x", isWrite ? call.Argument : call.Result)];
+            if (call.Outcome == Outcome.Ok) yield return new(call.Client, isWrite, values);
+            else if (call.Outcome == Outcome.Unknown && isWrite) yield return new($"{call.Client}/{number}", true, values);
+        }
+    }
+}

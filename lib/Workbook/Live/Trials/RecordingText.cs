@@ -1,0 +1,114 @@
+using System.Globalization;
+using Workbook.Check;
+
+namespace Workbook.Live.Trials;
+
+/// <summary>Writes and reads the text of a <see cref="Recording"/>; the README shows one.</summary>
+internal static class RecordingText
+{
+    private const string Transaction = "transaction ";
+
+    private static readonly string[] Outcomes = ["ok", "failed", "unknown"];
+
+    public static string Write(Recording recording)
+    {
+        string[] lines =
+        [
+            "# A trial of real servers. Times are milliseconds.",
+            $"recorded {recording.Date:O}",
+            .. recording.Mishaps.Select(mishap =>
+                $"fault {Span(mishap.From.Ticks, mishap.To?.Ticks ?? Operation.Never)} {Texts.Quoted(mishap.Where)} {Texts.Quoted(mishap.What)}"),
+            .. recording.History.Operations.Select(Line),
+            .. recording.Transactions.Transactions.Select(transaction =>
+                $"{Transaction}{Texts.Quoted(transaction.Name)} {Texts.Quoted(transaction.Client)} {Span(transaction.Invoked, transaction.Returned)}: "
+                + $"{string.Join(", ", transaction.Operations)}{transaction.Ending}".Trim()),
+        ];
+        return string.Concat(lines.Select(line => $"{line.TrimEnd()}\n"));
+    }
+
+    public static Recording Read(string text)
+    {
+        var (calls, mishaps, date) = (new List<(int Line, Operation Call)>(), new List<Mishap>(), (DateOnly?)null);
+        var lines = text.Split('\n', StringSplitOptions.TrimEntries);
+        foreach (var (index, line) in lines.Index())
+        {
+            if (line is "" or ['#', ..] || IsTransaction(line)) continue;
+            switch (Texts.Pieces(line, " ").ToArray())
+            {
+                case ["recorded", var day] when DateOnly.TryParseExact(day, "O", out var read):
+                    date = read;
+                    break;
+                case ["fault", var span, var where, var what] when Span(span) is var (from, to):
+                    mishaps.Add(new(Name(where), Name(what), new(from)) { To = to == Operation.Never ? null : new(to) });
+                    break;
+                case ["call", .. var words] when Call(words) is { } call:
+                    calls.Add((index + 1, call));
+                    break;
+                default:
+                    throw new FormatException(
+                        $"line {index + 1}: “{Texts.Shown(line)}” is no line of a recording; load a file that Recording.Save wrote.");
+            }
+        }
+
+        var operations = calls.ConvertAll(call => call.Call);
+        if (History.Flaw(operations) is { } flaw)
+            throw new FormatException($"line {calls[flaw.Index].Line}: {flaw.Sentence}");
+        return new(new(operations), Transactions(lines), mishaps, date
+            ?? throw new FormatException("The recording has no date: add a line such as “recorded 2026-01-31”."));
+    }
+
+    private static bool IsTransaction(string line) => line.StartsWith(Transaction, StringComparison.Ordinal);
+
+    /// <summary>All other lines stay as blank ones, so errors name the right line.</summary>
+    private static TransactionHistory Transactions(string[] lines) => lines.Any(IsTransaction)
+        ? TransactionHistory.Parse(
+            string.Join('\n', lines.Select(line => IsTransaction(line) ? line[Transaction.Length..] : "")))
+        : new([]);
+
+    private static string Line(Operation call)
+    {
+        List<string?> words = [call.Function, call.Key, call.Argument, call.Expected];
+        while (words[^1] is null) words.RemoveAt(words.Count - 1);
+        return $"call {Texts.Quoted(call.Client)} {Span(call.Invoked, call.Returned)} {Outcomes[(int)call.Outcome]} "
+            + string.Join(' ', words.Select(Texts.Quoted))
+            + (call.Result is null ? "" : $" = {Texts.Quoted(call.Result)}");
+    }
+
+    private static Operation? Call(string[] words)
+    {
+        var (asked, result) = words is [.. var before, "=", var last] ? (before, Texts.Unquoted(last)) : (words, null);
+        if (asked is not [var client, var span, var outcome, var function, .. { Length: <= 3 } rest]
+            || Span(span) is not var (from, to) || !Outcomes.Contains(outcome) || rest.Contains("="))
+        {
+            return null;
+        }
+
+        var values = rest.Select(Texts.Unquoted).ToList();
+        return new(Name(client), Name(function), from, to)
+        {
+            Key = values.ElementAtOrDefault(0),
+            Argument = values.ElementAtOrDefault(1),
+            Expected = values.ElementAtOrDefault(2),
+            Result = result,
+            Outcome = (Outcome)Array.IndexOf(Outcomes, outcome),
+        };
+    }
+
+    private static string Name(string word) => Texts.Unquoted(word) ?? word;
+
+    private static string Span(long from, long to) => $"{Time(from)}-{(to == Operation.Never ? "" : Time(to))}";
+
+    private static (long From, long To)? Span(string word) =>
+        word.Split('-') is [var first, var last] && Ticks(first) is { } from
+        && (last.Length == 0 ? Operation.Never : Ticks(last)) is { } to && from <= to
+            ? (from, to)
+            : null;
+
+    private static string Time(long ticks) =>
+        (ticks / (decimal)TimeSpan.TicksPerMillisecond).ToString("0.####", CultureInfo.InvariantCulture);
+
+    private static long? Ticks(string word) =>
+        decimal.TryParse(word, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var time) && time < 1e14m
+            ? (long)(time * TimeSpan.TicksPerMillisecond)
+            : null;
+}

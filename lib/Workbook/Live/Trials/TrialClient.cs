@@ -1,0 +1,155 @@
+using System.Collections.Concurrent;
+using System.Data.Common;
+using System.Net.Sockets;
+using Workbook.Check;
+using Workbook.Sim;
+
+namespace Workbook.Live.Trials;
+
+/// <summary>
+/// A client in a <see cref="Trial"/>. It makes one call at a time. A call is recorded before it is
+/// sent and its answer after it arrives, so a slow machine can hide a violation but not invent one.
+/// </summary>
+public sealed class TrialClient
+{
+    private readonly Trial _trial;
+    private readonly ConcurrentDictionary<(NodeId Node, string Port), TrialAddress> _addresses = [];
+    private readonly CancellationToken _end;
+
+    internal TrialClient(string name, Trial trial, CancellationToken end) =>
+        (Name, _trial, Random, _end) = (name, trial, trial.Random.Fork(name), end);
+
+    /// <summary>The client's name: c1, c2 and so on.</summary>
+    public string Name { get; }
+
+    /// <summary>This client's own random numbers, from the trial's seed.</summary>
+    public Rng Random { get; }
+
+    /// <summary>True until the trial is disposed.</summary>
+    public bool IsRunning => !_end.IsCancellationRequested;
+
+    /// <summary>The longest wait for an answer; 1 s if not set.</summary>
+    public TimeSpan Patience { get; set; } = 1.Seconds();
+
+    /// <summary>The wait after a failure, which keeps the history short; 20 ms if not set.</summary>
+    public TimeSpan Retry { get; set; } = 20.Milliseconds();
+
+    /// <summary>
+    /// Tells if an exception proves that the operation was <em>not</em> done. By default these do:
+    /// a refused connection, a serialization failure, a deadlock and a broken constraint. Add only
+    /// what you are sure of, because one wrong guess invents a violation.
+    /// </summary>
+    public Func<Exception, bool> IsRefusal { get; set; } = exception => exception
+        is SocketException { SocketErrorCode: SocketError.ConnectionRefused }
+        or HttpRequestException { InnerException: SocketException { SocketErrorCode: SocketError.ConnectionRefused } }
+        or DbException { SqlState: "40001" or "40P01" or ['2', '3', ..] };
+
+    /// <summary>This client's own address for a node's port. Its link can be cut alone.</summary>
+    public TrialAddress Address(NodeId node, string port = "") =>
+        _addresses.GetOrAdd((node, port), _ => _trial.Network.Open(Name, node, _trial[node].Port(port)));
+
+    /// <summary>An HTTP client for a node. The trial disposes of it.</summary>
+    public HttpClient Http(NodeId node) => _trial.Network.Http(Address(node));
+
+    /// <summary>Reads a key. The function returns null if the key has no value yet.</summary>
+    /// <returns>The value; null also if the read failed.</returns>
+    public Task<string?> Read(string key, Func<Task<string?>> read) => Call("read", key, null, read);
+
+    /// <summary>
+    /// Writes a number that nobody else writes, so every read shows which write it saw. The
+    /// function must throw unless the write was acknowledged.
+    /// </summary>
+    public Task Write(string key, Func<string, Task> write)
+    {
+        var value = _trial.Recorder.NextValue();
+        return Call("write", key, value, async () =>
+        {
+            var written = write(value);
+            await written;
+            // HttpClient.PutAsync does not throw for status 500, which is no acknowledgement.
+            if (written is Task<HttpResponseMessage> request) (await request).EnsureSuccessStatusCode().Dispose();
+            return null;
+        });
+    }
+
+    /// <summary>Records any operation of a <see cref="Model"/>.</summary>
+    /// <param name="function">The operation, such as <c>add</c>, <c>increment</c> or <c>cas</c>.</param>
+    /// <param name="key">The object; null if there is only one.</param>
+    /// <param name="argument">The value to write or add; null if there is none.</param>
+    /// <param name="call">Asks the server and returns its answer.</param>
+    /// <param name="expected">The value that a compare-and-set wants to find.</param>
+    /// <returns>The answer; null if there was none, or the call failed.</returns>
+    public async Task<string?> Call(
+        string function, string? key, string? argument, Func<Task<string?>> call, string? expected = null)
+    {
+        // A class that answers at once must not keep a thread of the pool for ever.
+        await Task.Yield();
+        var recorded = _trial.Recorder.Calls.Invoke(Name, function, key, argument, expected);
+        try
+        {
+            var result = await call().WaitAsync(Patience);
+            recorded.Return(result);
+            _trial.Recorder.Answered();
+            return result;
+        }
+        catch (Exception exception)
+        {
+            if (function is "read" or "get" || IsRefusal(exception)) recorded.Fail();
+            else recorded.GiveUp();
+            await Failed(exception);
+            return null;
+        }
+    }
+
+    /// <summary>
+    /// Records a transaction. The function reports its reads and writes, and returns after the
+    /// commit. An exception is an abort if <see cref="IsRefusal"/> says so; otherwise the outcome
+    /// is unknown. All registers must hold 0 at the start.
+    /// </summary>
+    public async Task Transaction(Func<TrialTransaction, Task> transaction)
+    {
+        await Task.Yield();
+        var recorded = _trial.Recorder.Transactions.Begin(Name);
+        try
+        {
+            await transaction(new(recorded, _trial.Recorder)).WaitAsync(Patience);
+            recorded.Commit();
+            _trial.Recorder.Answered();
+        }
+        catch (Exception exception)
+        {
+            if (IsRefusal(exception)) recorded.Abort();
+            else recorded.GiveUp();
+            await Failed(exception);
+        }
+    }
+
+    /// <summary>Waits that long, or until the trial ends.</summary>
+    public async Task Pause(TimeSpan length) =>
+        await Task.Delay(length, _end).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+
+    private Task Failed(Exception exception)
+    {
+        _trial.Recorder.Failed(exception);
+        return Pause(Retry);
+    }
+}
+
+/// <summary>A transaction of a <see cref="TrialClient"/>. Tell it each read and write.</summary>
+public sealed class TrialTransaction
+{
+    private readonly TransactionRecorder.Open _recorded;
+    private readonly TrialRecorder _recorder;
+
+    internal TrialTransaction(TransactionRecorder.Open recorded, TrialRecorder recorder) =>
+        (_recorded, _recorder) = (recorded, recorder);
+
+    /// <summary>A number that nobody else writes.</summary>
+    public string NextValue() => _recorder.NextValue();
+
+    /// <summary>Records the value that a read returned.</summary>
+    public void Read(string key, string? value) => _recorded.Read(key, value);
+
+    /// <summary>Records a write. Call it before you send the write.</summary>
+    public void Write(string key, string? value) => _recorded.Write(key, value);
+}

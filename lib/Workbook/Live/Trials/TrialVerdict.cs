@@ -1,0 +1,105 @@
+using System.Net;
+using System.Runtime.CompilerServices;
+using Workbook.Check;
+using Workbook.Draw;
+
+namespace Workbook.Live.Trials;
+
+/// <summary>
+/// A checker's verdict on a trial, with the evidence behind it. A yes without evidence is unknown.
+/// </summary>
+[TypeFormatterSource]
+public sealed class TrialVerdict : IDisplay
+{
+    private readonly string _promise;
+    private readonly bool _isUntested;
+
+    internal TrialVerdict(Recording recording, TrialEvidence evidence, string promise, Verdict found, string reason)
+    {
+        (Recording, Evidence, _promise) = (recording, evidence, promise);
+        _isUntested = evidence.Answers == 0 || (found == Verdict.Yes && evidence.Gap is not null);
+        Verdict = _isUntested ? Verdict.Unknown : found;
+        Reason = !_isUntested ? reason
+            : recording.CommonFailure is { } failure ? $"{evidence.Gap} The most frequent failure was {failure}"
+            : evidence.Gap!;
+    }
+
+    /// <summary>Yes, no or unknown.</summary>
+    public Verdict Verdict { get; }
+
+    /// <summary>The verdict in a few words.</summary>
+    public string Headline => Verdict switch
+    {
+        Verdict.Yes => $"This history is {_promise}",
+        Verdict.No => Serializability?.Headline ?? Causality?.Headline ?? $"This history is not {_promise}",
+        _ => _isUntested ? "This trial proves nothing" : "The checker could not decide",
+    };
+
+    /// <summary>The reason for a no or an unknown, in English; empty for a yes.</summary>
+    public string Reason { get; }
+
+    /// <summary>The calls and answers in all, and during each fault.</summary>
+    public TrialEvidence Evidence { get; }
+
+    /// <summary>The recording that was judged.</summary>
+    public Recording Recording { get; }
+
+    /// <summary>The checker's own result; null if another promise was judged.</summary>
+    public Linearizability? Linearizability { get; internal init; }
+
+    /// <inheritdoc cref="Linearizability"/>
+    public Serializability? Serializability { get; internal init; }
+
+    /// <inheritdoc cref="Linearizability"/>
+    public Causality? Causality { get; internal init; }
+
+    /// <summary>
+    /// The calls over time, with a row for each fault below them. Of a long history it shows the
+    /// calls that break the promise, or else a few around the first fault.
+    /// </summary>
+    public ClientTimeline Drawing() => TrialPicture.Of(this);
+
+    /// <summary>
+    /// Passes for a yes. Otherwise it writes the picture and the recording, and throws. It works
+    /// with any test framework.
+    /// </summary>
+    /// <param name="folder">The folder for both files; <c>trials</c> beside the running program if
+    /// not given.</param>
+    /// <param name="name">The start of their names; the calling method if not given.</param>
+    /// <exception cref="TrialException">The verdict is no or unknown. The message has the reason,
+    /// the evidence and both paths.</exception>
+    public void AssertYes(string? folder = null, [CallerMemberName] string name = "trial")
+    {
+        if (Verdict == Verdict.Yes) return;
+        // The cases of one test run under one name, and must not overwrite each other's files.
+        var file = $"{string.Concat(name.Select(letter => char.IsLetterOrDigit(letter) ? letter : '_'))}-{Guid.NewGuid().ToString()[..6]}";
+        var path = Path.GetFullPath(Path.Combine(folder ?? Path.Combine(AppContext.BaseDirectory, "trials"), file));
+        try
+        {
+            Recording.Save($"{path}.txt");
+            File.WriteAllText($"{path}.svg", Drawing().ToSvg());
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            throw new TrialException($"{this}\nThe picture could not be written: {error.Message}");
+        }
+
+        throw new TrialException($"{this}\nPicture: {path}.svg\nRecording: {path}.txt");
+    }
+
+    /// <inheritdoc/>
+    public MimeBundle ToMimeBundle()
+    {
+        var picture = Drawing();
+        // The picture has the headline as its title.
+        var top = picture.Bars.Count > 0
+            ? picture.ToMimeBundle().Html
+            : $"<p style=\"margin:4px 12px\"><b>{WebUtility.HtmlEncode(Headline)}</b></p>{MimeBundle.Caption(Reason)}";
+        var evidence = $"Recorded on {Recording.Date:O}: {Evidence}".Split('\n').Select(MimeBundle.Caption);
+        return new(top + string.Concat(evidence), ToString());
+    }
+
+    /// <summary>The verdict with its headline, the reason and the evidence, in lines.</summary>
+    public override string ToString() =>
+        $"{Verdict.ToString().ToLowerInvariant()}: {Headline}.\n{(Reason.Length > 0 ? $"{Reason}\n" : "")}{Evidence}";
+}
