@@ -1,0 +1,123 @@
+using System.Text.RegularExpressions;
+using Workbook.Check;
+using Workbook.Live.Trials;
+using Workbook.Tests.House;
+
+namespace Workbook.Tests.Live.Trials;
+
+/// <summary>Recordings as files, their verdicts, and the evidence that a yes needs.</summary>
+public sealed class RecordingTests
+{
+    private const string Written = "call c1 1-2 ok write x 1\n";
+    private const string Read = "call c1 30-31 ok read x = 1\n";
+
+    [Theory]
+    [InlineData("", "No call was answered.")]
+    [InlineData("call c1 1- unknown write x 1", "No call was answered.")]
+    [InlineData(Written, "Clients only wrote")]
+    [InlineData(Written + Read + "fault 10-20 s paused", "No client made a call while s was paused.")]
+    [InlineData(Written + Read + "fault 40-50 s down", "No read was answered while s was down")]
+    [InlineData(Written + Read + "fault 40- s down\ncall c1 60-61 ok write x 2", "No read was answered")]
+    public void A_yes_without_evidence_is_unknown(string lines, string reason)
+    {
+        var verdict = Parse(lines).JudgeLinearizable();
+
+        Assert.Equal((Verdict.Unknown, "This trial proves nothing"), (verdict.Verdict, verdict.Headline));
+        Assert.StartsWith(reason, verdict.Reason);
+        Assert.Contains(reason, verdict.ToMimeBundle().Html);
+    }
+
+    [Theory]
+    [InlineData("fault 10-20 s down", "While s was down: 0 calls, 0 answers. Since it began: 1 read answered.")]
+    [InlineData("fault 10-20 s paused\ncall c2 9-15 failed read x", "While s was paused: 1 call, 0 answers.")]
+    [InlineData("fault 10- \"a → b\" cut", "While a → b was cut: 1 call, 1 answer.")]
+    public void A_yes_says_how_many_answers_came_during_each_fault(string lines, string evidence)
+    {
+        var verdict = Parse(Written + Read + lines).JudgeLinearizable();
+
+        Assert.Equal(Verdict.Yes, verdict.Verdict);
+        Assert.Contains(evidence, verdict.ToString());
+    }
+
+    [Fact]
+    public void A_long_history_is_drawn_as_its_core_with_the_fault()
+    {
+        var reads = Enumerable.Range(100, 300).Select(time => $"call c2 {time}-{time}.5 ok read x = 1\n");
+        var verdict = Parse($"{Written}{string.Concat(reads)}fault 500-510 s down\ncall c3 600-601 ok read x\nfault 700- t down")
+            .JudgeLinearizable();
+
+        Assert.Equal(Verdict.No, verdict.Verdict);
+        Assert.InRange(verdict.Drawing().Bars.Count, 3, 5);
+        Assert.Equal(("s", "down"), (verdict.Drawing().Bars[^1].Client, verdict.Drawing().Bars[^1].Label));
+    }
+
+    [Theory]
+    [InlineData("ok", Verdict.No, 2)]
+    [InlineData("unknown", Verdict.Yes, 0)]
+    public void A_client_must_see_its_own_write_only_if_it_was_acknowledged(string outcome, Verdict expected, int core)
+    {
+        var verdict = Parse($"call c1 1-2 {outcome} write x 1\ncall c1 3-4 ok read x").JudgeCausal();
+
+        Assert.Equal(expected, verdict.Verdict);
+        Assert.Equal(core, verdict.Drawing().Bars.Count(bar => bar.StandsOut));
+    }
+
+    [Fact]
+    public void A_failed_assertion_names_the_reason_the_picture_and_the_recording()
+    {
+        var folder = Directory.CreateTempSubdirectory();
+        var verdict = Parse(Written + "call c2 3-4 ok read x").JudgeLinearizable();
+
+        var message = Assert.Throws<TrialException>(() => verdict.AssertYes(folder.FullName)).Message;
+
+        Assert.Contains(verdict.Reason, message);
+        Assert.Contains("<svg", File.ReadAllText(Regex.Match(message, "Picture: (.*)").Groups[1].Value));
+        var again = Recording.Load(Regex.Match(message, "Recording: (.*)").Groups[1].Value).JudgeLinearizable();
+        Assert.Equal(verdict.ToMimeBundle(), again.ToMimeBundle());
+        folder.Delete(recursive: true);
+    }
+
+    [Fact]
+    public void Awkward_values_and_open_calls_survive_the_file()
+    {
+        string?[] values = [null, "", "nil", "=", "a b", "\"", "\\", "[", "two\nlines", "# é"];
+        var calls = values.Select((value, time) =>
+            new Operation("c1", "cas", time * 2, (time * 2) + 1) { Key = value, Expected = value, Result = value })
+            .Append(new("c2", "write", 1, Operation.Never) { Argument = "1", Outcome = Outcome.Unknown });
+        RecordedTransaction[] transactions =
+        [
+            new("T1", "c1", 1, 2) { Outcome = TransactionOutcome.Aborted },
+            new("T2", "c1", 3, 4) { Operations = [.. values.Select(value => new TransactionOperation(default, "x", value))] },
+            new("T3", "c1", 5, 6),
+            new("T4", "c1", 7, Operation.Never) { Outcome = TransactionOutcome.Unknown },
+        ];
+        var saved = new Recording(new(calls), new(transactions), [new("a → b", "cut", new(5))], new(2026, 1, 31));
+
+        var loaded = Recording.Parse(saved.ToText());
+
+        Assert.Equal(saved.History.Operations, loaded.History.Operations);
+        Assert.Equal(saved.Mishaps, loaded.Mishaps);
+        Assert.Equal(saved.ToText(), loaded.ToText());
+        Assert.Equal(transactions[1].Operations, loaded.Transactions.Transactions[1].Operations);
+    }
+
+    [Theory]
+    [InlineData("call c1 2-1 ok read x")]
+    [InlineData("call c1 1-2 fine read x")]
+    [InlineData("call c1 1- ok read x")]
+    [InlineData("fault soon s down")]
+    [InlineData("transaction T1 c1 1-2: q x")]
+    public void A_wrong_line_is_named(string line) =>
+        Assert.StartsWith("line 2: ", Assert.ThrowsAny<FormatException>(() => Parse(line)).Message);
+
+    [Fact]
+    public void The_example_of_the_top_README_is_the_code_that_is_compiled()
+    {
+        var source = Repository.Text("tests/Workbook.Tests/Live/Trials/ShopTests.cs");
+        var example = Regex.Replace(source, "namespace .*\n\n//.*\npublic abstract ", "public ");
+
+        Assert.Contains($"```csharp\n{example}```", Repository.Text("README.md"));
+    }
+
+    private static Recording Parse(string lines) => Recording.Parse($"recorded 2026-01-31\n{lines}");
+}
