@@ -4,14 +4,14 @@ using System.Text;
 
 namespace Workbook.Live.Trials;
 
-/// <summary>Finds the processes of a node in Linux's <c>/proc</c>, and sends them signals.</summary>
+/// <summary>Finds the processes of a node in <c>/proc</c>, and sends them signals.</summary>
 internal static partial class NodeProcesses
 {
     public const int Kill = 9, Continue = 18, Stop = 19;
 
     /// <summary>
-    /// The node's shell, the processes with its mark, and their descendants and sessions. No one
-    /// sign is enough: Redis overwrites its environment, and a daemon leaves parent and session.
+    /// The node's shell, the processes with its mark, and their descendants and sessions. It takes
+    /// all three: Redis overwrites its environment, and a daemon leaves parent and session.
     /// </summary>
     public static HashSet<int> Of(int shell, string folder)
     {

@@ -5,8 +5,8 @@ using Workbook.Sim;
 namespace Workbook.Live.Trials;
 
 /// <summary>A fault in a trial.</summary>
-/// <param name="Where">The node, link or partition: <c>r1</c>, <c>r1 → r2</c>, <c>e3 c3</c>.</param>
-/// <param name="What"><c>down</c>, <c>paused</c>, <c>cut</c>, <c>cut off</c> or <c>slow by …</c>.</param>
+/// <param name="Where">The node, link or partition: <c>r1</c>, <c>r1 → r2</c>.</param>
+/// <param name="What">The kind: down, paused, cut, cut off, or slow by some time.</param>
 /// <param name="From">The time when it began.</param>
 public sealed record Mishap(string Where, string What, Instant From)
 {
@@ -34,11 +34,11 @@ public sealed record Recording(
     internal string? CommonFailure { get; init; }
 
     /// <summary>Reads a file that <see cref="Save"/> wrote.</summary>
-    /// <exception cref="FormatException">A line is wrong; the message names it.</exception>
+    /// <exception cref="HistoryFormatException">A line is wrong; the message names it.</exception>
     public static Recording Load(string path) => Parse(File.ReadAllText(path));
 
     /// <summary>Reads a text that <see cref="ToText"/> wrote.</summary>
-    /// <exception cref="FormatException">A line is wrong; the message names it.</exception>
+    /// <exception cref="HistoryFormatException">A line is wrong; the message names it.</exception>
     public static Recording Parse(string text) => RecordingText.Read(text);
 
     /// <summary>Writes <see cref="ToText"/> to a file, and makes its folder if needed.</summary>
@@ -101,10 +101,14 @@ public sealed record Recording(
         {
             var isWrite = call.Function is "write" or "put";
             if (!isWrite && call.Function is not ("read" or "get"))
-                throw new InvalidOperationException($"JudgeCausal knows only reads and writes: judge {call} with JudgeLinearizable.");
+            {
+                throw new InvalidOperationException(
+                    $"JudgeCausal knows only reads and writes: judge {call} with JudgeLinearizable.");
+            }
+
             (string, string?)[] values = [(call.Key ?? "x", isWrite ? call.Argument : call.Result)];
             if (call.Outcome == Outcome.Ok) yield return new(call.Client, isWrite, values);
-            else if (call.Outcome == Outcome.Unknown && isWrite) yield return new($"{call.Client}/{number}", true, values);
+            if (call.Outcome == Outcome.Unknown && isWrite) yield return new($"{call.Client}/{number}", true, values);
         }
     }
 }

@@ -39,22 +39,24 @@ internal static class RecordingText
                     date = read;
                     break;
                 case ["fault", var span, var where, var what] when Span(span) is var (from, to):
-                    mishaps.Add(new(Name(where), Name(what), new(from)) { To = to == Operation.Never ? null : new(to) });
+                    var begun = new Mishap(Name(where), Name(what), new(from));
+                    mishaps.Add(to == Operation.Never ? begun : begun with { To = new(to) });
                     break;
                 case ["call", .. var words] when Call(words) is { } call:
                     calls.Add((index + 1, call));
                     break;
                 default:
-                    throw new FormatException(
-                        $"line {index + 1}: “{Texts.Shown(line)}” is no line of a recording; load a file that Recording.Save wrote.");
+                    throw new HistoryFormatException(
+                        index + 1,
+                        $"“{Texts.Shown(line)}” is no line of a recording; load a file that Recording.Save wrote.");
             }
         }
 
         var operations = calls.ConvertAll(call => call.Call);
         if (History.Flaw(operations) is { } flaw)
-            throw new FormatException($"line {calls[flaw.Index].Line}: {flaw.Sentence}");
+            throw new HistoryFormatException(calls[flaw.Index].Line, flaw.Sentence);
         return new(new(operations), Transactions(lines), mishaps, date
-            ?? throw new FormatException("The recording has no date: add a line such as “recorded 2026-01-31”."));
+            ?? throw new HistoryFormatException(1, "The date is missing: add a line such as “recorded 2026-01-31”."));
     }
 
     private static bool IsTransaction(string line) => line.StartsWith(Transaction, StringComparison.Ordinal);
@@ -108,7 +110,8 @@ internal static class RecordingText
         (ticks / (decimal)TimeSpan.TicksPerMillisecond).ToString("0.####", CultureInfo.InvariantCulture);
 
     private static long? Ticks(string word) =>
-        decimal.TryParse(word, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var time) && time < 1e14m
+        decimal.TryParse(word, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var time)
+        && time < 1e14m
             ? (long)(time * TimeSpan.TicksPerMillisecond)
             : null;
 }

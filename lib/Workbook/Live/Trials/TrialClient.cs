@@ -73,7 +73,7 @@ public sealed class TrialClient
     }
 
     /// <summary>Records any operation of a <see cref="Model"/>.</summary>
-    /// <param name="function">The operation, such as <c>add</c>, <c>increment</c> or <c>cas</c>.</param>
+    /// <param name="function">The operation, such as <c>add</c> or <c>cas</c>.</param>
     /// <param name="key">The object; null if there is only one.</param>
     /// <param name="argument">The value to write or add; null if there is none.</param>
     /// <param name="call">Asks the server and returns its answer.</param>

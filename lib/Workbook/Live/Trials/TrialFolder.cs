@@ -10,7 +10,7 @@ namespace Workbook.Live.Trials;
 /// </summary>
 internal sealed class TrialFolder : IAsyncDisposable
 {
-    /// <summary>The environment variable that holds a node's folder, in all its processes.</summary>
+    /// <summary>The environment variable that holds the folder of a process's node.</summary>
     public const string Mark = "WORKBOOK_TRIAL_NODE";
 
     private const string Prefix = "workbook-trial-";

@@ -19,7 +19,8 @@ public sealed partial class TrialNode
 
     internal TrialNode(NodeId id, Trial trial, TrialFolder folder)
     {
-        if (id.Name is not { Length: > 0 } name || !name.All(letter => char.IsLetterOrDigit(letter) || letter is '-' or '_'))
+        var name = id.Name ?? "";
+        if (name.Length == 0 || !name.All(letter => char.IsLetterOrDigit(letter) || letter is '-' or '_'))
             throw new ArgumentException($"“{id}” cannot name a node: use letters, digits, - and _.");
         (Id, _trial, Folder) = (id, trial, folder.Add(name));
     }
@@ -124,7 +125,8 @@ public sealed partial class TrialNode
         _ => $"Node {Id} ended by itself with exit code {code}. {Quote(words)}",
     };
 
-    private static string Quote(string words) => words.Length == 0 ? "It printed nothing." : $"Its last words:\n{words}";
+    private static string Quote(string words) =>
+        words.Length == 0 ? "It printed nothing." : $"Its last words:\n{words}";
 
     private (Socket Reserved, TrialAddress Address) Ports(string name)
     {

@@ -30,7 +30,7 @@ public static class TrialProgram
     public static async Task<string> Build(string source)
     {
         if (OperatingSystem.IsBrowser())
-            throw new PlatformNotSupportedException("A browser cannot build programs: run this cell on your own machine.");
+            throw new PlatformNotSupportedException("A browser cannot build this: run the cell on your own machine.");
         var hash = SHA256.HashData(Encoding.UTF8.GetBytes($"{Environment.Version.Major}\n{source}"));
         // In the shared temporary folder, another user could put a program under this name first.
         var data = Environment.GetFolderPath(
@@ -92,8 +92,8 @@ public static class TrialProgram
             })!;
             var words = await Task.WhenAll(build.StandardOutput.ReadToEndAsync(), build.StandardError.ReadToEndAsync());
             await build.WaitForExitAsync();
-            if (build.ExitCode != 0)
-                throw new TrialException($"The program does not compile:\n{string.Concat(words).Replace($"{work}/", "").Trim()}");
+            var errors = string.Concat(words).Replace($"{work}/", "").Trim();
+            if (build.ExitCode != 0) throw new TrialException($"The program does not compile:\n{errors}");
             Directory.Move(Path.Combine(work, "out"), folder);
         }
         catch (IOException) when (Directory.Exists(folder))

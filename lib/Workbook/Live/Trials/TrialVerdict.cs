@@ -72,7 +72,8 @@ public sealed class TrialVerdict : IDisplay
     {
         if (Verdict == Verdict.Yes) return;
         // The cases of one test run under one name, and must not overwrite each other's files.
-        var file = $"{string.Concat(name.Select(letter => char.IsLetterOrDigit(letter) ? letter : '_'))}-{Guid.NewGuid().ToString()[..6]}";
+        var file = string.Concat(name.Select(letter => char.IsLetterOrDigit(letter) ? letter : '_'))
+            + $"-{Guid.NewGuid().ToString()[..6]}";
         var path = Path.GetFullPath(Path.Combine(folder ?? Path.Combine(AppContext.BaseDirectory, "trials"), file));
         try
         {

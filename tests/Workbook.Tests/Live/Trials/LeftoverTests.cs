@@ -61,8 +61,9 @@ public sealed class LeftoverTests
             victim.Kill();
         }
 
+        var processes = lines.Skip(1).Select(int.Parse).ToList();
         await trial.RunUntil(
-            () => Task.FromResult(!Directory.Exists(lines[0]) && lines.Skip(1).Select(int.Parse).All(NodeProcesses.IsGone)),
+            () => Task.FromResult(!Directory.Exists(lines[0]) && processes.All(NodeProcesses.IsGone)),
             TinyServer.Patience);
     }
 
@@ -75,7 +76,8 @@ public sealed class LeftoverTests
         running.Add("s", _ => $"while flock -n '{kept}' true; do sleep 0.05; done; touch locked; sleep 900");
         await running.RunUntil(() => Task.FromResult(File.Exists($"{kept}/s/locked")), TinyServer.Patience);
         var lost = Directory.CreateTempSubdirectory("workbook-trial-").FullName;
-        foreach (var folder in new[] { kept, lost }) Directory.SetLastWriteTimeUtc(folder, DateTime.UtcNow.AddHours(-1));
+        foreach (var folder in new[] { kept, lost })
+            Directory.SetLastWriteTimeUtc(folder, DateTime.UtcNow.AddHours(-1));
 
         await using (var next = new Trial()) _ = next["s"];
 

@@ -43,8 +43,8 @@ public sealed class RecordingTests
     public void A_long_history_is_drawn_as_its_core_with_the_fault()
     {
         var reads = Enumerable.Range(100, 300).Select(time => $"call c2 {time}-{time}.5 ok read x = 1\n");
-        var verdict = Parse($"{Written}{string.Concat(reads)}fault 500-510 s down\ncall c3 600-601 ok read x\nfault 700- t down")
-            .JudgeLinearizable();
+        const string loss = "fault 500-510 s down\ncall c3 600-601 ok read x\nfault 700- t down";
+        var verdict = Parse(Written + string.Concat(reads) + loss).JudgeLinearizable();
 
         Assert.Equal(Verdict.No, verdict.Verdict);
         Assert.InRange(verdict.Drawing().Bars.Count, 3, 5);
@@ -84,10 +84,11 @@ public sealed class RecordingTests
         var calls = values.Select((value, time) =>
             new Operation("c1", "cas", time * 2, (time * 2) + 1) { Key = value, Expected = value, Result = value })
             .Append(new("c2", "write", 1, Operation.Never) { Argument = "1", Outcome = Outcome.Unknown });
+        var reads = values.Select(value => new TransactionOperation(TransactionFunction.Read, "x", value));
         RecordedTransaction[] transactions =
         [
             new("T1", "c1", 1, 2) { Outcome = TransactionOutcome.Aborted },
-            new("T2", "c1", 3, 4) { Operations = [.. values.Select(value => new TransactionOperation(default, "x", value))] },
+            new("T2", "c1", 3, 4) { Operations = [.. reads] },
             new("T3", "c1", 5, 6),
             new("T4", "c1", 7, Operation.Never) { Outcome = TransactionOutcome.Unknown },
         ];
@@ -108,7 +109,7 @@ public sealed class RecordingTests
     [InlineData("fault soon s down")]
     [InlineData("transaction T1 c1 1-2: q x")]
     public void A_wrong_line_is_named(string line) =>
-        Assert.StartsWith("line 2: ", Assert.ThrowsAny<FormatException>(() => Parse(line)).Message);
+        Assert.StartsWith("line 2: ", Assert.Throws<HistoryFormatException>(() => Parse(line)).Message);
 
     [Fact]
     public void The_example_of_the_top_README_is_the_code_that_is_compiled()

@@ -95,7 +95,7 @@ public sealed class TrialTests
     }
 
     [Theory]
-    [InlineData("echo no such option >&2; exit 3", "Node s ended by itself with exit code 3. Its last words:\nno such option")]
+    [InlineData("echo bad flag >&2; exit 3", "Node s ended by itself with exit code 3. Its last words:\nbad flag")]
     [InlineData("no-such-server --port 1", "no-such-server was not found: install it, or give its full path.")]
     [InlineData("PATH=/none; etcd", "etcd is not installed: on Debian or Ubuntu, run “sudo apt install etcd-server”.")]
     public async Task A_node_that_ends_by_itself_ends_the_wait(string command, string sentence)
@@ -103,7 +103,8 @@ public sealed class TrialTests
         await using var trial = TinyServer.NewTrial();
         trial.Add("s", _ => command);
 
-        var error = await Assert.ThrowsAsync<TrialException>(() => trial.RunUntil(() => Task.FromResult(false), 1.Hours()));
+        var error = await Assert.ThrowsAsync<TrialException>(
+            () => trial.RunUntil(() => Task.FromResult(false), 1.Hours()));
         Assert.Equal(sentence, error.Message);
         Assert.Throws<TrialException>(() => trial.JudgeLinearizable());
     }
@@ -126,11 +127,13 @@ public sealed class TrialTests
         await Task.WhenAll(Enumerable.Range(0, 4).Select(_ => trial.Client(async client =>
         {
             for (var call = 0; call < 50; call++)
-                await client.Call("increment", "n", null, () => Task.FromResult<string?>($"{Interlocked.Increment(ref counter)}"));
+                await client.Call("increment", "n", null, Increment);
         })));
 
         trial.JudgeLinearizable().AssertYes();
         Assert.Equal(200, trial.JudgeLinearizable().Evidence.Answers);
+
+        Task<string?> Increment() => Task.FromResult<string?>($"{Interlocked.Increment(ref counter)}");
     }
 
     [Fact]
@@ -160,6 +163,7 @@ public sealed class TrialTests
         Assert.Equal(0, (int)File.GetUnixFileMode(folder) & 0b111_111);
         Assert.Equal(0, (int)File.GetUnixFileMode($"{folder}.log") & 0b111_111);
         Assert.Equal(0, (int)File.GetUnixFileMode(Path.GetDirectoryName(folder)!) & 0b111_110);
-        Assert.Contains(new(IPAddress.Loopback, port), IPGlobalProperties.GetIPGlobalProperties().GetActiveTcpListeners());
+        var listeners = IPGlobalProperties.GetIPGlobalProperties().GetActiveTcpListeners();
+        Assert.Contains(new(IPAddress.Loopback, port), listeners);
     }
 }
