@@ -18,8 +18,11 @@ public abstract class ShopTests
             var http = client.Http("shop");
             while (client.IsRunning)
             {
-                await client.Read("x", async () => await http.GetStringAsync("x") is { Length: > 0 } x ? x : null);
-                await client.Write("x", value => http.PutAsync($"x/{value}", null));
+                var key = client.Random.Pick(["x", "y", "z"]);
+                if (client.Random.Chance(0.2))
+                    await client.Write(key, value => http.PutAsync($"{key}/{value}", null));
+                else
+                    await client.Read(key, async () => NullIfEmpty(await http.GetStringAsync(key)));
             }
         });
         await trial.RunFor(answers: 50);
@@ -28,4 +31,6 @@ public abstract class ShopTests
 
         trial.JudgeLinearizable().AssertYes();
     }
+
+    private static string? NullIfEmpty(string text) => text == "" ? null : text;
 }
