@@ -32,10 +32,7 @@ public static class TrialProgram
         if (OperatingSystem.IsBrowser())
             throw new PlatformNotSupportedException("A browser cannot build this: run the cell on your own machine.");
         var hash = SHA256.HashData(Encoding.UTF8.GetBytes($"{Environment.Version.Major}\n{source}"));
-        // In the shared temporary folder, another user could put a program under this name first.
-        var data = Environment.GetFolderPath(
-            Environment.SpecialFolder.LocalApplicationData, Environment.SpecialFolderOption.Create);
-        var folder = Path.Combine(data, "workbook", "programs", Convert.ToHexStringLower(hash)[..16]);
+        var folder = Path.Combine(Programs(), Convert.ToHexStringLower(hash)[..16]);
         if (!Directory.Exists(folder)) await Publish(source, folder);
         return $"{Quoted(Find("dotnet"))} {Quoted(Path.Combine(folder, "server.dll"))}";
 
@@ -72,6 +69,21 @@ public static class TrialProgram
 
     private static string? Search(string name) =>
         Folders().Select(folder => Path.Combine(folder, name)).FirstOrDefault(File.Exists);
+
+    /// <summary>In the shared temporary folder, another user could plant a program.</summary>
+    private static string Programs()
+    {
+        try
+        {
+            var data = Environment.GetFolderPath(
+                Environment.SpecialFolder.LocalApplicationData, Environment.SpecialFolderOption.Create);
+            return Directory.CreateDirectory(Path.Combine(data, "workbook", "programs")).FullName;
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            throw new TrialException($"A build needs a folder: set HOME to one that you may write. {error.Message}");
+        }
+    }
 
     /// <summary>The folder appears in one step, so a build that is cut short leaves none.</summary>
     private static async Task Publish(string source, string folder)
