@@ -12,7 +12,9 @@ internal static class Texts
 {
     private const int Longest = 40;
 
-    private static readonly SearchValues<char> Marks = SearchValues.Create(" ,:;=#()[]{}\"\t\r\n");
+    /// <summary>Readers trim all of Unicode's blanks, so all of them are marks.</summary>
+    private static readonly SearchValues<char> Marks = SearchValues.Create(
+        [.. ",:;=#()[]{}\"", .. Enumerable.Range(0, 0x3001).Select(code => (char)code).Where(char.IsWhiteSpace)]);
 
     /// <summary>
     /// A text as it can stand among others: in quotes if it has blanks or marks, or nothing in it;

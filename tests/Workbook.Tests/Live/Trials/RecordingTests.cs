@@ -80,7 +80,7 @@ public sealed class RecordingTests
     [Fact]
     public void Awkward_values_and_open_calls_survive_the_file()
     {
-        string?[] values = [null, "", "nil", "=", "a b", "\"", "\\", "[", "two\nlines", "# é"];
+        string?[] values = [null, "", "nil", "=", "a b", "\"", "\\", "[", "two\nlines", "# é", "a\u00a0", "\f"];
         var calls = values.Select((value, time) =>
             new Operation("c1", "cas", time * 2, (time * 2) + 1) { Key = value, Expected = value, Result = value })
             .Append(new("c2", "write", 1, Operation.Never) { Argument = "1", Outcome = Outcome.Unknown });
