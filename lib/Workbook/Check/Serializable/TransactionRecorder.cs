@@ -150,6 +150,13 @@ public sealed class TransactionRecorder(Func<Instant>? now = null)
 
         internal RecordedTransaction ToTransaction() => _transaction with { Operations = [.. _operations] };
 
+        /// <summary>A real transaction goes on after its client gave up, and may commit.</summary>
+        internal void AddEvenIfLate(TransactionOperation operation)
+        {
+            using var held = _recorder._gate.EnterScope();
+            if (_transaction.Outcome == TransactionOutcome.Unknown) _operations.Add(operation);
+        }
+
         private bool IsOpen => _recorder._open.GetValueOrDefault(_transaction.Client) == this;
 
         private void Add(TransactionOperation operation)

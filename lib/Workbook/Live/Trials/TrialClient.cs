@@ -51,7 +51,10 @@ public sealed class TrialClient
     /// <summary>An HTTP client for a node. The trial disposes of it.</summary>
     public HttpClient Http(NodeId node) => _trial.Network.Http(Address(node));
 
-    /// <summary>Reads a key. The function returns null if the key has no value yet.</summary>
+    /// <summary>
+    /// Reads a key. The function returns null if the key has no value yet. An
+    /// <see cref="HttpRequestException"/> with status 404 means the same.
+    /// </summary>
     /// <returns>The value; null also if the read failed.</returns>
     public Task<string?> Read(string key, Func<Task<string?>> read) => Call("read", key, null, read);
 
@@ -84,10 +87,10 @@ public sealed class TrialClient
     {
         // A class that answers at once must not keep a thread of the pool for ever.
         await Task.Yield();
-        var recorded = _trial.Recorder.Calls.Invoke(Name, function, key, argument, expected);
+        var recorded = Begin(() => _trial.Recorder.Calls.Invoke(Name, function, key, argument, expected));
         try
         {
-            var result = await call().WaitAsync(Patience);
+            var result = await TrialHttp.Checked(function, call).WaitAsync(Patience);
             recorded.Return(result);
             _trial.Recorder.Answered();
             return result;
@@ -109,7 +112,7 @@ public sealed class TrialClient
     public async Task Transaction(Func<TrialTransaction, Task> transaction)
     {
         await Task.Yield();
-        var recorded = _trial.Recorder.Transactions.Begin(Name);
+        var recorded = Begin(() => _trial.Recorder.Transactions.Begin(Name));
         try
         {
             await transaction(new(recorded, _trial.Recorder)).WaitAsync(Patience);
@@ -127,6 +130,22 @@ public sealed class TrialClient
     /// <summary>Waits that long, or until the trial ends.</summary>
     public async Task Pause(TimeSpan length) =>
         await Task.Delay(length, _end).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+
+    /// <summary>Nobody sees the exception of an unawaited call, so the trial fails.</summary>
+    private T Begin<T>(Func<T> record)
+    {
+        try
+        {
+            return record();
+        }
+        catch (ArgumentException)
+        {
+            var mistake = new TrialException(
+                $"Client {Name} began a call before its last one ended: await each call, or add more clients.");
+            _trial.Fail(mistake);
+            throw mistake;
+        }
+    }
 
     private Task Failed(Exception exception)
     {
@@ -148,8 +167,8 @@ public sealed class TrialTransaction
     public string NextValue() => _recorder.NextValue();
 
     /// <summary>Records the value that a read returned.</summary>
-    public void Read(string key, string? value) => _recorded.Read(key, value);
+    public void Read(string key, string? value) => _recorded.AddEvenIfLate(new(TransactionFunction.Read, key, value));
 
     /// <summary>Records a write. Call it before you send the write.</summary>
-    public void Write(string key, string? value) => _recorded.Write(key, value);
+    public void Write(string key, string? value) => _recorded.AddEvenIfLate(new(TransactionFunction.Write, key, value));
 }

@@ -96,9 +96,8 @@ public sealed class TrialNetwork
         return socket;
     }
 
-    /// <summary>A company's web proxy must not come between a client and its node.</summary>
     internal HttpClient Http(TrialAddress address) =>
-        Own(new HttpClient(new HttpClientHandler { UseProxy = false }) { BaseAddress = new($"http://{address}") });
+        Own(new HttpClient(new TrialHttp()) { BaseAddress = new($"http://{address}") });
 
     /// <summary>Opens a proxy to a node's port, for one caller or, without one, for all.</summary>
     internal TrialAddress Open(NodeId? caller, NodeId node, int port)

@@ -4,7 +4,8 @@ namespace Workbook.Tests.Live.Trials;
 
 /// <summary>
 /// A register behind HTTP that starts in milliseconds. <c>/put/5</c> writes, <c>/get</c> reads, and
-/// <c>/ask/PORT</c> reads from another server. It uses only the Perl that every Debian has.
+/// <c>/ask/PORT</c> reads from another server. <c>/drop</c> adds 1 and hangs up. The server uses
+/// only the Perl that every Debian has.
 /// </summary>
 internal static class TinyServer
 {
@@ -19,13 +20,14 @@ internal static class TinyServer
             while (<$peer>) { last if /^\r$/ }
             if ($verb eq "put") { $value = $word; $durable and symlink($word, "new") and rename("new", "value") }
             unlink "new";
+            if ($verb eq "drop") { $value++; close $peer; next }
             $answer = $value;
             if ($verb eq "ask") {
                 $other = IO::Socket::INET->new("127.0.0.1:$word");
                 print $other "GET /get HTTP/1.0\r\n\r\n";
                 $answer = (<$other>)[-1];
             }
-            $status = $verb eq "fail" ? 500 : 200;
+            $status = $verb eq "fail" ? 500 : $verb eq "missing" ? 404 : 200;
             print $peer "HTTP/1.0 $status -\r\nContent-Length: " . length($answer) . "\r\n\r\n$answer";
             close $peer;
         }

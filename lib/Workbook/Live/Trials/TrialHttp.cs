@@ -1,0 +1,45 @@
+using System.Net;
+using System.Runtime.CompilerServices;
+
+namespace Workbook.Live.Trials;
+
+/// <summary>Keeps the habits of <see cref="HttpClient"/> from falsifying a recorded call.</summary>
+/// <remarks>A company's web proxy must not come between a client and its node.</remarks>
+internal sealed class TrialHttp() : DelegatingHandler(new HttpClientHandler { UseProxy = false })
+{
+    private static readonly AsyncLocal<StrongBox<HttpStatusCode?>> LastStatus = new();
+
+    /// <summary>
+    /// Makes a call, and throws if its last response was an error: PutAsync and GetAsync do not.
+    /// Status 404 answers a read: the key has no value. Other functions may give their own meaning
+    /// to a status below 500, as a compare-and-set does to 409.
+    /// </summary>
+    public static async Task<string?> Checked(string function, Func<Task<string?>> call)
+    {
+        var last = LastStatus.Value = new();
+        var isRead = function is "read" or "get";
+        try
+        {
+            var result = await call();
+            if (isRead && last.Value == HttpStatusCode.NotFound) return result is "" ? null : result;
+            return (int?)last.Value is { } status && status >= (isRead || function is "write" or "put" ? 400 : 500)
+                ? throw new HttpRequestException($"The server answered with status {status}.", null, last.Value)
+                : result;
+        }
+        catch (HttpRequestException error) when (isRead && error.StatusCode == HttpStatusCode.NotFound)
+        {
+            return null;
+        }
+    }
+
+    protected override async Task<HttpResponseMessage> SendAsync(
+        HttpRequestMessage request, CancellationToken cancellationToken)
+    {
+        // If the connection closes before the answer, .NET sends a request without content again.
+        if (request.Method != HttpMethod.Get && request.Method != HttpMethod.Head)
+            request.Content ??= new ByteArrayContent([]);
+        var response = await base.SendAsync(request, cancellationToken);
+        if (LastStatus.Value is { } last) last.Value = response.StatusCode;
+        return response;
+    }
+}
