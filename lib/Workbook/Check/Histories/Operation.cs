@@ -93,7 +93,9 @@ public sealed record Operation(string Client, string Function, long Invoked, lon
     public override string ToString()
     {
         var mark = Outcome switch { Outcome.Unknown => "?", Outcome.Failed => "!", _ => "" };
-        if (Key is { Length: > 0 } && Key.All(char.IsAsciiLetter))
+        // A name and the members of a set would run together: “Rorderstea jam”.
+        var isList = Key is { Length: > 1 } && Result?.Contains(' ') == true;
+        if (Key is { Length: > 0 } && Key.All(char.IsAsciiLetter) && !isList)
         {
             if (Function == "write") return $"W{Key}{Texts.Visible(Argument)}{mark}";
             if (Function == "read") return Outcome == Outcome.Ok ? $"R{Key}{Texts.Visible(Result)}" : $"R{Key}{mark}";
