@@ -23,24 +23,28 @@ internal static class ExportCommand
         };
         var ecosystem =
             new Option<bool>("--ecosystem") { Description = "Keep the cells that need NuGet packages." };
+        var ownMachine =
+            new Option<bool>("--own-machine") { Description = "Keep the cells that start real servers." };
         var force = new Option<bool>("--force") { Description = "Overwrite an existing file." };
         var command = new Command("export",
-            "Export a notebook as a program for `dotnet run NAME.cs`.") { file, output, ecosystem, force };
+            "Export a notebook as a program for `dotnet run NAME.cs`.") { file, output, ecosystem, ownMachine, force };
         command.SetAction((parsed, cancellationToken) => ExportAsync(
             parsed.GetRequiredValue(file),
             parsed.GetValue(output),
             parsed.GetValue(ecosystem),
+            parsed.GetValue(ownMachine),
             parsed.GetValue(force),
             cancellationToken));
         return command;
     }
 
     private static async Task<int> ExportAsync(
-        string file, string? output, bool withEcosystem, bool force, CancellationToken cancellationToken)
+        string file, string? output, bool withEcosystem, bool ownMachine, bool force, CancellationToken cancellationToken)
     {
         try
         {
             var notebook = NotebookFile.Read(file);
+            if (ownMachine) notebook = notebook.OnOwnMachine();
             var target = Target(notebook, output);
             var options = new ExportOptions { Output = target, Root = Root(notebook), WithEcosystem = withEcosystem };
             var program = await NotebookExporter.ExportAsync(notebook, options, cancellationToken);

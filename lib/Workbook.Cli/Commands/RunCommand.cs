@@ -25,10 +25,14 @@ internal static class RunCommand
         var limits = new LimitOptions();
         var engine = EngineOption.Create();
         var json = new Option<bool>("--json") { Description = "Print a report as JSON instead of text." };
+        var ownMachine = new Option<bool>("--own-machine")
+        {
+            Description = "Also run the cells that are tagged own-machine, which start real servers.",
+        };
         var command = new Command("run",
             "Run a notebook here and print what its cells show. Exit code: 0 no cell failed, 1 some did, 2 there was nothing to run, 130 interrupted.")
         {
-            file, engine, json,
+            file, engine, json, ownMachine,
         };
         limits.AddTo(command);
         command.SetAction((parsed, cancellationToken) => RunAsync(
@@ -36,18 +40,20 @@ internal static class RunCommand
             parsed.GetValue(engine)!,
             limits.Read(parsed) with { WithPlainText = true },
             parsed.GetValue(json),
+            parsed.GetValue(ownMachine),
             cancellationToken));
         return command;
     }
 
     private static async Task<int> RunAsync(
-        string file, string engine, RunOptions options, bool asJson, CancellationToken cancellationToken)
+        string file, string engine, RunOptions options, bool asJson, bool ownMachine, CancellationToken cancellationToken)
     {
         // An interrupt is a cancellation only after the first await.
         await Task.Yield();
         try
         {
             var notebook = NotebookFile.Read(file);
+            if (ownMachine) notebook = notebook.OnOwnMachine();
             var run = (await EngineOption.FindAsync(engine, cancellationToken)).Run;
             var paths = RenderOptions.PathsAround(Path.GetDirectoryName(notebook.Path)!);
             var result = asJson

@@ -45,10 +45,15 @@ internal static class CellTag
     /// <summary>The cell is shown, but not run.</summary>
     internal const string SkipExecution = "skip-execution";
 
+    /// <summary>
+    /// The cell starts real programs. Pages only show it; the reader runs it on their own machine.
+    /// </summary>
+    internal const string OwnMachine = "own-machine";
+
     /// <summary>All of them.</summary>
     internal static readonly string[] All =
     [
         Exercise, Solution, Prediction, Ecosystem, HideInput, FirstPage,
-        HideOutput, HideCell, RemoveInput, RemoveOutput, RemoveCell, RaisesException, SkipExecution,
+        HideOutput, HideCell, RemoveInput, RemoveOutput, RemoveCell, RaisesException, SkipExecution, OwnMachine,
     ];
 }

@@ -8,6 +8,12 @@ public sealed record Notebook(string Path, IReadOnlyList<Cell> Cells)
     /// <summary>The file's name without folder and ending: <c>01-mapreduce</c>.</summary>
     public string Name => System.IO.Path.GetFileNameWithoutExtension(Path);
 
+    /// <summary>The same notebook, in which cells tagged <c>own-machine</c> run, too.</summary>
+    public Notebook OnOwnMachine() => this with
+    {
+        Cells = [.. Cells.Select(cell => cell with { Tags = [.. cell.Tags.Except([CellTag.OwnMachine])] })],
+    };
+
     /// <summary>
     /// The code cells as an engine gets them. A cell that must not run is empty, so that all cells
     /// keep their numbers.
@@ -63,7 +69,8 @@ public sealed record Cell(string Id, CellKind Kind, string Source, IReadOnlyList
     internal string? WhyNotRun =>
         Language is not null
             ? $"This cell is written in {CellLanguage.Title(Language) ?? $"“{Language}”"}, and only C# runs here."
-            : Has(CellTag.SkipExecution) ? $"This cell has the tag “{CellTag.SkipExecution}”." : null;
+            : Has(CellTag.SkipExecution) ? $"This cell has the tag “{CellTag.SkipExecution}”."
+            : Has(CellTag.OwnMachine) ? "This cell is for your own machine: add --own-machine to include it." : null;
 
     /// <summary>Whether it has one of these tags. Older tools write <c>remove_cell</c>.</summary>
     internal bool Has(params string[] tags) => Tags.Any(tag => tags.Contains(tag.Replace('_', '-')));

@@ -30,7 +30,7 @@ public enum CellOutcome
 
     /// <summary>
     /// An earlier cell ended the process, or this cell is only shown: it is in another language, or
-    /// has the tag <c>skip-execution</c>.
+    /// has the tag <c>skip-execution</c> or <c>own-machine</c>.
     /// </summary>
     NotRun,
 }

@@ -10,7 +10,7 @@ namespace Workbook.Site.Pages;
 /// <summary>Makes a <see cref="LecturePage"/> of a notebook and its run.</summary>
 public static class LectureReader
 {
-    private static readonly string[] Kinds = [CellTag.Exercise, CellTag.Ecosystem];
+    private static readonly string[] Kinds = [CellTag.Exercise, CellTag.Ecosystem, CellTag.OwnMachine];
 
     /// <summary>What the rest of the site says about a notebook.</summary>
     /// <param name="notebook">The notebook.</param>

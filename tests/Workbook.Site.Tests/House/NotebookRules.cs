@@ -16,7 +16,7 @@ internal static partial class NotebookRules
     public const int LongestCell = 14;
 
     /// <summary>
-    /// The same where a reader writes a class of his own, which is a lab's exercise.
+    /// The same for a class that a reader writes in a lab's exercise, and for a whole program.
     /// </summary>
     public const int LongestClass = 30;
 
@@ -170,12 +170,12 @@ internal static partial class NotebookRules
             yield return $"Cell {cell.Id} holds “{magic.Trim()}”: cells are plain C#, which every host runs.";
         if (cell.Language is { } language) yield return $"Cell {cell.Id} is written in {language}; only C# runs.";
         var told = lines.Count(line => line.Trim().Length > 0 && !Preparation().IsMatch(line));
-        var most = cell.Tags.Contains(CellTag.Exercise) && cell.Source.Contains("class ", StringComparison.Ordinal)
-            ? LongestClass
-            : LongestCell;
+        var isWhole = cell.Source.Contains("#:sdk ", StringComparison.Ordinal)
+            || (cell.Tags.Contains(CellTag.Exercise) && cell.Source.Contains("class ", StringComparison.Ordinal));
+        var most = isWhole ? LongestClass : LongestCell;
         if (told > most)
             yield return $"Cell {cell.Id} has {told} lines, {most} is the most: cut it in two, or move code to the library, where it is tested.";
-        if (lines.Any(line => PackageReference().IsMatch(line)) && !cell.Tags.Contains(CellTag.Ecosystem))
+        if (lines.Any(line => PackageReference().IsMatch(line)) && !cell.Has(CellTag.Ecosystem, CellTag.OwnMachine))
             yield return $"Cell {cell.Id} restores a package and is not tagged “ecosystem”.";
         if (lines.FirstOrDefault(line => line.Length > LongestLine) is { } wide)
             yield return $"Cell {cell.Id} has a line of {wide.Length} characters, {LongestLine} is the most: pages cut off the rest of “{wide.Trim()[..40]}…”.";

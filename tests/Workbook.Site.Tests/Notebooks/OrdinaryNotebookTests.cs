@@ -81,11 +81,13 @@ public sealed class OrdinaryNotebookTests
             (Code("b", "x = 2;") with { Language = "fsharp" }, null),
             (Code("c", "x = 3;", "skip-execution"), null),
             (Code("d", "throw new Exception($\"x is {x}\");", "raises-exception"), null),
+            (Code("m", "x = 4;", "own-machine"), null),
             (Code("e", "Environment.Exit(3);", "raises-exception"), null));
 
         var run = await NotebookRunner.RunAsync(notebook, new RunOptions());
 
-        Assert.Equal([Succeeded, NotRun, NotRun, Succeeded, Failed], run.Outcomes());
+        Assert.Equal([Succeeded, NotRun, NotRun, Succeeded, NotRun, Failed], run.Outcomes());
+        Assert.Equal("x = 4;", notebook.OnOwnMachine().CellsToRun()[4].Source);
         Assert.Equal("This cell is written in F#, and only C# runs here.", run.Cells[1].Reason);
         Assert.Equal("x is 1", run.Cells[3].Error().Message);
         Assert.Equal("\n\nvar x = 1;", ExportedCell.Of(notebook, false).Single(cell => cell.IsKept).Cell.Source);
