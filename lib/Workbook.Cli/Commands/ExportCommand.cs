@@ -39,7 +39,12 @@ internal static class ExportCommand
     }
 
     private static async Task<int> ExportAsync(
-        string file, string? output, bool withEcosystem, bool ownMachine, bool force, CancellationToken cancellationToken)
+        string file,
+        string? output,
+        bool withEcosystem,
+        bool ownMachine,
+        bool force,
+        CancellationToken cancellationToken)
     {
         try
         {

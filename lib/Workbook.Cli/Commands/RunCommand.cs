@@ -46,7 +46,12 @@ internal static class RunCommand
     }
 
     private static async Task<int> RunAsync(
-        string file, string engine, RunOptions options, bool asJson, bool ownMachine, CancellationToken cancellationToken)
+        string file,
+        string engine,
+        RunOptions options,
+        bool asJson,
+        bool ownMachine,
+        CancellationToken cancellationToken)
     {
         // An interrupt is a cancellation only after the first await.
         await Task.Yield();

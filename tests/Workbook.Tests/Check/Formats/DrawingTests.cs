@@ -77,6 +77,7 @@ public sealed class DrawingTests
     [InlineData("Wx=a", "Wxa")]
     [InlineData("Rk1=5", "read(k1) = 5")]
     [InlineData("Ax\"b c\"", "append(x, b c)")]
+    [InlineData("read(orders) = \"tea jam\"", "read(orders) = tea jam")]
     [InlineData("Cx1>2", "cas(x, 1, 2) = true")]
     [InlineData("Cx1→2=false", "cas(x, 1, 2) = false")]
     [InlineData("Cx=nil>2", "cas(x, 2) = true")]
