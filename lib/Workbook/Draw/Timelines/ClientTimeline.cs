@@ -131,6 +131,9 @@ public sealed record TimelineBar(string Client, double From, double? To, string 
     /// <summary>What the pointer says of it besides.</summary>
     public string Detail { get; init; } = "";
 
+    /// <summary>Whether the bar shows a fault. A narrow picture keeps it, as the cause.</summary>
+    internal bool IsFault { get; init; }
+
     internal bool IsOpen => GaveUp || To is null;
 }
 

@@ -29,9 +29,11 @@ internal sealed record TimelineWindow(IReadOnlyList<int> Bars, IReadOnlyList<Tim
     public TimelineWindow StandingOut(ClientTimeline timeline)
     {
         var linked = Arrows.SelectMany(arrow => (int[])[arrow.From, arrow.To]).ToHashSet();
-        var kept = Bars.Where(bar => timeline.Bars[bar].StandsOut || linked.Contains(bar)).ToList();
+        var kept = Bars.Where(bar => timeline.Bars[bar] is { StandsOut: true } or { IsFault: true }
+            || linked.Contains(bar)).ToList();
         if (kept.Count == Bars.Count || !kept.Exists(bar => timeline.Bars[bar].StandsOut)) return this;
-        return new(kept, Arrows, $"the {kept.Count} of {Words.Number(timeline.Bars.Count)} operations that matter");
+        var (few, all) = (kept.Count(bar => !timeline.Bars[bar].IsFault), timeline.Bars.Count(bar => !bar.IsFault));
+        return new(kept, Arrows, $"the {few} of {Words.Number(all)} operations that matter");
     }
 }
 

@@ -50,7 +50,8 @@ internal static class TrialPicture
                 bars.Exists(bar => bar.Client == mishap.Where) ? $"link of {mishap.Where}" : mishap.Where,
                 mishap.From.Ticks,
                 Math.Min(mishap.To?.Ticks ?? to, to),
-                mishap.What));
+                mishap.What)
+            { IsFault = true });
     }
 
     private static (List<TimelineBar>, IEnumerable<TimelineArrow>) Calls(TrialVerdict verdict)

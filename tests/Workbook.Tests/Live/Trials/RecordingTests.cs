@@ -51,6 +51,16 @@ public sealed class RecordingTests
         Assert.Equal(("s", "down"), (verdict.Drawing().Bars[^1].Client, verdict.Drawing().Bars[^1].Label));
     }
 
+    [Fact]
+    public void A_narrow_picture_keeps_the_faults_and_does_not_count_them_as_operations()
+    {
+        var recording = Recording.Load(Repository.FullPath("data/histories/redis-lost.txt"));
+
+        var html = recording.JudgeLinearizable().ToMimeBundle().Html;
+
+        Assert.Matches("(?s)the 2 of 5 operations that matter.*>down<", html);
+    }
+
     [Theory]
     [InlineData("ok", Verdict.No, 2)]
     [InlineData("unknown", Verdict.Yes, 0)]
