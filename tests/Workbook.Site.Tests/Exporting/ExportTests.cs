@@ -24,8 +24,8 @@ public sealed class ExportTests : IDisposable
         var program = await Exports.ExportAsync(_folder, withEcosystem: false, notebook);
 
         Assert.Empty(Exports.Errors(program.Text));
-        Assert.All(program.Notices, notice => Assert.Contains("--ecosystem keeps it", notice));
-        Assert.Equal(notebook.Cells.Count(cell => cell.Tags.Contains("ecosystem")), program.Notices.Count);
+        Assert.All(program.Notices, notice => Assert.Matches("--ecosystem keeps it|add --own-machine", notice));
+        Assert.Equal(notebook.Cells.Count(cell => cell.Has("ecosystem", "own-machine")), program.Notices.Count);
     }
 
     [Fact]
