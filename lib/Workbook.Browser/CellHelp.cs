@@ -2,6 +2,7 @@ using System.Text.Json.Nodes;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp;
 using Microsoft.CodeAnalysis.CSharp.Syntax;
+using Workbook.Site.Notebooks;
 using Workbook.Site.Pages;
 using Workbook.Site.Running.Host;
 using Workbook.Site.Sources;

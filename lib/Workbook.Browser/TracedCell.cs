@@ -2,6 +2,7 @@ using System.Text;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp;
 using Microsoft.CodeAnalysis.CSharp.Syntax;
+using Workbook.Site.Running.Host;
 
 namespace Workbook.Browser;
 
@@ -86,10 +87,10 @@ internal sealed class TracedCell
 
     private void VisitArrow(ArrowExpressionClauseSyntax arrow)
     {
-        var isGetter = arrow.Parent is BasePropertyDeclarationSyntax;
-        Put(arrow.SpanStart, (isGetter ? "{get" : "") + Opening(arrow.Expression), instead: "=>");
-        VisitResult(arrow.Expression, HasValue(arrow.Parent!));
-        Put(arrow.Parent!.Span.End, _ending + (isGetter ? "}" : ""));
+        var (start, end) = ArrowBody.ToBlock(arrow, Opening(arrow.Expression), _ending);
+        Put(start.Span.Start, start.NewText!, start.Span.Length);
+        Visit(arrow.Expression, hasLine: true);
+        Put(end.Span.Start, end.NewText!, end.Span.Length);
     }
 
     private void VisitResult(ExpressionSyntax result, bool hasValue)
@@ -128,26 +129,13 @@ internal sealed class TracedCell
     private static bool IsFunction(SyntaxNode? node) => node is BaseMethodDeclarationSyntax
         or AccessorDeclarationSyntax or LocalFunctionStatementSyntax or AnonymousFunctionExpressionSyntax;
 
-    private static bool HasValue(SyntaxNode function) => function switch
-    {
-        MethodDeclarationSyntax method => HasValue(method.ReturnType, method.Modifiers),
-        LocalFunctionStatementSyntax local => HasValue(local.ReturnType, local.Modifiers),
-        AccessorDeclarationSyntax accessor => accessor.Keyword.IsKind(SyntaxKind.GetKeyword),
-        _ => function is not (ConstructorDeclarationSyntax or DestructorDeclarationSyntax),
-    };
-
-    private static bool HasValue(TypeSyntax result, SyntaxTokenList modifiers) =>
-        modifiers.Any(SyntaxKind.AsyncKeyword)
-            ? result.GetLastToken().IsKind(SyntaxKind.GreaterThanToken)
-            : !result.GetLastToken().IsKind(SyntaxKind.VoidKeyword);
-
     private static string Opening(SyntaxNode start) => $"{{{Tracer}.Enter();int {Line}={LineOf(start)};try{{";
 
     private static int LineOf(SyntaxNode node) => node.SyntaxTree.GetLineSpan(node.Span).StartLinePosition.Line + 1;
 
-    private void Put(int position, string text, string instead = "")
+    private void Put(int position, string text, int replaced = 0)
     {
         _traced.Append(_source, _copied, position - _copied).Append(text);
-        _copied = position + instead.Length;
+        _copied = position + replaced;
     }
 }

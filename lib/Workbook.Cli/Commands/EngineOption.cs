@@ -1,5 +1,5 @@
 using System.CommandLine;
-using Workbook.Site.Running;
+using Workbook.Site.Publishing;
 
 namespace Workbook.Cli.Commands;
 

@@ -91,7 +91,7 @@ internal static class ExportCommand
         {
             try
             {
-                return RenderOptions.FindRoot(folder);
+                return RepositoryRoot.Find(folder);
             }
             catch (SiteException)
             {
@@ -99,7 +99,7 @@ internal static class ExportCommand
             }
         }
 
-        return RenderOptions.FindRoot(AppContext.BaseDirectory);
+        return RepositoryRoot.Find(AppContext.BaseDirectory);
     }
 
     private static void Write(string target, string text, bool force)

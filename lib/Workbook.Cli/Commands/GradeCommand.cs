@@ -1,7 +1,7 @@
 using System.CommandLine;
 using System.CommandLine.Parsing;
 using Workbook.Site.Grading;
-using Workbook.Site.Publishing;
+using Workbook.Site.Notebooks;
 
 namespace Workbook.Cli.Commands;
 

@@ -4,7 +4,7 @@ using Workbook.Labs;
 using Workbook.Raft;
 using Workbook.Sim;
 using Workbook.Site.Grading;
-using Workbook.Site.Publishing;
+using Workbook.Site.Notebooks;
 
 namespace Workbook.Cli.Commands;
 

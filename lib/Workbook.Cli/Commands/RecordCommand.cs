@@ -30,7 +30,7 @@ internal static class RecordCommand
             try
             {
                 var notebook = NotebookFile.Read(file);
-                var cells = await new Recordings(RenderOptions.FindRoot(Path.GetDirectoryName(notebook.Path)!))
+                var cells = await new Recordings(RepositoryRoot.Find(Path.GetDirectoryName(notebook.Path)!))
                     .RecordAsync(notebook, NotebookRunner.RunAsync, limits, cancellationToken);
                 Console.WriteLine($"{notebook.Name}: recorded {cells} {(cells == 1 ? "cell" : "cells")}");
             }

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Workbook.Site.Notebooks;
 using Workbook.Site.Publishing;
 using Workbook.Site.Running;
 
@@ -113,7 +114,7 @@ internal static class RenderCommand
 
     private static RenderOptions Options(ParseResult arguments) => new()
     {
-        Root = RenderOptions.FindRoot(Environment.CurrentDirectory),
+        Root = RepositoryRoot.Find(Environment.CurrentDirectory),
         Output = arguments.GetValue(Output),
         Only = arguments.GetValue(Only) ?? [],
         IgnoresCache = arguments.GetValue(NoCache),

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Diagnostics;
+using Workbook.Site.Notebooks;
 using Workbook.Site.Publishing;
 using Workbook.Site.Running;
 using Workbook.Site.Serving;
@@ -62,7 +63,7 @@ internal static class ServeCommand
         {
             var render = new RenderOptions
             {
-                Root = RenderOptions.FindRoot(Environment.CurrentDirectory),
+                Root = RepositoryRoot.Find(Environment.CurrentDirectory),
                 Output = output,
                 Engine = await EngineOption.FindAsync(engine, cancellationToken),
             };

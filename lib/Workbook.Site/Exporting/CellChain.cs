@@ -4,6 +4,7 @@ using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp;
 using Microsoft.CodeAnalysis.CSharp.Syntax;
 using Microsoft.CodeAnalysis.Scripting;
+using Workbook.Site.Notebooks;
 using Workbook.Site.Running.Host;
 
 namespace Workbook.Site.Exporting;
@@ -82,7 +83,7 @@ internal sealed partial class CellChain(string folder, IReadOnlyList<ExportedCel
             tree.FilePath.Replace(' ', '-'), tree, references,
             // A cell's own class needs a name that no cell can say.
             new CSharpCompilationOptions(OutputKind.DynamicallyLinkedLibrary, scriptClassName: "Submission#0")
-                .WithUsings(CellEngine.Imports.Append(typeof(CellFunctions).FullName!))
+                .WithUsings(CellLanguage.Imports.Append(typeof(CellFunctions).FullName!))
                 .WithMetadataReferenceResolver(_files),
             previous, typeof(object));
 

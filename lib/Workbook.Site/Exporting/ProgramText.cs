@@ -1,7 +1,6 @@
 using System.Text;
 using Workbook.Site.Notebooks;
 using Workbook.Site.Pages;
-using Workbook.Site.Running.Host;
 
 namespace Workbook.Site.Exporting;
 
@@ -78,7 +77,7 @@ internal sealed class ProgramText(
             .. packages.Count > 0 ? ["ManagePackageVersionsCentrally=false"] : (string[])[],
         ];
         foreach (var property in properties) Put($"#:property {property}\n", null);
-        var imports = CellEngine.Imports.Select(import => $"using {import};").ToList();
+        var imports = CellLanguage.Imports.Select(import => $"using {import};").ToList();
         var usings = kept.SelectMany(cell => cell.Usings)
             .Except(imports)
             .Distinct()

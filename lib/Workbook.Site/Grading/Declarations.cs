@@ -42,7 +42,7 @@ internal static class Declarations
         if (classes.FirstOrDefault(name => !declared.Contains(name)) is { } missing)
             throw new SubmissionException(damaged.FirstOrDefault()
                 ?? $"The submission has no class {missing}; keep the name from the skeleton.");
-        var header = string.Concat(CellEngine.Imports.Concat(imports).Select(name => $"global using {name};"))
+        var header = string.Concat(CellLanguage.Imports.Concat(imports).Select(name => $"global using {name};"))
             + Text(sources.SelectMany(cells => cells).SelectMany(Usings).Where(IsGlobal))
             + $"global using static {Holder}; static partial class {Holder};";
         return

@@ -1,6 +1,6 @@
 using System.Security.Cryptography;
 using System.Text;
-using Workbook.Site.Publishing;
+using Workbook.Site.Notebooks;
 
 namespace Workbook.Site.Grading;
 

@@ -91,8 +91,8 @@ public sealed class Sandbox
             ? [DotNet.Path, "exec", _program]
             : ["/dotnet/dotnet", "exec", $"/workbook/{Path.GetFileName(_program)}"];
         var info = Around([.. command, SubmissionProgram.Command]);
-        HostProcess.Quicken(info, limits);
-        info.Environment[HostProcess.HeapLimitVariable] = $"{limits.MemoryLimitBytes:X}";
+        HostStart.Quicken(info, limits);
+        info.Environment[HostStart.HeapLimitVariable] = $"{limits.MemoryLimitBytes:X}";
         // With one core the seeds run in order, so even static fields behave alike on every
         // machine.
         info.Environment["DOTNET_PROCESSOR_COUNT"] = "1";

@@ -1,5 +1,5 @@
 using System.Text.Json;
-using Workbook.Site.Publishing;
+using Workbook.Site.Notebooks;
 
 namespace Workbook.Site.Grading;
 

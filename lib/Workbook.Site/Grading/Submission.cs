@@ -1,5 +1,5 @@
 using System.Text.RegularExpressions;
-using Workbook.Site.Publishing;
+using Workbook.Site.Notebooks;
 using Workbook.Site.Running;
 
 namespace Workbook.Site.Grading;

@@ -4,7 +4,6 @@ using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Hosting;
 using Workbook.Site.Pages;
-using Workbook.Site.Publishing;
 
 namespace Workbook.Site.Jupyter;
 

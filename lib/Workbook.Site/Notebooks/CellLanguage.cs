@@ -7,6 +7,20 @@ namespace Workbook.Site.Notebooks;
 /// </summary>
 internal static partial class CellLanguage
 {
+    /// <summary>
+    /// The namespaces that .NET Interactive imports. With one more, a cell could pass here and fail
+    /// in the reader's editor.
+    /// </summary>
+    internal static readonly string[] Imports =
+    [
+        "System",
+        "System.Text",
+        "System.Collections",
+        "System.Collections.Generic",
+        "System.Threading.Tasks",
+        "System.Linq",
+    ];
+
     /// <summary>The cell's language; null for C#.</summary>
     /// <param name="source">The cell's code.</param>
     /// <param name="declared">The language or kernel in the metadata, if any.</param>

@@ -1,7 +1,6 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
 using Workbook.Site.Notebooks;
-using Workbook.Site.Publishing;
 
 namespace Workbook.Site.Pages;
 
@@ -32,7 +31,7 @@ internal sealed partial class ChoiceOrder
         _places.Add(order.IndexOf(answer));
         return order;
 
-        string Lot(int number) => NotebookKeys.Hash($"{prediction.Id} {choices[number - 1]}");
+        string Lot(int number) => TextHash.Of($"{prediction.Id} {choices[number - 1]}");
     }
 
     private int Uses(int place) => _places.Count(used => used == place);

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.Text;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.Classification;
@@ -6,7 +7,6 @@ using Microsoft.CodeAnalysis.CSharp.Syntax;
 using Microsoft.CodeAnalysis.Scripting;
 using Microsoft.CodeAnalysis.Text;
 using Workbook.Site.Notebooks;
-using Workbook.Site.Running.Host;
 
 namespace Workbook.Site.Pages;
 
@@ -38,7 +38,7 @@ internal sealed class CodeHighlighter : IDisposable
     {
         var options = new CSharpCompilationOptions(
             OutputKind.DynamicallyLinkedLibrary,
-            usings: CellEngine.Imports,
+            usings: CellLanguage.Imports,
             metadataReferenceResolver: ScriptMetadataResolver.Default.WithBaseDirectory(folder));
         _project = _workspace.AddProject(ProjectInfo.Create(
             ProjectId.CreateNewId(), VersionStamp.Default, "Cells", "Cells", LanguageNames.CSharp,
@@ -105,4 +105,23 @@ internal sealed class CodeHighlighter : IDisposable
     private static bool EndsInExpression(string cell) =>
         CSharpSyntaxTree.ParseText(cell, Script).GetCompilationUnitRoot().Members.LastOrDefault() is
             GlobalStatementSyntax { Statement: ExpressionStatementSyntax { SemicolonToken.IsMissing: true } };
+}
+
+/// <summary>
+/// The platform's libraries, as code to be coloured sees them; read once a process.
+/// </summary>
+internal static class PlatformLibraries
+{
+    public static ImmutableArray<MetadataReference> All { get; } = Read();
+
+    private static ImmutableArray<MetadataReference> Read()
+    {
+        var platform = AppContext.GetData("TRUSTED_PLATFORM_ASSEMBLIES") as string ?? "";
+        return
+        [
+            .. platform.Split(Path.PathSeparator, StringSplitOptions.RemoveEmptyEntries)
+                .Where(file => Path.GetFileName(file).StartsWith("System.", StringComparison.Ordinal))
+                .Select(file => MetadataReference.CreateFromFile(file)),
+        ];
+    }
 }

@@ -1,6 +1,7 @@
 using Markdig;
 using Markdig.Renderers;
 using Markdig.Syntax;
+using Workbook.Site.Notebooks;
 
 namespace Workbook.Site.Pages;
 
@@ -56,7 +57,7 @@ public sealed record CourseText(IReadOnlyList<CoursePart> Parts, string Version)
                     {
                         Line = blocks[at].Line + 1,
                     };
-        return new CourseText([.. parts], Publishing.NotebookKeys.Hash(text));
+        return new CourseText([.. parts], TextHash.Of(text));
     }
 
     private static CourseItem Item(string text)

@@ -1,7 +1,6 @@
 using System.Text.Json;
 using System.Text.RegularExpressions;
 using Workbook.Site.Notebooks;
-using Workbook.Site.Publishing;
 
 namespace Workbook.Site.Pages;
 
@@ -13,6 +12,9 @@ namespace Workbook.Site.Pages;
 /// </summary>
 internal sealed partial class SharedParts
 {
+    /// <summary>The site's folder for scripts that several pages load.</summary>
+    internal const string Folder = "assets/shared";
+
     private readonly List<string> _all = [];
     private readonly Dictionary<string, string> _scripts = new(StringComparer.Ordinal);
 
@@ -55,7 +57,7 @@ internal sealed partial class SharedParts
 
     private string Keep(string script)
     {
-        var file = $"{SiteWriter.SharedFolder}/{NotebookKeys.Hash(script)[..12]}.js";
+        var file = $"{Folder}/{TextHash.Of(script)[..12]}.js";
         _scripts[file] = script;
         return file;
     }

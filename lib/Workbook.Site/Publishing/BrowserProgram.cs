@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.IO.Compression;
 using System.Text.RegularExpressions;
 using System.Xml.Linq;
+using Workbook.Site.Notebooks;
 using Workbook.Site.Running;
 
 namespace Workbook.Site.Publishing;
@@ -86,7 +87,7 @@ internal sealed partial class BrowserProgram(string root, string kept)
             .Descendants("PackageVersion")
             .Where(package => Includes("PackageReference").Contains(package.Attribute("Include")?.Value))
             .Select(package => package.ToString());
-        return NotebookKeys.Hash(
+        return TextHash.Of(
             string.Join('\n', files.Concat(versions).Append(Environment.Version.ToString())))[..16];
 
         IEnumerable<string> Includes(string element) =>

@@ -1,5 +1,9 @@
 using System.Security.Cryptography;
 using System.Text;
+using System.Text.Json.Serialization;
+using Workbook.Site.Layout;
+using Workbook.Site.Notebooks;
+using Workbook.Site.Pages;
 
 namespace Workbook.Site.Publishing;
 
@@ -80,3 +84,15 @@ internal sealed class ContentCache(string folder, bool ignoresOldEntries)
         }
     }
 }
+
+/// <summary>
+/// The JSON of the cache. Generated, because a render with nothing to do has no time for
+/// reflection.
+/// </summary>
+[JsonSerializable(typeof(CourseText))]
+[JsonSerializable(typeof(LaidOutPage))]
+[JsonSerializable(typeof(LectureCard))]
+[JsonSerializable(typeof(LectureFacts))]
+[JsonSerializable(typeof(string[][]))]
+[JsonSerializable(typeof(NotebookRun))]
+internal sealed partial class CacheJson : JsonSerializerContext;

@@ -1,7 +1,7 @@
 using System.Text.Json;
+using Workbook.Site.Layout;
 using Workbook.Site.Notebooks;
 using Workbook.Site.Pages;
-using Workbook.Site.Running;
 
 namespace Workbook.Site.Publishing;
 
@@ -50,7 +50,7 @@ internal sealed record CourseTexts(CourseText Map, CourseText Mistakes, CourseTe
                 return Broken(file, new PrivatePaths(root).Hide(error.Message).TrimEnd('.'));
             }
 
-            var key = NotebookKeys.Hash($"{typeof(CourseTexts).Module.ModuleVersionId} {text}");
+            var key = TextHash.Of($"{typeof(CourseTexts).Module.ModuleVersionId} {text}");
             if (cache.Read(Kept, key) is { } kept)
                 return JsonSerializer.Deserialize(kept, CacheJson.Default.CourseText)!;
             var answer = await process.AskAsync(new ReadText(text), cancellationToken);

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Workbook.Site.Layout;
 using Workbook.Site.Pages;
 using Workbook.Site.Running;
 

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Workbook.Site.Layout;
 using Workbook.Site.Notebooks;
 using Workbook.Site.Pages;
 using Workbook.Site.Running;
@@ -128,7 +129,7 @@ internal sealed class LectureSource(
         }
 
         var hasFigure = File.Exists(Path.Combine(folder.Path, PlotlyScript.Local.Source));
-        var facts = LectureFacts.Read(folder.Path, card.Name);
+        var facts = FactsFile.Read(folder.Path, card.Name);
         return new RenderedLecture(file, card with { HasFigure = hasFigure }, null, null, [], true, TimeSpan.Zero)
         {
             KeepsPage = true,
@@ -151,4 +152,25 @@ internal sealed class LectureSource(
         var error = cell.Outputs.OfType<ErrorOutput>().FirstOrDefault();
         return error is null ? "It failed." : $"{error.Name}: {error.Message.Split('\n')[0]}";
     }
+}
+
+/// <summary>
+/// A notebook's file as it is when it is first looked at. Its key, its run, its page and the copy
+/// that readers can have are all made of this text, whatever an editor or a cell does to the file
+/// meanwhile.
+/// </summary>
+/// <param name="file">The notebook.</param>
+internal sealed class NotebookText(string file)
+{
+    private readonly Lazy<byte[]> _bytes = new(() => NotebookFile.ReadBytes(file));
+
+    public string File => file;
+
+    /// <exception cref="NotebookException">The file is missing, too large, or can't be
+    /// read.</exception>
+    public byte[] Bytes => _bytes.Value;
+
+    /// <exception cref="NotebookException">The file can't be read, or holds no
+    /// notebook.</exception>
+    public Notebook Read() => NotebookFile.Read(file, Bytes);
 }

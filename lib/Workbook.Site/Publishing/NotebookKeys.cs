@@ -49,11 +49,8 @@ internal sealed partial class NotebookKeys(string root, string engine = "")
         var json = Encoding.UTF8.GetString(notebook.Bytes);
         parts.AddRange(Named(json, folder).Select(path => path + " " + HashOf(path)));
         parts.AddRange(OutsideCell.AvailableServers(json));
-        return Hash(string.Join('\n', parts));
+        return TextHash.Of(string.Join('\n', parts));
     }
-
-    /// <summary>The hash of a text, as lower-case hexadecimal.</summary>
-    public static string Hash(string text) => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text)));
 
     private IEnumerable<string> Named(string json, string folder) =>
         Literals().Matches(json)
@@ -95,7 +92,7 @@ internal sealed partial class NotebookKeys(string root, string engine = "")
             .Select(entry => entry.Name + " " + (entry is DirectoryInfo
                 ? HashOfFolder(entry.FullName)
                 : HashOfFile(entry.FullName)));
-        return Hash(string.Join('\n', entries));
+        return TextHash.Of(string.Join('\n', entries));
     }
 
     /// <summary>

@@ -48,25 +48,8 @@ public sealed record RenderOptions
     /// </summary>
     public TimeSpan PageTimeout { get; init; } = TimeSpan.FromSeconds(30);
 
-    /// <summary>
-    /// The repository around a folder: the nearest one upwards that holds <c>Workbook.sln</c>.
-    /// </summary>
-    /// <exception cref="SiteException">There is none.</exception>
-    public static string FindRoot(string folder) => RootAround(folder) ?? throw new SiteException(
-        $"{folder} is not in the workbook's repository: no folder above it holds Workbook.sln; change to the repository first.");
-
     /// <summary>Hides paths for the repository around a folder, or else for that folder.</summary>
-    public static PrivatePaths PathsAround(string folder) => new(RootAround(folder) ?? folder);
-
-    private static string? RootAround(string folder)
-    {
-        for (var here = Path.GetFullPath(folder); here is not null; here = Path.GetDirectoryName(here))
-        {
-            if (File.Exists(Path.Combine(here, "Workbook.sln"))) return here;
-        }
-
-        return null;
-    }
+    public static PrivatePaths PathsAround(string folder) => new(RepositoryRoot.Around(folder) ?? folder);
 }
 
 /// <summary>News of a render.</summary>

@@ -2,6 +2,7 @@ using System.IO.Compression;
 using System.Security.Cryptography;
 using System.Text.Json;
 using System.Text.RegularExpressions;
+using Workbook.Site.Notebooks;
 using Workbook.Site.Sources;
 
 namespace Workbook.Site.Publishing;
@@ -67,7 +68,7 @@ internal static partial class RunScripts
             .Where(file => File.Exists(file.File)).ToList();
         var contents = string.Join(
             '\n', libraries.Concat(data).Concat(documentation).Select(file => $"{file.Name} {HashOf(file.File)}"));
-        var key = NotebookKeys.Hash($"{typeof(RunScripts).Module.ModuleVersionId} {contents}");
+        var key = TextHash.Of($"{typeof(RunScripts).Module.ModuleVersionId} {contents}");
         if (cache.Read(Packs, key) is { } kept) return kept.Split('\n');
         var scratch = Directory.CreateTempSubdirectory("workbook-");
         try

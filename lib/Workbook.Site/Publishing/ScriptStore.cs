@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Formats.Tar;
 using System.IO.Compression;
 using System.Security.Cryptography;
+using Workbook.Site.Pages;
 
 namespace Workbook.Site.Publishing;
 

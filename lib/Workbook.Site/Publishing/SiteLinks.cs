@@ -1,6 +1,7 @@
 using System.Net;
 using System.Security.Cryptography;
 using System.Text.RegularExpressions;
+using Workbook.Site.Layout;
 using Workbook.Site.Pages;
 
 namespace Workbook.Site.Publishing;

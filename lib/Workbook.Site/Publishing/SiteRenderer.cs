@@ -1,5 +1,8 @@
 using System.Collections.Concurrent;
+using System.Globalization;
+using Workbook.Site.Layout;
 using Workbook.Site.Notebooks;
+using Workbook.Site.Pages;
 using Workbook.Site.Running;
 
 namespace Workbook.Site.Publishing;
@@ -187,4 +190,27 @@ public sealed class SiteRenderer
         [.. files.Select(file => (File: file, Name: Path.GetFileNameWithoutExtension(file)))
             .Select(notebook => (notebook.File, notebook.Name, Expected: _times.Of(notebook.Name)))
             .OrderByDescending(notebook => notebook.Expected ?? TimeSpan.MaxValue)];
+}
+
+/// <summary>
+/// How long each notebook took when it was last run, whatever was in it: a guess at how long it
+/// takes now. Nothing that a reader sees depends on it, so it is kept under the notebook's name
+/// alone.
+/// </summary>
+/// <param name="cache">Where the times are kept; one that does not ignore old entries.</param>
+internal sealed class RememberedTimes(ContentCache cache)
+{
+    private const string Times = "times";
+
+    /// <summary>How long a notebook took; null when it is not known.</summary>
+    public TimeSpan? Of(string name) =>
+        cache.Read(Times, TextHash.Of(name)) is { } text
+        && double.TryParse(text, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var seconds)
+        && seconds < 1e6
+            ? TimeSpan.FromSeconds(seconds)
+            : null;
+
+    /// <summary>Notes how long a notebook took.</summary>
+    public void Keep(string name, TimeSpan time) =>
+        cache.Write(Times, TextHash.Of(name), time.TotalSeconds.ToString("0.000", CultureInfo.InvariantCulture));
 }

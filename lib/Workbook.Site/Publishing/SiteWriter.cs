@@ -1,7 +1,7 @@
 using System.Text.Json;
+using Workbook.Site.Layout;
 using Workbook.Site.Notebooks;
 using Workbook.Site.Pages;
-using Workbook.Site.Running;
 
 namespace Workbook.Site.Publishing;
 
@@ -22,8 +22,8 @@ internal sealed record SiteScripts(string? Plotly, string? MiniSearch, Published
 internal sealed class SiteWriter(
     SiteFolder folder, ContentCache cache, PageProcess process, SiteScripts scripts, string root, CourseTexts texts)
 {
-    /// <summary>Where scripts lie that several pages load.</summary>
-    internal const string SharedFolder = "assets/shared";
+    private const string Pages = "pages";
+    private const string Besides = "besides";
 
     private readonly SourceTree _sources = new(root, Guid.NewGuid());
     private readonly Lazy<ILookup<string, SearchRecord>> _published =
@@ -112,12 +112,12 @@ internal sealed class SiteWriter(
 
     private async Task<LaidOutPage> WriteAsync(string name, string? content, Func<Task<LaidOutPage>> layOut)
     {
-        var key = content is null ? null : NotebookKeys.Hash($"{typeof(SiteWriter).Module.ModuleVersionId} {content}");
-        var page = key is null ? null : LaidOutPage.Kept(cache, key);
+        var key = content is null ? null : TextHash.Of($"{typeof(SiteWriter).Module.ModuleVersionId} {content}");
+        var page = key is null ? null : Kept(key);
         if (page is null)
         {
             page = await layOut();
-            if (key is not null && page.IsWhole) page.Keep(cache, key);
+            if (key is not null && page.IsWhole) Keep(page, key);
         }
 
         foreach (var (file, text) in page.Scripts.Append(new(name, page.Html)))
@@ -149,11 +149,11 @@ internal sealed class SiteWriter(
         var assets = Directory.CreateDirectory(Path.Combine(folder.Staging, "assets")).FullName;
         foreach (var (name, text) in SiteAssets.Files) File.WriteAllText(Path.Combine(assets, name), text);
         // Pages that are kept as they are go on loading theirs.
-        if (keepsPages && Directory.Exists(Path.Combine(folder.Path, SharedFolder)))
+        if (keepsPages && Directory.Exists(Path.Combine(folder.Path, SharedParts.Folder)))
         {
-            Directory.CreateDirectory(Path.Combine(folder.Staging, SharedFolder));
-            foreach (var script in Directory.EnumerateFiles(Path.Combine(folder.Path, SharedFolder)))
-                File.Copy(script, Path.Combine(folder.Staging, SharedFolder, Path.GetFileName(script)));
+            Directory.CreateDirectory(Path.Combine(folder.Staging, SharedParts.Folder));
+            foreach (var script in Directory.EnumerateFiles(Path.Combine(folder.Path, SharedParts.Folder)))
+                File.Copy(script, Path.Combine(folder.Staging, SharedParts.Folder, Path.GetFileName(script)));
         }
 
         if (scripts.Plotly is not null) File.Copy(scripts.Plotly, Path.Combine(assets, PinnedScript.Plotly.Name));
@@ -174,5 +174,29 @@ internal sealed class SiteWriter(
             await File.ReadAllTextAsync(Path.Combine(folder.Staging, name)),
             [.. _published.Value[lecture.Card.Href]],
             lecture.Mentions);
+    }
+
+    /// <summary>
+    /// The page that an earlier render has kept under a key; null when it has kept none.
+    /// </summary>
+    private LaidOutPage? Kept(string key)
+    {
+        try
+        {
+            return cache.Read(Pages, key) is { } html && cache.Read(Besides, key) is { } besides
+                ? JsonSerializer.Deserialize(besides, CacheJson.Default.LaidOutPage)! with { Html = html }
+                : null;
+        }
+        catch (JsonException)
+        {
+            return null;
+        }
+    }
+
+    /// <summary>Keeps a page for the next render.</summary>
+    private void Keep(LaidOutPage page, string key)
+    {
+        cache.Write(Pages, key, page.Html);
+        cache.Write(Besides, key, JsonSerializer.Serialize(page with { Html = "" }, CacheJson.Default.LaidOutPage));
     }
 }

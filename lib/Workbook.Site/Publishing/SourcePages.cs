@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using System.Text.RegularExpressions;
+using Workbook.Site.Layout;
 using Workbook.Site.Pages;
-using Workbook.Site.Running;
 using Workbook.Site.Sources;
 
 namespace Workbook.Site.Publishing;

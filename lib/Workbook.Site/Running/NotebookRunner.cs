@@ -27,3 +27,25 @@ public static class NotebookRunner
         return await run.ToEndAsync(cancellationToken);
     }
 }
+
+/// <summary>
+/// Runs one notebook; <see cref="NotebookRunner.RunAsync"/> is the one that does it here.
+/// </summary>
+public delegate Task<NotebookRun> RunNotebook(
+    Notebook notebook, RunOptions options, IProgress<CellProgress>? progress, CancellationToken cancellationToken);
+
+/// <summary>
+/// An engine that can't be used. The message is one sentence: what is missing, and what to do.
+/// </summary>
+public sealed class EngineException(string message, Exception? inner = null)
+    : InvalidOperationException(message, inner);
+
+/// <summary>
+/// News of a notebook that runs: a cell began, does something that takes time, or ended.
+/// </summary>
+/// <param name="Index">Which code cell, from 0.</param>
+/// <param name="Count">How many code cells the notebook has.</param>
+/// <param name="Cell">The cell.</param>
+/// <param name="Run">What came of it, once it has ended; before that null.</param>
+/// <param name="Note">What it waits for, such as a package being restored; otherwise null.</param>
+public sealed record CellProgress(int Index, int Count, Cell Cell, CellRun? Run, string? Note);

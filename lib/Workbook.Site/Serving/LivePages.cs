@@ -3,6 +3,7 @@ using System.Text;
 using System.Text.Json;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.FileProviders;
+using Workbook.Site.Notebooks;
 using Workbook.Site.Pages;
 using Workbook.Site.Publishing;
 
@@ -111,7 +112,7 @@ internal sealed class LivePages(string folder, PageNews news, CancellationToken 
         }
     }
 
-    private static string VersionOf(string page) => NotebookKeys.Hash(page)[..16];
+    private static string VersionOf(string page) => TextHash.Of(page)[..16];
 
     private static async Task WriteAsync(HttpContext context, string type, string text)
     {
@@ -139,5 +140,25 @@ internal sealed class LivePages(string folder, PageNews news, CancellationToken 
         public IDirectoryContents GetDirectoryContents(string subpath) => NotFoundDirectoryContents.Singleton;
 
         public Microsoft.Extensions.Primitives.IChangeToken Watch(string filter) => NullChangeToken.Singleton;
+    }
+}
+
+/// <summary>
+/// What open pages must know: that the site has been published again, and what went wrong.
+/// </summary>
+internal sealed class PageNews
+{
+    private TaskCompletionSource _next = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    /// <summary>What went wrong in the last render; null when nothing did.</summary>
+    internal string? Notice { get; private set; }
+
+    /// <summary>Completes when there is something new.</summary>
+    internal Task Next => Volatile.Read(ref _next).Task;
+
+    internal void Publish(string? notice)
+    {
+        Notice = notice;
+        Interlocked.Exchange(ref _next, new(TaskCreationOptions.RunContinuationsAsynchronously)).SetResult();
     }
 }

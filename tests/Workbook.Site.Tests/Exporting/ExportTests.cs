@@ -1,5 +1,6 @@
 using Workbook.Site.Exporting;
 using Workbook.Site.Notebooks;
+using Workbook.Site.Publishing;
 using Workbook.Site.Tests.House;
 using Workbook.Site.Tests.Running;
 using Xunit;

@@ -15,7 +15,7 @@ namespace Workbook.Site.Tests.Exporting;
 /// </summary>
 internal static class Exports
 {
-    internal static string Root { get; } = RenderOptions.FindRoot(AppContext.BaseDirectory);
+    internal static string Root { get; } = RepositoryRoot.Find(AppContext.BaseDirectory);
 
     internal static string Library { get; } = Path.Combine(
         Root, "lib", "Workbook", "bin", "Release", "net10.0", "Workbook.dll");

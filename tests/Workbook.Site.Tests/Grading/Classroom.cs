@@ -1,7 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Workbook.Labs;
-using Workbook.Site.Publishing;
+using Workbook.Site.Notebooks;
 
 namespace Workbook.Site.Tests.Grading;
 
@@ -10,7 +10,7 @@ internal static class Classroom
 {
     internal const string Script = "<script>alert(1)</script>";
 
-    private static readonly string Root = RenderOptions.FindRoot(AppContext.BaseDirectory);
+    private static readonly string Root = RepositoryRoot.Find(AppContext.BaseDirectory);
 
     /// <summary>A correct Raft, as a C# file with a namespace.</summary>
     internal static string Correct { get; } =

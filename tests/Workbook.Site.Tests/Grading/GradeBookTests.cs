@@ -1,5 +1,5 @@
 using Workbook.Site.Grading;
-using Workbook.Site.Publishing;
+using Workbook.Site.Notebooks;
 using Workbook.Site.Tests.Running;
 using Xunit;
 

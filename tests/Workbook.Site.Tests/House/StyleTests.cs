@@ -1,5 +1,5 @@
 using System.Text.RegularExpressions;
-using Workbook.Site.Publishing;
+using Workbook.Site.Notebooks;
 using Xunit;
 
 namespace Workbook.Site.Tests.House;
@@ -14,7 +14,7 @@ public sealed partial class StyleTests
     private static readonly string[] Changing = ["narrow.css", "paper.css"];
 
     private static string Folder =>
-        Path.Combine(RenderOptions.FindRoot(AppContext.BaseDirectory), "lib", "Workbook.Site", "Assets", "style");
+        Path.Combine(RepositoryRoot.Find(AppContext.BaseDirectory), "lib", "Workbook.Site", "Assets", "style");
 
     [GeneratedRegex(@"/\*.*?\*/", RegexOptions.Singleline)]
     private static partial Regex Comments();

@@ -2,7 +2,6 @@ using System.Globalization;
 using Workbook.Check;
 using Workbook.Live.Trials;
 using Workbook.Site.Notebooks;
-using Workbook.Site.Publishing;
 using Workbook.Site.Running;
 using Workbook.Site.Tests.Running;
 using Xunit;
@@ -15,7 +14,7 @@ public sealed class CourseOnTrialTests(ITestOutputHelper output)
     /// <summary>A cell that makes a recording has this before the recording's name.</summary>
     private const string Prefix = "record-";
 
-    private static readonly string Root = RenderOptions.FindRoot(AppContext.BaseDirectory);
+    private static readonly string Root = RepositoryRoot.Find(AppContext.BaseDirectory);
 
     /// <summary>The verdict that the page's text claims for each recording.</summary>
     private static readonly Dictionary<string, Verdict> Claims = new()

@@ -1,6 +1,5 @@
 using Workbook.Site.Notebooks;
 using Workbook.Site.Pages;
-using Workbook.Site.Publishing;
 using Xunit;
 
 namespace Workbook.Site.Tests.Pages;
@@ -63,7 +62,7 @@ public sealed class CourseMapTests
     [Fact]
     public void Every_notebook_of_the_repository_is_on_the_map()
     {
-        var root = RenderOptions.FindRoot(AppContext.BaseDirectory);
+        var root = RepositoryRoot.Find(AppContext.BaseDirectory);
         LectureCard[] all = [.. Directory.EnumerateFiles(Path.Combine(root, "notebooks"), "*.ipynb")
             .Select(file => new LectureCard(Path.GetFileNameWithoutExtension(file), "", "", 1, 0, false))];
         var text = CourseText.Parse(File.ReadAllText(Path.Combine(root, "data/course/map.md")));
@@ -78,7 +77,7 @@ public sealed class CourseMapTests
     [Fact]
     public void The_picture_of_the_map_is_that_of_the_notebooks()
     {
-        var root = RenderOptions.FindRoot(AppContext.BaseDirectory);
+        var root = RepositoryRoot.Find(AppContext.BaseDirectory);
         var cards = Directory.EnumerateFiles(Path.Combine(root, "notebooks"), "*.ipynb").Order(StringComparer.Ordinal)
             .Select(file => LectureReader.Card(NotebookFile.Read(file), new NotebookRun([], TimeSpan.Zero)));
         var drawn = CourseMap.Of(

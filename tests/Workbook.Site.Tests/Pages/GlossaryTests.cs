@@ -1,7 +1,6 @@
 using System.Text.RegularExpressions;
 using Workbook.Site.Notebooks;
 using Workbook.Site.Pages;
-using Workbook.Site.Publishing;
 using Xunit;
 using static Workbook.Site.Tests.Pages.Samples;
 
@@ -143,7 +142,7 @@ public sealed class GlossaryTests
     [Fact]
     public void Our_own_glossary_is_well_formed_and_its_notebooks_exist()
     {
-        var root = RenderOptions.FindRoot(AppContext.BaseDirectory);
+        var root = RepositoryRoot.Find(AppContext.BaseDirectory);
         var glossary = Glossary.Of(CourseText.Parse(File.ReadAllText(Path.Combine(root, Glossary.File))));
 
         Assert.Null(glossary.Failure);

@@ -1,5 +1,4 @@
 using Workbook.Site.Notebooks;
-using Workbook.Site.Publishing;
 using Workbook.Site.Tests.Publishing;
 
 namespace Workbook.Site.Tests.Pages;
@@ -15,7 +14,7 @@ internal static class Names
     public static string Library => typeof(Workbook.Draw.Table).Assembly.Location;
 
     /// <summary>The repository that the library was built in.</summary>
-    public static string Root { get; } = RenderOptions.FindRoot(AppContext.BaseDirectory);
+    public static string Root { get; } = RepositoryRoot.Find(AppContext.BaseDirectory);
 
     public static (Cell, CellRun?)[] Cells =>
     [

@@ -2,8 +2,8 @@ using System.Diagnostics;
 using System.Net;
 using System.Text.RegularExpressions;
 using Microsoft.Playwright;
+using Workbook.Site.Notebooks;
 using Workbook.Site.Pages;
-using Workbook.Site.Publishing;
 using Workbook.Site.Tests.Running;
 using Xunit;
 
@@ -21,7 +21,7 @@ public sealed partial class RenderedSiteTests
     /// </summary>
     private const float Patience = 120_000;
 
-    private static readonly string Root = RenderOptions.FindRoot(AppContext.BaseDirectory);
+    private static readonly string Root = RepositoryRoot.Find(AppContext.BaseDirectory);
 
     [GeneratedRegex(@"\(notebooks/([^)]+)\.ipynb\)")]
     private static partial Regex Notebooks();

@@ -129,5 +129,5 @@ internal static class Samples
             <script>window.workbookPlotly.then(() => Plotly.newPlot("own-plot", [{ y: [1, 3, 2] }], { height: 200 }));</script>
             """)))));
 
-    private static string Hash(string text) => Workbook.Site.Publishing.NotebookKeys.Hash(text)[..8];
+    private static string Hash(string text) => TextHash.Of(text)[..8];
 }

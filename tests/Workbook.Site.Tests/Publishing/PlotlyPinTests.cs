@@ -1,5 +1,5 @@
 using Workbook.Draw;
-using Workbook.Site.Publishing;
+using Workbook.Site.Pages;
 using Xunit;
 
 namespace Workbook.Site.Tests.Publishing;

@@ -27,7 +27,7 @@ public sealed class RecordingTests : IDisposable
     [Fact]
     public void Every_cell_of_the_course_that_needs_a_server_or_package_has_a_current_recording()
     {
-        var root = RenderOptions.FindRoot(AppContext.BaseDirectory);
+        var root = RepositoryRoot.Find(AppContext.BaseDirectory);
         var missing = Directory.EnumerateFiles(Path.Combine(root, "notebooks"), "*.ipynb")
             .Where(file => new Recordings(root).Missing(NotebookFile.Read(file)).Any())
             .ToList();

@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using Workbook.Site.Pages;
 using Workbook.Site.Publishing;
 using Workbook.Site.Serving;
 using Workbook.Site.Tests.Running;

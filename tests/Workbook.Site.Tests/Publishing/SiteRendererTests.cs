@@ -278,10 +278,10 @@ public sealed class SiteRendererTests : IDisposable
     {
         var deep = Directory.CreateDirectory(Path.Combine(_repository.Root, "lib", "Workbook", "Raft")).FullName;
 
-        Assert.Equal(_repository.Root, RenderOptions.FindRoot(deep));
+        Assert.Equal(_repository.Root, RepositoryRoot.Find(deep));
         Assert.Contains(
             "Workbook.sln",
-            Assert.Throws<SiteException>(() => RenderOptions.FindRoot(Path.GetPathRoot(deep)!)).Message);
+            Assert.Throws<SiteException>(() => RepositoryRoot.Find(Path.GetPathRoot(deep)!)).Message);
     }
 
     private void AddTwo()

@@ -1,6 +1,6 @@
+using Workbook.Site.Layout;
 using Workbook.Site.Notebooks;
 using Workbook.Site.Pages;
-using Workbook.Site.Publishing;
 using Xunit;
 using static Workbook.Site.Tests.Pages.Samples;
 

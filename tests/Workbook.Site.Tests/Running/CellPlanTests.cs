@@ -1,4 +1,4 @@
-using Workbook.Site.Running.Host;
+using Workbook.Site.Notebooks;
 using Xunit;
 
 namespace Workbook.Site.Tests.Running;

@@ -20,23 +20,29 @@ internal static class LibraryUses
     /// <summary>The library that these tests run against.</summary>
     public static string Path { get; } = System.IO.Path.Combine(AppContext.BaseDirectory, "Workbook.dll");
 
-    public static IReadOnlyList<LibraryUse> Read()
+    public static IReadOnlyList<LibraryUse> Read() => Read(Path);
+
+    /// <summary>The same for any assembly whose name is also its root namespace.</summary>
+    public static IReadOnlyList<LibraryUse> Read(string assembly)
     {
-        using var library = ModuleDefinition.ReadModule(Path);
+        using var library = ModuleDefinition.ReadModule(assembly);
+        var root = library.Assembly.Name.Name + ".";
         return [.. library.GetTypes().SelectMany(type => Of(type).SelectMany(use => use.Types.SelectMany(Parts)
-            .Select(used => (Folder: Folder(used), Name: used.FullName))
-            .Where(used => used.Folder is not null && Folder(type) is not null)
-            .Select(used => new LibraryUse(Folder(type)!, used.Folder!, use.Member, used.Name))))];
+            .Select(used => (Folder: Folder(used, root), Name: used.FullName))
+            .Where(used => used.Folder is not null && Folder(type, root) is not null)
+            .Select(used => new LibraryUse(Folder(type, root)!, used.Folder!, use.Member, used.Name))))];
     }
 
     /// <summary>
     /// The folder of lib/Workbook that a namespace of the library names; null for what the compiler
     /// adds and for other assemblies.
     /// </summary>
-    private static string? Folder(TypeReference type)
+    private static string? Folder(TypeReference type, string root)
     {
         while (type.DeclaringType is { } outer) type = outer;
-        return type.Namespace.Split('.') is ["Workbook", var folder, ..] ? folder : null;
+        return type.Namespace.StartsWith(root, StringComparison.Ordinal)
+            ? type.Namespace[root.Length..].Split('.')[0]
+            : null;
     }
 
     private static IEnumerable<(string Member, IEnumerable<TypeReference?> Types)> Of(TypeDefinition type)

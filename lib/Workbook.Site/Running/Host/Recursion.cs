@@ -60,11 +60,10 @@ public static class Recursion
             .TakeWhile(node => node is not AnonymousFunctionExpressionSyntax)
             .LastOrDefault(node => node is ArrowExpressionClauseSyntax or StatementSyntax { Parent: BlockSyntax });
         if (place is StatementSyntax) return [new(new TextSpan(place.SpanStart, 0), check)];
-        if (place is not ArrowExpressionClauseSyntax { Parent: { } owner } arrow) return [];
+        if (place is not ArrowExpressionClauseSyntax arrow) return [];
 
-        var (open, close) = owner is PropertyDeclarationSyntax ? ("{get{", ";}}") : ("{", ";}");
-        var returns = arrow.Expression is ThrowExpressionSyntax || IsVoid(owner) ? "" : "return ";
-        return [new(arrow.ArrowToken.Span, open + check + returns), new(owner.GetLastToken().Span, close)];
+        var (start, end) = ArrowBody.ToBlock(arrow, "{" + check, "}");
+        return [start, end];
     }
 
     private static string? NameOf(SyntaxNode node) => node switch
@@ -78,8 +77,4 @@ public static class Recursion
     /// <summary>An exception would take minutes to pass through thousands of awaits.</summary>
     private static bool IsAsync(SyntaxNode function) =>
         function.ChildTokens().Any(token => token.IsKind(SyntaxKind.AsyncKeyword));
-
-    private static bool IsVoid(SyntaxNode function) => function is AccessorDeclarationSyntax
-        ? !function.IsKind(SyntaxKind.GetAccessorDeclaration)
-        : function.ChildNodes().Any(child => child is PredefinedTypeSyntax { Keyword.Text: "void" });
 }

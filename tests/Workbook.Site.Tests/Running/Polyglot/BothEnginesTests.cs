@@ -1,4 +1,5 @@
 using Workbook.Site.Notebooks;
+using Workbook.Site.Publishing;
 using Workbook.Site.Running;
 using Workbook.Site.Tests.Exporting;
 using Xunit;

@@ -1,5 +1,5 @@
+using Workbook.Site.Polyglot;
 using Workbook.Site.Running;
-using Workbook.Site.Running.Polyglot;
 using Workbook.Site.Tests.Exporting;
 
 namespace Workbook.Site.Tests.Running.Polyglot;

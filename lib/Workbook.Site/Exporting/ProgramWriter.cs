@@ -1,0 +1,70 @@
+using Workbook.Site.Notebooks;
+using Workbook.Site.Running;
+using Workbook.Site.Running.Packages;
+
+namespace Workbook.Site.Exporting;
+
+/// <summary>Turns a notebook into a program. A page process does this work.</summary>
+internal static class ProgramWriter
+{
+    /// <summary>Writes the program, and leaves out the cells that do not compile.</summary>
+    internal static async Task<ExportedProgram> WriteAsync(Notebook notebook, ExportOptions options)
+    {
+        var folder = Path.GetDirectoryName(notebook.Path)!;
+        var cells = ExportedCell.Of(notebook, options.WithEcosystem);
+        var libraries = new LibraryProjects(folder, options.Root, cells);
+        await RestoreAsync(folder, cells);
+        new CellChain(folder, cells).Bind();
+        CellNames.Settle(cells);
+        foreach (var cell in cells.Where(cell => cell.IsKept)) CellCode.Write(cell);
+
+        var program = new ProgramText(notebook, cells, libraries, options);
+        var text = program.Write();
+        // Each round leaves out at least one cell or one `using`.
+        while (ProgramCheck.Blame(text, program, libraries, cells)) text = program.Write();
+        return new ExportedProgram(
+            text, [.. libraries.Notices, .. cells.Where(cell => !cell.IsKept).Select(cell => cell.Notice)]);
+    }
+
+    /// <summary>
+    /// Packages must be had here to tell what a cell's names mean; a cell whose package can't be
+    /// had is left out.
+    /// </summary>
+    private static async Task RestoreAsync(string folder, IReadOnlyList<ExportedCell> cells)
+    {
+        var kept = cells.Where(cell => cell.IsKept).ToList();
+        if (!kept.Any(cell => cell.Packages.Count > 0)) return;
+        var plan = new RestorePlan(
+            [.. kept.Select(cell => cell.Cell)], new PackageRestore(folder, new RunOptions()), CancellationToken.None);
+        foreach (var cell in kept)
+        {
+            if (plan.For(cell.Cell) is not { } restore) continue;
+            var result = await restore;
+            cell.PackageFiles = result.Packages?.Assemblies ?? [];
+            if (result.Problem is { } problem) cell.LeaveOut(problem);
+        }
+    }
+}
+
+/// <summary>What an exported program is to be.</summary>
+public sealed record ExportOptions
+{
+    /// <summary>
+    /// Where the program will lie; paths in it start there. A relative path is taken from the
+    /// working directory.
+    /// </summary>
+    public required string Output { get; init; }
+
+    /// <summary>The repository's folder, whose library the program is built with.</summary>
+    public required string Root { get; init; }
+
+    /// <summary>
+    /// Whether cells tagged <c>ecosystem</c> are kept, which need packages from outside.
+    /// </summary>
+    public bool WithEcosystem { get; init; }
+}
+
+/// <summary>A notebook as a program.</summary>
+/// <param name="Text">The program's source, lines ended by <c>\n</c>.</param>
+/// <param name="Notices">One sentence for each cell that is left out.</param>
+public sealed record ExportedProgram(string Text, IReadOnlyList<string> Notices);

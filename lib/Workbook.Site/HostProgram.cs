@@ -1,0 +1,75 @@
+using System.Diagnostics;
+using System.IO.Pipes;
+using Workbook.Site.Layout;
+using Workbook.Site.Running;
+using Workbook.Site.Running.Host;
+
+namespace Workbook.Site;
+
+/// <summary>
+/// The process in which one notebook's cells run, or the one in which pages are laid out. It lives
+/// as long as the pipe to the program that started it.
+/// </summary>
+internal static class HostProgram
+{
+    private static readonly TimeSpan LongestConnect = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan LookEvery = TimeSpan.FromSeconds(0.2);
+
+    private static int Main(string[] args)
+    {
+        if (args is not [HostStart.RunCells or HostStart.LayOutPages, var pipeName, var runner]
+            || !int.TryParse(runner, out var runnerId))
+        {
+            Console.Error.WriteLine("This program is an internal part of `workbook`; use `workbook run FILE`.");
+            return 2;
+        }
+
+        OwnProcessGroup.Found();
+        foreach (var name in HostStart.PrivateEnvironment) Environment.SetEnvironmentVariable(name, null);
+
+        using var stream = new NamedPipeClientStream(".", pipeName, PipeDirection.InOut, PipeOptions.Asynchronous);
+        if (!IsConnected(stream, runnerId)) return 2;
+        if (args[0] == HostStart.LayOutPages)
+            new PageHost().Serve(new(stream, PageJson.Default.PageReport, PageJson.Default.PageRequest));
+        else
+            RunCells(new(stream, ProtocolJson.Default.HostReport, ProtocolJson.Default.HostRequest), pipeName);
+
+        // The runner is gone or has what it wanted; what cells have started must not outlive this
+        // process.
+        Leftovers.Kill(HostStart.MarkVariable, pipeName);
+        OwnProcessGroup.End();
+        return 0;
+    }
+
+    /// <summary>Connects to the runner, unless that is gone before it can.</summary>
+    private static bool IsConnected(NamedPipeClientStream stream, int runner)
+    {
+        for (var patience = Stopwatch.StartNew();
+            patience.Elapsed < LongestConnect && OwnProcessGroup.IsChildOf(runner);)
+        {
+            try
+            {
+                stream.Connect(LookEvery);
+                return true;
+            }
+            catch (TimeoutException)
+            {
+                // The runner is slow, or it was killed.
+            }
+        }
+
+        return false;
+    }
+
+    /// <summary>
+    /// Reads requests on this thread, of which no cell can make use, so that the pipe's end is
+    /// noticed whatever a cell does.
+    /// </summary>
+    private static void RunCells(MessagePipe<HostReport, HostRequest> pipe, string mark)
+    {
+        if (pipe.Receive() is not StartNotebook start) return;
+
+        var session = new HostSession(pipe, start, mark);
+        while (pipe.Receive() is { } request) session.Take(request);
+    }
+}

@@ -1,0 +1,95 @@
+using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.CSharp;
+using Microsoft.CodeAnalysis.CSharp.Syntax;
+
+namespace Workbook.Site.Notebooks;
+
+/// <summary>
+/// What the cells of a notebook share, by names. A cell that only mentions a variable may have
+/// changed the object, so all that mention one of its names belong together.
+/// </summary>
+internal sealed class CellPlan
+{
+    private static readonly CSharpParseOptions Script = new(LanguageVersion.Latest, kind: SourceCodeKind.Script);
+
+    private readonly List<CompilationUnitSyntax> _cells;
+    private readonly List<HashSet<string>> _names;
+
+    /// <param name="sources">The code of all cells, in order.</param>
+    /// <param name="earlier">A plan whose unchanged cells need not be parsed again.</param>
+    internal CellPlan(IEnumerable<string> sources, CellPlan? earlier = null)
+    {
+        _cells = [.. sources.Select(source => earlier?._cells.Find(cell => cell.SyntaxTree.ToString() == source)
+            ?? CSharpSyntaxTree.ParseText(source, Script).GetCompilationUnitRoot())];
+        var declared = _cells.SelectMany(Declared).ToHashSet();
+
+        // What a package does with others' objects is left out, so that only who uses its results
+        // must do without them.
+        _names = [.. _cells.Select(
+            cell => (AsksForPackage(cell) ? Declared(cell) : Identifiers(cell)).Where(declared.Contains).ToHashSet())];
+    }
+
+    /// <summary>The shared names that a cell itself uses.</summary>
+    internal IReadOnlySet<string> NamesIn(int number) => _names[number];
+
+    /// <summary>
+    /// The cells that must have run before one, in order, and all names that these and it use.
+    /// </summary>
+    internal (IReadOnlyList<int> Before, IReadOnlySet<string> Names) For(int number)
+    {
+        var before = new SortedSet<int>(Enumerable.Range(0, number).Where(cell => IsForAll(_cells[cell])));
+        var names = new HashSet<string>(before.Append(number).SelectMany(cell => _names[cell]));
+        while (Enumerable.Range(0, number)
+            .FirstOrDefault(cell => !before.Contains(cell) && _names[cell].Overlaps(names), -1) is >= 0 and var next)
+        {
+            before.Add(next);
+            names.UnionWith(_names[next]);
+        }
+
+        return ([.. before], names);
+    }
+
+    /// <summary>
+    /// The ids of those cells that neither ask for a package nor need one that does.
+    /// </summary>
+    internal static HashSet<string> WithoutPackage(IEnumerable<(string Id, string Source)> cells)
+    {
+        var all = cells.ToList();
+        var plan = new CellPlan(all.Select(cell => cell.Source));
+        return [.. all.Where((_, number) => !plan.For(number).Before
+            .Append(number)
+            .Any(cell => AsksForPackage(plan._cells[cell]))).Select(cell => cell.Id)];
+    }
+
+    private static bool AsksForPackage(CompilationUnitSyntax cell) =>
+        cell.GetReferenceDirectives()
+            .Any(directive => directive.File.ValueText.StartsWith("nuget:", StringComparison.OrdinalIgnoreCase));
+
+    /// <summary>
+    /// Whether every later cell needs it: it names libraries or namespaces. Those of a package are
+    /// only for cells that use it by name.
+    /// </summary>
+    private static bool IsForAll(CompilationUnitSyntax cell) =>
+        (cell.Usings.Count > 0 || cell.GetReferenceDirectives().Count > 0) && !AsksForPackage(cell);
+
+    private static IEnumerable<string> Identifiers(CompilationUnitSyntax cell) =>
+        cell.DescendantTokens()
+            .Where(token => token.IsKind(SyntaxKind.IdentifierToken))
+            .Select(token => token.ValueText);
+
+    /// <summary>The names that later cells can use; what a lambda declares is its own.</summary>
+    private static IEnumerable<string> Declared(CompilationUnitSyntax cell) =>
+        cell.Members.SelectMany(member => member switch
+        {
+            FieldDeclarationSyntax field =>
+                field.Declaration.Variables.Select(variable => variable.Identifier.ValueText),
+            PropertyDeclarationSyntax property => [property.Identifier.ValueText],
+            MethodDeclarationSyntax method => [method.Identifier.ValueText],
+            BaseTypeDeclarationSyntax type => [type.Identifier.ValueText],
+            DelegateDeclarationSyntax type => [type.Identifier.ValueText],
+            GlobalStatementSyntax statement =>
+                statement.DescendantNodes(node => node is not AnonymousFunctionExpressionSyntax)
+                    .OfType<SingleVariableDesignationSyntax>().Select(variable => variable.Identifier.ValueText),
+            _ => [],
+        });
+}

@@ -1,0 +1,22 @@
+namespace Workbook.Site.Notebooks;
+
+/// <summary>Finds the folder of the workbook's repository.</summary>
+public static class RepositoryRoot
+{
+    /// <summary>
+    /// The repository around a folder: the nearest one upwards that holds <c>Workbook.sln</c>.
+    /// </summary>
+    /// <exception cref="SiteException">There is none.</exception>
+    public static string Find(string folder) => Around(folder) ?? throw new SiteException(
+        $"{folder} is not in the workbook's repository: no folder above it holds Workbook.sln; change to the repository first.");
+
+    internal static string? Around(string folder)
+    {
+        for (var here = Path.GetFullPath(folder); here is not null; here = Path.GetDirectoryName(here))
+        {
+            if (File.Exists(Path.Combine(here, "Workbook.sln"))) return here;
+        }
+
+        return null;
+    }
+}

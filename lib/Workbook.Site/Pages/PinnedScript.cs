@@ -1,0 +1,63 @@
+namespace Workbook.Site.Pages;
+
+/// <summary>
+/// A script that pages need and that others wrote: one version of a package of npm, and the only
+/// bytes that are accepted for it.
+/// </summary>
+/// <param name="Package">The package.</param>
+/// <param name="Version">Its version.</param>
+/// <param name="Path">The file inside the package.</param>
+/// <param name="Sha384">The hash of the file, as base 64, as browsers write it.</param>
+/// <param name="Name">The file's name on the site.</param>
+internal sealed record PinnedScript(string Package, string Version, string Path, string Sha384, string Name)
+{
+    /// <summary>
+    /// Finds text; it has ranking, beginnings of words and spelling mistakes, which are more than a
+    /// few lines of ours.
+    /// </summary>
+    public static PinnedScript MiniSearch { get; } = new(
+        "minisearch",
+        "7.2.0",
+        "dist/umd/index.js",
+        "KuHy7eg9MqWBVrMXJC0WN6q4d3+KBquZ3Htgex79A4REptrDvGOXfAgZ0VOJ1Mdx",
+        "minisearch-7.2.0.js");
+
+    /// <summary>Draws the figures.</summary>
+    public static PinnedScript Plotly { get; } = new(
+        "plotly.js-dist-min",
+        "4.1.2",
+        "plotly.min.js",
+        "hHv6D3tTUUBpp4tVv6t2Dc3oGuRhphmWOTKUR8jWyN0Pnon1g3iebKCNDNmKmxo8",
+        "plotly-4.1.2.min.js");
+
+    /// <summary>
+    /// Typesets formulas, as it does in Jupyter. Version 3 has all its glyphs and extensions in one
+    /// file; version 4 fetches them on demand, which fails offline.
+    /// </summary>
+    public static PinnedScript MathJax { get; } = new(
+        "mathjax",
+        "3.2.2",
+        "es5/tex-svg-full.js",
+        "4kE/rQ11E8xT9QgrCBTyvenkuPfQo8rXYQvJZuMgxyPOoUfpatjQPlgdv6V5yhUK",
+        "mathjax-3.2.2.js");
+
+    /// <summary>The address of a public copy.</summary>
+    public string Remote { get; init; } = $"https://cdn.jsdelivr.net/npm/{Package}@{Version}/{Path}";
+
+    /// <summary>The element with which a page asks for the script.</summary>
+    public string Meta =>
+        $"<meta name=\"workbook-{Package}\" content=\"assets/{Name}\" data-remote=\"{Remote}\" data-integrity=\"sha384-{Sha384}\">";
+}
+
+/// <summary>
+/// Where pages find plotly.js: beside them, or, when they were made on a machine without npm, at a
+/// public copy; browsers then check the same hash.
+/// </summary>
+internal static class PlotlyScript
+{
+    /// <summary>The link of pages that have the script beside them, in <c>assets/</c>.</summary>
+    public static PlotlyLink Local { get; } = new($"assets/{PinnedScript.Plotly.Name}", null);
+
+    /// <summary>The link of pages made on a machine without npm.</summary>
+    public static PlotlyLink Remote { get; } = new(PinnedScript.Plotly.Remote, $"sha384-{PinnedScript.Plotly.Sha384}");
+}

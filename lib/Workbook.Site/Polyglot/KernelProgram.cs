@@ -1,0 +1,96 @@
+using System.Diagnostics;
+using Workbook.Site.Notebooks;
+using Workbook.Site.Running;
+
+namespace Workbook.Site.Polyglot;
+
+/// <summary>
+/// The program of <c>lib/Workbook.Kernel</c>. Few ask for it, so no ordinary build makes it: it is
+/// built when it is first wanted, and again when it has changed.
+/// </summary>
+internal static class KernelProgram
+{
+    private const string Name = "Workbook.Kernel";
+    private static readonly SemaphoreSlim Building = new(1);
+
+    /// <summary>The program's file.</summary>
+    /// <param name="tell">Told when it must be built first.</param>
+    /// <param name="cancellationToken">Gives the building up.</param>
+    /// <exception cref="EngineException">It can't be built.</exception>
+    internal static async Task<string> GetAsync(
+        Action<string>? tell = null, CancellationToken cancellationToken = default)
+    {
+        var folder = Folder();
+        var program = Path.Combine(folder, "bin", "Release", "net10.0", $"{Name}.dll");
+        await Building.WaitAsync(cancellationToken);
+        try
+        {
+            if (!IsNewest(program, folder))
+            {
+                tell?.Invoke("Building .NET Interactive's kernel, once…");
+                await BuildAsync(folder, cancellationToken);
+            }
+
+            return program;
+        }
+        finally
+        {
+            Building.Release();
+        }
+    }
+
+    private static string Folder()
+    {
+        try
+        {
+            return Path.Combine(RepositoryRoot.Find(AppContext.BaseDirectory), "lib", Name);
+        }
+        catch (SiteException error)
+        {
+            throw new EngineException(
+                "The polyglot engine is built from the workbook's repository, and this program is not in it: "
+                    + $"{error.Message}",
+                error);
+        }
+    }
+
+    private static bool IsNewest(string program, string folder) =>
+        File.Exists(program) && Directory.EnumerateFiles(folder)
+            .Where(file => Path.GetExtension(file) is ".cs" or ".csproj")
+            .All(file => File.GetLastWriteTimeUtc(file) <= File.GetLastWriteTimeUtc(program));
+
+    private static async Task BuildAsync(string folder, CancellationToken cancellationToken)
+    {
+        var info = new ProcessStartInfo(DotNet.Path) { WorkingDirectory = folder, RedirectStandardOutput = true };
+        foreach (var argument in (string[])[
+            "build",
+            "-c",
+            "Release",
+            "-nodeReuse:false",
+            "-nologo",
+            "-v:quiet",
+            "-clp:NoSummary",
+            "-p:UseSharedCompilation=false",
+        ])
+        {
+            info.ArgumentList.Add(argument);
+        }
+
+        info.Environment["DOTNET_CLI_UI_LANGUAGE"] = "en";
+        info.Environment["DOTNET_CLI_TELEMETRY_OPTOUT"] = "1";
+        using var build = Process.Start(info)!;
+        try
+        {
+            var said = (await build.StandardOutput.ReadToEndAsync(cancellationToken)).Trim();
+            await build.WaitForExitAsync(cancellationToken);
+            if (build.ExitCode != 0)
+                throw new EngineException(
+                    $"The polyglot engine could not be built from lib/{Name}: {said.Split('\n')[0].Trim()}");
+        }
+        catch (OperationCanceledException)
+        {
+            build.Kill(entireProcessTree: true);
+            throw;
+        }
+    }
+}
