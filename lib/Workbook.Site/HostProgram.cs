@@ -34,14 +34,13 @@ internal static class HostProgram
         else
             RunCells(new(stream, ProtocolJson.Default.HostReport, ProtocolJson.Default.HostRequest), pipeName);
 
-        // The runner is gone or has what it wanted; what cells have started must not outlive this
-        // process.
+        // The runner is gone or done. Programs that cells started must not outlive this process.
         Leftovers.Kill(HostStart.MarkVariable, pipeName);
         OwnProcessGroup.End();
         return 0;
     }
 
-    /// <summary>Connects to the runner, unless that is gone before it can.</summary>
+    /// <summary>Connects to the runner, unless the runner dies first.</summary>
     private static bool IsConnected(NamedPipeClientStream stream, int runner)
     {
         for (var patience = Stopwatch.StartNew();
@@ -62,8 +61,8 @@ internal static class HostProgram
     }
 
     /// <summary>
-    /// Reads requests on this thread, of which no cell can make use, so that the pipe's end is
-    /// noticed whatever a cell does.
+    /// Reads requests on this thread, which no cell can block. So the end of the pipe is noticed
+    /// whatever a cell does.
     /// </summary>
     private static void RunCells(MessagePipe<HostReport, HostRequest> pipe, string mark)
     {

@@ -1,4 +1,4 @@
-// Stands in the head of each page, so that what the reader has seen before is never covered for a moment, and nothing moves.
+// Runs in each page's head, so that content the reader has seen is never covered, even for a moment.
 (function () {
   const root = document.documentElement;
   const open = new Set();
@@ -38,7 +38,7 @@
   paint();
   paintAll();
 
-  // Paper shows everything, and its figures are drawn when they have a place.
+  // Print shows everything. Its figures are drawn once they are visible.
   addEventListener("beforeprint", () => { onPaper = true; paintAll(); });
   addEventListener("afterprint", () => { onPaper = false; paintAll(); });
 })();

@@ -1,4 +1,4 @@
-// Only in pages that `workbook serve` shows: loads a page anew when it has been made anew, and shows what went wrong.
+// Only in pages from `workbook serve`: reloads a page after a render, and shows errors.
 "use strict";
 
 (function live() {

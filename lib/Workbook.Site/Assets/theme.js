@@ -1,4 +1,4 @@
-// Stands in the head of each page and runs before anything is painted, so that the colours never flash.
+// Runs in each page's head, before the first paint, so that the colours never flash.
 (function () {
   let choice = null;
   try { choice = localStorage.getItem("workbook.theme"); } catch { /* a browser may forbid storage to file:// pages */ }

@@ -6,8 +6,8 @@ using Workbook.Site.Running.Host;
 namespace Workbook.Site.Exporting;
 
 /// <summary>
-/// What every cell can call and a program can't: <c>display(x)</c>, <c>x.Display()</c>,
-/// <c>HTML("…")</c> become calls of the gallery.
+/// Rewrites calls that only cells can make. <c>display(x)</c>, <c>x.Display()</c> and
+/// <c>HTML("…")</c> become calls to the gallery.
 /// </summary>
 internal static class CellCalls
 {

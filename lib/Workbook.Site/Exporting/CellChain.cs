@@ -10,8 +10,8 @@ using Workbook.Site.Running.Host;
 namespace Workbook.Site.Exporting;
 
 /// <summary>
-/// The cells as scripts that continue each other, compiled and not run: so that each name in a cell
-/// is known to mean this cell's variable, an earlier cell's, or a library's.
+/// Compiles the cells as a chain of scripts, without running them. This tells whether a name refers
+/// to this cell's variable, an earlier cell's, or a library's.
 /// </summary>
 internal sealed partial class CellChain(string folder, IReadOnlyList<ExportedCell> cells)
 {
@@ -27,8 +27,8 @@ internal sealed partial class CellChain(string folder, IReadOnlyList<ExportedCel
         CSharpCompilation? previous = null;
         foreach (var cell in cells.Where(cell => cell.IsKept))
         {
-            // Directives for packages are obeyed already; blanks in their place leave all else
-            // where it was.
+            // The packages are restored already. Spaces replace their directives, so all other code
+            // keeps its position.
             var source = PackageLine().Replace(cell.Cell.Source, match => new string(' ', match.Length));
             var tree = CSharpSyntaxTree.ParseText(source, Parsing, $"cell {cell.Number}");
             if (Refusal(tree) is { } refusal)
@@ -81,7 +81,7 @@ internal sealed partial class CellChain(string folder, IReadOnlyList<ExportedCel
         SyntaxTree tree, IEnumerable<MetadataReference> references, CSharpCompilation? previous) =>
         CSharpCompilation.CreateScriptCompilation(
             tree.FilePath.Replace(' ', '-'), tree, references,
-            // A cell's own class needs a name that no cell can say.
+            // The cell's generated class needs a name that no cell can spell.
             new CSharpCompilationOptions(OutputKind.DynamicallyLinkedLibrary, scriptClassName: "Submission#0")
                 .WithUsings(CellLanguage.Imports.Append(typeof(CellFunctions).FullName!))
                 .WithMetadataReferenceResolver(_files),

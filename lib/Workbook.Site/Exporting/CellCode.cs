@@ -5,9 +5,9 @@ using Microsoft.CodeAnalysis.CSharp.Syntax;
 namespace Workbook.Site.Exporting;
 
 /// <summary>
-/// A cell's text as part of a program. Only what must differ does: what a cell ends with is handed
-/// to the gallery, variables without a value get one, functions and types lose <c>public</c> and
-/// the like.
+/// Turns a cell's text into part of a program, with as few changes as possible. The cell's final
+/// value goes to the gallery, uninitialized variables get a value, and functions and types lose
+/// modifiers such as <c>public</c>.
 /// </summary>
 internal static class CellCode
 {
@@ -64,7 +64,7 @@ internal static class CellCode
         {
             case FieldDeclarationSyntax field:
                 Drop(field.Modifiers, NotOnLocals, edits);
-                // A field has a value from the beginning, and a later cell may count on it.
+                // A script's field starts with a default value, and a later cell may rely on that.
                 foreach (var variable in field.Declaration.Variables.Where(variable => variable.Initializer is null))
                     edits.Insert(variable.Span.End, " = default");
                 break;

@@ -7,7 +7,7 @@ using Microsoft.CodeAnalysis.Text;
 namespace Workbook.Site.Exporting;
 
 /// <summary>
-/// Changes to a cell's text, each at its place, so that all between them stays as its author wrote
+/// Collects changes to a cell's text by position. The text between them stays as its author wrote
 /// it.
 /// </summary>
 internal sealed class CellEdits(ExportedCell cell)
@@ -17,7 +17,8 @@ internal sealed class CellEdits(ExportedCell cell)
     private readonly string _source = cell.Tree.ToString();
 
     /// <summary>
-    /// A label after the cell, where a <c>return</c> in its middle leads; null when none does.
+    /// The label after the cell that an early <c>return</c> jumps to; null when the cell has no
+    /// such return.
     /// </summary>
     internal string? EndLabel { get; private set; }
 
@@ -42,7 +43,7 @@ internal sealed class CellEdits(ExportedCell cell)
             if (position < at) continue;
             text.Append(_source, at, position - at);
             at = position;
-            // What is put before a token comes before the token's own change.
+            // An insertion before a token comes before the token's own replacement.
             foreach (var (length, put) in here.OrderBy(edit => edit.Length))
             {
                 text.Append(put);
@@ -65,7 +66,7 @@ internal sealed class CellEdits(ExportedCell cell)
         }
     }
 
-    /// <summary>Puts new names in the place of old ones.</summary>
+    /// <summary>Applies the new names from <see cref="CellNames"/>.</summary>
     internal void Names()
     {
         foreach (var token in cell.Tree.GetRoot()

@@ -6,10 +6,10 @@ using Microsoft.CodeAnalysis.Text;
 namespace Workbook.Site.Exporting;
 
 /// <summary>
-/// Gives everything that cells declare a name of its own. In a notebook a later cell may declare a
-/// variable, a function or a type again, and a block may use a cell's name for its own; in a
-/// program all of them stand in one method, or beside each other, and may not. The second
-/// <c>cluster</c> becomes <c>cluster2</c>, here and wherever it is meant.
+/// Gives each declaration a unique name. In a notebook, a later cell may declare a variable, a
+/// function or a type again, and a block may reuse a cell's name. A program forbids that, because
+/// all of them share one scope. So the second <c>cluster</c> becomes <c>cluster2</c>, in its
+/// declaration and in all its uses.
 /// </summary>
 internal static class CellNames
 {
@@ -23,7 +23,7 @@ internal static class CellNames
             cell => cell.Tree.GetRoot().DescendantTokens().Where(token => token.IsKind(SyntaxKind.IdentifierToken)))
             .Select(token => token.ValueText).ToHashSet();
         var taken = new HashSet<string>(Reserved);
-        // Where a declaration stands tells it from all others, in whatever cell it is met.
+        // A declaration's position identifies it, in whichever cell it is used.
         var names = new Dictionary<(SyntaxTree, TextSpan), string>();
         foreach (var cell in kept)
         {
@@ -50,8 +50,7 @@ internal static class CellNames
     }
 
     /// <summary>
-    /// Variables, functions and types of the cell itself: members of the class that scripting makes
-    /// of it.
+    /// The cell's own variables, functions and types: the members of its generated class.
     /// </summary>
     private static IEnumerable<(string Name, Location Place)> TopLevel(ExportedCell cell) =>
         cell.Script!.ScriptClass!.GetMembers()
@@ -61,8 +60,8 @@ internal static class CellNames
             .Select(member => (member.Name, member.Locations[0]));
 
     /// <summary>
-    /// Variables of blocks and loops that stand in no function: those of functions may hide a name,
-    /// and so may stay.
+    /// The variables of blocks and loops outside functions. A function's variables may hide a name,
+    /// so they keep theirs.
     /// </summary>
     private static IEnumerable<(string Name, Location Place)> InBlocks(ExportedCell cell)
     {

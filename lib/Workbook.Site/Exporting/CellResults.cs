@@ -5,7 +5,9 @@ using Workbook.Site.Running.Host;
 
 namespace Workbook.Site.Exporting;
 
-/// <summary>What a cell ends with, an expression or <c>return x;</c>, is shown.</summary>
+/// <summary>
+/// Makes the program show a cell's final value: its last expression, or <c>return x;</c>.
+/// </summary>
 internal static class CellResults
 {
     internal static void Rewrite(ExportedCell cell, CellEdits edits)
@@ -28,7 +30,7 @@ internal static class CellResults
     private static void ShowFinal(ExpressionSyntax expression, SemanticModel model, CellEdits edits)
     {
         var type = model.GetTypeInfo(expression).ConvertedType;
-        // What `display` gives is shown already.
+        // The result of `display` is already shown.
         if (type is { SpecialType: SpecialType.System_Void } or { Name: nameof(DisplayedValue) })
         {
             edits.Insert(expression.Span.End, ";");

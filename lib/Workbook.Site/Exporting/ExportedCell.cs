@@ -7,13 +7,13 @@ using Workbook.Site.Running.Packages;
 namespace Workbook.Site.Exporting;
 
 /// <summary>
-/// A code cell on its way into a program: what it says, what its names mean, and what it becomes.
+/// A code cell during export: its source, the meaning of its names, and its text in the program.
 /// </summary>
 internal sealed class ExportedCell(Cell cell, int number)
 {
     internal Cell Cell { get; } = cell with { Source = CellLanguage.WithoutChoice(cell.Source) };
 
-    /// <summary>Which cell of the notebook, text cells counted, from 1.</summary>
+    /// <summary>The cell's number in the notebook, from 1, counting text cells too.</summary>
     internal int Number { get; } = number;
 
     internal IReadOnlyList<PackageDirective> Packages { get; } = PackageDirective.In(cell.Source);
@@ -26,10 +26,7 @@ internal sealed class ExportedCell(Cell cell, int number)
 
     internal SyntaxTree Tree => Script!.SyntaxTrees[0];
 
-    /// <summary>
-    /// What its declarations are called in the program, by where they stand, when not as in the
-    /// cell.
-    /// </summary>
+    /// <summary>The new names of renamed declarations, by position.</summary>
     internal Dictionary<(SyntaxTree, TextSpan), string> NewNames { get; set; } = [];
 
     /// <summary>Its statements, as they stand in the program.</summary>

@@ -3,7 +3,7 @@ using Microsoft.CodeAnalysis;
 
 namespace Workbook.Site.Exporting;
 
-/// <summary>What every cell has of .NET itself, and so every exported program.</summary>
+/// <summary>The parts of .NET that every cell, and so every exported program, can use.</summary>
 internal static class Framework
 {
     /// <summary>The assemblies of the runtime, without those of ASP.NET Core; read once.</summary>

@@ -4,13 +4,14 @@ using Workbook.Site.Notebooks;
 namespace Workbook.Site.Exporting;
 
 /// <summary>
-/// The projects behind the built libraries that cells name by <c>#r</c>: a file-based program can
-/// build on a project and on a package, but not on a bare library.
+/// Finds the projects that build the libraries which cells name with <c>#r</c>. A file-based
+/// program can reference a project or a package, but not a bare library.
 /// </summary>
 internal sealed partial class LibraryProjects
 {
     /// <summary>
-    /// Folders between a project's and its library's: <c>bin/Release/net10.0/linux-x64</c>.
+    /// The most folder levels between a project and its library, as in
+    /// <c>bin/Release/net10.0/linux-x64</c>.
     /// </summary>
     private const int DeepestOutput = 5;
 
@@ -37,8 +38,7 @@ internal sealed partial class LibraryProjects
     }
 
     /// <summary>
-    /// The project of this repository's library, in which values learn to show themselves on the
-    /// console.
+    /// The project of this repository's library, which can show values on the console.
     /// </summary>
     internal string Own { get; }
 

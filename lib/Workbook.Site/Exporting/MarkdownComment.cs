@@ -4,8 +4,8 @@ using System.Text.RegularExpressions;
 namespace Workbook.Site.Exporting;
 
 /// <summary>
-/// A text cell as comments: paragraphs and items wrapped, tables, headings and code left as they
-/// stand.
+/// Turns a text cell into comments. Paragraphs and list items are wrapped; tables, headings and
+/// code stay unchanged.
 /// </summary>
 internal static partial class MarkdownComment
 {
@@ -66,7 +66,7 @@ internal static partial class MarkdownComment
     }
 
     /// <summary>
-    /// What a paragraph or an item begins with, below which its other lines stand.
+    /// The marker that starts a paragraph or a list item. Its other lines are indented by as much.
     /// </summary>
     [GeneratedRegex(@"^\s*(([-*+>]|\d+\.) +)*")]
     private static partial Regex Start();

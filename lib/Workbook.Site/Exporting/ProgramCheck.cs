@@ -4,13 +4,15 @@ using Microsoft.CodeAnalysis.CSharp;
 namespace Workbook.Site.Exporting;
 
 /// <summary>
-/// Compiles an exported program, and finds which cell is to blame when that fails: the reader is to
-/// get a program that runs.
+/// Compiles an exported program, and finds the cell to blame when that fails, so that the reader
+/// gets a program that runs.
 /// </summary>
 internal static class ProgramCheck
 {
     /// <summary>Leaves out what does not compile.</summary>
-    /// <returns>Whether there was anything, so that the program must be written anew.</returns>
+    /// <returns>
+    /// Whether something was left out, so that the program must be written again.
+    /// </returns>
     internal static bool Blame(
         string text, ProgramText program, LibraryProjects libraries, IReadOnlyList<ExportedCell> cells)
     {
@@ -18,11 +20,11 @@ internal static class ProgramCheck
             text, libraries.Files.Concat(cells.Where(cell => cell.IsKept).SelectMany(cell => cell.PackageFiles)))
             .Where(diagnostic => diagnostic.Severity == DiagnosticSeverity.Error && diagnostic.Location.IsInSource)
             .ToList();
-        // A namespace that is not there makes every cell wrong, so that comes first.
+        // A missing namespace causes errors in every cell, so it is handled first.
         var usings = errors.Select(error => program.Origin(LineOf(error)).Using).OfType<string>().ToList();
         usings.ForEach(program.LeaveOut);
         if (usings.Count > 0) return true;
-        // The first cell that is wrong may be what makes later ones wrong.
+        // The first broken cell may cause the errors in later ones.
         foreach (var error in errors.OrderBy(LineOf))
         {
             if (program.Origin(LineOf(error)).Cell is { } number
@@ -37,7 +39,7 @@ internal static class ProgramCheck
         return false;
     }
 
-    /// <summary>What the compiler says of a program.</summary>
+    /// <summary>The compiler's diagnostics for a program.</summary>
     internal static IReadOnlyList<Diagnostic> Compile(string text, IEnumerable<string> libraries)
     {
         // With this feature the compiler passes over `#:` directives, which are for `dotnet run`.

@@ -5,8 +5,8 @@ using Workbook.Site.Pages;
 namespace Workbook.Site.Exporting;
 
 /// <summary>
-/// The whole program: what it is built with, what it uses, the notebook's cells in order, and their
-/// types at the end.
+/// Writes the whole program: its build directives, its imports, the notebook's cells in order, and
+/// their types at the end.
 /// </summary>
 internal sealed class ProgramText(
     Notebook notebook, IReadOnlyList<ExportedCell> cells, LibraryProjects libraries, ExportOptions options)
@@ -40,7 +40,7 @@ internal sealed class ProgramText(
         return _text.ToString().TrimEnd() + "\n";
     }
 
-    /// <summary>Which cell, or which <c>using</c>, a line of the program came from.</summary>
+    /// <summary>The cell or the <c>using</c> that a line of the program came from.</summary>
     internal (int? Cell, string? Using) Origin(int line)
     {
         var origin = _origins.FindLast(origin => origin.Line <= line);
@@ -81,7 +81,7 @@ internal sealed class ProgramText(
         var usings = kept.SelectMany(cell => cell.Usings)
             .Except(imports)
             .Distinct()
-            .Where(one => !_noUsings.Contains(one));
+            .Where(directive => !_noUsings.Contains(directive));
         foreach (var directive in imports.Concat(usings.Order(UsingOrder.Instance)))
             Put($"{directive}\n", null, directive);
         Put($"""
@@ -134,16 +134,14 @@ internal sealed class ProgramText(
     private static string Literal(string text) =>
         Microsoft.CodeAnalysis.CSharp.SymbolDisplay.FormatLiteral(text, quote: true);
 
-    /// <summary>
-    /// Namespaces before <c>using static</c> and names given, which must stand last.
-    /// </summary>
+    /// <summary>Sorts namespaces first, then <c>using static</c>, then aliases.</summary>
     private sealed class UsingOrder : IComparer<string>
     {
         internal static readonly UsingOrder Instance = new();
 
-        public int Compare(string? one, string? other) =>
-            Rank(one).CompareTo(Rank(other)) is var rank and not 0 ? rank
-                : string.CompareOrdinal(one?.TrimEnd(';'), other?.TrimEnd(';'));
+        public int Compare(string? first, string? second) =>
+            Rank(first).CompareTo(Rank(second)) is var rank and not 0 ? rank
+                : string.CompareOrdinal(first?.TrimEnd(';'), second?.TrimEnd(';'));
 
         private static int Rank(string? directive) => directive!.Contains('=', StringComparison.Ordinal) ? 2
             : directive.StartsWith("using static", StringComparison.Ordinal) ? 1 : 0;

@@ -27,8 +27,8 @@ internal static class ProgramWriter
     }
 
     /// <summary>
-    /// Packages must be had here to tell what a cell's names mean; a cell whose package can't be
-    /// had is left out.
+    /// Restores the packages, because a cell's names can't be resolved without them. A cell whose
+    /// package is unavailable is left out.
     /// </summary>
     private static async Task RestoreAsync(string folder, IReadOnlyList<ExportedCell> cells)
     {
@@ -46,11 +46,11 @@ internal static class ProgramWriter
     }
 }
 
-/// <summary>What an exported program is to be.</summary>
+/// <summary>The options for exporting a notebook as a program.</summary>
 public sealed record ExportOptions
 {
     /// <summary>
-    /// Where the program will lie; paths in it start there. A relative path is taken from the
+    /// The program's file; paths in the program start at its folder. A relative path starts at the
     /// working directory.
     /// </summary>
     public required string Output { get; init; }

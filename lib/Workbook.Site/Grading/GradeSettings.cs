@@ -42,8 +42,8 @@ public sealed record GradeSettings(
 }
 
 /// <summary>One of several equal shares of the submissions.</summary>
-/// <param name="Number">Which share, from 1 on.</param>
-/// <param name="Count">How many shares there are.</param>
+/// <param name="Number">The share's number, from 1.</param>
+/// <param name="Count">The number of shares.</param>
 public sealed record Shard(int Number, int Count)
 {
     private const int Most = 10_000;

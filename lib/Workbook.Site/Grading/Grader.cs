@@ -11,7 +11,7 @@ public sealed class Grader
     private readonly GradeSettings _settings;
 
     /// <param name="folder">Holds one notebook, C# file or folder per student.</param>
-    /// <param name="settings">What to test.</param>
+    /// <param name="settings">The lab, the tests and their limits.</param>
     /// <exception cref="SiteException">The folder is missing or empty.</exception>
     public Grader(string folder, GradeSettings settings) =>
         (_submissions, _settings) = (Submission.AllIn(folder), settings);
@@ -21,7 +21,7 @@ public sealed class Grader
     /// </summary>
     /// <param name="shard">The share.</param>
     /// <param name="sandbox">Starts the processes.</param>
-    /// <param name="jobs">How many submissions run at once.</param>
+    /// <param name="jobs">The number of submissions that run at once.</param>
     /// <param name="tell">Takes a line whenever a submission is done, on any thread.</param>
     /// <param name="stop">Ends all processes.</param>
     public async Task<ShardFile> GradeAsync(

@@ -5,7 +5,7 @@ using Workbook.Site.Running;
 
 namespace Workbook.Site.Grading;
 
-/// <summary>How a submission is kept from the rest of the machine.</summary>
+/// <summary>The way a submission is isolated from the rest of the machine.</summary>
 internal enum Isolation
 {
     /// <summary>Not at all.</summary>

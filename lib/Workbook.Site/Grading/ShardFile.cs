@@ -5,7 +5,7 @@ namespace Workbook.Site.Grading;
 
 /// <summary>The results of one shard, with all that a merge must check.</summary>
 /// <param name="Shard">The shard; 1/1 holds the whole class.</param>
-/// <param name="Settings">How it was graded.</param>
+/// <param name="Settings">The settings that it was graded with.</param>
 /// <param name="Submissions">A hash of all submissions, also those of other shards.</param>
 /// <param name="Students">The results.</param>
 public sealed record ShardFile(

@@ -3,10 +3,10 @@ using System.Text.Json.Serialization;
 
 namespace Workbook.Site.Grading;
 
-/// <summary>How one test went.</summary>
+/// <summary>The result of one test.</summary>
 /// <param name="Name">The test.</param>
-/// <param name="Checks">What it checks, in a line.</param>
-/// <param name="Passed">How many seeds passed.</param>
+/// <param name="Checks">One line that says what the test checks.</param>
+/// <param name="Passed">The number of seeds that passed.</param>
 public sealed record TestResult(string Name, string Checks, int Passed)
 {
     /// <summary>The smallest failing run; null when all seeds passed.</summary>
@@ -27,7 +27,7 @@ public sealed record FailingRun(
 /// <param name="Sentence">The explanation for the student.</param>
 public sealed record MissingRule(string Name, string Sentence);
 
-/// <summary>What a submission's process reports after compiling, and after each part.</summary>
+/// <summary>The report of a submission's process after compiling, and after each part.</summary>
 /// <param name="Tests">The tests that have run since the last report.</param>
 /// <param name="Rule">The missing rule, judged by all tests so far.</param>
 /// <param name="Problem">One sentence that says why grading stops here; null when it goes
@@ -41,12 +41,12 @@ public sealed record GradeReport(IReadOnlyList<TestResult> Tests, MissingRule? R
 /// <param name="Problem">Why the other tests did not run; null when all did.</param>
 public sealed record StudentResult(string Student, IReadOnlyList<TestResult> Tests, MissingRule? Rule, string? Problem)
 {
-    /// <summary>How many tests passed from every seed.</summary>
+    /// <summary>The number of tests that passed from every seed.</summary>
     public int Passed(GradeSettings settings) => Tests.Count(test => test.Passed == settings.Seeds);
 }
 
-/// <summary>What a submission's process is asked to do.</summary>
-/// <param name="Settings">What to test.</param>
+/// <summary>The request to a submission's process.</summary>
+/// <param name="Settings">The lab, the tests and their limits.</param>
 /// <param name="Files">The submission.</param>
 /// <param name="Key">Signs the reports, see <see cref="SignedLines"/>.</param>
 internal sealed record GradeRequest(GradeSettings Settings, IReadOnlyList<SubmittedFile> Files, byte[] Key);

@@ -25,7 +25,7 @@ internal sealed partial record Submission(string Student, FileSystemInfo Entry)
         var entries = Visible(new DirectoryInfo(folder)).ToList();
         if (entries.Count == 0)
             throw new SiteException($"{folder} is empty; put one notebook, .cs file or folder per student into it.");
-        // Where ada.cs lies beside ada.ipynb, both keep their endings.
+        // If both ada.cs and ada.ipynb exist, they keep their extensions.
         return [.. entries.Select(entry => new Submission(
             entries.Any(other => other != entry && (Stem(other) == Stem(entry) || other.Name == Stem(entry)))
                 ? entry.Name

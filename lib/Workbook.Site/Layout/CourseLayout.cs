@@ -3,8 +3,7 @@ using Workbook.Site.Pages;
 namespace Workbook.Site.Layout;
 
 /// <summary>
-/// Lays out the site's first page and those of the whole course: the part of the work that
-/// <see cref="PageHost"/> does.
+/// Lays out the site's first page and the pages of the whole course, for <see cref="PageHost"/>.
 /// </summary>
 internal static class CourseLayout
 {

@@ -10,7 +10,7 @@ using Workbook.Site.Sources;
 namespace Workbook.Site.Layout;
 
 /// <summary>
-/// The side of the process that reads what people wrote, and lays it out, one thing after another.
+/// The inside of a page process. It reads what people wrote and lays it out, one request at a time.
 /// </summary>
 internal sealed class PageHost
 {
@@ -25,12 +25,11 @@ internal sealed class PageHost
     private GlossaryWords? _words;
 
     /// <summary>
-    /// Answers requests until nobody asks any more; that is noticed here, however long an answer
-    /// takes.
+    /// Answers requests until the pipe closes. This thread notices that even during a long answer.
     /// </summary>
     internal void Serve(MessagePipe<PageReport, PageRequest> pipe)
     {
-        // Whoever asks for a card will want a page, when the notebook has run.
+        // A request for a card is followed by one for a page, once the notebook has run.
         _ = Task.Run(WarmUpAsync);
         while (pipe.Receive() is { } request) _ = Task.Run(async () => pipe.Send(await AnswerAsync(request)));
     }
@@ -118,7 +117,7 @@ internal sealed class PageHost
         return new LaidOutPage(await PageRenderer.RenderSourceAsync(asked.Site, page, asked.Users), page.Search, []);
     }
 
-    /// <summary>What is known of the sources holds for one render.</summary>
+    /// <summary>The information about the sources is valid for one render.</summary>
     private void Enter(SourceTree tree)
     {
         if (_tree == tree) return;

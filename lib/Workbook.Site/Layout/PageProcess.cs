@@ -7,36 +7,35 @@ using Workbook.Site.Running;
 namespace Workbook.Site.Layout;
 
 /// <summary>
-/// Has other processes read what people wrote, and lay it out: notebooks, the texts about the
-/// course, sources. The libraries that do it go as deep and take as long as a text makes them, and
-/// a stack that overflows ends its process: so whatever a text holds, it spoils its own page and no
-/// other.
+/// Asks other processes to read and lay out what people wrote: notebooks, course texts and sources.
+/// A text can make the parsers run very long, or overflow the stack, which ends the process. This
+/// way, a bad text spoils only its own page.
 /// </summary>
 /// <remarks>
-/// Each process does one thing at a time, waits for the next, of this render or a later one, and
-/// ends with this program. There are as many as have ever been wanted at once.
+/// Each process handles one request at a time, waits for the next (also from a later render), and
+/// ends with this program. A new process starts only when all others are busy.
 /// </remarks>
-/// <param name="timeout">How much of a processor's time each thing may take.</param>
+/// <param name="timeout">The processor time that one request may take.</param>
 internal sealed class PageProcess(TimeSpan timeout)
 {
     private static readonly RunOptions Limits = new() { MemoryLimitBytes = 2L << 30 };
     private static readonly TimeSpan LookEvery = TimeSpan.FromMilliseconds(100);
 
     /// <summary>
-    /// On a busy machine a page may take so many times longer than it works; one that waits for
-    /// something, such as a pipe, ends then too.
+    /// The limit in real time is this many times the limit in processor time. It allows for a busy
+    /// machine, and ends a page that only waits, such as for a pipe.
     /// </summary>
     private const int Idleness = 20;
 
     /// <summary>
-    /// Each process has all of the compiler in memory, so many cores are not all used.
+    /// Each process holds the whole compiler in memory, so their number is limited.
     /// </summary>
     private const int Most = 4;
 
     private static readonly SemaphoreSlim Turn = new(Math.Min(Environment.ProcessorCount, Most));
     private static readonly ConcurrentStack<HostProcess<PageRequest, PageReport>> Waiting = new();
 
-    /// <summary>What the site tells of a notebook, as far as that stands in its text.</summary>
+    /// <summary>A notebook's card, as far as its text determines it.</summary>
     /// <exception cref="NotebookException">It can't be read within the limits.</exception>
     public async Task<LectureCard> ReadCardAsync(Notebook notebook, CancellationToken cancellationToken) =>
         ((CardIsRead)await AskOfNotebookAsync(new ReadCard(notebook), cancellationToken)).Card;
@@ -47,7 +46,7 @@ internal sealed class PageProcess(TimeSpan timeout)
         ((PageIsLaidOut)await AskOfNotebookAsync(request, cancellationToken)).Page;
 
     /// <summary>
-    /// Whatever is asked; the answer is <see cref="PageFails"/> when it can't be done.
+    /// Sends any request. The answer is <see cref="PageFails"/> when it can't be done.
     /// </summary>
     public async Task<PageReport> AskAsync(PageRequest request, CancellationToken cancellationToken)
     {
@@ -88,7 +87,7 @@ internal sealed class PageProcess(TimeSpan timeout)
     }
 
     /// <summary>
-    /// What the process answers; one that does not is ended, and why it did not is the answer.
+    /// Waits for the process's answer. If none comes, ends the process and returns the reason.
     /// </summary>
     private async Task<PageReport> AnswerAsync(
         HostProcess<PageRequest, PageReport> process, PageRequest request, CancellationToken cancellationToken)

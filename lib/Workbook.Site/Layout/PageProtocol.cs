@@ -16,17 +16,17 @@ namespace Workbook.Site.Layout;
 [JsonDerivedType(typeof(ExportNotebook), "export")]
 internal abstract record PageRequest;
 
-/// <summary>Something to be found out for a notebook's page.</summary>
+/// <summary>A request about a notebook's page.</summary>
 internal abstract record NotebookRequest(Notebook Notebook) : PageRequest;
 
-/// <summary>Say what the site tells of a notebook, as far as that stands in its text.</summary>
+/// <summary>Make a notebook's card, as far as its text determines it.</summary>
 internal sealed record ReadCard(Notebook Notebook) : NotebookRequest(Notebook);
 
 /// <summary>Lay out a notebook's page.</summary>
 /// <param name="Notebook">The notebook.</param>
-/// <param name="Run">What came of it.</param>
-/// <param name="Card">What the site tells of it.</param>
-/// <param name="Site">What the page knows of the others.</param>
+/// <param name="Run">The result of its run.</param>
+/// <param name="Card">Its card.</param>
+/// <param name="Site">The information about the whole site.</param>
 /// <param name="Glossary">The terms that its text leads to; null for none.</param>
 /// <param name="Sources">The sources that its code leads to.</param>
 internal sealed record LayOutLecture(
@@ -37,9 +37,9 @@ internal sealed record LayOutLecture(
 internal sealed record ReadText(string Text) : PageRequest;
 
 /// <summary>Lay out the site's first page, or one of the whole course.</summary>
-/// <param name="Page">Which.</param>
-/// <param name="Site">What it knows of the others.</param>
-/// <param name="Lectures">What each lecture of the site has for this page.</param>
+/// <param name="Page">The page.</param>
+/// <param name="Site">The information about the whole site.</param>
+/// <param name="Lectures">Each lecture's contribution to this page.</param>
 /// <param name="Text">The text that it is made of.</param>
 /// <param name="Glossary">The glossary, where the page needs it.</param>
 internal sealed record LayOutCoursePage(
@@ -52,8 +52,8 @@ internal sealed record LayOutCoursePage(
 
 /// <summary>Lay out the page of a source file.</summary>
 /// <param name="Path">The file, from the repository's folder on.</param>
-/// <param name="Code">What it holds.</param>
-/// <param name="Site">What the page knows of the others.</param>
+/// <param name="Code">Its text.</param>
+/// <param name="Site">The information about the whole site.</param>
 /// <param name="Users">The lectures that link to it.</param>
 /// <param name="Sources">The sources around it.</param>
 internal sealed record LayOutSource(
@@ -61,8 +61,9 @@ internal sealed record LayOutSource(
 
 /// <summary>The sources of a repository as one render finds them.</summary>
 /// <param name="Root">The repository's folder.</param>
-/// <param name="Render">The same for all pages of one render, and no others: what was found out for
-/// one page serves the next.</param>
+/// <param name="Render">
+/// Identifies the render. Its pages share what was found out about the sources.
+/// </param>
 internal sealed record SourceTree(string Root, Guid Render);
 
 /// <summary>Say which names a cell declares.</summary>
@@ -97,15 +98,15 @@ internal sealed record CellIsRead(IReadOnlyList<string> Declared) : PageReport;
 internal sealed record ProgramIsWritten(ExportedProgram Program) : PageReport;
 
 /// <summary>
-/// The answer to any <see cref="PageRequest"/> that can't be done, and why; the sentence goes on
-/// from a colon and has no end yet.
+/// The answer to any <see cref="PageRequest"/> that can't be done. The reason is half a sentence,
+/// to follow a colon.
 /// </summary>
 internal sealed record PageFails(string Reason) : PageReport;
 
 /// <summary>A page as it is written.</summary>
 /// <param name="Html">Its HTML.</param>
-/// <param name="Search">What the search can find in it.</param>
-/// <param name="Mentions">Where it uses the glossary's terms.</param>
+/// <param name="Search">Its search records.</param>
+/// <param name="Mentions">The places where it uses the glossary's terms.</param>
 internal sealed record LaidOutPage(string Html, IReadOnlyList<SearchRecord> Search, IReadOnlyList<Mention> Mentions)
 {
     /// <summary>
@@ -117,8 +118,7 @@ internal sealed record LaidOutPage(string Html, IReadOnlyList<SearchRecord> Sear
     public IReadOnlyList<PageLink> Links { get; init; } = [];
 
     /// <summary>
-    /// Whether it holds what it should. One that only says why it does not is laid out again by the
-    /// next render.
+    /// False when the page only says why it could not be made. The next render then tries again.
     /// </summary>
     public bool IsWhole { get; init; } = true;
 }

@@ -5,8 +5,9 @@ using Microsoft.CodeAnalysis.CSharp.Syntax;
 namespace Workbook.Site.Notebooks;
 
 /// <summary>
-/// What the cells of a notebook share, by names. A cell that only mentions a variable may have
-/// changed the object, so all that mention one of its names belong together.
+/// Finds which cells of a notebook depend on each other, by the names that they share. A cell that
+/// only mentions a variable may have changed its object, so all cells that mention a name belong
+/// together.
 /// </summary>
 internal sealed class CellPlan
 {
@@ -23,8 +24,8 @@ internal sealed class CellPlan
             ?? CSharpSyntaxTree.ParseText(source, Script).GetCompilationUnitRoot())];
         var declared = _cells.SelectMany(Declared).ToHashSet();
 
-        // What a package does with others' objects is left out, so that only who uses its results
-        // must do without them.
+        // A cell with a package counts only with the names that it declares. So only the cells that
+        // use its results depend on the package.
         _names = [.. _cells.Select(
             cell => (AsksForPackage(cell) ? Declared(cell) : Identifiers(cell)).Where(declared.Contains).ToHashSet())];
     }
@@ -33,7 +34,7 @@ internal sealed class CellPlan
     internal IReadOnlySet<string> NamesIn(int number) => _names[number];
 
     /// <summary>
-    /// The cells that must have run before one, in order, and all names that these and it use.
+    /// The cells that must run before a cell, in order, and all names that they and the cell use.
     /// </summary>
     internal (IReadOnlyList<int> Before, IReadOnlySet<string> Names) For(int number)
     {
@@ -66,8 +67,8 @@ internal sealed class CellPlan
             .Any(directive => directive.File.ValueText.StartsWith("nuget:", StringComparison.OrdinalIgnoreCase));
 
     /// <summary>
-    /// Whether every later cell needs it: it names libraries or namespaces. Those of a package are
-    /// only for cells that use it by name.
+    /// Whether every later cell needs this one, because it names libraries or namespaces. A cell
+    /// with a package is needed only by cells that use its names.
     /// </summary>
     private static bool IsForAll(CompilationUnitSyntax cell) =>
         (cell.Usings.Count > 0 || cell.GetReferenceDirectives().Count > 0) && !AsksForPackage(cell);
@@ -77,7 +78,9 @@ internal sealed class CellPlan
             .Where(token => token.IsKind(SyntaxKind.IdentifierToken))
             .Select(token => token.ValueText);
 
-    /// <summary>The names that later cells can use; what a lambda declares is its own.</summary>
+    /// <summary>
+    /// The names that later cells can use. A lambda's variables are not among them.
+    /// </summary>
     private static IEnumerable<string> Declared(CompilationUnitSyntax cell) =>
         cell.Members.SelectMany(member => member switch
         {

@@ -1,8 +1,7 @@
 namespace Workbook.Site.Notebooks;
 
 /// <summary>
-/// The tags by which a notebook's author tells the site what a cell is for. A cell without one is
-/// shown as it stands.
+/// The tags that tell the site what a cell is for. A cell without a tag is shown unchanged.
 /// </summary>
 internal static class CellTag
 {
@@ -21,7 +20,7 @@ internal static class CellTag
     /// <summary>Code that is folded.</summary>
     internal const string HideInput = "hide-input";
 
-    /// <summary>What the cell shows opens the site's first page, too.</summary>
+    /// <summary>The cell's output also opens the site's first page.</summary>
     internal const string FirstPage = "first-page";
 
     /// <summary>The cell's output is folded.</summary>

@@ -1,6 +1,6 @@
 namespace Workbook.Site.Notebooks;
 
-/// <summary>A notebook as it stands in git: cells without outputs.</summary>
+/// <summary>A notebook as git stores it: cells without outputs.</summary>
 /// <param name="Path">Full path of the <c>.ipynb</c> file.</param>
 /// <param name="Cells">The cells, in order.</param>
 public sealed record Notebook(string Path, IReadOnlyList<Cell> Cells)
@@ -26,7 +26,7 @@ public sealed record Notebook(string Path, IReadOnlyList<Cell> Cells)
     ];
 }
 
-/// <summary>What a cell holds.</summary>
+/// <summary>The kind of a cell's content.</summary>
 public enum CellKind
 {
     /// <summary>Text for the reader.</summary>
@@ -35,13 +35,13 @@ public enum CellKind
     /// <summary>Code, usually C#.</summary>
     Code,
 
-    /// <summary>Text shown as it stands.</summary>
+    /// <summary>Text that is shown unchanged.</summary>
     Raw,
 }
 
 /// <summary>One cell of a notebook.</summary>
 /// <param name="Id">nbformat's cell id, unique in its notebook.</param>
-/// <param name="Kind">What the cell holds.</param>
+/// <param name="Kind">The kind of its content.</param>
 /// <param name="Source">Its text, lines ended by <c>\n</c>.</param>
 /// <param name="Tags">nbformat's <c>metadata.tags</c>, such as <c>solution</c>, <c>exercise</c>,
 /// <c>ecosystem</c>.</param>

@@ -7,8 +7,7 @@ namespace Workbook.Site.Notebooks;
 public static class NotebookFile
 {
     /// <summary>
-    /// Bytes above which a file is not read: a notebook without outputs is a thousand times
-    /// smaller.
+    /// The size limit for a file, in bytes. A notebook without outputs is a thousand times smaller.
     /// </summary>
     public const long LargestFile = 64 << 20;
 

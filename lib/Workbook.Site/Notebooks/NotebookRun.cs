@@ -2,16 +2,16 @@ using System.Text.Json.Serialization;
 
 namespace Workbook.Site.Notebooks;
 
-/// <summary>What came of running a notebook: one entry a code cell, in order.</summary>
-/// <param name="Cells">What came of each code cell.</param>
+/// <summary>The result of running a notebook: one entry per code cell, in order.</summary>
+/// <param name="Cells">The result of each code cell.</param>
 /// <param name="Elapsed">Real time from the first cell's start to the last one's end.</param>
 public sealed record NotebookRun(IReadOnlyList<CellRun> Cells, TimeSpan Elapsed)
 {
-    /// <summary>How many cells failed.</summary>
+    /// <summary>The number of cells that failed.</summary>
     public int Failed => Cells.Count(cell => cell.Outcome == CellOutcome.Failed);
 }
 
-/// <summary>How a code cell ended.</summary>
+/// <summary>The way a code cell ended.</summary>
 public enum CellOutcome
 {
     /// <summary>It ran to its end.</summary>
@@ -23,8 +23,7 @@ public enum CellOutcome
     Failed,
 
     /// <summary>
-    /// It could not be tried, for a reason that is not the author's fault: a package that cannot be
-    /// had here.
+    /// It could not run, through no fault of the author: a package is unavailable here.
     /// </summary>
     Skipped,
 
@@ -35,12 +34,12 @@ public enum CellOutcome
     NotRun,
 }
 
-/// <summary>What came of one code cell.</summary>
+/// <summary>The result of one code cell.</summary>
 /// <param name="CellId">The cell's id.</param>
-/// <param name="Outcome">How it ended.</param>
+/// <param name="Outcome">The way it ended.</param>
 /// <param name="Reason">One sentence for the reader when it did not succeed, or had an expected
 /// error; otherwise null.</param>
-/// <param name="Outputs">What it showed, in the order it showed it.</param>
+/// <param name="Outputs">Its outputs, in order.</param>
 /// <param name="Elapsed">Real time it took.</param>
 public sealed record CellRun(
     string CellId, CellOutcome Outcome, string? Reason, IReadOnlyList<CellOutput> Outputs, TimeSpan Elapsed)
@@ -56,7 +55,9 @@ public sealed record CellRun(
 [JsonDerivedType(typeof(ErrorOutput), "error")]
 public abstract record CellOutput;
 
-/// <summary>Text written to the console, runs of the same stream joined.</summary>
+/// <summary>
+/// Text written to the console. Consecutive writes to the same stream are joined.
+/// </summary>
 /// <param name="IsError">Whether it went to standard error.</param>
 /// <param name="Text">The text, possibly with ANSI colours.</param>
 public sealed record StreamOutput(bool IsError, string Text) : CellOutput;
@@ -68,7 +69,6 @@ public sealed record DisplayOutput(IReadOnlyDictionary<string, string> Data) : C
 
 /// <summary>An exception or a compiler's complaint.</summary>
 /// <param name="Name">The exception's type name, or the diagnostic's id.</param>
-/// <param name="Message">What it says.</param>
-/// <param name="Trace">Where: the part of the stack that belongs to the reader, or the line and
-/// column.</param>
+/// <param name="Message">The error message.</param>
+/// <param name="Trace">The reader's part of the stack trace, or the line and column.</param>
 public sealed record ErrorOutput(string Name, string Message, string Trace) : CellOutput;

@@ -39,8 +39,8 @@ internal sealed record AnsiStyle(
     }
 
     /// <summary>
-    /// The style after the parameters of one sequence, such as <c>1;31</c>. What is unknown is
-    /// ignored, as terminals do.
+    /// The style after the parameters of one sequence, such as <c>1;31</c>. Unknown codes are
+    /// ignored, as in a terminal.
     /// </summary>
     public AnsiStyle Apply(string parameters)
     {
@@ -94,8 +94,8 @@ internal sealed record AnsiColor(string? Named, string? Exact)
     public static AnsiColor Basic(int index) => new(Names[index], null);
 
     /// <summary>
-    /// What follows 38 or 48: <c>5;n</c> of the 256-colour table or <c>2;r;g;b</c>. Null when it is
-    /// neither.
+    /// Reads the colour after 38 or 48: <c>5;n</c> from the 256-colour table, or <c>2;r;g;b</c>.
+    /// Null when it is neither.
     /// </summary>
     public static AnsiColor? Extended(Queue<int> codes)
     {

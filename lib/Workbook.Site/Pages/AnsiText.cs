@@ -13,8 +13,7 @@ internal static class AnsiText
     private const char Escape = '\u001b';
 
     /// <summary>
-    /// One piece of well-formed HTML a line: spans are closed at a line's end and opened again on
-    /// the next.
+    /// One piece of well-formed HTML per line: spans close at a line's end and reopen on the next.
     /// </summary>
     public static IReadOnlyList<string> ToHtmlLines(string text)
     {
@@ -116,8 +115,8 @@ internal static class AnsiText
     }
 
     /// <summary>
-    /// Controls, and the marks that turn the direction of text: with them a line can read as what
-    /// it is not.
+    /// Control characters, and marks that reverse the direction of text. They can make a line look
+    /// like something else.
     /// </summary>
     private static bool IsHarmful(char character) =>
         (char.IsControl(character) && character != '\t')

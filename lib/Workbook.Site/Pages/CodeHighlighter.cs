@@ -32,8 +32,9 @@ internal sealed class CodeHighlighter : IDisposable
     private SymbolNames? _names;
 
     /// <param name="folder">The folder that a relative <c>#r</c> starts from.</param>
-    /// <param name="symbols">Where what is known of names is gathered; without it names are
-    /// coloured only.</param>
+    /// <param name="symbols">
+    /// Collects information about names; without it, names are only coloured.
+    /// </param>
     public CodeHighlighter(string folder, SymbolTable? symbols = null)
     {
         var options = new CSharpCompilationOptions(
@@ -66,8 +67,8 @@ internal sealed class CodeHighlighter : IDisposable
     }
 
     /// <summary>
-    /// What a name in a text (<c>RaftRules</c>, <c>Explore.Seeds</c>) is, among the libraries of
-    /// the cells; null when that is not clear.
+    /// Looks up a name from a text (<c>RaftRules</c>, <c>Explore.Seeds</c>) in the cells'
+    /// libraries; null when it is unknown or ambiguous.
     /// </summary>
     public SymbolMark? Find(string name) =>
         _names?.Find(name) is { } found ? _symbols?.Mark(found.Symbol, found.Library) : null;
@@ -108,7 +109,7 @@ internal sealed class CodeHighlighter : IDisposable
 }
 
 /// <summary>
-/// The platform's libraries, as code to be coloured sees them; read once a process.
+/// The platform's libraries, as references for code to be coloured; read once per process.
 /// </summary>
 internal static class PlatformLibraries
 {

@@ -6,8 +6,8 @@ using Microsoft.CodeAnalysis.Text;
 namespace Workbook.Site.Pages;
 
 /// <summary>
-/// What a name in code is: its place in the page's table of symbols, and the address of its
-/// declaration when that has one.
+/// A name in code: its index in the page's symbol table, and the address of its declaration, if it
+/// has one.
 /// </summary>
 internal sealed record SymbolMark(int Index, string? Href);
 
@@ -18,9 +18,10 @@ internal static class CodePainter
     /// <param name="text">The whole text.</param>
     /// <param name="part">The part to paint.</param>
     /// <param name="spans">The classified spans, by place.</param>
-    /// <param name="marks">What is known of names, by where they begin.</param>
-    /// <param name="knobs">The names of literals that are worth changing, by where they
-    /// begin.</param>
+    /// <param name="marks">The known names, by start position.</param>
+    /// <param name="knobs">
+    /// The names of literals that are worth changing, by start position.
+    /// </param>
     /// <param name="isByLine">Whether each line must be well-formed HTML by itself.</param>
     public static string Paint(
         string text,
@@ -34,7 +35,7 @@ internal static class CodePainter
         var position = part.Start;
         var met = new HashSet<int>();
 
-        // Some spans are classified twice, as what they are and as static.
+        // Some spans are classified twice: by their kind, and as static.
         foreach (var same in spans.Where(span => span.TextSpan.Start >= part.Start && span.TextSpan.End <= part.End)
             .GroupBy(span => span.TextSpan))
         {
@@ -90,8 +91,8 @@ internal static class CodePainter
         ClassificationTypeNames.PropertyName or ClassificationTypeNames.ConstantName
             or ClassificationTypeNames.EnumMemberName or ClassificationTypeNames.EventName => "p",
 
-        // Not so FieldName: to Roslyn a script's variables are fields, to a reader they are
-        // variables.
+        // FieldName gets no colour: Roslyn sees a script's variables as fields, but a reader does
+        // not.
         _ when classification.StartsWith("xml doc comment", StringComparison.Ordinal) => "c",
         _ => null,
     };

@@ -10,21 +10,21 @@ namespace Workbook.Site.Pages;
 /// <param name="Json">The facts, as the value's formatter wrote them.</param>
 public sealed record CourseFact(string Kind, string Cell, string? Plot, string Json)
 {
-    /// <summary>What that element draws, as Plotly's JSON; null when none does.</summary>
+    /// <summary>The drawing, as Plotly's JSON; null when no cell draws it.</summary>
     public string? Drawing { get; init; }
 
     /// <summary>The same in words.</summary>
     public string DrawingInWords { get; init; } = "";
 
-    /// <summary>What was found without each rule of a system.</summary>
+    /// <summary>The findings for each rule of a system, when that rule is off.</summary>
     public const string Rules = "application/vnd.workbook.rules+json";
 
     /// <summary>Published numbers beside ours.</summary>
     public const string Comparison = "application/vnd.workbook.comparison+json";
 
     /// <summary>
-    /// What a cell with the tag <see cref="CellTag.FirstPage"/> showed, as HTML: it stands on the
-    /// site's first page, too.
+    /// The HTML output of a cell with the tag <see cref="CellTag.FirstPage"/>. It also appears on
+    /// the site's first page.
     /// </summary>
     public const string Opening = "text/html";
 
@@ -81,8 +81,8 @@ public sealed record PlaceInLecture(LectureCard Lecture, string Id)
     public string Href => Id.Length == 0 ? Lecture.Href : $"{Lecture.Href}#{Uri.EscapeDataString(Id)}";
 }
 
-/// <summary>A page of the site that is no lecture's.</summary>
-/// <param name="Name">Its file name without ending.</param>
+/// <summary>A page of the site that is not a lecture.</summary>
+/// <param name="Name">Its file name without extension.</param>
 /// <param name="Title">Its title.</param>
 /// <param name="Summary">One sentence about it.</param>
 public sealed record CoursePage(string Name, string Title, string Summary)
@@ -121,6 +121,6 @@ public sealed record CoursePage(string Name, string Title, string Summary)
     /// <summary>The page's address, relative to the site's folder.</summary>
     public string Href => Name + ".html";
 
-    /// <summary>A place of it for the search.</summary>
+    /// <summary>A search record for one place in the page.</summary>
     internal SearchRecord Record(string section, string id, string text) => new(Href, Title, section, id, text, "");
 }

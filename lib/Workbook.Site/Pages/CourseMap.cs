@@ -32,7 +32,7 @@ public sealed record CourseMap(IReadOnlyList<MapPart> Parts)
     /// <summary>All lectures on it.</summary>
     public IReadOnlyList<MapStop> Stops => [.. Parts.SelectMany(part => part.Stops)];
 
-    /// <summary>How many lectures the longest part has.</summary>
+    /// <summary>The number of lectures in the longest part.</summary>
     public int Rows => Parts.Count == 0 ? 0 : Parts.Max(part => part.Stops.Count);
 
     /// <summary>Lays the lectures out.</summary>
@@ -108,7 +108,9 @@ public sealed record CourseMap(IReadOnlyList<MapPart> Parts)
         return string.Create(CultureInfo.InvariantCulture, $"M{x1} {y1}C{bend1} {y1} {bend2} {y2} {x2} {y2}");
     }
 
-    /// <summary>The lectures whose names begin so: <c>05</c> is <c>05-raft</c>.</summary>
+    /// <summary>
+    /// The lectures whose names start with a prefix: <c>05</c> finds <c>05-raft</c>.
+    /// </summary>
     internal static IEnumerable<LectureCard> Named(string beginning, IEnumerable<LectureCard> lectures) =>
         beginning.Length == 0 ? [] :
             lectures.Where(lecture => lecture.Name == beginning

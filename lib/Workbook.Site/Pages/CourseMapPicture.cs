@@ -4,7 +4,7 @@ using System.Text;
 
 namespace Workbook.Site.Pages;
 
-/// <summary>The map as a picture that stands by itself, for the repository's README.</summary>
+/// <summary>The map as a standalone picture, for the repository's README.</summary>
 public static class CourseMapPicture
 {
     private const int Part = 190, Row = 38, Head = 34, LongestTitle = 20;
@@ -45,7 +45,9 @@ public static class CourseMapPicture
         void Add(FormattableString line) => svg.Append(line.ToString(CultureInfo.InvariantCulture)).Append('\n');
     }
 
-    /// <summary><c>5 Raft</c>: what stands before a title's colon is its name.</summary>
+    /// <summary>
+    /// <c>5 Raft</c>: a lecture's name is the part of its title before the colon.
+    /// </summary>
     private static string Label(LectureCard card)
     {
         var title = card.Title.Split(card.Name.StartsWith("lab-", StringComparison.Ordinal) ? '\n' : ':')[0];

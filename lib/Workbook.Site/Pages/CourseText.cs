@@ -6,8 +6,8 @@ using Workbook.Site.Notebooks;
 namespace Workbook.Site.Pages;
 
 /// <summary>An item of a list in one of the course's own texts.</summary>
-/// <param name="Name">What stands before its colon, or all of it.</param>
-/// <param name="Text">What stands behind the colon; empty when there is none.</param>
+/// <param name="Name">The text before its colon, or all of it.</param>
+/// <param name="Text">The text after the colon; empty when there is none.</param>
 public sealed record CourseItem(string Name, string Text);
 
 /// <summary>A part of one of the course's own texts.</summary>
@@ -22,15 +22,15 @@ public sealed record CoursePart(string Name, string Html, string Plain, IReadOnl
 }
 
 /// <summary>
-/// A text about the course as a whole: headings of level 2, each with paragraphs and a list of
-/// items <c>name: rest</c>. The map, the kinds of mistakes, the threads and the glossary are such
-/// texts. Pages are made of them; what no page understands is left out.
+/// A text about the whole course: headings of level 2, each with paragraphs and a list of <c>name:
+/// rest</c> items. The map, the kinds of mistakes, the threads and the glossary are such texts.
+/// Pages ignore everything else in them.
 /// </summary>
 /// <param name="Parts">Its parts, in order.</param>
 /// <param name="Version">Changes whenever the text does.</param>
 public sealed record CourseText(IReadOnlyList<CoursePart> Parts, string Version)
 {
-    /// <summary>What stands in a file that is not there.</summary>
+    /// <summary>The text of a missing file.</summary>
     public static readonly CourseText None = new([], "");
 
     private static readonly MarkdownPipeline Pipeline = new MarkdownPipelineBuilder().DisableHtml().Build();

@@ -4,9 +4,9 @@ using System.Text.Json;
 namespace Workbook.Site.Pages;
 
 /// <summary>
-/// Reads the facts that cells showed. They come from whatever library a notebook loads, so anything
-/// may be in them: what has another type counts as missing, and what cannot be read at all is left
-/// out with one sentence.
+/// Reads the facts that cells showed. Any library may have written them, so they are not trusted. A
+/// member of the wrong type counts as missing, and an unreadable fact is left out with one
+/// sentence.
 /// </summary>
 internal static class FactReader
 {
@@ -22,19 +22,19 @@ internal static class FactReader
         List<string> complaints = [];
         foreach (var (lecture, fact) in facts)
         {
-            T? one = null;
+            T? value = null;
             try
             {
                 using var document = JsonDocument.Parse(fact.Json);
-                one = document.RootElement.ValueKind == JsonValueKind.Object ? read(document.RootElement) : null;
+                value = document.RootElement.ValueKind == JsonValueKind.Object ? read(document.RootElement) : null;
             }
             catch (Exception error) when (error is JsonException or InvalidOperationException)
             {
-                // Said below, as for facts that are well formed and hold nothing.
+                // This is reported below, like facts that are well formed but empty.
             }
 
-            if (one is not null)
-                found.Add(one);
+            if (value is not null)
+                found.Add(value);
             else
                 complaints.Add(
                     $"A cell of “{lecture.Title}” showed {what} that cannot be read; they are left out here.");

@@ -4,10 +4,10 @@ using System.Text.Json;
 namespace Workbook.Site.Pages;
 
 /// <summary>A published number beside ours.</summary>
-/// <param name="Quantity">What is counted or measured.</param>
-/// <param name="Published">What the paper has.</param>
-/// <param name="Ours">What comes out here; empty when it is not reproduced.</param>
-/// <param name="Gap">By how much ours differs.</param>
+/// <param name="Quantity">The quantity that is counted or measured.</param>
+/// <param name="Published">The paper's number.</param>
+/// <param name="Ours">Our number; empty when it is not reproduced.</param>
+/// <param name="Gap">The difference between the two.</param>
 /// <param name="Why">The reason for this gap alone; may be empty.</param>
 public sealed record FigureRow(string Quantity, string Published, string Ours, string Gap, string Why)
 {
@@ -26,8 +26,8 @@ public sealed record FigureRow(string Quantity, string Published, string Ours, s
 /// <summary>A published figure or table beside ours.</summary>
 /// <param name="Id">The id of its heading.</param>
 /// <param name="Source">The paper.</param>
-/// <param name="Figure">Which figure.</param>
-/// <param name="About">What it is about; may be empty.</param>
+/// <param name="Figure">The figure's name in the paper.</param>
+/// <param name="About">Its subject; may be empty.</param>
 /// <param name="Reason">Why ours differ; may be empty.</param>
 /// <param name="Rows">The numbers.</param>
 /// <param name="Place">The cell that computed ours.</param>
@@ -42,7 +42,9 @@ public sealed record FigureEntry(
     PlaceInLecture Place,
     PlaceInLecture? Plot)
 {
-    /// <summary>The drawing; null where there is none, or where it stands above already.</summary>
+    /// <summary>
+    /// The drawing; null when there is none, or when the page already shows it above.
+    /// </summary>
     public FigureOutput? Drawing { get; init; }
 
     /// <summary>Whether no number of it is reproduced.</summary>
@@ -60,14 +62,14 @@ public sealed record PaperFigures(string Id, string Name, IReadOnlyList<FigureEn
 /// <param name="Complaints">One sentence for each cell whose facts cannot be read.</param>
 public sealed record FiguresPage(IReadOnlyList<PaperFigures> Papers, IReadOnlyList<string> Complaints)
 {
-    /// <summary>How many figures are reproduced.</summary>
+    /// <summary>The number of reproduced figures.</summary>
     public int Count => Papers.SelectMany(paper => paper.Figures).Count(figure => !figure.IsLeftOut);
 
-    /// <summary>How many numbers are reproduced.</summary>
+    /// <summary>The count of reproduced numbers.</summary>
     public int Numbers =>
         Papers.SelectMany(paper => paper.Figures).SelectMany(figure => figure.Rows).Count(row => row.Ours.Length > 0);
 
-    /// <summary>What the search can find in it.</summary>
+    /// <summary>Its search records.</summary>
     public IReadOnlyList<SearchRecord> Search =>
     [
         .. from paper in Papers

@@ -8,7 +8,7 @@ namespace Workbook.Site.Pages;
 /// <param name="Definition">Plain text of its definition.</param>
 /// <param name="Html">The definition as HTML.</param>
 /// <param name="From">The paper or lecture it is from; may be empty.</param>
-/// <param name="Also">Other forms of the term, as they stand in texts.</param>
+/// <param name="Also">Other forms of the term that appear in texts.</param>
 /// <param name="See">Names of notebooks that are about it.</param>
 /// <param name="IsQuiet">Whether it is so common that pages do not link to it.</param>
 public sealed record GlossaryTerm(
@@ -29,13 +29,13 @@ public sealed record GlossaryTerm(
 /// The words of the course, made of one text: a part for each term, with its definition, and a list
 /// of <c>from:</c>, <c>also:</c>, <c>see:</c>, <c>local</c> and <c>quiet</c>.
 /// </summary>
-/// <param name="Terms">The terms, by the alphabet.</param>
+/// <param name="Terms">The terms, in alphabetical order.</param>
 /// <param name="Failure">One sentence when the text cannot be used; then there are no
 /// terms.</param>
 /// <param name="Version">Changes whenever the text does.</param>
 public sealed partial record Glossary(IReadOnlyList<GlossaryTerm> Terms, string? Failure, string Version)
 {
-    /// <summary>Where the text is, below the repository's root.</summary>
+    /// <summary>The path of the text, from the repository's root.</summary>
     public const string File = "data/glossary/glossary.md";
 
     /// <summary>The terms of a text.</summary>

@@ -17,7 +17,7 @@ internal sealed class GlossaryLinks(GlossaryWords? words)
     private readonly List<Mention> _mentions = [];
     private (string Id, string Text) _heading = ("", "");
 
-    /// <summary>Where the terms are used, each heading once.</summary>
+    /// <summary>The places where terms are used, at most once per term and heading.</summary>
     public IReadOnlyList<Mention> Mentions => [.. _mentions.Distinct()];
 
     /// <summary>Goes through a cell's text, whose headings have their ids already.</summary>

@@ -23,10 +23,10 @@ public sealed record GlossaryLetter(string Id, string Letter, IReadOnlyList<Glos
 /// <param name="Failure">One sentence when the glossary cannot be used.</param>
 public sealed record GlossaryPage(IReadOnlyList<GlossaryLetter> Letters, string? Failure)
 {
-    /// <summary>A term that stands everywhere needs no list of all places.</summary>
+    /// <summary>A very common term needs no list of all its places.</summary>
     private const int MostPlaces = 3;
 
-    /// <summary>What the search can find in it.</summary>
+    /// <summary>Its search records.</summary>
     public IReadOnlyList<SearchRecord> Search =>
     [
         .. from letter in Letters

@@ -8,8 +8,8 @@ using Workbook.Site.Notebooks;
 namespace Workbook.Site.Pages;
 
 /// <summary>
-/// What in a cell is worth changing: the seed of a run, a rule that is off or on, and each number
-/// that the author has given by name. The page offers other values for them.
+/// Finds the values in a cell that are worth changing: the seed of a run, a rule that is off or on,
+/// and each number that the author passes by name. The page offers other values for them.
 /// </summary>
 /// <remarks>
 /// Trying every value would multiply the time of a render. So the cell's published output decides
@@ -78,7 +78,7 @@ internal static partial class Knobs
         _ => null,
     };
 
-    /// <summary>The 50 of <c>50.Milliseconds()</c> stands for the whole of it.</summary>
+    /// <summary>The 50 in <c>50.Milliseconds()</c> represents the whole expression.</summary>
     private static SyntaxNode Whole(LiteralExpressionSyntax literal) =>
         literal.Parent?.Parent is InvocationExpressionSyntax { ArgumentList.Arguments.Count: 0 } call
         && call.Expression == literal.Parent

@@ -1,34 +1,32 @@
 namespace Workbook.Site.Pages;
 
 /// <summary>
-/// What the rest of the site says about one notebook: its line in the sidebar and on the first
-/// page.
+/// A notebook's summary for the rest of the site: its line in the sidebar and on the first page.
 /// </summary>
 /// <param name="Name">The notebook's file name without ending; its page is
 /// <c>Name.html</c>.</param>
 /// <param name="Title">Plain text of its first heading, or its name when it has none.</param>
 /// <param name="Summary">Plain text of its first paragraph; empty when it has none.</param>
-/// <param name="CodeCells">How many code cells it has.</param>
-/// <param name="Failures">How many of them failed; a notebook that could not be read counts as one
-/// failure.</param>
+/// <param name="CodeCells">The number of its code cells.</param>
+/// <param name="Failures">
+/// The number of cells that failed; an unreadable notebook counts as one failure.
+/// </param>
 /// <param name="HasFigure">Whether its page needs plotly.js.</param>
 public sealed record LectureCard(string Name, string Title, string Summary, int CodeCells, int Failures, bool HasFigure)
 {
-    /// <summary>What there is to do in it.</summary>
+    /// <summary>The steps that a reader can complete in it.</summary>
     public StudySteps Steps { get; init; } = new(0, 0, 0);
 
     /// <summary>The minutes that a reader needs for its main path and its exercises.</summary>
     public int Minutes { get; init; }
 
-    /// <summary>What stands before the colon of its title: <c>Raft</c>.</summary>
+    /// <summary>The part of its title before the colon: <c>Raft</c>.</summary>
     public string Topic => Title.Split(':')[0];
 
-    /// <summary>What stands after that colon; null when there is none.</summary>
+    /// <summary>The part after that colon; null when there is none.</summary>
     public string? About => Title.Split(':', 2) is [_, var about] ? about.Trim() : null;
 
-    /// <summary>
-    /// What others call it: <c>5</c>, <c>lab 2</c>, or what its title begins with.
-    /// </summary>
+    /// <summary>Its short name: <c>5</c>, <c>lab 2</c>, or its topic.</summary>
     public string Short => Name.StartsWith("lab-", StringComparison.Ordinal) ? string.Join(' ', Name.Split('-').Take(2))
         : Number is { Length: < 4 } number ? (number.TrimStart('0') is { Length: > 0 } digits ? digits : "0") : Topic;
 
@@ -52,9 +50,7 @@ public sealed record LectureCard(string Name, string Title, string Summary, int 
     }
 }
 
-/// <summary>
-/// What there is to do in a lecture; a reader's progress is the share that is done.
-/// </summary>
+/// <summary>The steps of a lecture. A reader's progress is the share that is done.</summary>
 /// <param name="Sections">Parts with a heading of level 2 or 3; a page without any is one
 /// section.</param>
 /// <param name="Predictions">Questions to be answered before the result.</param>
@@ -68,24 +64,24 @@ public sealed record StudySteps(int Sections, int Predictions, int Exercises);
 /// <param name="Html">Its text with formulas; null when it has none.</param>
 public sealed record Heading(int Level, string Id, string Text, string? Html = null);
 
-/// <summary>Where a page finds plotly.js.</summary>
+/// <summary>The place from which a page loads plotly.js.</summary>
 /// <param name="Source">The script's address, relative to the site's folder or absolute.</param>
 /// <param name="Integrity">The hash a browser must demand, when the script comes from
 /// elsewhere.</param>
 public sealed record PlotlyLink(string Source, string? Integrity);
 
-/// <summary>What every page knows of the others.</summary>
+/// <summary>The information about the whole site that every page needs.</summary>
 /// <param name="Lectures">All lectures, in reading order.</param>
 /// <param name="AssetVersion">Changes when our style or script does, so that no browser shows a
 /// page with an old one.</param>
-/// <param name="Plotly">Where plotly.js is; null when no page of the site has a figure.</param>
+/// <param name="Plotly">The link to plotly.js; null when no page of the site has a figure.</param>
 public sealed record SiteMap(IReadOnlyList<LectureCard> Lectures, string AssetVersion, PlotlyLink? Plotly)
 {
     /// <summary>The name of the whole site.</summary>
     public const string Title = "The 6.824 Workbook";
 
     /// <summary>
-    /// The way from the page's folder up to that of the site: empty, or <c>../</c> once a folder.
+    /// The path from the page's folder up to the site's: empty, or one <c>../</c> per level.
     /// </summary>
     public string Base { get; init; } = "";
 

@@ -3,10 +3,10 @@ using Workbook.Site.Notebooks;
 namespace Workbook.Site.Pages;
 
 /// <summary>
-/// A notebook and its run, made ready to be laid out: all text is HTML already, nothing is left to
+/// A notebook and its run, ready to be laid out: all text is HTML already, and nothing is left to
 /// decide.
 /// </summary>
-/// <param name="Card">What the rest of the site says about it.</param>
+/// <param name="Card">Its card.</param>
 /// <param name="Blocks">The cells, in order.</param>
 /// <param name="Contents">The headings that its contents list.</param>
 /// <param name="Elapsed">Real time its cells took; null when they were not run.</param>
@@ -26,14 +26,14 @@ public sealed record LecturePage(
     public IReadOnlyDictionary<string, string> Scripts { get; init; } = new Dictionary<string, string>();
 
     /// <summary>
-    /// What the page can say of the names in its code, as JSON; null when that is nothing.
+    /// The symbol table for the names in its code, as JSON; null when it is empty.
     /// </summary>
     public string? Symbols { get; init; }
 
-    /// <summary>What the search can find in it.</summary>
+    /// <summary>Its search records.</summary>
     public IReadOnlyList<SearchRecord> Search { get; init; } = [];
 
-    /// <summary>Where the glossary's terms are used in its text.</summary>
+    /// <summary>The places where its text uses the glossary's terms.</summary>
     public IReadOnlyList<Mention> Mentions { get; init; } = [];
 
     /// <summary>The links and pictures whose targets must be checked.</summary>
@@ -60,15 +60,12 @@ public sealed record LecturePage(
     });
 }
 
-/// <summary>
-/// What stands between two gaps of a page: one cell, or some cells folded together.
-/// </summary>
+/// <summary>One block of a page: a cell, or several cells folded together.</summary>
 public abstract record PageBlock;
 
 /// <summary>A text cell.</summary>
 /// <param name="Html">Its HTML.</param>
-/// <param name="Kind">How it is set off: <c>exercise</c>, <c>ecosystem</c>; null for plain
-/// text.</param>
+/// <param name="Kind">Its style: <c>exercise</c> or <c>ecosystem</c>; null for plain text.</param>
 public sealed record TextBlock(string Html, string? Kind) : PageBlock
 {
     /// <summary>The level of its first heading; null when it has none.</summary>
@@ -82,16 +79,18 @@ public sealed record TextBlock(string Html, string? Kind) : PageBlock
 /// <param name="Id">The id of its element.</param>
 /// <param name="Cell">The cell's id, under which the reader's answer is kept.</param>
 /// <param name="Html">The question.</param>
-/// <param name="Choices">What can be chosen, as HTML; empty when the reader writes a guess of their
-/// own.</param>
-/// <param name="Answer">Which choice comes true, from 1 on; null when there is no single
-/// one.</param>
+/// <param name="Choices">
+/// The choices, as HTML; empty when the reader writes a guess of their own.
+/// </param>
+/// <param name="Answer">
+/// The number of the right choice, from 1; null when there is no single one.
+/// </param>
 public sealed record PredictionBlock(string Id, string Cell, string Html, IReadOnlyList<string> Choices, int? Answer)
     : PageBlock
 {
     /// <summary>
-    /// Why somebody may choose each, and where that fails, as HTML; for the answer, why it is
-    /// right. Empty when the author gives none.
+    /// An explanation for each choice, as HTML: why it is tempting but wrong, or why it is right.
+    /// Empty when the author gives none.
     /// </summary>
     public IReadOnlyList<string> Reasons { get; init; } = [];
 
@@ -108,7 +107,7 @@ public sealed record PredictionBlock(string Id, string Cell, string Html, IReadO
     public string CoverId { get; init; } = "";
 }
 
-/// <summary>What a prediction covers until the reader has made it.</summary>
+/// <summary>The blocks that stay covered until the reader has made a prediction.</summary>
 /// <param name="Id">The id of its element.</param>
 /// <param name="Of">The cell id of the prediction.</param>
 /// <param name="Blocks">The cells.</param>
@@ -117,14 +116,13 @@ public sealed record CoverBlock(string Id, string Of, IReadOnlyList<PageBlock> B
 /// <summary>A code cell with all it showed.</summary>
 /// <param name="Id">The id of its element.</param>
 /// <param name="Html">Its code in colours.</param>
-/// <param name="Lines">How many lines of code.</param>
+/// <param name="Lines">The number of lines of code.</param>
 /// <param name="Hidden">Whether the author asked for the code to be folded.</param>
 /// <param name="Kind">As for text.</param>
-/// <param name="Outcome">How it ended.</param>
+/// <param name="Outcome">The way it ended.</param>
 /// <param name="Reason">One sentence when it did not succeed.</param>
-/// <param name="Elapsed">How long it took, for people; null when that was too short to
-/// mention.</param>
-/// <param name="Outputs">What it showed.</param>
+/// <param name="Elapsed">Its running time as text; null when that is too short to mention.</param>
+/// <param name="Outputs">Its outputs.</param>
 public sealed record CodeCellBlock(
     string Id, string Html, int Lines, bool Hidden, string? Kind, CellOutcome Outcome, string? Reason, string? Elapsed,
     IReadOnlyList<OutputBlock> Outputs) : PageBlock
@@ -142,7 +140,9 @@ public sealed record CodeCellBlock(
     /// </summary>
     public bool IsInputRemoved { get; init; }
 
-    /// <summary>How many of its first lines only load libraries and name namespaces.</summary>
+    /// <summary>
+    /// The number of lines at its top that only load libraries and import namespaces.
+    /// </summary>
     public int Setup { get; init; }
 
     /// <summary>The day its outputs were recorded; null when they are fresh.</summary>

@@ -11,9 +11,9 @@ public static class LectureReader
 {
     private static readonly string[] Kinds = [CellTag.Exercise, CellTag.Ecosystem, CellTag.OwnMachine];
 
-    /// <summary>What the rest of the site says about a notebook.</summary>
+    /// <summary>Makes a notebook's card.</summary>
     /// <param name="notebook">The notebook.</param>
-    /// <param name="run">What came of it.</param>
+    /// <param name="run">The result of its run.</param>
     public static LectureCard Card(Notebook notebook, NotebookRun run)
     {
         var (title, summary) = MarkdownText.Opening(Visible(notebook).Where(cell => cell.Kind == CellKind.Markdown)
@@ -24,7 +24,7 @@ public static class LectureReader
         return WithRun(card with { Steps = Steps(notebook), Minutes = Minutes(notebook) }, run);
     }
 
-    /// <summary>A card that was made before the notebook ran, with what came of that.</summary>
+    /// <summary>Adds the results of a run to a card that was made before it.</summary>
     internal static LectureCard WithRun(LectureCard card, NotebookRun run) => card with
     {
         Failures = run.Failed,
@@ -48,8 +48,8 @@ public static class LectureReader
     }
 
     /// <summary>
-    /// An estimate: 180 words a minute, half a minute to guess, two thirds for a piece of code and
-    /// what it shows, six minutes for an exercise; rounded to five. Folded parts don't count.
+    /// An estimate, rounded to five minutes: 180 words per minute, 30 seconds per prediction, 40
+    /// per code cell, and six minutes per exercise. Folded parts don't count.
     /// </summary>
     private static int Minutes(Notebook notebook)
     {
@@ -69,19 +69,19 @@ public static class LectureReader
         shown.ContainsKey("application/vnd.plotly.v1+json")
             || shown.GetValueOrDefault("text/html", "").Contains("Plotly", StringComparison.Ordinal);
 
-    /// <summary>What the site says about a notebook that could not be read or run at all.</summary>
-    /// <param name="name">Its file name without ending.</param>
+    /// <summary>The card of a notebook that could not be read or run at all.</summary>
+    /// <param name="name">Its file name without extension.</param>
     public static LectureCard CardOfBroken(string name) => new(name, name, "", 0, 1, false);
 
     /// <summary>The page of a notebook that could not be read or run at all.</summary>
-    /// <param name="card">What the site says about it.</param>
+    /// <param name="card">Its card.</param>
     /// <param name="failure">One sentence that says why.</param>
     public static LecturePage BrokenPage(LectureCard card, string failure) => new(card, [], [], null, failure);
 
     /// <summary>The page of a notebook.</summary>
-    /// <param name="card">What the site says about it.</param>
+    /// <param name="card">Its card.</param>
     /// <param name="notebook">The notebook.</param>
-    /// <param name="run">What came of it.</param>
+    /// <param name="run">The result of its run.</param>
     /// <param name="lectures">The names of all notebooks of the site, so that links between them
     /// lead to pages.</param>
     public static LecturePage Page(
@@ -177,8 +177,8 @@ public static class LectureReader
     };
 
     /// <summary>
-    /// Plain text is a block for each heading, so that one can be covered and the next not; what is
-    /// set off is one block.
+    /// Plain text gets one block per heading, so that a prediction can cover one section and not
+    /// the next. An exercise or another styled cell is one block.
     /// </summary>
     private static IEnumerable<PageBlock> Text(Cell cell, MarkdownText markdown)
     {
@@ -226,7 +226,7 @@ public static class LectureReader
 /// <summary>The <c>#r</c> and <c>using</c> lines that open a cell. The page folds them.</summary>
 internal static partial class SetupLines
 {
-    /// <summary>How many lines they take, including the blank lines that follow them.</summary>
+    /// <summary>The number of these lines, including the blank lines that follow them.</summary>
     public static int Count(string code) =>
         Setup().Match(code.TrimEnd() + "\n").Value.Count(character => character == '\n');
 

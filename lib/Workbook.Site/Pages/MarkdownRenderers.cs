@@ -22,7 +22,7 @@ internal sealed class LinkedHeading : HtmlObjectRenderer<HeadingBlock>
     }
 }
 
-/// <summary>Fenced code: C# in colours, anything else as it stands.</summary>
+/// <summary>Fenced code: C# in colours, anything else unchanged.</summary>
 internal sealed class HighlightedCode(CodeHighlighter highlighter) : HtmlObjectRenderer<CodeBlock>
 {
     protected override void Write(HtmlRenderer renderer, CodeBlock block)
@@ -59,7 +59,7 @@ internal sealed class ScrollingTable : HtmlTableRenderer
 {
     protected override void Write(HtmlRenderer renderer, Table table)
     {
-        // Markdown has no table without a head; one of empty cells is none.
+        // Markdown requires a header row, so a row of empty cells means "no header".
         if (table.FirstOrDefault() is TableRow { IsHeader: true } head
             && !head.Descendants<LeafBlock>().Any(cell => cell.Inline?.FirstChild is not null))
         {
@@ -73,9 +73,7 @@ internal sealed class ScrollingTable : HtmlTableRenderer
     }
 }
 
-/// <summary>
-/// The box before a task, with a word for those who do not see whether it is ticked.
-/// </summary>
+/// <summary>A task's checkbox, with a label for screen readers.</summary>
 internal sealed class NamedTask : HtmlObjectRenderer<TaskList>
 {
     protected override void Write(HtmlRenderer renderer, TaskList task) => renderer.Write(

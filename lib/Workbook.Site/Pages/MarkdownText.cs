@@ -13,9 +13,9 @@ using Markdig.Syntax.Inlines;
 namespace Workbook.Site.Pages;
 
 /// <summary>
-/// The Markdown of one page as HTML, cell by cell. Ids are unique over the whole page, headings
-/// carry a permanent link, fenced C# is highlighted, and raw HTML is shown as text but for the few
-/// harmless tags of <see cref="HarmlessHtml"/>.
+/// Turns the Markdown of one page into HTML, cell by cell. Ids are unique in the page, headings get
+/// a permanent link, and fenced C# is highlighted. Raw HTML is shown as text, except for the few
+/// tags of <see cref="HarmlessHtml"/>.
 /// </summary>
 internal sealed partial class MarkdownText
 {
@@ -33,10 +33,10 @@ internal sealed partial class MarkdownText
     private readonly List<Heading> _headings = [];
     private readonly GlossaryLinks _glossary;
 
-    /// <param name="ids">Where the page's ids come from.</param>
+    /// <param name="ids">Hands out the page's ids.</param>
     /// <param name="highlighter">Colours fenced C#.</param>
     /// <param name="links">Rewrites the addresses of links and pictures.</param>
-    /// <param name="search">Told what can be searched; null when nothing is.</param>
+    /// <param name="search">Collects the searchable text; null for none.</param>
     /// <param name="words">Terms whose first mention becomes a link; null for none.</param>
     public MarkdownText(
         PageIds ids,
@@ -50,7 +50,7 @@ internal sealed partial class MarkdownText
     /// <summary>The headings of all text turned to HTML so far, in order.</summary>
     public IReadOnlyList<Heading> Headings => _headings;
 
-    /// <summary>Where the glossary's terms are used in all text turned to HTML so far.</summary>
+    /// <summary>The uses of the glossary's terms in all text so far.</summary>
     public IReadOnlyList<Mention> Mentions => _glossary.Mentions;
 
     /// <summary>Whether any text so far has a formula.</summary>
@@ -120,14 +120,14 @@ internal sealed partial class MarkdownText
     }
 
     /// <summary>
-    /// The plain text of a prediction's choices: those of the list of two to five items that it
-    /// ends with; otherwise none.
+    /// The plain text of a prediction's choices, which are its final list of two to five items;
+    /// empty without such a list.
     /// </summary>
     public static IReadOnlyList<string> Choices(string markdown) => Items(Unfolded(markdown).Asked);
 
     /// <summary>
-    /// The plain text of a prediction's reasons: those of the list in the fold below its choices;
-    /// otherwise none.
+    /// The plain text of a prediction's reasons, which are the list in the fold below its choices;
+    /// empty without such a list.
     /// </summary>
     public static IReadOnlyList<string> Reasons(string markdown) => Items(Unfolded(markdown).Why);
 
@@ -148,7 +148,7 @@ internal sealed partial class MarkdownText
                 .Select(item => string.Join(' ', item.Descendants<LeafBlock>().Select(PlainText)))];
 
     /// <summary>
-    /// How many headings of levels 2 and 3 a cell has: those that a page's contents list.
+    /// The number of headings of levels 2 and 3 in a cell. A page's contents list these.
     /// </summary>
     public static int Sections(string markdown) =>
         Markdown.Parse(markdown, Pipeline).Descendants<HeadingBlock>().Count(heading => heading.Level is 2 or 3);

@@ -11,7 +11,7 @@ public sealed record LinesOutput(string Kind, IReadOnlyList<string> Lines, strin
 
 /// <summary>HTML, SVG or Markdown that a value's formatter wrote.</summary>
 /// <param name="Kind"><c>html</c>, <c>svg</c> or <c>markdown</c>.</param>
-/// <param name="Html">What goes into the page.</param>
+/// <param name="Html">The markup for the page.</param>
 public sealed record MarkupOutput(string Kind, string Html) : OutputBlock
 {
     /// <summary>
@@ -22,7 +22,7 @@ public sealed record MarkupOutput(string Kind, string Html) : OutputBlock
 
 /// <summary>A bitmap.</summary>
 /// <param name="Source">A <c>data:</c> address.</param>
-/// <param name="Alternative">What it shows, in words.</param>
+/// <param name="Alternative">Its description in words.</param>
 public sealed record ImageOutput(string Source, string Alternative) : OutputBlock;
 
 /// <summary>A figure that the page's script draws with plotly.js.</summary>
@@ -31,11 +31,11 @@ public sealed record ImageOutput(string Source, string Alternative) : OutputBloc
 /// <param name="Height">Pixels kept free for it before it is drawn.</param>
 /// <param name="Moves">Whether it has controls, which must not be hidden behind one picture's
 /// description.</param>
-/// <param name="Alternative">What it shows, in words.</param>
+/// <param name="Alternative">Its description in words.</param>
 public sealed record FigureOutput(string Id, string Json, int Height, bool Moves, string Alternative) : OutputBlock;
 
 /// <summary>An exception or a compiler's complaint.</summary>
 /// <param name="Name">The exception's type name, or the diagnostic's id.</param>
 /// <param name="Message">Its message as HTML.</param>
-/// <param name="Trace">Where, as lines of HTML.</param>
+/// <param name="Trace">The stack trace or the position, as lines of HTML.</param>
 public sealed record FailureOutput(string Name, string Message, IReadOnlyList<string> Trace) : OutputBlock;

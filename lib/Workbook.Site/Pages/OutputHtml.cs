@@ -5,8 +5,8 @@ using System.Text;
 namespace Workbook.Site.Pages;
 
 /// <summary>
-/// What a cell showed, as the page's HTML; the same when the page is made and when its reader runs
-/// the cell.
+/// Turns a cell's output into HTML. The same code runs when the page is made and when its reader
+/// runs the cell.
 /// </summary>
 internal static class OutputHtml
 {
@@ -79,8 +79,7 @@ internal static class OutputHtml
     }
 
     /// <summary>
-    /// One line is a sentence, and breaks where the page ends; in several, things may stand below
-    /// each other.
+    /// A single line is a sentence, so it wraps. Several lines may form columns, so they don't.
     /// </summary>
     private static string Text(IEnumerable<string> lines)
     {

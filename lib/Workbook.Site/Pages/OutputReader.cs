@@ -9,8 +9,9 @@ namespace Workbook.Site.Pages;
 /// </summary>
 /// <param name="ids">The ids of the page.</param>
 /// <param name="markdown">Makes HTML of Markdown.</param>
-/// <param name="withoutShared">Takes out of an output's HTML what its page has already; nothing
-/// when left out.</param>
+/// <param name="withoutShared">
+/// Removes the parts of an output's HTML that its page already has; null removes nothing.
+/// </param>
 internal sealed partial class OutputReader(
     PageIds ids, Func<string, string> markdown, Func<string, string>? withoutShared = null)
 {
@@ -24,7 +25,7 @@ internal sealed partial class OutputReader(
     [GeneratedRegex(@"<tr[\s>]", RegexOptions.IgnoreCase)]
     private static partial Regex TableRow();
 
-    /// <summary>What the page shows for one output.</summary>
+    /// <summary>The block that shows one output.</summary>
     public OutputBlock Read(CellOutput output) => output switch
     {
         StreamOutput stream => Lines(stream.IsError ? "console-error" : "console", stream.Text),
@@ -68,7 +69,7 @@ internal sealed partial class OutputReader(
         return (text[..end], $"The page leaves out the last {left} characters of this output.");
     }
 
-    /// <summary>One paragraph of words for those who do not see the picture.</summary>
+    /// <summary>One paragraph of text for readers who can't see the picture.</summary>
     private static string Alternative(string? words, string otherwise)
     {
         const int longest = 600;

@@ -6,8 +6,9 @@ namespace Workbook.Site.Pages;
 /// The ids given out in one page. No two elements get the same, whatever headings and cells are
 /// called.
 /// </summary>
-/// <param name="opening">What each begins with: something of its own where a part of a page is made
-/// later than the rest.</param>
+/// <param name="opening">
+/// A prefix for all ids. A part of a page that is made later than the rest needs its own.
+/// </param>
 internal sealed class PageIds(string opening = "")
 {
     /// <summary>The ids that the page's own frame uses.</summary>

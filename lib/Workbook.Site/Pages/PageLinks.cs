@@ -77,7 +77,7 @@ internal sealed partial class PageLinks(IReadOnlySet<string> lectures)
 
     private static PageLink Refused(string url) => new($"…/{url.Split('/', '\\')[^1]}", "", Problem: Outside);
 
-    /// <summary>The way from the repository's folder; null when the path leaves it.</summary>
+    /// <summary>The steps from the repository's folder; null when the path leaves it.</summary>
     private static List<string>? Steps(string path)
     {
         if (path[0] is '/' or '\\') return null;

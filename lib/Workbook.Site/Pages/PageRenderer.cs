@@ -9,17 +9,18 @@ namespace Workbook.Site.Pages;
 public static class PageRenderer
 {
     /// <summary>The HTML document of one lecture.</summary>
-    /// <param name="site">What the page knows of the others.</param>
-    /// <param name="page">What it holds.</param>
+    /// <param name="site">The information about the whole site.</param>
+    /// <param name="page">The page's content.</param>
     public static Task<string> RenderAsync(SiteMap site, LecturePage page) =>
         RenderAsync<LectureDocument>(
             new() { [nameof(LectureDocument.Site)] = site, [nameof(LectureDocument.Page)] = page });
 
     /// <summary>The HTML document of the first page.</summary>
-    /// <param name="site">What it lists.</param>
-    /// <param name="map">How the lectures belong together; all in one part when left out.</param>
-    /// <param name="opening">What it shows before anything else, as HTML, and the cell that made
-    /// it; null when no cell did.</param>
+    /// <param name="site">The lectures and pages that it lists.</param>
+    /// <param name="map">The map of the course; null puts all lectures into one part.</param>
+    /// <param name="opening">
+    /// The HTML at its top, and the cell that made it; null when no cell did.
+    /// </param>
     /// <param name="atlas">The atlas whose first mistakes it shows; null for none.</param>
     public static Task<string> RenderIndexAsync(
         SiteMap site,
@@ -35,8 +36,8 @@ public static class PageRenderer
         });
 
     /// <summary>The HTML document of one source file.</summary>
-    /// <param name="site">What the page knows of the others.</param>
-    /// <param name="page">What it holds.</param>
+    /// <param name="site">The information about the whole site.</param>
+    /// <param name="page">The page's content.</param>
     /// <param name="users">The lectures that link to it.</param>
     public static Task<string> RenderSourceAsync(SiteMap site, SourcePage page, IReadOnlyList<LectureCard> users) =>
         RenderAsync<SourceDocument>(new()
@@ -46,9 +47,11 @@ public static class PageRenderer
             [nameof(SourceDocument.Users)] = users,
         });
 
-    /// <summary>The HTML document of a page that has nothing but a reason for that.</summary>
-    /// <param name="site">What the page knows of the others.</param>
-    /// <param name="page">Which page.</param>
+    /// <summary>
+    /// The HTML document of a page that could not be made. It shows only the reason.
+    /// </summary>
+    /// <param name="site">The information about the whole site.</param>
+    /// <param name="page">The page.</param>
     /// <param name="failure">One sentence that says why.</param>
     internal static Task<string> RenderBrokenAsync(SiteMap site, CoursePage page, string failure) =>
         RenderAsync<CourseDocument>(new()
@@ -59,28 +62,28 @@ public static class PageRenderer
         });
 
     /// <summary>The HTML document of the atlas of failures.</summary>
-    /// <param name="site">What the page knows of the others.</param>
-    /// <param name="page">What it holds.</param>
+    /// <param name="site">The information about the whole site.</param>
+    /// <param name="page">The page's content.</param>
     public static Task<string> RenderAsync(SiteMap site, RulesPage page) =>
         RenderAsync<RulesDocument>(new() { [nameof(RulesDocument.Site)] = site, [nameof(RulesDocument.Page)] = page });
 
     /// <summary>The HTML document of the page of all figures.</summary>
-    /// <param name="site">What the page knows of the others.</param>
-    /// <param name="page">What it holds.</param>
+    /// <param name="site">The information about the whole site.</param>
+    /// <param name="page">The page's content.</param>
     public static Task<string> RenderAsync(SiteMap site, FiguresPage page) =>
         RenderAsync<FiguresDocument>(
             new() { [nameof(FiguresDocument.Site)] = site, [nameof(FiguresDocument.Page)] = page });
 
     /// <summary>The HTML document of the ideas that come back.</summary>
-    /// <param name="site">What the page knows of the others.</param>
-    /// <param name="page">What it holds.</param>
+    /// <param name="site">The information about the whole site.</param>
+    /// <param name="page">The page's content.</param>
     public static Task<string> RenderAsync(SiteMap site, ThreadsPage page) =>
         RenderAsync<ThreadsDocument>(
             new() { [nameof(ThreadsDocument.Site)] = site, [nameof(ThreadsDocument.Page)] = page });
 
     /// <summary>The HTML document of the glossary.</summary>
-    /// <param name="site">What the page knows of the others.</param>
-    /// <param name="page">What it holds.</param>
+    /// <param name="site">The information about the whole site.</param>
+    /// <param name="page">The page's content.</param>
     public static Task<string> RenderAsync(SiteMap site, GlossaryPage page) =>
         RenderAsync<GlossaryDocument>(
             new() { [nameof(GlossaryDocument.Site)] = site, [nameof(GlossaryDocument.Page)] = page });

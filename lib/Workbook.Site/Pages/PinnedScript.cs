@@ -1,8 +1,8 @@
 namespace Workbook.Site.Pages;
 
 /// <summary>
-/// A script that pages need and that others wrote: one version of a package of npm, and the only
-/// bytes that are accepted for it.
+/// A third-party script that pages need: one version of an npm package, with the hash that it must
+/// have.
 /// </summary>
 /// <param name="Package">The package.</param>
 /// <param name="Version">Its version.</param>
@@ -12,8 +12,8 @@ namespace Workbook.Site.Pages;
 internal sealed record PinnedScript(string Package, string Version, string Path, string Sha384, string Name)
 {
     /// <summary>
-    /// Finds text; it has ranking, beginnings of words and spelling mistakes, which are more than a
-    /// few lines of ours.
+    /// Searches text, with ranking, prefixes and tolerance for typos. These would take more than a
+    /// few lines of our own.
     /// </summary>
     public static PinnedScript MiniSearch { get; } = new(
         "minisearch",
@@ -50,8 +50,8 @@ internal sealed record PinnedScript(string Package, string Version, string Path,
 }
 
 /// <summary>
-/// Where pages find plotly.js: beside them, or, when they were made on a machine without npm, at a
-/// public copy; browsers then check the same hash.
+/// The places from which pages load plotly.js: beside them, or from a public copy when the script
+/// could not be fetched. Browsers then check the same hash.
 /// </summary>
 internal static class PlotlyScript
 {

@@ -9,8 +9,8 @@ internal static class PlotlyJson
     private const int DefaultHeight = 450;
 
     /// <summary>
-    /// The JSON object as it may stand inside a script element, its height, and whether it moves;
-    /// null when it is not a figure.
+    /// The JSON, escaped for a script element, the figure's height, and whether it moves; null when
+    /// it is not a figure.
     /// </summary>
     public static (string Json, int Height, bool Moves)? Read(string json)
     {
@@ -28,14 +28,14 @@ internal static class PlotlyJson
         }
         catch (Exception error) when (error is JsonException or InvalidOperationException)
         {
-            // The second is what a string with half of a character in it throws.
+            // A string with half a character throws InvalidOperationException.
             return null;
         }
     }
 
     /// <summary>
-    /// In JSON a <c>&lt;</c> stands inside strings only, where <c>\u003c</c> means the same and
-    /// ends no script element.
+    /// In JSON, <c>&lt;</c> occurs only inside strings. There, <c>\u003c</c> means the same and
+    /// can't end a script element.
     /// </summary>
     private static string Embeddable(string json) => json.Replace("<", "\\u003c", StringComparison.Ordinal);
 

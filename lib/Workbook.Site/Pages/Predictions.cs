@@ -26,9 +26,9 @@ internal sealed class Predictions(PageIds ids, MarkdownText markdown)
     }
 
     /// <summary>
-    /// The page's blocks, those under a cover that would answer a prediction above them: up to the
-    /// next heading that is not below the prediction's own, or to the next prediction. When that
-    /// one has a heading to itself, its heading and introduction stay in sight.
+    /// Covers the blocks that would give away the answer to a prediction. A cover ends at the next
+    /// heading of the same or a higher level, or at the next prediction. If that prediction has its
+    /// own heading, the heading and the introduction stay visible.
     /// </summary>
     public static IReadOnlyList<PageBlock> Cover(IReadOnlyList<PageBlock> blocks)
     {

@@ -6,12 +6,15 @@ namespace Workbook.Site.Pages;
 /// <summary>A rule of a system, ready to be laid out.</summary>
 /// <param name="Id">The id of its element.</param>
 /// <param name="Name">The rule.</param>
-/// <param name="Source">Where the paper has it; may be empty.</param>
-/// <param name="Prevents">What goes wrong without it, in general; may be empty.</param>
-/// <param name="Seen">What was seen without it; null when nothing was.</param>
-/// <param name="Found">How many runs go wrong; empty where none does and the rule saves something
-/// else.</param>
-/// <param name="Seeds">How many seeds it took; empty when nothing was found.</param>
+/// <param name="Source">Its place in the paper; may be empty.</param>
+/// <param name="Prevents">The harm that it prevents, in general; may be empty.</param>
+/// <param name="Seen">The anomaly that was seen without it; null when there was none.</param>
+/// <param name="Found">
+/// The share of runs that go wrong; empty when the rule only saves a cost.
+/// </param>
+/// <param name="Seeds">
+/// The number of seeds that the search needed; empty when it found nothing.
+/// </param>
 /// <param name="Smallest">The size of the smallest run; empty when there is none.</param>
 /// <param name="Repeat">The line that repeats it; empty when there is none.</param>
 /// <param name="Picture">The story of the run, as HTML; may be empty.</param>
@@ -35,7 +38,9 @@ public sealed record RuleEntry(
     /// <summary>The rule's name in plain words.</summary>
     public string Words { get; init; } = Name;
 
-    /// <summary>What happened in the run; empty when there is no story.</summary>
+    /// <summary>
+    /// One line that says what happened in the run; empty when there is no story.
+    /// </summary>
     public string Headline { get; init; } = "";
 
     /// <summary>The whole story in one picture, as HTML; may be empty.</summary>
@@ -44,13 +49,13 @@ public sealed record RuleEntry(
 
 /// <summary>A kind of mistake, and the rules that prevent it.</summary>
 /// <param name="Id">The id of its heading.</param>
-/// <param name="About">What it is called, and what is behind it.</param>
+/// <param name="About">Its name and its explanation.</param>
 /// <param name="Rules">The rules, by system.</param>
 /// <param name="Examples">The rules that are shown as pictures, each from another system.</param>
 public sealed record MistakeEntry(
     string Id, CoursePart About, IReadOnlyList<RuleEntry> Rules, IReadOnlyList<RuleEntry> Examples)
 {
-    /// <summary>How often it can be made: <c>5 rules in 3 systems</c>.</summary>
+    /// <summary>Its extent in words: <c>5 rules in 3 systems</c>.</summary>
     public string Counted => $"{FactReader.Counted(Rules.Count, "rule")} in "
         + FactReader.Counted(Rules.DistinctBy(rule => rule.System).Count(), "system");
 }
@@ -59,8 +64,9 @@ public sealed record MistakeEntry(
 /// <param name="Id">The id of its heading.</param>
 /// <param name="Name">The system.</param>
 /// <param name="Rules">Its rules.</param>
-/// <param name="Control">What was seen with all rules on, in one sentence; null when that was not
-/// looked at here.</param>
+/// <param name="Control">
+/// The result with all rules on, in one sentence; null when no cell tried that.
+/// </param>
 /// <param name="Places">The cells that found them.</param>
 public sealed record SystemRules(
     string Id, string Name, IReadOnlyList<RuleEntry> Rules, string? Control, IReadOnlyList<PlaceInLecture> Places);
@@ -79,13 +85,13 @@ public sealed record RulesPage(IReadOnlyList<SystemRules> Systems, IReadOnlyList
     public IEnumerable<RuleEntry> Unsorted =>
         Systems.SelectMany(system => system.Rules).Except(Mistakes.SelectMany(mistake => mistake.Rules));
 
-    /// <summary>How many rules there are.</summary>
+    /// <summary>The number of rules.</summary>
     public int Count => Systems.Sum(system => system.Rules.Count);
 
-    /// <summary>How many of them have an anomaly that was found.</summary>
+    /// <summary>The number of rules for which an anomaly was found.</summary>
     public int FoundCount => Systems.Sum(system => system.Rules.Count(rule => rule.Seeds.Length > 0));
 
-    /// <summary>What the search can find in it.</summary>
+    /// <summary>Its search records.</summary>
     public IReadOnlyList<SearchRecord> Search =>
     [
         .. from system in Systems
@@ -102,10 +108,10 @@ public sealed record RulesPage(IReadOnlyList<SystemRules> Systems, IReadOnlyList
     public IReadOnlyDictionary<string, string> Scripts { get; init; } = new Dictionary<string, string>();
 
     /// <summary>
-    /// Puts together what cells showed. A rule that two cells found stands there once, as the first
-    /// one found it.
+    /// Collects the rules that cells showed. A rule that two cells found is listed once, with the
+    /// first cell's result.
     /// </summary>
-    /// <param name="facts">What cells showed, each with its lecture.</param>
+    /// <param name="facts">The values that cells showed, each with its lecture.</param>
     /// <param name="mistakes">The kinds of mistakes, each with a list of <c>system: its rules</c>;
     /// null for none.</param>
     public static RulesPage Of(IEnumerable<(LectureCard Lecture, CourseFact Fact)> facts, CourseText? mistakes = null)

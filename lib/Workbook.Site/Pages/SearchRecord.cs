@@ -1,11 +1,9 @@
 namespace Workbook.Site.Pages;
 
-/// <summary>
-/// What the search can find at one place of the site: a section's text, or one piece of code.
-/// </summary>
+/// <summary>One searchable place in the site: a section's text, or one piece of code.</summary>
 /// <param name="Page">The page's address, relative to the site's folder.</param>
 /// <param name="Title">The page's title.</param>
-/// <param name="Section">The heading that the place stands under; empty above the first.</param>
+/// <param name="Section">The heading above the place; empty above the first heading.</param>
 /// <param name="Id">The id of the element to lead to; empty for the top of the page.</param>
 /// <param name="Text">Plain text; empty for code.</param>
 /// <param name="Code">Code; empty for text.</param>

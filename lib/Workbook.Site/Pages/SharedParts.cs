@@ -5,10 +5,9 @@ using Workbook.Site.Notebooks;
 namespace Workbook.Site.Pages;
 
 /// <summary>
-/// What outputs bring along so that each can stand by itself, and what their page needs only once:
-/// styles, which hold for the whole page anyway, and scripts that are marked with
-/// <c>data-shared</c>, which define something and do nothing. Such a script becomes a file, which
-/// other pages load, too. So does HTML that an output marks as needed only later.
+/// Takes the parts out of outputs that a page needs only once. Each output brings its own styles,
+/// and scripts marked <c>data-shared</c>, which only define things. Such a script becomes a file
+/// that other pages load, too. So does HTML that an output marks as needed only later.
 /// </summary>
 internal sealed partial class SharedParts
 {

@@ -35,8 +35,8 @@ public static class SiteAssets
     private static readonly string[] CourseStyles = ["first-page", "course", "atlas"];
 
     /// <summary>
-    /// The parts of the script. Each is a function that needs no other but those at the beginning,
-    /// which several of them ask.
+    /// The parts of the script. Each is an independent function, except that several use the parts
+    /// at the start of this list.
     /// </summary>
     private static readonly string[] Scripts =
     [
@@ -88,19 +88,17 @@ public static class SiteAssets
     };
 
     /// <summary>
-    /// The script that sets the colours before the first paint; it stands in each page.
+    /// The script that sets the colours before the first paint. Each page contains it.
     /// </summary>
     public static string ThemeScript { get; } = Read("theme.js");
 
     /// <summary>
-    /// The script that loads a page anew when it has been made anew; only a server puts it into
-    /// pages.
+    /// The script that reloads a page after a new render. Only the server adds it to pages.
     /// </summary>
     public static string LiveScript { get; } = Read("live.js");
 
     /// <summary>
-    /// The script that keeps covered what the reader has not predicted yet; it stands in each page,
-    /// too.
+    /// The script that covers the answers to open predictions. Each page contains it, too.
     /// </summary>
     public static string CoverScript { get; } = Read("covers.js");
 

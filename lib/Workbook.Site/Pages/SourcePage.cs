@@ -6,10 +6,10 @@ namespace Workbook.Site.Pages;
 /// <summary>A source file, ready to be laid out.</summary>
 /// <param name="Path">The file, from the repository's folder on, with slashes.</param>
 /// <param name="Lines">Its lines as HTML.</param>
-/// <param name="Search">What the search can find in it: its types.</param>
+/// <param name="Search">Its search records: one per type.</param>
 public sealed record SourcePage(string Path, IReadOnlyList<string> Lines, IReadOnlyList<SearchRecord> Search)
 {
-    /// <summary>What is wrong with the page, in a sentence; null when nothing is.</summary>
+    /// <summary>One sentence about a problem with the page; null when there is none.</summary>
     public string? Notice { get; init; }
 
     /// <summary>The page of a file that is only text.</summary>
@@ -25,7 +25,7 @@ public sealed record SourcePage(string Path, IReadOnlyList<string> Lines, IReadO
     /// <summary>The folder it lies in, with a slash at the end.</summary>
     public string Folder => Path[..^Name.Length];
 
-    /// <summary>The way from the page's folder up to that of the site.</summary>
+    /// <summary>The path from the page's folder up to the site's.</summary>
     internal string Base =>
         string.Concat(Enumerable.Repeat("../", SourcePlace.PageOf(Path).Count(character => character == '/')));
 }

@@ -10,12 +10,12 @@ using Workbook.Site.Sources;
 namespace Workbook.Site.Pages;
 
 /// <summary>
-/// Makes pages of source files, on any thread. A project's files are read together: names of other
-/// files are known, and what is found out about them for one file serves the next.
+/// Makes pages of source files, on any thread. A project's files are compiled together, once, so
+/// that names from other files are known.
 /// </summary>
 internal sealed partial class SourceReader : IDisposable
 {
-    /// <summary>What the SDK imports into each file of a project.</summary>
+    /// <summary>The namespaces that the SDK imports into each file of a project.</summary>
     private const string Imports = """
         global using System; global using System.Collections.Generic; global using System.IO; global using System.Linq;
         global using System.Net.Http; global using System.Threading; global using System.Threading.Tasks;
@@ -28,15 +28,13 @@ internal sealed partial class SourceReader : IDisposable
     /// <param name="root">The repository's folder.</param>
     public SourceReader(string root) => _root = root;
 
-    /// <summary>
-    /// What is not text in a documentation comment; of a reference the name stays.
-    /// </summary>
+    /// <summary>The markup in a documentation comment. A reference keeps its name.</summary>
     [GeneratedRegex(@"\s*///\s?|<[^>]*?(?:cref|name)=""(?:\w:)?([^""]*)""\s*/>|</?\w+[^>]*>")]
     private static partial Regex DocumentationMarks();
 
     /// <summary>The page of a file.</summary>
     /// <param name="path">The file, from the repository's folder on.</param>
-    /// <param name="code">What it holds.</param>
+    /// <param name="code">Its text.</param>
     public SourcePage Read(string path, string code)
     {
         var text = Text(code);
@@ -90,8 +88,7 @@ internal sealed partial class SourceReader : IDisposable
         var document = project.Documents.FirstOrDefault(document => document.FilePath == full)
             ?? project.AddDocument(path, SourceText.From(text));
 
-        // One that was written since is another one: only for it all that is known of its project
-        // is found out again.
+        // If the file has changed since then, its project is analysed again, for this file only.
         return document.GetTextAsync().GetAwaiter().GetResult().ToString() == text
             ? document
             : document.WithText(SourceText.From(text));

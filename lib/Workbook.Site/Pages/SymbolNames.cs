@@ -5,8 +5,8 @@ using Microsoft.CodeAnalysis.CSharp.Syntax;
 namespace Workbook.Site.Pages;
 
 /// <summary>
-/// Finds the public types and members that a text names, among the libraries that a notebook's
-/// cells load.
+/// Finds the public types and members that a text names, in the libraries that a notebook's cells
+/// load.
 /// </summary>
 internal sealed partial class SymbolNames
 {
@@ -22,8 +22,8 @@ internal sealed partial class SymbolNames
         _types = compilation.SourceModule.ReferencedAssemblySymbols
             .Select(
                 assembly => (Assembly: assembly, Library: SymbolTable.LibraryOf(assembly.GlobalNamespace, compilation)))
-            .Where(one => one.Library is not null && !platform.Contains(one.Library))
-            .SelectMany(one => TypesIn(one.Assembly.GlobalNamespace).Select(type => (type, one.Library!)))
+            .Where(loaded => loaded.Library is not null && !platform.Contains(loaded.Library))
+            .SelectMany(loaded => TypesIn(loaded.Assembly.GlobalNamespace).Select(type => (type, loaded.Library!)))
             .ToLookup(entry => entry.type.Name, StringComparer.Ordinal);
         _imported = compilation.SyntaxTrees.SelectMany(
             tree => tree.GetRoot().DescendantNodes().OfType<UsingDirectiveSyntax>())

@@ -9,8 +9,8 @@ using Workbook.Site.Sources;
 namespace Workbook.Site.Pages;
 
 /// <summary>
-/// What a page can say of the names in its code: each declaration stands in it once, and names give
-/// its number.
+/// A page's information about the names in its code. Each declaration is listed once, and names
+/// refer to it by number.
 /// </summary>
 /// <param name="sources">Finds the line that declares a name; null when nothing is linked.</param>
 internal sealed class SymbolTable(SourceLinks? sources)
@@ -18,8 +18,8 @@ internal sealed class SymbolTable(SourceLinks? sources)
     private readonly Dictionary<(string Declaration, string? Summary, string? Href), int> _numbers = [];
 
     /// <summary>
-    /// The table as JSON that may stand inside a script element: for each symbol an array of
-    /// declaration, summary and address. Null when it is empty.
+    /// The table as JSON, escaped for a script element: an array of declaration, summary and
+    /// address per symbol. Null when it is empty.
     /// </summary>
     public string? Json
     {
@@ -34,7 +34,7 @@ internal sealed class SymbolTable(SourceLinks? sources)
         }
     }
 
-    /// <summary>What is known of the names of a script, by where they begin.</summary>
+    /// <summary>The marks for a script's names, by start position.</summary>
     public IReadOnlyDictionary<int, SymbolMark> Marks(SemanticModel model)
     {
         var marks = new Dictionary<int, SymbolMark>();
@@ -49,10 +49,11 @@ internal sealed class SymbolTable(SourceLinks? sources)
         return marks;
     }
 
-    /// <summary>What is known of one symbol; null when that is nothing worth saying.</summary>
+    /// <summary>
+    /// The mark for one symbol; null when there is nothing worth saying about it.
+    /// </summary>
     /// <param name="symbol">The symbol.</param>
-    /// <param name="library">The file of the library it comes from; null for what a cell
-    /// declares.</param>
+    /// <param name="library">The file of its library; null when a cell declares it.</param>
     public SymbolMark? Mark(ISymbol symbol, string? library)
     {
         if (SymbolText.Of(symbol) is not { } declaration) return null;

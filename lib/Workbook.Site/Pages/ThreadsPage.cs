@@ -1,7 +1,7 @@
 namespace Workbook.Site.Pages;
 
 /// <summary>
-/// An idea that comes back in one lecture after the other, as the pages of these lectures know it.
+/// An idea that comes back in several lectures, in the short form that their pages need.
 /// </summary>
 /// <param name="Id">The id of its heading in the page of threads.</param>
 /// <param name="Name">Its name.</param>
@@ -26,10 +26,10 @@ public sealed record CourseThread(string Id, string Name, IReadOnlyList<string> 
     }
 }
 
-/// <summary>What a thread's idea is in one lecture.</summary>
+/// <summary>A thread's idea in one lecture.</summary>
 /// <param name="Lecture">The lecture.</param>
 /// <param name="What">One sentence.</param>
-/// <param name="Places">Headings under which it speaks of it, with their texts.</param>
+/// <param name="Places">The headings under which the lecture mentions it, with their texts.</param>
 public sealed record ThreadStop(
     LectureCard Lecture, string What, IReadOnlyList<(PlaceInLecture Place, string Text)> Places);
 
@@ -50,7 +50,7 @@ public sealed record ThreadsPage(IReadOnlyList<ThreadEntry> Threads)
     public string? Failure { get; init; }
     private const int MostPlaces = 3;
 
-    /// <summary>What the search can find in it.</summary>
+    /// <summary>Its search records.</summary>
     public IReadOnlyList<SearchRecord> Search =>
     [
         .. Threads.Select(thread => CoursePage.Threads.Record(thread.About.Name, thread.Id,

@@ -5,8 +5,8 @@ using Workbook.Site.Running.Host;
 namespace Workbook.Site.Polyglot;
 
 /// <summary>
-/// The kernel's errors in the form that the own runner gives them: name, message, and what of the
-/// stack is the reader's.
+/// Converts the kernel's errors to the form of our own runner: name, message, and the reader's part
+/// of the stack.
 /// </summary>
 internal static partial class KernelErrors
 {
@@ -26,7 +26,7 @@ internal static partial class KernelErrors
         return errors;
     }
 
-    /// <summary>What stands at a complaint's place in a cell.</summary>
+    /// <summary>The word at an error's position in a cell.</summary>
     internal static string NameAt(KernelDiagnostic error, string source)
     {
         var line = source.Split('\n').ElementAtOrDefault(error.Line) ?? "";
@@ -54,7 +54,7 @@ internal static partial class KernelErrors
             .ToList();
         var text = string.Join('\n', lines.TakeWhile(line => !line.StartsWith("   at ", StringComparison.Ordinal)))
             .Trim();
-        // Below the last frame of a cell is only what calls cells.
+        // The frames below the last cell belong to the kernel.
         var last = frames.FindLastIndex(frame => frame.Contains("Submission#", StringComparison.Ordinal));
         var trace = string.Join('\n', frames.Take(last < 0 ? frames.Count : last + 1).Take(LongestTrace));
         var match = TypeAndMessage().Match(text);

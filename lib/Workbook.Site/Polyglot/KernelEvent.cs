@@ -4,13 +4,12 @@ using System.Text.Json.Nodes;
 namespace Workbook.Site.Polyglot;
 
 /// <summary>
-/// One line that the kernel wrote: an event, or text that came to its standard output past the
-/// protocol.
+/// One line that the kernel wrote: an event, or plain text that bypassed the protocol.
 /// </summary>
 /// <param name="Type">The event's type, such as <c>ReturnValueProduced</c>; null for text.</param>
 /// <param name="Token">The token of the command it belongs to; for a sub-command,
 /// <c>t1.1</c>.</param>
-/// <param name="Body">What the event says.</param>
+/// <param name="Body">The event's content.</param>
 /// <param name="Text">The line, when it is no event.</param>
 internal sealed record KernelEvent(string? Type, string Token, JsonObject Body, string Text)
 {
@@ -35,7 +34,7 @@ internal sealed record KernelEvent(string? Type, string Token, JsonObject Body, 
         return values;
     }
 
-    /// <summary>The compiler's errors that the event tells.</summary>
+    /// <summary>The compiler's errors in the event.</summary>
     internal IEnumerable<KernelDiagnostic> Errors() =>
         from found in Objects(Body["diagnostics"])
         where String(found["severity"]) is "error" or "Error" || Number(found["severity"]) is 3
@@ -83,8 +82,10 @@ internal sealed record KernelEvent(string? Type, string Token, JsonObject Body, 
 
 /// <summary>A complaint of the compiler, with lines and columns from 0.</summary>
 /// <param name="Code">Its id, such as <c>CS0103</c>.</param>
-/// <param name="Message">What it says.</param>
-/// <param name="Line">Where it begins.</param>
-/// <param name="Column">Where it begins.</param>
-/// <param name="EndColumn">Where it ends, when that is in the same line; otherwise 0.</param>
+/// <param name="Message">The error message.</param>
+/// <param name="Line">The line where it starts.</param>
+/// <param name="Column">The column where it starts.</param>
+/// <param name="EndColumn">
+/// The column where it ends, if that is in the same line; otherwise 0.
+/// </param>
 internal sealed record KernelDiagnostic(string Code, string Message, int Line, int Column, int EndColumn);

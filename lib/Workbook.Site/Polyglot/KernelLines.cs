@@ -10,7 +10,7 @@ internal sealed class KernelLines(TextReader reader, int longest)
     private int _at;
     private int _count;
 
-    /// <summary>How many lines were longer than the limit, and are lost.</summary>
+    /// <summary>The number of lines that exceeded the limit, and were dropped.</summary>
     internal int Lost { get; private set; }
 
     /// <summary>The next line of at most the limit; null at the end.</summary>

@@ -7,14 +7,12 @@ using Workbook.Site.Running;
 namespace Workbook.Site.Polyglot;
 
 /// <summary>
-/// A process of <see cref="KernelProgram"/>, spoken to over its standard streams, one JSON object a
-/// line.
+/// A process of <see cref="KernelProgram"/>. It talks over its standard streams, one JSON object
+/// per line.
 /// </summary>
 internal sealed class KernelProcess : IAsyncDisposable
 {
-    /// <summary>
-    /// Events that wait to be looked at; a kernel that says more at once waits itself.
-    /// </summary>
+    /// <summary>The most events that may be queued. A kernel that sends more has to wait.</summary>
     private const int MostWaiting = 1_000;
 
     private const int LongestExcuse = 4 << 10;
@@ -29,7 +27,7 @@ internal sealed class KernelProcess : IAsyncDisposable
     private KernelProcess(Process process, string mark, RunOptions options, Action<string> printError)
     {
         (_process, _mark) = (process, mark);
-        // JSON writes some letters as six.
+        // JSON escapes make a text longer: some letters take six characters.
         _lines = new KernelLines(
             process.StandardOutput, (int)Math.Min(int.MaxValue / 4, (2 * options.DisplayLimitBytes) + (1 << 20)));
         Errors = new NativeOutput(process.StandardError, mark, text =>
@@ -40,13 +38,15 @@ internal sealed class KernelProcess : IAsyncDisposable
         _ = Task.Run(ReadAsync);
     }
 
-    /// <summary>What the kernel tells, in order; complete when it has ended.</summary>
+    /// <summary>
+    /// The kernel's events, in order. The channel completes when the kernel has ended.
+    /// </summary>
     internal ChannelReader<KernelEvent> Events => _events.Reader;
 
-    /// <summary>What comes to standard error.</summary>
+    /// <summary>The kernel's standard error.</summary>
     internal NativeOutput Errors { get; }
 
-    /// <summary>How many events were too long to be taken.</summary>
+    /// <summary>The number of events that were dropped because they were too long.</summary>
     internal int Lost => _lines.Lost;
 
     /// <exception cref="EngineException">It can't be started, or does not get ready.</exception>
@@ -81,7 +81,7 @@ internal sealed class KernelProcess : IAsyncDisposable
         }
     }
 
-    /// <summary>Asks for a cell; a kernel that is gone shows by the end of its events.</summary>
+    /// <summary>Submits a cell. If the kernel is gone, the end of its events shows that.</summary>
     internal async Task SubmitAsync(string token, string code, CancellationToken cancellationToken)
     {
         var command = new JsonObject
@@ -98,7 +98,7 @@ internal sealed class KernelProcess : IAsyncDisposable
         }
         catch (Exception error) when (error is IOException or OperationCanceledException)
         {
-            // A kernel that does not read is one whose time will be up.
+            // A kernel that does not read will run into its time limit.
         }
     }
 
@@ -122,7 +122,7 @@ internal sealed class KernelProcess : IAsyncDisposable
             or AggregateException
             or System.ComponentModel.Win32Exception)
         {
-            // It is gone already, or a child of it went while it was looked for.
+            // The process is already gone, or a child ended during the search.
         }
 
         Leftovers.Kill(HostStart.MarkVariable, _mark);
@@ -131,7 +131,7 @@ internal sealed class KernelProcess : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         Kill();
-        // Whoever waits to tell more must not wait for ever.
+        // The task that reads events must not wait forever for room in the queue.
         _events.Writer.TryComplete();
         await _process.WaitForExitAsync();
         _process.Dispose();

@@ -5,8 +5,8 @@ using Workbook.Site.Running;
 namespace Workbook.Site.Polyglot;
 
 /// <summary>
-/// The program of <c>lib/Workbook.Kernel</c>. Few ask for it, so no ordinary build makes it: it is
-/// built when it is first wanted, and again when it has changed.
+/// The program in <c>lib/Workbook.Kernel</c>. Few readers need it, so an ordinary build skips it.
+/// It is built on first use, and again when it has changed.
 /// </summary>
 internal static class KernelProgram
 {
@@ -14,8 +14,8 @@ internal static class KernelProgram
     private static readonly SemaphoreSlim Building = new(1);
 
     /// <summary>The program's file.</summary>
-    /// <param name="tell">Told when it must be built first.</param>
-    /// <param name="cancellationToken">Gives the building up.</param>
+    /// <param name="tell">Receives a notice when it must be built first.</param>
+    /// <param name="cancellationToken">Cancels the build.</param>
     /// <exception cref="EngineException">It can't be built.</exception>
     internal static async Task<string> GetAsync(
         Action<string>? tell = null, CancellationToken cancellationToken = default)

@@ -87,10 +87,10 @@ internal sealed class PolyglotRun(
     }
 
     /// <summary>
-    /// Hands a cell to the kernel, and before it the files of its packages, so that both engines
-    /// have the same.
+    /// Submits a cell to the kernel. The files of its packages go first, so that both engines use
+    /// the same ones.
     /// </summary>
-    /// <returns>How it ended; null when the kernel or its time ended first.</returns>
+    /// <returns>The final event; null when the kernel died or ran out of time.</returns>
     private async Task<KernelEvent?> SubmitAsync(
         int index,
         KernelProcess kernel,
@@ -113,8 +113,8 @@ internal sealed class PolyglotRun(
     }
 
     /// <summary>
-    /// Takes what the kernel tells until a command ends; null when the kernel or its time ended
-    /// first.
+    /// Handles the kernel's events until a command ends; null when the kernel died or ran out of
+    /// time.
     /// </summary>
     private async Task<KernelEvent?> FollowAsync(
         int index, string token, KernelProcess kernel, List<KernelDiagnostic> diagnostics, CancellationToken limit)
@@ -142,14 +142,14 @@ internal sealed class PolyglotRun(
         }
         catch (OperationCanceledException)
         {
-            // Whose patience ended is known to the limits.
+            // The limits know which of them was exceeded.
         }
 
         return null;
     }
 
     /// <summary>
-    /// Ends the kernel if it has not ended, takes what it still told, and says why it is gone.
+    /// Ends the kernel if necessary, handles its remaining events, and says why it is gone.
     /// </summary>
     private async Task<ErrorOutput> ObituaryAsync(KernelProcess kernel, RunLimits limits)
     {
@@ -179,8 +179,8 @@ internal sealed class PolyglotRun(
 
     private void Take(KernelEvent told)
     {
-        // What a cell has left running may show something while a later one runs; it belongs to the
-        // cell that began it.
+        // A cell's background work may show something while a later cell runs. That output belongs
+        // to the cell that started the work.
         var index = CellOf(told.RootToken) ?? _record.Current;
         switch (told.Type)
         {

@@ -8,11 +8,14 @@ using Workbook.Site.Running;
 namespace Workbook.Site.Publishing;
 
 /// <summary>
-/// What runs cells in pages, ready to be copied into a site; or why there is none.
+/// The program that runs cells in pages, ready to be copied into a site; or the reason why there is
+/// none.
 /// </summary>
-/// <param name="Folder">Where its script files lie; null when there is none.</param>
-/// <param name="Problem">One sentence when it could not be made; null also where there is nothing
-/// to make it of.</param>
+/// <param name="Folder">The folder with its script files; null when there is none.</param>
+/// <param name="Problem">
+/// Why it could not be built. Null on success, and when the repository has no
+/// <c>Workbook.Browser</c>.
+/// </param>
 internal sealed record PublishedProgram(string? Folder, string? Problem);
 
 /// <summary>
@@ -20,7 +23,7 @@ internal sealed record PublishedProgram(string? Folder, string? Problem);
 /// state of its sources and versions of its packages.
 /// </summary>
 /// <param name="root">The repository's folder.</param>
-/// <param name="kept">Where it is kept between renders.</param>
+/// <param name="kept">The folder that keeps it between renders.</param>
 internal sealed partial class BrowserProgram(string root, string kept)
 {
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(15);
@@ -130,7 +133,7 @@ internal sealed partial class BrowserProgram(string root, string kept)
             : $"dotnet publish ended with exit code {process.ExitCode}";
     }
 
-    /// <summary>What the first complaint says, without file and project.</summary>
+    /// <summary>The text of the first build error, without file and project.</summary>
     [GeneratedRegex(@"\berror (\w+: [^\r\n]*?)(?: \[[^\]\r\n]*\])?\s*$", RegexOptions.Multiline)]
     private static partial Regex Error();
 

@@ -8,9 +8,9 @@ using Workbook.Site.Pages;
 namespace Workbook.Site.Publishing;
 
 /// <summary>
-/// Texts kept under a key from one render to the next. An entry carries the hash of its text: one
-/// that was cut short or changed is as good as none. A cache that can't be written only makes the
-/// next render slower.
+/// Keeps texts under a key from one render to the next. An entry carries the hash of its text, so a
+/// truncated or changed entry counts as missing. A cache that can't be written only makes the next
+/// render slower.
 /// </summary>
 internal sealed class ContentCache(string folder, bool ignoresOldEntries)
 {
@@ -20,8 +20,7 @@ internal sealed class ContentCache(string folder, bool ignoresOldEntries)
     public string? Read(string kind, string key) => Find(kind, key)?.Invoke();
 
     /// <summary>
-    /// The same for a text that may not be needed: it is whole, and becomes a text when it is asked
-    /// for.
+    /// The same for a text that may not be needed: the entry is checked now, and decoded on demand.
     /// </summary>
     public Func<string>? Find(string kind, string key)
     {

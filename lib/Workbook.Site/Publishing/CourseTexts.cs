@@ -6,8 +6,8 @@ using Workbook.Site.Pages;
 namespace Workbook.Site.Publishing;
 
 /// <summary>
-/// The texts about the course as a whole. One that can't be read takes its own part of the site
-/// away, and says so there.
+/// The texts about the whole course. An unreadable text affects only its own part of the site,
+/// which then says why.
 /// </summary>
 /// <param name="Map">The parts of the course, for the first page.</param>
 /// <param name="Mistakes">The kinds of mistakes, for the atlas of failures.</param>

@@ -1,13 +1,12 @@
 using System.Text.Json;
 using Workbook.Site.Layout;
 using Workbook.Site.Pages;
-using Workbook.Site.Running;
 
 namespace Workbook.Site.Publishing;
 
 /// <summary>
-/// Writes the site's first page and those of the whole course: all rules, all figures, the threads,
-/// the glossary. Each is kept under all that it is made of.
+/// Writes the site's first page and the pages of the whole course: rules, figures, threads and
+/// glossary. Each page is cached under a key of all its inputs.
 /// </summary>
 /// <param name="lectures">The lectures, in reading order.</param>
 /// <param name="texts">The texts about the course.</param>
@@ -15,8 +14,8 @@ namespace Workbook.Site.Publishing;
 internal sealed class CourseWriter(IReadOnlyList<RenderedLecture> lectures, CourseTexts texts, PageProcess process)
 {
     /// <summary>
-    /// The pages there are besides the first: where no cell showed a rule, there is no page of
-    /// rules.
+    /// The pages besides the first. A page without content is left out: if no cell showed a rule,
+    /// there is no page of rules.
     /// </summary>
     public IReadOnlyList<CoursePage> Pages =>
     [
@@ -32,13 +31,13 @@ internal sealed class CourseWriter(IReadOnlyList<RenderedLecture> lectures, Cour
     public IReadOnlyList<CourseThread> Threads =>
         CourseThread.Of(texts.Threads, [.. lectures.Select(lecture => lecture.Card)]);
 
-    /// <summary>Writes them, and tells what the search can find in them.</summary>
-    /// <param name="site">What they know of the other pages.</param>
-    /// <param name="key">Changes with that.</param>
-    /// <param name="mentions">Where each lecture, in their order, uses the glossary's
-    /// terms.</param>
-    /// <param name="write">Writes a page: its file's name, what it is made of, and how it is laid
-    /// out when that is new.</param>
+    /// <summary>Writes the pages, and returns their search records.</summary>
+    /// <param name="site">The information about the whole site.</param>
+    /// <param name="key">Changes whenever that information does.</param>
+    /// <param name="mentions">
+    /// Each lecture's uses of the glossary's terms, in reading order.
+    /// </param>
+    /// <param name="write">Writes a page, from the cache if possible.</param>
     /// <param name="cancellationToken">Ends the writing.</param>
     public async Task<IReadOnlyList<SearchRecord>> WriteAsync(
         SiteMap site,
@@ -90,8 +89,8 @@ internal sealed class CourseWriter(IReadOnlyList<RenderedLecture> lectures, Cour
     private bool Has(string kind) => lectures.Any(lecture => lecture.Facts.Any(fact => fact.Kind == kind));
 
     /// <summary>
-    /// What the page of such facts depends on. A run that is kept always shows the same, so its key
-    /// stands for them: drawings are megabytes.
+    /// The inputs of a page that shows such facts. Drawings take megabytes, so a cached run is
+    /// represented by its key.
     /// </summary>
     private string Shown(string[] kinds) => string.Join('\n',
         from lecture in lectures

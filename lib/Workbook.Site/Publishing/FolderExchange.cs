@@ -3,8 +3,8 @@ using System.Runtime.InteropServices;
 namespace Workbook.Site.Publishing;
 
 /// <summary>
-/// Two folders trade names in one step, where the system can do that: with two renames there is a
-/// moment without either.
+/// Swaps the names of two folders in one step, where the system can do that. With two renames, the
+/// site would be missing for a moment.
 /// </summary>
 internal static class FolderExchange
 {
@@ -12,12 +12,12 @@ internal static class FolderExchange
     private const uint Exchange = 2;
 
     /// <summary>Whether the two folders have traded names; when not, nothing has changed.</summary>
-    public static bool TryExchange(string one, string other)
+    public static bool TryExchange(string first, string second)
     {
         if (!OperatingSystem.IsLinux()) return false;
         try
         {
-            return RenameAt2(RelativeToWorkingDirectory, one, RelativeToWorkingDirectory, other, Exchange) == 0;
+            return RenameAt2(RelativeToWorkingDirectory, first, RelativeToWorkingDirectory, second, Exchange) == 0;
         }
         catch (EntryPointNotFoundException)
         {
@@ -28,9 +28,9 @@ internal static class FolderExchange
     [DllImport("libc", EntryPoint = "renameat2", CharSet = CharSet.Ansi, ExactSpelling = true)]
     [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
     private static extern int RenameAt2(
-        int oneFolder,
-        [MarshalAs(UnmanagedType.LPUTF8Str)] string one,
-        int otherFolder,
-        [MarshalAs(UnmanagedType.LPUTF8Str)] string other,
+        int firstFolder,
+        [MarshalAs(UnmanagedType.LPUTF8Str)] string first,
+        int secondFolder,
+        [MarshalAs(UnmanagedType.LPUTF8Str)] string second,
         uint flags);
 }

@@ -19,14 +19,12 @@ internal sealed class LectureSource(
     private readonly RunOptions _limits = options.Limits with { WithPlainText = true };
 
     /// <summary>
-    /// Where the card of a run with skipped cells is kept: tomorrow the missing package may be
-    /// there.
+    /// The cache for cards of runs with skipped cells. It lasts one day, because the missing
+    /// package may be available tomorrow.
     /// </summary>
     private static string CardsOfToday => $"{Cards}-{DateTime.UtcNow:yyyy-MM-dd}";
 
-    /// <summary>
-    /// What is kept of a notebook that has not changed; null when it must be run.
-    /// </summary>
+    /// <summary>The cached run of an unchanged notebook; null when the notebook must run.</summary>
     public RenderedLecture? Remembered(NotebookText text)
     {
         try
@@ -55,7 +53,7 @@ internal sealed class LectureSource(
         }
     }
 
-    /// <summary>Runs a notebook. What fails is told in the result, not thrown.</summary>
+    /// <summary>Runs a notebook. Failures are reported in the result, not thrown.</summary>
     public async Task<RenderedLecture> RunAsync(
         NotebookText text, IProgress<CellProgress> progress, CancellationToken cancellationToken)
     {
@@ -139,8 +137,8 @@ internal sealed class LectureSource(
     }
 
     /// <summary>
-    /// One sentence a cell that failed. Cells are counted as traces and <c>workbook run</c> count
-    /// them: those of code.
+    /// One sentence per failed cell. Only code cells are counted, as in stack traces and
+    /// <c>workbook run</c>.
     /// </summary>
     private static List<string> Failures(Notebook notebook, NotebookRun run) =>
         [.. run.Cells.Index().Where(cell => cell.Item.Outcome == CellOutcome.Failed)
@@ -155,9 +153,8 @@ internal sealed class LectureSource(
 }
 
 /// <summary>
-/// A notebook's file as it is when it is first looked at. Its key, its run, its page and the copy
-/// that readers can have are all made of this text, whatever an editor or a cell does to the file
-/// meanwhile.
+/// A snapshot of a notebook's file, taken on first use. Its key, its run, its page and its download
+/// all come from this text, even if an editor or a cell changes the file meanwhile.
 /// </summary>
 /// <param name="file">The notebook.</param>
 internal sealed class NotebookText(string file)

@@ -3,9 +3,12 @@ using Workbook.Site.Running;
 
 namespace Workbook.Site.Publishing;
 
-/// <summary>What runs notebooks: this program's own runner, or .NET Interactive's kernel.</summary>
-/// <param name="Key">Tells this engine, in this version, from others: what they make of a notebook
-/// may differ.</param>
+/// <summary>
+/// An engine that runs notebooks: this program's own runner, or .NET Interactive's kernel.
+/// </summary>
+/// <param name="Key">
+/// Identifies the engine and its version, because another one may give other results.
+/// </param>
 /// <param name="Run">Runs a notebook.</param>
 public sealed record NotebookEngine(string Key, RunNotebook Run)
 {
@@ -15,8 +18,8 @@ public sealed record NotebookEngine(string Key, RunNotebook Run)
     /// <summary>
     /// The C# kernel of .NET Interactive, which is built first where it has not been yet.
     /// </summary>
-    /// <param name="tell">Told when that takes a while.</param>
-    /// <param name="cancellationToken">Gives it up.</param>
+    /// <param name="tell">Receives a notice when the kernel must be built first.</param>
+    /// <param name="cancellationToken">Cancels the build.</param>
     /// <exception cref="EngineException">It can't be built.</exception>
     public static async Task<NotebookEngine> PolyglotAsync(
         Action<string>? tell = null, CancellationToken cancellationToken = default)

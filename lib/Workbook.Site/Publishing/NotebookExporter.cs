@@ -9,16 +9,16 @@ namespace Workbook.Site.Publishing;
 /// </summary>
 public static class NotebookExporter
 {
-    /// <summary>How much of a processor's time it may take; some seconds are usual.</summary>
+    /// <summary>The processor time that an export may take; a few seconds are usual.</summary>
     private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(2);
 
     /// <summary>
-    /// Makes the program. What can't be part of it stands there as a comment, with the reason, so
+    /// Makes the program. A cell that can't be part of it becomes a comment, with the reason, so
     /// that the rest compiles.
     /// </summary>
     /// <param name="notebook">The notebook.</param>
-    /// <param name="options">Where the program will lie, and what it holds.</param>
-    /// <param name="cancellationToken">Gives up.</param>
+    /// <param name="options">The program's path, and the cells to include.</param>
+    /// <param name="cancellationToken">Cancels the export.</param>
     /// <exception cref="NotebookException">It can't become a program within the limits, or the
     /// library has not been built.</exception>
     public static async Task<ExportedProgram> ExportAsync(

@@ -12,22 +12,22 @@ namespace Workbook.Site.Publishing;
 /// the key is the same, so is the run.
 /// </summary>
 /// <remarks>
-/// What a notebook names is found by looking at every string in it: one that is the path of a file,
-/// or of a folder of the repository, counts as read. What it puts together from pieces, or fetches
-/// from elsewhere, is not seen.
+/// Every string in a notebook is checked. If it is the path of a file, or of a folder in the
+/// repository, that path counts as an input. Paths that a cell builds from pieces, and data that it
+/// downloads, are not detected.
 /// </remarks>
 internal sealed partial class NotebookKeys(string root, string engine = "")
 {
     /// <summary>
-    /// Folders of no input: made by builds and renders, and the texts about the course, which pages
-    /// need and runs do not.
+    /// Folders that are not inputs: the output of builds and renders, and the texts about the
+    /// course, which only pages need.
     /// </summary>
     private static readonly string[] NotInputs =
         ["glossary", "course", "bin", "obj", "site", "node_modules", "TestResults", "BenchmarkDotNet.Artifacts"];
 
     private readonly ConcurrentDictionary<string, string> _hashes = new(StringComparer.Ordinal);
 
-    /// <summary>A string literal as it stands inside JSON.</summary>
+    /// <summary>A string literal, escaped as in a notebook's JSON.</summary>
     [GeneratedRegex("""\\"([^"\\\r\n]{1,300})(?=\\")""")]
     private static partial Regex Literals();
 
@@ -96,8 +96,8 @@ internal sealed partial class NotebookKeys(string root, string engine = "")
     }
 
     /// <summary>
-    /// The hash of the bytes; of a file that is huge or of the system's own, which may never end,
-    /// its length and time.
+    /// The hash of a file's bytes. A huge file, or one outside the repository, may never end, so
+    /// its length and time are used instead.
     /// </summary>
     private string HashOfFile(string file)
     {

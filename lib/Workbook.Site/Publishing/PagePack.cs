@@ -5,9 +5,9 @@ using System.Text;
 namespace Workbook.Site.Publishing;
 
 /// <summary>
-/// Files as scripts, because pages opened from a file can load nothing else: a line with length and
-/// name of each, the length of that text before it, and all their bytes after it; compressed, and
-/// cut into parts, so that a page can tell how far it is.
+/// Packs files into scripts, because a page opened from a file can load nothing else. A pack holds
+/// the length of its index, the index (a line with length and name per file), and the files' bytes.
+/// It is compressed and cut into parts, so that a page can show its progress.
 /// </summary>
 internal static class PagePack
 {
@@ -15,8 +15,8 @@ internal static class PagePack
 
     /// <summary>The scripts, each in one line.</summary>
     /// <param name="name">The pack's name.</param>
-    /// <param name="files">What each file is called in it, and where it is.</param>
-    /// <param name="level">How hard to compress.</param>
+    /// <param name="files">Each file's name in the pack, and its path.</param>
+    /// <param name="level">The level of compression.</param>
     /// <param name="cancellationToken">Ends the packing.</param>
     public static async Task<IReadOnlyList<string>> PackAsync(
         string name,

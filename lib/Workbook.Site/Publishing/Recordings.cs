@@ -22,7 +22,7 @@ public sealed class Recordings(string root)
     };
 
     /// <summary>Runs those cells of a notebook, and saves their results with the date.</summary>
-    /// <returns>How many cells were recorded.</returns>
+    /// <returns>The number of cells that were recorded.</returns>
     /// <exception cref="NotebookException">A cell could not run, so nothing was saved.</exception>
     public async Task<int> RecordAsync(
         Notebook notebook, RunNotebook runNotebook, RunOptions limits, CancellationToken cancellationToken)

@@ -2,9 +2,7 @@ using Workbook.Site.Running;
 
 namespace Workbook.Site.Publishing;
 
-/// <summary>
-/// Tells whoever watches a render how each notebook gets on, and how the whole does.
-/// </summary>
+/// <summary>Reports the progress of each notebook, and of the whole render.</summary>
 internal sealed class RenderNews(RenderPace pace, IProgress<RenderProgress>? progress)
 {
     private readonly Lock _oneAtATime = new();
@@ -23,11 +21,11 @@ internal sealed class RenderNews(RenderPace pace, IProgress<RenderProgress>? pro
         Tell(new RenderProgress(name, 0, 0, null, null));
     }
 
-    /// <summary>Takes a notebook's own news.</summary>
+    /// <summary>Receives the progress of one notebook's cells.</summary>
     public IProgress<CellProgress> Of(string name) => new Cells(this, name);
 
     /// <summary>A notebook has ended.</summary>
-    /// <returns>How long it took.</returns>
+    /// <returns>The time that it took.</returns>
     public TimeSpan End(NotebookResult result)
     {
         var took = pace.End(result.Name);
@@ -41,7 +39,7 @@ internal sealed class RenderNews(RenderPace pace, IProgress<RenderProgress>? pro
         Tell(new RenderProgress(name, done, count, note, null));
     }
 
-    /// <summary>On the thread that has the news, so that the order is kept.</summary>
+    /// <summary>Reports on the caller's thread, so that the order is kept.</summary>
     private void Tell(RenderProgress news)
     {
         if (progress is null) return;
@@ -52,7 +50,7 @@ internal sealed class RenderNews(RenderPace pace, IProgress<RenderProgress>? pro
         }
     }
 
-    /// <summary>A cell's news as news of the render.</summary>
+    /// <summary>Turns a cell's progress into progress of the render.</summary>
     private sealed class Cells(RenderNews news, string name) : IProgress<CellProgress>
     {
         public void Report(CellProgress cell)

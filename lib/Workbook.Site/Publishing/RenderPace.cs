@@ -1,10 +1,12 @@
 namespace Workbook.Site.Publishing;
 
-/// <summary>How far a render is, and how long it may still take. Used by several threads.</summary>
+/// <summary>
+/// Tracks a render's progress, and estimates the time left. Several threads use it.
+/// </summary>
 /// <remarks>
-/// A notebook is expected to take what it took the last time; one that is new, or that takes longer
-/// than that, is judged by the share of its cells that are done, and one of which nothing is known
-/// by the others.
+/// A notebook is expected to take as long as last time. If it is new, or takes longer, the estimate
+/// comes from the share of its cells that are done. Without that, it comes from the other
+/// notebooks.
 /// </remarks>
 internal sealed class RenderPace
 {
@@ -16,8 +18,8 @@ internal sealed class RenderPace
 
     /// <param name="toRun">The notebooks that run, in the order in which they begin, and the time
     /// each is expected to take if that is known.</param>
-    /// <param name="unchanged">How many others need not run.</param>
-    /// <param name="jobs">How many run at once.</param>
+    /// <param name="unchanged">The number of notebooks that need not run.</param>
+    /// <param name="jobs">The number of notebooks that run at once.</param>
     /// <param name="clock">The time.</param>
     public RenderPace(
         IEnumerable<(string File, string Name, TimeSpan? Expected)> toRun, int unchanged, int jobs, TimeProvider clock)
@@ -26,7 +28,7 @@ internal sealed class RenderPace
         (_clock, _jobs, _unchanged) = (clock, Math.Clamp(jobs, 1, Math.Max(1, _courses.Count)), unchanged);
     }
 
-    /// <summary>How many notebooks there are.</summary>
+    /// <summary>The number of notebooks.</summary>
     public int Total => _unchanged + _courses.Count;
 
     /// <summary>A notebook begins.</summary>
@@ -35,14 +37,14 @@ internal sealed class RenderPace
         lock (_lock) _courses[name].Start = _clock.GetTimestamp();
     }
 
-    /// <summary>So many of a notebook's cells have ended.</summary>
+    /// <summary>Records how many of a notebook's cells have ended.</summary>
     public void Advance(string name, int done, int count)
     {
         lock (_lock) (_courses[name].Done, _courses[name].Count) = (done, count);
     }
 
     /// <summary>A notebook ends.</summary>
-    /// <returns>How long it took.</returns>
+    /// <returns>The time that it took.</returns>
     public TimeSpan End(string name)
     {
         lock (_lock)
@@ -54,8 +56,7 @@ internal sealed class RenderPace
     }
 
     /// <summary>
-    /// How long the notebooks that have not ended may take in all; null while there is nothing to
-    /// judge by.
+    /// The estimated time until all notebooks have ended; null while there is no estimate.
     /// </summary>
     public TimeSpan? Left()
     {
@@ -67,7 +68,7 @@ internal sealed class RenderPace
         var usual = Usual();
         var busy = new PriorityQueue<int, TimeSpan>(Enumerable.Repeat((0, TimeSpan.Zero), _jobs));
         var last = TimeSpan.Zero;
-        // Those that run hold their places; the others take a place, in order, when one becomes
+        // Running notebooks keep their workers. The others get a worker, in order, when one becomes
         // free.
         foreach (var course in _courses.Values.Where(course => course.Took is null)
             .OrderBy(course => course.Start is null))
@@ -94,7 +95,7 @@ internal sealed class RenderPace
     };
 
     /// <summary>
-    /// What notebooks of this render took so far, in the mean; null when none has got anywhere.
+    /// The mean duration of this render's notebooks so far; null before any has made progress.
     /// </summary>
     private TimeSpan? Usual()
     {
@@ -110,7 +111,7 @@ internal sealed class RenderPace
         return known.Count == 0 ? null : TimeSpan.FromTicks((long)known.Average(time => time.Ticks));
     }
 
-    /// <summary>One notebook on its way.</summary>
+    /// <summary>The progress of one notebook.</summary>
     private sealed class Course(TimeSpan? expected)
     {
         public TimeSpan? Expected { get; } = expected;

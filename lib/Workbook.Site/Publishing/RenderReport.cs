@@ -4,7 +4,7 @@ using Workbook.Site.Notebooks;
 
 namespace Workbook.Site.Publishing;
 
-/// <summary>How a render ended, for programs that read of it.</summary>
+/// <summary>The way a render ended, for programs that read its report.</summary>
 public enum RenderOutcome
 {
     /// <summary>It has not ended: it goes on, or it was killed.</summary>
@@ -26,10 +26,10 @@ public enum RenderOutcome
 }
 
 /// <summary>
-/// What came of a render, for programs: the JSON that <c>render --report</c> writes. Its members
-/// are described in this folder's README.
+/// The result of a render, for programs: the JSON that <c>render --report</c> writes. This folder's
+/// README describes its members.
 /// </summary>
-/// <param name="Outcome">How the render ended.</param>
+/// <param name="Outcome">The way the render ended.</param>
 /// <param name="Message">One sentence when it did not come to its end; otherwise null.</param>
 /// <param name="Site">The site's path in the repository; null when none was published.</param>
 /// <param name="Started">When it began, in UTC.</param>
@@ -43,11 +43,11 @@ public sealed record RenderReport(
     double Seconds,
     IReadOnlyList<ReportedNotebook> Notebooks)
 {
-    /// <summary>What the text of each report begins with.</summary>
+    /// <summary>The text that each report starts with.</summary>
     internal const string Opening = "{\n  \"outcome\": \"";
 
     /// <summary>
-    /// The version of this form; it grows when a member changes its meaning or goes.
+    /// The version of this format. It grows when a member changes its meaning or is removed.
     /// </summary>
     public int Version { get; } = 2;
 
@@ -65,23 +65,23 @@ public sealed record RenderReport(
 }
 
 /// <summary>Sums over all notebooks of a render.</summary>
-/// <param name="Notebooks">How many ended.</param>
-/// <param name="Unchanged">How many of them had not changed, and were not run.</param>
-/// <param name="Cells">How many code cells they have.</param>
-/// <param name="Succeeded">How many of those ran to their end.</param>
-/// <param name="Failed">How many failed.</param>
-/// <param name="Skipped">How many were skipped, because a package can't be had.</param>
-/// <param name="NotRun">How many were not run: only shown, or after the process ended.</param>
+/// <param name="Notebooks">The notebooks that ended.</param>
+/// <param name="Unchanged">The notebooks that had not changed, and were not run.</param>
+/// <param name="Cells">The code cells of all notebooks.</param>
+/// <param name="Succeeded">The cells that ran to their end.</param>
+/// <param name="Failed">The cells that failed.</param>
+/// <param name="Skipped">The cells that were skipped, because a package is unavailable.</param>
+/// <param name="NotRun">The cells that were only shown, or came after the process ended.</param>
 /// <param name="Failures">Failed cells, broken links, and notebooks that could not be run.</param>
 public sealed record ReportedTotals(
     int Notebooks, int Unchanged, int Cells, int Succeeded, int Failed, int Skipped, int NotRun, int Failures);
 
 /// <summary>One notebook in a report.</summary>
-/// <param name="Name">Its file name without ending.</param>
+/// <param name="Name">Its file name without extension.</param>
 /// <param name="File">Its file name.</param>
 /// <param name="FromCache">Whether it had not changed, and was not run.</param>
 /// <param name="Seconds">Real time its cells took when they were run.</param>
-/// <param name="Failures">One sentence a failure, with file and cell.</param>
+/// <param name="Failures">One sentence per failure, with file and cell.</param>
 /// <param name="Cells">Its code cells, in order; none when it could not be run at all.</param>
 public sealed record ReportedNotebook(
     string Name,
@@ -106,9 +106,9 @@ public sealed record ReportedNotebook(
 }
 
 /// <summary>One code cell in a report.</summary>
-/// <param name="Number">Which code cell of its notebook, from 1.</param>
+/// <param name="Number">Its number among the notebook's code cells, from 1.</param>
 /// <param name="Id">Its id in the notebook's file; its page has it at <c>#cell-ID</c>.</param>
-/// <param name="Outcome">How it ended.</param>
+/// <param name="Outcome">The way it ended.</param>
 /// <param name="Seconds">Real time it took.</param>
 /// <param name="Reason">One sentence when it did not succeed; otherwise null.</param>
 public sealed record ReportedCell(int Number, string Id, CellOutcome Outcome, double Seconds, string? Reason);

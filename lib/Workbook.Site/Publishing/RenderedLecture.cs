@@ -4,16 +4,15 @@ using Workbook.Site.Pages;
 namespace Workbook.Site.Publishing;
 
 /// <summary>
-/// One notebook on its way to a page: what the site says of it, and how to get its run when the
-/// page must be laid out.
+/// One notebook during a render: its card, and a way to get its run when its page must be laid out.
 /// </summary>
 /// <param name="File">The notebook's path.</param>
-/// <param name="Card">What the site says about it.</param>
+/// <param name="Card">Its card.</param>
 /// <param name="Key">The key its run is kept under; null when it may not be kept, because it
 /// failed.</param>
 /// <param name="Content">Reads the notebook and its run; null for a notebook that could not be read
 /// or is not read.</param>
-/// <param name="Failures">One sentence a failure.</param>
+/// <param name="Failures">One sentence per failure.</param>
 /// <param name="FromCache">Whether it was not run now.</param>
 /// <param name="Elapsed">Real time its cells took.</param>
 internal sealed record RenderedLecture(
@@ -30,17 +29,17 @@ internal sealed record RenderedLecture(
     /// </summary>
     public bool KeepsPage { get; init; }
 
-    /// <summary>What its cells showed for the pages of the whole course.</summary>
+    /// <summary>The values that its cells showed for the pages of the whole course.</summary>
     public IReadOnlyList<CourseFact> Facts { get; init; } = [];
 
-    /// <summary>Where the page that is taken over uses the glossary's terms.</summary>
+    /// <summary>The uses of the glossary's terms in a page that is taken over.</summary>
     public IReadOnlyList<Mention> Mentions { get; init; } = [];
 
     /// <summary>The same lecture with more failures.</summary>
     public RenderedLecture And(IEnumerable<string> failures) => this with { Failures = [.. Failures, .. failures] };
 
-    /// <summary>What came of it.</summary>
-    /// <param name="tellsCells">Whether of each cell, too.</param>
+    /// <summary>The notebook's result.</summary>
+    /// <param name="tellsCells">Whether to include the result of each cell.</param>
     public NotebookResult Result(bool tellsCells) => new(Card.Name, Card.CodeCells, FromCache, Elapsed, Failures)
     {
         CellResults = tellsCells && Content is not null

@@ -5,8 +5,8 @@ using Workbook.Site.Notebooks;
 namespace Workbook.Site.Publishing;
 
 /// <summary>
-/// The file that a render's report goes to. It is written at once, as unfinished, so that one who
-/// reads it after the render was killed does not take the report of the day before for today's.
+/// The file for a render's report. It is written at once, marked unfinished, so that nobody
+/// mistakes an old report for that of a killed render.
 /// </summary>
 public sealed class ReportFile
 {
@@ -49,8 +49,8 @@ public sealed class ReportFile
     }
 
     /// <summary>
-    /// Writes the report of a render that did not come to its end, with what is known; when that
-    /// can't be written, the unfinished one stays.
+    /// Writes the report of a render that stopped early. If that fails, the unfinished report
+    /// stays.
     /// </summary>
     public void Abandon(RenderOutcome outcome, string message)
     {
@@ -60,7 +60,7 @@ public sealed class ReportFile
         }
         catch (SiteException)
         {
-            // What ended the render is told already.
+            // The reason why the render stopped has already been reported.
         }
     }
 
@@ -112,18 +112,18 @@ public sealed class ReportFile
 }
 
 /// <summary>
-/// Tells files that a command made, and may write anew, from all others, which are somebody's work.
+/// Tells files that a command made, and may overwrite, from files that are somebody's work.
 /// </summary>
 public static class OwnFile
 {
     /// <summary>
-    /// Whether nothing of others is lost when a file is written: there is none, it is empty, or it
-    /// begins as ours do.
+    /// Whether a file can be written without loss: it is missing, it is empty, or it starts as ours
+    /// do.
     /// </summary>
     /// <param name="path">The file.</param>
-    /// <param name="opening">What each file of that kind begins with.</param>
-    /// <exception cref="IOException">What is there can't be read.</exception>
-    /// <exception cref="UnauthorizedAccessException">What is there may not be read.</exception>
+    /// <param name="opening">The text that each of our files of this kind starts with.</param>
+    /// <exception cref="IOException">The existing file can't be read.</exception>
+    /// <exception cref="UnauthorizedAccessException">The existing file may not be read.</exception>
     public static bool MayBeWritten(string path, string opening)
     {
         var file = new FileInfo(path);

@@ -8,8 +8,8 @@ using Workbook.Site.Sources;
 namespace Workbook.Site.Publishing;
 
 /// <summary>
-/// What a site needs so that its pages can run cells: the program, and what the notebooks load and
-/// read.
+/// Writes the scripts that pages need to run cells: the program, and the notebooks' libraries and
+/// data.
 /// </summary>
 internal static partial class RunScripts
 {
@@ -18,10 +18,12 @@ internal static partial class RunScripts
 
     /// <summary>Writes the scripts.</summary>
     /// <param name="site">The folder where the new site waits, with its notebooks.</param>
-    /// <param name="program">Where the program's scripts lie.</param>
+    /// <param name="program">The folder with the program's scripts.</param>
     /// <param name="root">The repository's folder.</param>
-    /// <param name="cache">Keeps what the notebooks need, packed: that takes longer than all else
-    /// in a render with nothing to do.</param>
+    /// <param name="cache">
+    /// Keeps the packed libraries and data, because packing is the slowest step of an unchanged
+    /// render.
+    /// </param>
     /// <param name="cancellationToken">Ends the writing.</param>
     /// <returns>Their addresses, each with a version, so that a browser fetches again what has
     /// changed and nothing else.</returns>
@@ -121,7 +123,7 @@ internal static partial class RunScripts
         orderby name
         select (name, file);
 
-    /// <summary><c>#r "….dll"</c> as it stands inside JSON.</summary>
+    /// <summary><c>#r "….dll"</c>, escaped as in a notebook's JSON.</summary>
     [GeneratedRegex(@"#r \\\x22([^\x22\\\r\n]+\.dll)\\\x22")]
     private static partial Regex Reference();
 }

@@ -7,10 +7,10 @@ using Workbook.Site.Pages;
 namespace Workbook.Site.Publishing;
 
 /// <summary>
-/// The scripts of others, on this machine: each is fetched once, with npm or from its public
-/// copy, and checked against its hash, then copied into each site.
+/// Keeps third-party scripts on this machine. Each is fetched once, with npm or from its public
+/// copy, and checked against its hash.
 /// </summary>
-/// <param name="folder">Where they are kept.</param>
+/// <param name="folder">The folder that keeps them.</param>
 internal sealed class ScriptStore(string folder)
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);

@@ -23,7 +23,7 @@ internal static partial class SearchIndex
     private static partial Regex Spaces();
 
     /// <summary>The file's text: each page's address and title once, then the records.</summary>
-    /// <param name="records">What can be found.</param>
+    /// <param name="records">The searchable places.</param>
     /// <param name="engine">The name of the script beside it that finds; null when there is none,
     /// and pages look for themselves.</param>
     public static string Format(IEnumerable<SearchRecord> records, string? engine)

@@ -8,13 +8,13 @@ namespace Workbook.Site.Publishing;
 /// render at a time may hold it.
 /// </summary>
 /// <remarks>
-/// Beside <c>site</c> stand, while a render goes on, <c>.site.lock</c>, <c>.site.new</c> and, where
-/// the file system can't exchange two folders at once, <c>.site.old</c>. What a killed render left
-/// of them is cleared away by the next one.
+/// During a render, <c>.site.lock</c> and <c>.site.new</c> exist beside <c>site</c>. So does
+/// <c>.site.old</c>, if the file system can't swap two folders at once. The next render removes
+/// whatever a killed one left behind.
 /// </remarks>
 public sealed class SiteFolder : IDisposable
 {
-    /// <summary>The file that tells a site of ours from somebody's folder.</summary>
+    /// <summary>The file that marks a folder as one of our sites.</summary>
     public const string Marker = ".workbook-site";
 
     private readonly FileStream _lock;
@@ -32,10 +32,8 @@ public sealed class SiteFolder : IDisposable
     /// <summary>Whether a site is there already.</summary>
     public bool IsPublished => File.Exists(System.IO.Path.Combine(Path, Marker));
 
-    /// <summary>
-    /// Takes hold of a folder for a new site, and puts right what an interrupted render left.
-    /// </summary>
-    /// <param name="path">Where the site shall be; it may exist when it is empty or a site.</param>
+    /// <summary>Locks a folder for a new site, and cleans up after an interrupted render.</summary>
+    /// <param name="path">The site's folder. If it exists, it must be empty or hold a site.</param>
     /// <exception cref="SiteException">It is held by another render, holds something else, or can't
     /// be written.</exception>
     public static SiteFolder Open(string path)
@@ -70,8 +68,8 @@ public sealed class SiteFolder : IDisposable
     }
 
     /// <summary>
-    /// Copies a notebook into the new site; one that can't be read, or is too large to be one, has
-    /// a page that says so, and no copy.
+    /// Copies a notebook into the new site. An unreadable or oversized one gets no copy, and its
+    /// page says why.
     /// </summary>
     /// <exception cref="IOException">The copy can't be written.</exception>
     internal void Copy(NotebookText notebook)
@@ -83,7 +81,7 @@ public sealed class SiteFolder : IDisposable
         }
         catch (NotebookException)
         {
-            // Whoever reads it next says why.
+            // The next attempt to read it reports the reason.
         }
     }
 
@@ -105,7 +103,7 @@ public sealed class SiteFolder : IDisposable
         }
     }
 
-    /// <summary>Lets go of the folder; a new site that was not published is thrown away.</summary>
+    /// <summary>Unlocks the folder, and deletes a new site that was not published.</summary>
     public void Dispose()
     {
         try
@@ -189,8 +187,8 @@ public sealed class SiteFolder : IDisposable
             throw new SiteException(
                 $"{folder} is in the way and was not created by workbook; move it elsewhere, then try again.");
 
-        // The marker goes last: a folder that is half deleted when the power fails can still be
-        // told for ours.
+        // The marker is deleted last, so a half-deleted folder is still recognized as ours after a
+        // power failure.
         var site = new DirectoryInfo(folder);
         foreach (var inner in site.EnumerateDirectories()) inner.Delete(recursive: true);
         foreach (var file in site.EnumerateFiles().Where(file => file.Name != Marker)) file.Delete();

@@ -18,9 +18,8 @@ public sealed class SiteRenderer
     private readonly PageProcess _pages;
     private readonly BrowserProgram _program;
 
-    /// <param name="options">What to render.</param>
-    /// <param name="run">Runs one notebook; by default the engine that the options name
-    /// does.</param>
+    /// <param name="options">The options of the render.</param>
+    /// <param name="run">Runs one notebook; null for the engine that the options name.</param>
     public SiteRenderer(RenderOptions options, RunNotebook? run = null)
     {
         _options = options with { Root = Path.TrimEndingDirectorySeparator(Path.GetFullPath(options.Root)) };
@@ -35,7 +34,7 @@ public sealed class SiteRenderer
     }
 
     /// <summary>Renders. The site on disk is the old one until the new one is whole.</summary>
-    /// <param name="progress">Told how each notebook gets on; called on any thread.</param>
+    /// <param name="progress">Receives each notebook's progress, on any thread.</param>
     /// <param name="cancellationToken">Ends the render and keeps the old site.</param>
     /// <exception cref="SiteException">There is nothing to render, or the site's folder can't be
     /// used.</exception>
@@ -46,7 +45,7 @@ public sealed class SiteRenderer
         var notebooks = FindNotebooks();
         var asked = Asked(notebooks);
         using var folder = SiteFolder.Open(_options.Output ?? Path.Combine(_options.Root, "site"));
-        // Both are there on every day but the first.
+        // Only the very first render has to fetch and build these two.
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         var miniSearch = _scripts.FindAsync(PinnedScript.MiniSearch, stop.Token);
         var program = Task.Run(() => FindProgramAsync(stop.Token), CancellationToken.None);
@@ -119,7 +118,7 @@ public sealed class SiteRenderer
         var files = Directory.Exists(folder) ? Directory.GetFiles(folder, "?*.ipynb") : [];
         if (files.Length == 0) throw new SiteException("There are no notebooks in notebooks/; put .ipynb files there.");
 
-        // By number, 21 before 2020, and what has none comes last.
+        // Sort by number, 21 before 2020. Notebooks without a number come last.
         return [.. files.OrderBy(file => Path.GetFileName(file)
             .TakeWhile(char.IsAsciiDigit)
             .Count() is > 0 and var digits ? digits : int.MaxValue)
@@ -143,8 +142,8 @@ public sealed class SiteRenderer
     private NotebookResult Result(RenderedLecture lecture) => lecture.Result(_options.TellsCells);
 
     /// <summary>
-    /// The notebooks asked for, run where they have changed; of the others, those that have a page
-    /// already.
+    /// Runs the requested notebooks that have changed. Of the other notebooks, includes those that
+    /// already have a page.
     /// </summary>
     private async Task<IReadOnlyList<RenderedLecture>> GetLecturesAsync(
         SiteFolder folder,
@@ -183,8 +182,8 @@ public sealed class SiteRenderer
     }
 
     /// <summary>
-    /// The longest begin first, so that all workers end at about the same time; those of which
-    /// nothing is known may be long.
+    /// The longest notebooks start first, so that all workers end at about the same time. An
+    /// unknown one counts as long.
     /// </summary>
     private List<(string File, string Name, TimeSpan? Expected)> LongestFirst(IEnumerable<string> files) =>
         [.. files.Select(file => (File: file, Name: Path.GetFileNameWithoutExtension(file)))
@@ -193,16 +192,15 @@ public sealed class SiteRenderer
 }
 
 /// <summary>
-/// How long each notebook took when it was last run, whatever was in it: a guess at how long it
-/// takes now. Nothing that a reader sees depends on it, so it is kept under the notebook's name
-/// alone.
+/// The duration of each notebook's last run, as a guess for the next. No page depends on it, so it
+/// is cached under the notebook's name alone.
 /// </summary>
-/// <param name="cache">Where the times are kept; one that does not ignore old entries.</param>
+/// <param name="cache">A cache that does not ignore old entries.</param>
 internal sealed class RememberedTimes(ContentCache cache)
 {
     private const string Times = "times";
 
-    /// <summary>How long a notebook took; null when it is not known.</summary>
+    /// <summary>The duration of a notebook's last run; null when it is unknown.</summary>
     public TimeSpan? Of(string name) =>
         cache.Read(Times, TextHash.Of(name)) is { } text
         && double.TryParse(text, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var seconds)

@@ -5,18 +5,19 @@ using Workbook.Site.Pages;
 
 namespace Workbook.Site.Publishing;
 
-/// <summary>The scripts of others that are on this machine; null where one is not.</summary>
+/// <summary>The third-party scripts on this machine; null for each that is missing.</summary>
 /// <param name="Plotly">The file of plotly.js.</param>
 /// <param name="MiniSearch">The file of MiniSearch.</param>
-/// <param name="Program">What runs cells in pages, which is ours but made of what others
-/// wrote.</param>
+/// <param name="Program">
+/// The program that runs cells in pages. It is ours, but contains .NET and its compiler.
+/// </param>
 internal sealed record SiteScripts(string? Plotly, string? MiniSearch, PublishedProgram Program);
 
 /// <summary>Writes a whole site into the folder where it waits to be published.</summary>
 /// <param name="folder">The folder.</param>
 /// <param name="cache">Pages of earlier renders.</param>
 /// <param name="process">Lays the pages out.</param>
-/// <param name="scripts">The scripts of others.</param>
+/// <param name="scripts">The third-party scripts.</param>
 /// <param name="root">The repository's folder.</param>
 /// <param name="texts">The texts about the course.</param>
 internal sealed class SiteWriter(
@@ -133,7 +134,7 @@ internal sealed class SiteWriter(
         return page;
     }
 
-    /// <summary>What a page holds of the others.</summary>
+    /// <summary>The part of the site map that appears in a page, as a cache key.</summary>
     private static string KeyOf(SiteMap site) =>
         JsonSerializer.Serialize(
             site.Lectures.Select(card => new[] { card.Name, card.Title, card.Steps.ToString() })

@@ -6,9 +6,7 @@ using Workbook.Site.Sources;
 
 namespace Workbook.Site.Publishing;
 
-/// <summary>
-/// Writes a page whose content is kept from one render to the next, and gives it.
-/// </summary>
+/// <summary>Writes a page, from the cache if possible, and returns it.</summary>
 /// <param name="name">The page's address, relative to the site's folder.</param>
 /// <param name="content">All that the page depends on; null when it may not be kept.</param>
 /// <param name="layOut">Lays the page out.</param>
@@ -38,17 +36,16 @@ internal sealed partial class SourcePages(SourceTree sources, PageProcess proces
         }
     }
 
-    /// <summary>Writes the pages, and tells what the search can find in them.</summary>
-    /// <param name="site">What they know of the others.</param>
-    /// <param name="write">Writes a page: its name, what it depends on, and how it is laid out when
-    /// that is not kept from an earlier render.</param>
+    /// <summary>Writes the pages, and returns their search records.</summary>
+    /// <param name="site">The information about the whole site.</param>
+    /// <param name="write">Writes a page, from the cache if possible.</param>
     /// <param name="cancellationToken">Ends the writing.</param>
     public async Task<IReadOnlyList<SearchRecord>> WriteAsync(
         SiteMap site, WritePage write, CancellationToken cancellationToken)
     {
         var files = _users.OrderBy(entry => entry.Key, StringComparer.Ordinal).ToArray();
         var pages = new LaidOutPage[files.Length];
-        // All that a source's page has of the site.
+        // A source's page needs no more of the site map than this.
         var bare = new SiteMap([], site.AssetVersion, null);
         await Parallel.ForAsync(0, files.Length, cancellationToken, async (place, cancelled) =>
         {
@@ -65,7 +62,7 @@ internal sealed partial class SourcePages(SourceTree sources, PageProcess proces
         return [.. pages.SelectMany(page => page.Search)];
     }
 
-    /// <summary>What can't be read as C# is shown as the text that it is.</summary>
+    /// <summary>A file that can't be read as C# is shown as plain text.</summary>
     private async Task<LaidOutPage> LayOutAsync(LayOutSource asked, CancellationToken cancellationToken)
     {
         var answer = await process.AskAsync(asked, cancellationToken);

@@ -3,7 +3,7 @@ using Workbook.Site.Notebooks;
 
 namespace Workbook.Site.Running;
 
-/// <summary>What a cell has shown so far, in order. Used by several threads.</summary>
+/// <summary>A cell's outputs so far, in order. Several threads use it.</summary>
 internal sealed class CellRecord(RunOptions options)
 {
     private readonly Lock _lock = new();
@@ -45,7 +45,7 @@ internal sealed class CellRecord(RunOptions options)
         }
     }
 
-    /// <summary>Notes how much the process that runs the cell has dropped, up to now.</summary>
+    /// <summary>Records the total number of bytes that the cell's process has dropped.</summary>
     internal void NoteDropped(long bytes)
     {
         lock (_lock)
@@ -56,8 +56,7 @@ internal sealed class CellRecord(RunOptions options)
     }
 
     /// <summary>
-    /// Notes how many shown values, and how many bytes of them, the process that runs the cell has
-    /// kept back, up to now.
+    /// Records the total number and size of the shown values that the cell's process has withheld.
     /// </summary>
     internal void NoteWithheld(long values, long bytes)
     {
@@ -137,7 +136,9 @@ internal sealed class CellRecord(RunOptions options)
     private bool IsNoticeHere() => _cutAt == _outputs.Count || (_withheld.Values > 0 && _withheldAt == _outputs.Count);
 }
 
-/// <summary>What one cell may still show: so many values, and so many bytes of them.</summary>
+/// <summary>
+/// The limits on one cell's shown values: their number, and their total size in bytes.
+/// </summary>
 internal sealed class DisplayAllowance(int values, long bytes)
 {
     private int _values;
@@ -147,10 +148,11 @@ internal sealed class DisplayAllowance(int values, long bytes)
     internal static long BytesOf(Dictionary<string, string> data) =>
         data.Values.Sum(text => (long)Encoding.UTF8.GetByteCount(text));
 
-    /// <summary>Counts a value, unless it is too much.</summary>
+    /// <summary>Counts a value, unless it exceeds a limit.</summary>
     /// <param name="size">Its bytes.</param>
-    /// <param name="isNew">Whether it is one more, and not another look of one that was shown
-    /// before.</param>
+    /// <param name="isNew">
+    /// True for a new value; false for an update of one that was shown before.
+    /// </param>
     /// <returns>Whether it may be shown.</returns>
     internal bool Take(long size, bool isNew)
     {

@@ -7,8 +7,8 @@ using Workbook.Site.Running.Host;
 namespace Workbook.Site.Running;
 
 /// <summary>
-/// The process that runs one notebook's cells, seen from the runner: what it is asked, what it
-/// tells, and its end.
+/// A cell process or a page process, seen from the program that started it: its requests, its
+/// reports and its end.
 /// </summary>
 internal sealed class HostProcess<TRequest, TReport> : IAsyncDisposable
     where TReport : class
@@ -30,12 +30,14 @@ internal sealed class HostProcess<TRequest, TReport> : IAsyncDisposable
         new Thread(ReadReports) { IsBackground = true, Name = "notebook reports" }.Start();
     }
 
-    /// <summary>What the process tells, in order; complete when it has ended.</summary>
+    /// <summary>
+    /// The process's reports, in order. The channel completes when the process has ended.
+    /// </summary>
     internal ChannelReader<TReport> Reports => _reports.Reader;
 
     /// <summary>
-    /// What reaches standard output past the console of .NET: from native code and from programs
-    /// that cells start.
+    /// The standard output that bypasses .NET's console: from native code, and from programs that
+    /// cells start.
     /// </summary>
     internal NativeOutput Output { get; }
 
@@ -45,10 +47,12 @@ internal sealed class HostProcess<TRequest, TReport> : IAsyncDisposable
     /// <param name="json">The JSON form of the messages in both directions.</param>
     /// <param name="folder">The notebook's folder, which becomes the working directory.</param>
     /// <param name="options">The limits.</param>
-    /// <param name="print">Takes what comes to standard output (false) and error (true) past the
-    /// console of .NET; called on any thread.</param>
-    /// <param name="cancellationToken">Gives the start up.</param>
-    /// <param name="command">What it is for: <see cref="HostStart.RunCells"/> or
+    /// <param name="print">
+    /// Receives the standard output (false) and error (true) that bypass .NET's console, on any
+    /// thread.
+    /// </param>
+    /// <param name="cancellationToken">Cancels the start.</param>
+    /// <param name="command">The kind of process: <see cref="HostStart.RunCells"/> or
     /// <see cref="HostStart.LayOutPages"/>.</param>
     internal static async Task<HostProcess<TRequest, TReport>> StartAsync(
         (JsonTypeInfo<TRequest> Request, JsonTypeInfo<TReport> Report) json,
@@ -65,7 +69,7 @@ internal sealed class HostProcess<TRequest, TReport> : IAsyncDisposable
         {
             process = Process.Start(HostStart.StartInfo(command, name, folder, options))
                 ?? throw new InvalidOperationException("the process was not started");
-            // A cell that reads the console finds its end, and does not wait for ever.
+            // A cell that reads the console gets end of input, and does not wait forever.
             process.StandardInput.Close();
             await ConnectAsync(server, process, cancellationToken);
             return new(process, name, new(server, json.Request, json.Report), print);
@@ -83,7 +87,7 @@ internal sealed class HostProcess<TRequest, TReport> : IAsyncDisposable
     }
 
     /// <summary>
-    /// Waits until the first cell can be run, so that the time it takes is its own.
+    /// Waits until the process is ready, so that startup does not count as the first cell's time.
     /// </summary>
     internal async Task ReadyAsync(CancellationToken cancellationToken)
     {
@@ -102,7 +106,7 @@ internal sealed class HostProcess<TRequest, TReport> : IAsyncDisposable
     }
 
     /// <summary>
-    /// Asks for something; a process that is gone shows by the end of its reports.
+    /// Sends a request. If the process is gone, the end of its reports shows that.
     /// </summary>
     internal void Ask(TRequest request)
     {
@@ -118,7 +122,7 @@ internal sealed class HostProcess<TRequest, TReport> : IAsyncDisposable
     /// <summary>Ends the process and all that it started, at once.</summary>
     internal void Kill()
     {
-        // Asked for first: those below a process that has ended are its no more.
+        // List the children first, because a process that has ended no longer has any.
         if (!_process.HasExited) _killed = ProcessTree.Of(_process);
         OwnProcessGroup.End(_process.Id);
         try
@@ -129,7 +133,7 @@ internal sealed class HostProcess<TRequest, TReport> : IAsyncDisposable
             or AggregateException
             or System.ComponentModel.Win32Exception)
         {
-            // It is gone already, or a child of it went while it was looked for.
+            // The process is already gone, or a child ended during the search.
         }
 
         _killed?.Kill();
@@ -143,7 +147,7 @@ internal sealed class HostProcess<TRequest, TReport> : IAsyncDisposable
         return _process.ExitCode;
     }
 
-    /// <summary>How much of the processors' time it has used; none when it has ended.</summary>
+    /// <summary>The processor time that it has used; zero when it has ended.</summary>
     internal TimeSpan ProcessorTime()
     {
         try

@@ -18,30 +18,31 @@ internal static class HostStart
     internal const string LayOutPages = "lay-out-pages";
 
     /// <summary>
-    /// In the environment of the process and of all that it starts: the name of its pipe.
+    /// The environment variable that marks the process and all that it starts. It holds the name of
+    /// the pipe.
     /// </summary>
     internal const string MarkVariable = "WORKBOOK_NOTEBOOK_PROCESS";
     internal const string HeapLimitVariable = "DOTNET_GCHeapHardLimit";
 
     /// <summary>
-    /// What is set for this process alone, and must not reach the programs that cells start.
+    /// The variables that are set for this process alone, and must not reach the programs that
+    /// cells start.
     /// </summary>
     internal static readonly string[] PrivateEnvironment = [HeapLimitVariable];
 
     /// <summary>
-    /// Sets the runtime up for a process that runs cells; what else is set stands in its project
-    /// file.
+    /// Tunes the runtime for a process that runs cells. The other settings are in the project file.
     /// </summary>
     internal static void Quicken(ProcessStartInfo info, RunOptions options)
     {
-        // Cells make much that lives briefly: a large nursery nearly halves a simulation's time.
-        // The runtime wants sizes in hexadecimal.
+        // Cells allocate many short-lived objects, so a large nursery nearly halves a simulation's
+        // time. The runtime wants sizes in hexadecimal.
         var nursery = Math.Min(128L << 20, options.MemoryLimitBytes / 32);
         info.Environment["DOTNET_GCgen0size"] = nursery.ToString("X", CultureInfo.InvariantCulture);
-        // Pages that are never writable and executable at once cost a process that compiles much.
+        // Keeping memory either writable or executable slows down a process that compiles a lot.
         info.Environment["DOTNET_EnableWriteXorExecute"] = "0";
-        // Nobody debugs it, and as it ends by being killed, the pipes for that would stay in the
-        // folder for temporary files.
+        // Nobody debugs this process. It ends by being killed, so the debugger's pipes would stay
+        // in the temporary folder.
         info.Environment.TryAdd("DOTNET_EnableDiagnostics", "0");
     }
 
@@ -72,8 +73,8 @@ internal static class HostStart
         Quicken(info, options);
         if (command == LayOutPages)
         {
-            // Most of the code that lays pages out runs a few times: there, compiling it quickly
-            // first takes a third less.
+            // Most layout code runs only a few times, so compiling it quickly first saves a third
+            // of the time.
             info.Environment["DOTNET_TieredCompilation"] = "1";
             info.Environment["DOTNET_TieredPGO"] = "0";
             // Only a method that was called 1024 times is worth compiling again.

@@ -4,8 +4,8 @@ using System.Text;
 namespace Workbook.Site.Running;
 
 /// <summary>
-/// Programs that a notebook started and that have since left its process group. They inherit its
-/// environment, where a mark is; only Linux lets us read it.
+/// Ends programs that a notebook started and that have left its process group. They inherit a mark
+/// in their environment, which only Linux lets us read.
 /// </summary>
 internal static class Leftovers
 {
@@ -13,7 +13,7 @@ internal static class Leftovers
     {
         if (!OperatingSystem.IsLinux()) return;
         var needle = Encoding.UTF8.GetBytes($"{variable}={mark}\0");
-        // A program that starts others while it is looked for is met in a later round.
+        // A program may start others during the search. A later round finds those.
         for (var round = 0; round < 10 && KillOnce(needle) > 0; round++)
         {
         }

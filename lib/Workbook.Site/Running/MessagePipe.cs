@@ -4,7 +4,7 @@ using System.Text.Json.Serialization.Metadata;
 
 namespace Workbook.Site.Running;
 
-/// <summary>Messages over a stream in both directions, one JSON object a line.</summary>
+/// <summary>Sends and receives messages over a stream, one JSON object per line.</summary>
 internal sealed class MessagePipe<TOut, TIn>(Stream stream, JsonTypeInfo<TOut> outType, JsonTypeInfo<TIn> inType)
     : IDisposable
 {

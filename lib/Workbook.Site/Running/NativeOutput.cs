@@ -3,9 +3,8 @@ using System.Text;
 namespace Workbook.Site.Running;
 
 /// <summary>
-/// One of the standard streams of the process that runs cells: what native code and the programs
-/// that cells start write there. What the runtime itself writes when it dies, its last words, is
-/// kept apart.
+/// Reads a standard stream of the cell process, which native code and started programs write to.
+/// The runtime's own crash message, its last words, is kept apart.
 /// </summary>
 internal sealed class NativeOutput
 {
@@ -34,7 +33,7 @@ internal sealed class NativeOutput
     /// <summary>Completes when nobody can write to the stream any more.</summary>
     internal Task Ended { get; }
 
-    /// <summary>What the runtime said as it died; to be asked when the stream has ended.</summary>
+    /// <summary>The runtime's crash message. Read it only after the stream has ended.</summary>
     internal string LastWords => _lastWords.ToString();
 
     /// <summary>Waits until all that a cell has written has been read.</summary>
@@ -66,7 +65,7 @@ internal sealed class NativeOutput
     }
 
     /// <summary>
-    /// Passes on a line that does not end, but for what may be the beginning of a mark.
+    /// Passes on a very long line, except for its end, which may be the start of a mark.
     /// </summary>
     private void CutLine()
     {
@@ -83,7 +82,7 @@ internal sealed class NativeOutput
         if (line.EndsWith(_mark, StringComparison.Ordinal))
         {
             Pass(_lastWords + line[..^_mark.Length]);
-            // Whoever wrote these was not dying.
+            // The cell has ended normally, so this text was no crash message.
             _lastWords.Clear();
             _dying = false;
             _marks.Release();

@@ -9,9 +9,9 @@ public static class NotebookRunner
     /// Runs every code cell of a notebook, in order, in a new process whose working directory is
     /// the notebook's folder.
     /// </summary>
-    /// <param name="notebook">What to run.</param>
+    /// <param name="notebook">The notebook.</param>
     /// <param name="options">Limits.</param>
-    /// <param name="progress">Told when a cell begins and ends; called on any thread.</param>
+    /// <param name="progress">Receives the start and the end of each cell, on any thread.</param>
     /// <param name="cancellationToken">Ends the notebook's process and all that it started.</param>
     /// <exception cref="OperationCanceledException">The run was cancelled.</exception>
     /// <exception cref="InvalidOperationException">The process could not be started.</exception>
@@ -28,9 +28,7 @@ public static class NotebookRunner
     }
 }
 
-/// <summary>
-/// Runs one notebook; <see cref="NotebookRunner.RunAsync"/> is the one that does it here.
-/// </summary>
+/// <summary>Runs one notebook, as <see cref="NotebookRunner.RunAsync"/> does.</summary>
 public delegate Task<NotebookRun> RunNotebook(
     Notebook notebook, RunOptions options, IProgress<CellProgress>? progress, CancellationToken cancellationToken);
 
@@ -41,11 +39,13 @@ public sealed class EngineException(string message, Exception? inner = null)
     : InvalidOperationException(message, inner);
 
 /// <summary>
-/// News of a notebook that runs: a cell began, does something that takes time, or ended.
+/// The progress of a running notebook: a cell began, waits for something, or ended.
 /// </summary>
-/// <param name="Index">Which code cell, from 0.</param>
-/// <param name="Count">How many code cells the notebook has.</param>
+/// <param name="Index">The index of the code cell, from 0.</param>
+/// <param name="Count">The number of code cells in the notebook.</param>
 /// <param name="Cell">The cell.</param>
-/// <param name="Run">What came of it, once it has ended; before that null.</param>
-/// <param name="Note">What it waits for, such as a package being restored; otherwise null.</param>
+/// <param name="Run">Its result; null until it has ended.</param>
+/// <param name="Note">
+/// The thing that it waits for, such as a package restore; otherwise null.
+/// </param>
 public sealed record CellProgress(int Index, int Count, Cell Cell, CellRun? Run, string? Note);

@@ -3,16 +3,16 @@ using Workbook.Site.Notebooks;
 
 namespace Workbook.Site.Running;
 
-/// <summary>
-/// Why the process that ran a notebook's cells is gone, told from what it left behind.
-/// </summary>
+/// <summary>Explains why a cell process died, from what it left behind.</summary>
 internal static partial class ProcessDeath
 {
     private const int KilledBySignal = 128;
 
-    /// <param name="lastReport">That it exits or fails, if it could still say so.</param>
-    /// <param name="exitCode">Its exit code; on Unix 128 and more stand for a signal.</param>
-    /// <param name="lastWords">What the runtime wrote to standard error at the end.</param>
+    /// <param name="lastReport">
+    /// Its report that it exits or fails, if it could still send one.
+    /// </param>
+    /// <param name="exitCode">Its exit code; on Unix, a code above 128 means a signal.</param>
+    /// <param name="lastWords">The runtime's crash message on standard error.</param>
     /// <param name="cells">The cells that it has run.</param>
     internal static ErrorOutput Explain(
         HostReport? lastReport, int exitCode, string lastWords, IReadOnlyList<RunCell>? cells = null) =>

@@ -8,7 +8,7 @@ namespace Workbook.Site.Running;
 /// </summary>
 internal sealed class ProcessTree
 {
-    /// <summary>More than this are not looked for: whoever counts has seen enough.</summary>
+    /// <summary>The search stops at this many processes, which is far above any limit.</summary>
     private const int Most = 4096;
 
     private readonly List<int> _ids;
@@ -16,12 +16,12 @@ internal sealed class ProcessTree
     private ProcessTree(List<int> ids, long bytes, long rootBytes) =>
         (_ids, Bytes, RootBytes) = (ids, bytes, rootBytes);
 
-    /// <summary>How many processes there are, the first one included.</summary>
+    /// <summary>The number of processes, including the first.</summary>
     internal int Count => _ids.Count;
 
     /// <summary>
-    /// Bytes of memory that all of them hold for themselves; files that they map are not counted
-    /// where the system tells them apart.
+    /// The bytes of private memory that all of them hold. Mapped files don't count, where the
+    /// system reports them apart.
     /// </summary>
     internal long Bytes { get; }
 
@@ -63,10 +63,7 @@ internal sealed class ProcessTree
         foreach (var id in _ids.Skip(1)) Leftovers.TryKill(id);
     }
 
-    /// <summary>
-    /// Waits for the end of those that were killed: the system takes a moment. One that it can't
-    /// end is left alone after a second.
-    /// </summary>
+    /// <summary>Waits for the killed processes to end, for at most a second.</summary>
     internal async Task WaitForExitAsync()
     {
         for (var tries = 0; tries < 100 && _ids.Skip(1).Any(id => BytesOf(id) is not null); tries++)
@@ -123,8 +120,8 @@ internal sealed class ProcessTree
     }
 
     /// <summary>
-    /// Bytes that a process holds for itself; null when it has ended, even if nobody has asked for
-    /// its exit code yet.
+    /// The bytes of a process's private memory; null when it has ended, even if it is still a
+    /// zombie.
     /// </summary>
     private static long? BytesOf(int id)
     {

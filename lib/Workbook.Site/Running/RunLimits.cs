@@ -9,8 +9,8 @@ namespace Workbook.Site.Running;
 internal sealed class RunLimits : IDisposable
 {
     /// <summary>
-    /// The collector holds its heap below the limit by itself and lets the cell fail; this is for
-    /// memory that it does not govern.
+    /// Extra bytes for memory outside the managed heap. The garbage collector enforces the limit on
+    /// the heap itself.
     /// </summary>
     private const long BesideTheHeap = 256 << 20;
 
@@ -27,14 +27,14 @@ internal sealed class RunLimits : IDisposable
     /// <param name="tree">The notebook's process and all that it has started, as they are when
     /// asked.</param>
     /// <param name="options">The limits.</param>
-    /// <param name="stop">Cancelled when the caller wants no more.</param>
+    /// <param name="stop">Cancelled when the caller stops the run.</param>
     internal RunLimits(Func<ProcessTree> tree, RunOptions options, CancellationToken stop)
     {
         (_tree, _options, Stop) = (tree, options, stop);
         _look = new Timer(_ => Look(), null, LookEvery, LookEvery);
     }
 
-    /// <summary>Cancelled when the caller wants no more.</summary>
+    /// <summary>Cancelled when the caller stops the run.</summary>
     internal CancellationToken Stop { get; }
 
     /// <summary>Begins a cell.</summary>
@@ -52,7 +52,7 @@ internal sealed class RunLimits : IDisposable
         return _cell.Token;
     }
 
-    /// <summary>What the cell has exceeded, or null.</summary>
+    /// <summary>The error for the limit that the cell has exceeded; otherwise null.</summary>
     internal ErrorOutput? Verdict() => _cell switch
     {
         _ when _exceeded is { } exceeded => exceeded,

@@ -1,22 +1,22 @@
 namespace Workbook.Site.Running;
 
-/// <summary>What a notebook may use while it runs.</summary>
+/// <summary>The limits of a running notebook.</summary>
 public sealed record RunOptions
 {
-    /// <summary>How long one cell may take, restoring its packages not counted.</summary>
+    /// <summary>The time limit for one cell, not counting the restore of its packages.</summary>
     public TimeSpan CellTimeout { get; init; } = TimeSpan.FromSeconds(60);
 
     /// <summary>
-    /// How long .NET Interactive may take until it is ready; the own runner has a limit of its own.
+    /// The time that .NET Interactive may take to start. Our own runner has a fixed limit.
     /// </summary>
     public TimeSpan StartTimeout { get; init; } = TimeSpan.FromSeconds(60);
 
     /// <summary>
-    /// How long the whole notebook may take; null for no limit but that of its cells.
+    /// The time limit for the whole notebook; null when only its cells have limits.
     /// </summary>
     public TimeSpan? NotebookTimeout { get; init; }
 
-    /// <summary>How long <c>dotnet restore</c> may take for the packages of one cell.</summary>
+    /// <summary>The time limit for <c>dotnet restore</c> of one cell's packages.</summary>
     public TimeSpan RestoreTimeout { get; init; } = TimeSpan.FromSeconds(60);
 
     /// <summary>
@@ -26,7 +26,7 @@ public sealed record RunOptions
     public long MemoryLimitBytes { get; init; } = 4L << 30;
 
     /// <summary>
-    /// How many programs may run at once that the notebook has started; counted on Linux only.
+    /// The most programs that the notebook may have running at once; counted on Linux only.
     /// </summary>
     public int ProgramLimit { get; init; } = 256;
 
@@ -38,7 +38,7 @@ public sealed record RunOptions
     /// <summary>Bytes of shown values (figures, tables, HTML) that are kept of one cell.</summary>
     public long DisplayLimitBytes { get; init; } = 64 << 20;
 
-    /// <summary>How many shown values are kept of one cell.</summary>
+    /// <summary>The most shown values that are kept per cell.</summary>
     public int DisplayLimit { get; init; } = 1000;
 
     /// <summary>
@@ -47,7 +47,7 @@ public sealed record RunOptions
     public bool WithPlainText { get; init; }
 
     /// <summary>
-    /// Where restored packages are remembered; null for the user's own cache folder.
+    /// The folder that remembers restored packages; null for the user's own cache folder.
     /// </summary>
     public string? PackageCacheFolder { get; init; }
 }

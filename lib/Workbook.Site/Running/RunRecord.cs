@@ -3,8 +3,8 @@ using Workbook.Site.Notebooks;
 namespace Workbook.Site.Running;
 
 /// <summary>
-/// A notebook's run while it goes on, whichever engine does it: what each cell has shown, how it
-/// ended, and who is told.
+/// Records a notebook's run for either engine: each cell's outputs and outcome. It also reports the
+/// progress.
 /// </summary>
 internal sealed class RunRecord(IReadOnlyList<Cell> cells, RunOptions options, IProgress<CellProgress>? progress)
 {
@@ -15,7 +15,7 @@ internal sealed class RunRecord(IReadOnlyList<Cell> cells, RunOptions options, I
     /// <summary>The index of the cell that runs.</summary>
     internal int Current => _current;
 
-    /// <summary>What a cell has shown so far.</summary>
+    /// <summary>A cell's outputs so far.</summary>
     internal CellRecord Of(int index) => _records[index];
 
     /// <summary>A cell begins.</summary>

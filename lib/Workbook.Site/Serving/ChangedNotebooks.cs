@@ -3,9 +3,8 @@ using Workbook.Site.Notebooks;
 namespace Workbook.Site.Serving;
 
 /// <summary>
-/// Which notebooks a render is asked for. One that can't be read, because its author is in the
-/// middle of something or an editor has written half of it, is not: its page stays as it is. If it
-/// has no page yet, it gets one that says what is wrong.
+/// Chooses the notebooks to render. An unreadable one, perhaps only half saved, is left out, and
+/// its page stays as it is. If it has no page yet, it gets one that says what is wrong.
 /// </summary>
 internal sealed class ChangedNotebooks
 {
@@ -17,7 +16,7 @@ internal sealed class ChangedNotebooks
         var folder = Path.Combine(root, "notebooks");
         var files = Directory.Exists(folder) ? Directory.GetFiles(folder, "?*.ipynb") : [];
         var names = files.Select(file => Path.GetFileNameWithoutExtension(file)).Order(StringComparer.Ordinal).ToList();
-        // One that is gone changes the list of lectures on every page.
+        // A deleted notebook changes the list of lectures on every page.
         var isAll = changes.Everything || changes.Notebooks.Except(names).Count > 0;
         foreach (var name in isAll ? names : [.. changes.Notebooks])
         {

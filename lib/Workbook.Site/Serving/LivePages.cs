@@ -10,8 +10,8 @@ using Workbook.Site.Publishing;
 namespace Workbook.Site.Serving;
 
 /// <summary>
-/// Pages with the script that loads them anew, and the news that it listens to as server-sent
-/// events.
+/// Serves pages with the script that reloads them, and the server-sent events that this script
+/// listens to.
 /// </summary>
 internal sealed class LivePages(string folder, PageNews news, CancellationToken stopping)
 {
@@ -20,8 +20,7 @@ internal sealed class LivePages(string folder, PageNews news, CancellationToken 
     private static readonly TimeSpan SignOfLife = TimeSpan.FromSeconds(15);
 
     /// <summary>
-    /// The published files, and no others: neither what lies above the folder nor what begins with
-    /// a point.
+    /// The published files only: nothing above the folder, and nothing that starts with a dot.
     /// </summary>
     internal IFileProvider Files { get; } = new SiteFiles(folder);
 
@@ -61,8 +60,7 @@ internal sealed class LivePages(string folder, PageNews news, CancellationToken 
     }
 
     /// <summary>
-    /// Tells which version of the page there is, at once and whenever the site is published, until
-    /// the page is closed.
+    /// Sends the page's version, at once and after each render, until the page is closed.
     /// </summary>
     private async Task TellAsync(HttpContext context)
     {
@@ -122,15 +120,14 @@ internal sealed class LivePages(string folder, PageNews news, CancellationToken 
     }
 
     /// <summary>
-    /// The folder is replaced with each render, and need not be there yet or be a site, so it is
-    /// looked up anew for each file.
+    /// Looks the folder up again for each file, because every render replaces it, and it may not be
+    /// a site yet.
     /// </summary>
     private sealed class SiteFiles(string folder) : IFileProvider
     {
         public IFileInfo GetFileInfo(string subpath)
         {
-            // To the file system a file with a slash behind it is another thing than to the
-            // provider.
+            // The file system and the provider disagree about a file name with a trailing slash.
             if (!File.Exists(Path.Combine(folder, SiteFolder.Marker)) || subpath.EndsWith('/'))
                 return new NotFoundFileInfo(subpath);
             using var files = new PhysicalFileProvider(folder);
@@ -144,13 +141,13 @@ internal sealed class LivePages(string folder, PageNews news, CancellationToken 
 }
 
 /// <summary>
-/// What open pages must know: that the site has been published again, and what went wrong.
+/// The news for open pages: the site has been published again, perhaps with errors.
 /// </summary>
 internal sealed class PageNews
 {
     private TaskCompletionSource _next = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    /// <summary>What went wrong in the last render; null when nothing did.</summary>
+    /// <summary>The errors of the last render; null when there were none.</summary>
     internal string? Notice { get; private set; }
 
     /// <summary>Completes when there is something new.</summary>

@@ -10,8 +10,8 @@ using Workbook.Site.Notebooks;
 namespace Workbook.Site.Serving;
 
 /// <summary>
-/// The published folder over HTTP on 127.0.0.1; its pages get a script that loads them anew, which
-/// the published files do not have.
+/// Serves the published folder over HTTP on 127.0.0.1. It adds a script that reloads the pages; the
+/// published files don't have it.
 /// </summary>
 internal sealed class LiveSite(string folder, PageNews news) : IAsyncDisposable
 {
@@ -25,7 +25,7 @@ internal sealed class LiveSite(string folder, PageNews news) : IAsyncDisposable
     internal Uri Address =>
         new(_app?.Urls.FirstOrDefault() ?? throw new InvalidOperationException("The server has not been started."));
 
-    /// <exception cref="SiteException">The port can't be had.</exception>
+    /// <exception cref="SiteException">The port is not available.</exception>
     internal async Task StartAsync(int? port, CancellationToken cancellationToken)
     {
         for (var tried = port ?? ServeOptions.DefaultPort; ; tried++)
@@ -80,10 +80,10 @@ internal sealed class LiveSite(string folder, PageNews news) : IAsyncDisposable
     }
 
     /// <summary>
-    /// No page of somebody else's may read the site. One from elsewhere can have its name lead to
-    /// this machine, so only this machine's own names are answered. And any page may load scripts
-    /// of others, such as the search index, which holds the notebooks' text; the header has
-    /// browsers refuse that, also to pages that another program on this machine serves.
+    /// Keeps other sites from reading this one. A foreign site can point its name at this machine,
+    /// so only local names get an answer. Any page may also load scripts from elsewhere, such as
+    /// our search index with the notebooks' text. The header makes browsers refuse that, even for
+    /// other servers on this machine.
     /// </summary>
     private static async Task RefuseOthersAsync(HttpContext context, RequestDelegate next)
     {

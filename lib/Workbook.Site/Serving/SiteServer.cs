@@ -5,9 +5,8 @@ using Workbook.Site.Running;
 namespace Workbook.Site.Serving;
 
 /// <summary>
-/// Shows the site on this machine alone while its notebooks are written: what has changed is run
-/// again, the site is published as a render publishes it, and the pages that are open load
-/// themselves anew.
+/// Serves the site on this machine while an author writes notebooks. After each change it renders
+/// again, and the open pages reload themselves.
 /// </summary>
 public sealed class SiteServer : IAsyncDisposable
 {
@@ -22,10 +21,9 @@ public sealed class SiteServer : IAsyncDisposable
     private IReadOnlyList<string> _linked = [];
     private Task _work = Task.CompletedTask;
 
-    /// <param name="options">What to serve.</param>
-    /// <param name="run">Runs one notebook; by default the engine that the options name
-    /// does.</param>
-    /// <param name="told">Told what came of each render; called on any thread.</param>
+    /// <param name="options">The site to serve, and the port.</param>
+    /// <param name="run">Runs one notebook; null for the engine that the options name.</param>
+    /// <param name="told">Receives the result of each render, on any thread.</param>
     public SiteServer(ServeOptions options, RunNotebook? run = null, Action<ServeNews>? told = null)
     {
         (_options, _run, _told) = (options, run, told);
@@ -38,8 +36,9 @@ public sealed class SiteServer : IAsyncDisposable
     public Uri Address => _site.Address;
 
     /// <summary>Begins to serve, and to render in the background.</summary>
-    /// <exception cref="SiteException">The port can't be had, or there is nothing to
-    /// watch.</exception>
+    /// <exception cref="SiteException">
+    /// The port is not available, or a folder can't be watched.
+    /// </exception>
     public async Task StartAsync(CancellationToken cancellationToken = default)
     {
         _files.Start();
@@ -48,7 +47,7 @@ public sealed class SiteServer : IAsyncDisposable
     }
 
     /// <summary>
-    /// Waits until the renders have ended because the server has, or because one broke.
+    /// Completes when the server stops rendering, because it was disposed or a render crashed.
     /// </summary>
     public Task Completion => _work;
 
@@ -70,8 +69,7 @@ public sealed class SiteServer : IAsyncDisposable
     }
 
     /// <summary>
-    /// Renders everything once, and then whatever changes; a change while a render goes on begins
-    /// it anew.
+    /// Renders everything once, and then whatever changes. A change during a render restarts it.
     /// </summary>
     private async Task WorkAsync()
     {
@@ -126,7 +124,7 @@ public sealed class SiteServer : IAsyncDisposable
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
-            // A file that went or came in this moment; its change is the next one.
+            // A file appeared or vanished just now. That change triggers the next render.
             notices.Add(error.Message);
         }
 
@@ -139,13 +137,13 @@ public sealed class SiteServer : IAsyncDisposable
     }
 }
 
-/// <summary>What to serve, and where.</summary>
+/// <summary>The options of the server.</summary>
 public sealed record ServeOptions
 {
     /// <summary>The port that is tried first when none is asked for: the course's number.</summary>
     public const int DefaultPort = 6824;
 
-    /// <summary>What is rendered, and into which folder.</summary>
+    /// <summary>The options of each render, including the site's folder.</summary>
     public required RenderOptions Render { get; init; }
 
     /// <summary>
@@ -155,13 +153,13 @@ public sealed record ServeOptions
     public int? Port { get; init; }
 
     /// <summary>
-    /// How long nothing must change before a render begins: editors and builds write a file in
-    /// several steps.
+    /// The time without changes before a render starts. Editors and builds write a file in several
+    /// steps.
     /// </summary>
     public TimeSpan Quiet { get; init; } = TimeSpan.FromMilliseconds(300);
 }
 
 /// <summary>News of a server.</summary>
-/// <param name="Result">What came of a render; null when there was none to speak of.</param>
-/// <param name="Notice">What went wrong, in sentences; null when nothing did.</param>
+/// <param name="Result">The result of a render; null when none took place or it failed.</param>
+/// <param name="Notice">The errors, in sentences; null when there were none.</param>
 public sealed record ServeNews(RenderResult? Result, string? Notice);

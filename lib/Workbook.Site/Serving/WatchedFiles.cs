@@ -22,7 +22,7 @@ internal sealed class WatchedFiles(string root, TimeSpan quiet) : IDisposable
         lock (_lock) _linked = linked;
     }
 
-    /// <exception cref="SiteException">The system watches no more folders.</exception>
+    /// <exception cref="SiteException">The system can't watch any more folders.</exception>
     internal void Start()
     {
         Watch(
@@ -32,7 +32,7 @@ internal sealed class WatchedFiles(string root, TimeSpan quiet) : IDisposable
             path => _changes.AndNotebook(Path.GetFileNameWithoutExtension(path)));
         Watch("notebooks", "*", isDeep: true, path => IsLinked(path) ? FileChanges.All : FileChanges.None);
         Watch("data", "*", isDeep: true, _ => FileChanges.All);
-        // Any library: which notebooks load it, or what lies beside it, the cache knows.
+        // Any library counts. The cache knows which notebooks it affects.
         Watch("lib", "*.dll", isDeep: true, path => IsBuilt(path) ? FileChanges.All : FileChanges.None);
     }
 
@@ -84,7 +84,7 @@ internal sealed class WatchedFiles(string root, TimeSpan quiet) : IDisposable
             watcher.Changed += (_, change) => Note(() => changes(change.FullPath));
             watcher.Created += (_, change) => Note(() => changes(change.FullPath));
             watcher.Deleted += (_, change) => Note(() => changes(change.FullPath));
-            // Many editors write a file of another name, and then give it this one's.
+            // Many editors write a temporary file, and then rename it.
             watcher.Renamed += (_, change) => Note(() => changes(change.FullPath).And(changes(change.OldFullPath)));
             watcher.Error += (_, _) => Note(() => FileChanges.All);
             watcher.EnableRaisingEvents = true;
@@ -110,10 +110,11 @@ internal sealed class WatchedFiles(string root, TimeSpan quiet) : IDisposable
     }
 }
 
-/// <summary>What has changed since the last render.</summary>
-/// <param name="Everything">Whether more than notebooks did: the library, the data, or what is
-/// there at all.</param>
-/// <param name="Notebooks">Names of the notebooks that did.</param>
+/// <summary>The changes since the last render.</summary>
+/// <param name="Everything">
+/// Whether more than notebooks changed: the library, the data, or a linked file.
+/// </param>
+/// <param name="Notebooks">The names of the notebooks that changed.</param>
 internal sealed record FileChanges(bool Everything, ImmutableSortedSet<string> Notebooks)
 {
     internal static FileChanges None { get; } = new(false, []);

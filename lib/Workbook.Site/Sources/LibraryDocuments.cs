@@ -5,8 +5,8 @@ using System.Reflection.PortableExecutable;
 namespace Workbook.Site.Sources;
 
 /// <summary>
-/// What the portable PDB beside a library says: in which source files a type is written, and where
-/// a method's code begins.
+/// Reads a library's portable PDB: the source files of each type, and the line where each method's
+/// code starts.
 /// </summary>
 internal sealed class LibraryDocuments
 {
@@ -31,8 +31,8 @@ internal sealed class LibraryDocuments
             var method = handle.ToDefinitionHandle();
             AddFile(library, library.GetMethodDefinition(method).GetDeclaringType(), file);
 
-            // The code of an async method or an iterator stands in a class that the compiler made;
-            // the method itself only starts it.
+            // The code of an async method or an iterator is in a class that the compiler made; the
+            // method itself only starts it.
             var kickoff = information.GetStateMachineKickoffMethod();
             _bodies.TryAdd(kickoff.IsNil ? method : kickoff, (file, first.StartLine));
         }
@@ -92,7 +92,7 @@ internal sealed class LibraryDocuments
         _files.GetValueOrDefault(MetadataTokens.EntityHandle(typeToken)) ?? [];
 
     /// <summary>
-    /// Where the code of a method, given by its token, begins; null when it has none of its own.
+    /// The start of a method's code, by the method's token; null when it has no code of its own.
     /// </summary>
     public (string File, int Line)? BodyOf(int methodToken) =>
         _bodies.TryGetValue(MetadataTokens.EntityHandle(methodToken), out var body) ? body : null;

@@ -9,7 +9,7 @@ internal sealed class SourceFile
 {
     private readonly CompilationUnitSyntax _root;
 
-    /// <param name="text">What the file holds.</param>
+    /// <param name="text">The file's text.</param>
     public SourceFile(string text) =>
         _root = CSharpSyntaxTree.ParseText(text, new CSharpParseOptions(LanguageVersion.Preview))
             .GetCompilationUnitRoot();
@@ -32,13 +32,13 @@ internal sealed class SourceFile
             ?? found.FirstOrDefault();
         if (best is not null) return Line(NameOf(best));
 
-        // What a primary constructor declares: the constructor itself, and a record's properties.
+        // A primary constructor declares the constructor itself, and a record's properties.
         var primary = parts.OfType<TypeDeclarationSyntax>().FirstOrDefault(part => part.ParameterList is not null);
         return symbol switch
         {
             IMethodSymbol { MethodKind: MethodKind.Constructor } when primary is not null => Line(primary.Identifier),
             IPropertySymbol when primary?.ParameterList!.Parameters.FirstOrDefault(
-                one => one.Identifier.ValueText == symbol.Name) is { } parameter =>
+                declared => declared.Identifier.ValueText == symbol.Name) is { } parameter =>
                 Line(parameter.Identifier),
             _ => null,
         };

@@ -21,8 +21,8 @@ internal sealed class SourceLinks
     public SourceLinks(string root) => _root = Path.TrimEndingDirectorySeparator(Path.GetFullPath(root));
 
     /// <summary>
-    /// Where a symbol is declared; null when its library has no PDB, or the file is not in the
-    /// repository.
+    /// The place where a symbol is declared; null when its library has no PDB, or the file is not
+    /// in the repository.
     /// </summary>
     /// <param name="symbol">A type or member.</param>
     /// <param name="library">The file of the library that holds it.</param>

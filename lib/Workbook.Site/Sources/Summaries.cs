@@ -7,15 +7,13 @@ using Microsoft.CodeAnalysis;
 
 namespace Workbook.Site.Sources;
 
-/// <summary>
-/// The first sentence of what a library's documentation file says of its types and members.
-/// </summary>
+/// <summary>The first sentence of the documentation of each type and member of a library.</summary>
 internal sealed partial class Summaries
 {
     private const int Longest = 300;
 
     /// <summary>
-    /// Read once a process: the file of a large library takes longer than a page.
+    /// Each file is read once per process, because a large one takes longer than a page.
     /// </summary>
     private static readonly ConcurrentDictionary<(string File, DateTime Written), Summaries> Known = new();
 

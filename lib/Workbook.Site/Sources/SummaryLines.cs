@@ -29,8 +29,8 @@ internal static class SummaryLines
     }
 
     /// <summary>
-    /// Where a documentation file may speak of a symbol, the best place first: in a member's
-    /// summary, or in one of its parameters.
+    /// The places where a documentation file may describe a symbol, best first: a member's summary,
+    /// or one of its parameters.
     /// </summary>
     internal static IEnumerable<(string Member, string? Parameter)> Places(ISymbol symbol)
     {
@@ -39,8 +39,8 @@ internal static class SummaryLines
         yield return (id, null);
         if (definition.ContainingType?.OriginalDefinition.GetDocumentationCommentId() is not { } type) yield break;
 
-        // A record's documentation speaks of its properties as parameters, and a constructor makes
-        // what the type is.
+        // A record documents its properties as parameters. A constructor falls back on its type's
+        // summary.
         if (definition is IPropertySymbol) yield return (type, definition.Name);
         if (definition is IMethodSymbol { MethodKind: MethodKind.Constructor }) yield return (type, null);
     }

@@ -1,6 +1,7 @@
 using System.Text.RegularExpressions;
 using Workbook.Site.Notebooks;
 using Workbook.Tests.House;
+using Xunit;
 
 namespace Workbook.Site.Tests.House;
 
@@ -25,7 +26,7 @@ public sealed partial class LayerTests
     public void Each_folder_uses_only_the_folders_above_it_in_the_README()
     {
         Assert.Contains(Uses, use => use is { From: "Publishing", To: "Pages" });
-        Complaints.None(Uses.Where(use => Layers.IndexOf(use.To) > Layers.IndexOf(use.From))
+        Assert.Empty(Uses.Where(use => Layers.IndexOf(use.To) > Layers.IndexOf(use.From))
             .Select(use => $"{use.Member} uses {use.Used}, but {Readme} lists {use.To} below {use.From}.")
             .Distinct());
     }

@@ -1,4 +1,5 @@
-// What is wrong in a cell: marks on its lines, and sentences below it, each with a button that leads to its line.
+// Shows a cell's errors: marks on its lines, and messages below it, each with a button that leads
+// to its line.
 const cellProblems = (function cellProblems() {
   const most = 3;
 

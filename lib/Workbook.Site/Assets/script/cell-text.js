@@ -1,4 +1,5 @@
-// The code of this page's cells as its reader has it: changed in place, kept in this browser, and taken back.
+// The reader's version of this page's cells. It is edited in place, saved in this browser, and can
+// be reset.
 const cellText = (function cellText() {
   const cells = [...document.querySelectorAll("section.cell")].map(cell => ({ cell, id: cell.id, code: cell.querySelector(".code-box code") }));
   for (const each of cells) Object.assign(each, { nodes: [...each.code.childNodes].map(node => node.cloneNode(true)), text: each.code.textContent });
@@ -9,7 +10,7 @@ const cellText = (function cellText() {
   // Says whether the code will outlast the page.
   const keep = cell => keptCode.put([[progress.page, cell.id, isChanged(cell) ? of.get(cell).code.textContent : null]], true);
 
-  // Puts a text in, and leaves alone what is the same at both ends, with its colours and links.
+  // Sets the text. The unchanged start and end keep their colours and links.
   function write(code, text) {
     const old = code.textContent;
     let start = 0, end = 0;
@@ -45,7 +46,8 @@ const cellText = (function cellText() {
     // Shows the cell's `using` lines, because a selection or a line number would miss hidden ones.
     unfold: cell => cell.querySelector(".setup")?.setAttribute("open", ""),
 
-    // Makes the cell show what is kept for it; says whether that has changed its text. Changed code is never hidden: it may come from a file.
+    // Shows the cell's saved code, and says whether the text changed. Changed code is never hidden,
+    // because it may come from a file.
     recall(cell) {
       const { code, text } = of.get(cell), kept = keptCode.read()[progress.page]?.[cell.id] ?? text;
       if (kept.trimEnd() === code.textContent.trimEnd()) return false;

@@ -8,7 +8,7 @@ const keptCode = (function codeStore() {
   // Where storage is forbidden or full, the code lasts as long as the page.
   let memory = null;
 
-  // The usable part of whatever was in the storage or in a file.
+  // Keeps the valid part of the data from the storage or a file.
   function clean(raw) {
     const code = Object.create(null);
     for (const [page, cell, text] of cellsOf(raw)) if (typeof text === "string") (code[page] ??= Object.create(null))[cell] = text;

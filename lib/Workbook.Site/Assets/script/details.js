@@ -19,7 +19,8 @@
   addEventListener("keydown", event => {
     const { key, target } = event;
     if (key === "Escape") show();
-    // Each drawing becomes one tab stop just in time. It replaces the stop of its scrolling box.
+    // Each drawing becomes one tab stop just before it is needed. It replaces the tab stop of its
+    // scrolling box.
     if (key === "Tab") for (const { ownerSVGElement: svg } of document.querySelectorAll(titles)) {
       if (!svg.closest("a, button, summary")) svg.tabIndex = 0;
       svg.closest(".wb-scroll")?.removeAttribute("tabindex");

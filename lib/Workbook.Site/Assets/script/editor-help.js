@@ -1,4 +1,5 @@
-// What the compiler tells a reader who writes (CellHelp.cs): names that fit, what a name means, and how a call goes on.
+// The compiler's help in the editor (CellHelp.cs): completions, the meaning of a name, and a call's
+// parameters.
 const editorHelp = (function editorHelp() {
   const mostOffers = 50;
   const list = element("ul", { id: "code-offers", class: "offers", role: "listbox", tabindex: 0, "aria-label": "Suggestions" });
@@ -7,7 +8,8 @@ const editorHelp = (function editorHelp() {
   const newest = new Map();
   let queue = Promise.resolve(), offers = null;
 
-  // One question at a time, and only the newest of each kind, so that fast typing piles nothing up. Null if there is no answer, or nobody waits for it.
+  // Sends one question at a time, and only the newest of each kind, so that fast typing builds no
+  // queue. Null if there is no answer, or it is no longer needed.
   function ask(want, code, position = 0) {
     const sources = cellText.sources().slice(0, cellText.number(code.closest(".cell")) + 1), question = { want, sources, position };
     newest.set(want, question);
@@ -34,7 +36,7 @@ const editorHelp = (function editorHelp() {
     if (summary) box.append(element("p", {}, summary));
   }
 
-  // ---- Names that fit.
+  // ---- Completions.
   function word(code) {
     const [, end] = editorText.selection(code), text = code.textContent, [typed] = text.slice(Math.max(0, end - 100), end).match(/\w*$/);
     return { typed, start: end - typed.length, before: text.slice(0, end - typed.length), end };
@@ -115,7 +117,7 @@ const editorHelp = (function editorHelp() {
     take();
   });
 
-  // ---- What a name means, and how a call goes on.
+  // ---- The meaning of a name, and a call's parameters.
   function tell(code, place, said) {
     if (!said || document.activeElement !== code) return tip.remove();
     fill(tip, said);

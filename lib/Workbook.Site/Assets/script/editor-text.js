@@ -16,7 +16,7 @@ const editorText = (function editorText() {
     return before.toString().length;
   }
 
-  // Where the selection starts and ends.
+  // The start and the end of the selection.
   function selection(code) {
     const chosen = getSelection().rangeCount > 0 && getSelection().getRangeAt(0);
     if (!chosen || !code.contains(chosen.commonAncestorContainer)) return [0, 0];
@@ -27,7 +27,7 @@ const editorText = (function editorText() {
     getSelection().setBaseAndExtent(...cellText.place(code, from), ...cellText.place(code, to));
   }
 
-  // By the browser's own command, so that Ctrl+Z takes it back.
+  // Uses the browser's own command, so that Ctrl+Z undoes it.
   function replace(code, from, to, text) {
     select(code, from, to);
     if (text || from < to) document.execCommand(text ? "insertText" : "delete", false, text);
@@ -41,7 +41,7 @@ const editorText = (function editorText() {
     return [...range.getClientRects()].at(-1) ?? code.getBoundingClientRect();
   }
 
-  // Takes a list of start, end and colour, in place of the last one.
+  // Takes a list of start, end and colour, which replaces the previous list.
   function paint(code, parts) {
     if (!CSS.highlights) return;
     for (const [highlight, range] of painted.get(code) ?? []) highlight.delete(range);

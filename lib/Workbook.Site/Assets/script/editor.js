@@ -1,5 +1,6 @@
 (function editor() {
-  // A cell that is being written: its colours and complaints, its keys, and when help appears. Lists don't pop up on a phone, where they get in the way.
+  // The editor of one cell: its colours, errors, keys and help. Lists don't pop up on a phone,
+  // where they get in the way.
   const step = "    ", pause = 400, isTouch = matchMedia("(hover: none)");
   const problems = new Map(), unchecked = new Map();
   let pointing = 0, isLeaving = false, isInCall = false;
@@ -80,7 +81,7 @@
     const wrong = found.problems.map(problem => ({ ...problem, from: Math.max(0, Math.min(problem.from, problem.to - 1)), line: text.slice(0, problem.from).split("\n").length }));
     problems.set(code, wrong);
     editorText.paint(code, [...found.colours, ...wrong.map(({ from, to, isDoubt }) => [from, to, isDoubt ? "doubt" : "wrong"])]);
-    // Any change has cleared the list. What is there now comes from a run, and stays.
+    // Every edit clears the list, so the current entries come from a run, and stay.
     if (wrong.length > 0) cellProblems.list(code.closest(".cell"), wrong);
   }
 

@@ -12,7 +12,7 @@ function loadScript(src) {
   return new Promise((done, failed) => document.head.append(Object.assign(document.createElement("script"), { src, onload: done, onerror: failed })));
 }
 
-// The id that the end of an address names. A % that begins no code is one that somebody typed, and means itself.
+// The id in an address's fragment. A % that starts no valid escape is taken literally.
 function idIn(hash) {
   try {
     return decodeURIComponent(hash.slice(1));

@@ -1,5 +1,6 @@
 (function exercises() {
-  // Whether an exercise is done only its reader can say: the page's own run shows the answer that is given as a start.
+  // Only the reader can say whether an exercise is done, because the page's own run shows just the
+  // starter code.
   const boxes = [...document.querySelectorAll("input[data-exercise]")];
   const paint = () => {
     const done = progress.read().lectures[progress.page]?.exercises ?? [];

@@ -1,5 +1,5 @@
 (function figures() {
-  // Those of the page, and those that cells show when their reader runs them.
+  // The page's figures, and those that cells show when the reader runs them.
   let draw = null;
   add([...document.querySelectorAll("figure.figure")]);
   addEventListener("workbook:output", event => add(event.detail.filter(node => node.matches("figure.figure"))));
@@ -12,7 +12,7 @@
 })();
 
 function drawer() {
-  // A probe turns the style's variables into the colours that they are just now.
+  // A probe element turns the style's variables into their current colours.
   const probe = document.createElement("span");
   probe.hidden = true;
   document.body.append(probe);
@@ -35,7 +35,7 @@ function drawer() {
     };
   }
 
-  // What follows the page's colours in every figure.
+  // The settings that follow the page's colours in every figure.
   const themed = () => ({
     paper_bgcolor: clear,
     plot_bgcolor: clear,
@@ -56,7 +56,7 @@ function drawer() {
     begun.add(figure);
     const plot = figure.querySelector(".plot");
     try {
-      // What is there already is not waited for: paper does not wait.
+      // Don't wait if the script is already loaded, because printing does not wait.
       if (!window.Plotly) await (window.workbookPlotly ?? Promise.reject());
     } catch {
       plot.replaceChildren(element("p", { class: "unplotted" }, plot.getAttribute("aria-label") + " (plotly.js could not be loaded.)"));
@@ -81,12 +81,13 @@ function drawer() {
     await Plotly.newPlot(plot, { data, layout: own, frames, config: { displaylogo: false, responsive: true, ...(narrow && { displayModeBar: false }), ...config } });
     plot.dataset.drawn = "true";
 
-    // Drawn, it is a picture with buttons: the words stay its name, the buttons can be reached, and the shapes say nothing.
+    // A drawn figure is a picture with buttons: the description stays its name, the buttons can be
+    // reached, and screen readers skip the shapes.
     if (frames.length === 0) plot.querySelectorAll("svg.main-svg").forEach(svg => svg.setAttribute("aria-hidden", "true"));
     plot.setAttribute("role", "group");
   }
 
-  // A title that would have to be too small to stand in one line stands in two.
+  // A title is split into two lines if one line would make it too small.
   function fitted(title, width) {
     const { text } = title;
     const middle = text.indexOf(" ", text.length / 2 - 1);

@@ -7,7 +7,7 @@
   };
   addEventListener("hashchange", open);
   if (location.hash) open();
-  // A long table stands in a box until the reader asks for all of it.
+  // A long table stays in a box until the reader asks for all of it.
   document.addEventListener("click", event => {
     const button = event.target.closest(".all-rows");
     if (!button) return;

@@ -1,5 +1,5 @@
 (function keys() {
-  // A key alone does something only while no text is written, and only as long as the reader wants it (WCAG 2.1.4).
+  // A single key acts only outside text fields, and the reader can turn such keys off (WCAG 2.1.4).
   const kept = "workbook.keys";
   const actions = {
     "/": () => dispatchEvent(new Event("workbook:search")),

@@ -1,5 +1,6 @@
 (function knobs() {
-  // The page marks what in a cell is worth changing. A slider or a button puts another value in, and runs the cell.
+  // The page marks the values in a cell that are worth changing. A slider or a button sets another
+  // value, and runs the cell.
   const most = 3, quickRun = 0.5;
   // The numbers that are worth dragging, with their ends and steps. Others, such as `trials`, only make a run longer or break it.
   const scales = [
@@ -97,7 +98,8 @@
     }
   }
 
-  // The next seeds; a rule the other way round; a little less and more of a small number, half and twice a large one.
+  // The offered values: the next seeds, the opposite of a rule, the neighbours of a small number,
+  // and half and twice a large one.
   function others(mark) {
     const text = mark.textContent.trim(), value = numberIn(mark);
     if (text === "true" || text === "false") return [text === "true" ? "false" : "true"];

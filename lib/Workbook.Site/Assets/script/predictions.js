@@ -1,5 +1,6 @@
 (function predictions() {
-  // The reader picks or writes, and what happens is uncovered. Looking without a guess is one click or key away.
+  // The reader picks or writes a guess, and the result is uncovered. One click or key uncovers it
+  // without a guess.
   const covers = window.workbookCovers;
   const boxes = [...document.querySelectorAll(".prediction[data-cell]")];
   const paints = new Map();
@@ -57,7 +58,7 @@
       return pick !== null || guess.trim() !== "" ? "Compare your guess with what happens." : "You skipped this prediction.";
     }
 
-    // With the arrow keys one only walks through the choices: Space, Enter or the button takes one.
+    // The arrow keys only move through the choices. Space, Enter or the button picks one.
     let isWalking = false;
     box.querySelector(".choices")?.addEventListener("keydown", event => {
       isWalking = event.key.startsWith("Arrow");
@@ -86,12 +87,12 @@
   function uncover(cell) {
     covers.open(cell);
     paints.get(cell)?.();
-    // What was made while it had no place finds out how wide it is now.
+    // Content that was drawn while hidden now measures its width again.
     dispatchEvent(new Event("resize"));
     document.querySelectorAll(`.covered[data-of="${cell}"] .js-plotly-plot`).forEach(plot => window.Plotly?.Plots.resize(plot));
   }
 
-  // A link into what is covered shows it, also one to a step of a replay in there.
+  // A link into covered content uncovers it. So does a link to a step of a covered replay.
   function follow() {
     const id = idIn(location.hash);
     if (!id) return;

@@ -1,5 +1,5 @@
 (function progressDialog() {
-  // The dialog: saved to a file, added from one, forgotten.
+  // The dialog that saves the progress to a file, adds it from a file, or forgets it.
   const dialog = document.getElementById("progress");
   if (!dialog) return;
   const find = name => dialog.querySelector(name);

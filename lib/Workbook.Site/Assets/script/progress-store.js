@@ -1,4 +1,5 @@
-// What the reader has read, predicted and done. It is kept in this browser alone, under one key; other parts read and change it here.
+// The reader's progress: sections, predictions and exercises. Only this browser keeps it, under one
+// key. Other parts read and change it here.
 const progress = (function progressStore() {
   const key = "workbook.progress.v1";
   const longestText = 20_000;
@@ -30,7 +31,8 @@ const progress = (function progressStore() {
     dispatchEvent(new Event("workbook:progress"));
   }
 
-  // Read, changed and written in one go, so that two open pages do not forget what the other has learned.
+  // Reads, changes and writes in one step, so that two open pages don't overwrite each other's
+  // progress.
   function update(change) {
     const state = read();
     change(state);
@@ -41,7 +43,7 @@ const progress = (function progressStore() {
     return state.lectures[name] ??= { sections: [], predictions: Object.create(null), exercises: [] };
   }
 
-  // Whatever stood in the storage or in a file: what is usable of it.
+  // Keeps the valid part of the data from the storage or a file.
   function clean(raw) {
     const state = fresh();
     if (!isObject(raw)) return state;
@@ -67,7 +69,7 @@ const progress = (function progressStore() {
 
   const isAnswered = prediction => prediction.pick !== null || prediction.text.trim() !== "";
 
-  // How much of a lecture is done; a notebook may have lost a section since.
+  // The share of a lecture that is done. The notebook may have lost a section since then.
   function count(state, name, steps) {
     const kept = state.lectures[name];
     const done = {
@@ -79,7 +81,7 @@ const progress = (function progressStore() {
     return done;
   }
 
-  // Both together: nothing that either holds is lost, and of two picks the later one counts.
+  // Merges two records. Nothing is lost, and the later of two picks wins.
   function merge(mine, theirs) {
     const both = (a, b) => [...new Set([...a, ...b])];
     for (const [name, from] of Object.entries(theirs.lectures)) {
@@ -101,7 +103,7 @@ const progress = (function progressStore() {
 
   const toFile = () => JSON.stringify({ ...read(), code: keptCode.read(), kind: "workbook progress" }, null, 1);
 
-  // What a file holds; an error says in one sentence what is wrong with it.
+  // Parses a file. An error says in one sentence what is wrong with it.
   function fromFile(text) {
     let raw = null;
     try {

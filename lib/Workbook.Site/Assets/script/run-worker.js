@@ -1,10 +1,13 @@
-// What runs in the worker: .NET, from packed files. It is started from its text, since a page opened from a file can name no file for it.
+// The worker, which runs .NET from packed files. It is started from its text, because a page opened
+// from a file can't load a worker's file.
 async function runWorker() {
-  // Not `onmessage`: a worker that has one before .NET starts is taken for a thread of it, and waits for ever.
+  // Don't use `onmessage`: .NET mistakes a worker with that handler for one of its own threads, and
+  // waits forever.
   const packs = await new Promise(done => addEventListener("message", ({ data }) => done(data), { once: true }));
   const [program, notebooks] = await Promise.all([unpack(packs.program), unpack(packs.notebooks)]);
 
-  // A blob's address is no base for other addresses, so scripts are told one that is; nothing is ever fetched from it.
+  // A blob's address can't be the base of other addresses, so scripts get a made-up base. Nothing
+  // is ever fetched from it.
   const script = name => URL.createObjectURL(new Blob(
     [new TextDecoder().decode(program.get(name)).replaceAll("import.meta.url", '"http://packed/dotnet.js"')], { type: "text/javascript" }));
   const { dotnet } = await import(script("dotnet.js"));
@@ -24,7 +27,7 @@ async function runWorker() {
     try {
       postMessage(["end", await Program.Run(cell, sources)]);
     } catch (error) {
-      // What ends the runtime itself, such as memory that the browser does not give.
+      // Reports errors that end the runtime itself, such as running out of memory.
       postMessage(["break", String(error.message ?? error)]);
     }
   };

@@ -1,11 +1,12 @@
-// .NET for this page's cells: it comes when the first is run, and runs one at a time.
+// .NET for this page's cells. It loads when the first cell is run, and runs one cell at a time.
 const runner = (function runner() {
   const scripts = document.querySelector("meta[name=workbook-runner]")?.content.split(" ") ?? [];
   const isPossible = scripts.length > 0 && ["WebAssembly", "Worker", "DecompressionStream"].every(name => name in window);
   let packs = null, worker = null, ready = null, hear = null, turn = 0;
   const questions = [];
 
-  // Script files, because pages opened from a file can load nothing else; from a server the browser keeps them for the whole site.
+  // Uses script files, because a page opened from a file can load nothing else. From a server, the
+  // browser caches them for the whole site.
   function fetchPacks(tell) {
     return packs ??= new Promise((done, failed) => {
       const parts = { program: [], notebooks: [] };
@@ -55,7 +56,8 @@ const runner = (function runner() {
     // A running cell has the worker to itself.
     isBusy: () => hear !== null,
 
-    // Asks .NET something for which no cell has to run. `tell` hears the share of the files that is there.
+    // Asks .NET a question that needs no cell to run. `tell` receives the share of the files that
+    // has loaded.
     async ask(topic, question, tell) {
       await start(tell);
       return new Promise((done, failed) => {
@@ -64,8 +66,9 @@ const runner = (function runner() {
       });
     },
 
-    // Runs a cell, and says whether it came to its end. `listen` hears "begin", "show" and "mark" as they come, and "load" with the share of the files
-    // that is there. What is stopped says nothing more.
+    // Runs a cell, and says whether it came to its end. `listen` receives "begin", "show" and
+    // "mark" as they come, and "load" with the share of the files that has loaded. A stopped cell
+    // sends nothing more.
     async run(cell, sources, listen) {
       const mine = ++turn;
       await start(share => listen("load", share));

@@ -1,5 +1,6 @@
 (function running() {
-  // Each cell can be changed and run where it stands; what it shows then takes the place of what is published, until that is restored.
+  // Each cell can be edited and run in place. Its output then replaces the published output, until
+  // the reader restores that.
   if (!runner.isPossible) return document.body.classList.remove("runs");
   const longRun = 10;
   // Only a reader who writes code needs the editor. Without it, a cell is a plain text field.
@@ -22,11 +23,11 @@
     const state = { cell, run, status, published: null, shown: [], wrongCells: [], paint };
     let discarded = null;
 
-    // Code is a text to read and to follow links in, until somebody wants to write.
+    // The code stays plain text with links until the reader wants to edit it.
     code.addEventListener("mousedown", event => { if (!event.target.closest("a") && !matchMedia("(hover: none)").matches) cellProblems.open(cell); });
     code.addEventListener("focus", loadEditor);
     edit.addEventListener("click", () => { cellText.unfold(cell); cellProblems.open(cell); code.focus(); });
-    // Not on the click itself: the text would move away under the pointer.
+    // Not during the click, because the text would move away under the pointer.
     for (const name of ["keydown", "beforeinput"]) code.addEventListener(name, () => code.isContentEditable && cellText.unfold(cell));
     code.addEventListener("blur", () => { if (document.hasFocus()) for (const name of ["contenteditable", "role", "aria-multiline", "aria-label"]) code.removeAttribute(name); });
     code.addEventListener("keydown", event => {
@@ -128,11 +129,11 @@
     state.cell.classList.remove("running");
     state.status.textContent = words;
     state.paint();
-    // Later, so that a listener which starts another run finds this one over.
+    // Deferred, so that a listener which starts another run sees this one as finished.
     queueMicrotask(() => state.cell.dispatchEvent(new CustomEvent("workbook:ran", { bubbles: true, detail: seconds })));
   }
 
-  // The first thing that a run shows takes the place of all that stood there.
+  // A run's first output replaces all earlier output.
   function publishedAway(state) {
     state.isFresh = false;
     state.cell.classList.remove("running");
@@ -168,7 +169,8 @@
     state.published = null;
   }
 
-  // The running cell's own errors are in its output. An error in another cell is told there.
+  // The running cell's own errors are in its output. An error in another cell is shown at that
+  // cell.
   function mark(state, number, line, words) {
     const cell = cellText.cellAt(number), earlier = state.wrongCells.filter(wrong => wrong.cell === cell);
     if (earlier.some(wrong => wrong.line === line)) return;

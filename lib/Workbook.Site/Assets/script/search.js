@@ -39,7 +39,7 @@
     });
   }
 
-  // Scripts are all that a page opened from a file may load.
+  // A page opened from a file may load only scripts.
   async function load() {
     await script("search-index.js");
     const { engine, pages, records } = window.workbookSearch;
@@ -66,7 +66,8 @@
     return words => index.search(words);
   }
 
-  // A lecture itself comes before its parts, what begins with the word before what holds it, text before code, and the library's sources last.
+  // Ranks a lecture before its sections, a prefix match before other matches, text before code, and
+  // the library's sources last.
   function weight({ title, section, code, href }, word) {
     if (href.startsWith("source/")) return 0.4;
     return (code ? 0.5 : section === title ? 4 : 1) * (section.toLowerCase().startsWith(word) ? 2 : 1);
@@ -125,7 +126,7 @@
     return link;
   }
 
-  // The part of a text around the first word that was looked for; of code whole lines.
+  // The part of a text around the first search word; whole lines for code.
   function excerpt(text, terms, isCode) {
     const place = Math.max(0, text.search(pattern(terms)));
     if (isCode) return text.slice(text.lastIndexOf("\n", place) + 1).split("\n", 2).join("\n");

@@ -1,5 +1,6 @@
 (function sections() {
-  // A section is read when nearly all of it has stood in the window; what flies past on the way to somewhere else does not count.
+  // A section counts as read when nearly all of it has been in the window. Scrolling past it
+  // quickly does not count.
   const article = document.querySelector("main article");
   if (progress.page === null || !article) return;
   const slices = 20;
@@ -23,7 +24,7 @@
     if (document.visibilityState !== "visible") return;
     const read = [];
     let current = null;
-    // A covered heading has no place, and what is covered has not been read.
+    // A covered heading has no position, and covered text has not been read.
     const inSight = parts.filter(part => part.heading.checkVisibility());
     inSight.forEach((part, index) => {
       const top = part.heading.getBoundingClientRect().top;

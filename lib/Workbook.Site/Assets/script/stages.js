@@ -1,4 +1,4 @@
-// The library's stages become live through this: .NET for their runs, and a memory for challenges.
+// Connects the library's stages to the page: .NET for their runs, and storage for their challenges.
 if (runner.isPossible) {
   window.workbookPage = {
     ask: runner.ask,

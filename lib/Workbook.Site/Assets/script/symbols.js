@@ -1,5 +1,6 @@
 (function symbols() {
-  // What a name in code is, and what a word means, shown to whoever points at it, reaches it with the tab key, or touches it.
+  // Explains a name in code, or a glossary term, when the reader points at it, tabs to it, or
+  // touches it.
   const data = document.getElementById("symbols");
   let table = null, tip = null, shown = null, waiting = 0;
 

@@ -7,8 +7,8 @@ using Workbook.Site.Notebooks;
 namespace Workbook.Site.Running.Host;
 
 /// <summary>
-/// An exception as the reader should see it: what it says, and the way to it through cells and
-/// libraries, without the machinery.
+/// Prepares an exception for the reader: its message, and the stack frames in cells and libraries,
+/// without those of the runner.
 /// </summary>
 internal static partial class CellErrors
 {
@@ -57,7 +57,7 @@ internal static partial class CellErrors
         return type.IsGenericType ? type.Name.Split('`')[0] : type.Name;
     }
 
-    /// <summary>The frames down to the last cell; below it is only what calls cells.</summary>
+    /// <summary>The frames down to the last cell. The frames below belong to the runner.</summary>
     private static IEnumerable<string> Frames(Exception exception)
     {
         var frames = new StackTrace(exception, fNeedFileInfo: true).GetFrames();
@@ -92,8 +92,8 @@ internal static partial class CellErrors
     }
 
     /// <summary>
-    /// The name that stands in the source: the compiler's names for lambdas, iterators and
-    /// asynchronous methods hide it.
+    /// The method's name in the source. The compiler renames lambdas, iterators and asynchronous
+    /// methods.
     /// </summary>
     private static string MethodName(MethodBase method)
     {

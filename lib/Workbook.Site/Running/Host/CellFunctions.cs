@@ -4,18 +4,18 @@ using Microsoft.DotNet.Interactive.Formatting;
 namespace Workbook.Site.Running.Host;
 
 /// <summary>
-/// What every cell can call, as in .NET Interactive: <c>display(x)</c>, <c>x.Display()</c>,
-/// <c>HTML("…")</c>.
+/// The functions that every cell can call, as in .NET Interactive: <c>display(x)</c>,
+/// <c>x.Display()</c>, <c>HTML("…")</c>.
 /// </summary>
 public static class CellFunctions
 {
     internal static CellStage? Stage { get; set; }
 
     /// <summary>Shows a value in place.</summary>
-    /// <param name="value">What to show.</param>
+    /// <param name="value">The value.</param>
     /// <param name="mimeTypes">The MIME types to show it in; none for those that its type
     /// prefers.</param>
-    /// <returns>What is shown, to change it later.</returns>
+    /// <returns>A handle that can update the shown value later.</returns>
 #pragma warning disable IDE1006 // The name is .NET Interactive's.
     public static DisplayedValue display(object? value, params string[] mimeTypes) => value.Display(mimeTypes);
 #pragma warning restore IDE1006
@@ -34,7 +34,7 @@ public static class CellFunctions
         return new DisplayedValue(stage, stage.Show(Data(value, types, stage.WithPlainText)), types);
     }
 
-    /// <summary>Shows text as it stands, as content of a MIME type.</summary>
+    /// <summary>Shows text unchanged, as content of a MIME type.</summary>
     public static DisplayedValue DisplayAs(this string value, string mimeType)
     {
         var stage = Stage
@@ -54,8 +54,8 @@ public static class CellFunctions
     }
 
     /// <summary>
-    /// The value as plain text; null when it has none. Nobody asked the value for it, so that it
-    /// can't is no failure of the cell.
+    /// The value as plain text; null when it has none. The cell did not ask for this form, so an
+    /// exception here must not fail the cell.
     /// </summary>
     private static string? PlainText(object? value)
     {

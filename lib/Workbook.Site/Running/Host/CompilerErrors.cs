@@ -58,7 +58,7 @@ internal static partial class CompilerErrors
     private static string Plain(Diagnostic error) =>
         error.GetMessage(System.Globalization.CultureInfo.InvariantCulture);
 
-    /// <summary>What stands between a directive's quotes.</summary>
+    /// <summary>The text between a directive's quotes.</summary>
     private static string Named(Diagnostic error)
     {
         var quoted = (Line(error.Location) ?? "").Split('"');
@@ -74,7 +74,7 @@ internal static partial class CompilerErrors
             span.EndLinePosition.Line == span.StartLinePosition.Line ? span.EndLinePosition.Character - column : 1;
         var file = Path.IsPathRooted(span.Path) ? $"{Path.GetFileName(span.Path)}, " : "";
         var line = Line(location)!;
-        // Tabs are kept, so that the mark stands below what it marks.
+        // Tabs are kept, so that the mark lines up with the code.
         var before = string.Concat(line.Take(column).Select(letter => letter == '\t' ? '\t' : ' '));
         return $"{file}line {span.StartLinePosition.Line + 1}, column {column + 1}\n    {line}\n    {before}{new string('^', Math.Max(1, width))}";
     }

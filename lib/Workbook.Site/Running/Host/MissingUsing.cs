@@ -3,14 +3,13 @@ using Microsoft.CodeAnalysis;
 namespace Workbook.Site.Running.Host;
 
 /// <summary>
-/// For a name that the compiler does not know: the namespaces in which a type of that name could be
-/// had.
+/// Finds the namespaces that have a type with a name that the compiler does not know.
 /// </summary>
 internal static class MissingUsing
 {
     private const int Told = 2;
 
-    /// <summary>What to add to a complaint, or nothing.</summary>
+    /// <summary>A hint to append to the error; empty when there is none.</summary>
     internal static string Hint(Compilation cell, Diagnostic error)
     {
         if (error.Id is not ("CS0103" or "CS0246") || error.Location.SourceTree is not { } tree) return "";
@@ -33,7 +32,7 @@ internal static class MissingUsing
     }
 
     /// <summary>
-    /// This program's own types can be reached by a cell, but are not there in an editor.
+    /// A cell can reach this program's own types here, but not in another kernel.
     /// </summary>
     private static bool IsOffered(INamedTypeSymbol type, IAssemblySymbol cell) =>
         type.DeclaredAccessibility == Accessibility.Public

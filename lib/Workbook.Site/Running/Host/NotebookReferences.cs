@@ -10,8 +10,8 @@ using Workbook.Site.Running.Packages;
 namespace Workbook.Site.Running.Host;
 
 /// <summary>
-/// What <c>#r</c> means in a notebook: a path is taken from the notebook's folder, a package from
-/// those restored for the cell.
+/// Resolves <c>#r</c> in a notebook. A path starts at the notebook's folder, and a package comes
+/// from those restored for the cell.
 /// </summary>
 internal sealed class NotebookReferences : MetadataReferenceResolver
 {
@@ -22,7 +22,7 @@ internal sealed class NotebookReferences : MetadataReferenceResolver
     private readonly InteractiveAssemblyLoader _loader;
 
     /// <param name="folder">The notebook's folder.</param>
-    /// <param name="loader">What loads the assemblies that cells name.</param>
+    /// <param name="loader">Loads the assemblies that cells name.</param>
     internal NotebookReferences(string folder, InteractiveAssemblyLoader loader)
     {
         _files = ScriptMetadataResolver.Default.WithBaseDirectory(folder);
@@ -82,9 +82,9 @@ internal sealed class NotebookReferences : MetadataReferenceResolver
     public override int GetHashCode() => System.Runtime.CompilerServices.RuntimeHelpers.GetHashCode(this);
 
     /// <summary>
-    /// A package was built against one version of another, and a newer one was restored. The loader
-    /// of scripts wants the very version when names are strong; a program, and .NET Interactive,
-    /// take the newer one.
+    /// Resolves an assembly when a package was built against an older version than the restored
+    /// one. The script loader demands the exact version of a strongly named assembly, but a program
+    /// and .NET Interactive accept the newer one.
     /// </summary>
     private Assembly? FindRestored(AssemblyName wanted)
     {
@@ -128,14 +128,14 @@ internal sealed class NotebookReferences : MetadataReferenceResolver
 }
 
 /// <summary>
-/// What <c>#load</c> means in a notebook: the path is taken from the notebook's folder, in a loaded
-/// file from that file's.
+/// Resolves <c>#load</c> in a notebook. A path starts at the notebook's folder, or at the folder of
+/// the loaded file that names it.
 /// </summary>
 internal sealed class NotebookSources(string folder) : SourceFileResolver([], folder)
 {
     public override string? ResolveReference(string path, string? baseFilePath) =>
         base.ResolveReference(path, FileOrNull(baseFilePath));
 
-    /// <summary>Cells bear names like files do, but are none.</summary>
+    /// <summary>A cell's name looks like a file name, but is not one.</summary>
     internal static string? FileOrNull(string? path) => Path.IsPathRooted(path) ? path : null;
 }

@@ -24,7 +24,7 @@ public static class Recursion
     /// <summary>The cell with its checks, on the same lines; null when it needs none.</summary>
     internal static string? WithChecks(SemanticModel model)
     {
-        // Names stand for the cell's own functions here. `Count => list.Count` is no recursion.
+        // Only calls to the cell's own functions count. `Count => list.Count` is not recursion.
         var cell = model.SyntaxTree;
         var functions = cell.GetRoot().DescendantNodes().Select(NameOf).ToHashSet();
         var calls = (

@@ -5,13 +5,13 @@ using Workbook.Site.Notebooks;
 namespace Workbook.Site.Running.Host;
 
 /// <summary>
-/// What cells that were skipped would have declared. A later cell that only fails to compile
-/// because of them is not wrong: it is skipped too, for the same reason.
+/// Remembers the names that skipped cells would have declared. A later cell that fails to compile
+/// only because of them is skipped too, for the same reason.
 /// </summary>
 internal sealed class SkippedCells
 {
-    // Names, types and namespaces that are not there; and members, which an extension method might
-    // have been.
+    // The errors for missing names, types and namespaces; and for missing members, which may be
+    // extension methods.
     private static readonly HashSet<string> MissingName = ["CS0103", "CS0246", "CS0234", "CS0012"];
     private static readonly HashSet<string> MissingMember = ["CS1061", "CS0117", "CS1929"];
 
@@ -45,10 +45,10 @@ internal sealed class SkippedCells
     }
 
     /// <summary>
-    /// A skipped cell's package may have brought any type or namespace, so a missing one is put
-    /// down to it, unless a cell that failed should have declared it; but no package brings
-    /// variables, which begin with a small letter. A missing member, which could be an extension
-    /// method, is put down to it only in a cell marked as one of the ecosystem.
+    /// Whether a skipped cell explains an error. Its package may have provided any missing type or
+    /// namespace, unless a failed cell should have declared it. No package provides variables,
+    /// which start with a small letter. A missing member could be an extension method, but that
+    /// excuse counts only in an <c>ecosystem</c> cell.
     /// </summary>
     private bool Explains(string id, string name, bool isEcosystem)
     {

@@ -3,7 +3,7 @@ using System.Text.RegularExpressions;
 namespace Workbook.Site.Running.Packages;
 
 /// <summary>A package that a cell asks for by <c>#r "nuget: Name, Version"</c>.</summary>
-/// <param name="Text">What stands between the quotes.</param>
+/// <param name="Text">The text between the quotes.</param>
 /// <param name="Name">The package's id.</param>
 /// <param name="Version">The version, or null for the newest.</param>
 internal sealed partial record PackageDirective(string Text, string Name, string? Version)
@@ -22,10 +22,7 @@ internal sealed partial record PackageDirective(string Text, string Name, string
             ? [.. Line().Matches(source).Select(match => Parse(match.Groups["text"].Value)).OfType<PackageDirective>()]
             : [];
 
-    /// <summary>
-    /// A directive from what stands between the quotes; null when that names no package, or none
-    /// that can be.
-    /// </summary>
+    /// <summary>Parses the text between the quotes; null when it names no valid package.</summary>
     internal static PackageDirective? Parse(string text) =>
         Pattern().Match(text) is { Success: true, Groups: var groups }
             ? new PackageDirective(
@@ -38,7 +35,7 @@ internal sealed partial record PackageDirective(string Text, string Name, string
     internal static string LeaveOut(string source) =>
         Line().Replace(source, line => line.Value.Replace("#r", "//", StringComparison.OrdinalIgnoreCase));
 
-    /// <summary>Whether what stands between the quotes means a package, and not a file.</summary>
+    /// <summary>Whether the text between the quotes names a package, and not a file.</summary>
     internal static bool IsMeant(string text) =>
         text.TrimStart().StartsWith(Prefix, StringComparison.OrdinalIgnoreCase);
 

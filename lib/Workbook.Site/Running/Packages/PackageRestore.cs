@@ -3,13 +3,13 @@ using System.Text.Json;
 
 namespace Workbook.Site.Running.Packages;
 
-/// <summary>What came of restoring packages: their files, or why they can't be had.</summary>
+/// <summary>The result of restoring packages: their files, or why they are unavailable.</summary>
 internal sealed record RestoreResult(RestoredPackages? Packages, string? Problem);
 
 /// <summary>
-/// Restores packages with <c>dotnet restore</c> and nothing else, so that sources, credentials and
-/// caches are those that every other project of the reader uses; a NuGet.Config beside the notebook
-/// or above it counts as it would for a project there.
+/// Restores packages with <c>dotnet restore</c>, so that sources, credentials and caches are the
+/// same as for the reader's other projects. A NuGet.Config beside or above the notebook applies as
+/// it would to a project there.
 /// </summary>
 internal sealed class PackageRestore(string notebookFolder, RunOptions options)
 {
@@ -146,11 +146,11 @@ internal sealed class PackageRestore(string notebookFolder, RunOptions options)
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
-            // It is in the folder for temporary files; the system will see to it.
+            // The system cleans up the temporary folder eventually.
         }
     }
 
-    /// <summary>A restore that goes on, and how many wait for it.</summary>
+    /// <summary>A running restore, and the number of callers that wait for it.</summary>
     private sealed class SharedRestore
     {
         private readonly CancellationTokenSource _stop = new();

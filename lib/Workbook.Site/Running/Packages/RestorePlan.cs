@@ -27,10 +27,10 @@ internal sealed class RestorePlan
     /// <summary>The packages that a cell asks for, by the cell's id.</summary>
     internal Dictionary<string, string> Names { get; } = [];
 
-    /// <summary>What came of a cell's packages; null when it asks for none.</summary>
+    /// <summary>The result of restoring a cell's packages; null when it asks for none.</summary>
     internal Task<RestoreResult>? For(Cell cell) => _results.GetValueOrDefault(cell.Id);
 
-    /// <summary>Waits until nothing is restored any more, whatever came of it.</summary>
+    /// <summary>Waits until all restores have ended, successfully or not.</summary>
     internal async Task EndedAsync() =>
         await ((Task)Task.WhenAll(_results.Values)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 

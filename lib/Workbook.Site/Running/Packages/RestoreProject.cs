@@ -24,7 +24,9 @@ internal sealed partial class RestoreProject
     /// <summary>The same for the same packages, machine and NuGet.Config files.</summary>
     internal string Key { get; }
 
-    /// <summary>Whether asking again must give the same: the newest version changes.</summary>
+    /// <summary>
+    /// Whether another restore must give the same result. That is false for "the newest version".
+    /// </summary>
     internal bool IsRepeatable => Packages.All(package => package.Version is { } version && !version.Contains('*'));
 
     internal string Names => string.Join(", ", Packages);
@@ -32,12 +34,12 @@ internal sealed partial class RestoreProject
     internal void Write(string folder)
     {
         File.WriteAllText(Path.Combine(folder, FileName), _text);
-        // Nothing that lies above the folder for temporary files has a say.
+        // These empty files keep build settings above the temporary folder from applying.
         foreach (var name in (string[])["Directory.Build.props", "Directory.Build.targets", "Directory.Packages.props"])
             File.WriteAllText(Path.Combine(folder, name), "<Project />");
     }
 
-    /// <summary>What is wrong, in half a sentence, or null.</summary>
+    /// <summary>The problem, in half a sentence; null when there is none.</summary>
     internal string? Problem(int exitCode, string output)
     {
         var messages = Message().Matches(output)
@@ -52,8 +54,8 @@ internal sealed partial class RestoreProject
                     return $"no package source has that version of {Quoted(text) ?? "it"}";
                 case "NU1301":
                     return "a package source can't be reached";
-                // Another version was taken instead: for a package that the cell itself names, that
-                // is not what the author wrote.
+                // NuGet took another version instead. That is an error if the cell itself names the
+                // package.
                 case "NU1603" when Packages.FirstOrDefault(package => IsAskedFor(package, text)) is { } wanted:
                     return $"no package source has version {wanted.Version} of {wanted.Name}";
             }
