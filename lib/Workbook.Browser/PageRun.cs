@@ -2,7 +2,6 @@ using System.Globalization;
 using System.Text.RegularExpressions;
 using Microsoft.CodeAnalysis.CSharp;
 using Workbook.Site.Notebooks;
-using Workbook.Site.Running.Host;
 
 namespace Workbook.Browser;
 
