@@ -26,9 +26,10 @@ public sealed partial class LayerTests
     public void Each_folder_uses_only_the_folders_above_it_in_the_README()
     {
         Assert.Contains(Uses, use => use is { From: "Publishing", To: "Pages" });
-        Assert.Empty(Uses.Where(use => Layers.IndexOf(use.To) > Layers.IndexOf(use.From))
+        var upward = Uses.Where(use => Layers.IndexOf(use.To) > Layers.IndexOf(use.From))
             .Select(use => $"{use.Member} uses {use.Used}, but {Readme} lists {use.To} below {use.From}.")
-            .Distinct());
+            .Distinct().ToList();
+        Assert.True(upward.Count == 0, string.Join('\n', upward));
     }
 
     [GeneratedRegex(@"^\| \[(?<folder>\w+)\]\(\k<folder>\) \|", RegexOptions.Multiline)]
