@@ -5,7 +5,7 @@ using Workbook.Site.Running;
 
 namespace Workbook.Site.Grading;
 
-/// <summary>How a submission is kept from the rest of the machine.</summary>
+/// <summary>The way a submission is isolated from the rest of the machine.</summary>
 internal enum Isolation
 {
     /// <summary>Not at all.</summary>
@@ -91,8 +91,8 @@ public sealed class Sandbox
             ? [DotNet.Path, "exec", _program]
             : ["/dotnet/dotnet", "exec", $"/workbook/{Path.GetFileName(_program)}"];
         var info = Around([.. command, SubmissionProgram.Command]);
-        HostProcess.Quicken(info, limits);
-        info.Environment[HostProcess.HeapLimitVariable] = $"{limits.MemoryLimitBytes:X}";
+        HostStart.Quicken(info, limits);
+        info.Environment[HostStart.HeapLimitVariable] = $"{limits.MemoryLimitBytes:X}";
         // With one core the seeds run in order, so even static fields behave alike on every
         // machine.
         info.Environment["DOTNET_PROCESSOR_COUNT"] = "1";

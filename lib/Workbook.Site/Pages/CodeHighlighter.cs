@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.Text;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.Classification;
@@ -6,7 +7,6 @@ using Microsoft.CodeAnalysis.CSharp.Syntax;
 using Microsoft.CodeAnalysis.Scripting;
 using Microsoft.CodeAnalysis.Text;
 using Workbook.Site.Notebooks;
-using Workbook.Site.Running.Host;
 
 namespace Workbook.Site.Pages;
 
@@ -32,13 +32,14 @@ internal sealed class CodeHighlighter : IDisposable
     private SymbolNames? _names;
 
     /// <param name="folder">The folder that a relative <c>#r</c> starts from.</param>
-    /// <param name="symbols">Where what is known of names is gathered; without it names are
-    /// coloured only.</param>
+    /// <param name="symbols">
+    /// Collects information about names; without it, names are only coloured.
+    /// </param>
     public CodeHighlighter(string folder, SymbolTable? symbols = null)
     {
         var options = new CSharpCompilationOptions(
             OutputKind.DynamicallyLinkedLibrary,
-            usings: CellEngine.Imports,
+            usings: CellLanguage.Imports,
             metadataReferenceResolver: ScriptMetadataResolver.Default.WithBaseDirectory(folder));
         _project = _workspace.AddProject(ProjectInfo.Create(
             ProjectId.CreateNewId(), VersionStamp.Default, "Cells", "Cells", LanguageNames.CSharp,
@@ -66,8 +67,8 @@ internal sealed class CodeHighlighter : IDisposable
     }
 
     /// <summary>
-    /// What a name in a text (<c>RaftRules</c>, <c>Explore.Seeds</c>) is, among the libraries of
-    /// the cells; null when that is not clear.
+    /// Looks up a name from a text (<c>RaftRules</c>, <c>Explore.Seeds</c>) in the cells'
+    /// libraries; null when it is unknown or ambiguous.
     /// </summary>
     public SymbolMark? Find(string name) =>
         _names?.Find(name) is { } found ? _symbols?.Mark(found.Symbol, found.Library) : null;
@@ -105,4 +106,23 @@ internal sealed class CodeHighlighter : IDisposable
     private static bool EndsInExpression(string cell) =>
         CSharpSyntaxTree.ParseText(cell, Script).GetCompilationUnitRoot().Members.LastOrDefault() is
             GlobalStatementSyntax { Statement: ExpressionStatementSyntax { SemicolonToken.IsMissing: true } };
+}
+
+/// <summary>
+/// The platform's libraries, as references for code to be coloured; read once per process.
+/// </summary>
+internal static class PlatformLibraries
+{
+    public static ImmutableArray<MetadataReference> All { get; } = Read();
+
+    private static ImmutableArray<MetadataReference> Read()
+    {
+        var platform = AppContext.GetData("TRUSTED_PLATFORM_ASSEMBLIES") as string ?? "";
+        return
+        [
+            .. platform.Split(Path.PathSeparator, StringSplitOptions.RemoveEmptyEntries)
+                .Where(file => Path.GetFileName(file).StartsWith("System.", StringComparison.Ordinal))
+                .Select(file => MetadataReference.CreateFromFile(file)),
+        ];
+    }
 }

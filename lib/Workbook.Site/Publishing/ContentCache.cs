@@ -1,12 +1,16 @@
 using System.Security.Cryptography;
 using System.Text;
+using System.Text.Json.Serialization;
+using Workbook.Site.Layout;
+using Workbook.Site.Notebooks;
+using Workbook.Site.Pages;
 
 namespace Workbook.Site.Publishing;
 
 /// <summary>
-/// Texts kept under a key from one render to the next. An entry carries the hash of its text: one
-/// that was cut short or changed is as good as none. A cache that can't be written only makes the
-/// next render slower.
+/// Keeps texts under a key from one render to the next. An entry carries the hash of its text, so a
+/// truncated or changed entry counts as missing. A cache that can't be written only makes the next
+/// render slower.
 /// </summary>
 internal sealed class ContentCache(string folder, bool ignoresOldEntries)
 {
@@ -16,8 +20,7 @@ internal sealed class ContentCache(string folder, bool ignoresOldEntries)
     public string? Read(string kind, string key) => Find(kind, key)?.Invoke();
 
     /// <summary>
-    /// The same for a text that may not be needed: it is whole, and becomes a text when it is asked
-    /// for.
+    /// The same for a text that may not be needed: the entry is checked now, and decoded on demand.
     /// </summary>
     public Func<string>? Find(string kind, string key)
     {
@@ -80,3 +83,15 @@ internal sealed class ContentCache(string folder, bool ignoresOldEntries)
         }
     }
 }
+
+/// <summary>
+/// The JSON of the cache. Generated, because a render with nothing to do has no time for
+/// reflection.
+/// </summary>
+[JsonSerializable(typeof(CourseText))]
+[JsonSerializable(typeof(LaidOutPage))]
+[JsonSerializable(typeof(LectureCard))]
+[JsonSerializable(typeof(LectureFacts))]
+[JsonSerializable(typeof(string[][]))]
+[JsonSerializable(typeof(NotebookRun))]
+internal sealed partial class CacheJson : JsonSerializerContext;

@@ -1,0 +1,31 @@
+using System.Net;
+using Workbook.Site.Sources;
+
+namespace Workbook.Site.Pages;
+
+/// <summary>A source file, ready to be laid out.</summary>
+/// <param name="Path">The file, from the repository's folder on, with slashes.</param>
+/// <param name="Lines">Its lines as HTML.</param>
+/// <param name="Search">Its search records: one per type.</param>
+public sealed record SourcePage(string Path, IReadOnlyList<string> Lines, IReadOnlyList<SearchRecord> Search)
+{
+    /// <summary>One sentence about a problem with the page; null when there is none.</summary>
+    public string? Notice { get; init; }
+
+    /// <summary>The page of a file that is only text.</summary>
+    internal static SourcePage Plain(string path, string code, string notice) =>
+        new(path, WebUtility.HtmlEncode(code.ReplaceLineEndings("\n").TrimEnd('\n')).Split('\n'), [])
+        {
+            Notice = notice,
+        };
+
+    /// <summary>The file's name without its folder.</summary>
+    public string Name => System.IO.Path.GetFileName(Path);
+
+    /// <summary>The folder it lies in, with a slash at the end.</summary>
+    public string Folder => Path[..^Name.Length];
+
+    /// <summary>The path from the page's folder up to the site's.</summary>
+    internal string Base =>
+        string.Concat(Enumerable.Repeat("../", SourcePlace.PageOf(Path).Count(character => character == '/')));
+}
