@@ -1,13 +1,12 @@
 namespace Workbook.Sim;
 
-/// <summary>A point of a run at which several things could come next.</summary>
-/// <param name="Chosen">Which did, counted from 0.</param>
-/// <param name="Others">Those after it that would lead to runs of another kind.</param>
+/// <summary>A point in a run at which several events could come next.</summary>
+/// <param name="Chosen">The option that was taken, counted from 0.</param>
+/// <param name="Others">The later options that would lead to different runs.</param>
 internal readonly record struct Decision(int Chosen, IReadOnlyList<int> Others);
 
 /// <summary>
-/// See <see cref="Schedule.Choices"/>. Every decision of the run comes from here, and is written
-/// down.
+/// Implements <see cref="Schedule.Choices"/>: it makes and records every decision of the run.
 /// </summary>
 internal sealed class ChosenOrder(Simulation run, ChoiceRule rule) : EventOrder
 {
@@ -26,8 +25,8 @@ internal sealed class ChosenOrder(Simulation run, ChoiceRule rule) : EventOrder
     public bool IsCut { get; private set; }
 
     /// <summary>
-    /// Set when all that could still come is met in runs that differ from this one in nothing but
-    /// the order of independent events.
+    /// Set when other runs already cover everything that could still happen. They differ from this
+    /// run only in the order of independent events.
     /// </summary>
     public bool IsRedundant { get; private set; }
 
@@ -58,7 +57,7 @@ internal sealed class ChosenOrder(Simulation run, ChoiceRule rule) : EventOrder
         return true;
     }
 
-    /// <summary>One of so many options, all of them to be explored.</summary>
+    /// <summary>Picks one of the options. An exploration tries them all.</summary>
     public int Decide(int options)
     {
         var chosen = options > 1 ? Told(options) ?? 0 : 0;
@@ -67,8 +66,8 @@ internal sealed class ChosenOrder(Simulation run, ChoiceRule rule) : EventOrder
     }
 
     /// <summary>
-    /// Of a node's timers only the first may go off, and of a link that keeps order only its first
-    /// message may arrive.
+    /// Only a node's first timer may fire. On a link that keeps order, only the first message may
+    /// arrive.
     /// </summary>
     private void LeaveFirstOfEach(List<SimEvent> ready)
     {
@@ -91,7 +90,7 @@ internal sealed class ChosenOrder(Simulation run, ChoiceRule rule) : EventOrder
             if (_bounds.Crashing.Count > 0 && !_bounds.Crashing.Contains(node.Id)) continue;
             if (!_crashes.TryGetValue(node.Id, out var step)) _crashes[node.Id] = step = new CrashOrRestart(node);
 
-            // A node that the script crashed is the script's to boot again.
+            // If the script crashed a node, only the script restarts it.
             if (node.IsUp ? _crashed < _bounds.Crashes : step.HasCrashed) ready.Add(step);
         }
     }
@@ -108,8 +107,8 @@ internal sealed class ChosenOrder(Simulation run, ChoiceRule rule) : EventOrder
     }
 
     /// <summary>
-    /// What was tried first at this point, and what slept before, need not be tried again until
-    /// something happens that it depends on.
+    /// Updates the sleep set. An event that was already tried here, or was already asleep, need not
+    /// be tried again until an event happens that it depends on.
     /// </summary>
     private void FallAsleep(List<SimEvent> ready, int[] tried, SimEvent next)
     {
@@ -119,14 +118,14 @@ internal sealed class ChosenOrder(Simulation run, ChoiceRule rule) : EventOrder
     }
 
     /// <summary>
-    /// Two messages arrive at two nodes, one of which shares nothing but messages, and no watch of
-    /// the script stands between; or two threads take steps that touch nothing in common. Whatever
-    /// else happens lets time pass, or may touch anything.
+    /// Two deliveries are independent if they go to different nodes, one of those nodes shares
+    /// nothing but messages, and the script has no watches. Two steps of threads are independent if
+    /// they share no data. Any other event lets time pass, or may touch anything.
     /// </summary>
-    private bool AreIndependent(SimEvent one, SimEvent other) => !run.HasWatches && (one is Delivery here
-        && other is Delivery there
+    private bool AreIndependent(SimEvent first, SimEvent second) => !run.HasWatches && (first is Delivery here
+        && second is Delivery there
         ? here.To != there.To && (_bounds.Independent.Contains(here.To.Id) || _bounds.Independent.Contains(there.To.Id))
-        : _bounds.SkipAlike && one.CanChangePlacesWith(other));
+        : _bounds.SkipAlike && first.CanChangePlacesWith(second));
 
     /// <summary>The choice that the schedule makes here; null beyond its end.</summary>
     private int? Told(int options)
@@ -138,7 +137,7 @@ internal sealed class ChosenOrder(Simulation run, ChoiceRule rule) : EventOrder
     }
 }
 
-/// <summary>A crash that is chosen, not planned; or the boot after it.</summary>
+/// <summary>A crash that the schedule chooses, or the restart after it.</summary>
 internal sealed class CrashOrRestart(Node node) : SimEvent
 {
     public override Node Node => node;

@@ -1,19 +1,19 @@
 namespace Workbook.Sim;
 
 /// <summary>
-/// Something that a client of a system can be asked to do at any time: a button under a machine, a
-/// step of a plan, a request that a test makes.
+/// An operation that a client can be asked to do at any time: by a button on a stage, by a plan, or
+/// by a test.
 /// </summary>
-/// <param name="Client">The machine that does it.</param>
-/// <param name="Name">What it does, in a few words: <c>put x</c>.</param>
+/// <param name="Client">The client's machine.</param>
+/// <param name="Name">The operation in a few words: <c>put x</c>.</param>
 /// <param name="Do">
-/// Does it in the name of the process that runs there, and completes with the answer in a few
-/// words.
+/// Runs the operation on the client's process, and returns the answer in a few words.
 /// </param>
 public sealed record ClientOperation(NodeId Client, string Name, Func<Process, Task<string>> Do)
 {
     /// <summary>
-    /// Whether it only looks. Clients look again at the end of a scene, so that losses show.
+    /// Whether the operation only reads. Clients read again at the end of a scene, to reveal lost
+    /// writes.
     /// </summary>
     public bool IsRead { get; init; }
 
@@ -28,21 +28,21 @@ public sealed class ClientRequest
 
     internal ClientRequest(ClientOperation operation, Life? life) => (Operation, _life) = (operation, life);
 
-    /// <summary>What was asked for.</summary>
+    /// <summary>The requested operation.</summary>
     public ClientOperation Operation { get; }
 
     /// <summary>The answer; null while there is none.</summary>
     public string? Answer { get; internal set; }
 
-    /// <summary>Whether the client still waits. One that crashed does not.</summary>
+    /// <summary>Whether the client is still waiting. False after the client has crashed.</summary>
     public bool IsOpen => Answer is null && _life is { IsOver: false };
 
     /// <summary><c>c1 put x: done</c></summary>
     public override string ToString() => $"{Operation}: {Answer ?? (IsOpen ? "no answer yet" : "its client crashed")}";
 }
 
-/// <summary>A client is asked to do something; nothing happens while its machine is down.</summary>
-/// <param name="At">When.</param>
+/// <summary>Asks a client to run an operation. Nothing happens if its machine is down.</summary>
+/// <param name="At">The time since the start of the run.</param>
 /// <param name="Client">The client's machine.</param>
 /// <param name="Operation">The name of one of its operations, such as <c>put x</c>.</param>
 public sealed record PlannedOperation(TimeSpan At, NodeId Client, string Operation) : PlannedFault(At)

@@ -1,9 +1,9 @@
 namespace Workbook.Sim;
 
 /// <summary>
-/// A node's own clock: it may be off, and it may run fast or slow. Timers, sleeps and timeouts of
-/// the node's process go by its rate: on a clock that runs 10 % slow they come late. They do not go
-/// by what it shows, so a jump moves none of them (a monotonic clock).
+/// A node's own clock, which may be wrong and may run fast or slow. The node's timers, sleeps and
+/// timeouts follow its rate: they fire late on a clock that runs 10 % slow. They ignore the time
+/// that it shows, so a jump does not move them (a monotonic clock).
 /// </summary>
 public sealed class Clock
 {
@@ -14,25 +14,26 @@ public sealed class Clock
 
     internal Clock(Node node) => _node = node;
 
-    /// <summary>What the clock says.</summary>
+    /// <summary>The time that the clock shows.</summary>
     public Instant Now => _node.Simulation.Now + Offset;
 
-    /// <summary>How far it is ahead of true time (behind, when negative).</summary>
+    /// <summary>The clock's lead over true time; negative when it is behind.</summary>
     public TimeSpan Offset => _drift == 0 ? _offsetThen : _offsetThen + _drift * (_node.Simulation.Now - _setAt);
 
-    /// <summary>How fast it gains, in seconds a second.</summary>
+    /// <summary>The rate at which the clock gains time, in seconds per second.</summary>
     public double Drift => _drift;
 
-    /// <summary>Sets how far it is ahead from now on; no timer moves.</summary>
+    /// <summary>Sets the clock's lead over true time. No timer moves.</summary>
     public void SetOffset(TimeSpan ahead) => Set(ahead, _drift);
 
     /// <summary>
-    /// Sets how fast it gains from now on, in seconds a second: <c>200e-6</c> gains 200 µs a
-    /// second, <c>-0.1</c> runs 10 % slow. Timers that are set already go at the new rate from now
+    /// Sets the rate at which the clock gains time, in seconds per second: <c>200e-6</c> gains 200
+    /// µs per second, and <c>-0.1</c> runs 10 % slow. Pending timers follow the new rate from now
     /// on.
     /// </summary>
-    /// <exception cref="ArgumentOutOfRangeException">It would stand still or go backwards: the
-    /// drift is -1 or less.</exception>
+    /// <exception cref="ArgumentOutOfRangeException">
+    /// The drift is -1 or less, so the clock would stop or go backwards.
+    /// </exception>
     public void SetDrift(double secondsPerSecond)
     {
         if (!(secondsPerSecond > -1 && double.IsFinite(secondsPerSecond)))
@@ -44,10 +45,12 @@ public sealed class Clock
         if (factor != 1) _node.Simulation.Stretch(_node, factor);
     }
 
-    /// <summary>How long a length by this clock is in true time.</summary>
+    /// <summary>Converts a duration on this clock to true time.</summary>
     internal TimeSpan TrueLength(TimeSpan own) => _drift == 0 ? own : Times(own, 1 / (1 + _drift));
 
-    /// <summary>A length times a factor; what is longer than time itself is for ever.</summary>
+    /// <summary>
+    /// Multiplies a duration by a factor. An overflow gives the longest duration.
+    /// </summary>
     internal static TimeSpan Times(TimeSpan length, double factor)
     {
         var ticks = length.Ticks * factor;

@@ -3,7 +3,7 @@ namespace Workbook.Sim;
 /// <summary>The time a message spends in transit, drawn separately for each message.</summary>
 public abstract record Delay
 {
-    /// <summary>One draw.</summary>
+    /// <summary>Draws the delay of one message.</summary>
     public abstract TimeSpan Draw(Rng random);
 
     /// <summary>The same delay for every message.</summary>
@@ -18,14 +18,14 @@ public abstract record Delay
             $"The longest delay ({max}) is shorter than the shortest ({min}); exchange them.");
 
     /// <summary>
-    /// At least <paramref name="min"/>, and an exponential wait with the mean given on top.
+    /// <paramref name="min"/> plus an exponentially distributed wait with the given mean.
     /// </summary>
     public static Delay Exponential(TimeSpan min, TimeSpan mean) => new ExponentialDelay(Checked(min), Checked(mean));
 
     /// <summary>
     /// At least <paramref name="min"/>, with a Pareto tail: the chance of more than k times the
-    /// minimum is k^-shape. A shape near 1 makes messages that come very late a daily matter; 3
-    /// makes them rare.
+    /// minimum is k^-shape. With a shape near 1, very late messages are common; with 3, they are
+    /// rare.
     /// </summary>
     public static Delay LongTail(TimeSpan min, double shape) => shape > 0
         ? new LongTailDelay(Checked(min), shape)

@@ -1,18 +1,18 @@
 namespace Workbook.Sim;
 
-/// <summary>Finds the next event where its time alone does not decide.</summary>
+/// <summary>Picks the next event in runs where time alone does not decide.</summary>
 internal abstract class EventOrder
 {
     private readonly List<SimEvent> _ready = [];
 
     /// <summary>
-    /// Takes out the next event that is not later than the end; null when there is none.
+    /// Removes and returns the next event that is due by the end; null when there is none.
     /// </summary>
     public abstract SimEvent? Take(EventQueue queue, Instant end);
 
     /// <summary>
-    /// All that may happen next, in the order of their times: what is due within the slack of the
-    /// first. Code that goes on inside a node is a part of the step before it, so it comes alone.
+    /// The events that may happen next, ordered by time: those due within the slack of the first. A
+    /// continuation belongs to the step before it, so it is returned alone.
     /// </summary>
     protected List<SimEvent> Ready(EventQueue queue, Instant end, TimeSpan slack)
     {
@@ -28,18 +28,18 @@ internal abstract class EventOrder
 }
 
 /// <summary>
-/// Something that has a priority of its own: a link, a node's timers, the script.
+/// A source of events with its own priority: a link, a node's timers, or the script.
 /// </summary>
 internal sealed class Lane
 {
-    /// <summary>The highest goes first; 0 is none yet.</summary>
+    /// <summary>The highest priority goes first; 0 means that none is drawn yet.</summary>
     public ulong Priority { get; set; }
 }
 
 /// <summary>See <see cref="Schedule.Priorities"/>.</summary>
 internal sealed class PriorityOrder : EventOrder
 {
-    // Priorities drawn at the start are above all those that lanes fall to.
+    // Drawn priorities are higher than any priority that a lane can drop to.
     private const ulong Drawn = 1UL << 63;
 
     private readonly TimeSpan _slack;
@@ -73,9 +73,9 @@ internal sealed class PriorityOrder : EventOrder
     private SimEvent Highest(List<SimEvent> ready)
     {
         var best = ready[0];
-        foreach (var one in ready)
+        foreach (var happening in ready)
         {
-            if (PriorityOf(one) > PriorityOf(best)) best = one;
+            if (PriorityOf(happening) > PriorityOf(best)) best = happening;
         }
 
         return best;

@@ -1,41 +1,41 @@
 namespace Workbook.Sim;
 
-/// <summary>Something that is to happen at a point in virtual time.</summary>
+/// <summary>An event that is planned for a point in virtual time.</summary>
 internal abstract class SimEvent
 {
-    /// <summary>When it is to happen.</summary>
+    /// <summary>The time of the event.</summary>
     public Instant Due { get; private set; }
 
-    /// <summary>Its turn among those of the same time.</summary>
+    /// <summary>Orders events that are due at the same time.</summary>
     public long Turn { get; private set; }
 
-    /// <summary>Set when it must no longer happen; the queue then passes over it.</summary>
+    /// <summary>Set when the event must not happen; the queue then skips it.</summary>
     public bool IsCancelled { get; set; }
 
-    /// <summary>
-    /// The node by whose clock its time is measured; null where that is true time.
-    /// </summary>
+    /// <summary>The node whose clock times the event; null for true time.</summary>
     public virtual Node? TimedBy => null;
 
     public bool IsPlanned => Place >= 0 && !IsCancelled;
 
-    /// <summary>Whose priority is its own; null is the script's.</summary>
+    /// <summary>The lane that gives the event its priority; null for the script's lane.</summary>
     public virtual Lane? Lane => TimedBy?.Lane;
 
     /// <summary>
-    /// Its place in the queue, by the turn it had when it was put there; -1 when it is not queued.
+    /// The turn that the event had when it was queued, which identifies its entry; -1 when it is
+    /// not queued.
     /// </summary>
     public long Place { get; set; } = -1;
 
-    /// <summary>The time that its place stands for; it may have been put off since.</summary>
+    /// <summary>
+    /// The time of its entry in the queue. The event may have been postponed since.
+    /// </summary>
     public Instant PlacedAt { get; set; }
 
     /// <summary>The node it happens on; null for a step of the script.</summary>
     public virtual Node? Node => null;
 
     /// <summary>
-    /// Whether it comes to the same, whichever of the two happens first: they touch nothing in
-    /// common.
+    /// Whether the two events share no data, so that their order does not matter.
     /// </summary>
     public virtual bool CanChangePlacesWith(SimEvent other) => false;
 
@@ -45,8 +45,8 @@ internal abstract class SimEvent
 }
 
 /// <summary>
-/// What is still to happen, ordered by time, and by order of entry where times are equal: a heap of
-/// four children.
+/// The pending events, ordered by time and then by order of entry. It is a heap with four children
+/// per node.
 /// </summary>
 internal sealed class EventQueue
 {
@@ -58,7 +58,9 @@ internal sealed class EventQueue
 
     private readonly record struct Entry(long Ticks, long Turn, SimEvent Event)
     {
-        /// <summary>Dead is what was cancelled, and what has been put elsewhere since.</summary>
+        /// <summary>
+        /// An entry is dead if its event was cancelled or has moved to another entry.
+        /// </summary>
         public bool IsDead => Event.IsCancelled || Event.Place != Turn;
 
         public bool IsBefore(in Entry other) => Ticks < other.Ticks || (Ticks == other.Ticks && Turn < other.Turn);
@@ -74,9 +76,8 @@ internal sealed class EventQueue
     }
 
     /// <summary>
-    /// Plans an event anew, whether it is queued, cancelled or over. One that is put off stays
-    /// where it is until its old time comes: setting a timer anew with every message costs almost
-    /// nothing.
+    /// Plans an event again, whether it is queued, cancelled or over. A postponed event keeps its
+    /// entry until its old time comes, so resetting a timer on every message costs almost nothing.
     /// </summary>
     public void Replan(Instant time, SimEvent happening)
     {
@@ -93,7 +94,7 @@ internal sealed class EventQueue
         happening.SetDue(time, _turn++);
     }
 
-    /// <summary>The next thing to happen, if there is one.</summary>
+    /// <summary>The next event; null when there is none.</summary>
     public SimEvent? Peek()
     {
         while (Count > 0)
@@ -114,14 +115,14 @@ internal sealed class EventQueue
         return null;
     }
 
-    /// <summary>Takes out the next thing to happen; ask <see cref="Peek"/> first.</summary>
+    /// <summary>Removes the next event. Call <see cref="Peek"/> first.</summary>
     public void TakeFirst()
     {
         _heap[0].Event.Place = -1;
         RemoveFirst();
     }
 
-    /// <summary>Adds all that is to happen by then to the list, in order.</summary>
+    /// <summary>Adds all events that are due by the given time to the list, in order.</summary>
     public void Collect(Instant by, List<SimEvent> into)
     {
         for (var index = 0; index < Count; index++)
@@ -129,12 +130,12 @@ internal sealed class EventQueue
             if (!_heap[index].IsDead && _heap[index].Event.Due <= by) into.Add(_heap[index].Event);
         }
 
-        into.Sort(static (one, other) => one.Due != other.Due
-            ? one.Due.CompareTo(other.Due)
-            : one.Turn.CompareTo(other.Turn));
+        into.Sort(static (left, right) => left.Due != right.Due
+            ? left.Due.CompareTo(right.Due)
+            : left.Turn.CompareTo(right.Turn));
     }
 
-    /// <summary>Takes an event out that need not be the next.</summary>
+    /// <summary>Removes an event from anywhere in the queue.</summary>
     public void Remove(SimEvent happening)
     {
         var index = Array.FindIndex(_heap, 0, Count, entry => ReferenceEquals(entry.Event, happening) && !entry.IsDead);
@@ -146,7 +147,9 @@ internal sealed class EventQueue
         else MoveDown(index, last);
     }
 
-    /// <summary>Cancels an event. Dead ones are swept out before they outnumber the rest.</summary>
+    /// <summary>
+    /// Cancels an event. Dead entries are removed once they outnumber the others.
+    /// </summary>
     public void Cancel(SimEvent happening)
     {
         if (happening.IsCancelled) return;
@@ -155,8 +158,8 @@ internal sealed class EventQueue
     }
 
     /// <summary>
-    /// A node's clock now goes at another rate: what is timed by it comes sooner or later, by the
-    /// factor given.
+    /// Scales the remaining time of a node's timers by the factor, because its clock has changed
+    /// its rate.
     /// </summary>
     public void Stretch(Node node, Instant now, double factor)
     {

@@ -1,13 +1,13 @@
 namespace Workbook.Sim;
 
 /// <summary>
-/// How often things go wrong, on average; null is never. Each kind is drawn by itself, so that one
-/// more kind moves no other.
+/// The mean times between faults of each kind; null means never. Each kind has its own random
+/// stream, so adding a kind does not move the others.
 /// </summary>
 public sealed record FaultProfile
 {
     /// <summary>
-    /// Nothing goes wrong after this, so that <em>eventually</em> can be asked for.
+    /// All faults end by this time, so that <em>eventually</em> properties can be checked.
     /// </summary>
     public TimeSpan Until { get; init; } = 10.Seconds();
 
@@ -17,7 +17,7 @@ public sealed record FaultProfile
     /// <summary>Mean time a crashed node stays down; null is for ever.</summary>
     public TimeSpan? RestartAfter { get; init; } = 1.Seconds();
 
-    /// <summary>What crashes do to unflushed writes; null leaves that to the disks.</summary>
+    /// <summary>The effect of crashes on unflushed writes; null uses each disk's setting.</summary>
     public CrashLoss? CrashLoss { get; init; }
 
     /// <summary>Mean time between partitions.</summary>
@@ -39,7 +39,8 @@ public sealed record FaultProfile
     public TimeSpan LossFor { get; init; } = 200.Milliseconds();
 
     /// <summary>
-    /// The most that a burst loses, as a share of all messages; each draws its own share up to it.
+    /// The largest share of messages that a burst loses, from 0 to 1. Each burst draws its own
+    /// share.
     /// </summary>
     public double LossShare { get; init; } = 0.8;
 
@@ -49,21 +50,22 @@ public sealed record FaultProfile
     /// <summary>Mean time a link stays slow.</summary>
     public TimeSpan SlowLinkFor { get; init; } = 1.Seconds();
 
-    /// <summary>Mean time a message takes longer over a slow link.</summary>
+    /// <summary>Mean extra delay of a message on a slow link.</summary>
     public TimeSpan SlowLinkBy { get; init; } = 50.Milliseconds();
 
-    /// <summary>Mean time between lies of one node's clock.</summary>
+    /// <summary>Mean time between faults of one node's clock.</summary>
     public TimeSpan? ClockEvery { get; init; }
 
-    /// <summary>Mean time a clock lies.</summary>
+    /// <summary>Mean time a clock fault lasts.</summary>
     public TimeSpan ClockFor { get; init; } = 2.Seconds();
 
-    /// <summary>The most that a clock gains or loses while it lies, in seconds a second.</summary>
+    /// <summary>The most that a faulty clock gains or loses, in seconds per second.</summary>
     public double ClockDrift { get; init; } = 0.1;
 
     /// <summary>
-    /// Mean time between failures of one node's disk; half of them refuse everything, half have no
-    /// room. A node that halts for it boots again when the failure is over, as after a crash.
+    /// Mean time between failures of one node's disk. In half of them the disk refuses all writes,
+    /// and in the other half it is full. A node that halts because of it restarts when the failure
+    /// is over, as after a crash.
     /// </summary>
     public TimeSpan? DiskEvery { get; init; }
 
@@ -77,7 +79,7 @@ public sealed record FaultProfile
     /// Draws a plan: exponential times between faults; nodes, links and sides at random.
     /// </summary>
     /// <param name="seed">Decides the plan.</param>
-    /// <param name="nodes">The nodes and the links between them that faults may happen to.</param>
+    /// <param name="nodes">The nodes that faults may hit, including the links between them.</param>
     public IReadOnlyList<PlannedFault> Draw(ulong seed, IReadOnlyList<NodeId> nodes)
     {
         var plan = new List<PlannedFault>();
@@ -123,9 +125,7 @@ public sealed record FaultProfile
         }
     }
 
-    /// <summary>
-    /// A clock lies once at a time, so that it is never further off than one lie makes it.
-    /// </summary>
+    /// <summary>A clock has one fault at a time, so that their errors don't add up.</summary>
     private void DrawClock(Rng random, NodeId node, List<PlannedFault> plan)
     {
         if (ClockEvery is not { } every) return;
@@ -171,7 +171,7 @@ public sealed record FaultProfile
         if (mean is not { } every) return;
         for (var time = Exponential(random, every); time < Until; time += Exponential(random, every))
         {
-            if (fault(random, time, Within(time, Exponential(random, lasting))) is { } one) plan.Add(one);
+            if (fault(random, time, Within(time, Exponential(random, lasting))) is { } drawn) plan.Add(drawn);
         }
     }
 

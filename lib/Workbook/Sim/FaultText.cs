@@ -14,7 +14,7 @@ internal static class FaultText
     /// <summary>The fault without its time: <c>crash s1</c>.</summary>
     public static string Words(PlannedFault fault) => fault.ToString().Split(' ', 2)[1];
 
-    /// <exception cref="FormatException">The text is no such fault.</exception>
+    /// <exception cref="FormatException">The text does not describe a fault.</exception>
     public static PlannedFault Read(string text)
     {
         var words = text.Split(' ', StringSplitOptions.RemoveEmptyEntries);

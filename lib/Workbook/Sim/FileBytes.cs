@@ -1,9 +1,9 @@
 namespace Workbook.Sim;
 
 /// <summary>
-/// What a file held at one moment: the first bytes of a store that later appends share. Bytes that
-/// somebody may still see never change, so an older moment costs nothing to keep; only a flipped
-/// bit is flipped in all of them.
+/// A file's contents at one moment: a prefix of a buffer that later appends share. Visible bytes
+/// never change, so keeping an older version costs nothing. The exception is a flipped bit, which
+/// shows in all versions.
 /// </summary>
 internal readonly record struct FileBytes
 {
@@ -19,15 +19,15 @@ internal readonly record struct FileBytes
     {
         public byte[] Bytes { get; set; } = bytes;
 
-        /// <summary>How many bytes have been given away; they are fixed.</summary>
+        /// <summary>The number of bytes that some version uses. They must not change.</summary>
         public int Used { get; set; } = bytes.Length;
     }
 
     public static FileBytes Of(ReadOnlySpan<byte> bytes) => new(new Store(bytes.ToArray()), bytes.Length);
 
     /// <summary>
-    /// With more at the end: in place while nobody else has added to this store, else in a store of
-    /// its own.
+    /// Appends bytes: in place if no other version has appended to this buffer, and otherwise to a
+    /// copy.
     /// </summary>
     public FileBytes With(ReadOnlySpan<byte> more)
     {
@@ -48,7 +48,7 @@ internal readonly record struct FileBytes
     /// <summary>Only the first bytes.</summary>
     public FileBytes First(int length) => new(_store, length);
 
-    /// <summary>Flips one bit where it lies, for all who see these bytes.</summary>
+    /// <summary>Flips one bit in place, in all versions that share these bytes.</summary>
     public void Flip(long bit) => _store.Bytes[bit / 8] ^= (byte)(1 << (int)(bit % 8));
 
     public bool SharesBytesWith(FileBytes other) => ReferenceEquals(_store, other._store);

@@ -3,8 +3,10 @@ namespace Workbook.Sim;
 /// <summary>A promise that a system makes, with the words for a run that breaks it.</summary>
 /// <param name="Name">The paper's or the field's name for it: <c>Election Safety</c>.</param>
 /// <param name="Definition">One sentence: <c>A term has at most one leader.</c></param>
-/// <param name="Headline">What happened when it is broken, without a full stop: <c>Two leaders in
-/// one term</c>.</param>
+/// <param name="Headline">
+/// The headline of a run that breaks the promise, without a full stop: <c>Two leaders in one
+/// term</c>.
+/// </param>
 public sealed record Guarantee(string Name, string Definition, string Headline)
 {
     /// <summary>The promise of every system: once the faults are over, nobody waits.</summary>
@@ -38,15 +40,17 @@ public sealed record Guarantee(string Name, string Definition, string Headline)
 
 /// <summary>A promise that was broken, and how.</summary>
 /// <param name="Guarantee">The promise, or just its name.</param>
-/// <param name="Sentence">What happened, in one sentence with a full stop: <c>s1 and s3 both lead
-/// term 4.</c></param>
+/// <param name="Sentence">
+/// One sentence that says what happened, with a full stop: <c>s1 and s3 both lead term 4.</c>
+/// </param>
 public sealed record Violation(Guarantee Guarantee, string Sentence)
 {
     /// <summary>The promise's name: <c>Election Safety</c>.</summary>
     public string Property => Guarantee.Name;
 
     /// <summary>
-    /// What happened, in a few words: <c>c1's write is lost</c>. The default is the promise's own.
+    /// A few words that say what happened: <c>c1's write is lost</c>. The default is the promise's
+    /// headline.
     /// </summary>
     public string Headline { get; init; } = Guarantee.Headline;
 

@@ -1,6 +1,6 @@
 namespace Workbook.Sim;
 
-/// <summary>What a delivery is to its receiver.</summary>
+/// <summary>The role of a message: a plain message, a request or a reply.</summary>
 internal enum DeliveryKind
 {
     Message,
@@ -37,10 +37,10 @@ internal sealed class Delivery(Link link, Message message, DeliveryKind kind, lo
     /// <summary>Whether it answers a message: it was sent by <see cref="Sender.Reply"/>.</summary>
     public bool IsAnswer { get; init; }
 
-    /// <summary>For whoever watches messages: what it looked like when it was sent.</summary>
+    /// <summary>A hash of the message when it was sent, for code that watches messages.</summary>
     public ulong Fingerprint { get; set; }
 
-    /// <summary>How long the receiver's network card is busy with it.</summary>
+    /// <summary>The time that the receiver's network card spends on it.</summary>
     public TimeSpan CardTime { get; set; }
 
     public Delivery Again() => new(link, message, kind, call)
@@ -75,9 +75,7 @@ internal sealed class Delivery(Link link, Message message, DeliveryKind kind, lo
     }
 }
 
-/// <summary>
-/// A request that somebody waits for; it happens when the time for its reply has run out.
-/// </summary>
+/// <summary>A request that waits for its reply. The event is its timeout.</summary>
 internal sealed class PendingCall(Life life, long number, NodeId to, Tries? tries) : SimEvent, IOpenCall
 {
     public override Node TimedBy => life.Node;
@@ -90,7 +88,7 @@ internal sealed class PendingCall(Life life, long number, NodeId to, Tries? trie
 
     public Tries? Tries => tries;
 
-    /// <summary>Whether nobody waits any more.</summary>
+    /// <summary>Whether the caller has stopped waiting.</summary>
     public bool IsOver => _reply.Task.IsCompleted;
 
     public override Node? Node => life.Node;
@@ -103,7 +101,7 @@ internal sealed class PendingCall(Life life, long number, NodeId to, Tries? trie
 }
 
 /// <summary>
-/// The end of a sleep by the node's own clock, or of work, which takes the time that it takes.
+/// The end of a sleep, which follows the node's clock, or of work, which takes true time.
 /// </summary>
 internal sealed class WakeUp(Life life, bool isSleep) : SimEvent
 {
@@ -120,7 +118,7 @@ internal sealed class WakeUp(Life life, bool isSleep) : SimEvent
     public override void Happen() => life.Enter(_awake.SetResult);
 }
 
-/// <summary>Code that goes on, at the same point in time.</summary>
+/// <summary>Resumes <c>async</c> code at the same point in virtual time.</summary>
 internal sealed class Continuation(Life life, Action code) : SimEvent
 {
     public override Node? Node => life.Node;
@@ -145,7 +143,7 @@ internal sealed class AlarmEvent : SimEvent
 
     public override Node TimedBy => _life.Node;
 
-    /// <summary>What the timer does, and its name, if it has one.</summary>
+    /// <summary>The timer's action, and its name if it has one.</summary>
     public (Action Action, string? Name) Timer => (_action, _name);
 
     public override Node? Node => _life.Node;

@@ -1,25 +1,24 @@
 namespace Workbook.Sim;
 
 /// <summary>
-/// A node's disk: small files by name. What is written is seen at once by the process, but outlasts
-/// a crash only once it has been flushed.
+/// A node's disk, which holds small named files. The process sees its writes at once, but they
+/// survive a crash only after a flush.
 /// </summary>
 /// <remarks>
-/// A full or failing disk throws <see cref="IOException"/>; the file then holds what it held
-/// before.
+/// A full or failing disk throws <see cref="IOException"/> and leaves the file unchanged.
 /// </remarks>
 public interface IDisk
 {
     /// <summary>The file's bytes, or null when there is no such file.</summary>
     byte[]? Read(string file);
 
-    /// <summary>Replaces the file, or makes it.</summary>
+    /// <summary>Replaces the file, or creates it.</summary>
     void Write(string file, ReadOnlySpan<byte> bytes);
 
-    /// <summary>Adds to the end of the file, or makes it.</summary>
+    /// <summary>Appends to the file, or creates it.</summary>
     void Append(string file, ReadOnlySpan<byte> bytes);
 
-    /// <summary>Gives the file another name, in one step, replacing a file that had it.</summary>
+    /// <summary>Renames the file atomically, replacing any file that has the new name.</summary>
     /// <exception cref="FileNotFoundException">There is no such file.</exception>
     void Rename(string file, string newName);
 
@@ -29,6 +28,6 @@ public interface IDisk
     /// <summary>The files' names, in ordinal order.</summary>
     IReadOnlyList<string> Files();
 
-    /// <summary>From here on a crash can no longer take back what was written so far.</summary>
+    /// <summary>Makes all earlier writes survive a crash.</summary>
     void Flush();
 }

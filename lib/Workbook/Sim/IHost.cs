@@ -3,8 +3,8 @@ using System.Diagnostics.CodeAnalysis;
 namespace Workbook.Sim;
 
 /// <summary>
-/// All that a process sees of the world. The simulator is the first thing behind it; real sockets,
-/// disks and clocks (<c>Workbook.Live</c>) are the second. A process reaches it through the members
+/// Everything that a process sees of the world. The simulator implements it, and so does
+/// <c>Workbook.Live</c>, with real sockets, disks and clocks. A process uses it through the members
 /// of <see cref="Process"/>.
 /// </summary>
 public interface IHost
@@ -13,12 +13,12 @@ public interface IHost
     NodeId Self { get; }
 
     /// <summary>
-    /// Tells this life of the node from all before it: the number grows with each boot. In a
-    /// simulation the first boot is 1; over real sockets it is the time of the boot.
+    /// A number that grows with each boot of the node. In a simulation the first boot is 1; over
+    /// real sockets it is the time of the boot.
     /// </summary>
     long Incarnation { get; }
 
-    /// <summary>What the node's own clock says, which need not be right.</summary>
+    /// <summary>The time on the node's own clock, which may be wrong.</summary>
     Instant Now { get; }
 
     /// <summary>The process's own random numbers.</summary>
@@ -27,12 +27,10 @@ public interface IHost
     /// <summary>The node's disk.</summary>
     IDisk Disk { get; }
 
-    /// <summary>
-    /// Whether anybody reads what is noted; where nobody does, there is no need to write it.
-    /// </summary>
+    /// <summary>Whether anything reads the notes. If not, there is no need to write them.</summary>
     bool IsRead { get; }
 
-    /// <summary>Sends a message that may be lost, late, doubled or overtaken.</summary>
+    /// <summary>Sends a message, which may be lost, delayed, duplicated or reordered.</summary>
     void Send(NodeId to, Message message);
 
     /// <summary>
@@ -57,24 +55,23 @@ public interface IHost
     Task Sleep(TimeSpan length);
 
     /// <summary>
-    /// Completes when the node's processor, one job after the other, has spent that much time on
-    /// it.
+    /// Completes when the node's processor has spent that much time on this job. It runs one job at
+    /// a time.
     /// </summary>
     Task Work(TimeSpan processorTime);
 
     /// <summary>
-    /// Completes when the node's disk, one transfer after the other, has moved that many bytes.
+    /// Completes when the node's disk has moved that many bytes. It does one transfer at a time.
     /// </summary>
     Task Transfer(long bytes);
 
     /// <summary>
-    /// Starts code that runs beside the handlers, on the same thread; what it throws ends the run.
+    /// Starts code that runs alongside the handlers, on the same thread. An exception in it ends
+    /// the run.
     /// </summary>
     void Spawn(Func<Task> code);
 
-    /// <summary>
-    /// The machine stops here and now, by its own decision, and says why; never returns.
-    /// </summary>
+    /// <summary>Stops the machine at once, and records the reason. Never returns.</summary>
     [DoesNotReturn]
     void Halt(string why);
 
@@ -85,15 +82,15 @@ public interface IHost
 /// <summary>An action scheduled to run later.</summary>
 public abstract class Alarm
 {
-    /// <summary>Whether the action is still to come.</summary>
+    /// <summary>Whether the action is still waiting to run.</summary>
     public abstract bool IsPending { get; }
 
-    /// <summary>Takes the action back; nothing happens when it has run already.</summary>
+    /// <summary>Cancels the action. Does nothing if it has already run.</summary>
     public abstract void Cancel();
 
     /// <summary>
-    /// Lets the action run once, that much time from now, whether it was still to come, taken back,
-    /// or has run.
+    /// Schedules the action to run once after the delay, whether it is pending, is cancelled, or
+    /// has already run.
     /// </summary>
     public abstract void Restart(TimeSpan delay);
 }

@@ -18,7 +18,7 @@ public readonly record struct Instant(long Ticks) : IComparable<Instant>
     public int CompareTo(Instant other) => Ticks.CompareTo(other.Ticks);
 
     /// <summary>
-    /// That much later; a sum past the end of time is the end of time, so that
+    /// Adds a duration. An overflow gives the latest possible instant, so that
     /// <see cref="TimeSpan.MaxValue"/> means for ever.
     /// </summary>
     public static Instant operator +(Instant instant, TimeSpan length) =>
@@ -43,9 +43,7 @@ public readonly record struct Instant(long Ticks) : IComparable<Instant>
         (Ticks / (double)TimeSpan.TicksPerSecond).ToString("0.000000", CultureInfo.InvariantCulture) + "s";
 }
 
-/// <summary>
-/// Lengths of time as one says them: <c>2.Seconds()</c>, <c>1.5.Milliseconds()</c>.
-/// </summary>
+/// <summary>Readable durations: <c>2.Seconds()</c>, <c>1.5.Milliseconds()</c>.</summary>
 public static class Durations
 {
     public static TimeSpan Microseconds(this int count) => TimeSpan.FromTicks(count * TimeSpan.TicksPerMicrosecond);

@@ -3,13 +3,13 @@ using System.Diagnostics.CodeAnalysis;
 namespace Workbook.Sim;
 
 /// <summary>
-/// A process from boot to crash, and its host: all that the process waits for hangs on its life,
-/// and ends with it.
+/// The host of one process, from boot to crash. Everything that the process waits for belongs to
+/// its life, and ends with it.
 /// </summary>
 /// <remarks>
 /// It is the synchronization context of the process's <c>async</c> code. A continuation runs at
-/// once where the code it waited for completes, on the one thread there is, and through the event
-/// queue where it comes from elsewhere.
+/// once when the awaited task completes inside this process. Otherwise it goes through the event
+/// queue.
 /// </remarks>
 internal sealed class Life(Node node, Rng random, long incarnation) : SynchronizationContext, IHost
 {
@@ -44,8 +44,8 @@ internal sealed class Life(Node node, Rng random, long incarnation) : Synchroniz
     public void End() => IsOver = true;
 
     /// <summary>
-    /// Runs code of this process, with exceptions told to the run, unless it is of a process that
-    /// is no more.
+    /// Runs code of this process, and reports its exceptions to the run. Does nothing after a
+    /// crash.
     /// </summary>
     public void Enter(Action code)
     {
@@ -152,7 +152,7 @@ internal sealed class Life(Node node, Rng random, long incarnation) : Synchroniz
     /// </summary>
     public override void Post(SendOrPostCallback code, object? state)
     {
-        // Thrown on a thread of the pool, this would end the program and not only the run.
+        // Throwing on a pool thread would end the whole program, not only the run.
         if (Simulation.IsOnForeignThread) Simulation.Fail(node.Id, new ForeignThreadException());
         else Simulation.Plan(Simulation.Now, new Continuation(this, () => code(state)));
     }
@@ -194,8 +194,7 @@ internal sealed class Life(Node node, Rng random, long incarnation) : Synchroniz
 
     private void Failed(Exception exception)
     {
-        // Code that was running when its own process crashed stops at its next step in the world;
-        // that is no failure.
+        // After a crash, running code stops at its next call to the host. That is not a failure.
         if (IsOver && exception is LifeIsOverException) return;
         Simulation.Fail(node.Id, exception);
     }

@@ -1,8 +1,8 @@
 namespace Workbook.Sim;
 
 /// <summary>
-/// The way from one node to another. It draws from a stream of its own: what happens to the
-/// messages of one link does not move those of the others.
+/// The one-way connection between two nodes. It has its own random stream, so the messages of one
+/// link do not affect the draws of another.
 /// </summary>
 internal sealed class Link(Node from, Node to, Rng random)
 {
@@ -16,19 +16,17 @@ internal sealed class Link(Node from, Node to, Rng random)
     public Rng Delays => random;
 
     /// <summary>
-    /// Draws whether a message is lost, doubled or held up, and so leaves the delays of the others
-    /// alone.
+    /// Draws whether a message is lost, duplicated or held up. It is a separate stream, so these
+    /// draws do not change other messages' delays.
     /// </summary>
     public Rng Fate => _fate ??= random.Fork("fate");
 
     public Lane Lane { get; } = new();
 
-    /// <summary>How many messages have been sent over it.</summary>
+    /// <summary>The number of messages sent over this link.</summary>
     public int Sent { get; set; }
 
-    /// <summary>
-    /// Messages that will be lost when they are sent, by their places; null for none.
-    /// </summary>
+    /// <summary>The numbers of future messages that will be lost; null for none.</summary>
     public HashSet<int>? Lost { get; set; }
 
     /// <summary>Messages that were stopped on their way, with the time they still need.</summary>
@@ -39,10 +37,10 @@ internal sealed class Link(Node from, Node to, Rng random)
     /// <summary>A delay of its own; null takes the network's.</summary>
     public Delay? Delay { get; set; }
 
-    /// <summary>How much longer each message takes than it would.</summary>
+    /// <summary>The extra delay of each message.</summary>
     public TimeSpan Slowness { get; set; }
 
-    /// <summary>When the last message arrives of those that keep their order.</summary>
+    /// <summary>The arrival time of the latest message, on a link that keeps order.</summary>
     public Instant LastArrival { get; set; }
 
     /// <summary>The messages that wait to be put on the wire.</summary>
@@ -58,8 +56,8 @@ internal sealed class Links(Node from)
     private readonly Link?[] _recent = new Link?[Slots];
 
     /// <summary>
-    /// The link to a node; looking it up by the very string of its name, as processes do, costs
-    /// next to nothing.
+    /// The link to a node. The lookup is fastest when the name is the same string object as last
+    /// time, as it usually is.
     /// </summary>
     public Link this[NodeId to]
     {

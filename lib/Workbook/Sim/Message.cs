@@ -14,8 +14,8 @@ public abstract record Message
 }
 
 /// <summary>
-/// Marks a message that holds what only this process has, such as functions of the program, or
-/// objects that nothing writes out: simulated machines give it to each other, processes cannot.
+/// Marks a message that can't be serialized, because it holds functions or other objects in memory.
+/// Simulated machines can exchange it, but real processes can't.
 /// </summary>
 [AttributeUsage(AttributeTargets.Class)]
 public sealed class InProcessAttribute : Attribute;

@@ -1,10 +1,10 @@
 namespace Workbook.Sim;
 
-// What can be done to the network while a run goes on.
+// The faults that can be injected into the network during a run.
 public sealed partial class Network
 {
     /// <summary>
-    /// Gives one link, one way, a delay of its own; null gives it back the network's.
+    /// Sets the delay of one link, in one direction. Null restores the network's delay.
     /// </summary>
     public void SetDelay(NodeId from, NodeId to, Delay? delay) => Link(from, to).Delay = delay;
 
@@ -42,8 +42,9 @@ public sealed partial class Network
     public void Isolate(NodeId node) => Partition($"{node} alone", [node]);
 
     /// <summary>
-    /// Divides the nodes into groups that cannot reach each other, until it is healed by its name.
-    /// Nodes that are in no group form one more. Several partitions may hold at once.
+    /// Divides the nodes into groups that cannot reach each other, until <see cref="Heal"/> is
+    /// called with the same name. Unlisted nodes form one more group. Several partitions may hold
+    /// at once.
     /// </summary>
     public void Partition(string name, params NodeId[][] groups)
     {
@@ -75,8 +76,8 @@ public sealed partial class Network
     }
 
     /// <summary>
-    /// Loses one message, by its place among all from one node to the other, counted from 1. It may
-    /// be under way, or still to be sent; one that has arrived is not taken back.
+    /// Loses one message, given by its number on the link, from 1. It may be in flight or not yet
+    /// sent. A message that has arrived is not affected.
     /// </summary>
     internal void Lose(NodeId from, NodeId to, int place)
     {
@@ -107,7 +108,7 @@ public sealed partial class Network
         _simulation.Fault(from, $"a message to {to} is held back");
     }
 
-    /// <summary>Lets a stopped message travel on; on a link that keeps order, all of them.</summary>
+    /// <summary>Releases a stopped message; on a link that keeps order, all of them.</summary>
     internal void Unpark(NodeId from, NodeId to, int place)
     {
         var link = Link(from, to);
@@ -125,7 +126,7 @@ public sealed partial class Network
     private Delivery? Travelling(Link link, int place) =>
         _simulation.UnderWay().Find(delivery => delivery.Link == link && delivery.Number == place);
 
-    /// <summary>All messages take that many times as long from now on.</summary>
+    /// <summary>Multiplies the delays of all future messages by the factor.</summary>
     internal void Stretch(double factor)
     {
         _stretch *= factor;

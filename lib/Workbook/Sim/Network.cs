@@ -1,8 +1,8 @@
 namespace Workbook.Sim;
 
 /// <summary>A message that the network holds back until it is released.</summary>
-/// <param name="From">Who sent it.</param>
-/// <param name="To">Whom it is for.</param>
+/// <param name="From">The sender.</param>
+/// <param name="To">The receiver.</param>
 /// <param name="Message">The message.</param>
 public sealed record HeldMessage(NodeId From, NodeId To, Message Message)
 {
@@ -12,12 +12,12 @@ public sealed record HeldMessage(NodeId From, NodeId To, Message Message)
 }
 
 /// <summary>
-/// Carries messages between nodes, and loses, doubles, delays, reorders and cuts them as it is
-/// told. What was sent before a cut still arrives; what is sent over it does not.
+/// Carries messages between nodes. It can lose, duplicate, delay and reorder them, and cut links. A
+/// message that was sent before a cut still arrives.
 /// </summary>
 public sealed partial class Network
 {
-    /// <summary>Why a message was dropped that a smaller run does without.</summary>
+    /// <summary>The reason in the trace when shrinking drops a message.</summary>
     internal const string LeftOut = "left out";
 
     private readonly Simulation _simulation;
@@ -37,22 +37,24 @@ public sealed partial class Network
         Options = options;
     }
 
-    /// <summary>How messages are treated; may be changed in the middle of a run.</summary>
+    /// <summary>
+    /// The delays and fault rates of the network. They may be changed during a run.
+    /// </summary>
     public NetworkOptions Options { get; set; }
 
     /// <summary>The messages held back, oldest first.</summary>
     public IReadOnlyList<HeldMessage> Held => _held;
 
-    /// <summary>How many messages have been sent.</summary>
+    /// <summary>The number of messages sent.</summary>
     public long Sent { get; private set; }
 
-    /// <summary>How many messages have reached a process.</summary>
+    /// <summary>The number of messages that have reached a process.</summary>
     public long Delivered { get; internal set; }
 
-    /// <summary>Told of each message when it is sent.</summary>
+    /// <summary>Called when a message is sent.</summary>
     internal Action<Delivery>? Sending { get; set; }
 
-    /// <summary>Told of each message right before its receiver gets it.</summary>
+    /// <summary>Called just before a message is delivered.</summary>
     internal Action<Delivery>? Arriving { get; set; }
 
     internal Rng Random { get; }
@@ -125,8 +127,8 @@ public sealed partial class Network
     {
         var link = delivery.Link;
 
-        // Drawn for what is lost as well, so that a loss leaves the delays of the other messages as
-        // they are.
+        // A lost message draws a delay too, so that a loss does not change the delays of other
+        // messages.
         var delay = DrawDelay(link, link.Delays);
         if (link.IsCut || (_partitions.Count > 0 && IsDivided(delivery.From.Id, delivery.To.Id)))
         {
@@ -180,7 +182,7 @@ public sealed partial class Network
         return InTurn(link, arrival);
     }
 
-    /// <summary>The arrival, put off where a message must not overtake earlier ones.</summary>
+    /// <summary>Postpones an arrival if the message must not overtake earlier ones.</summary>
     private Instant InTurn(Link link, Instant arrival)
     {
         if (!Options.InOrder) return arrival;

@@ -15,8 +15,8 @@ public sealed record PartitionFault(TimeSpan At, TimeSpan Length, IReadOnlyList<
 }
 
 /// <summary>
-/// One link is cut, one way: nothing that <paramref name="From"/> sends reaches
-/// <paramref name="To"/>, but it hears it.
+/// One link is cut in one direction: nothing that <paramref name="From"/> sends reaches
+/// <paramref name="To"/>. The other direction still works.
 /// </summary>
 public sealed record CutFault(TimeSpan At, TimeSpan Length, NodeId From, NodeId To) : LastingFault(At, Length)
 {
@@ -62,10 +62,10 @@ public sealed record SlowNetworkFault(TimeSpan At, TimeSpan Length, double Facto
 }
 
 /// <summary>One message is lost, whether it is under way or still to be sent.</summary>
-/// <param name="At">When.</param>
-/// <param name="From">The node that sends it.</param>
-/// <param name="To">The node that it is for.</param>
-/// <param name="Number">Its place among all messages from the one to the other, from 1.</param>
+/// <param name="At">The time since the start of the run.</param>
+/// <param name="From">The sender.</param>
+/// <param name="To">The receiver.</param>
+/// <param name="Number">The message's number on that link, from 1.</param>
 public sealed record LostMessageFault(TimeSpan At, NodeId From, NodeId To, int Number) : PlannedFault(At)
 {
     internal override void Apply(Simulation run) => run.Network.Lose(From, To, Number);
@@ -77,10 +77,12 @@ public sealed record LostMessageFault(TimeSpan At, NodeId From, NodeId To, int N
 /// One message is held back on its way, or released again. On a network that keeps messages in
 /// order, the later messages of its link wait behind it.
 /// </summary>
-/// <param name="At">When. A message that is not under way then is not affected.</param>
-/// <param name="From">The node that sent it.</param>
-/// <param name="To">The node that it is for.</param>
-/// <param name="Number">Its place among all messages from the one to the other, from 1.</param>
+/// <param name="At">
+/// The time since the start of the run. Only a message in flight is affected.
+/// </param>
+/// <param name="From">The sender.</param>
+/// <param name="To">The receiver.</param>
+/// <param name="Number">The message's number on that link, from 1.</param>
 /// <param name="IsHeld">True holds it, and false releases it.</param>
 public sealed record HeldMessageFault(TimeSpan At, NodeId From, NodeId To, int Number, bool IsHeld = true)
     : PlannedFault(At)
@@ -95,9 +97,9 @@ public sealed record HeldMessageFault(TimeSpan At, NodeId From, NodeId To, int N
 }
 
 /// <summary>A cable is cut or mended, in both directions, and stays that way.</summary>
-/// <param name="At">When. Messages that are under way then still arrive.</param>
+/// <param name="At">The time since the start of the run. Messages in flight still arrive.</param>
 /// <param name="Node">One end of the cable.</param>
-/// <param name="Other">The other end; null stands for all cables of the node.</param>
+/// <param name="Other">The other end; null means all cables of the node.</param>
 /// <param name="IsCut">True cuts the cable, and false mends it.</param>
 public sealed record CableFault(TimeSpan At, NodeId Node, NodeId? Other, bool IsCut = true) : PlannedFault(At)
 {

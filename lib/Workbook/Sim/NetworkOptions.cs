@@ -1,7 +1,7 @@
 namespace Workbook.Sim;
 
 /// <summary>
-/// How the network treats messages. Rates are probabilities for each message, from 0 to 1.
+/// The delays and fault rates of the network. Rates are probabilities per message, from 0 to 1.
 /// </summary>
 public sealed record NetworkOptions
 {
@@ -15,17 +15,17 @@ public sealed record NetworkOptions
     public double Duplication { get; init; }
 
     /// <summary>
-    /// The share of messages that are held up by <see cref="Straggling"/> on top, and so overtaken.
+    /// The share of messages that get the extra delay <see cref="Straggling"/>, so that others
+    /// overtake them.
     /// </summary>
     public double Reordering { get; init; }
 
     /// <summary>
-    /// The share of answers, sent by <see cref="Sender.Reply"/>, that are held up in the same way,
-    /// besides.
+    /// An additional chance of that extra delay for replies sent by <see cref="Sender.Reply"/>.
     /// </summary>
     public double AnswerReordering { get; init; }
 
-    /// <summary>How long messages that are held up wait on top.</summary>
+    /// <summary>The extra delay of a reordered message.</summary>
     public Delay Straggling { get; init; } = Delay.Uniform(TimeSpan.Zero, 200.Milliseconds());
 
     /// <summary>
@@ -34,11 +34,11 @@ public sealed record NetworkOptions
     /// </summary>
     public bool InOrder { get; init; }
 
-    /// <summary>Bytes a second on each link; null is unbounded.</summary>
+    /// <summary>Bytes per second on each link; null is unbounded.</summary>
     public double? LinkBytesPerSecond { get; init; }
 
     /// <summary>
-    /// Bytes a second through each node's network card, each way; null is unbounded.
+    /// Bytes per second through each node's network card, each way; null is unbounded.
     /// </summary>
     public double? CardBytesPerSecond { get; init; }
 }

@@ -33,16 +33,18 @@ public sealed class Node
     /// <summary>Whether a process runs on it.</summary>
     public bool IsUp => Life is not null;
 
-    /// <summary>Why its process halted; null when it did not, or was booted again since.</summary>
+    /// <summary>
+    /// The reason why its process halted; null if it did not halt, or has restarted since.
+    /// </summary>
     public string? Halted { get; private set; }
 
-    /// <summary>The process that runs on it, for looking at; null while it is down.</summary>
+    /// <summary>The running process, for inspection; null while the node is down.</summary>
     public Process? Process => Life?.Process;
 
-    /// <summary>How fast the disk moves bytes, a second; null takes no time.</summary>
+    /// <summary>The disk's speed in bytes per second; with null, transfers take no time.</summary>
     public double? DiskBytesPerSecond { get; set; }
 
-    /// <summary>How much longer each transfer of the disk takes than its rate says.</summary>
+    /// <summary>The extra time that each disk transfer takes.</summary>
     public TimeSpan DiskDelay { get; set; }
 
     internal Rng Random { get; }
@@ -64,8 +66,8 @@ public sealed class Node
     internal Simulation Simulation => _simulation;
 
     /// <summary>
-    /// A number for a call. It goes on through restarts, so that a late reply to a dead process is
-    /// none to the next.
+    /// The next call number. Numbers continue across restarts, so that a new process can't mistake
+    /// a late reply to the old one for its own.
     /// </summary>
     internal long NextCall() => ++_lastCall;
 

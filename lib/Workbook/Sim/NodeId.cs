@@ -9,8 +9,8 @@ public readonly record struct NodeId(string Name)
 {
     public bool Equals(NodeId other) => Name == other.Name;
 
-    // The same in every process, so that nobody's enumeration in hash order differs from one to the
-    // next; and names are short.
+    // Unlike a string's own hash, this is the same in every process, so hash order is
+    // deterministic.
     public override int GetHashCode()
     {
         var hash = 0x811C9DC5u;

@@ -4,9 +4,9 @@ using System.Runtime.CompilerServices;
 namespace Workbook.Sim;
 
 /// <summary>
-/// The text of a note, as <c>$"…"</c> writes it. Where nobody reads the trace it is never put
-/// together, so a note costs nothing in the ten thousand runs that nobody looks at; let no hole of
-/// the text do anything but look.
+/// The text of a note, written as <c>$"…"</c>. It is formatted only if something reads the trace,
+/// so notes cost nothing during a search. Expressions in the text must have no side effects,
+/// because they may not run.
 /// </summary>
 [InterpolatedStringHandler]
 public ref struct NoteText

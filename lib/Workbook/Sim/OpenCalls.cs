@@ -9,11 +9,11 @@ internal interface IOpenCall
     NodeId To { get; }
 
     /// <summary>
-    /// What this try shares with the others of the same request; null for a single one.
+    /// The state shared by all tries of the request; null if it is sent only once.
     /// </summary>
     Tries? Tries { get; }
 
-    /// <summary>Whether its time ran out, so that nobody waits for the reply.</summary>
+    /// <summary>Whether the call has timed out, so that nobody waits for the reply.</summary>
     bool IsOver { get; }
 }
 
@@ -22,12 +22,10 @@ internal sealed class OpenCalls<TCall> where TCall : class, IOpenCall
 {
     private readonly Dictionary<long, TCall> _calls = [];
 
-    /// <summary>
-    /// A new try takes the place of the earlier ones, whose replies are its own now.
-    /// </summary>
+    /// <summary>A new try replaces the earlier ones, and accepts their replies.</summary>
     public void Add(long number, TCall call) => _calls[number] = call;
 
-    /// <summary>The time of a call ran out. A request that may be sent again stays open.</summary>
+    /// <summary>Handles a timeout. A request that may be sent again stays open.</summary>
     public void GiveUp(long number, TCall call)
     {
         if (call.Tries is null) _calls.Remove(number);

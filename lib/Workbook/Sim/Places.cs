@@ -4,8 +4,8 @@ using System.Text;
 namespace Workbook.Sim;
 
 /// <summary>
-/// Some of a list, by their places in it, counted from 1: <c>1-3,5</c> are the first, second, third
-/// and fifth.
+/// A set of positions in a list, counted from 1: <c>1-3,5</c> are the first, second, third and
+/// fifth.
 /// </summary>
 public sealed class Places
 {
@@ -16,7 +16,7 @@ public sealed class Places
     /// <summary>The places given, from 1.</summary>
     public Places(IEnumerable<int> places) => _places = [.. places];
 
-    /// <summary>How many there are.</summary>
+    /// <summary>The number of places.</summary>
     public int Count => _places.Count;
 
     /// <summary>Whether this place is one of them.</summary>
@@ -67,7 +67,7 @@ public sealed class Places
 }
 
 /// <summary>
-/// Some of a run's messages, each named by its link and its place among the messages of that link:
+/// A set of a run's messages, each given by its link and its number on that link:
 /// <c>s1>s2=1-3,5</c> are the first, second, third and fifth from s1 to s2.
 /// </summary>
 public sealed class MessageSet
@@ -86,10 +86,10 @@ public sealed class MessageSet
     {
     }
 
-    /// <summary>How many there are.</summary>
+    /// <summary>The number of messages.</summary>
     public int Count => _links.Values.Sum(places => places.Count);
 
-    /// <summary>Whether the message of that place on the link, from 1, is one of them.</summary>
+    /// <summary>Whether the set holds the message with that number on the link, from 1.</summary>
     public bool Contains(NodeId from, NodeId to, int place) =>
         _links.TryGetValue((from.Name, to.Name), out var places) && places.Contains(place);
 
@@ -99,7 +99,7 @@ public sealed class MessageSet
             ? "none"
             : string.Join(' ', _links.Select(link => $"{link.Key.From}>{link.Key.To}={link.Value}"));
 
-    /// <summary>Takes as many words as belong to a set from the front of those left.</summary>
+    /// <summary>Reads a set from the front of the queue, and removes its words.</summary>
     internal static MessageSet Read(Queue<string> words)
     {
         var links = new Dictionary<(string, string), Places>();

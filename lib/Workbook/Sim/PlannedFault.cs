@@ -3,20 +3,20 @@ using System.Globalization;
 namespace Workbook.Sim;
 
 /// <summary>
-/// What goes wrong in a run, and when: plain data, so that it can be drawn from a seed, read, cut
-/// down and replayed. Times are counted from the start of the run.
+/// A fault and its time, counted from the start of the run. It is plain data, so that it can be
+/// drawn from a seed, printed, shrunk and replayed.
 /// </summary>
 public abstract record PlannedFault(TimeSpan At)
 {
     /// <summary>
-    /// When it is over, or as bad as it gets: a crash is over at once, and whether the node comes
-    /// back is another fault's matter.
+    /// The time at which the fault is over. A crash is over at once, because the restart is a
+    /// separate fault.
     /// </summary>
     public virtual TimeSpan Ends => At;
 
     internal abstract void Apply(Simulation run);
 
-    /// <summary><c>1.25s crash s1</c>, the same in every country.</summary>
+    /// <summary>Formats the fault in the invariant culture: <c>1.25s crash s1</c>.</summary>
     private protected string Line(FormattableString what) =>
         string.Create(CultureInfo.InvariantCulture, $"{At.TotalSeconds:0.###}s ") + FormattableString.Invariant(what);
 }
@@ -24,7 +24,7 @@ public abstract record PlannedFault(TimeSpan At)
 /// <summary>A node crashes.</summary>
 public sealed record CrashFault(TimeSpan At, NodeId Node) : PlannedFault(At)
 {
-    /// <summary>What becomes of its unflushed writes; null leaves that to the disk.</summary>
+    /// <summary>The effect on the node's unflushed writes; null uses the disk's setting.</summary>
     public CrashLoss? Loss { get; init; }
 
     internal override void Apply(Simulation run)
@@ -48,7 +48,7 @@ public sealed record RestartFault(TimeSpan At, NodeId Node) : PlannedFault(At)
     public override string ToString() => Line($"restart {Node}");
 }
 
-/// <summary>Something that goes wrong for a while, and is right again.</summary>
+/// <summary>A fault that lasts for a while and then ends.</summary>
 public abstract record LastingFault(TimeSpan At, TimeSpan Length) : PlannedFault(At)
 {
     /// <inheritdoc/>
@@ -70,7 +70,7 @@ public abstract record LastingFault(TimeSpan At, TimeSpan Length) : PlannedFault
 
 /// <summary>
 /// A disk is slow: each <c>Transfer</c> takes that much longer. Processes that never wait for their
-/// disk do not feel it.
+/// disk are not affected.
 /// </summary>
 public sealed record SlowDiskFault(TimeSpan At, TimeSpan Length, NodeId Node, TimeSpan By) : LastingFault(At, Length)
 {
@@ -107,8 +107,8 @@ public sealed record FailingDiskFault(TimeSpan At, TimeSpan Length, NodeId Node)
 }
 
 /// <summary>
-/// A disk has room for so many bytes more, and refuses what does not fit. Afterwards it has no
-/// bound.
+/// A disk has room for only that many more bytes, and refuses writes that do not fit. Afterwards
+/// its capacity is unbounded.
 /// </summary>
 public sealed record FullDiskFault(TimeSpan At, TimeSpan Length, NodeId Node, long Room = 0) : LastingFault(At, Length)
 {
@@ -127,12 +127,12 @@ public sealed record FullDiskFault(TimeSpan At, TimeSpan Length, NodeId Node, lo
     public override string ToString() => While($"disk of {Node} has room for {Room} bytes more");
 }
 
-/// <summary>
-/// One bit on a disk flips, of whatever stands there then. An empty disk has none.
-/// </summary>
-/// <param name="At">When.</param>
-/// <param name="Node">Whose disk.</param>
-/// <param name="Where">Where on the disk, from 0, its begin, to just below 1, its end.</param>
+/// <summary>One bit flips on a disk. Nothing happens if the disk is empty.</summary>
+/// <param name="At">The time since the start of the run.</param>
+/// <param name="Node">The node that owns the disk.</param>
+/// <param name="Where">
+/// The bit's position in the disk's data, from 0 (the start) to just below 1 (the end).
+/// </param>
 public sealed record BitFlipFault(TimeSpan At, NodeId Node, double Where) : PlannedFault(At)
 {
     internal override void Apply(Simulation run)
@@ -156,15 +156,16 @@ public sealed record BitFlipFault(TimeSpan At, NodeId Node, double Where) : Plan
 }
 
 /// <summary>
-/// A node's clock lies: it jumps, or goes at a wrong rate, or both. Afterwards it is set right
-/// again.
+/// A node's clock jumps, or runs at a wrong rate, or both. Afterwards it is corrected.
 /// </summary>
-/// <param name="At">When it begins.</param>
-/// <param name="Length">How long it lies.</param>
-/// <param name="Node">Whose clock.</param>
-/// <param name="Jump">How far it jumps ahead at once; back, when negative. No timer moves.</param>
-/// <param name="Drift">How fast it gains, in seconds a second: -0.1 runs 10 % slow. Timers go by
-/// it.</param>
+/// <param name="At">The time since the start of the run.</param>
+/// <param name="Length">The duration of the fault.</param>
+/// <param name="Node">The node that owns the clock.</param>
+/// <param name="Jump">The size of the jump; negative jumps back. No timer moves.</param>
+/// <param name="Drift">
+/// The rate at which the clock gains time, in seconds per second: -0.1 runs 10 % slow. Timers
+/// follow this rate.
+/// </param>
 public sealed record ClockFault(TimeSpan At, TimeSpan Length, NodeId Node, TimeSpan Jump = default, double Drift = 0)
     : LastingFault(At, Length)
 {

@@ -10,7 +10,7 @@ namespace Workbook.Sim;
 /// </summary>
 /// <remarks>
 /// Handlers run to completion, one at a time. Code may also be <c>async</c>: all of it runs on the
-/// same thread, in virtual time, and goes on only where it awaits.
+/// same thread, in virtual time, and is interrupted only where it awaits.
 /// </remarks>
 public abstract class Process
 {
@@ -20,9 +20,9 @@ public abstract class Process
     public NodeId Self => Host.Self;
 
     /// <summary>
-    /// Tells this process from all that ran on its node before: the number grows with each boot.
-    /// Whoever remembers a node (a lock, a lease, the number of its last request) remembers this
-    /// beside its name, or takes a rebooted machine for the one that it was.
+    /// A number that grows with each boot of this node. A server that remembers a node's lock,
+    /// lease or last request must remember this number too. Otherwise it mistakes a rebooted
+    /// machine for the old process.
     /// </summary>
     protected long Incarnation => Host.Incarnation;
 
@@ -31,17 +31,17 @@ public abstract class Process
     /// </summary>
     protected string UniqueName => Incarnation == 1 ? Self.Name : $"{Self.Name}.{Incarnation}";
 
-    /// <summary>What this node's own clock says, which need not be right.</summary>
+    /// <summary>The time on this node's own clock, which may be wrong.</summary>
     protected Instant Now => Host.Now;
 
     /// <summary>This process's own random number generator.</summary>
     protected Rng Random => Host.Random;
 
-    /// <summary>This node's disk, which outlasts the process.</summary>
+    /// <summary>This node's disk, which survives crashes.</summary>
     protected IDisk Disk => Host.Disk;
 
     /// <summary>
-    /// For a process that is made of several: each of them is booted on the same host.
+    /// The host, for a process that consists of several processes: they all boot on it.
     /// </summary>
     internal IHost OwnHost => Host;
 
@@ -68,7 +68,7 @@ public abstract class Process
     /// </summary>
     /// <param name="to">The node that is asked.</param>
     /// <param name="request">The request.</param>
-    /// <param name="timeout">How long to wait.</param>
+    /// <param name="timeout">The longest time to wait for the reply.</param>
     /// <param name="tries">
     /// Shared by all tries of a request that is sent again: a late reply to an earlier try counts.
     /// Without it, a reply that comes after the timeout is lost.
@@ -82,7 +82,7 @@ public abstract class Process
     /// </summary>
     /// <param name="to">The node that is asked.</param>
     /// <param name="request">The request.</param>
-    /// <param name="every">After how long without a reply it is sent again.</param>
+    /// <param name="every">The time to wait for a reply before sending the request again.</param>
     protected async Task<TReply> Insist<TReply>(NodeId to, Message request, TimeSpan every) where TReply : Message
     {
         var tries = new Tries(answer => answer is TReply);
@@ -93,8 +93,8 @@ public abstract class Process
     }
 
     /// <summary>
-    /// Answers a request that somebody else received: whoever ends up with it replies, as a chain's
-    /// tail answers what the head was asked. A caller that was answered already does not notice.
+    /// Answers a request that another node may have received, as a chain's tail answers a request
+    /// sent to the head. A caller ignores a second reply.
     /// </summary>
     protected void Reply(Caller to, Message reply) => Host.Reply(to.Node, to.Call, reply);
 
@@ -108,12 +108,12 @@ public abstract class Process
     protected Task Sleep(TimeSpan length) => Host.Sleep(length);
 
     /// <summary>
-    /// Waits until the processor, one job after the other, has spent that much time on this one.
+    /// Waits until the processor has spent that much time on this job. It runs one job at a time.
     /// </summary>
     protected Task Work(TimeSpan processorTime) => Host.Work(processorTime);
 
     /// <summary>
-    /// Waits until the disk, one transfer after the other, has moved that many bytes.
+    /// Waits until the disk has moved that many bytes. It does one transfer at a time.
     /// </summary>
     protected Task Transfer(long bytes) => Host.Transfer(bytes);
 
@@ -124,17 +124,19 @@ public abstract class Process
     protected void Spawn(Func<Task> code) => Host.Spawn(code);
 
     /// <summary>
-    /// Stops this machine, as a crash would: for a process that can no longer keep what it has
-    /// promised, because its disk fails, say. It may be booted again. Nothing after this is run.
+    /// Stops this machine, as a crash would. A process calls it when it can no longer keep its
+    /// promises, for example because its disk fails. The machine may be restarted. Never returns.
     /// </summary>
-    /// <param name="why">For the trace.</param>
+    /// <param name="why">The reason, for the trace.</param>
     [DoesNotReturn]
     protected void Halt(string why) => Host.Halt(why);
 
-    /// <summary>A remark for the trace.</summary>
+    /// <summary>Adds a remark to the trace.</summary>
     protected void Note(string text) => Host.Note(TraceKind.Note, text);
 
-    /// <summary>A remark for the trace, put together only where somebody reads it.</summary>
+    /// <summary>
+    /// Adds a remark to the trace. The text is formatted only if something reads it.
+    /// </summary>
     protected void Note([InterpolatedStringHandlerArgument("")] ref NoteText text)
     {
         if (text.IsRead) Host.Note(TraceKind.Note, text.TakeText());
@@ -144,7 +146,7 @@ public abstract class Process
     protected void Became(string state) => Host.Note(TraceKind.State, state);
 
     /// <summary>
-    /// A change of state for the trace, put together only where somebody reads it.
+    /// Records a change of state in the trace. The text is formatted only if something reads it.
     /// </summary>
     protected void Became([InterpolatedStringHandlerArgument("")] ref NoteText state)
     {
@@ -190,8 +192,7 @@ public readonly struct Sender
     public bool Waits => _call != 0;
 
     /// <summary>
-    /// The sender as one that waits for an answer: a message may take it along, so that another
-    /// node can give the answer.
+    /// The sender's reply address. A message may carry it, so that another node can reply.
     /// </summary>
     public Caller Caller => new(Node, _call);
 
@@ -207,12 +208,13 @@ public readonly struct Sender
 }
 
 /// <summary>
-/// Who waits for an answer: plain data, which travels in messages. Whoever has it answers by
-/// <c>Reply(caller, …)</c>.
+/// The reply address of a request. It is plain data that messages can carry, and any node can
+/// answer with <c>Reply(caller, …)</c>.
 /// </summary>
 /// <param name="Node">The node that asked.</param>
-/// <param name="Call">Tells its requests apart; 0 when it does not wait, and gets the reply as a
-/// message.</param>
+/// <param name="Call">
+/// The number of the request; 0 if the node is not waiting, and gets the reply as a message.
+/// </param>
 public readonly record struct Caller(NodeId Node, long Call)
 {
     /// <summary>The node's name.</summary>

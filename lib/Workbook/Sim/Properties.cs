@@ -1,7 +1,7 @@
 namespace Workbook.Sim;
 
 /// <summary>
-/// What is to hold in a run: always, sometimes, and eventually. Looked at after every event.
+/// The properties of a run: always, sometimes, and eventually. They are checked after every event.
 /// </summary>
 internal sealed class Properties(Simulation run)
 {
@@ -13,7 +13,7 @@ internal sealed class Properties(Simulation run)
     private readonly List<string> _sometimes = [];
     private readonly List<string> _met = [];
 
-    /// <summary>Something that has to come true in time.</summary>
+    /// <summary>A property that must become true before a deadline.</summary>
     private sealed record Goal(Guarantee Property, Func<string?> Missing, Instant Since, TimeSpan Within)
     {
         public string Name => Property.Name;
@@ -32,10 +32,12 @@ internal sealed class Properties(Simulation run)
     public IReadOnlyList<string> Wanted => _sometimes;
 
     public IReadOnlyList<string> Met =>
-        _inTheEnd.Count == 0 ? _met : [.. _met, .. _inTheEnd.Where(one => one.Holds()).Select(one => one.Name)];
+        _inTheEnd.Count == 0
+            ? _met
+            : [.. _met, .. _inTheEnd.Where(property => property.Holds()).Select(property => property.Name)];
 
     /// <summary>
-    /// When the last of the goals has to be reached; the start of the run when there is none left.
+    /// The latest deadline of any open goal; the start of the run when none is left.
     /// </summary>
     public Instant LastDeadline => _goals.Count == 0 ? Instant.Start : _goals.Max(goal => goal.Deadline(run));
 
@@ -63,8 +65,8 @@ internal sealed class Properties(Simulation run)
 
     public void Check()
     {
-        // What broke in the same event as a process did is that process's doing, and is told as
-        // such.
+        // If a process threw in this event, the run reports that exception and not a broken
+        // property.
         foreach (var (property, holds) in _always)
         {
             if (!Holds(property.Name, holds)) run.Break(new(property, $"The promise broke at {run.Now}."));
@@ -90,7 +92,7 @@ internal sealed class Properties(Simulation run)
     }
 
     /// <summary>
-    /// Time is about to pass beyond that point: what has to be true by then is true now or never.
+    /// Fails the run if a goal's deadline is before the given time and the goal is not met.
     /// </summary>
     public void Expire(Instant time)
     {

@@ -44,8 +44,8 @@ internal static class Readable
     }
 
     /// <summary>
-    /// Whether a type is a record that leaves it to the compiler what it says of itself: of
-    /// collections that is the name of their type.
+    /// Whether the type has the compiler's own <c>ToString</c>. That prints a list as the name of
+    /// its type, so we print such records ourselves.
     /// </summary>
     private static bool IsSilent(Type type) =>
         type.GetMethod(nameof(ToString), [])!.IsDefined(typeof(CompilerGeneratedAttribute));
@@ -55,7 +55,7 @@ internal static class Readable
             .Where(property => property.GetIndexParameters().Length == 0)
             .OrderBy(property => property.MetadataToken)];
 
-    /// <summary><c>PrevLogIndex</c> is said <c>prevLogIndex</c>.</summary>
+    /// <summary>Turns <c>PrevLogIndex</c> into <c>prevLogIndex</c>.</summary>
     private static string Spoken(string name) => char.ToLowerInvariant(name[0]) + name[1..];
 
     private static void AppendValue(StringBuilder text, object? value)

@@ -7,8 +7,8 @@ namespace Workbook.Sim;
 /// .NET: xoshiro256** (Blackman and Vigna, 2018), filled from the seed by SplitMix64.
 /// </summary>
 /// <remarks>
-/// Each part of a run draws from a stream of its own, forked by name, so that a new draw in one
-/// place does not move what the others see.
+/// Each part of a run has its own stream, forked by name, so that a new draw in one part does not
+/// change the numbers of the others.
 /// </remarks>
 public sealed class Rng
 {
@@ -27,7 +27,7 @@ public sealed class Rng
     public ulong Seed { get; }
 
     /// <summary>
-    /// A stream of its own for the part named, the same whatever has been drawn from this one.
+    /// A separate stream for the given name. It does not depend on earlier draws from this stream.
     /// </summary>
     public Rng Fork(string name)
     {
@@ -37,7 +37,8 @@ public sealed class Rng
     }
 
     /// <summary>
-    /// A stream of its own for the part numbered, the same whatever has been drawn from this one.
+    /// A separate stream for the given number. It does not depend on earlier draws from this
+    /// stream.
     /// </summary>
     public Rng Fork(long number)
     {

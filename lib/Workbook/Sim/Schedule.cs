@@ -15,30 +15,27 @@ public sealed record Schedule
     public ulong Seed { get; init; }
 
     /// <summary>
-    /// How much of the run is kept; null leaves that to the scene, and is the whole of it where
-    /// that says nothing. It changes nothing in the run.
+    /// The amount of trace to keep. With null the scene decides, and the default is the whole
+    /// trace. It does not affect the run.
     /// </summary>
     public TraceLimit? Trace { get; init; }
 
     /// <summary>
-    /// The run stands still from here on, counted from its start; null lets it go on.
+    /// The time at which the run is cut off, counted from its start; null for no limit.
     /// </summary>
     public TimeSpan? Until { get; init; }
 
-    /// <summary>
-    /// The only planned faults that happen, by their places in the plan; null lets them all.
-    /// </summary>
+    /// <summary>The planned faults to keep, by their places in the plan; null keeps all.</summary>
     public Places? Faults { get; init; }
 
     /// <summary>
-    /// The only scripted operations that are done, by their places in the script; null lets them
-    /// all.
+    /// The scripted operations to keep, by their places in the script; null keeps all.
     /// </summary>
     public Places? Operations { get; init; }
 
     /// <summary>
-    /// The only messages that are not lost, besides what a node sends to itself; null lets them all
-    /// through.
+    /// The messages to keep; all others are lost, except those that a node sends to itself. Null
+    /// keeps all.
     /// </summary>
     public MessageSet? Messages { get; init; }
 
@@ -50,19 +47,21 @@ public sealed record Schedule
     public static Schedule Times(ulong seed) => new(seed);
 
     /// <summary>
-    /// Links, nodes and the script get random priorities, and of those that have something to do
-    /// within the slack the first goes next (probabilistic concurrency testing, Burckhardt and
-    /// others, ASPLOS 2010). At <paramref name="depth"/> - 1 random steps, the one whose turn it is
-    /// falls behind all others. A bug that <paramref name="depth"/> orderings bring about is met
-    /// with probability 1/(n·k^(depth-1)) at least, n being the number of links and nodes and k
-    /// that of steps, where those orderings lie within the slack.
+    /// Probabilistic concurrency testing (Burckhardt and others, ASPLOS 2010). Links, nodes and the
+    /// script get random priorities. Among the events due within the slack, the one with the
+    /// highest priority goes next. At <paramref name="depth"/> - 1 random steps, the leading
+    /// priority drops below all others. With n links and nodes and k steps, this finds a bug that
+    /// needs <paramref name="depth"/> orderings within the slack with probability at least
+    /// 1/(n·k^(depth-1)).
     /// </summary>
-    /// <param name="seed">Decides priorities, the steps at which they change, and all that is drawn
-    /// besides.</param>
-    /// <param name="depth">How many orderings the bug may need; 1 or more.</param>
-    /// <param name="steps">About how many events the run has; 1 or more.</param>
-    /// <param name="slack">How much later than its time a thing may happen; 20 ms when left
-    /// out.</param>
+    /// <param name="seed">
+    /// Decides the priorities, the steps at which they change, and all other random draws.
+    /// </param>
+    /// <param name="depth">The number of orderings that the bug may need; 1 or more.</param>
+    /// <param name="steps">The approximate number of events in the run; 1 or more.</param>
+    /// <param name="slack">
+    /// The longest time that an event may be postponed; 20 ms by default.
+    /// </param>
     public static Schedule Priorities(ulong seed, int depth, long steps, TimeSpan? slack = null)
     {
         if (depth < 1)
@@ -75,14 +74,13 @@ public sealed record Schedule
     }
 
     /// <summary>
-    /// At every point where several things may come next, the one with the number given, counted
-    /// from 0 in the order of their times; 0 where the numbers have come to their end. Messages
-    /// take no time here: they arrive when it is their turn.
+    /// A schedule that lists every choice. Wherever several events may come next, the next number
+    /// picks one, counted from 0 in the order of their times. After the last number, the choice is
+    /// 0. Messages take no time: they arrive when they are chosen.
     /// </summary>
-    /// <param name="choices">What is chosen, from the start of the run.</param>
-    /// <param name="bounds">What there is to choose from; the order of events alone when left
-    /// out.</param>
-    /// <param name="seed">Decides what is drawn besides.</param>
+    /// <param name="choices">The choices, from the start of the run.</param>
+    /// <param name="bounds">The available choices; by default, only the order of events.</param>
+    /// <param name="seed">Decides all other random draws.</param>
     public static Schedule Choices(IEnumerable<int> choices, Bounds? bounds = null, ulong seed = 0)
     {
         int[] numbers = [.. choices];
@@ -99,7 +97,7 @@ public sealed record Schedule
     /// Reads what <see cref="ToString"/> wrote: <c>seed 4127</c>, <c>seed 17 priorities depth 3
     /// steps 600</c>, <c>0 0 2 1</c>.
     /// </summary>
-    /// <exception cref="FormatException">The text is no schedule.</exception>
+    /// <exception cref="FormatException">The text is not a schedule.</exception>
     public static Schedule Parse(string text) => ScheduleText.Read(text);
 
     public static implicit operator Schedule(ulong seed) => new(seed);
@@ -115,15 +113,14 @@ public sealed record Schedule
 /// </summary>
 public sealed record Bounds
 {
-    /// <summary>The most events of one run; what is longer is cut off there.</summary>
+    /// <summary>The maximum number of events in one run. A longer run is cut off.</summary>
     public int Steps { get; init; } = 10_000;
 
-    /// <summary>How many messages may be lost, any of them.</summary>
+    /// <summary>The maximum number of lost messages. Any message may be lost.</summary>
     public int Losses { get; init; }
 
     /// <summary>
-    /// How many crashes there may be, at any step; each crashed node may boot again at any later
-    /// one.
+    /// The maximum number of crashes. A node may crash at any step, and restart at any later step.
     /// </summary>
     public int Crashes { get; init; }
 
@@ -131,9 +128,9 @@ public sealed record Bounds
     public IReadOnlyList<NodeId> Crashing { get; init; } = [];
 
     /// <summary>
-    /// How far time may run ahead of what is under way. With 0 time passes only when nothing else
-    /// can happen: timers wait for all messages. With <see cref="TimeSpan.MaxValue"/> any node's
-    /// next timer may go off at any step.
+    /// The distance that time may run ahead of pending events. With 0, time passes only when
+    /// nothing else can happen, so timers wait for all messages. With
+    /// <see cref="TimeSpan.MaxValue"/>, any node's next timer may fire at any step.
     /// </summary>
     public TimeSpan Slack { get; init; }
 

@@ -103,7 +103,7 @@ internal static class ScheduleText
     /// <summary>The words of a text, one after the other.</summary>
     private sealed class Words(string text, string part)
     {
-        // A length of time longer than this many seconds is not one.
+        // The longest duration in seconds, just below the limit of TimeSpan.
         private const decimal Longest = 900_000_000_000m;
 
         private readonly Queue<string> _words = new(part.Split(' ', StringSplitOptions.RemoveEmptyEntries));

@@ -1,25 +1,27 @@
 namespace Workbook.Sim;
 
 /// <summary>
-/// Something that serves one job after the other, first come first served: a processor, a disk, a
-/// network card, a switch. It knows when it will be free.
+/// A resource that serves one job at a time, first come first served: a processor, a disk, a
+/// network card or a switch.
 /// </summary>
 internal sealed class ServiceQueue
 {
     private Instant _freeAt;
 
-    /// <summary>When a job that comes now and takes that long will be done.</summary>
+    /// <summary>
+    /// Queues a job of the given length, and returns the time at which it will be done.
+    /// </summary>
     public Instant Serve(Instant now, TimeSpan length)
     {
         var begin = _freeAt > now ? _freeAt : now;
         return _freeAt = begin + length;
     }
 
-    /// <summary>Forgets all jobs: what crashed does not finish them.</summary>
+    /// <summary>Drops all jobs, after a crash.</summary>
     public void Clear() => _freeAt = Instant.Start;
 
     /// <summary>
-    /// How long an amount takes at a rate a second; a rate of null takes no time.
+    /// The time that an amount takes at a rate per second; zero if the rate is null.
     /// </summary>
     public static TimeSpan Length(long amount, double? perSecond) =>
         perSecond is { } rate

@@ -1,21 +1,21 @@
 namespace Workbook.Sim;
 
-/// <summary>What a crash does to writes that were not flushed.</summary>
+/// <summary>The effect of a crash on writes that were not flushed.</summary>
 public enum CrashLoss
 {
     /// <summary>All of them are lost.</summary>
     All,
 
     /// <summary>
-    /// The first few last, as the seed decides, and the one after may be torn: only a part of its
-    /// bytes is there.
+    /// The seed decides how many of the oldest writes survive. The next write may be torn: only
+    /// some of its bytes are there.
     /// </summary>
     Some,
 }
 
 /// <summary>
-/// A disk in memory with the faults of real ones. Appending costs what is appended, and a flush
-/// what was written since the last.
+/// A disk in memory with the faults of real disks. An append costs only its own bytes, and a flush
+/// only the writes since the last flush.
 /// </summary>
 public sealed class SimulatedDisk : IDisk
 {
@@ -23,18 +23,18 @@ public sealed class SimulatedDisk : IDisk
     private readonly Rng _random;
     private readonly Dictionary<string, FileBytes> _files = new(StringComparer.Ordinal);
 
-    // What a crash may take back, oldest first: each change knows what was there before it.
+    // The changes that a crash may undo, oldest first.
     private readonly List<Change> _unflushed = [];
 
     internal SimulatedDisk(Node node, Rng random) => (_node, _random) = (node, random);
 
-    /// <summary>One write, append, rename or removal, and how to take it back.</summary>
+    /// <summary>One write, append, rename or deletion, with the data to undo it.</summary>
     /// <param name="File">The file that it changed.</param>
-    /// <param name="Before">What the file held; null when there was none.</param>
-    /// <param name="After">What it holds since; null when there is none.</param>
-    /// <param name="Start">Where the bytes begin that this change brought.</param>
-    /// <param name="RenamedTo">The file's new name, where it was renamed.</param>
-    /// <param name="Replaced">What the file of that name held.</param>
+    /// <param name="Before">The file's old contents; null if it did not exist.</param>
+    /// <param name="After">The file's new contents; null if it no longer exists.</param>
+    /// <param name="Start">The offset of the first byte that this change wrote.</param>
+    /// <param name="RenamedTo">The file's new name, if it was renamed.</param>
+    /// <param name="Replaced">The old contents of the file with the new name.</param>
     private readonly record struct Change(
         string File,
         FileBytes? Before,
@@ -43,11 +43,11 @@ public sealed class SimulatedDisk : IDisk
         string? RenamedTo = null,
         FileBytes? Replaced = null);
 
-    /// <summary>What a crash does to unflushed writes.</summary>
+    /// <summary>The effect of a crash on unflushed writes.</summary>
     public CrashLoss CrashLoss { get; set; } = CrashLoss.Some;
 
     /// <summary>
-    /// How many bytes fit; null is unbounded. What does not fit throws an
+    /// The capacity in bytes; null is unbounded. A write that does not fit throws an
     /// <see cref="IOException"/>.
     /// </summary>
     public long? Capacity { get; set; }
@@ -99,7 +99,7 @@ public sealed class SimulatedDisk : IDisk
     /// Flips one bit of a file, on the platter too, as cosmic rays and bad cables do.
     /// </summary>
     /// <param name="file">The file.</param>
-    /// <param name="bit">Which bit, counted from the file's start.</param>
+    /// <param name="bit">The bit's position from the start of the file, from 0.</param>
     public void FlipBit(string file, long bit)
     {
         if (Find(file) is not { } bytes || bit < 0 || bit >= bytes.Length * 8L)
@@ -110,7 +110,7 @@ public sealed class SimulatedDisk : IDisk
         List<FileBytes> flipped = [];
         Flip(bytes);
 
-        // What a crash would bring back under this name is on the same platter.
+        // The bit also flips in older contents that a crash could bring back under this name.
         foreach (var change in _unflushed)
         {
             if (change.File == file) Flip(change.Before);

@@ -1,17 +1,17 @@
 namespace Workbook.Sim;
 
-// What clients can be asked for, whatever the system.
+// The operations of clients, in the same form for every system.
 public sealed partial class Simulation
 {
     private readonly List<ClientRequest> _requests = [];
 
-    /// <summary>What clients can be asked to do; the system that runs here says so.</summary>
+    /// <summary>The operations that clients can be asked to do. The system sets them.</summary>
     public IReadOnlyList<ClientOperation> Operations { get; set; } = [];
 
-    /// <summary>What clients have been asked for so far, with the answers.</summary>
+    /// <summary>The operations requested so far, with their answers.</summary>
     public IReadOnlyList<ClientRequest> Requests => _requests;
 
-    /// <summary>Told of each node whose process has just ended in a crash.</summary>
+    /// <summary>Called when a node has crashed.</summary>
     internal Action<NodeId>? Crashed { get; set; }
 
     /// <summary>Asks a client to do something, and does not wait for it.</summary>
@@ -35,13 +35,13 @@ public sealed partial class Simulation
     }
 
     /// <summary>
-    /// Sends one message by hand, in the name of a node, and runs until the reply is there. It
-    /// travels like any other message, and is not sent again.
+    /// Sends one message by hand, on behalf of a node, and runs until the reply arrives. It travels
+    /// like any other message, and is not sent again.
     /// </summary>
     /// <param name="from">The node that sends it. Its process does not see the reply.</param>
     /// <param name="to">The node that receives it.</param>
     /// <param name="message">The message.</param>
-    /// <param name="atMost">How long to wait for the reply; one second when left out.</param>
+    /// <param name="atMost">The longest time to wait for the reply; one second by default.</param>
     /// <returns>The reply; null when none came in that time.</returns>
     /// <exception cref="InvalidOperationException">The sender is down.</exception>
     public Message? Call(NodeId from, NodeId to, Message message, TimeSpan? atMost = null)

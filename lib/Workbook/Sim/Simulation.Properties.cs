@@ -1,12 +1,14 @@
 namespace Workbook.Sim;
 
-// What is to hold in a run, and what happens when it does not.
+// The properties that a run must keep, and the failure when one breaks.
 public sealed partial class Simulation
 {
     /// <summary>The <em>sometimes</em> properties, in the order they were stated.</summary>
     public IReadOnlyList<string> Wanted => _properties.Wanted;
 
-    /// <summary>Those of them that came true, in the order they did.</summary>
+    /// <summary>
+    /// The <em>sometimes</em> properties that came true, in the order in which they did.
+    /// </summary>
     public IReadOnlyList<string> Met => _properties.Met;
 
     /// <summary>The properties that <see cref="Always(Guarantee, Func{bool})"/> watches.</summary>
@@ -24,8 +26,8 @@ public sealed partial class Simulation
     }
 
     /// <summary>
-    /// Watches after every event for what is broken, where the system itself says which property,
-    /// and how: null while all is well.
+    /// Calls the function after every event. It returns a violation to end the run, or null while
+    /// all is well.
     /// </summary>
     public Simulation Always(Func<Violation?> look)
     {
@@ -34,8 +36,8 @@ public sealed partial class Simulation
     }
 
     /// <summary>
-    /// Watches, after every event, for something that ought to come true in some runs; where it
-    /// never does, they have shown nothing.
+    /// Watches, after every event, for a situation that should occur in some runs. If it never
+    /// occurs, the runs have not tested it.
     /// </summary>
     public Simulation Sometimes(string name, Func<bool> holds)
     {
@@ -44,8 +46,8 @@ public sealed partial class Simulation
     }
 
     /// <summary>
-    /// The same for what stays true once it came true, as what was counted does: it is looked at
-    /// when the run is over, and costs nothing before.
+    /// Like <see cref="Sometimes"/>, for a condition that stays true once it is true, such as a
+    /// count above zero. It is checked only at the end, so it costs nothing during the run.
     /// </summary>
     public Simulation SometimesInTheEnd(string name, Func<bool> holds)
     {
@@ -54,9 +56,9 @@ public sealed partial class Simulation
     }
 
     /// <summary>
-    /// Demands that something comes true once, within that much time after the last planned fault
-    /// is over, or after now where that is later. The run ends, with an exception that names it,
-    /// when time passes beyond that and it did not.
+    /// Demands that a condition becomes true within the given time. The time counts from the end of
+    /// the last planned fault, or from now if that is later. If the deadline passes, the run ends
+    /// with an exception that names the property.
     /// </summary>
     public Simulation Eventually(Guarantee property, Func<bool> holds, TimeSpan within)
     {
@@ -65,7 +67,8 @@ public sealed partial class Simulation
     }
 
     /// <summary>
-    /// The same where a sentence says what is missing: null as soon as nothing is.
+    /// Demands the same of a function that says what is still missing, and returns null when
+    /// nothing is.
     /// </summary>
     public Simulation Eventually(Guarantee property, Func<string?> missing, TimeSpan within)
     {
@@ -74,18 +77,19 @@ public sealed partial class Simulation
     }
 
     /// <summary>
-    /// Ends the run as one that broke a property, unless there is no sentence about what went
-    /// wrong: for what is judged as a whole.
+    /// Fails the run if there is a violation. Use it for a property of the whole run.
     /// </summary>
-    /// <param name="property">What was to hold of whatever happened so far, however early the run
-    /// is cut off: a history is linearizable.</param>
+    /// <param name="property">
+    /// A safety property, which must hold however early the run is cut off: for example, that the
+    /// history is linearizable.
+    /// </param>
     /// <param name="violation">One sentence about what went wrong; null when nothing did.</param>
-    /// <exception cref="SimulationException">There is such a sentence.</exception>
+    /// <exception cref="SimulationException">There is a violation.</exception>
     public Simulation Judge(Guarantee property, string? violation) =>
         Judge(violation is null ? null : new Violation(property, Sentence(violation)));
 
-    /// <summary>Ends the run as one that broke that property, unless nothing is broken.</summary>
-    /// <exception cref="SimulationException">Something is.</exception>
+    /// <summary>Fails the run, unless the violation is null.</summary>
+    /// <exception cref="SimulationException">There is a violation.</exception>
     public Simulation Judge(Violation? violation)
     {
         if (violation is not null) Break(violation);
@@ -94,8 +98,7 @@ public sealed partial class Simulation
     }
 
     /// <summary>
-    /// A property is broken: by what happened just now, or by what did not happen up to the
-    /// deadline.
+    /// Records a broken property: one that this event broke, or one that missed its deadline.
     /// </summary>
     internal void Break(Violation violation, Instant? deadline = null) =>
         Failure ??= new SimulationException(Seed, deadline ?? Now, default, violation.ToString(), null)

@@ -1,6 +1,6 @@
 namespace Workbook.Sim;
 
-// What the other parts of a run ask of it: plan events, and note what happened.
+// The services that the other parts of a run use: planning events and recording the trace.
 public sealed partial class Simulation
 {
     internal ChosenOrder? Chosen { get; }
@@ -13,15 +13,13 @@ public sealed partial class Simulation
 
     internal void Cancel(SimEvent happening) => _queue.Cancel(happening);
 
-    /// <summary>
-    /// What is timed by the node's clock comes sooner or later, by the factor given.
-    /// </summary>
+    /// <summary>Scales the remaining time of the node's timers by the factor.</summary>
     internal void Stretch(Node node, double factor) => _queue.Stretch(node, Now, factor);
 
     /// <summary>Whether anybody reads what is recorded.</summary>
     internal bool IsRecording => Trace.IsOn || _watches.Count > 0;
 
-    /// <summary>Told of each planned fault just before it happens.</summary>
+    /// <summary>Called just before each planned fault happens.</summary>
     internal Action<PlannedFault>? Applying { get; set; }
 
     internal void Plan(PlannedFault fault)

@@ -1,9 +1,9 @@
 namespace Workbook.Sim;
 
-// How a run goes on, step by step.
+// The event loop of a run.
 public sealed partial class Simulation
 {
-    // More than this at one point in time is a loop, not a run.
+    // This many events at one point in time mean an endless loop.
     private const int MostAtOnce = 1_000_000;
 
     private int _atOnce;
@@ -50,13 +50,13 @@ public sealed partial class Simulation
     }
 
     /// <summary>
-    /// Whether the run has come to where its schedule cuts it off (<see cref="Schedule.Until"/>):
-    /// nothing happens any more.
+    /// Whether the run has reached the end that its schedule sets (<see cref="Schedule.Until"/>).
+    /// Nothing happens after it.
     /// </summary>
     public bool IsCutOff => Now >= _until;
 
     /// <summary>
-    /// Lets the run go on until all that has to come true eventually has, or its time is over.
+    /// Runs until every <em>eventually</em> property has come true or missed its deadline.
     /// </summary>
     /// <exception cref="SimulationException">A process threw, or a property did not
     /// hold.</exception>
@@ -107,7 +107,7 @@ public sealed partial class Simulation
         return next;
     }
 
-    /// <summary>No more events until then.</summary>
+    /// <summary>Advances time when no event is due before the end.</summary>
     private void PassTo(Instant end)
     {
         if (_properties.HasGoals) PassOver(end);
@@ -117,8 +117,7 @@ public sealed partial class Simulation
     }
 
     /// <summary>
-    /// Time goes on to that point, unless something had to come true before it; a run that stands
-    /// still is not asked.
+    /// Checks the deadlines that lie before the given time. A run that is cut off has no deadlines.
     /// </summary>
     private void PassOver(Instant time)
     {

@@ -23,19 +23,18 @@ public sealed partial class Simulation
     private readonly Instant _until = new(long.MaxValue);
     private Rng? _choices;
 
-    /// <summary>
-    /// Told of each event before it happens; for recording a run, never for steering it.
-    /// </summary>
+    /// <summary>Called before each event. It may record the run, but must not change it.</summary>
     internal Action<SimEvent>? BeforeEach { get; set; }
 
-    /// <summary>Told when an event has happened and the properties have been looked at.</summary>
+    /// <summary>Called after each event, once the properties have been checked.</summary>
     internal Action? AfterEach { get; set; }
 
     /// <summary>Begins a run at virtual time 0.</summary>
     /// <param name="seed">Decides every draw of the run.</param>
-    /// <param name="network">How the network treats messages; about 1 ms each and no losses when
-    /// left out.</param>
-    /// <param name="trace">How much of the run is kept; the whole of it when left out.</param>
+    /// <param name="network">
+    /// The network's options; by default, delays of about 1 ms and no losses.
+    /// </param>
+    /// <param name="trace">The amount of trace to keep; all of it by default.</param>
     public Simulation(ulong seed, NetworkOptions? network = null, TraceLimit? trace = null)
         : this(Schedule.Times(seed) with { Trace = trace }, network)
     {
@@ -44,10 +43,12 @@ public sealed partial class Simulation
     /// <summary>
     /// Begins a run at virtual time 0 in which the schedule decides what comes next.
     /// </summary>
-    /// <param name="schedule">The seed, and the order of events where it is not their times alone
-    /// that decide.</param>
-    /// <param name="network">How the network treats messages; about 1 ms each and no losses when
-    /// left out.</param>
+    /// <param name="schedule">
+    /// The seed, and the order of events if their times alone do not decide it.
+    /// </param>
+    /// <param name="network">
+    /// The network's options; by default, delays of about 1 ms and no losses.
+    /// </param>
     public Simulation(Schedule schedule, NetworkOptions? network = null)
     {
         _schedule = schedule;
@@ -75,22 +76,21 @@ public sealed partial class Simulation
         };
 
     /// <summary>
-    /// The faults that are planned, in the order they were, without those that the schedule leaves
-    /// out.
+    /// The planned faults in the order of planning, without those that the schedule leaves out.
     /// </summary>
     public IReadOnlyList<PlannedFault> Faults => _faults;
 
     /// <summary>
-    /// How many faults were planned, those that the schedule leaves out included.
+    /// The number of planned faults, including those that the schedule leaves out.
     /// </summary>
     public int FaultsPlanned { get; private set; }
 
     /// <summary>
-    /// How many operations were scripted, those that the schedule leaves out included.
+    /// The number of scripted operations, including those that the schedule leaves out.
     /// </summary>
     public int OperationsScripted { get; private set; }
 
-    /// <summary>What ended the run; null while nothing did.</summary>
+    /// <summary>The failure that ended the run; null if there is none.</summary>
     public SimulationException? Failure { get; private set; }
 
     /// <summary>True virtual time.</summary>
@@ -102,18 +102,18 @@ public sealed partial class Simulation
     /// <summary>The record of everything that has happened so far.</summary>
     public Trace Trace { get; }
 
-    /// <summary>How the run is drawn; the system that runs in it says so.</summary>
+    /// <summary>The settings for drawing the run. The system sets them.</summary>
     public TraceView View { get; set; } = new();
 
     /// <summary>
-    /// When the last fault that was planned is over; the start of the run when none was.
+    /// The time at which the last planned fault ends; the start of the run if there is none.
     /// </summary>
     public Instant FaultsEnd { get; private set; }
 
     /// <summary>The nodes, in the order they were added.</summary>
     public IReadOnlyList<Node> Nodes => _nodes;
 
-    /// <summary>How many events have happened.</summary>
+    /// <summary>The number of events so far.</summary>
     public long Events { get; private set; }
 
     /// <summary>
@@ -128,7 +128,7 @@ public sealed partial class Simulation
 
     /// <summary>Adds a node and boots it now.</summary>
     /// <param name="id">Its name, new to the run.</param>
-    /// <param name="program">Builds its process, at every boot anew.</param>
+    /// <param name="program">Builds a new process at every boot.</param>
     public Node Add(NodeId id, Func<Process> program)
     {
         if (string.IsNullOrEmpty(id.Name)) throw new ArgumentException("A node needs a name, such as s1.");
@@ -141,7 +141,7 @@ public sealed partial class Simulation
         return node;
     }
 
-    /// <summary>The process that runs on a node, for looking at.</summary>
+    /// <summary>The process that runs on a node, for inspection.</summary>
     /// <exception cref="InvalidOperationException">The node is down, or runs something
     /// else.</exception>
     public T Process<T>(NodeId id) where T : Process => this[id].Process as T ?? throw new InvalidOperationException(
@@ -150,7 +150,8 @@ public sealed partial class Simulation
             : $"{id} is down; restart it first.");
 
     /// <summary>
-    /// Stops a node's process between one instruction and the next; a node that is down stays so.
+    /// Stops a node's process between one instruction and the next. Does nothing if the node is
+    /// down.
     /// </summary>
     public Simulation Crash(NodeId id)
     {
@@ -161,7 +162,7 @@ public sealed partial class Simulation
         return this;
     }
 
-    /// <summary>Boots a node that is down; one that is up stays so.</summary>
+    /// <summary>Boots a node that is down. Does nothing if the node is up.</summary>
     public Simulation Restart(NodeId id)
     {
         var node = this[id];
@@ -183,8 +184,7 @@ public sealed partial class Simulation
     }
 
     /// <summary>
-    /// Plans a step of the script for the first record of the trace that the condition picks, at
-    /// that very moment.
+    /// Runs the action once, as soon as a record of the trace matches the condition.
     /// </summary>
     public Simulation When(Func<TraceRecord, bool> condition, Action action)
     {
@@ -193,8 +193,8 @@ public sealed partial class Simulation
     }
 
     /// <summary>
-    /// The operations of a script, without those that the schedule leaves out: what clients do, as
-    /// data, can be thinned out as faults can.
+    /// Filters a script's operations, keeping those that the schedule keeps. This lets shrinking
+    /// remove client operations as it removes faults.
     /// </summary>
     public IReadOnlyList<T> Script<T>(IEnumerable<T> operations)
     {
@@ -209,8 +209,8 @@ public sealed partial class Simulation
     }
 
     /// <summary>
-    /// Does something in a node's name, as its own code would: for what a script asks of a process
-    /// besides messages. A node that is down hears nothing.
+    /// Runs an action as part of a node's own code, so that a script can call a process directly.
+    /// Does nothing if the node is down.
     /// </summary>
     /// <exception cref="InvalidOperationException">The node runs something else.</exception>
     /// <exception cref="SimulationException">The process threw.</exception>
@@ -226,15 +226,15 @@ public sealed partial class Simulation
     /// <summary>The node whose code ran last, or runs now.</summary>
     internal Node? LastRan { get; set; }
 
-    /// <summary>The thread that the run keeps to, where somebody sees to it; 0 otherwise.</summary>
+    /// <summary>The only thread that may run this simulation; 0 if that is not checked.</summary>
     internal int OwnThread { get; set; }
 
     internal bool IsOnForeignThread => OwnThread != 0 && OwnThread != Environment.CurrentManagedThreadId;
 
     /// <summary>
-    /// One of so many options, counted from 0, as the schedule has it: drawn from the seed, or each
-    /// of them in turn where every order of a scene is explored. For what a scene leaves open:
-    /// which server a client asks, how many there are.
+    /// Picks one of the options, counted from 0. The seed decides, but an exploration of every
+    /// order tries each option. Use it for anything that a scene leaves open, such as the server
+    /// that a client asks.
     /// </summary>
     public int Choose(int options)
     {

@@ -9,26 +9,24 @@ public sealed class SimulationException(ulong seed, Instant time, NodeId node, s
     /// <summary>The run's seed.</summary>
     public ulong Seed { get; } = seed;
 
-    /// <summary>When it ended.</summary>
+    /// <summary>The virtual time at which the run ended.</summary>
     public Instant Time { get; } = time;
 
     /// <summary>The node whose process threw; none when a property did not hold.</summary>
     public NodeId Node { get; } = node;
 
-    /// <summary>What happened, without seed and time.</summary>
+    /// <summary>The reason, without the seed, the time and the node.</summary>
     public string What { get; } = what;
 
     /// <summary>The name of the property that did not hold; null when a process threw.</summary>
     public string? Property => Violation?.Property;
 
-    /// <summary>
-    /// Whether something that had to happen did not, rather than something happened that must not.
-    /// </summary>
+    /// <summary>Whether a liveness property broke: something that had to happen did not.</summary>
     public bool IsLiveness => Violation?.IsLiveness ?? false;
 
     /// <summary>The broken promise, and how it broke; null when a process threw.</summary>
     public Violation? Violation { get; internal init; }
 
-    /// <summary>The run, to be looked at; null when the exception is not a run's.</summary>
+    /// <summary>The run, for inspection; null if the exception did not come from a run.</summary>
     public Simulation? Run { get; internal init; }
 }

@@ -1,6 +1,6 @@
 namespace Workbook.Sim;
 
-/// <summary>What kind of thing happened.</summary>
+/// <summary>The kind of a trace record.</summary>
 public enum TraceKind
 {
     /// <summary>A message left its sender.</summary>
@@ -25,15 +25,17 @@ public enum TraceKind
     Note,
 }
 
-/// <summary>One thing that happened in a run.</summary>
+/// <summary>One record of a run's trace.</summary>
 /// <param name="Index">Its place in the run, from 0.</param>
-/// <param name="Time">When, in true virtual time.</param>
-/// <param name="Kind">What kind of thing.</param>
-/// <param name="Node">Where: the sender of what was sent, the receiver of what was
-/// delivered.</param>
+/// <param name="Time">The true virtual time.</param>
+/// <param name="Kind">The kind of record.</param>
+/// <param name="Node">
+/// The node: the sender of a sent message, the receiver of a delivered one.
+/// </param>
 /// <param name="Peer">The other end of a message; otherwise none.</param>
-/// <param name="MessageId">Ties a message's sending to its delivery or loss; 0 for what is no
-/// message.</param>
+/// <param name="MessageId">
+/// Ties a message's sending to its delivery or loss; 0 if there is no message.
+/// </param>
 /// <param name="Message">The message; otherwise null.</param>
 /// <param name="Text">The remark, the state, the fault, or why a message was lost; otherwise
 /// null.</param>
@@ -53,7 +55,7 @@ public readonly record struct TraceRecord(
     };
 }
 
-/// <summary>How much of a run is kept.</summary>
+/// <summary>The amount of trace that a run keeps.</summary>
 /// <param name="Most">The number of newest records kept; 0 keeps none.</param>
 public readonly record struct TraceLimit(int Most)
 {
@@ -71,8 +73,8 @@ public readonly record struct TraceLimit(int Most)
 }
 
 /// <summary>
-/// What happened in a run, in order: enough to read, to draw, to step through and to compare two
-/// runs.
+/// The records of a run, in order. They are enough to read it, draw it, step through it and compare
+/// it with another run.
 /// </summary>
 public sealed class Trace
 {
@@ -83,7 +85,8 @@ public sealed class Trace
     private readonly Dictionary<Type, ulong> _typeHashes = [];
     private readonly Dictionary<NodeId, ulong> _nodeHashes = [];
 
-    // Blocks, because one large array would be copied as it grows, and is collected seldom.
+    // One large array would be copied as it grows and is rarely garbage collected, so we use
+    // blocks.
     private readonly List<TraceRecord[]> _blocks = [];
     private ulong _shape = HashPrime;
     private long _shaped;
@@ -93,7 +96,7 @@ public sealed class Trace
     /// <summary>The total number of records, including those no longer kept.</summary>
     public long Total { get; private set; }
 
-    /// <summary>How many records are kept.</summary>
+    /// <summary>The number of records kept.</summary>
     public int Kept => (int)Math.Min(Total, _limit.Most);
 
     /// <summary>The records kept, oldest first.</summary>
@@ -151,8 +154,8 @@ public sealed class Trace
         if (Total < _limit.Most && Total % BlockLength == 0)
             _blocks.Add(new TraceRecord[Math.Min(BlockLength, _limit.Most - Total)]);
 
-        // The fingerprint takes in a record no sooner than it is asked for or the record is
-        // forgotten.
+        // A record enters the fingerprint only when the fingerprint is read or the record is
+        // overwritten.
         ref var slot = ref Slot(Total);
         if (Total >= _limit.Most && _shaped <= Total - _limit.Most) _shape = Mix(_shape, ShapeOf(Slot(_shaped++)));
         slot = record;

@@ -1,31 +1,29 @@
 namespace Workbook.Sim;
 
 /// <summary>
-/// How a system wants its runs to be drawn: what is left out, what things are called, and what
-/// colours mean. A run has its own (<see cref="Simulation.View"/>).
+/// The settings for drawing a system's runs: labels, colours, and the things to leave out. Each run
+/// has one (<see cref="Simulation.View"/>).
 /// </summary>
 public sealed record TraceView
 {
-    /// <summary>Stands above the picture: <c>A Raft group</c>.</summary>
+    /// <summary>The title above the picture: <c>A Raft group</c>.</summary>
     public string Title { get; init; } = "A run";
 
     /// <summary>
-    /// When the story begins, since the start of the run: what led up to it is not drawn.
+    /// The time at which the picture begins, since the start of the run. Earlier events are not
+    /// drawn.
     /// </summary>
     public TimeSpan Begins { get; init; }
 
-    /// <summary>
-    /// Whom pictures show; everybody when there is none. What others do is left out.
-    /// </summary>
+    /// <summary>The nodes that pictures show; all nodes if it is empty.</summary>
     public IReadOnlyCollection<string> Nodes { get; init; } = [];
 
     /// <summary>
-    /// Which messages are drawn where not all are asked for: heartbeats that changed nothing are
-    /// not.
+    /// Picks the messages that are drawn by default. It may leave out idle heartbeats, for example.
     /// </summary>
     public Func<Message, bool> Shows { get; init; } = _ => true;
 
-    /// <summary>What a message is called on its arrow.</summary>
+    /// <summary>The label on a message's arrow.</summary>
     public Func<Message, string> Label { get; init; } = message => message.GetType().Name;
 
     /// <summary>
@@ -50,26 +48,25 @@ public sealed record TraceView
     }
 
     /// <summary>
-    /// What a state is called on the node's line, and its colour; null leaves the line as it was.
+    /// A state's label and colour on the node's line; null leaves the line unchanged.
     /// </summary>
     public Func<string, (string Label, int Hue)?> State { get; init; } = _ => null;
 
     /// <summary>
-    /// What stands beside the nodes' lines when it changes: names of fields that the system records
-    /// for stepping through, such as <c>log</c>.
+    /// The names of recorded fields, such as <c>log</c>, that are drawn beside a node's line when
+    /// they change.
     /// </summary>
     public IReadOnlyCollection<string> Lifelines { get; init; } = [];
 
     /// <summary>
-    /// Which event a broken run is blamed on: the last of those that this picks; the last of all
-    /// when left out.
+    /// Picks the event that broke a run: the last one that matches. By default, every event
+    /// matches.
     /// </summary>
     public Func<TraceRecord, bool> IsFatal { get; init; } = _ => true;
 
     /// <summary>
-    /// How a story tells any event, without a full stop: <c>s2 votes for s3 in term 1</c>. A
-    /// message comes as its sending, from the record's node to its peer. Null quotes the event's
-    /// label.
+    /// Tells an event in a story, without a full stop: <c>s2 votes for s3 in term 1</c>. A message
+    /// is passed as its sending, from the record's node to its peer. Null quotes the event's label.
     /// </summary>
     public Func<TraceRecord, string?> Narrates { get; init; } = _ => null;
 
@@ -81,7 +78,7 @@ public sealed record TraceView
     public Func<TraceRecord, string?> Explains { get; init; } = _ => null;
 
     /// <summary>
-    /// What a remark, a state or a fault is called beside the node's line; null leaves it out.
+    /// The label of a remark, a state or a fault beside the node's line; null leaves it out.
     /// </summary>
     public Func<string, string?> Mark { get; init; } = text => text;
 }

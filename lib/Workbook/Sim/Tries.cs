@@ -5,8 +5,8 @@ namespace Workbook.Sim;
 /// one is as good as an answer to the last, however late it comes.
 /// </summary>
 /// <param name="settles">
-/// Whether an answer ends the request; every answer does when left out. "Ask another server" does
-/// not: it counts only when the server that was asked last says it.
+/// Decides whether an answer ends the request; by default, every answer does. "Ask another server"
+/// does not: it counts only if it comes from the server that was asked last.
 /// </param>
 public sealed class Tries(Func<Message, bool>? settles = null)
 {
