@@ -3,7 +3,7 @@ using Workbook.Draw;
 namespace Workbook.Check;
 
 /// <summary>
-/// What a rule does, for a story in which no message shows that: the rule acts inside a machine.
+/// The effect of a rule that acts inside a machine, so that no message in its story shows it.
 /// </summary>
 /// <param name="Rule">The rule's name.</param>
 /// <param name="Clause">Completes “With the rule, …”, without a full stop.</param>

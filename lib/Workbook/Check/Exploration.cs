@@ -6,8 +6,8 @@ namespace Workbook.Check;
 
 /// <summary>A seed, or an order of events, whose run broke a property.</summary>
 /// <param name="Seed">The seed.</param>
-/// <param name="Violation">What went wrong.</param>
-/// <param name="Events">How many events the run took.</param>
+/// <param name="Violation">A sentence that says what went wrong.</param>
+/// <param name="Events">The number of events in the run.</param>
 public readonly record struct Finding(ulong Seed, string Violation, long Events)
 {
     /// <summary>The schedule that repeats the run.</summary>
@@ -24,8 +24,8 @@ public readonly record struct Finding(ulong Seed, string Violation, long Events)
 internal sealed record SmallestRun(ulong Seed, SceneRun Run, string Repeat);
 
 /// <summary>The results of exploring many runs of a scene.</summary>
-/// <param name="Runs">How many runs there were.</param>
-/// <param name="Elapsed">How long they took, in real time on all cores.</param>
+/// <param name="Runs">The number of runs.</param>
+/// <param name="Elapsed">The real time that they took, on all cores.</param>
 /// <param name="Violations">The runs that broke a property, by seed.</param>
 /// <param name="Met">The scene's <em>sometimes</em> properties, and in how many runs each came
 /// true.</param>
@@ -44,32 +44,32 @@ public sealed record Exploration(
     public ulong? SmallestSeed => Found.Value?.Seed;
 
     /// <summary>
-    /// The line that repeats the smallest run; where the scene does not take a schedule, as it was
-    /// before its faults were thinned out.
+    /// The line that repeats the smallest run. If the scene does not take a schedule, it repeats
+    /// the run before its faults were shrunk.
     /// </summary>
     public string? Repeat => Found.Value?.Repeat;
 
-    /// <summary>What <see cref="Smallest"/> is, once it is asked for.</summary>
+    /// <summary>Computes <see cref="Smallest"/> on first use.</summary>
     internal Lazy<SmallestRun?> Found { get; init; } = new((SmallestRun?)null);
 
     /// <summary>
-    /// The scene's <em>sometimes</em> properties that came true in no run: about these the
-    /// exploration has shown nothing.
+    /// The scene's <em>sometimes</em> properties that came true in no run. The exploration has not
+    /// tested these situations.
     /// </summary>
     public IReadOnlyList<string> NeverMet { get; init; } = [];
 
     /// <summary>
-    /// How the runs were chosen, in the words of a sentence: <c>runs</c>, <c>runs by priorities of
-    /// depth 3</c>, <c>orders</c>.
+    /// The kind of runs, as a sentence names them: <c>runs</c>, <c>runs by priorities of depth
+    /// 3</c>, <c>orders</c>.
     /// </summary>
     public string Kind { get; init; } = "runs";
 
     /// <summary>
-    /// Whether there is no run but those that were seen. Only exploring every order can say so.
+    /// Whether every possible run was explored. Only an exploration of every order can be complete.
     /// </summary>
     public bool IsComplete { get; init; }
 
-    /// <summary>How many runs were longer than the bound, and were cut off there.</summary>
+    /// <summary>The number of runs that were cut off because they exceeded the bound.</summary>
     public int CutOff { get; init; }
 
     /// <summary>Runs per second, across all cores.</summary>
@@ -78,9 +78,7 @@ public sealed record Exploration(
     /// <summary>The first run, whole; null where it cannot be run again.</summary>
     internal Func<SceneRun>? First { get; init; }
 
-    /// <summary>
-    /// What is shown of all runs: the smallest that went wrong, or else the first.
-    /// </summary>
+    /// <summary>The run to show: the smallest that went wrong, or else the first.</summary>
     internal SceneRun Shown => Smallest
         ?? (First ?? throw new InvalidOperationException("Nothing went wrong in any run, so there is none to show."))();
 
@@ -88,9 +86,10 @@ public sealed record Exploration(
     /// Draws the last events of the smallest run, where it went wrong. If no run went wrong, it
     /// draws the first run and says so.
     /// </summary>
-    /// <param name="all">Draws all messages, those too that are left out as routine.</param>
-    /// <param name="shows">Which of them are drawn: <c>message => message is Put</c>; all when left
-    /// out.</param>
+    /// <param name="all">Also draws the messages that the view leaves out as routine.</param>
+    /// <param name="shows">
+    /// Picks the messages to draw: <c>message => message is Put</c>. The default is all.
+    /// </param>
     public SpaceTimeDiagram SpaceTime(bool all = false, Func<Message, bool>? shows = null)
     {
         var picture = Shown.SpaceTime(all, shows);
@@ -100,7 +99,7 @@ public sealed record Exploration(
     }
 
     /// <summary>
-    /// What was seen, first; the line that repeats the smallest run stands folded below.
+    /// Shows the result, with the line that repeats the smallest run folded below it.
     /// </summary>
     public MimeBundle ToMimeBundle()
     {
@@ -110,9 +109,9 @@ public sealed record Exploration(
     }
 
     /// <summary>
-    /// A few lines: what went wrong, in how many runs, how small the smallest is, what was never
-    /// met, how to repeat it. Free of wall-clock time, so that a page is the same each time it is
-    /// made; <see cref="RunsPerSecond"/> has that.
+    /// A few lines: the violation, the number of failing runs, the size of the smallest, the
+    /// situations that never occurred, and the line that repeats it. They leave out wall-clock
+    /// time, so that a page is reproducible; see <see cref="RunsPerSecond"/> for that.
     /// </summary>
     public override string ToString() =>
         string.Join('\n', Repeat is null ? Lines() : [.. Lines(), $"Repeat: {Repeat}"]);

@@ -7,16 +7,14 @@ using Workbook.Sim;
 
 namespace Workbook.Check;
 
-/// <summary>Runs a scene many times over, on all cores, and gathers what went wrong.</summary>
+/// <summary>Runs a scene many times, on all cores, and collects the violations.</summary>
 public static partial class Explore
 {
-    // Of the smallest runs that fail, so many are cut off where they are broken, which is cheap;
-    // the one that is over first is shrunk. How much of the others could be taken away cannot be
-    // told beforehand, and each would take as long.
+    // This many of the smallest failing runs are cut off at their violation, which is cheap. Only
+    // the one that ends first is shrunk further, because shrinking is slow.
     private const int Candidates = 8;
 
-    // Orders are explored in lots of this size, the same on every machine, so that the findings are
-    // too.
+    // Orders are explored in batches of a fixed size, so that every machine finds the same runs.
     private const int Lot = 256;
 
     /// <summary>
@@ -24,7 +22,7 @@ public static partial class Explore
     /// run has as few faults, operations and messages as possible. Only the run that is shown keeps
     /// its trace.
     /// </summary>
-    /// <param name="count">How many seeds.</param>
+    /// <param name="count">The number of seeds; 1 or more.</param>
     /// <param name="scene">The scene: a function of the schedule and of nothing else. It hands the
     /// schedule to its simulation.</param>
     /// <param name="expression">The scene as it was written, for the line that repeats a run; the
@@ -38,12 +36,13 @@ public static partial class Explore
     /// (<see cref="Schedule.Priorities"/>). This is much faster than random delays at finding bugs
     /// that need a few events in an unlikely order.
     /// </summary>
-    /// <param name="count">How many schedules.</param>
+    /// <param name="count">The number of schedules; 1 or more.</param>
     /// <param name="scene">The scene: a function of the schedule and of nothing else. It hands the
     /// schedule to its simulation.</param>
-    /// <param name="depth">How many orderings the bug may need.</param>
-    /// <param name="slack">How much later than its time a thing may happen; 20 ms when left
-    /// out.</param>
+    /// <param name="depth">The number of orderings that the bug may need.</param>
+    /// <param name="slack">
+    /// The longest time that an event may be postponed; 20 ms by default.
+    /// </param>
     /// <param name="expression">The scene as it was written, for the line that repeats a run; the
     /// compiler fills it in.</param>
     public static Exploration Priorities(
@@ -68,10 +67,14 @@ public static partial class Explore
     /// </summary>
     /// <param name="scene">The scene: a function of the schedule and of nothing else. It hands the
     /// schedule to its simulation.</param>
-    /// <param name="bounds">What else there is to choose, and how long a run may be; the order of
-    /// events alone when left out.</param>
-    /// <param name="runs">The most runs; where there are more orders, the exploration says that it
-    /// is not complete.</param>
+    /// <param name="bounds">
+    /// The other available choices, and the limit on a run's length. By default, only the order of
+    /// events is chosen.
+    /// </param>
+    /// <param name="runs">
+    /// The maximum number of runs. If there are more orders, the exploration is marked as
+    /// incomplete.
+    /// </param>
     /// <param name="expression">The scene as it was written, for the line that repeats a run; the
     /// compiler fills it in.</param>
     public static Exploration Everything(
@@ -104,8 +107,8 @@ public static partial class Explore
     }
 
     /// <summary>
-    /// Looks for the smallest runs of several explorations, which it gives back, on all cores: each
-    /// search alone keeps one busy.
+    /// Shrinks several explorations in parallel, because each one uses only one core. Returns the
+    /// same explorations.
     /// </summary>
     internal static IReadOnlyList<Exploration> Shrunk(IEnumerable<Exploration> explorations)
     {
@@ -155,8 +158,8 @@ public static partial class Explore
     }
 
     /// <summary>
-    /// Cuts all the runs off where they are broken, in step, and says which is over first. One that
-    /// has more events before it is broken than another has then is given up on the way.
+    /// Cuts all runs off at their violations, in lockstep, and returns the index of the shortest. A
+    /// run is dropped as soon as it can no longer be the shortest.
     /// </summary>
     private static int OverFirst(Shrinking[] failing)
     {
@@ -187,8 +190,8 @@ public static partial class Explore
     }
 
     /// <summary>
-    /// A run that ends in the failure of a process or a property has shown a violation; anything
-    /// else is a mistake in the scene.
+    /// Runs a scene. A failed process or a broken property is a violation; any other exception is a
+    /// mistake in the scene.
     /// </summary>
     internal static SceneRun Guarded(Func<Schedule, SceneRun> scene, Schedule schedule)
     {
@@ -210,8 +213,7 @@ public static partial class Explore
     /// Measures something many times, on all cores: once with each number from 0, which may be a
     /// seed.
     /// </summary>
-    /// <returns>What came of each, in the order of the numbers, however many cores there
-    /// are.</returns>
+    /// <returns>The results in the order of the numbers, however many cores there are.</returns>
     public static IReadOnlyList<T> Measure<T>(int count, Func<int, T> measure)
     {
         var values = new T[count];
@@ -220,8 +222,8 @@ public static partial class Explore
     }
 
     /// <summary>
-    /// Does the same for each number from 0, on all cores. What one of them throws, the first by
-    /// number, is thrown.
+    /// Runs the action for each number from 0, on all cores. If some throw, the exception of the
+    /// lowest number is rethrown.
     /// </summary>
     private static void OnAllCores(int count, Action<int> action)
     {
@@ -267,9 +269,9 @@ public static partial class Explore
     }
 
     /// <summary>
-    /// A lambda with its parameters, whose types may stand before them. A comma must stand between
-    /// two: else a name of 20 letters that is no lambda is cut into parameters in a million ways
-    /// before that is known.
+    /// Matches a lambda and its parameters, which may have types. The comma between parameters is
+    /// required. Without it, the regex would try a million ways to split a name of 20 letters
+    /// before it fails.
     /// </summary>
     [GeneratedRegex(
         @"^\(?\s*(?:\w+\s+)?(?<parameter>\w+)(?:\s*,\s*(?:\w+\s+)?(?<parameter>\w+))*\s*\)?\s*=>\s*(?<body>.*)$",

@@ -130,7 +130,7 @@ internal sealed class FailureStory(SceneRun scene, SceneRun? withRule)
     }
 
     /// <summary>
-    /// The message whose arrival set off the fatal event, if one did. It is thick even in a frame
+    /// The message whose arrival triggered the fatal event, if any. It is thick even in a frame
     /// whose caption belongs to another event.
     /// </summary>
     private List<TraceRecord> Culprit() =>

@@ -6,7 +6,7 @@ namespace Workbook.Check;
 /// <summary>An event that a picture must show, however routine it is.</summary>
 /// <param name="Record">The event. Any record of a message stands for its whole arrow.</param>
 /// <param name="Sentence">Its numbered caption; empty for none.</param>
-/// <param name="Accent">How it is drawn.</param>
+/// <param name="Accent">Its emphasis in the picture.</param>
 internal sealed record Moment(TraceRecord Record, string Sentence, Accent Accent = Accent.Strong)
 {
     /// <summary>

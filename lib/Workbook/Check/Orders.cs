@@ -3,20 +3,20 @@ using Workbook.Sim;
 namespace Workbook.Check;
 
 /// <summary>One order of a scene's events.</summary>
-/// <param name="Summary">What it showed.</param>
+/// <param name="Summary">The run's result.</param>
 /// <param name="Decisions">Its decisions.</param>
-/// <param name="Told">How many of them were laid down beforehand; the others are the first that
-/// could be made.</param>
+/// <param name="Told">
+/// The number of decisions that the schedule fixed. The others took the first option.
+/// </param>
 /// <param name="IsCut">It was longer than its bound.</param>
-/// <param name="IsRedundant">It was left when it became plain that another run shows the
-/// same.</param>
+/// <param name="IsRedundant">It was abandoned because another run covers it.</param>
 internal sealed record OrderRun(
     Summary Summary, IReadOnlyList<Decision> Decisions, int Told, bool IsCut, bool IsRedundant);
 
 /// <summary>
-/// All orders of a scene, depth first. A run is told its first choices, makes the first one
-/// possible from there on, and says where it could have chosen otherwise: each of these is the
-/// beginning of other runs, and no run is met twice.
+/// Enumerates all orders of a scene, depth first. A run gets its first choices, takes the first
+/// option from there on, and reports the alternatives. Each alternative starts other runs, and no
+/// run occurs twice.
 /// </summary>
 internal sealed class Orders
 {
@@ -51,7 +51,7 @@ internal sealed class Orders
             throw new ArgumentException(
                 "The scene does not hand its schedule to its simulation: write new Simulation(schedule, …).");
 
-        // What a run that was left would be blamed for at its end, it might have put right.
+        // An unfinished run is not judged at its end, because it might still have recovered.
         var violation = run.Run.Failure is null && (chosen.IsCut || chosen.IsRedundant) ? null : run.Violation;
         return new OrderRun(
             Summary.Of(run with { Violation = violation }, given),

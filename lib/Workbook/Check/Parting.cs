@@ -5,7 +5,7 @@ namespace Workbook.Check;
 
 /// <summary>The place where a run without a rule parts from the same run with it.</summary>
 /// <param name="Record">The event of the run without the rule.</param>
-/// <param name="Otherwise">What happens there with the rule, as a sentence.</param>
+/// <param name="Otherwise">A sentence that says what happens there with the rule.</param>
 internal sealed record Parting(TraceRecord Record, string Otherwise)
 {
     /// <summary>A shorter wait is a side effect, such as a message of another size.</summary>

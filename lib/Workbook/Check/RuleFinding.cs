@@ -4,10 +4,10 @@ using Workbook.Sim;
 
 namespace Workbook.Check;
 
-/// <summary>What was found without one precaution of a system.</summary>
-/// <param name="Rule">The precaution.</param>
-/// <param name="Source">Where the paper, the lecture or the lab has it; may be empty.</param>
-/// <param name="Prevents">What goes wrong without it, in general: the end of a sentence.</param>
+/// <summary>The result of switching off one rule of a system.</summary>
+/// <param name="Rule">The rule's name.</param>
+/// <param name="Source">Its place in the paper, the lecture or the lab; may be empty.</param>
+/// <param name="Prevents">The harm that it prevents, as the end of a sentence.</param>
 public sealed record RuleFinding(string Rule, string Source, string Prevents)
 {
     private string _scene = "";
@@ -19,7 +19,7 @@ public sealed record RuleFinding(string Rule, string Source, string Prevents)
     public Exploration? Found { get; private init; }
 
     /// <summary>
-    /// What doing without the rule costs, where nothing goes wrong; otherwise null.
+    /// The cost of switching the rule off, if nothing goes wrong; otherwise null.
     /// </summary>
     public string? Cost { get; private init; }
 
@@ -29,22 +29,22 @@ public sealed record RuleFinding(string Rule, string Source, string Prevents)
     public bool AllOn { get; init; }
 
     /// <summary>
-    /// Whether the smallest run is looked for; otherwise the first that goes wrong stands for it.
+    /// Whether a failing run is shrunk; otherwise the first one is shown as it is.
     /// </summary>
     public bool IsShrunk { get; init; } = true;
 
     /// <summary>
-    /// How many seeds, from 0 on, had to be tried until one went wrong; null when none did.
+    /// The number of seeds, from 0 on, up to the first failing run; null if none failed.
     /// </summary>
     public long? SeedsNeeded => Found is { Violations: [var first, ..] } ? (long)first.Seed + 1 : null;
 
-    /// <summary>How many events the smallest run has; null when nothing went wrong.</summary>
+    /// <summary>The number of events in the smallest run; null if nothing went wrong.</summary>
     public long? Events =>
         SeedsNeeded is null ? null : IsShrunk ? Found!.Smallest!.Run.Events : Found!.Violations[0].Events;
 
     /// <summary>
-    /// How many faults the smallest run has; null when nothing went wrong, or the run is as it was
-    /// drawn.
+    /// The number of faults in the smallest run; null if nothing went wrong, or the run was not
+    /// shrunk.
     /// </summary>
     public int? Faults => SeedsNeeded is null || !IsShrunk ? null : Found!.Smallest!.Faults.Count;
 
@@ -53,12 +53,12 @@ public sealed record RuleFinding(string Rule, string Source, string Prevents)
         : IsShrunk ? Found!.Repeat : Explore.Repetition(_scene, Found!.Violations[0].Schedule);
 
     /// <summary>
-    /// What is seen in the smallest run, or what the rule saves; <c>nothing</c> when neither.
+    /// The smallest run's violation, or the measured cost; <c>nothing</c> if there is neither.
     /// </summary>
     public string Seen => Cost
         ?? (SeedsNeeded is null ? "nothing" : IsShrunk ? Found!.Smallest!.Violation! : Found!.Violations[0].Violation);
 
-    /// <summary>How many of how many runs went wrong: <c>3 of 100</c>.</summary>
+    /// <summary>The share of runs that went wrong: <c>3 of 100</c>.</summary>
     public string Wrong =>
         Found is null ? "–" : FormattableString.Invariant($"{Found.Violations.Count:N0} of {Found.Runs:N0}");
 
@@ -86,7 +86,7 @@ public sealed record RuleFinding(string Rule, string Source, string Prevents)
     }
 
     /// <summary>Explores a scene without the rule.</summary>
-    /// <param name="seeds">How many seeds.</param>
+    /// <param name="seeds">The number of seeds.</param>
     /// <param name="without">The scene, a function of its schedule, with the rule off.</param>
     /// <param name="expression">The scene as it was written, for the line that repeats a run; the
     /// compiler fills it in.</param>

@@ -5,7 +5,7 @@ using Workbook.Draw;
 namespace Workbook.Check;
 
 /// <summary>
-/// What goes wrong without each of a system's rules. A notebook shows it as a table in which each
+/// The harm that each of a system's rules prevents. A notebook shows it as a table in which each
 /// row opens its story. The site collects the same facts for its atlas of failures.
 /// </summary>
 /// <param name="Name">The system's name.</param>

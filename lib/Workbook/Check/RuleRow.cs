@@ -28,7 +28,7 @@ internal sealed partial class RuleRow
 
     public static string Harm(RuleFinding finding) => finding.AllOn ? finding.Seen : finding.Prevents;
 
-    /// <summary>How hard the failure was to find, and where the rule comes from.</summary>
+    /// <summary>The effort that it took to find the failure, and the rule's source.</summary>
     public static string SmallPrint(RuleFinding finding)
     {
         var runs = finding.Found is null ? "" : $"{finding.Wrong} runs went wrong. ";

@@ -5,11 +5,12 @@ using Workbook.Sim;
 
 namespace Workbook.Check;
 
-/// <summary>A precaution of a system, and the scene in which its absence shows.</summary>
-/// <param name="Name">The name of the member that switches it off; of what is no member, a few
-/// words.</param>
-/// <param name="Source">Where the paper, the lecture or the lab has it: <c>§5.4.2</c>.</param>
-/// <param name="Prevents">What goes wrong without it, in general: the end of a sentence.</param>
+/// <summary>A rule of a system, and the scene that goes wrong without it.</summary>
+/// <param name="Name">
+/// The name of the property that switches it off, or a few words if there is no such property.
+/// </param>
+/// <param name="Source">Its place in the paper, the lecture or the lab: <c>§5.4.2</c>.</param>
+/// <param name="Prevents">The harm that it prevents, as the end of a sentence.</param>
 public sealed record Rule<TRules>(string Name, string Source, string Prevents)
 {
     /// <summary>All rules but this one; null where it is not one of the system's own.</summary>
@@ -21,9 +22,7 @@ public sealed record Rule<TRules>(string Name, string Source, string Prevents)
     /// </summary>
     public Func<Schedule, bool, SceneRun>? Scene { get; init; }
 
-    /// <summary>
-    /// How many seeds are explored at least: an anomaly may be too rare for fewer.
-    /// </summary>
+    /// <summary>The minimum number of seeds to explore, for an anomaly that is rare.</summary>
     public int Seeds { get; init; } = 1;
 
     /// <summary>
@@ -35,8 +34,8 @@ public sealed record Rule<TRules>(string Name, string Source, string Prevents)
 }
 
 /// <summary>
-/// A system's precautions, each with the scene that shows what it is for. <see cref="Explore"/>
-/// switches one after the other off, and finds, shrinks and draws what then goes wrong.
+/// A system's rules, each with the scene that shows its purpose. <see cref="Explore"/> switches
+/// them off one at a time, and finds, shrinks and draws a run that goes wrong.
 /// </summary>
 /// <typeparam name="TRules">The system's rules: a record of switches, all on when it is
 /// made.</typeparam>
@@ -44,8 +43,8 @@ public sealed record Rule<TRules>(string Name, string Source, string Prevents)
 /// <param name="allOn">A scene that is explored with all rules on as well, to show that it breaks
 /// nothing by itself; none when left out.</param>
 /// <param name="isShrunk">
-/// Whether the smallest run of each is looked for; otherwise the first that goes wrong stands for
-/// it, as for runs that are long by nature.
+/// Whether failing runs are shrunk. Otherwise the first one is shown as it is, which suits runs
+/// that are always long.
 /// </param>
 /// <param name="staged">Gives a rule's story as staged by hand, or null to tell the smallest run
 /// that was found.</param>
@@ -76,7 +75,7 @@ public sealed class RuleTable<TRules>(
 
     Story? IRuleTable.Staged(string name) => Staged(name);
 
-    /// <summary>The precaution of that name.</summary>
+    /// <summary>The rule with that name.</summary>
     /// <exception cref="ArgumentException">There is none.</exception>
     public Rule<TRules> this[string name] => _rules.Find(rule => rule.Name == name)
         ?? throw new ArgumentException(
@@ -84,11 +83,10 @@ public sealed class RuleTable<TRules>(
 
     /// <summary>Adds one of the system's own rules.</summary>
     /// <param name="name">The name of the member: <c>nameof(RaftRules.PersistVote)</c>.</param>
-    /// <param name="source">Where the paper, the lecture or the lab has it.</param>
-    /// <param name="prevents">What goes wrong without it, in general: the end of a
-    /// sentence.</param>
+    /// <param name="source">Its place in the paper, the lecture or the lab.</param>
+    /// <param name="prevents">The harm that it prevents, as the end of a sentence.</param>
     /// <param name="scene">The scene that finds the anomaly.</param>
-    /// <param name="seeds">How many seeds are explored at least.</param>
+    /// <param name="seeds">The minimum number of seeds to explore.</param>
     /// <param name="text">The scene as it is written; the compiler fills it in.</param>
     public void Add(
         string name, string source, string prevents, Func<Schedule, TRules, SceneRun> scene, int seeds = 1,
@@ -106,27 +104,23 @@ public sealed class RuleTable<TRules>(
         });
     }
 
-    /// <summary>
-    /// Adds a rule that is not one of the system's own: of the system below it, or of whoever uses
-    /// it.
-    /// </summary>
+    /// <summary>Adds a rule that belongs to the system below this one, or to its users.</summary>
     /// <param name="name">Its name, or a few words.</param>
-    /// <param name="source">Where the paper, the lecture or the lab has it.</param>
-    /// <param name="prevents">What goes wrong without it, in general: the end of a
-    /// sentence.</param>
+    /// <param name="source">Its place in the paper, the lecture or the lab.</param>
+    /// <param name="prevents">The harm that it prevents, as the end of a sentence.</param>
     /// <param name="scene">The scene that finds the anomaly, a function of its schedule and of
     /// whether the rule is on.</param>
-    /// <param name="seeds">How many seeds are explored at least.</param>
+    /// <param name="seeds">The minimum number of seeds to explore.</param>
     /// <param name="text">The scene as it is written; the compiler fills it in.</param>
     public void Add(
         string name, string source, string prevents, Func<Schedule, bool, SceneRun> scene, int seeds = 1,
         [CallerArgumentExpression(nameof(scene))] string text = "") =>
         _rules.Add(new(name, source, prevents) { Scene = scene, Seeds = seeds, Text = Written(text, "false") });
 
-    /// <summary>Adds a rule without which nothing goes wrong: what it saves is measured.</summary>
+    /// <summary>Adds a rule that only saves a cost. Nothing goes wrong without it.</summary>
     /// <param name="name">Its name, or a few words.</param>
-    /// <param name="source">Where the paper, the lecture or the lab has it.</param>
-    /// <param name="prevents">What happens without it, in general: the end of a sentence.</param>
+    /// <param name="source">Its place in the paper, the lecture or the lab.</param>
+    /// <param name="prevents">The cost that it saves, as the end of a sentence.</param>
     /// <param name="cost">Measures it, and says so in one sentence.</param>
     public void Add(string name, string source, string prevents, Func<string> cost) =>
         _rules.Add(new(name, source, prevents) { Without = Without(name), Cost = cost });
@@ -158,7 +152,7 @@ public sealed class RuleTable<TRules>(
     /// Switches one rule off, and tells the story of the smallest run that then goes wrong.
     /// </summary>
     /// <param name="name">The rule's name.</param>
-    /// <param name="seeds">How many seeds are explored at least.</param>
+    /// <param name="seeds">The minimum number of seeds to explore.</param>
     /// <exception cref="ArgumentException">There is no such rule, or no run goes wrong.</exception>
     public Story Story(string name, int seeds = 10) => Staged(name) ?? Row(this[name], seeds).Story()
         ?? throw new ArgumentException($"No run went wrong without {name}; try more seeds, or another rule.");
@@ -203,7 +197,7 @@ public sealed class RuleTable<TRules>(
     }
 }
 
-/// <summary>What a rule table has, whatever its rules are switches of.</summary>
+/// <summary>The members of a rule table that do not depend on its type of rules.</summary>
 internal interface IRuleTable
 {
     /// <summary>The system.</summary>

@@ -18,7 +18,7 @@ public sealed record SceneRun(string? Violation, Simulation Run) : IDisplay
     /// <summary>The broken promise, with its headline; null when a process threw.</summary>
     public Violation? Broken { get; init; }
 
-    /// <summary>What happened, in a few words: <c>Nobody leads</c>.</summary>
+    /// <summary>A few words that say what happened: <c>Nobody leads</c>.</summary>
     public string Headline => Broken?.Headline
         ?? (Run.Failure?.Node.Name is { } node ? $"{node} stops with an error" : Violation?.TrimEnd('.'))
         ?? "Nothing goes wrong";
@@ -38,9 +38,8 @@ public sealed record SceneRun(string? Violation, Simulation Run) : IDisplay
     };
 
     /// <summary>
-    /// Whether the violation lies in what was done, not in what was left undone, so that a run that
-    /// is cut off, or loses more messages, shows it just as well. Only then are messages taken away
-    /// in shrinking.
+    /// Whether a safety property broke: something bad happened. Such a violation still counts in a
+    /// run that is cut off or loses more messages, so only then does shrinking remove messages.
     /// </summary>
     public bool IsSafety { get; init; }
 
@@ -57,8 +56,8 @@ public sealed record SceneRun(string? Violation, Simulation Run) : IDisplay
     public History? History { get; init; }
 
     /// <summary>
-    /// Finds when clients had seen what is wrong, for shrinking; null where it is not in what they
-    /// saw.
+    /// Finds the time at which the clients had seen the violation, for shrinking; null if their
+    /// history does not show it.
     /// </summary>
     internal Func<TimeSpan?>? SeenBy { get; init; }
 
@@ -69,18 +68,18 @@ public sealed record SceneRun(string? Violation, Simulation Run) : IDisplay
     public Func<IReadOnlyList<PlannedFault>, SceneRun>? WithFaults { get; init; }
 
     /// <summary>
-    /// The same scene under another schedule, for shrinking and for keeping more of it; null where
-    /// the scene knows of none.
+    /// Runs the same scene under another schedule, for shrinking or for a full trace; null if the
+    /// scene can't do that.
     /// </summary>
     public Func<Schedule, SceneRun>? WithSchedule { get; init; }
 
     /// <summary>
-    /// Plays a scene in a run that is set up already, then waits for what has to come true
-    /// <em>eventually</em>. A process that throws and a property that does not hold are violations;
-    /// what the scene itself throws is a mistake in the scene, and is thrown on.
+    /// Plays a scene in a prepared run, then waits for its <em>eventually</em> properties. An
+    /// exception in a process and a broken property are violations. An exception in the scene
+    /// itself is a mistake in the scene, and is rethrown.
     /// </summary>
     /// <param name="run">The run, with its nodes and properties or still without.</param>
-    /// <param name="play">What happens in it.</param>
+    /// <param name="play">The scene's script.</param>
     public static SceneRun Play(Simulation run, Action<Simulation> play)
     {
         try
@@ -91,8 +90,7 @@ public sealed record SceneRun(string? Violation, Simulation Run) : IDisplay
         }
         catch (TimeoutException) when (run.Schedule is { Until: not null } or { Messages: not null })
         {
-            // A run that is cut off, or robbed of messages, to make it smaller: it shows nothing
-            // more.
+            // Shrinking cut this run off or removed messages, so a timeout proves nothing.
             return new SceneRun(null, run);
         }
         catch (SimulationException exception) when (exception.Run == run)
@@ -116,9 +114,7 @@ public sealed record SceneRun(string? Violation, Simulation Run) : IDisplay
         IsSafety = !failure.IsLiveness,
     };
 
-    /// <summary>
-    /// What was recorded for stepping through, under a title; null unless the whole run was kept.
-    /// </summary>
+    /// <summary>Builds a replay with the given title; null unless the whole run was kept.</summary>
     public Func<string, Replay>? Recorded { get; init; }
 
     /// <summary>This run with its whole trace; it is run again if that was not kept.</summary>
@@ -128,13 +124,14 @@ public sealed record SceneRun(string? Violation, Simulation Run) : IDisplay
     /// Draws this run: its last events, the nodes' state, and where it went wrong. The run is
     /// repeated if its trace was not kept.
     /// </summary>
-    /// <param name="all">Draws all messages, those too that are left out as routine.</param>
-    /// <param name="shows">Which of them are drawn: <c>message => message is Put</c>; all when left
-    /// out.</param>
+    /// <param name="all">Also draws the messages that the view leaves out as routine.</param>
+    /// <param name="shows">
+    /// Picks the messages to draw: <c>message => message is Put</c>. The default is all.
+    /// </param>
     public SpaceTimeDiagram SpaceTime(bool all = false, Func<Message, bool>? shows = null) =>
         Ending(TracePictures.ManyEvents, all, shows);
 
-    /// <summary>The last events of the run, so many of them.</summary>
+    /// <summary>Draws the given number of the run's last events.</summary>
     internal SpaceTimeDiagram Ending(int events, bool all = false, Func<Message, bool>? shows = null)
     {
         var whole = Traced();
@@ -175,8 +172,7 @@ public sealed record SceneRun(string? Violation, Simulation Run) : IDisplay
     public override string ToString() => Violation ?? "nothing went wrong";
 
     /// <summary>
-    /// The run again, and all of it kept: it is a function of its schedule, and whether it is kept
-    /// changes nothing.
+    /// Repeats the run with its whole trace. Keeping a trace does not change a run.
     /// </summary>
     private SceneRun? Whole() => WithSchedule?.Invoke(Run.Schedule with { Trace = TraceLimit.Whole });
 

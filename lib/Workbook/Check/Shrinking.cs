@@ -2,7 +2,7 @@ using Workbook.Sim;
 
 namespace Workbook.Check;
 
-/// <summary>A failing run on its way to being smaller, with so many replays left.</summary>
+/// <summary>A failing run that is being shrunk, with a budget of replays.</summary>
 internal sealed class Shrinking
 {
     private readonly string? _property;
@@ -17,15 +17,14 @@ internal sealed class Shrinking
 
     private Schedule Schedule => _smallest.Run.Schedule;
 
-    // Where every step is chosen, the choices are of this run and no other: with anything less they
-    // would mean something else.
+    // A list of choices fits only this exact run. In a smaller run they would mean something else.
     private Func<Schedule, SceneRun>? Again => _smallest.Run.Chosen is null ? _smallest.WithSchedule : null;
 
     /// <summary>The events of the smallest run so far.</summary>
     public long Events => _smallest.Run.Events;
 
     /// <summary>
-    /// So many events it will have at the least, however exactly it is cut off where it is broken.
+    /// A lower bound on its events, however exactly it is cut off at the violation.
     /// </summary>
     public long FewestEvents { get; private set; }
 
@@ -33,13 +32,12 @@ internal sealed class Shrinking
     public SceneRun Everything() => Faults().Operations().End().Messages().Faults().Operations().Result();
 
     /// <summary>
-    /// Cuts the run off where it is broken. It comes first: all that is tried after it is no
-    /// longer, so that nothing is "taken away" at the price of a run that breaks later, and a try
-    /// that shows nothing costs little.
+    /// Cuts the run off at its violation. This comes first, so that later tries are cheap, and
+    /// can't remove something by moving the violation to a later time.
     /// </summary>
     public Shrinking End() => Cuts().LastOrDefault(this);
 
-    /// <summary>The same, replay by replay.</summary>
+    /// <summary>Does the same as <see cref="End"/>, one replay at a time.</summary>
     public IEnumerable<Shrinking> Cuts()
     {
         if (Again is not { } again || !_smallest.IsSafety) yield break;
@@ -51,8 +49,8 @@ internal sealed class Shrinking
             yield break;
         }
 
-        // What is judged at the run's end may have been broken long before: the end is brought
-        // forward, by halves where nobody says when.
+        // A property that is judged at the end may have broken long before. Bisect, unless the
+        // scene knows the time.
         if (_smallest.SeenBy?.Invoke() is { } seen && seen < broken && BreaksBy(seen)) yield break;
         for (var step = 0; step < 10; step++)
         {
@@ -175,7 +173,7 @@ internal sealed class Shrinking
         var smaller = play();
         if (smaller.Violation is null || (_property is not null && smaller.Property != _property)) return false;
 
-        // Of a run that is cut off it is no news that something was not done.
+        // A run that is cut off proves no liveness violation.
         if (_smallest.IsSafety && !smaller.IsSafety) return false;
         _smallest = smaller;
         return true;

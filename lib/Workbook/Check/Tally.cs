@@ -2,7 +2,7 @@ using Workbook.Sim;
 
 namespace Workbook.Check;
 
-/// <summary>What is kept of a run when it is over.</summary>
+/// <summary>The facts that are kept about a finished run.</summary>
 internal sealed record Summary(
     Schedule Schedule,
     string? Violation,

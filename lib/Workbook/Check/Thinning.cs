@@ -4,10 +4,11 @@ namespace Workbook.Check;
 internal static class Thinning
 {
     /// <summary>Leaves groups out, large ones first, as long as that can be done.</summary>
-    /// <param name="kept">What is there; in the end, what could not be spared.</param>
-    /// <param name="leaveOut">Leaves a group out, and says whether that could be done.</param>
-    /// <param name="stop">Asked before each group: whether to leave it at what is left by
-    /// now.</param>
+    /// <param name="kept">The items. In the end it holds only those that are needed.</param>
+    /// <param name="leaveOut">Tries to leave a group out, and returns whether that worked.</param>
+    /// <param name="stop">
+    /// Called before each group; true stops with the items that are left.
+    /// </param>
     public static void Thin<T>(List<T> kept, Func<IReadOnlyList<T>, bool> leaveOut, Func<bool> stop)
     {
         for (var size = kept.Count; size > 0;)
@@ -21,7 +22,7 @@ internal static class Thinning
                 else from += group.Count;
             }
 
-            // What only something needed that is gone now can go, too.
+            // Repeat the last pass, because removing one item can make another unnecessary.
             if (size > 1 || kept.Count == before) size = Math.Min(size / 2, kept.Count);
         }
     }

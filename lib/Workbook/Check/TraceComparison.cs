@@ -18,7 +18,7 @@ public sealed record TraceComparison : IDisplay
     private TraceComparison(string left, string right, int same, bool differ, IReadOnlyList<Row> rows) =>
         (_left, _right, Same, Differ, _rows) = (left, right, same, differ, rows);
 
-    /// <summary>How many records are the same before the first that differs.</summary>
+    /// <summary>The number of equal records before the first difference.</summary>
     public int Same { get; }
 
     /// <summary>Whether the runs differ at all, as far as both are kept.</summary>
@@ -27,17 +27,17 @@ public sealed record TraceComparison : IDisplay
     /// <summary>A line of the table.</summary>
     /// <param name="Mark"><c>=</c> where both runs did the same, <c>≠</c> at the first difference,
     /// nothing after it.</param>
-    /// <param name="Left">What the one run did; empty when it had ended.</param>
-    /// <param name="Right">What the other did.</param>
+    /// <param name="Left">The first run's record; empty if the run had ended.</param>
+    /// <param name="Right">The second run's record.</param>
     private sealed record Row(string Mark, string Left, string Right);
 
     /// <summary>Compares two runs record by record.</summary>
-    /// <param name="left">The one run.</param>
-    /// <param name="right">The other.</param>
-    /// <param name="leftName">What to call the one: <c>rule on</c>.</param>
-    /// <param name="rightName">What to call the other.</param>
-    /// <param name="before">How many records to show that are the same.</param>
-    /// <param name="after">How many to show from the first difference on.</param>
+    /// <param name="left">The first run.</param>
+    /// <param name="right">The second run.</param>
+    /// <param name="leftName">The first run's name: <c>rule on</c>.</param>
+    /// <param name="rightName">The second run's name.</param>
+    /// <param name="before">The number of equal records to show.</param>
+    /// <param name="after">The number of records to show from the first difference on.</param>
     public static TraceComparison Of(
         Simulation left,
         Simulation right,

@@ -17,7 +17,7 @@ internal sealed class TraceDrawing(
     /// <summary>The event that broke a promise.</summary>
     public TraceRecord? Ringed { get; init; }
 
-    /// <summary>How all other messages and marks are drawn.</summary>
+    /// <summary>The emphasis of all other messages and marks.</summary>
     public Accent Background { get; init; }
 
     /// <summary>The records whose messages and marks are drawn; null for the whole trace.</summary>

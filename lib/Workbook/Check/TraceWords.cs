@@ -37,7 +37,7 @@ internal sealed partial class TraceWords
         }
     }
 
-    /// <summary>Who was cut off from the largest group of machines, and when.</summary>
+    /// <summary>The times during which machines were cut off from the largest group.</summary>
     public List<Stretch> Partitions { get; } = [];
 
     /// <summary>

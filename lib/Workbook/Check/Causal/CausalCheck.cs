@@ -15,7 +15,7 @@ internal sealed class CausalCheck
     private readonly Dictionary<(string Key, string Value), int> _puts = [];
     private readonly Dictionary<(string Key, int Session), List<int>> _putsIn = [];
 
-    // Of each session, how many steps come before a step.
+    // Each step's vector clock: the number of steps of each session that come before it.
     private readonly int[][] _past;
 
     public CausalCheck(IReadOnlyList<CausalOperation> steps)
@@ -44,24 +44,24 @@ internal sealed class CausalCheck
         }
     }
 
-    /// <summary>All that was read, with who put it; -1 for what was there before.</summary>
+    /// <summary>Every read of a key, with the put that it saw; -1 for the initial value.</summary>
     private IEnumerable<(int Read, string Key, int Put)> Reads => Enumerable.Range(0, _steps.Count)
         .Where(step => !_steps[step].IsPut)
-        .SelectMany(step =>
-            _steps[step].Values.Select(one => (step, one.Key, one.Value is null ? -1 : _puts[(one.Key, one.Value)])));
+        .SelectMany(step => _steps[step].Values.Select(
+            pair => (step, pair.Key, pair.Value is null ? -1 : _puts[(pair.Key, pair.Value)])));
 
     public Causality Run()
     {
         foreach (var step in _steps.Where(step => !step.IsPut))
         {
-            if (step.Values.FirstOrDefault(
-                one => one.Value is not null && !_puts.ContainsKey((one.Key, one.Value))) is { Key: { } key } nowhere)
+            if (step.Values.FirstOrDefault(pair => pair.Value is not null && !_puts.ContainsKey((pair.Key, pair.Value)))
+                is { Key: { } key } nowhere)
             {
                 return new("value from nowhere", $"{step.Session} read {key} = {nowhere.Value}, which nobody has put.");
             }
         }
 
-        foreach (var (read, _, put) in Reads.Where(one => one.Put >= 0)) _after[put].Add(read);
+        foreach (var (read, _, put) in Reads.Where(reading => reading.Put >= 0)) _after[put].Add(read);
         if (Circle(_after) is { } circle)
             return new(
                 "cyclic causality", $"{Chain(circle)}: each needs the one before it, and the first one the last.");
@@ -74,10 +74,10 @@ internal sealed class CausalCheck
             }
         }
 
-        // Whoever has seen one value of a key, and then reads another, takes that for the newer
-        // one.
+        // A session that has seen one value of a key and then reads another treats the second as
+        // newer.
         var taken = _after.Select(next => new List<int>(next)).ToArray();
-        foreach (var (read, key, put) in Reads.Where(one => one.Put >= 0))
+        foreach (var (read, key, put) in Reads.Where(reading => reading.Put >= 0))
         {
             foreach (var older in LastPuts(read, key).Where(older => older != put)) taken[older].Add(put);
         }
@@ -92,8 +92,7 @@ internal sealed class CausalCheck
     private bool IsBefore(int first, int second) => _past[second][_session[first]] > _place[first];
 
     /// <summary>
-    /// The last put of a key in each session that comes before a step: whatever holds of an earlier
-    /// one holds of it.
+    /// Each session's last put of a key before the step. Checking it covers the earlier puts, too.
     /// </summary>
     private IEnumerable<int> LastPuts(int step, string key)
     {
@@ -107,7 +106,7 @@ internal sealed class CausalCheck
     }
 
     /// <summary>
-    /// Goes through all steps, causes first, and notes what comes before each; a circle when there
+    /// Visits the steps, causes first, and computes their vector clocks. Returns a cycle if there
     /// is no such order.
     /// </summary>
     private List<int>? Circle(List<int>[] after)

@@ -4,14 +4,14 @@ using Workbook.Draw;
 namespace Workbook.Check;
 
 /// <summary>One step of a session: it put a value, or read one or several keys at once.</summary>
-/// <param name="Session">Whose step it is.</param>
+/// <param name="Session">The session's name.</param>
 /// <param name="IsPut">Whether it wrote.</param>
 /// <param name="Values">The keys with their values; null where there was none yet.</param>
 public sealed record CausalOperation(string Session, bool IsPut, IReadOnlyList<(string Key, string? Value)> Values)
 {
     /// <summary><c>c1 put x = 2</c>, <c>c2 read no x</c></summary>
     public override string ToString() =>
-        $"{Session} {(IsPut ? "put" : "read")} {string.Join(", ", Values.Select(one => one.Value is null ? $"no {one.Key}" : $"{one.Key} = {Texts.Visible(one.Value)}"))}";
+        $"{Session} {(IsPut ? "put" : "read")} {string.Join(", ", Values.Select(one => one.Value is null ? $"no {pair.Key}" : $"{pair.Key} = {Texts.Visible(pair.Value)}"))}";
 }
 
 /// <summary>
@@ -28,19 +28,19 @@ public sealed record CausalOperation(string Session, bool IsPut, IReadOnlyList<(
 [TypeFormatterSource]
 public sealed partial class CausalHistory : IDisplay
 {
-    /// <summary>What is written where there is no value.</summary>
+    /// <summary>The text for a missing value.</summary>
     private const string Missing = "-";
 
-    /// <summary>A history.</summary>
+    /// <summary>Creates a history from its steps.</summary>
     /// <param name="operations">The steps, those of each session in their order.</param>
     /// <exception cref="ArgumentException">A value of a key is put twice.</exception>
     public CausalHistory(IEnumerable<CausalOperation> operations)
     {
         Operations = [.. operations];
-        var puts = Operations.Where(one => one.IsPut)
-            .SelectMany(one => one.Values)
-            .CountBy(one => one)
-            .FirstOrDefault(one => one.Value > 1);
+        var puts = Operations.Where(step => step.IsPut)
+            .SelectMany(step => step.Values)
+            .CountBy(pair => pair)
+            .FirstOrDefault(counted => counted.Value > 1);
         if (puts.Value > 1)
             throw new ArgumentException(
                 $"{puts.Key.Key} = {puts.Key.Value} is put twice: give each put a value of its own.");
@@ -92,15 +92,15 @@ public sealed partial class CausalHistory : IDisplay
     /// <inheritdoc/>
     public MimeBundle ToMimeBundle() => MimeBundle.Text(ToString());
 
-    /// <summary>A line a session, as <see cref="Parse"/> reads it.</summary>
-    public override string ToString() => string.Join("\n", Operations.GroupBy(one => one.Session).Select(session =>
+    /// <summary>One line per session, as <see cref="Parse"/> reads it.</summary>
+    public override string ToString() => string.Join("\n", Operations.GroupBy(step => step.Session).Select(session =>
         $"{Texts.Quoted(session.Key)}: {string.Join(' ', session.Select(Text))}"));
 
     private static string Text(CausalOperation step)
     {
-        var keys = string.Join(',', step.Values.Select(one => Texts.Quoted(one.Key)));
-        var values = string.Join(',', step.Values.Select(one =>
-            one.Value switch { null => Missing, Missing => $"\"{Missing}\"", var value => Texts.Quoted(value) }));
+        var keys = string.Join(',', step.Values.Select(pair => Texts.Quoted(pair.Key)));
+        var values = string.Join(',', step.Values.Select(pair =>
+            pair.Value switch { null => Missing, Missing => $"\"{Missing}\"", var value => Texts.Quoted(value) }));
         if (step.IsPut) return $"put({keys},{values})";
         return step.Values.Count == 1 ? $"get({keys})={values}" : $"get_trans({keys})=({values})";
     }

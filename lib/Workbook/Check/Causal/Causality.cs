@@ -13,19 +13,18 @@ public sealed record Causality : IDisplay
     public Verdict Verdict => Anomaly.Length == 0 ? Verdict.Yes : Verdict.No;
 
     /// <summary>
-    /// What went wrong: <c>value from nowhere</c>, <c>cyclic causality</c>, <c>missing put</c>,
-    /// <c>overwritten value</c>, or <c>divergent order</c>, which is causal, and not causal+.
+    /// The anomaly: <c>value from nowhere</c>, <c>cyclic causality</c>, <c>missing put</c>,
+    /// <c>overwritten value</c>, or <c>divergent order</c>, which is causal but not causal+.
     /// </summary>
     public string Anomaly { get; }
 
     /// <summary>
-    /// What a session may expect and did not get, for a missing put or an overwritten value:
-    /// <c>read your writes</c>, <c>monotonic reads</c>, <c>monotonic writes</c>, or <c>writes
-    /// follow reads</c>.
+    /// The session guarantee that a missing put or an overwritten value breaks: <c>read your
+    /// writes</c>, <c>monotonic reads</c>, <c>monotonic writes</c>, or <c>writes follow reads</c>.
     /// </summary>
     public string Guarantee { get; }
 
-    /// <summary>Why, in English, step by step.</summary>
+    /// <summary>The reason, step by step.</summary>
     public string Reason { get; }
 
     /// <summary>The anomaly in plain words; empty if there is none.</summary>

@@ -10,8 +10,8 @@ public sealed partial class History
     /// share.
     /// </summary>
     /// <remarks>
-    /// Functions are <c>read</c> and <c>write</c>. It is not enough to look at each file for
-    /// itself: a fork goes through all of them.
+    /// The functions are <c>read</c> and <c>write</c>. Checking each file separately is not enough,
+    /// because a fork affects all files.
     /// </remarks>
     /// <exception cref="ArgumentException">Another function was called, or there are more than 16
     /// clients.</exception>
@@ -19,11 +19,12 @@ public sealed partial class History
 }
 
 /// <summary>
-/// What a group of clients saw in one order, and the groups into which it was forked then.
+/// The operations that a group of clients saw in the same order, and the groups into which it was
+/// then forked.
 /// </summary>
-/// <param name="Clients">Who was still together.</param>
-/// <param name="Shared">What all of them saw, in order.</param>
-/// <param name="Forks">Into whom they were forked; none when they stayed together.</param>
+/// <param name="Clients">The clients that were still together.</param>
+/// <param name="Shared">The operations that all of them saw, in order.</param>
+/// <param name="Forks">The groups after the fork; empty if they stayed together.</param>
 public sealed record ForkTree(
     IReadOnlyList<string> Clients, IReadOnlyList<Operation> Shared, IReadOnlyList<ForkTree> Forks)
 {
@@ -43,14 +44,16 @@ public sealed record ForkConsistency : IDisplay
     /// <summary>Yes, no, or unknown if the search gave up.</summary>
     public required Verdict Verdict { get; init; }
 
-    /// <summary>Why not, in a sentence without its full stop; otherwise empty.</summary>
+    /// <summary>
+    /// The reason for a no, as a sentence without its full stop; otherwise empty.
+    /// </summary>
     public string Reason { get; init; } = "";
 
-    /// <summary>What each saw; null where the answer is not yes.</summary>
+    /// <summary>The tree of the clients' views; null unless the verdict is yes.</summary>
     public ForkTree? Tree { get; init; }
 
     /// <summary>
-    /// How often clients were forked at least; 0 for one history, which is linearizable.
+    /// The smallest number of forks that explains the history; 0 if it is linearizable.
     /// </summary>
     public int Forks => Tree is null ? 0 : Count(Tree);
 
@@ -58,7 +61,9 @@ public sealed record ForkConsistency : IDisplay
     public MimeBundle ToMimeBundle() => Forks == 0 ? MimeBundle.Text(ToString()) : Picture().ToMimeBundle();
 
     /// <summary>Draws a tree of what each client saw.</summary>
-    /// <exception cref="InvalidOperationException">There is none.</exception>
+    /// <exception cref="InvalidOperationException">
+    /// The verdict is not yes, so there is no tree.
+    /// </exception>
     public TreeDiagram Picture()
     {
         var boxes = new List<TreeBox>();

@@ -4,9 +4,9 @@ using System.Text;
 namespace Workbook.Check;
 
 /// <summary>
-/// Looks for the tree of what clients saw, with the fewest forks. At each moment some clients are
-/// together: either an operation of one of them comes next for all, or they part, and each group is
-/// solved alone.
+/// Searches for the tree of the clients' views that has the fewest forks. At each point some
+/// clients are together. Either one client's operation comes next for all of them, or they split
+/// into groups that are solved separately.
 /// </summary>
 internal sealed class ForkSearch
 {
@@ -18,9 +18,9 @@ internal sealed class ForkSearch
     private readonly HashSet<string> _hopeless = [];
     private int _tried;
 
-    /// <param name="Operation">What was done.</param>
-    /// <param name="Key">On which file, by number.</param>
-    /// <param name="IsOptional">Nobody knows whether it was done.</param>
+    /// <param name="Operation">The operation.</param>
+    /// <param name="Key">The number of its file.</param>
+    /// <param name="IsOptional">Whether its outcome is unknown.</param>
     private sealed record Step(Operation Operation, int Key, bool IsOptional)
     {
         public bool IsWrite => Operation.Function == "write";
@@ -28,23 +28,23 @@ internal sealed class ForkSearch
 
     public ForkSearch(IReadOnlyList<Operation> operations)
     {
-        if (operations.FirstOrDefault(one => one.Function is not ("read" or "write")) is { } other)
+        if (operations.FirstOrDefault(operation => operation.Function is not ("read" or "write")) is { } other)
             throw new ArgumentException(
                 $"{other.Function} is neither read nor write: only those can be checked for forks.");
-        _keys = [.. operations.Select(one => one.Key ?? "").Distinct()];
+        _keys = [.. operations.Select(operation => operation.Key ?? "").Distinct()];
 
-        // A write that was never answered may have been done at any time, or never: it is a client
-        // of its own.
-        var done = operations.Where(one => one.Outcome == Outcome.Ok).GroupBy(one => one.Client)
-            .Select(client => (client.Key, client.OrderBy(one => one.Invoked).ToArray()));
-        var open = operations.Where(one => one.Outcome == Outcome.Unknown && one.Function == "write")
-            .Select(one => ($"{one.Client}?", new[] { one }));
+        // A write without an answer may happen at any time, or never, so it counts as a separate
+        // client.
+        var done = operations.Where(operation => operation.Outcome == Outcome.Ok).GroupBy(operation => operation.Client)
+            .Select(client => (client.Key, client.OrderBy(operation => operation.Invoked).ToArray()));
+        var open = operations.Where(operation => operation.Outcome == Outcome.Unknown && operation.Function == "write")
+            .Select(operation => ($"{operation.Client}?", new[] { operation }));
         (string Client, Operation[] Operations)[] all = [.. done, .. open];
         if (all.Length > MostClients)
             throw new ArgumentException(
                 $"There are {all.Length} clients and open writes; {MostClients} can be checked for forks.");
-        _clients = [.. all.Select(one => one.Client)];
-        _steps = [.. all.Select(one => one.Operations.Select(
+        _clients = [.. all.Select(client => client.Client)];
+        _steps = [.. all.Select(client => client.Operations.Select(
             step => new Step(step, Array.IndexOf(_keys, step.Key ?? ""), step.Outcome == Outcome.Unknown)))
             .Select(steps => steps.ToArray())];
     }
@@ -55,16 +55,16 @@ internal sealed class ForkSearch
         : new() { Verdict = Verdict.No, Reason = Reason() };
 
     /// <summary>
-    /// The tree with the fewest forks; null where there is none, or too much was tried.
+    /// The tree with the fewest forks; null if there is none, or if the search ran out of steps.
     /// </summary>
     private ForkTree? Search() => Enumerable.Range(0, Math.Max(1, _clients.Length))
         .Select(forks => Solve((1 << _clients.Length) - 1, new int[_clients.Length], new string?[_keys.Length], forks))
         .FirstOrDefault(tree => tree is not null || _tried > MostSteps);
 
-    /// <param name="together">The clients that have not parted, a bit each.</param>
-    /// <param name="placed">How many operations of each have their place.</param>
-    /// <param name="values">What the files hold.</param>
-    /// <param name="forks">How often clients may still part.</param>
+    /// <param name="together">The clients that are still together, one bit each.</param>
+    /// <param name="placed">The number of each client's operations that are already placed.</param>
+    /// <param name="values">The current value of each file.</param>
+    /// <param name="forks">The number of forks still allowed.</param>
     private ForkTree? Solve(int together, int[] placed, string?[] values, int forks)
     {
         string[] names = [.. Members(together).Where(client => !_steps[client][0].IsOptional)
@@ -100,20 +100,19 @@ internal sealed class ForkSearch
     }
 
     /// <summary>
-    /// Two groups that never hear of each other again, and how often each of them may part once
-    /// more.
+    /// Tries each split into two groups, and each way to share the remaining forks between them.
     /// </summary>
     private ForkTree[]? Parted(int together, int[] placed, string?[] values, int forks)
     {
         var lowest = together & -together;
-        for (var one = (together - 1) & together; one > 0; one = (one - 1) & together)
+        for (var group = (together - 1) & together; group > 0; group = (group - 1) & together)
         {
-            if ((one & lowest) == 0 || Unfinished(one, placed) == 0 || Unfinished(together & ~one, placed) == 0)
+            if ((group & lowest) == 0 || Unfinished(group, placed) == 0 || Unfinished(together & ~group, placed) == 0)
                 continue;
             for (var left = 0; left <= forks; left++)
             {
-                if (Solve(one, placed, values, left) is { } first
-                    && Solve(together & ~one, placed, values, forks - left) is { } second)
+                if (Solve(group, placed, values, left) is { } first
+                    && Solve(together & ~group, placed, values, forks - left) is { } second)
                 {
                     return [first, second];
                 }
@@ -136,7 +135,7 @@ internal sealed class ForkSearch
     }
 
     /// <summary>
-    /// Who still has operations; nobody when all that is left need not have happened.
+    /// The clients that still have operations; none if all remaining operations are optional.
     /// </summary>
     private int Unfinished(int together, int[] placed)
     {
@@ -145,7 +144,7 @@ internal sealed class ForkSearch
     }
 
     /// <summary>
-    /// Whether nothing that is still to come was over before this client's next operation began.
+    /// Whether no other client's next operation ended before this client's next operation began.
     /// </summary>
     private bool IsNext(int client, int together, int[] placed) =>
         !Members(together).Any(other => other != client
@@ -169,7 +168,7 @@ internal sealed class ForkSearch
     {
         var left = _steps.SelectMany(steps => steps)
             .Select(step => step.Operation)
-            .OrderBy(one => one.Invoked)
+            .OrderBy(operation => operation.Invoked)
             .ToList();
         if (left.Find(read => read.Function == "read"
             && read.Result is not null
@@ -196,7 +195,8 @@ internal sealed class ForkSearch
     private static bool Wrote(Operation write, Operation read) =>
         write.Function == "write" && write.Key == read.Key && write.Argument == read.Result;
 
-    private static string Told(Operation one) =>
-        one.Function == "write" ? $"{one.Client} wrote {one.Key} = {Texts.Visible(one.Argument)}"
-            : $"{one.Client} read {(one.Result is null ? $"no {one.Key}" : $"{one.Key} = {Texts.Visible(one.Result)}")}";
+    private static string Told(Operation operation) =>
+        operation.Function == "write"
+            ? $"{operation.Client} wrote {operation.Key} = {Texts.Visible(operation.Argument)}"
+            : $"{operation.Client} read {(one.Result is null ? $"no {operation.Key}" : $"{operation.Key} = {Texts.Visible(operation.Result)}")}";
 }

@@ -15,10 +15,10 @@ internal enum DatumKind
     /// <summary>A keyword, without its colon.</summary>
     Keyword,
 
-    /// <summary>Several in order.</summary>
+    /// <summary>An ordered collection.</summary>
     List,
 
-    /// <summary>Several in no order.</summary>
+    /// <summary>An unordered collection.</summary>
     Set,
 
     /// <summary>Keys and values in turn.</summary>
@@ -26,13 +26,13 @@ internal enum DatumKind
 }
 
 /// <summary>
-/// A value of EDN or JSON. What kind of number it is does not matter here: histories hold texts.
+/// A value of EDN or JSON. Numbers are kept as text, because histories hold only text.
 /// </summary>
 internal readonly record struct Datum(DatumKind Kind, string Text, Datum[]? Items = null)
 {
     /// <summary>
-    /// Deeper than this nothing is read: no history is, and a text made to overflow the stack must
-    /// not.
+    /// The maximum nesting depth. No history needs more, and the limit stops hostile input from
+    /// overflowing the stack.
     /// </summary>
     public const int Deepest = 64;
 
@@ -44,8 +44,8 @@ internal readonly record struct Datum(DatumKind Kind, string Text, Datum[]? Item
     public bool IsPair => Kind == DatumKind.List && Items!.Length == 2;
 
     /// <summary>
-    /// As it stands in a history: null for nil, what stands in the quotes for a text, the items
-    /// between brackets for several; those with blanks or marks in quotes.
+    /// The value as a history holds it: null for nil, a string without its quotes, or a collection
+    /// in brackets. Items with blanks or punctuation are quoted.
     /// </summary>
     public string? ToText()
     {

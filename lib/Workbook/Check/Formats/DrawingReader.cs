@@ -4,10 +4,10 @@ using System.Text;
 namespace Workbook.Check;
 
 /// <summary>
-/// Histories drawn with bars, as in the notes of lecture 7: <c>|-Wx1-|</c> is an operation from its
-/// call to its return, and columns are time. A row may have a label (<c>C1:</c>), which takes
-/// columns like all else. A bar without an end never returned. Operations whose ends stand in one
-/// column overlap, unless they stand in one row.
+/// Reads histories drawn with bars, as in the notes of lecture 7: <c>|-Wx1-|</c> is an operation
+/// from its call to its return, and columns are time. A row may have a label (<c>C1:</c>), whose
+/// columns count too. A bar without an end never returned. Operations with ends in the same column
+/// overlap, unless they are in the same row.
 /// </summary>
 internal static class DrawingReader
 {
@@ -20,10 +20,9 @@ internal static class DrawingReader
     public static IEnumerable<(Operation Operation, int Line)> Read(string text)
     {
         var read = Rows(text).ToList();
-        // W and R with an A among them are those of a key/value store, whose functions have other
-        // names.
-        return read.Exists(one => one.Operation.Function == "append")
-            ? read.Select(one => (InStore(one.Operation), one.Line))
+        // A drawing with an append is about a key/value store, where W and R mean put and get.
+        return read.Exists(drawn => drawn.Operation.Function == "append")
+            ? read.Select(drawn => (InStore(drawn.Operation), drawn.Line))
             : read;
     }
 
@@ -92,7 +91,7 @@ internal static class DrawingReader
     }
 
     /// <summary>
-    /// Where the text came through a word processor, its dashes and bars are others than one types.
+    /// Replaces the dashes and bars of word processors with the ones on a keyboard.
     /// </summary>
     private static string Plain(string text) => text.AsSpan().ContainsAny("─—–‐│├┤┃¦")
         ? text.Replace('─', '-').Replace('—', '-').Replace('–', '-').Replace('‐', '-')
@@ -124,8 +123,7 @@ internal readonly struct DrawnRow(string row, int line, string client)
         {
             var bar = Bar(at);
             var label = row[(at + 1)..bar.LabelEnd].Trim('-', ' ');
-            // What a client calls after a call without an end it calls because it gave up on that
-            // one.
+            // If a client makes another call after an unanswered one, it has given up on the first.
             var next = NextBar(bar.End);
             var returned = bar.IsClosed ? bar.End : next >= 0 ? next - 1 : Operation.Never;
             yield return new DrawnOperation(label, line).ToOperation(client, from, returned, bar.IsClosed);
@@ -160,7 +158,7 @@ internal readonly struct DrawnRow(string row, int line, string client)
         new(line,
             $"the bar '{Texts.Shown(row.AsSpan(start, end - start))}' in column {start + 1} has no end; it ends with -|, or with dashes where no reply came.");
 
-    /// <summary>Where the next bar begins; -1 when there is none.</summary>
+    /// <summary>The column of the next bar; -1 when there is none.</summary>
     private int NextBar(int end)
     {
         for (var at = end + 1; at < row.Length && row[at] != '#'; at++)

@@ -1,13 +1,12 @@
 namespace Workbook.Check;
 
 /// <summary>
-/// What stands in a bar. As in the lecture <c>Wx1</c> writes 1 to x and <c>Rx1</c> reads 1 from it;
-/// besides, <c>Ax1</c> appends, and <c>Cx1→2</c> (or <c>Cx1>2</c>) sets x from 1 to 2,
-/// <c>Cx1>2=false</c> finds that it is not 1. A name and a value that both have letters, or both
-/// digits, are parted by an equals sign: <c>Wx=a</c>, <c>Rk1=5</c>. A value in quotes may hold
-/// anything. Every other function is written as a call: <c>enqueue(q, 1)</c>, <c>dequeue(q) =
-/// 1</c>, <c>acquire(m)</c>; the letters too, <c>W(x, 1)</c>. A question mark at the end says that
-/// the client gave up waiting there.
+/// Parses the label of a bar. As in the lecture, <c>Wx1</c> writes 1 to x and <c>Rx1</c> reads 1
+/// from it. <c>Ax1</c> appends, <c>Cx1→2</c> (or <c>Cx1>2</c>) sets x from 1 to 2, and
+/// <c>Cx1>2=false</c> finds that x is not 1. An equals sign separates a name from a value that
+/// would run into it: <c>Wx=a</c>, <c>Rk1=5</c>. A value in quotes may hold anything. Any function
+/// can be written as a call: <c>enqueue(q, 1)</c>, <c>dequeue(q) = 1</c>, <c>acquire(m)</c>,
+/// <c>W(x, 1)</c>. A question mark at the end means that the client gave up waiting there.
 /// </summary>
 internal readonly struct DrawnOperation(string label, int line)
 {
@@ -47,7 +46,7 @@ internal readonly struct DrawnOperation(string label, int line)
         };
     }
 
-    /// <summary>The function that a letter stands for; null for what is no such letter.</summary>
+    /// <summary>The function that a letter abbreviates; null for any other text.</summary>
     private static string? Named(string letter) =>
         letter switch { "W" => "write", "R" => "read", "A" => "append", "C" => "cas", _ => null };
 
@@ -94,7 +93,8 @@ internal readonly struct DrawnOperation(string label, int line)
     }
 
     /// <summary>
-    /// A call, as <see cref="Operation.ToString"/> writes what it has no letter for.
+    /// Parses a call, in the form that <see cref="Operation.ToString"/> uses for functions without
+    /// a letter.
     /// </summary>
     private Operation Call(Operation operation, string given)
     {

@@ -1,8 +1,8 @@
 namespace Workbook.Check;
 
 /// <summary>
-/// Events in Clojure's data notation: one map a line, as in the key/value histories that Porcupine
-/// is tested with, or one vector of maps, as Jepsen's <c>history.edn</c>. Maps may bear a tag.
+/// Reads events in Clojure's data notation: one map per line, as in Porcupine's key/value
+/// histories, or one vector of maps, as in Jepsen's <c>history.edn</c>. Maps may have a tag.
 /// </summary>
 internal static class EdnEvents
 {

@@ -13,7 +13,7 @@ internal sealed class EdnText(string text, int line = 1, TextPool? pool = null)
     private int _at;
     private int _discards;
 
-    /// <summary>How many characters have been read.</summary>
+    /// <summary>The number of characters read.</summary>
     public int Place => _at;
 
     /// <summary>The line that is read; the first is 1.</summary>
@@ -80,8 +80,8 @@ internal sealed class EdnText(string text, int line = 1, TextPool? pool = null)
     }
 
     /// <summary>
-    /// Whether something comes before the bracket that closes what began in a line. Another closing
-    /// bracket, or the end of the text, is refused: it would be blamed on what comes after it else.
+    /// Whether another value comes before the closing bracket. A wrong closing bracket or the end
+    /// of the text is reported here, because a later error would blame the wrong place.
     /// </summary>
     public bool GoesOn(char closing, int from)
     {
@@ -141,7 +141,7 @@ internal sealed class EdnText(string text, int line = 1, TextPool? pool = null)
     {
         var from = Line;
         var start = ++_at;
-        // Most texts hold neither escapes nor line ends and are taken as they stand.
+        // Most strings have no escapes or line breaks, and can be copied directly.
         var end = text.AsSpan(start).IndexOfAny('"', '\\', '\n');
         if (end >= 0 && text[start + end] == '"')
         {
@@ -217,7 +217,9 @@ internal sealed class EdnText(string text, int line = 1, TextPool? pool = null)
         }
     }
 
-    /// <summary><c>#_</c> takes the next value away; several in a row take away as many.</summary>
+    /// <summary>
+    /// <c>#_</c> discards the next value; several in a row discard that many values.
+    /// </summary>
     private void SkipDiscarded()
     {
         if (++_discards > Datum.Deepest)

@@ -1,7 +1,7 @@
 namespace Workbook.Check;
 
 /// <summary>
-/// The members of an event, as they come in; what is missing or double is said with the line.
+/// Collects the members of an event, and reports a missing or duplicate member with its line.
 /// </summary>
 internal sealed class EventMembers(int line)
 {
@@ -35,8 +35,8 @@ internal sealed class EventMembers(int line)
     }
 
     /// <remarks>
-    /// A transaction says by its value what it is, so published ones often leave out the rest, and
-    /// the process where there is only one.
+    /// A transaction can be recognized by its value, so published histories often leave out the
+    /// function. They also leave out the process if there is only one.
     /// </remarks>
     public RecordedEvent ToEvent()
     {

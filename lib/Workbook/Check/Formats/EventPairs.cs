@@ -1,9 +1,9 @@
 namespace Workbook.Check;
 
 /// <summary>
-/// Puts the events of a log together to operations: each call with what became of it. The order of
-/// the events is the order of time, since logs write them one after the other; their times, which
-/// threads took for themselves, need not agree with it.
+/// Pairs each call in a log with its outcome, to make operations. The order of the lines is the
+/// order of time. Timestamps are ignored, because each thread takes its own and they may disagree
+/// with the log.
 /// </summary>
 internal sealed class EventPairs
 {
@@ -11,7 +11,7 @@ internal sealed class EventPairs
     private readonly Dictionary<string, int> _open = [];
     private long _now = -1;
 
-    /// <summary>A call, and what became of it.</summary>
+    /// <summary>A call and its outcome.</summary>
     internal sealed record Pair(RecordedEvent Call, long Invoked)
     {
         public long Returned { get; set; } = Operation.Never;
@@ -32,7 +32,7 @@ internal sealed class EventPairs
     }
 
     /// <summary>
-    /// The events of a text in whatever format; none where it holds something else.
+    /// The events of a text in any event format; empty if the text holds something else.
     /// </summary>
     public static IEnumerable<RecordedEvent> Events(string text) => FormatGuess.Of(text) switch
     {
@@ -42,7 +42,7 @@ internal sealed class EventPairs
         _ => [],
     };
 
-    /// <summary>Calls with what became of them, in the order of the calls.</summary>
+    /// <summary>The calls with their outcomes, in the order of the calls.</summary>
     public static IReadOnlyList<Pair> Of(IEnumerable<RecordedEvent> events) => Read(events)._pairs;
 
     private static EventPairs Read(IEnumerable<RecordedEvent> events)
@@ -95,9 +95,9 @@ internal sealed class EventPairs
     }
 
     /// <summary>
-    /// Jepsen runs many objects in one test by making each value a pair of key and value. That is
-    /// so when every call is such a pair; of a compare-and-set, whose value is a pair anyway, the
-    /// second half must be one again. A transaction names its objects itself.
+    /// Jepsen tests many objects at once by making each value a pair of key and value. We assume
+    /// this if every call has such a pair. A compare-and-set has a pair anyway, so its second half
+    /// must be a pair again. A transaction names its own objects.
     /// </summary>
     private bool AreKeyed() =>
         _pairs.Count > 0 && _pairs.TrueForAll(pair => pair.Call is { Key: null, Value: { IsPair: true } value }
@@ -111,7 +111,7 @@ internal sealed class EventPairs
         var (call, end) = (pair.Call, pair.End);
         var value = call.Value ?? Datum.Nil;
         var (key, argument) = keyed ? (value.Items![0].ToText(), value.Items[1]) : (call.Key, value);
-        // A return that names no value is about the one that its call has.
+        // A return without a value refers to the value of its call.
         var result = end?.Value is not { } returned ? argument
             : keyed && returned.IsPair ? returned.Items![1]
             : returned;
@@ -122,8 +122,7 @@ internal sealed class EventPairs
         };
         return Name(call) switch
         {
-            // What the call of a question bears is a guess, or was filled in afterwards: what was
-            // seen is what came back.
+            // A read's call may carry a guess or a value filled in later, so the return decides.
             FunctionNames.Read or FunctionNames.Get or FunctionNames.Dequeue =>
                 operation with { Result = operation.Outcome == Outcome.Ok ? result.ToText() : null },
             FunctionNames.CompareAndSet => CompareAndSet(operation, call, argument, result),
@@ -157,8 +156,8 @@ internal sealed class EventPairs
     }
 
     /// <summary>
-    /// A question about an element is answered yes or no, and so may be a change; a transaction
-    /// comes back with what it read.
+    /// Whether the result may differ from the argument: a query or a change may return true or
+    /// false, and a transaction returns its reads.
     /// </summary>
     private static bool Answers(RecordedEvent call, string returned) =>
         returned is "true" or "false" || Name(call) is FunctionNames.Contains or FunctionNames.Transaction;

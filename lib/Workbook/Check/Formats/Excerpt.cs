@@ -3,12 +3,11 @@ using System.Text;
 namespace Workbook.Check;
 
 /// <summary>
-/// Some operations of a history as they stand in the text that it was read from, in the same
-/// format.
+/// Copies some operations of a history from its original text, in the same format.
 /// </summary>
 internal static class Excerpt
 {
-    /// <summary>The events of some calls, a line each.</summary>
+    /// <summary>The events of some calls, one per line.</summary>
     /// <param name="text">The text.</param>
     /// <param name="pairs">All calls in it.</param>
     /// <param name="isKept">Whether a call is wanted, by its number.</param>

@@ -1,10 +1,10 @@
 namespace Workbook.Check;
 
-/// <summary>Tells from the look of a text which format it is in.</summary>
+/// <summary>Guesses the format of a text from its beginning.</summary>
 internal static class FormatGuess
 {
     /// <summary>
-    /// How much of a text is looked at. A log may begin with pages about other things.
+    /// The number of characters to look at. A log may begin with pages about other things.
     /// </summary>
     private const int Looked = 1 << 20;
 
@@ -41,8 +41,8 @@ internal static class FormatGuess
     }
 
     /// <summary>
-    /// JSON's members have names in quotes. Who forgets those, or takes single ones, means JSON all
-    /// the same: a colon follows the name, which in EDN stands before it. An array of nothing is
+    /// JSON has member names in double quotes. A name with single quotes, or followed by a colon,
+    /// is also meant as JSON: in EDN the colon comes before the name. An empty array is valid in
     /// both.
     /// </summary>
     private static bool IsJson(ReadOnlySpan<char> text)
@@ -66,7 +66,7 @@ internal static class FormatGuess
                 strange++;
             }
 
-            // A few odd characters may stand in a value; more than one in ten is no text.
+            // A value may hold a few odd characters, but more than one in ten means binary data.
             if (strange > 16 && strange * 10 > at) return at;
         }
 

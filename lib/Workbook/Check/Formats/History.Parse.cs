@@ -42,8 +42,8 @@ public sealed partial class History
     }
 
     /// <summary>
-    /// Some of the operations as they stand in the text that this history was read from, in the
-    /// same format: a part of a long log that can be shown to others.
+    /// Copies some operations from the text that this history was read from, in the same format.
+    /// Use it to show others a part of a long log.
     /// </summary>
     /// <param name="text">The text.</param>
     /// <param name="operations">Operations of this history.</param>
@@ -63,19 +63,18 @@ public sealed partial class History
     }
 
     /// <summary>
-    /// Where each operation began in the text that it was read from; empty when the history was not
-    /// read.
+    /// The line on which each operation began; empty if the history was not parsed from text.
     /// </summary>
     internal IReadOnlyList<int> Lines { get; } = [];
 
     /// <summary>
-    /// Where an operation of the list began in the text, as sentences about it begin; empty when
-    /// the history was not read.
+    /// The prefix <c>line N: </c> for a sentence about an operation; empty if the history was not
+    /// parsed from text.
     /// </summary>
     internal string Where(int operation) =>
         operation < Lines.Count ? string.Create(CultureInfo.InvariantCulture, $"line {Lines[operation]}: ") : "";
 
-    /// <summary>Of operations that are known to be well formed.</summary>
+    /// <summary>Skips validation, for operations that are known to be well formed.</summary>
     private History(List<Operation> operations, List<int> lines) => (Operations, Lines) = (operations, lines);
 
     private static History Parse(string text, HistoryFormat? format)
@@ -91,13 +90,13 @@ public sealed partial class History
             HistoryFormat.Json => EventPairs.Join(JsonOperations.ReadEvents(text)),
             _ => throw new ArgumentOutOfRangeException(nameof(format), format, "There is no such format."),
         };
-        // Of a history of nothing everything is true, which would hide that a test never began.
+        // An empty history passes every check, which would hide that a test never began.
         return history.Operations.Count > 0 ? history : throw new HistoryFormatException(
             1, "no client calls anything here; a history has at least one operation.");
     }
 
     /// <summary>
-    /// A history of operations whose times stand in the text, so that they may contradict each
+    /// Builds and validates a history whose times come from the text, and so may contradict each
     /// other.
     /// </summary>
     private static History Whole(IEnumerable<(Operation Operation, int Line)> read)
@@ -115,8 +114,8 @@ public sealed partial class History
     }
 
     /// <summary>
-    /// A history of events that were put together one after the other, each client having one call
-    /// open at a time.
+    /// Builds a history from paired events. Pairing has already checked that each client has one
+    /// call open at a time.
     /// </summary>
     internal static History OfPairs(List<Operation> operations, List<int> lines) => new(operations, lines);
 }

@@ -1,8 +1,6 @@
 namespace Workbook.Check;
 
-/// <summary>
-/// The ways to write a history down that <see cref="History.Parse(string)"/> reads.
-/// </summary>
+/// <summary>The formats that <see cref="History.Parse(string)"/> reads.</summary>
 public enum HistoryFormat
 {
     /// <summary>
@@ -14,13 +12,13 @@ public enum HistoryFormat
     JepsenLog,
 
     /// <summary>
-    /// Clojure's data notation, one map an event: <c>{:process 0, :type :invoke, :f :append, :key
+    /// Clojure's data notation, one map per event: <c>{:process 0, :type :invoke, :f :append, :key
     /// "0", :value "x"}</c>.
     /// </summary>
     Edn,
 
     /// <summary>
-    /// JSON, one object an event with the same members, or one object an operation, as
+    /// JSON with one object per event and the same members, or with one object per operation, as
     /// <see cref="History.ToJson"/> writes it.
     /// </summary>
     Json,

@@ -9,7 +9,7 @@ namespace Workbook.Check;
 public sealed class HistoryFormatException : Exception
 {
     /// <param name="line">The line that is wrong; the first is 1.</param>
-    /// <param name="sentence">What is wrong there, and what to do.</param>
+    /// <param name="sentence">A sentence that says what is wrong there, and what to do.</param>
     public HistoryFormatException(int line, string sentence)
         : base(string.Create(CultureInfo.InvariantCulture, $"line {line}: {sentence}")) => Line = line;
 

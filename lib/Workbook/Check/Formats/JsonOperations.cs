@@ -4,15 +4,15 @@ using System.Text.Json;
 namespace Workbook.Check;
 
 /// <summary>
-/// JSON of two kinds: an object an event, with the members that EDN has too (<c>process</c>,
-/// <c>type</c>, <c>f</c>, <c>value</c>, <c>key</c>), or an object an operation, with the members of
-/// <see cref="Operation"/>.
+/// Reads two kinds of JSON: one object per event, with the same members as EDN (<c>process</c>,
+/// <c>type</c>, <c>f</c>, <c>value</c>, <c>key</c>), or one object per operation, with the members
+/// of <see cref="Operation"/>.
 /// </summary>
 internal static class JsonOperations
 {
     private static readonly JsonEncodedText Client = JsonEncodedText.Encode("client");
 
-    /// <summary>The events of the text, or null when its first object is an operation.</summary>
+    /// <summary>Whether the first object of the text is an operation, not an event.</summary>
     public static bool AreOperations(string text)
     {
         var members = new List<(string Name, Datum Value)>();

@@ -27,7 +27,7 @@ internal sealed class JsonText
 
     public JsonText(string text) => _bytes = Encoding.UTF8.GetBytes(text);
 
-    /// <summary>Where the object that was read last begins and ends, in bytes.</summary>
+    /// <summary>The start and end of the last object read, in bytes.</summary>
     public (int From, int To) Place { get; private set; }
 
     /// <summary>The line of the object that was read last; the first is 1.</summary>
@@ -36,8 +36,9 @@ internal sealed class JsonText
     /// <summary>
     /// Reads the next object into the list, which is emptied first; false when there is none.
     /// </summary>
-    /// <exception cref="HistoryFormatException">The text is no JSON, or holds something else than
-    /// objects.</exception>
+    /// <exception cref="HistoryFormatException">
+    /// The text is not JSON, or holds something other than objects.
+    /// </exception>
     public bool Next(List<(string Name, Datum Value)> members)
     {
         members.Clear();
@@ -56,7 +57,9 @@ internal sealed class JsonText
         }
     }
 
-    /// <summary>What stands where the JSON breaks tells what to do.</summary>
+    /// <summary>
+    /// Builds the error message. The character at which the JSON breaks decides the advice.
+    /// </summary>
     private HistoryFormatException Broken(int line, int column)
     {
         var rest = _bytes.AsSpan();

@@ -23,8 +23,8 @@ internal static class LogEvents
             var at = line.Span.IndexOf(Mark, StringComparison.Ordinal);
             if (at < 0) continue;
             var fields = line.Span[(at + Mark.Length)..].TrimStart();
-            // A colon or a dash parts the logger's name from what it logs; a keyword's own colon
-            // has a letter after it.
+            // A colon or a dash separates the logger's name from its message. A keyword's colon has
+            // a letter after it.
             if (fields is ['-' or ':', ' ' or '\t', ..]) fields = fields[1..].TrimStart();
             MemoryMarshal.TryGetString(line, out _, out var from, out var length);
             yield return Event(number, fields, pool) with { Place = (from, from + length) };
@@ -51,7 +51,7 @@ internal static class LogEvents
         if (!fields.ContainsAnyExcept(Digits)) return new Datum(DatumKind.Word, pool.Of(fields));
         if (fields is "nil") return Datum.Nil;
 
-        // A tab ends the value, so that an error in any words behind it need not be read.
+        // A tab ends the value. An error message may follow, and we don't parse it.
         var tab = fields.IndexOf('\t');
         return new EdnText((tab < 0 ? fields : fields[..tab]).ToString(), number, pool).Read();
     }

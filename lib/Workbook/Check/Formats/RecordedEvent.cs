@@ -1,6 +1,6 @@
 namespace Workbook.Check;
 
-/// <summary>What became of a call, as Jepsen names it.</summary>
+/// <summary>The type of an event, as Jepsen names it.</summary>
 internal enum EventType
 {
     /// <summary>A client calls.</summary>
@@ -10,8 +10,8 @@ internal enum EventType
     Ok,
 
     /// <summary>
-    /// The call was certainly not done, whatever it was: a compare-and-set that failed tells
-    /// nothing about the value either.
+    /// The call certainly had no effect. A failed compare-and-set says nothing about the value
+    /// either.
     /// </summary>
     Fail,
 
@@ -20,7 +20,7 @@ internal enum EventType
 }
 
 /// <summary>
-/// One event of a log: a client calls a function, or learns what became of its call.
+/// One event of a log: a client calls a function, or learns the outcome of its call.
 /// </summary>
 internal readonly record struct RecordedEvent(int Line, string Process, EventType Type, string Function)
 {
@@ -28,17 +28,17 @@ internal readonly record struct RecordedEvent(int Line, string Process, EventTyp
     public string? Key { get; init; }
 
     /// <summary>
-    /// What was given or returned; null where the event names no value at all, which is something
-    /// else than nil.
+    /// The argument or the result; null if the event has no value at all, which is different from
+    /// nil.
     /// </summary>
     public Datum? Value { get; init; }
 
     /// <summary>
-    /// Where the event begins in the text and where it ends: in characters, and in bytes of JSON.
+    /// The start and end of the event in the text: in bytes for JSON, otherwise in characters.
     /// </summary>
     public (int From, int To) Place { get; init; }
 
-    /// <summary>Jepsen's injector of faults stands in the log like a client, but is none.</summary>
+    /// <summary>Jepsen's fault injector appears in the log like a client, but is not one.</summary>
     public bool IsNemesis => Process == "nemesis";
 
     public static EventType? TypeOf(ReadOnlySpan<char> name) => name switch

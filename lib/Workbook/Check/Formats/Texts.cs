@@ -4,9 +4,8 @@ using System.Text;
 namespace Workbook.Check;
 
 /// <summary>
-/// What the readers of all formats do with texts. Where several stand together, as in the list
-/// <c>[1 "New York"]</c>, one with blanks or marks in it is written in quotes, and everybody who
-/// takes such a text apart does it here.
+/// Quotes and splits text for all formats. In a list such as <c>[1 "New York"]</c>, an item with
+/// blanks or punctuation is written in quotes.
 /// </summary>
 internal static class Texts
 {
@@ -17,8 +16,8 @@ internal static class Texts
         [.. ",:;=#()[]{}\"", .. Enumerable.Range(0, 0x3001).Select(code => (char)code).Where(char.IsWhiteSpace)]);
 
     /// <summary>
-    /// A text as it can stand among others: in quotes if it has blanks or marks, or nothing in it;
-    /// <c>nil</c> where there is none.
+    /// Formats an item of a list: in quotes if it is empty or has blanks or marks, and <c>nil</c>
+    /// for null.
     /// </summary>
     public static string Quoted(string? text) => text switch
     {
@@ -29,13 +28,13 @@ internal static class Texts
     };
 
     /// <summary>
-    /// A text alone, as sentences show it: in quotes only where one could not see it, or would take
-    /// it for something else.
+    /// Formats a value for a sentence: in quotes only if it would otherwise be invisible or
+    /// ambiguous.
     /// </summary>
     public static string Visible(string? text) =>
         string.IsNullOrWhiteSpace(text) || Unquoted(text) != text ? Quoted(text) : text;
 
-    /// <summary>What <see cref="Quoted"/> was given.</summary>
+    /// <summary>The inverse of <see cref="Quoted"/>.</summary>
     public static string? Unquoted(string text)
     {
         var at = 0;
@@ -44,8 +43,8 @@ internal static class Texts
     }
 
     /// <summary>
-    /// Reads the text in quotes that begins at a place, and goes behind it; null, and stays there,
-    /// when it has no end.
+    /// Reads the quoted string at a position, and moves past it. Returns null, and does not move,
+    /// if the closing quote is missing.
     /// </summary>
     public static string? ReadQuoted(ReadOnlySpan<char> text, ref int at)
     {
@@ -63,9 +62,7 @@ internal static class Texts
         return read.ToString();
     }
 
-    /// <summary>
-    /// The first of some marks that stands outside of quotes; -1 when there is none.
-    /// </summary>
+    /// <summary>The position of the first mark outside quotes; -1 when there is none.</summary>
     public static int IndexOfAny(ReadOnlySpan<char> text, ReadOnlySpan<char> marks)
     {
         for (var at = 0; at < text.Length; at++)
@@ -77,9 +74,7 @@ internal static class Texts
         return -1;
     }
 
-    /// <summary>
-    /// The pieces of a text between separators. What is in quotes or brackets stays together.
-    /// </summary>
+    /// <summary>Splits a text at separators, except inside quotes or brackets.</summary>
     public static List<string> Pieces(ReadOnlySpan<char> text, ReadOnlySpan<char> separators)
     {
         var (pieces, from, depth) = (new List<string>(), 0, 0);
@@ -126,7 +121,7 @@ internal static class Texts
     }
 
     /// <summary>
-    /// Where the quotes end that begin at a place; behind the text when they do not.
+    /// The position of the closing quote; the length of the text if it is missing.
     /// </summary>
     public static int EndOfQuoted(ReadOnlySpan<char> text, int start)
     {
@@ -140,8 +135,7 @@ internal static class Texts
     }
 
     /// <summary>
-    /// A piece of the reader's text in a sentence about it: cut, and without characters that cannot
-    /// be seen.
+    /// Shortens a piece of input for an error message, and replaces invisible characters.
     /// </summary>
     public static string Shown(ReadOnlySpan<char> text)
     {
@@ -167,7 +161,7 @@ internal static class Texts
 }
 
 /// <summary>
-/// Gives the same text the same object: a history of a million operations names few clients,
+/// Reuses one string for equal texts. A history of a million operations has only a few clients,
 /// functions and values.
 /// </summary>
 internal sealed class TextPool

@@ -7,8 +7,9 @@ namespace Workbook.Check;
 public sealed partial class History
 {
     /// <summary>A history of the operations given.</summary>
-    /// <exception cref="ArgumentException">No clients could have seen these operations; one
-    /// sentence says which of them is wrong.</exception>
+    /// <exception cref="ArgumentException">
+    /// The operations are not a possible history; one sentence says which of them is wrong.
+    /// </exception>
     public History(IEnumerable<Operation> operations)
     {
         Operations = [.. operations];
@@ -22,8 +23,7 @@ public sealed partial class History
     public IReadOnlyList<string> Clients => [.. Operations.Select(operation => operation.Client).Distinct()];
 
     /// <summary>
-    /// What clients had done and seen by that time: a call that was open then is one that never
-    /// returned.
+    /// The history up to the given time. A call that was still open then never returns.
     /// </summary>
     internal History Until(long time) =>
         new(Operations.Where(operation => operation.Invoked <= time).Select(operation =>
@@ -32,8 +32,8 @@ public sealed partial class History
                 : operation with { Returned = Operation.Never, Outcome = Outcome.Unknown, Result = null }));
 
     /// <summary>
-    /// The operations that would have written a value, but failed: somebody who looks for its
-    /// writer finds them.
+    /// The failed operations that would have written a value. They help to explain a read of a
+    /// value that nobody wrote.
     /// </summary>
     internal IEnumerable<Operation> FailedWrites(string? value, string? key) => Operations.Where(operation =>
         value is not null
@@ -42,8 +42,8 @@ public sealed partial class History
         && operation.Argument == value);
 
     /// <summary>
-    /// Why no clients could have seen these operations, or null when all is well: each returns
-    /// after it was invoked, and a client has one call open at a time. Readers of files use this to
+    /// Finds the first flaw in a list of operations; null if there is none. Each operation must
+    /// return after it was invoked, and a client has one call open at a time. Parsers use this to
     /// name the line.
     /// </summary>
     public static HistoryFlaw? Flaw(IReadOnlyList<Operation> operations)
@@ -53,8 +53,7 @@ public sealed partial class History
             if (FlawOf(operations[index]) is { } sentence) return new(index, sentence);
         }
 
-        // Indices sorted by client and time: whatever is wrong between two calls of a client is
-        // wrong between two neighbours.
+        // Sort by client and time. If any two calls of a client overlap, then two neighbours do.
         var order = Enumerable.Range(0, operations.Count).ToArray();
         Array.Sort(order, (left, right) => (operations[left], operations[right]) switch
         {
@@ -93,7 +92,7 @@ public sealed partial class History
     public override string ToString() => string.Join(' ', Operations.OrderBy(operation => operation.Invoked));
 }
 
-/// <summary>What is wrong with a list of operations.</summary>
+/// <summary>A flaw in a list of operations.</summary>
 /// <param name="Index">The place of the operation in the list.</param>
-/// <param name="Sentence">What is wrong, and what to do.</param>
+/// <param name="Sentence">A sentence that says what is wrong, and what to do.</param>
 public readonly record struct HistoryFlaw(int Index, string Sentence);

@@ -3,13 +3,13 @@ using Workbook.Sim;
 namespace Workbook.Check;
 
 /// <summary>
-/// Writes down what clients do while they do it: <see cref="Invoke"/> gives a call, and the call is
-/// told how it ended.
+/// Records the operations of clients as they happen. <see cref="Invoke"/> returns a call, on which
+/// you then report the outcome.
 /// </summary>
 /// <remarks>
-/// No two events get the same time, because the recorder sees them one after the other: where the
-/// clock says the same (or there is none), the later event is one tick later. So the history has
-/// exactly the order of what happened. Threads may share a recorder, as clients of real servers do.
+/// No two events get the same time. If the clock has not moved, or there is no clock, the later
+/// event is recorded one tick later. So the history keeps the exact order of events. Threads may
+/// share a recorder, as clients of real servers do.
 /// </remarks>
 /// <param name="now">The clock to take times from: <c>() => run.Now</c> of a simulation; without
 /// one, events are counted 0, 1, 2 …</param>
@@ -26,16 +26,18 @@ public sealed class HistoryRecorder(Func<Instant>? now = null)
     /// </summary>
     public HistoryRecorder(Simulation run) : this(() => run.Now) => run.Crashed += machine => GiveUp(machine.Name);
 
-    /// <summary>How many operations were invoked so far.</summary>
+    /// <summary>The number of operations invoked so far.</summary>
     public int Count => _operations.Count;
 
     /// <summary>A client calls a function.</summary>
-    /// <param name="client">Who calls.</param>
-    /// <param name="function">What is called: <c>get</c>, <c>put</c>, <c>append</c>, <c>read</c>,
-    /// <c>write</c>, <c>cas</c>, …</param>
+    /// <param name="client">The client's name.</param>
+    /// <param name="function">
+    /// The function's name: <c>get</c>, <c>put</c>, <c>append</c>, <c>read</c>, <c>write</c>,
+    /// <c>cas</c>, …
+    /// </param>
     /// <param name="key">The object it is called on; null when there is only one.</param>
     /// <param name="argument">The value to write, put, append …; null when there is none.</param>
-    /// <param name="expected">What a compare-and-set wants to find.</param>
+    /// <param name="expected">The value that a compare-and-set expects.</param>
     /// <exception cref="ArgumentException">The client has a call open already.</exception>
     public Call Invoke(
         string client, string function, string? key = null, string? argument = null, string? expected = null)
@@ -82,7 +84,7 @@ public sealed class HistoryRecorder(Func<Instant>? now = null)
             End(_open[name], Outcome.Unknown, null);
     }
 
-    /// <summary>What was recorded so far. A call that has not ended is unknown.</summary>
+    /// <summary>The history so far. A call that has not ended has an unknown outcome.</summary>
     public History ToHistory()
     {
         using var held = _gate.EnterScope();
@@ -102,7 +104,8 @@ public sealed class HistoryRecorder(Func<Instant>? now = null)
     private long Tick() => _last = Math.Max(now?.Invoke().Ticks ?? 0, _last + 1);
 
     /// <summary>
-    /// A call that is open until one of these is called; what is called after that changes nothing.
+    /// An open call. The first method called on it sets its outcome, and later calls change
+    /// nothing.
     /// </summary>
     public readonly struct Call
     {

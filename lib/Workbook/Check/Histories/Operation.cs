@@ -3,7 +3,7 @@ using Workbook.Draw;
 
 namespace Workbook.Check;
 
-/// <summary>What a client learned about its operation.</summary>
+/// <summary>The outcome of an operation, as far as its client knows.</summary>
 public enum Outcome
 {
     /// <summary>
@@ -28,15 +28,19 @@ public enum Outcome
 /// and Wing 1990). Arguments and results are text as one would write them: <c>1</c>, <c>true</c>,
 /// <c>x 0 1 y</c>; null where there is none.
 /// </summary>
-/// <param name="Client">Who called. A client has one call open at a time.</param>
-/// <param name="Function">What was called, as models name it: <c>read</c>, <c>write</c>,
-/// <c>cas</c>, <c>get</c>, <c>put</c>, <c>append</c>, …</param>
-/// <param name="Invoked">When it was called. Only the order of times matters, so any unit will do:
-/// virtual ticks, lines of a file, nanoseconds.</param>
+/// <param name="Client">The client's name. A client has one call open at a time.</param>
+/// <param name="Function">
+/// The function, as models name it: <c>read</c>, <c>write</c>, <c>cas</c>, <c>get</c>, <c>put</c>,
+/// <c>append</c>, …
+/// </param>
+/// <param name="Invoked">
+/// The time of the call. Only the order of times matters, so any unit will do: virtual ticks, lines
+/// of a file, nanoseconds.
+/// </param>
 /// <param name="Returned">
-/// When it returned, or when the client gave up on it; <see cref="Never"/> when neither is known.
-/// Operation a comes before operation b when a returned at an earlier time than b was invoked; at
-/// the same time they are concurrent, because nobody knows which came first.
+/// The time at which it returned, or the client gave up; <see cref="Never"/> if neither happened.
+/// Operation a precedes operation b if a returned before b was invoked. With equal times they are
+/// concurrent, because nobody knows which came first.
 /// </param>
 public sealed record Operation(string Client, string Function, long Invoked, long Returned)
 {
@@ -54,41 +58,41 @@ public sealed record Operation(string Client, string Function, long Invoked, lon
     public string? Argument { get; init; }
 
     /// <summary>
-    /// The value that a compare-and-set wants to find; null where it wants nothing there, and in
-    /// all other operations.
+    /// The value that a compare-and-set expects; null if it expects no value, and in all other
+    /// operations.
     /// </summary>
     public string? Expected { get; init; }
 
     /// <summary>
-    /// What it returned; null for a read that found nothing, and where there is nothing to return
-    /// or the outcome is not Ok.
+    /// The result. It is null if a read found nothing, if the function returns nothing, or if the
+    /// outcome is not Ok.
     /// </summary>
     public string? Result { get; init; }
 
-    /// <summary>What the client learned.</summary>
+    /// <summary>The outcome, as far as the client knows.</summary>
     public Outcome Outcome { get; init; }
 
     /// <summary>
-    /// Whether this operation was over before the other one began, so that every order has to keep
-    /// them so.
+    /// Whether this operation ended before the other began, so that it comes first in every valid
+    /// order.
     /// </summary>
     public bool Precedes(Operation other) => Outcome != Outcome.Unknown && Returned < other.Invoked;
 
     /// <summary>
-    /// Who called, as sentences name it: <c>client 3</c>, and <c>row 2</c> of a drawing or
-    /// <c>client B</c> as they are.
+    /// The client's name in a sentence: <c>client 3</c>. The names <c>row 2</c> and <c>client B</c>
+    /// stay as they are.
     /// </summary>
     internal string Caller => Client.StartsWith("row ", StringComparison.Ordinal)
         || Client.StartsWith("client", StringComparison.OrdinalIgnoreCase) ? Client : $"client {Client}";
 
     /// <summary>
-    /// The operation and who called it, as sentences name them; of a long one the beginning.
+    /// The operation and its client, for a sentence. A long operation is shortened.
     /// </summary>
     internal string Named => $"{Words.Cut(ToString(), 60)} of {Caller}";
 
     /// <summary>
-    /// As the lecture's drawings write it, <c>Wx1</c> and <c>Rx1</c>; what they have no letter for
-    /// as a call: <c>cas(x, 3, 0) = true</c>.
+    /// Writes <c>Wx1</c> and <c>Rx1</c> as the lecture does, and other operations as calls:
+    /// <c>cas(x, 3, 0) = true</c>.
     /// </summary>
     public override string ToString()
     {

@@ -1,6 +1,6 @@
 namespace Workbook.Check;
 
-/// <summary>How the values force one operation to come before another.</summary>
+/// <summary>The ways in which values force one operation to come before another.</summary>
 internal enum ValueRule
 {
     /// <summary>The second sees what the first wrote.</summary>

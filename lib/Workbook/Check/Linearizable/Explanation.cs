@@ -3,8 +3,8 @@ using Workbook.Draw;
 namespace Workbook.Check;
 
 /// <summary>
-/// Why the operations of one object have no order: the smallest part that has none, and a sentence
-/// about it.
+/// The reason why one object's operations have no valid order: the smallest part that has none, and
+/// a sentence about it.
 /// </summary>
 internal sealed record Explanation(string Reason)
 {
@@ -25,8 +25,8 @@ internal sealed record Explanation(string Reason)
     public string? Nowhere { get; init; }
 
     /// <summary>
-    /// Explains what the search found, with bounded effort: where it is too much, with the
-    /// operation that the search got stuck at.
+    /// Explains the search's result, with bounded effort. If that is not enough, it names only the
+    /// operation at which the search got stuck.
     /// </summary>
     public static Explanation Of(IReadOnlyList<Operation> part, Model model, PartVerdict verdict, Func<bool> stop)
     {
@@ -42,8 +42,7 @@ internal sealed record Explanation(string Reason)
 
     private static Explanation Found(IReadOnlyList<Operation> part, Model model, PartVerdict verdict, Func<bool> stop)
     {
-        // The search that decided looks ahead, and so gives up before it gets stuck; this one goes
-        // as far as one can.
+        // The first search looks ahead and gives up early. This one goes as far as any order can.
         var space = model.Compile(part, exact: true);
         var line = new Timeline(part.Select(Entry.Of), space);
         var search = new Search(line, space, Memory, looksAhead: false);
@@ -65,7 +64,9 @@ internal sealed record Explanation(string Reason)
             };
         }
 
-        var last = isTold ? stuck : part.Where(one => one.Outcome == Outcome.Ok).MaxBy(one => one.Returned)!;
+        var last = isTold
+            ? stuck
+            : part.Where(operation => operation.Outcome == Outcome.Ok).MaxBy(operation => operation.Returned)!;
         if (part.Count > FewOperations && ValueOrder.Circle(Recent(part, last), part, model) is { Count: > 0 } recent)
         {
             var told = new CycleWords(recent, model);
@@ -90,8 +91,8 @@ internal sealed record Explanation(string Reason)
     }
 
     /// <summary>
-    /// The operations that returned last before that one did: in a long history it is mostly one of
-    /// these that it does not agree with.
+    /// The last operations that returned before the given one. In a long history, the conflict is
+    /// usually with one of them.
     /// </summary>
     private static List<Operation> Recent(IReadOnlyList<Operation> part, Operation last) =>
         [.. part.Where(operation => operation.Outcome == Outcome.Ok && operation.Returned <= last.Returned)

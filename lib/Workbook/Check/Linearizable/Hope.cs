@@ -1,9 +1,9 @@
 namespace Workbook.Check;
 
 /// <summary>
-/// When the operations come that a state must lead to, and those that could lead elsewhere; so that
-/// a search sees early what must go wrong later: a text that was put over while a get still has to
-/// see it, or one in which two appends stand the wrong way round.
+/// Lets the search look ahead and drop a state that must fail later. It knows when the operations
+/// come that need a certain state, and those that could change it. For example, a put may overwrite
+/// text that a later get must see, or two appends may be in the wrong order.
 /// </summary>
 internal sealed class Hope
 {
@@ -26,23 +26,22 @@ internal sealed class Hope
     public int Hopeless => _space.Hopeless;
 
     /// <summary>
-    /// The first moment from that one on at which an operation returns that needs a certain state;
-    /// the number of moments when there is none.
+    /// The first moment, from the given one on, at which an operation returns that needs a certain
+    /// state; the number of moments if there is none.
     /// </summary>
     public int NextNeed(int moment) => _nextNeed[moment];
 
     /// <summary>
-    /// Whether the state may become one in which the operation is possible, without any operation
-    /// that turns away from it.
+    /// Whether the state can grow into one that allows the operation, without being replaced.
     /// </summary>
     public bool MayReach(int state, int operation) => _space.MayReach(state, _meaning[operation]);
 
     /// <summary>
-    /// The operations that lead from that state to such as <see cref="MayReach"/> knows nothing of.
+    /// The operations that can replace this state, which <see cref="MayReach"/> does not consider.
     /// </summary>
     public Turns From(int state) => state == Hopeless ? _rescues : _replaces;
 
-    /// <summary>Which operations turn away, and how many do up to each.</summary>
+    /// <summary>A set of operations that replace the state, stored as prefix counts.</summary>
     internal sealed class Turns
     {
         private readonly int[] _before;

@@ -1,14 +1,14 @@
 namespace Workbook.Check;
 
 /// <summary>
-/// Orders of operations, and the points in time at which each of them can be thought to happen.
+/// Combines orders of operations, by giving each operation a linearization point.
 /// </summary>
 internal static class LinearOrder
 {
     /// <summary>
-    /// One order of all from an order of each object (Herlihy and Wing 1990, theorem 1): each
-    /// operation is given the earliest time that its object's order leaves it, which is before its
-    /// return, and all are sorted by that.
+    /// Merges the orders of all objects into one (Herlihy and Wing 1990, theorem 1). Each operation
+    /// gets the earliest time that its object's order allows, which is before its return. All are
+    /// then sorted by that time.
     /// </summary>
     public static IReadOnlyList<Operation> Merge(IEnumerable<IReadOnlyList<Operation>> orders)
     {

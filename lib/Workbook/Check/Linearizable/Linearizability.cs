@@ -2,7 +2,7 @@ using Workbook.Draw;
 
 namespace Workbook.Check;
 
-/// <summary>What a checker found. Unknown is never yes.</summary>
+/// <summary>A checker's answer. Unknown never counts as yes.</summary>
 public enum Verdict
 {
     /// <summary>It holds, and there is a witness.</summary>
@@ -21,11 +21,12 @@ public enum Verdict
 /// <summary>Why one operation must come before another.</summary>
 public enum Because
 {
-    /// <summary>The one had returned before the other was invoked.</summary>
+    /// <summary>The first had returned before the second was invoked.</summary>
     Time,
 
     /// <summary>
-    /// The values say so: what was read had been written before, and not yet been overwritten.
+    /// The values force it: a read must come after the write that it saw, and before the next
+    /// write.
     /// </summary>
     Value,
 }
@@ -33,10 +34,10 @@ public enum Because
 /// <summary>One operation must come before another in every order.</summary>
 /// <param name="First">The earlier one.</param>
 /// <param name="Second">The later one.</param>
-/// <param name="Because">Why.</param>
+/// <param name="Because">The reason.</param>
 public sealed record Constraint(Operation First, Operation Second, Because Because)
 {
-    /// <summary>How the values force it, if they do.</summary>
+    /// <summary>The way in which the values force it, if they do.</summary>
     internal ValueRule Rule { get; init; }
 
     /// <summary>The chain of constraints that this one follows from.</summary>
@@ -47,9 +48,9 @@ public sealed record Constraint(Operation First, Operation Second, Because Becau
 }
 
 /// <summary>
-/// Whether a history is linearizable: whether its operations can be put into one order that keeps
-/// every operation that was over before another began before it, and in which each returns what the
-/// model says (Herlihy and Wing 1990).
+/// The verdict on a history's linearizability (Herlihy and Wing 1990). A history is linearizable if
+/// its operations fit one order that respects real time, and in which each returns what the model
+/// says.
 /// </summary>
 [TypeFormatterSource]
 public sealed record Linearizability : IDisplay
@@ -75,8 +76,8 @@ public sealed record Linearizability : IDisplay
     public string Reason { get; init; } = "";
 
     /// <summary>
-    /// Yes: an order of all operations that took effect. What failed is left out, and what is
-    /// unknown where it need not have happened.
+    /// Yes: an order of all operations that took effect. It leaves out failed operations, and
+    /// unknown ones that need not have happened.
     /// </summary>
     public IReadOnlyList<Operation> Order { get; init; } = [];
 
@@ -86,28 +87,24 @@ public sealed record Linearizability : IDisplay
     public string? Key { get; init; }
 
     /// <summary>
-    /// No: the operations that make it impossible: those that the reason names, or so few that all
-    /// others could have happened at any time or never, with any result, and there would still be
-    /// no order. Not the very fewest where finding them takes too long; empty where none could be
-    /// found.
+    /// No: the operations that rule out every order. They are those that the reason names, or a
+    /// small set that has no order even if all others happen at any time or never, with any result.
+    /// The set may not be minimal if that takes too long, and is empty if none was found.
     /// </summary>
     public IReadOnlyList<Operation> Core { get; init; } = [];
 
     /// <summary>
-    /// No: the longest order that the search found before it got stuck, of the one object that has
-    /// none.
+    /// No: the longest partial order that the search found for the failing object.
     /// </summary>
     public IReadOnlyList<Operation> Longest { get; init; } = [];
 
     /// <summary>
-    /// No: the operation that no order could get past, the first to return of those that were left.
+    /// No: the operation that no order could get past. Of the remaining operations, it returns
+    /// first.
     /// </summary>
     public Operation? Stuck { get; init; }
 
-    /// <summary>
-    /// No: what must come before what, going round in a circle; empty when the reason is not a
-    /// circle.
-    /// </summary>
+    /// <summary>No: a cycle of constraints; empty if the reason is not a cycle.</summary>
     public IReadOnlyList<Constraint> Cycle { get; init; } = [];
 
     /// <summary>
@@ -117,12 +114,13 @@ public sealed record Linearizability : IDisplay
     public bool IsRefused { get; init; }
 
     /// <summary>
-    /// How many times the search asked the model whether an operation could come next.
+    /// The number of times that the search asked the model whether an operation could come next.
     /// </summary>
     public long Steps { get; init; }
 
     /// <summary>
-    /// How many different situations (what is done, and the state it left) the search came to.
+    /// The number of different situations that the search reached. A situation is a set of done
+    /// operations and the resulting state.
     /// </summary>
     public long Situations { get; init; }
 
@@ -130,11 +128,13 @@ public sealed record Linearizability : IDisplay
     internal string? Nowhere { get; init; }
 
     /// <summary>
-    /// No: the fewest operations that show to others what is wrong: one that no order gets past,
-    /// and all that it takes for that. <see cref="History.Excerpt"/> writes them down.
+    /// No: the fewest operations that show the problem to others. They are one that no order gets
+    /// past, and those needed for that. <see cref="History.Excerpt"/> prints them.
     /// </summary>
-    /// <param name="limits">How much may be spent; 30 seconds and 2 GB when not given. Afterwards
-    /// it is as small as it got.</param>
+    /// <param name="limits">
+    /// The search's limits; 30 seconds and 2 GB by default. At a limit, the result is the smallest
+    /// found so far.
+    /// </param>
     public IReadOnlyList<Operation> Smallest(SearchLimits? limits = null)
     {
         if (Stuck is null) return [];
@@ -145,11 +145,10 @@ public sealed record Linearizability : IDisplay
     }
 
     /// <summary>
-    /// No: what the object would have had to begin with for an order to exist after all; null when
-    /// nothing was found. See <see cref="Model.StartingAt"/>.
+    /// No: an initial value that would make the history linearizable; null if none was found. See
+    /// <see cref="Model.StartingAt"/>.
     /// </summary>
-    /// <param name="limits">How much the search may take; 30 seconds and 2 GB when not
-    /// given.</param>
+    /// <param name="limits">The search's limits; 30 seconds and 2 GB by default.</param>
     public string? PossibleStart(SearchLimits? limits = null) => Stuck is not null
         && Model!.StartFor(Stuck) is { } start
         && Model.WithInitial(start) is { } other
@@ -185,7 +184,7 @@ public sealed record Linearizability : IDisplay
     }
 }
 
-/// <summary>How much a search may take before it says <em>unknown</em>.</summary>
+/// <summary>The resources that a search may use before it says <em>unknown</em>.</summary>
 public sealed record SearchLimits
 {
     /// <summary>
@@ -201,11 +200,13 @@ public sealed record SearchLimits
     public long Steps { get; init; } = long.MaxValue;
 
     /// <summary>
-    /// Bytes that the situations seen may take, of all objects that are searched at the same time;
-    /// 2 GB when not set.
+    /// The memory for remembered situations in bytes, shared by all objects that are searched at
+    /// the same time; 2 GB by default.
     /// </summary>
     public long Memory { get; init; } = 2L << 30;
 
-    /// <summary>How many cores search, each an object; all of this machine when not set.</summary>
+    /// <summary>
+    /// The number of cores, each searching one object; all of the machine's cores by default.
+    /// </summary>
     public int? Workers { get; init; }
 }

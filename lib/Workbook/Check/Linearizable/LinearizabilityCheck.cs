@@ -11,9 +11,8 @@ public sealed partial class History
     /// began must come first. The check never throws: if it cannot decide, the verdict is
     /// <em>unknown</em>.
     /// </summary>
-    /// <param name="model">What the object does; guessed from the functions when not given.</param>
-    /// <param name="limits">How much the search may take; 30 seconds and 2 GB when not
-    /// given.</param>
+    /// <param name="model">The object's model; by default it is guessed from the functions.</param>
+    /// <param name="limits">The search's limits; 30 seconds and 2 GB by default.</param>
     public Linearizability IsLinearizable(Model? model = null, SearchLimits? limits = null)
     {
         model ??= Model.Guess(this);
@@ -59,8 +58,8 @@ internal sealed class LinearizabilityCheck(History history, Model model, SearchL
     }
 
     /// <summary>
-    /// No order of one part is no order; the first such part is the one that is told of, whichever
-    /// core found one first.
+    /// If one part has no order, the history has none. The first such part is reported, whichever
+    /// core finished first.
     /// </summary>
     private Linearizability Together()
     {
@@ -94,7 +93,7 @@ internal sealed class LinearizabilityCheck(History history, Model model, SearchL
             {
                 Steps = steps,
                 Situations = situations,
-                Order = LinearOrder.Merge(verdicts.Select(one => one.Order)),
+                Order = LinearOrder.Merge(verdicts.Select(verdict => verdict.Order)),
             };
         }
 

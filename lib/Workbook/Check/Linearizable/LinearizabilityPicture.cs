@@ -12,7 +12,7 @@ internal static class LinearizabilityPicture
     private const int Around = 4;
 
     /// <summary>
-    /// Of a longer history only so many operations are handed on, of which a window is drawn.
+    /// The most operations that are passed to the timeline, which draws a window of them.
     /// </summary>
     private const int MostTaken = 20_000;
 
@@ -51,15 +51,15 @@ internal static class LinearizabilityPicture
         };
 
     /// <summary>
-    /// What is taken from all times. Nothing, usually; but nanoseconds since 1970 are longer than a
-    /// floating-point number is exact, and two of them that differ by a little must not become one.
+    /// The offset that is subtracted from all times, usually 0. Nanoseconds since 1970 exceed the
+    /// precision of a double, so two close times would otherwise become equal.
     /// </summary>
     private static Int128 Origin(List<Operation> shown) =>
         shown.Count > 0 && shown.Max(operation => Int128.Abs(operation.Invoked)) > 1L << 50 ? shown[0].Invoked : 0;
 
     /// <summary>
-    /// Of a no the operations of the one object that has no order, from shortly before those that
-    /// make it impossible to shortly after them; where these lie far apart they alone.
+    /// For a no: the failing object's operations around the core, or only the core if its
+    /// operations are far apart.
     /// </summary>
     private static IEnumerable<Operation> Shown(Linearizability verdict)
     {
@@ -83,7 +83,7 @@ internal static class LinearizabilityPicture
     }
 
     /// <summary>
-    /// What makes it impossible, or, where that is not known, the operation that no order could get
+    /// The operations that rule out every order, or else the operation that no order could get
     /// past.
     /// </summary>
     private static IReadOnlyList<Operation> Core(Linearizability verdict) =>
@@ -91,8 +91,8 @@ internal static class LinearizabilityPicture
             ? verdict.Core : verdict.Stuck is { } stuck ? [stuck] : [];
 
     /// <summary>
-    /// The row of each client: as they stand in the history, or by number where they have nothing
-    /// but numbers to tell them apart.
+    /// The row of each client: in the history's order, or by number if their names differ only in a
+    /// number.
     /// </summary>
     private static Dictionary<string, int> Clients(History history, List<Operation> shown)
     {

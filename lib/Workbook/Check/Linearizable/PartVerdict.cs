@@ -1,6 +1,6 @@
 namespace Workbook.Check;
 
-/// <summary>What the search of one object's operations came to.</summary>
+/// <summary>The result of searching one object's operations.</summary>
 internal sealed record PartVerdict(SearchEnd End)
 {
     /// <summary>The order found; when there is none, the longest part of one.</summary>
@@ -12,7 +12,7 @@ internal sealed record PartVerdict(SearchEnd End)
     /// </summary>
     public Operation? Stuck { get; init; }
 
-    /// <summary>Why there is none, where that was found without a search.</summary>
+    /// <summary>The reason why there is no order, if it was found without a search.</summary>
     public Explanation? Why { get; init; }
 
     public long Steps { get; init; }
@@ -21,7 +21,7 @@ internal sealed record PartVerdict(SearchEnd End)
 
     public bool WasFull { get; init; }
 
-    /// <summary>What a reader's model threw, as a sentence.</summary>
+    /// <summary>The exception of a reader's model, as a sentence.</summary>
     public string? Failure { get; init; }
 
     public static PartVerdict Of(IReadOnlyList<Operation> part, Model model, SearchLimits limits, Func<bool>? stop)

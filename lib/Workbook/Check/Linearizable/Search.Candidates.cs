@@ -3,8 +3,7 @@ using System.Numerics;
 namespace Workbook.Check;
 
 /// <summary>
-/// The ways that are still open: for each situation on the way to the present one, what could be
-/// done next in it.
+/// The backtracking stack: for each situation on the current path, the operations still to try.
 /// </summary>
 internal sealed partial class Search
 {
@@ -12,10 +11,7 @@ internal sealed partial class Search
 
     private readonly record struct Candidate(int Operation, int State);
 
-    /// <summary>
-    /// Of so many operations that need a certain state is asked whether they can still have it;
-    /// later ones are asked about later.
-    /// </summary>
+    /// <summary>The search looks ahead to this many operations that need a certain state.</summary>
     private const int MostNeeds = 8;
 
     private readonly Hope? _hope;
@@ -25,9 +21,7 @@ internal sealed partial class Search
     private readonly long _mostForks;
     private int _depth;
 
-    /// <summary>
-    /// Takes the next way of the newest fork, and goes back to where that fork was.
-    /// </summary>
+    /// <summary>Backtracks to the newest fork, and takes its next candidate.</summary>
     private (int Operation, int After, int From) TakeCandidate()
     {
         var fork = _forks[_depth - 1];
@@ -41,12 +35,13 @@ internal sealed partial class Search
         return (candidate.Operation, candidate.State, fork.State);
     }
 
-    /// <summary>The search is in a new situation: notes what could be done in it.</summary>
+    /// <summary>Records the candidates of a new situation.</summary>
     /// <param name="last">The operation done last, or none.</param>
     /// <param name="from">The state before it.</param>
-    /// <param name="idle">Whether it made no return and no operation that changes nothing
-    /// possible.</param>
-    /// <returns>False when there is no room for it.</returns>
+    /// <param name="idle">
+    /// Whether the last operation enabled no return and no pure operation.
+    /// </param>
+    /// <returns>False if the memory is used up.</returns>
     private bool Arrive(int last, int from, bool idle)
     {
         NoteLongest();
@@ -76,8 +71,8 @@ internal sealed partial class Search
     }
 
     /// <summary>
-    /// What was lost to everybody's eyes cannot be done again where it is seen; so that is tried
-    /// only when nothing else will do.
+    /// Moves candidates with a hopeless state to the end, so that they are tried last. A write that
+    /// nobody sees can't be used later to explain a read.
     /// </summary>
     private void HopelessLast(Span<Candidate> candidates)
     {
@@ -116,9 +111,8 @@ internal sealed partial class Search
     }
 
     /// <summary>
-    /// Whether the operation done last was done too early: it is optional and this one does the
-    /// same without it; or this one is the one that returns now, and the other could as well come
-    /// after it.
+    /// Whether the last operation was done too early. Either it is optional and this one gives the
+    /// same state without it, or this one returns now and the two can be swapped.
     /// </summary>
     private bool IsIdle(int operation, int after, int last, int from)
     {
@@ -131,9 +125,8 @@ internal sealed partial class Search
     }
 
     /// <summary>
-    /// Whether, after this operation, one of the next to return that need a certain state cannot
-    /// find it any more: nothing that turns to another state is open, nor will be before that
-    /// return.
+    /// Whether this operation makes an upcoming one impossible: that one needs a state that can't
+    /// be reached, and nothing can replace the state before it returns.
     /// </summary>
     private bool IsHopeless(int operation, int after)
     {
@@ -171,8 +164,8 @@ internal sealed partial class Search
         operation == next || (operation < _invokedBefore[_now] && IsDone(operation));
 
     /// <summary>
-    /// An optional operation that changes nothing now may as well not be done, and of equal ones
-    /// the first goes first.
+    /// Skips an optional operation that changes nothing. Equal optional operations are done in
+    /// order.
     /// </summary>
     private bool IsOptionUseful(int operation, int after)
     {
@@ -182,18 +175,18 @@ internal sealed partial class Search
     }
 
     /// <summary>
-    /// The longest order up to the latest moment that the search came to; kept in step with the
-    /// present one by its shared beginning.
+    /// The longest order up to the latest moment reached. An update copies only the part that
+    /// differs from the current order.
     /// </summary>
     private int[] _longest = [];
     private int _longestLength;
     private int _longestMoment = None;
     private int _sharedWithLongest;
 
-    /// <summary>The longest order up to the latest moment that the search came to.</summary>
+    /// <summary>The longest order up to the latest moment that the search reached.</summary>
     public ReadOnlySpan<int> Longest => _longest.AsSpan(0, _longestLength);
 
-    /// <summary>The latest moment that the search came to.</summary>
+    /// <summary>The latest moment that the search reached.</summary>
     public int LatestMoment => _longestMoment;
 
     private void NoteLongest()

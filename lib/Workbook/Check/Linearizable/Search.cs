@@ -3,7 +3,7 @@ using System.Runtime.CompilerServices;
 
 namespace Workbook.Check;
 
-/// <summary>How a search ended.</summary>
+/// <summary>The ways in which a search can end.</summary>
 internal enum SearchEnd
 {
     Found,
@@ -23,7 +23,7 @@ internal enum SearchEnd
 /// linearization).</item>
 /// <item>One that changes nothing is done as soon as it is possible.</item>
 /// <item>Of open operations that mean the same, the one that returns first goes first.</item>
-/// <item>What could as well be done later, or never, is not done now; see
+/// <item>An operation that could as well be done later, or never, is not done now; see
 /// <see cref="IsIdle"/>.</item>
 /// </list>
 /// Each of them turns an order that it leaves out into another one that it finds, in which fewer
@@ -43,8 +43,8 @@ internal sealed partial class Search
     private readonly bool[] _isPure;
 
     /// <summary>
-    /// Where the search is: the moment, the state, which open operations are done, which are open,
-    /// and who has each slot.
+    /// The current moment. The fields below hold the state, the done and the open operations, and
+    /// the holder of each slot.
     /// </summary>
     private int _now;
     private int _state;
@@ -58,17 +58,18 @@ internal sealed partial class Search
     private int _length;
 
     /// <summary>
-    /// For the first of those that mean the same: the look in which each meaning was last met, and
-    /// where its candidate is.
+    /// For each meaning: the look in which it was last met, and the index of its candidate.
     /// </summary>
     private readonly int[] _met, _candidateOf;
     private int _look;
 
     /// <param name="line">The operations.</param>
-    /// <param name="space">What they mean.</param>
+    /// <param name="space">The model's states and the operations' meanings.</param>
     /// <param name="bytes">Memory for the situations.</param>
-    /// <param name="looksAhead">Whether to leave out what must go wrong later; without, a search
-    /// that finds no order gets as far as one can get.</param>
+    /// <param name="looksAhead">
+    /// Whether to skip states that must fail later. Without it, a failing search gets as far as any
+    /// order can.
+    /// </param>
     public Search(Timeline line, StateSpace space, long bytes, bool looksAhead = true)
     {
         (_line, _next) = (line, new Transitions(space));
@@ -85,10 +86,10 @@ internal sealed partial class Search
         _hope = !looksAhead || space.Hopeless == StateSpace.Impossible ? null : new Hope(line, space);
     }
 
-    /// <summary>How many times the model was asked, from memory or not.</summary>
+    /// <summary>The number of model steps, cached or not.</summary>
     public long Steps { get; private set; }
 
-    /// <summary>How many situations the search came to.</summary>
+    /// <summary>The number of situations that the search reached.</summary>
     public long Count => _seen.Count;
 
     /// <summary>Whether situations had to be forgotten.</summary>
@@ -104,8 +105,8 @@ internal sealed partial class Search
     /// <summary>
     /// Looks for an order until there is one, there can be none, or the limits are reached.
     /// </summary>
-    /// <param name="mostSteps">When to give up.</param>
-    /// <param name="stop">Asked every now and then: whether to give up.</param>
+    /// <param name="mostSteps">The number of steps after which it gives up.</param>
+    /// <param name="stop">Called from time to time; true gives up.</param>
     public SearchEnd Run(long mostSteps, Func<bool>? stop = null)
     {
         if (_line.Moments == 0) return SearchEnd.Found;
@@ -142,8 +143,8 @@ internal sealed partial class Search
     }
 
     /// <summary>
-    /// Does what is possible and changes nothing, and goes past all returns of operations that are
-    /// done. False when the operation done last made neither possible.
+    /// Does all pure operations that are possible, and moves past the returns of done operations.
+    /// False if it could do neither.
     /// </summary>
     private bool Settle()
     {

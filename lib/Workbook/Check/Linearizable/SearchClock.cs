@@ -3,8 +3,8 @@ using System.Diagnostics;
 namespace Workbook.Check;
 
 /// <summary>
-/// Real time and real cores for a check: the one place of the checker that knows of either.
-/// Verdicts do not depend on them, but for a search that is ended by its time limit.
+/// The checker's only use of real time and real cores. Verdicts do not depend on them, unless a
+/// search reaches its time limit.
 /// </summary>
 internal sealed class SearchClock(TimeSpan limit)
 {
@@ -19,7 +19,7 @@ internal sealed class SearchClock(TimeSpan limit)
     /// <summary>Whether the time is over.</summary>
     public bool IsOver => Stopwatch.GetElapsedTime(_start) >= limit;
 
-    /// <summary>The same, to hand on.</summary>
+    /// <summary><see cref="IsOver"/> as a method, to pass as a delegate.</summary>
     public bool HasEnded() => IsOver;
 
     /// <summary>Whether a part before this one has already decided.</summary>
@@ -37,10 +37,12 @@ internal sealed class SearchClock(TimeSpan limit)
     }
 
     /// <summary>Does the parts one after the other, or several at a time where that pays.</summary>
-    /// <param name="parts">How many parts.</param>
-    /// <param name="operations">How many operations they have in all.</param>
-    /// <param name="workers">How many cores to use at most.</param>
-    /// <param name="search">What to do with a part; it is told how many cores are at work.</param>
+    /// <param name="parts">The number of parts.</param>
+    /// <param name="operations">The total number of operations.</param>
+    /// <param name="workers">The maximum number of cores.</param>
+    /// <param name="search">
+    /// Searches one part. It gets the part's index and the number of cores in use.
+    /// </param>
     public void ForEach(int parts, long operations, int? workers, Action<int, int> search)
     {
         var cores = Math.Min(parts, Math.Max(1, workers ?? Environment.ProcessorCount));

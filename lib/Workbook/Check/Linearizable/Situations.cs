@@ -1,9 +1,9 @@
 namespace Workbook.Check;
 
 /// <summary>
-/// The situations that a search came to: the moment, the state, and which open operations are done.
-/// One flat table with open addressing, a few words for each, so that a look-up touches one or two
-/// lines of the processor's cache and makes no object.
+/// The situations that a search has reached: the moment, the state, and the open operations that
+/// are done. They are kept in one flat table with open addressing, so that a lookup touches one or
+/// two cache lines and allocates nothing.
 /// </summary>
 internal sealed class Situations
 {
@@ -18,7 +18,7 @@ internal sealed class Situations
     private long _count;
 
     /// <param name="words">Words of bits that say what is done.</param>
-    /// <param name="bytes">How much memory to take at most.</param>
+    /// <param name="bytes">The memory limit.</param>
     public Situations(int words, long bytes)
     {
         (_words, _stride, _mostWords) = (words, words + 1, Math.Min(bytes / sizeof(ulong), Array.MaxLength));
@@ -27,18 +27,17 @@ internal sealed class Situations
     }
 
     /// <summary>
-    /// How many different ones were added, counting again those that were forgotten and came back.
+    /// The number of situations added. A forgotten one that comes back counts again.
     /// </summary>
     public long Count { get; private set; }
 
     /// <summary>
-    /// Whether memory is used up, so that new situations take the places of old ones. What is
-    /// forgotten is searched again when the search comes back to it: that takes time, and changes
-    /// no verdict.
+    /// Whether the memory is used up, so that new situations replace old ones. A forgotten
+    /// situation may be searched again. That costs time, but changes no verdict.
     /// </summary>
     public bool IsFull { get; private set; }
 
-    /// <summary>Adds a situation; false when the search came to it before.</summary>
+    /// <summary>Adds a situation; false if it is already there.</summary>
     public bool Add(int moment, int state, ReadOnlySpan<ulong> done)
     {
         // No situation has the key 0, which marks an empty place.

@@ -1,14 +1,13 @@
 namespace Workbook.Check;
 
 /// <summary>
-/// Finds the smallest part of a history that shows what is wrong with it, to be told to others. It
-/// is not enough that the part has no order: of a read alone, without the write that it saw, that
-/// is true, too.
+/// Finds the smallest part of a history that shows its problem to others. It is not enough that the
+/// part has no order, because a read without its write has none either.
 /// </summary>
 /// <remarks>
-/// The first return that no order gets past stays. All else may go, as long as there is no order
-/// with it, there is one without it, and what it saw can still be explained if times are left
-/// aside.
+/// The first return that no order gets past is kept. Other operations are removed as long as three
+/// things hold: there is no order with that return, there is one without it, and its result can be
+/// explained if times are ignored.
 /// </remarks>
 internal sealed class SmallestHistory
 {
@@ -19,8 +18,8 @@ internal sealed class SmallestHistory
     private readonly List<Operation> _returns;
 
     /// <param name="part">The operations of an object that has no order.</param>
-    /// <param name="model">What the object does.</param>
-    /// <param name="limits">How much may be spent.</param>
+    /// <param name="model">The object's model.</param>
+    /// <param name="limits">The search's limits.</param>
     public SmallestHistory(IEnumerable<Operation> part, Model model, SearchLimits limits)
     {
         (_model, _limits, _clock) = (model, limits, new(limits.Time));
@@ -34,7 +33,7 @@ internal sealed class SmallestHistory
         var last = _returns[FirstWithoutOrder() - 1];
         var known = _returns.TakeWhile(operation => operation != last)
             .ToHashSet<object>(ReferenceEqualityComparer.Instance);
-        // Readers go before those whose values they read, which could not go otherwise.
+        // Remove later operations first, because a write can't go while its readers remain.
         var others = _part.FindAll(operation => operation != last);
         others.Reverse();
         var isExplained = IsExplained(others);
@@ -53,7 +52,7 @@ internal sealed class SmallestHistory
             == SearchEnd.Found;
     }
 
-    /// <summary>How many returns there are up to the first that no order gets past.</summary>
+    /// <summary>The number of returns up to the first that no order gets past.</summary>
     private int FirstWithoutOrder()
     {
         var (possible, impossible) = (0, _returns.Count);
@@ -75,7 +74,7 @@ internal sealed class SmallestHistory
         return impossible;
     }
 
-    /// <summary>The operation as long as it has not returned.</summary>
+    /// <summary>The operation as it was before it returned.</summary>
     private static Operation Open(Operation operation) =>
         operation with { Returned = Operation.Never, Outcome = Outcome.Unknown, Result = null };
 

@@ -1,14 +1,14 @@
 namespace Workbook.Check;
 
 /// <summary>
-/// Finds the few operations that make an order impossible. One after another, operations are let
-/// off: they may then have happened at any time or never, with any result. Whoever finds an order
-/// of all operations has one of those as well; so as long as there is none, none of what was let
-/// off matters (delta debugging, Zeller and Hildebrandt 2002, large groups first).
+/// Finds the few operations that make an order impossible. It lets operations off, large groups
+/// first (delta debugging, Zeller and Hildebrandt 2002). Those may then happen at any time or
+/// never, with any result. That only allows more orders, so if there is still none, they do not
+/// matter.
 /// </summary>
 /// <remarks>
-/// To leave operations out altogether would not do: without a write, its read has no order, which
-/// says nothing of the history.
+/// Removing operations would not work. A read without its write has no order, but that says nothing
+/// about the history.
 /// </remarks>
 internal sealed class SmallestPart
 {
@@ -26,11 +26,11 @@ internal sealed class SmallestPart
 
     /// <param name="part">The operations of an object.</param>
     /// <param name="stuck">
-    /// The operation that no order gets past. What was invoked after its return does not matter,
-    /// and what returned after it may have happened before it or not.
+    /// The operation that no order gets past. Operations invoked after its return do not matter,
+    /// and those that return after it are optional.
     /// </param>
-    /// <param name="model">What the object does.</param>
-    /// <param name="stop">Whether to leave it at what was found so far.</param>
+    /// <param name="model">The object's model.</param>
+    /// <param name="stop">Returns true to stop with the result so far.</param>
     public SmallestPart(IReadOnlyList<Operation> part, Operation stuck, Model model, Func<bool>? stop)
     {
         (_model, _stop) = (model, stop);
@@ -48,7 +48,7 @@ internal sealed class SmallestPart
     private List<int> Kept => [.. Enumerable.Range(0, _part.Length).Where(index => !_letOff[index])];
 
     /// <summary>
-    /// The operations that could not be let off, by time; empty when already the question was too
+    /// The operations that could not be let off, by time; empty if even the first search was too
     /// hard.
     /// </summary>
     public IReadOnlyList<Operation> Find()

@@ -1,8 +1,8 @@
 namespace Workbook.Check;
 
 /// <summary>
-/// What is wrong with a text that a get returned, where every piece that was put or appended is
-/// different from all others: one look at the text then tells what happened to which piece.
+/// Explains a wrong result of a get, if all pieces that were put or appended are distinct. The text
+/// alone then shows what happened to each piece.
 /// </summary>
 internal static class TextReasons
 {
@@ -23,11 +23,11 @@ internal static class TextReasons
     private sealed record Pieces(Dictionary<string, Operation> ByText, List<int> Lengths);
 
     /// <summary>
-    /// What is wrong with what a get returned; null when the text alone does not tell.
+    /// Finds the flaw in a get's result; null if the text alone does not show it.
     /// </summary>
     /// <param name="get">The get.</param>
     /// <param name="part">All operations of its key.</param>
-    /// <param name="initial">What the key held at first.</param>
+    /// <param name="initial">The key's initial value.</param>
     public static Finding? Of(Operation get, IReadOnlyList<Operation> part, string? initial)
     {
         if (part.Count > MostOperations
@@ -78,7 +78,7 @@ internal static class TextReasons
     }
 
     /// <summary>
-    /// A piece that was surely there, and over which nothing can have been put since.
+    /// Finds a piece that was certainly there, can't have been overwritten, and yet is missing.
     /// </summary>
     private static Finding? Missing(
         Operation get, List<Operation> found, IReadOnlyList<Operation> part, Pieces pieces, string who)
@@ -124,7 +124,7 @@ internal static class TextReasons
             if (string.IsNullOrEmpty(change.Argument) || !pieces.TryAdd(change.Argument, change)) return null;
         }
 
-        // Where one piece begins with another, a text could be taken apart in two ways.
+        // If one piece is a prefix of another, a text could be split in two ways.
         var sorted = pieces.Keys.Order(StringComparer.Ordinal).ToList();
         for (var next = 1; next < sorted.Count; next++)
         {

@@ -1,10 +1,10 @@
 namespace Workbook.Check;
 
-/// <summary>An operation as a search is to take it.</summary>
+/// <summary>An operation as a search sees it.</summary>
 /// <param name="Operation">The operation.</param>
 /// <param name="IsRequired">Whether it must be done before it returns; an optional one may be done
 /// at any time after it was invoked, or never.</param>
-/// <param name="Invoked">When it is taken to have been invoked.</param>
+/// <param name="Invoked">The time at which the search considers it invoked.</param>
 internal readonly record struct Entry(Operation Operation, bool IsRequired, long Invoked)
 {
     /// <summary>The operation as it is.</summary>
@@ -12,15 +12,15 @@ internal readonly record struct Entry(Operation Operation, bool IsRequired, long
 }
 
 /// <summary>
-/// The operations of one object as a search wants them: numbered by invocation, with the returns
-/// that cut time into moments. Each operation has a slot while it is open, and a slot is used again
-/// after the operation returned; so what is done and what is not is, at any moment, told by as many
-/// bits as operations are open at once, however long the history is.
+/// The operations of one object, prepared for a search. They are numbered by invocation, and their
+/// returns cut time into moments. An open operation has a slot, which is reused after it returns.
+/// So the set of done operations needs only one bit per open operation, however long the history
+/// is.
 /// </summary>
 /// <remarks>
-/// Moment m is the time just before the m-th return. An operation whose outcome is unknown has no
-/// return: it is optional, stays open for ever, and its slot stands behind those of all others. At
-/// the same time invocations come before returns: those operations are concurrent.
+/// Moment m is the time just before the m-th return. An operation with an unknown outcome has no
+/// return: it is optional, stays open for ever, and gets a slot after all others. At equal times,
+/// invocations come before returns, so those operations are concurrent.
 /// </remarks>
 internal sealed class Timeline
 {
@@ -60,7 +60,7 @@ internal sealed class Timeline
     /// <summary>Whether each operation leaves every state as it is.</summary>
     public bool[] IsPure { get; }
 
-    /// <summary>How many returns there are.</summary>
+    /// <summary>The number of returns.</summary>
     public int Moments => Returning.Length;
 
     /// <summary>By moment: the operation that returns then.</summary>
@@ -79,11 +79,11 @@ internal sealed class Timeline
     public int[] SlotBefore { get; }
 
     /// <summary>
-    /// How many slots operations that return need; those of the optional ones follow.
+    /// The number of slots for operations that return. The slots of optional ones follow.
     /// </summary>
     public int RequiredSlots { get; }
 
-    /// <summary>How many slots there are.</summary>
+    /// <summary>The total number of slots.</summary>
     public int Slots { get; private set; }
 
     /// <summary>
@@ -100,8 +100,8 @@ internal sealed class Timeline
             if (entry.IsRequired) end = Math.Max(end, entry.Operation.Returned);
         }
 
-        // Of what need not be done, what changes nothing cannot matter, nor what was invoked after
-        // the last return.
+        // An optional operation can't matter if it changes nothing, or was invoked after the last
+        // return.
         var (kept, meanings) = (new Entry[entries.Length], new int[entries.Length]);
         var count = 0;
         foreach (var entry in entries)
@@ -132,8 +132,7 @@ internal sealed class Timeline
     }
 
     /// <summary>
-    /// The numbers up to that one, sorted so that equal ones stay in their order; mostly they are
-    /// sorted already.
+    /// A stable sort of the numbers below the count. They are usually sorted already.
     /// </summary>
     private static int[] InOrder(int count, Comparison<int> compare)
     {

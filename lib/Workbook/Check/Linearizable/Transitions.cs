@@ -3,10 +3,10 @@ using System.Runtime.CompilerServices;
 namespace Workbook.Check;
 
 /// <summary>
-/// The steps of a model, remembered: a search takes the same few of them millions of times. Where
-/// there are few states and meanings a table holds all steps. Beyond it each has one place in a
-/// small cache, which the next step that has the same place takes over: a table of thousands of
-/// states by thousands of meanings would take longer to clear than the search takes.
+/// Caches the steps of a model, because a search takes the same few steps millions of times. A
+/// table holds the first states. Steps beyond it share a small direct-mapped cache, because a table
+/// of thousands of states by thousands of meanings would take longer to clear than the search
+/// takes.
 /// </summary>
 internal sealed class Transitions(StateSpace space)
 {

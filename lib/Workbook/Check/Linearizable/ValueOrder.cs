@@ -1,14 +1,14 @@
 namespace Workbook.Check;
 
 /// <summary>
-/// What must come before what among operations whose values replace each other, where each value
-/// that is read was written only once: by time; a write before its reads; a read before what comes
-/// after its write; and what comes before a read before its write, for nothing may come between
-/// them. Where that goes round in a circle there is no order (as in lecture 7's second history).
+/// Derives constraints between reads and writes, if each value read was written only once. Real
+/// time gives the first ones. A write precedes its reads. No other write may come between a write
+/// and its read, so it goes before both or after both. If the constraints form a cycle, there is no
+/// order (as in lecture 7's second history).
 /// </summary>
 internal sealed class ValueOrder
 {
-    /// <summary>Of more operations nobody would want to hear the circle.</summary>
+    /// <summary>A cycle among more operations would be too long to read.</summary>
     public const int MostOperations = 48;
     private const int Initially = -1, Unknown = -2;
 
@@ -25,12 +25,11 @@ internal sealed class ValueOrder
     }
 
     /// <summary>
-    /// The constraints that go round in a circle, each beginning where the one before it ends;
-    /// empty when there is no circle.
+    /// A cycle of constraints, each beginning where the previous one ends; empty if there is none.
     /// </summary>
     /// <param name="core">The operations to look at.</param>
     /// <param name="part">All operations of the object.</param>
-    /// <param name="model">What they do.</param>
+    /// <param name="model">The object's model.</param>
     public static IReadOnlyList<Constraint> Circle(
         IReadOnlyList<Operation> core, IReadOnlyList<Operation> part, Model model)
     {
@@ -52,7 +51,7 @@ internal sealed class ValueOrder
         Access[] accesses = [.. operations.Select(operation => model.AccessOf(operation)!.Value)];
         var writers = accesses.Select(access => !access.Reads ? Unknown
             : OnlyWriter(access.Seen, part, model) is { } writer
-                ? operations.FindIndex(one => ReferenceEquals(one, writer))
+                ? operations.FindIndex(operation => ReferenceEquals(operation, writer))
             : access.Seen == model.InitialValue && !Writers(access.Seen, part, model).Any() ? Initially : Unknown);
         return new ValueOrder(operations, accesses, [.. writers]).Find();
     }
@@ -114,21 +113,22 @@ internal sealed class ValueOrder
         return null;
     }
 
-    /// <summary>What writes after the value was written comes after it was read.</summary>
+    /// <summary>A write that follows a value's write also follows the value's read.</summary>
     private IReadOnlyList<Constraint>? AfterTheRead(int read, int write)
     {
         if (_writer[read] == Initially) return Add(read, write, ValueRule.Missed, []);
         return Path(_writer[read], write) is { } path ? Add(read, write, ValueRule.Overwritten, path) : null;
     }
 
-    /// <summary>What writes before the value is read comes before it is written.</summary>
+    /// <summary>A write that precedes a value's read also precedes the value's write.</summary>
     private IReadOnlyList<Constraint>? BeforeTheWrite(int read, int write) =>
         _writer[read] >= 0 && Path(write, read) is { } path
             ? Add(write, _writer[read], ValueRule.ReadLater, path)
             : null;
 
     /// <summary>
-    /// Adds a constraint, which is one of time if it has no rule. Gives the circle that it closes.
+    /// Adds a constraint, which is one of time if it has no rule. Returns the cycle that it closes,
+    /// if any.
     /// </summary>
     private List<Constraint>? Add(int from, int to, ValueRule? rule, List<int> premise)
     {

@@ -56,7 +56,7 @@ internal sealed class CounterModel(BigInteger initial)
             $"stands at {_values[state].ToString(CultureInfo.InvariantCulture)}";
 
         /// <summary>
-        /// What changes the number may return it, or a word of thanks, which is nothing to us.
+        /// A change may return the new number. Any other result, such as “ok”, is ignored.
         /// </summary>
         protected override Meaning Read(Operation operation)
         {

@@ -45,8 +45,8 @@ internal sealed class CustomModel<TState>(
         public override string Describe(int state) => $"is in state {_states[state]}";
 
         /// <summary>
-        /// The function may look at everything but at times and at the result, so all of that makes
-        /// a meaning.
+        /// The function may look at everything except the times and the result, so all of that is
+        /// part of the meaning.
         /// </summary>
         protected override Meaning Read(Operation operation)
         {
@@ -54,7 +54,9 @@ internal sealed class CustomModel<TState>(
             return base.Read(operation) with { Function = operation.Function, Client = operation.Client };
         }
 
-        /// <summary>Whether a function never changes a state cannot be seen from outside.</summary>
+        /// <summary>
+        /// No meaning is pure, because we can't tell whether the reader's function changes a state.
+        /// </summary>
         protected override bool Compile(Meaning meaning)
         {
             _meanings.Add(_learned!);

@@ -1,14 +1,14 @@
 namespace Workbook.Check;
 
 /// <summary>
-/// A queue needs no search where no two elements that were taken out are equal. Elements leave in
-/// the order in which they came. So one comes before another when it was put in, or taken out,
-/// before the other one's call; and unless that goes round in a circle, there is always an element
-/// that can be next.
+/// Checks a queue without a search, if all dequeued elements are distinct. Elements leave in the
+/// order in which they came. So one element precedes another if its enqueue ended before the
+/// other's began, or its dequeue did. Unless these constraints form a cycle, some element can
+/// always be next.
 /// </summary>
 /// <remarks>
-/// Operations without an answer find their place on the way: an element that was taken out had been
-/// put in, one that nobody took out is left out, and a dequeue may have taken what is missing.
+/// Operations without an answer are settled along the way. An enqueue happened if its element was
+/// dequeued, and is left out otherwise. A dequeue may have taken a missing element.
 /// </remarks>
 internal sealed class DistinctQueue
 {
@@ -18,8 +18,8 @@ internal sealed class DistinctQueue
     private Explanation? _why;
 
     /// <summary>
-    /// An element, and between which times it was put in and taken out. A dequeue that found
-    /// nothing is one, too, that came and left in the same moment.
+    /// An element, with the intervals in which it was enqueued and dequeued. A dequeue that found
+    /// nothing counts as an element that came and left at the same moment.
     /// </summary>
     private sealed class Element(Operation? put)
     {
@@ -37,12 +37,12 @@ internal sealed class DistinctQueue
 
         public long TakenUntil { get; set; } = Operation.Never;
 
-        /// <summary>What the same drain took out after it.</summary>
+        /// <summary>The next element that the same drain took out.</summary>
         public Element? Next { get; set; }
 
         /// <summary>
-        /// How much still keeps it from being next: one that was put in before it, one that was
-        /// taken out before it, and the one that a drain took out before it.
+        /// The number of conditions that still keep it from being next: an earlier enqueue, an
+        /// earlier dequeue, and its predecessor in a drain.
         /// </summary>
         public int Waits { get; set; } = 2;
 
@@ -50,14 +50,14 @@ internal sealed class DistinctQueue
     }
 
     /// <summary>
-    /// Who can be next, going by when all were put in, or by when they were taken out.
+    /// Finds the elements that can be next, judged by their enqueues or by their dequeues.
     /// </summary>
     private sealed class Line(List<Element> elements, Func<Element, long> from, Func<Element, long> until)
     {
         private readonly Element[] _byStart = [.. elements.OrderBy(from)], _byEnd = [.. elements.OrderBy(until)];
         private int _started, _ended;
 
-        /// <summary>Of those that have no place yet, the one that was over first.</summary>
+        /// <summary>The unplaced element whose interval ends first.</summary>
         public Element First
         {
             get
@@ -67,7 +67,7 @@ internal sealed class DistinctQueue
             }
         }
 
-        /// <summary>Those that nothing in this line comes before any more.</summary>
+        /// <summary>The elements that no longer have a predecessor in this line.</summary>
         public IEnumerable<Element> Next()
         {
             var end = until(First);
@@ -101,7 +101,7 @@ internal sealed class DistinctQueue
     }
 
     /// <summary>
-    /// What an operation took out; null for nothing. A drain goes on until there is nothing.
+    /// The values that an operation took out; null for nothing. A drain ends by finding nothing.
     /// </summary>
     private static IEnumerable<(Operation By, string? Value, bool Follows)> Takes(Operation operation) =>
         FunctionNames.Name(operation) switch
@@ -146,8 +146,8 @@ internal sealed class DistinctQueue
     }
 
     /// <summary>
-    /// Dequeues without an answer took what nobody else did, the oldest first: an element that is
-    /// gone is in nobody's way.
+    /// Assumes that unanswered dequeues took the remaining elements, oldest first, so that those
+    /// block no other element.
     /// </summary>
     private void TakeTheRest(IReadOnlyList<Operation> part)
     {
@@ -164,8 +164,7 @@ internal sealed class DistinctQueue
     }
 
     /// <summary>
-    /// A dequeue that found nothing did so at its latest moment at which nothing need have been
-    /// there.
+    /// Places each dequeue that found nothing at its latest moment at which the queue can be empty.
     /// </summary>
     private void PlaceEmpties()
     {
@@ -222,7 +221,7 @@ internal sealed class DistinctQueue
     /// </summary>
     private static IReadOnlyList<Operation> Operations(List<Element> order)
     {
-        // What a dequeue without an answer took last may as well still be there.
+        // Unanswered dequeues at the end need not have happened.
         var needed = order.FindLastIndex(element => element.Take is { Outcome: Outcome.Ok });
         var points = new List<(long At, Operation Operation)>();
         var (put, taken) = (long.MinValue, long.MinValue);
@@ -253,7 +252,7 @@ internal sealed class DistinctQueue
             (whole is null ? inside : [whole]).Select(element => element.Put!));
     }
 
-    /// <summary>Each of those that are left waits for another one.</summary>
+    /// <summary>Explains why each remaining element waits for another one.</summary>
     private Explanation OutOfOrder(Element first, Element second)
     {
         if (first.PutUntil < second.PutFrom && second.TakenUntil < first.TakenFrom)

@@ -58,8 +58,8 @@ internal static class FunctionNames
     public static string Name(Operation operation) => Name(operation.Function);
 
     /// <summary>
-    /// Mostly it is written as it should be, which is told without a hash: histories ask this of
-    /// every operation, several times.
+    /// The standard name of a function. Common names are matched without hashing, because this is
+    /// called several times per operation.
     /// </summary>
     public static string Name(string function) => function switch
     {

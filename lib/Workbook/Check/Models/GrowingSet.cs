@@ -1,9 +1,9 @@
 namespace Workbook.Check;
 
 /// <summary>
-/// A set from which nothing is removed needs no search: what a client saw says which additions came
-/// before that and which after it. So each operation is placed at the earliest point in time that
-/// those before it leave, and there is an order unless one of them had returned by then.
+/// Checks a set without a search, if nothing is ever removed. Each result shows which additions
+/// came before it and which came after. So each operation is placed at the earliest time that its
+/// predecessors allow. There is an order unless some operation had returned before that time.
 /// </summary>
 /// <remarks>
 /// An addition without an answer has no return, and is left out when nobody saw its element.
@@ -48,12 +48,13 @@ internal sealed class GrowingSet
 
     /// <summary>An operation with its point in time.</summary>
     /// <param name="Operation">The operation.</param>
-    /// <param name="Kind">What it does.</param>
+    /// <param name="Kind">Its effect on the set.</param>
     /// <param name="Element">The element that it is about; null for a read.</param>
     /// <param name="Read">The number of a read.</param>
     /// <param name="At">The point in time.</param>
-    /// <param name="After">The operation that it has to wait for, as the point says; else
-    /// none.</param>
+    /// <param name="After">
+    /// The index of the operation that delays it to that time; else none.
+    /// </param>
     private readonly record struct Placed(
         Operation Operation, Kind Kind, Element? Element, int Read, long At, int After)
     {
@@ -133,13 +134,14 @@ internal sealed class GrowingSet
     }
 
     /// <summary>
-    /// Of two reads the smaller one comes first, and between them what only the larger one shows.
+    /// Places the reads by size. The elements that only a larger read shows are added just before
+    /// it.
     /// </summary>
     private void Place(List<(Operation Operation, List<Element> Elements)> reads)
     {
         var (newest, last) = (None, None);
-        reads.Sort((one, other) => (one.Elements.Count, one.Operation.Invoked)
-            .CompareTo((other.Elements.Count, other.Operation.Invoked)));
+        reads.Sort((left, right) => (left.Elements.Count, left.Operation.Invoked)
+            .CompareTo((right.Elements.Count, right.Operation.Invoked)));
         for (var read = 0; read < reads.Count; read++)
         {
             var (operation, elements) = reads[read];
@@ -159,7 +161,7 @@ internal sealed class GrowingSet
     }
 
     /// <summary>
-    /// Places all that is about one element; the number of the addition that brings it in.
+    /// Places all operations on one element, and returns the index of its first addition.
     /// </summary>
     private int Add(Element element, int lastWithout)
     {
@@ -181,27 +183,28 @@ internal sealed class GrowingSet
         return _placed.Count - 1;
     }
 
-    private int Later(int one, int other) =>
-        one == None || (other != None && _placed[other].At > _placed[one].At) ? other : one;
+    private int Later(int left, int right) =>
+        left == None || (right != None && _placed[right].At > _placed[left].At) ? right : left;
 
     /// <summary>
-    /// The operation placed last had returned before one was called that must come before it.
+    /// Explains a cycle: the last placed operation returned before one of its predecessors was
+    /// called.
     /// </summary>
     private Explanation TooLate()
     {
         var way = new List<Placed>();
         for (var at = _placed.Count - 1; at != None; at = _placed[at].After) way.Add(_placed[at]);
         way.Reverse();
-        // What was seen often says more than which operation waits for which.
+        // Skip the steps that the results already imply, to get a shorter cycle.
         var steps = new List<Placed> { way[0] };
         while (steps[^1] != way[^1]) steps.Add(way.FindLast(next => steps[^1].Precedes(next)));
         var (later, earlier) = (steps[0].Operation, steps[^1].Operation);
         List<Constraint> circle =
         [
             new(earlier, later, Because.Time),
-            .. steps.Zip(steps.Skip(1), (one, next) => new Constraint(one.Operation, next.Operation, Because.Value)
+            .. steps.Zip(steps.Skip(1), (step, next) => new Constraint(step.Operation, next.Operation, Because.Value)
             {
-                Rule = one.Kind == Kind.Adds ? ValueRule.Seen : ValueRule.Missed,
+                Rule = step.Kind == Kind.Adds ? ValueRule.Seen : ValueRule.Missed,
             }),
         ];
         var reason = steps.ConvertAll(step => step.Kind) switch
@@ -224,18 +227,18 @@ internal sealed class GrowingSet
 
     /// <summary>Two reads of which neither shows all that the other one does.</summary>
     private static Explanation Apart(
-        (Operation Operation, List<Element> Elements) one, (Operation Operation, List<Element> Elements) other)
+        (Operation Operation, List<Element> Elements) read, (Operation Operation, List<Element> Elements) other)
     {
-        if (other.Operation.Precedes(one.Operation)) (one, other) = (other, one);
+        if (other.Operation.Precedes(read.Operation)) (read, other) = (other, read);
         var (first, second) =
-            (one.Elements.Except(other.Elements).First().Name, other.Elements.Except(one.Elements).First().Name);
-        var (who, whoElse) = (one.Operation.Named, other.Operation.Named);
-        return new(one.Operation.Precedes(other.Operation)
+            (read.Elements.Except(other.Elements).First().Name, other.Elements.Except(read.Elements).First().Name);
+        var (who, whoElse) = (read.Operation.Named, other.Operation.Named);
+        return new(read.Operation.Precedes(other.Operation)
             ? $"{first} was seen by {who}; {whoElse} began later, and does not see it."
             : $"{who} sees {first} and not {second}, but {whoElse} sees {second} and not {first}.")
         {
             Stuck = other.Operation,
-            Core = [one.Operation, other.Operation],
+            Core = [read.Operation, other.Operation],
         };
     }
 }

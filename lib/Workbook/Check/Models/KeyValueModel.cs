@@ -59,13 +59,13 @@ internal sealed class KeyValueModel(string initial)
         public override int Initial { get; }
 
         /// <summary>
-        /// A text that nobody saw, nor anything it grew to, can only be put over.
+        /// A text that is not a prefix of any text seen. Only a put can leave this state.
         /// </summary>
         public override int Hopeless => ObservedTexts.Unseen;
 
         public override bool Rescues(int meaning) => _meanings[meaning].Kind == Kind.Put;
 
-        /// <summary>An append makes a text grow, and all that sees it leaves it as it is.</summary>
+        /// <summary>An append only extends the text, and a get leaves it unchanged.</summary>
         public override bool Replaces(int meaning) =>
             _meanings[meaning].Kind is Kind.Put or Kind.Swapped or Kind.MaybeSwapped;
 

@@ -4,9 +4,9 @@ using System.Runtime.InteropServices;
 namespace Workbook.Check;
 
 /// <summary>
-/// Hashes meanings four letters at a time: the texts that gets return are long, and of a history of
-/// appends they are most of what there is to read. It keeps nobody off who looks for texts of the
-/// same hash; whoever does that makes only their own history slow.
+/// Hashes meanings four characters at a time, because gets return long texts in a history of
+/// appends. Deliberate collisions would only slow down the check of the attacker's own
+/// history.
 /// </summary>
 internal sealed class MeaningHash : IEqualityComparer<Meaning>
 {
@@ -14,7 +14,7 @@ internal sealed class MeaningHash : IEqualityComparer<Meaning>
 
     private const ulong Multiplier = 0x517C_C1B7_2722_0A95;
 
-    public bool Equals(Meaning one, Meaning other) => one.Equals(other);
+    public bool Equals(Meaning left, Meaning right) => left.Equals(right);
 
     public int GetHashCode(Meaning meaning)
     {

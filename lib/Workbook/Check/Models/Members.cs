@@ -51,7 +51,9 @@ internal sealed class Members : IEquatable<Members>
         return flips ^ (element >> 6 < set._bits.Length && ((set._bits[element >> 6] >> element) & 1) != 0);
     }
 
-    /// <summary>The set with the element when it is without it, and without when with.</summary>
+    /// <summary>
+    /// The set with the element added if it is absent, or removed if it is present.
+    /// </summary>
     public Members Toggle(int element) => new(this, element);
 
     public bool Equals(Members? other) => other is not null && _first == other._first && _second == other._second;

@@ -3,10 +3,9 @@ using Workbook.Draw;
 namespace Workbook.Check;
 
 /// <summary>
-/// What an object does when it is used by one client at a time (its sequential specification): from
-/// a state, an operation leads to another state and returns a result. A history is checked against
-/// one, each key on its own, because a history is linearizable when the part of each object is
-/// (Herlihy and Wing 1990, §3.2).
+/// The sequential specification of an object: in each state, an operation leads to a new state and
+/// returns a result. Each key of a history is checked separately, because a history is linearizable
+/// if each object's part is (Herlihy and Wing 1990, §3.2).
 /// </summary>
 public abstract partial class Model
 {
@@ -34,8 +33,7 @@ public abstract partial class Model
 
     /// <summary>
     /// A whole number, 0 at first: <c>add</c> with a number, <c>increment</c> and <c>decrement</c>
-    /// (by 1, or by a number), <c>read</c>. A result of those that change it, where there is one,
-    /// is the number after the change.
+    /// (by 1, or by a number), and <c>read</c>. If a change returns a number, it is the new value.
     /// </summary>
     public static Model Counter { get; } = new CounterModel(0);
 
@@ -101,17 +99,19 @@ public abstract partial class Model
     }
 
     /// <summary>
-    /// The same object as it was found: a register, a key or a counter with a value, a lock that a
-    /// client holds (a mutex, that anybody does), a set or a queue with elements, <c>[1 2]</c>.
+    /// The same model with another initial state: a value for a register, a key or a counter, the
+    /// holder for a lock or a mutex, or the elements of a set or a queue, such as <c>[1 2]</c>.
     /// </summary>
-    /// <exception cref="ArgumentException">This object cannot start with that.</exception>
+    /// <exception cref="ArgumentException">
+    /// The value is not a possible state of this model.
+    /// </exception>
     public Model StartingAt(string value) => WithInitial(value)
         ?? throw new ArgumentException($"A {Name} cannot start at {value}.", nameof(value));
 
     /// <summary>
-    /// A model of one's own: from a state and an operation, the state after it and the result that
-    /// the operation must then have returned. Null says that the operation cannot happen in that
-    /// state. For an operation without an answer any result will do.
+    /// Builds your own model. Its function maps a state and an operation to the new state and the
+    /// required result, or to null if the operation can't happen in that state. An operation
+    /// without an answer matches any result.
     /// </summary>
     /// <example>
     /// <c>Model.Of(0, (count, op) => op.Function == "increment" ? (count + 1, null) : (count,
@@ -122,7 +122,7 @@ public abstract partial class Model
     /// <param name="initial">The state at first, of each key.</param>
     /// <param name="apply">The step. It must depend on nothing but the state, and on the
     /// operation's client, function, argument and expected value.</param>
-    /// <param name="name">How reasons call it.</param>
+    /// <param name="name">The model's name in explanations.</param>
     public static Model Of<TState>(
         TState initial, Func<TState, Operation, (TState State, string? Result)?> apply, string name = "model")
         where TState : notnull => new CustomModel<TState>(initial, apply, name);
@@ -166,26 +166,24 @@ public abstract partial class Model
     /// </summary>
     internal virtual PartVerdict? Judge(IReadOnlyList<Operation> part) => null;
 
-    /// <summary>
-    /// What is wrong with an operation of a function that the model has; null when nothing is.
-    /// </summary>
+    /// <summary>The flaw in an operation's arguments or result; null if there is none.</summary>
     internal virtual string? Objection(Operation operation) => null;
 
     internal virtual Model? WithInitial(string value) => null;
 
     /// <summary>
-    /// What the object would have had to begin with for this operation to come first; null when the
-    /// operation does not tell.
+    /// The initial value that would let this operation come first; null if the operation does not
+    /// tell.
     /// </summary>
     internal virtual string? StartFor(Operation operation) =>
         AccessOf(operation) is { Reads: true } access ? access.Seen : null;
 
-    /// <summary>What reasons call the object.</summary>
+    /// <summary>The object's name in explanations.</summary>
     internal virtual string Noun => Name;
 
     /// <summary>
-    /// What the operation did, where values replace each other; null where they do not, or where
-    /// that is not known.
+    /// The values that the operation read and wrote; null if that is unknown, or if the object's
+    /// values do not replace each other.
     /// </summary>
     internal virtual Access? AccessOf(Operation operation) => null;
 
@@ -193,10 +191,10 @@ public abstract partial class Model
     internal virtual string? InitialValue => null;
 
     /// <summary>The states of one part, without its operations.</summary>
-    /// <param name="part">The operations, from which it may be known which states nobody can tell
-    /// apart.</param>
-    /// <param name="exact">Whether such states are to be kept apart all the same, to be told
-    /// of.</param>
+    /// <param name="part">
+    /// The operations. They may show that some states can't be told apart.
+    /// </param>
+    /// <param name="exact">Whether to keep such states apart anyway, for an explanation.</param>
     internal abstract StateSpace Compile(IReadOnlyList<Operation> part, bool exact = false);
 
     /// <summary>
@@ -210,8 +208,8 @@ public abstract partial class Model
     };
 
     /// <summary>
-    /// A history of <c>add</c> and <c>read</c> is one of a counter when what is read are numbers;
-    /// else of a set.
+    /// A history of <c>add</c> and <c>read</c> is about a counter if all values are numbers, and
+    /// otherwise about a set.
     /// </summary>
     private static bool AddsNumbers(History history)
     {

@@ -1,19 +1,18 @@
 namespace Workbook.Check;
 
 /// <summary>
-/// The texts that some operation of a history saw, and the beginnings of them. A text that grows by
-/// appending can be told from another only by an operation that sees it, or what it grew to: so all
-/// texts that begin none of those seen are one and the same state.
+/// The texts that a history's operations saw, and their prefixes. A growing text matters only if
+/// some operation sees it or an extension of it. So all texts that are not such a prefix share one
+/// state.
 /// </summary>
 /// <remarks>
-/// That is what keeps the search of a history of thousands of appends short: two appends in the
-/// wrong order make a text that nobody saw, and there is only one of those. Sorted, the texts with
-/// the same beginning stand next to each other, so a state is the first of them and the length of
-/// the beginning, and neither a text is built nor a hash taken.
+/// This keeps the search short for thousands of appends: any wrong order leads to the one unseen
+/// state. After sorting, texts with the same prefix are adjacent. So a state is just the first of
+/// them and the prefix's length, and no text is built or hashed.
 /// </remarks>
 internal sealed class ObservedTexts
 {
-    /// <summary>The state of all texts that begin none of those seen.</summary>
+    /// <summary>The state of every text that is not a prefix of a text seen.</summary>
     public const int Unseen = 0;
 
     private readonly string[] _sorted;
@@ -33,13 +32,11 @@ internal sealed class ObservedTexts
         Array.Resize(ref _sorted, different);
     }
 
-    /// <summary>
-    /// A beginning: how long it is, and between which places stand the texts that begin with it.
-    /// </summary>
+    /// <summary>A prefix: its length, and the range of sorted texts that begin with it.</summary>
     /// <param name="First">The first of the texts that begin with it.</param>
-    /// <param name="End">Behind the last of them.</param>
+    /// <param name="End">The index after the last of them.</param>
     /// <param name="Length">Its length.</param>
-    /// <param name="Common">How far those of them that are longer agree.</param>
+    /// <param name="Common">The length of the common prefix of those that are longer.</param>
     private readonly record struct State(int First, int End, int Length, int Common);
 
     /// <summary>The state of a text.</summary>
@@ -50,7 +47,7 @@ internal sealed class ObservedTexts
     {
         var (first, end, length, common) = _states[state];
         if (piece.Length == 0 || state == Unseen) return state;
-        // Mostly all longer texts go on alike, and one look at the last of them tells.
+        // Usually all longer texts continue the same way, so one comparison is enough.
         var known = Math.Min(piece.Length, common - length);
         if (!_sorted[end - 1].AsSpan(length, known).SequenceEqual(piece.AsSpan(0, known))) return Unseen;
         return known < piece.Length
@@ -58,7 +55,9 @@ internal sealed class ObservedTexts
             : Number(_sorted[first].Length == length ? first + 1 : first, end, length + known);
     }
 
-    /// <summary>Whether the text of the one state is that of the other, or its beginning.</summary>
+    /// <summary>
+    /// Whether the first state's text is a prefix of the second's, or equal to it.
+    /// </summary>
     public bool MayGrow(int state, int to)
     {
         var (from, into) = (_states[state], _states[to]);
@@ -92,8 +91,8 @@ internal sealed class ObservedTexts
     }
 
     /// <summary>
-    /// The first text whose part behind that length comes not before the piece, or comes after all
-    /// that begin with it.
+    /// Binary search for the start, or the end, of the texts that continue with the piece after the
+    /// given length.
     /// </summary>
     private int Bound(int first, int end, int length, string piece, bool orEqual)
     {

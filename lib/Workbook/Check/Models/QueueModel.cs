@@ -27,11 +27,12 @@ internal sealed class QueueModel(params IReadOnlyList<string?> initial)
 
     internal override StateSpace Compile(IReadOnlyList<Operation> part, bool exact = false) => new Space(initial, part);
 
-    /// <param name="Value">What was put in.</param>
+    /// <param name="Value">The number of the enqueued value.</param>
     /// <param name="Before">The element that was put in before it.</param>
-    /// <param name="Jump">An element further back: these make a way of logarithmic length to every
-    /// one before.</param>
-    /// <param name="Depth">How many were put in up to this one.</param>
+    /// <param name="Jump">
+    /// An earlier element. Jumps reach any earlier element in logarithmic time.
+    /// </param>
+    /// <param name="Depth">The number of enqueues up to this one.</param>
     private readonly record struct Element(int Value, int Before, int Jump, int Depth);
 
     private sealed class Space : StateSpace

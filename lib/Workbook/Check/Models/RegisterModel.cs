@@ -1,7 +1,8 @@
 namespace Workbook.Check;
 
 /// <summary>
-/// A register: what was written last is read. With compare-and-set, as etcd's keys have it.
+/// A register: a read returns the last value written. It may have compare-and-set, as etcd's keys
+/// do.
 /// </summary>
 internal sealed class RegisterModel(string name, string? initial, params IReadOnlyList<string> functions)
     : Model(name, functions)
@@ -41,8 +42,8 @@ internal sealed class RegisterModel(string name, string? initial, params IReadOn
     }
 
     /// <summary>
-    /// The states are the values that some operation saw or wanted to find. Nobody can tell the
-    /// others from each other: they are one.
+    /// The states are the values that some operation saw or expected. All other values share one
+    /// state, because nothing tells them apart.
     /// </summary>
     private sealed class Space : StateSpace
     {

@@ -1,13 +1,12 @@
 namespace Workbook.Check;
 
 /// <summary>
-/// What tells one sequence of numbers from another without comparing them: its length, and the
-/// values at two fixed points of the polynomial that has the numbers as coefficients, modulo the
-/// prime 2⁶¹ − 1 (Karp and Rabin 1987). Two sequences of a million numbers that differ agree in
-/// both by a chance of about 2⁻⁸². Adding a number, and taking the first one away, take a constant
-/// time.
+/// A fingerprint of a sequence of numbers (Karp and Rabin 1987). The numbers are the coefficients
+/// of a polynomial, evaluated at two fixed points modulo the prime 2⁶¹ − 1. Two different sequences
+/// of a million numbers collide with a chance of about 2⁻⁸². Appending a number and removing the
+/// first take constant time.
 /// </summary>
-/// <param name="Length">How many numbers.</param>
+/// <param name="Length">The length of the sequence.</param>
 /// <param name="First">The polynomial at the first point.</param>
 /// <param name="Second">The polynomial at the second point.</param>
 internal readonly record struct SequenceIdentity(int Length, ulong First, ulong Second)

@@ -1,30 +1,28 @@
 namespace Workbook.Check;
 
 /// <summary>
-/// What an operation means to a model: two operations that mean the same are the same to a search,
-/// whoever called them and when.
+/// The meaning of an operation to a model. A search treats operations with the same meaning alike,
+/// regardless of their times.
 /// </summary>
 /// <param name="Function">The function, under the one name that the model knows it by.</param>
 /// <param name="Argument">Its argument.</param>
-/// <param name="Expected">What a compare-and-set wants to find.</param>
-/// <param name="Result">What it returned, where that is known.</param>
+/// <param name="Expected">The value that a compare-and-set expects.</param>
+/// <param name="Result">The result, if it is known.</param>
 /// <param name="IsKnown">Whether the result is known; where it is not, whatever the model returns
 /// will do.</param>
 internal readonly record struct Meaning(
     string Function, string? Argument, string? Expected, string? Result, bool IsKnown)
 {
-    /// <summary>Who called, for the few models that care.</summary>
+    /// <summary>The client, for the few models that depend on it.</summary>
     public string? Client { get; init; }
 
-    /// <summary>
-    /// That the argument is one of those that nobody ever sees, which are all the same.
-    /// </summary>
+    /// <summary>Whether nobody ever sees the argument. All such arguments count as equal.</summary>
     public bool IsUnseen { get; init; }
 }
 
 /// <summary>
-/// What an operation did to an object whose values replace each other: what it saw there, and what
-/// it left.
+/// The value that an operation read and the value that it wrote, for an object whose values replace
+/// each other.
 /// </summary>
 /// <param name="Reads">Whether it saw a value.</param>
 /// <param name="Seen">The value it saw; null for nothing.</param>
@@ -46,7 +44,7 @@ internal abstract class StateSpace
     /// <summary>The number of the state that the object starts in.</summary>
     public abstract int Initial { get; }
 
-    /// <summary>How many meanings there are.</summary>
+    /// <summary>The number of meanings.</summary>
     public int Meanings => _pure.Count;
 
     /// <summary>The number of an operation's meaning.</summary>
@@ -66,8 +64,8 @@ internal abstract class StateSpace
     public bool IsPure(int meaning) => _pure[meaning];
 
     /// <summary>
-    /// Whether an operation of this meaning that need not have happened can make another one
-    /// possible; where it cannot, it is left out.
+    /// Whether an optional operation of this meaning can make another one possible. If not, it is
+    /// left out.
     /// </summary>
     public virtual bool MayHelp(int meaning) => true;
 
@@ -108,7 +106,7 @@ internal abstract class StateSpace
     /// <summary>A state in words, for reasons: <c>holds 3</c>, <c>is held by c1</c>.</summary>
     public abstract string Describe(int state);
 
-    /// <summary>What the operation means; models leave out what is nothing to them.</summary>
+    /// <summary>The operation's meaning. A model leaves out the fields that it ignores.</summary>
     protected virtual Meaning Read(Operation operation) =>
         new(
             FunctionNames.Name(operation),
@@ -117,8 +115,6 @@ internal abstract class StateSpace
             operation.Outcome == Outcome.Ok ? operation.Result : null,
             operation.Outcome == Outcome.Ok);
 
-    /// <summary>
-    /// Takes in a meaning, whose number is the next one; says whether it is pure.
-    /// </summary>
+    /// <summary>Registers the next meaning, and returns whether it is pure.</summary>
     protected abstract bool Compile(Meaning meaning);
 }

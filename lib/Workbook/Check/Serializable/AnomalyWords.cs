@@ -4,7 +4,7 @@ namespace Workbook.Check;
 internal static class AnomalyWords
 {
     /// <param name="seen">A verdict of no.</param>
-    /// <param name="name">What to call a transaction: by its own name, or by its client's.</param>
+    /// <param name="name">Names a transaction, by its own name or by its client's.</param>
     public static string Headline(Serializability seen, Func<RecordedTransaction, string> name) =>
         (seen.Anomaly, seen.Cycle) switch
         {

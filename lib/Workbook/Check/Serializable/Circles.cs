@@ -1,12 +1,13 @@
 namespace Workbook.Check;
 
 /// <summary>
-/// Short circles in a graph that has some, found by going breadth first from every transaction that
-/// is in one.
+/// Finds short cycles, by a breadth-first search from every transaction that is in a cycle.
 /// </summary>
 internal sealed class Circles(PrecedenceGraph graph)
 {
-    /// <summary>Edges looked at, in all; then the shortest circle found so far must do.</summary>
+    /// <summary>
+    /// After looking at this many edges, the search settles for the shortest cycle so far.
+    /// </summary>
     private const long Enough = 60_000_000;
 
     private readonly int[] _seen = new int[graph.Nodes];
@@ -15,20 +16,21 @@ internal sealed class Circles(PrecedenceGraph graph)
     private int _search;
 
     /// <summary>
-    /// A shortest circle that has one step of the kind <paramref name="first"/>, all others being
-    /// of the kinds <paramref name="others"/>; of equal ones that of the earliest transaction. Null
-    /// when there is none.
+    /// A shortest cycle with one step of the kind <paramref name="first"/> and all others of the
+    /// kinds <paramref name="others"/>. The earliest transaction breaks ties. Null if there is
+    /// none.
     /// </summary>
     /// <param name="first">Kinds of the one step.</param>
     /// <param name="others">Kinds of all other steps.</param>
-    /// <param name="isSure">Whether there is one for certain, so that it is looked for however long
-    /// it takes.</param>
+    /// <param name="isSure">
+    /// Whether such a cycle certainly exists. The search then goes on until it finds one.
+    /// </param>
     public List<Edge>? Shortest(PrecedenceKind first, PrecedenceKind others, bool isSure)
     {
         var tangle = graph.Tangles(first | others);
         var starts = Enumerable.Range(0, graph.Transactions).Where(node => tangle[node] != 0).ToList();
         _looked = 0;
-        // Most circles are short, and a short one is found without looking far: so not far first.
+        // Most cycles are short, so we try small depths first.
         foreach (var longest in (int[])[2, 3, 5, int.MaxValue])
         {
             List<Edge>? best = null;

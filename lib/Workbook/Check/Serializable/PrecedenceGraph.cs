@@ -6,32 +6,31 @@ namespace Workbook.Check;
 [Flags]
 public enum PrecedenceKind
 {
-    /// <summary>The one wrote a value, the other the next one.</summary>
+    /// <summary>The first wrote a value, and the second wrote the next one.</summary>
     WriteWrite = 1,
 
-    /// <summary>The one wrote what the other read.</summary>
+    /// <summary>The first wrote a value that the second read.</summary>
     WriteRead = 2,
 
-    /// <summary>The one read a value that the other then replaced.</summary>
+    /// <summary>The first read a value that the second then replaced.</summary>
     ReadWrite = 4,
 
-    /// <summary>The one was over before the other began.</summary>
+    /// <summary>The first ended before the second began.</summary>
     RealTime = 8,
 }
 
 /// <summary>One transaction must come before another, because of a record or of time.</summary>
 /// <param name="From">The earlier one's number.</param>
 /// <param name="To">The later one's number.</param>
-/// <param name="Because">Why.</param>
+/// <param name="Because">The reason.</param>
 /// <param name="Key">The record's number.</param>
-/// <param name="IsSupposed">Whether it is not known but tried, after the other way round had
-/// failed.</param>
+/// <param name="IsSupposed">Whether the search assumed this edge, rather than deriving it.</param>
 internal readonly record struct Edge(int From, int To, PrecedenceKind Because, int Key, bool IsSupposed = false);
 
 /// <summary>
-/// What must come before what. Transactions are numbered by the time of their call. Where many must
-/// come before many others, a junction stands between them: so there are about as many edges as
-/// operations, and a way through junctions counts as one step.
+/// The constraints between transactions, which are numbered by the time of their call. If many must
+/// precede many others, a junction node connects them. That keeps the edges about as few as the
+/// operations. A path through junctions counts as one step.
 /// </summary>
 internal sealed class PrecedenceGraph(int transactions)
 {
@@ -54,7 +53,7 @@ internal sealed class PrecedenceGraph(int transactions)
         if (from != to) _added.Add(new(from, to, because, key));
     }
 
-    /// <summary>All that must come after a node; to be asked after <see cref="Sort"/>.</summary>
+    /// <summary>The edges that leave a node. Call <see cref="Sort"/> first.</summary>
     public ReadOnlySpan<Edge> From(int node) => _edges.AsSpan(_first[node], _first[node + 1] - _first[node]);
 
     /// <summary>The same graph with some edges more.</summary>
@@ -83,8 +82,8 @@ internal sealed class PrecedenceGraph(int transactions)
     }
 
     /// <summary>
-    /// For each node the circle of circles that it is in over edges of these kinds (a strongly
-    /// connected component, Tarjan 1972); 0 where it is in none.
+    /// Each node's strongly connected component over edges of these kinds (Tarjan 1972); 0 if the
+    /// node is in no cycle.
     /// </summary>
     public int[] Tangles(PrecedenceKind kinds)
     {

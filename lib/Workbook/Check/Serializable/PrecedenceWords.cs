@@ -13,28 +13,28 @@ internal sealed class PrecedenceWords(TransactionHistory history, Precedences kn
                     + $"before {second.Name} began at {history.Moment(second.Invoked)}.");
 
         var record = readings.Records[edge.Key];
-        var (one, other, key) = (first.Name, second.Name, record.Name);
+        var (earlier, later, key) = (first.Name, second.Name, record.Name);
         var because = (edge.Because, record.IsList) switch
         {
-            (PrecedenceKind.WriteRead, false) => $"{other} read {key} = {Seen(second, record)}, which {one} wrote",
+            (PrecedenceKind.WriteRead, false) => $"{later} read {key} = {Seen(second, record)}, which {earlier} wrote",
             (PrecedenceKind.WriteRead, true) =>
-                $"{other} read {key} = {Seen(second, record)}, where {one} had appended {Written(first, record)}",
+                $"{later} read {key} = {Seen(second, record)}, where {earlier} had appended {Written(first, record)}",
             (PrecedenceKind.ReadWrite, false) =>
-                $"{one} read {key} = {Seen(first, record)}, which {other} replaced with {Written(second, record)}",
+                $"{earlier} read {key} = {Seen(first, record)}, which {later} replaced with {Written(second, record)}",
             (PrecedenceKind.ReadWrite, true) =>
-                $"{one} read {key} = {Seen(first, record)}, to which {other} then appended {Written(second, record)}",
+                $"{earlier} read {key} = {Seen(first, record)}, to which {later} then appended {Written(second, record)}",
             (_, false) =>
-                $"{one} wrote {key} = {Written(first, record)}, which {other} replaced with {Written(second, record)}",
+                $"{earlier} wrote {key} = {Written(first, record)}, which {later} replaced with {Written(second, record)}",
             _ =>
-                $"{one} appended {Written(first, record)} to {key}, and {other} then appended {Written(second, record)}",
+                $"{earlier} appended {Written(first, record)} to {key}, and {later} then appended {Written(second, record)}",
         };
         var sentence = edge.IsSupposed
             ? $"Suppose that {because}; the opposite order leads to a cycle, too."
-            : $"{because}, so {one} must come before {other}.";
+            : $"{because}, so {earlier} must come before {later}.";
         return new(first, second, edge.Because, sentence) { Key = key };
     }
 
-    /// <summary>What it saw before it wrote anything there itself, or what it saw at all.</summary>
+    /// <summary>The value of the transaction's first read of the record.</summary>
     private static string Seen(RecordedTransaction transaction, Record record)
     {
         var read = transaction.Operations.First(

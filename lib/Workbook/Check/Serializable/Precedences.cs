@@ -1,18 +1,18 @@
 namespace Workbook.Check;
 
 /// <summary>
-/// A value that was written to a register by somebody who had not read it, and all that grew from
-/// it: its readers, those who read it and wrote the next value, the readers of that. Two reigns
-/// over one register cannot overlap, but which was first nobody saw.
+/// A value that was written to a register without a read, and everything derived from it: its
+/// readers, the reader that wrote the next value, that value's readers, and so on. Two reigns over
+/// one register can't overlap, but nobody saw which came first.
 /// </summary>
 /// <param name="Key">The register.</param>
 /// <param name="Head">The transaction with which it begins.</param>
 /// <param name="Last">The transaction that wrote its last value.</param>
-/// <param name="Members">All others of it.</param>
+/// <param name="Members">Its other transactions.</param>
 internal sealed record Reign(int Key, int Head, int Last, IReadOnlyList<int> Members);
 
 /// <summary>
-/// What is known to come before what, from the versions that transactions found and made.
+/// The known constraints between transactions, derived from the versions that they read and wrote.
 /// </summary>
 internal sealed class Precedences
 {
@@ -25,7 +25,7 @@ internal sealed class Precedences
         (_history, _readings) = (history, readings);
         Transactions = [.. Enumerable.Range(0, history.Transactions.Count)
             .Where(readings.Counts)
-            .OrderBy(one => history.Transactions[one].Invoked)];
+            .OrderBy(index => history.Transactions[index].Invoked)];
         _nodes = new int[history.Transactions.Count];
         foreach (var (node, transaction) in Transactions.Index()) _nodes[transaction] = node;
         Graph = new(Transactions.Length);
@@ -80,8 +80,8 @@ internal sealed class Precedences
 
     private void AddList(int key, ArraySegment<Touch> touches)
     {
-        // An aborted transaction has no place in any order; that its element was read is told
-        // before this is looked at.
+        // An aborted transaction has no place in any order. A read of its element was reported
+        // earlier.
         var writers = _readings.Records[key].Writers;
         for (var place = 1; place < writers.Count; place++)
             Graph.Add(_nodes[writers[place - 1]], _nodes[writers[place]], PrecedenceKind.WriteWrite, key);
@@ -99,27 +99,28 @@ internal sealed class Precedences
         AddLater(key, writers.Count == 0 ? null : _nodes[writers[^1]], readers, later);
     }
 
-    /// <summary>Values of which it is only known that they came after all that was read.</summary>
+    /// <summary>Adds writers that are only known to come after everything that was read.</summary>
     private void AddLater(int key, int? last, List<int> readers, List<int> later)
     {
         if (later.Count == 0) return;
-        if (last is { } writer) later.ForEach(one => Graph.Add(writer, one, PrecedenceKind.WriteWrite, key));
-        // Who read and is also among the later ones comes before the others, but not before itself.
-        // Two of them are a circle already.
+        if (last is { } writer)
+            later.ForEach(laterWriter => Graph.Add(writer, laterWriter, PrecedenceKind.WriteWrite, key));
+        // A reader that is also a later writer precedes the other writers, but not itself. Two such
+        // readers already form a cycle.
         var both = later.ToHashSet();
         both.IntersectWith(readers);
         foreach (var reader in both.Order().Take(2))
-            later.ForEach(one => Graph.Add(reader, one, PrecedenceKind.ReadWrite, key));
+            later.ForEach(laterWriter => Graph.Add(reader, laterWriter, PrecedenceKind.ReadWrite, key));
         var junction = Graph.AddJunction();
         foreach (var reader in readers.Where(reader => !both.Contains(reader)))
             Graph.Add(reader, junction, PrecedenceKind.ReadWrite, key);
-        later.ForEach(one => Graph.Add(junction, one, PrecedenceKind.ReadWrite, key));
+        later.ForEach(laterWriter => Graph.Add(junction, laterWriter, PrecedenceKind.ReadWrite, key));
     }
 
     private void AddRegister(int key, ArraySegment<Touch> touches)
     {
-        // Who reads a version and writes makes the next one, so each version has one successor; a
-        // second one is a lost update.
+        // A transaction that reads a version and writes makes the next version. A second successor
+        // is a lost update.
         var next = new Dictionary<int, int>();
         foreach (var touch in touches)
         {
@@ -169,15 +170,15 @@ internal sealed class Precedences
     }
 
     /// <summary>
-    /// Returns in a row, each a junction from which the next is reached, and every call that came
-    /// after one: so time takes three edges a transaction.
+    /// Adds real time with three edges per transaction. The returns form a chain of junctions, and
+    /// each call follows the last return before it.
     /// </summary>
     private void AddTime()
     {
         var all = _history.Transactions;
         var returns = Transactions.Index()
-            .Where(one => all[one.Item].Outcome != TransactionOutcome.Unknown)
-            .OrderBy(one => all[one.Item].Returned)
+            .Where(indexed => all[indexed.Item].Outcome != TransactionOutcome.Unknown)
+            .OrderBy(indexed => all[indexed.Item].Returned)
             .ToList();
         var (over, junction) = (0, -1);
         foreach (var (node, transaction) in Transactions.Index())

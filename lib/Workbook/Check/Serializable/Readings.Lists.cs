@@ -36,7 +36,7 @@ internal sealed partial class Readings
     }
 
     /// <summary>
-    /// Of any two lists read one must be the beginning of the other; false when that is not so.
+    /// Of any two lists read, one must be a prefix of the other. Returns false if it is not.
     /// </summary>
     private bool Grow(int reader, int key, Record record, TransactionOperation read)
     {
@@ -79,7 +79,7 @@ internal sealed partial class Readings
         return true;
     }
 
-    /// <summary>What can be said only when all reads are known.</summary>
+    /// <summary>Makes the checks that need all reads.</summary>
     private void LookAtLists()
     {
         foreach (var touch in Touches)
@@ -108,8 +108,7 @@ internal sealed partial class Readings
     }
 
     /// <summary>
-    /// A transaction's own elements must stand in the order in which it appended them, and none may
-    /// be missing before another.
+    /// A transaction's elements must appear in the order in which it appended them, without gaps.
     /// </summary>
     private void LookAtAppends(int transaction)
     {
@@ -118,7 +117,7 @@ internal sealed partial class Readings
             operation => operation.Function == TransactionFunction.Append))
         {
             var place = _writers[(_keys[append.Key], append.Value)].Place;
-            // What was not read comes after all that was.
+            // An element that nobody read comes after all that were read.
             if (place == 0) place = int.MaxValue;
             if (places.TryGetValue(append.Key, out var before) && before.Place > place)
             {

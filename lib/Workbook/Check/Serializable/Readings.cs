@@ -10,8 +10,8 @@ internal sealed record Misreading(string Anomaly, string Sentence, int[] Transac
 }
 
 /// <summary>
-/// Finds out who read whose values: of each committed transaction, and of those of unknown outcome
-/// whose values a committed one read. What no order could explain is found on the way.
+/// Finds the writer of each value read. It covers committed transactions, and those with an unknown
+/// outcome whose values a committed one read. It also finds reads that no order could explain.
 /// </summary>
 internal sealed partial class Readings
 {
@@ -41,8 +41,7 @@ internal sealed partial class Readings
     public List<Record> Records { get; } = [];
 
     /// <summary>
-    /// What each transaction that counts did to each record, those of a transaction beside each
-    /// other.
+    /// The accesses of each transaction that counts, one per record, grouped by transaction.
     /// </summary>
     public List<Touch> Touches { get; } = [];
 
@@ -61,13 +60,15 @@ internal sealed partial class Readings
     /// <summary>A value was read that its writer then replaced (G1b).</summary>
     public Misreading? Intermediate { get; private set; }
 
-    /// <summary>Whether a transaction committed, or somebody who did saw something of it.</summary>
+    /// <summary>
+    /// Whether a transaction committed, or a committed one saw one of its writes.
+    /// </summary>
     public bool Counts(int transaction) => _counts[transaction];
 
     /// <summary>Whether a transaction appended something that nobody read.</summary>
     public bool IsUnread(Touch touch) => _writers[(touch.Key, _last[(touch.Key, touch.Transaction)])].Place == 0;
 
-    /// <summary>Who wrote what, whether it committed or not.</summary>
+    /// <summary>Records a transaction's writes, whether it committed or not.</summary>
     private void Collect(int transaction)
     {
         foreach (var operation in _transactions[transaction].Operations)
@@ -198,7 +199,7 @@ internal sealed partial class Readings
     {
         if (name == TransactionOperation.Initially)
             return _history.Initial(read.Key) == read.Value ? Touch.Beginning : Touch.Nothing;
-        _names ??= _transactions.Index().ToDictionary(one => one.Item.Name, one => one.Index);
+        _names ??= _transactions.Index().ToDictionary(indexed => indexed.Item.Name, indexed => indexed.Index);
         if (!_names.TryGetValue(name, out var writer) || !_last.TryGetValue((key, writer), out var last))
             return Touch.Nothing;
         var wrote = last == read.Value || _transactions[writer].Operations.Any(operation =>

@@ -2,7 +2,7 @@ using Workbook.Draw;
 
 namespace Workbook.Check;
 
-/// <summary>What became of a transaction, as far as its client knows.</summary>
+/// <summary>The outcome of a transaction, as far as its client knows.</summary>
 public enum TransactionOutcome
 {
     /// <summary>It was done, and what it read is known.</summary>
@@ -12,13 +12,13 @@ public enum TransactionOutcome
     Aborted,
 
     /// <summary>
-    /// Nobody told the client. It counts as committed if a committed one read something of its, and
-    /// as never done otherwise.
+    /// The client got no answer. The transaction counts as committed if a committed one read one of
+    /// its writes, and as never done otherwise.
     /// </summary>
     Unknown,
 }
 
-/// <summary>What a transaction does to one record.</summary>
+/// <summary>The ways in which a transaction can access a record.</summary>
 public enum TransactionFunction
 {
     /// <summary>It reads a register, or a whole list.</summary>
@@ -32,13 +32,14 @@ public enum TransactionFunction
 }
 
 /// <summary>One operation of a transaction, with what it saw.</summary>
-/// <param name="Function">What it does.</param>
+/// <param name="Function">The kind of access.</param>
 /// <param name="Key">The record.</param>
-/// <param name="Value">What was read from a register, written or appended; null for nothing, and
-/// where a list was read.</param>
+/// <param name="Value">
+/// The value read from a register, written or appended; null for nothing, and for a read of a list.
+/// </param>
 public sealed record TransactionOperation(TransactionFunction Function, string Key, string? Value = null)
 {
-    /// <summary>Stands for the writer of what was there before all transactions.</summary>
+    /// <summary>The name for the writer of initial values.</summary>
     public const string Initially = "initially";
 
     private readonly string[]? _elements;
@@ -85,18 +86,17 @@ public sealed record TransactionOperation(TransactionFunction Function, string K
 }
 
 /// <summary>A transaction as its client saw it.</summary>
-/// <param name="Name">What sentences call it; no other transaction of the history has this
-/// name.</param>
-/// <param name="Client">Who ran it. A client has one transaction open at a time.</param>
-/// <param name="Invoked">When it began.</param>
+/// <param name="Name">Its name, which is unique in the history.</param>
+/// <param name="Client">The client's name. A client has one transaction open at a time.</param>
+/// <param name="Invoked">The time at which it began.</param>
 /// <param name="Returned">When the client knew the outcome, or gave up;
 /// <see cref="Operation.Never"/> when neither came.</param>
 public sealed record RecordedTransaction(string Name, string Client, long Invoked, long Returned)
 {
-    /// <summary>What became of it.</summary>
+    /// <summary>Its outcome, as far as the client knows.</summary>
     public TransactionOutcome Outcome { get; init; }
 
-    /// <summary>What it did, in this order.</summary>
+    /// <summary>Its operations, in order.</summary>
     public IReadOnlyList<TransactionOperation> Operations { get; init; } = [];
 
     /// <summary>

@@ -1,6 +1,6 @@
 namespace Workbook.Check;
 
-/// <summary>Which of two reigns was first, where nobody saw it.</summary>
+/// <summary>Chooses the order of two reigns if nobody saw it.</summary>
 internal sealed partial class SerialOrder
 {
     /// <summary>
@@ -23,13 +23,13 @@ internal sealed partial class SerialOrder
     private readonly record struct Choice(Reign First, Reign Second, bool IsOpen);
 
     /// <summary>
-    /// What was supposed when the search ended; after a no there is a circle with it.
+    /// The assumed edges when the search ended. After a no, the graph has a cycle with them.
     /// </summary>
     public IReadOnlyList<Edge> Supposed => _supposed;
 
     /// <summary>
-    /// Nobody can go on: puts one reign before another, or takes an earlier choice back; false when
-    /// there is none left to take back.
+    /// Called when no transaction can run. It puts one reign before another, or backtracks. False
+    /// if there is no choice left to undo.
     /// </summary>
     private bool Choose()
     {
@@ -50,7 +50,7 @@ internal sealed partial class SerialOrder
             if (ownIsFirst || ++looked == MostLookedAt) break;
         }
 
-        // If no reign is in the way, those who are left wait for each other.
+        // If no reign is in the way, the remaining transactions wait for each other.
         if (choice is null) return Reconsider();
         Suppose(choice.Value);
         return true;
@@ -110,8 +110,8 @@ internal sealed partial class SerialOrder
     }
 
     /// <summary>
-    /// Whether any of the nodes must come after one. Looked for backwards, and only among what was
-    /// run after that one or not at all: those are few.
+    /// Whether any of the nodes must come after the first. It searches backwards, and only among
+    /// the few nodes that ran later or not at all.
     /// </summary>
     private bool Reaches(int from, IReadOnlyList<int> any)
     {
@@ -136,7 +136,7 @@ internal sealed partial class SerialOrder
         }
     }
 
-    /// <summary>Of each node those that must come before it.</summary>
+    /// <summary>The predecessors of each node.</summary>
     private int[][] Into()
     {
         var into = new int[_graph.Nodes][];

@@ -1,11 +1,11 @@
 namespace Workbook.Check;
 
 /// <summary>
-/// Looks for an order the way a store would run the transactions, one after the other: the earliest
-/// call first, of those that nothing need come before. A register whose value somebody has still to
-/// read is not written in the meantime. Where that leaves nobody to go on, one of two reigns must
-/// be put before the other: if one way ends in a circle it is the other, else one is tried and
-/// taken back if need be. Only what was run since then is run again.
+/// Searches for an order by running the transactions one at a time, as a store would. Of those
+/// without a waiting predecessor, the earliest call goes first. A register is not overwritten while
+/// its value still has readers. If nothing can run, one of two reigns must go first. The search
+/// picks the one that closes no cycle, or else guesses and may backtrack. Backtracking repeats only
+/// the steps since the guess.
 /// </summary>
 internal sealed partial class SerialOrder
 {
@@ -16,20 +16,20 @@ internal sealed partial class SerialOrder
     private readonly ILookup<int, int> _belongs;
 
     /// <summary>
-    /// What was run, junctions too, and the place of each in it; -1 of those that were not.
+    /// The nodes that have run, including junctions. Below, each node's place in this list, or -1.
     /// </summary>
     private readonly List<int> _run = [];
     private readonly int[] _place;
 
-    /// <summary>How many that must come before a node were not run yet.</summary>
+    /// <summary>The number of each node's predecessors that have not run yet.</summary>
     private readonly int[] _before;
     private readonly PriorityQueue<int, int> _ready = new();
 
-    /// <summary>Of each register the reigns that began, the present one on top.</summary>
+    /// <summary>Each register's reigns that have begun, with the current one on top.</summary>
     private readonly Dictionary<int, Stack<int>> _over = [];
 
     /// <summary>
-    /// Of each reign how many of its members are still to come, and the reigns that wait for them.
+    /// The number of each reign's members that have not run yet, and the reigns that wait for them.
     /// </summary>
     private readonly int[] _left;
     private readonly List<int>[] _kept;
@@ -44,7 +44,7 @@ internal sealed partial class SerialOrder
         _begins = reigns.Index().ToLookup(reign => reign.Item.Head, reign => reign.Index);
         _belongs = reigns.Index()
             .SelectMany(reign => reign.Item.Members.Select(member => (member, reign.Index)))
-            .ToLookup(one => one.member, one => one.Index);
+            .ToLookup(pair => pair.member, pair => pair.Index);
         for (var node = 0; node < graph.Nodes; node++)
         {
             foreach (var edge in graph.From(node)) _before[edge.To]++;
@@ -57,7 +57,7 @@ internal sealed partial class SerialOrder
     /// <summary>The order found; complete when <see cref="Find"/> says so.</summary>
     public IEnumerable<int> Order => _run.Where(node => !_graph.IsJunction(node));
 
-    /// <summary>How many transactions were run, in all tries.</summary>
+    /// <summary>The number of nodes run, in all tries.</summary>
     public long Steps { get; private set; }
 
     public SearchEnd Find()
@@ -77,7 +77,7 @@ internal sealed partial class SerialOrder
         }
     }
 
-    /// <summary>Junctions take no turn: what they part is ready as soon as it can be.</summary>
+    /// <summary>Junctions go first, so that they delay no transaction.</summary>
     private void Ready(int node)
     {
         if (_before[node] == 0) _ready.Enqueue(node, _graph.IsJunction(node) ? -1 : node);

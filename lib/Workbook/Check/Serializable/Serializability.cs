@@ -5,8 +5,8 @@ namespace Workbook.Check;
 /// <summary>One transaction must come before another in every order.</summary>
 /// <param name="First">The earlier one.</param>
 /// <param name="Second">The later one.</param>
-/// <param name="Because">Why.</param>
-/// <param name="Sentence">Why, in English.</param>
+/// <param name="Because">The kind of constraint.</param>
+/// <param name="Sentence">The reason, as a sentence.</param>
 public sealed record Precedence(
     RecordedTransaction First, RecordedTransaction Second, PrecedenceKind Because, string Sentence)
 {
@@ -17,9 +17,8 @@ public sealed record Precedence(
 }
 
 /// <summary>
-/// Whether transactions look as if one had run after the other (serializable), and, where that was
-/// asked, in an order in which none that was over before another began comes after it (strictly
-/// serializable).
+/// The verdict on serializability: whether the transactions appear to have run one at a time.
+/// Strict serializability also requires that order to respect real time.
 /// </summary>
 [TypeFormatterSource]
 public sealed record Serializability : IDisplay
@@ -55,8 +54,8 @@ public sealed record Serializability : IDisplay
     public string Headline => Verdict == Verdict.No ? AnomalyWords.Headline(this, transaction => transaction.Name) : "";
 
     /// <summary>
-    /// No: what must come before what, going round in a circle, as small as bounded effort finds
-    /// it; empty when the reason is not a circle.
+    /// No: a cycle of constraints, as short as bounded effort can find; empty if the reason is not
+    /// a cycle.
     /// </summary>
     public IReadOnlyList<Precedence> Cycle { get; init; } = [];
 
@@ -64,13 +63,14 @@ public sealed record Serializability : IDisplay
     public IReadOnlyList<RecordedTransaction> Core { get; init; } = [];
 
     /// <summary>
-    /// No: why there is no order, a sentence a step of the circle. Unknown: the limit that was
-    /// reached, or what is not understood.
+    /// No: the reason why there is no order, one sentence per step of the cycle. Unknown: the limit
+    /// that was reached, or the input that is not understood.
     /// </summary>
     public string Reason { get; init; } = "";
 
     /// <summary>
-    /// Unknown because the history mixes up what cannot be mixed; not because of a limit.
+    /// Unknown because the history uses a record both as a list and as a register; not because of a
+    /// limit.
     /// </summary>
     public bool IsRefused { get; init; }
 
@@ -81,8 +81,10 @@ public sealed record Serializability : IDisplay
     /// No: the fewest transactions with the same anomaly, to show to others.
     /// <see cref="TransactionHistory.Excerpt"/> writes them down.
     /// </summary>
-    /// <param name="limits">How much may be spent; 30 seconds when not given. Afterwards it is as
-    /// small as it got.</param>
+    /// <param name="limits">
+    /// The search's limits; 30 seconds by default. At a limit, the result is the smallest found so
+    /// far.
+    /// </param>
     public IReadOnlyList<RecordedTransaction> Smallest(SearchLimits? limits = null)
     {
         if (Verdict != Verdict.No) return [];
@@ -100,10 +102,10 @@ public sealed record Serializability : IDisplay
     }
 
     /// <summary>
-    /// No: the value that registers would have had to begin with for an order to exist after all;
-    /// null when none was found. See <see cref="TransactionHistory.StartingAt"/>.
+    /// No: an initial value of the registers that would allow an order; null if none was found. See
+    /// <see cref="TransactionHistory.StartingAt"/>.
     /// </summary>
-    /// <param name="limits">How much the search may take; 30 seconds when not given.</param>
+    /// <param name="limits">The search's limits; 30 seconds by default.</param>
     public string? PossibleStart(SearchLimits? limits = null)
     {
         // If somebody also writes the value, nobody can say which of the two was read.

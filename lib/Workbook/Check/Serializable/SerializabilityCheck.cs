@@ -6,12 +6,11 @@ namespace Workbook.Check;
 public sealed partial class TransactionHistory
 {
     /// <summary>
-    /// Whether there is an order in which the committed transactions, run one after the other,
-    /// would have read what they read. The only history that it refuses is one in which a value was
-    /// read that was written twice; what it cannot decide is <em>unknown</em>, which only registers
-    /// written by transactions that had not read them can be.
+    /// Checks whether the committed transactions would have read the same values in some serial
+    /// order. The search can reach its limits, and say <em>unknown</em>, if transactions write
+    /// registers that they have not read.
     /// </summary>
-    /// <param name="limits">How much the search may take; 30 seconds when not given.</param>
+    /// <param name="limits">The search's limits; 30 seconds by default.</param>
     /// <exception cref="ArgumentException">A value was read that two transactions wrote to the same
     /// record, and nothing says whose was seen.</exception>
     public Serializability IsSerializable(SearchLimits? limits = null) =>
@@ -21,7 +20,7 @@ public sealed partial class TransactionHistory
     /// Checks for strict serializability: the serial order must also respect real time, so a
     /// transaction that ended before another began comes first.
     /// </summary>
-    /// <param name="limits">How much the search may take; 30 seconds when not given.</param>
+    /// <param name="limits">The search's limits; 30 seconds by default.</param>
     /// <exception cref="ArgumentException">A value was read that two transactions wrote to the same
     /// record, and nothing says whose was seen.</exception>
     public Serializability IsStrictlySerializable(SearchLimits? limits = null) =>
@@ -29,8 +28,8 @@ public sealed partial class TransactionHistory
 }
 
 /// <summary>
-/// One check of one history: who read what, what must come before what, an order, or the anomaly
-/// that forbids one.
+/// One check of one history. It matches reads with writes, derives constraints, and finds an order
+/// or the anomaly that forbids one.
 /// </summary>
 internal sealed class SerializabilityCheck(TransactionHistory history, bool isStrict, SearchLimits limits)
 {
@@ -46,7 +45,7 @@ internal sealed class SerializabilityCheck(TransactionHistory history, bool isSt
         {
             return No(misreading.Anomaly, misreading.Sentence) with
             {
-                Core = [.. misreading.Transactions.Distinct().Select(one => history.Transactions[one])],
+                Core = [.. misreading.Transactions.Distinct().Select(index => history.Transactions[index])],
                 Nowhere = misreading.Nowhere,
             };
         }
@@ -72,8 +71,8 @@ internal sealed class SerializabilityCheck(TransactionHistory history, bool isSt
     }
 
     /// <summary>
-    /// An order that agrees with real time is one all the same, and quickly found if there is one:
-    /// time leaves little to search.
+    /// Tries an order that respects real time first. It is a serial order too, and real time leaves
+    /// little to search.
     /// </summary>
     private Serializability? InRealTime(Readings readings)
     {

@@ -9,7 +9,7 @@ namespace Workbook.Check;
 internal static class SerializabilityPicture
 {
     /// <summary>
-    /// Of a longer history only so many transactions are handed on, of which a window is drawn.
+    /// The most transactions that are passed to the timeline, which draws a window of them.
     /// </summary>
     private const int MostTaken = 20_000;
 
@@ -17,12 +17,11 @@ internal static class SerializabilityPicture
     {
         var core = verdict.Core.Select(transaction => transaction.Name).ToHashSet();
         var all = verdict.History.Transactions;
-        // Of a long history with a circle only the circle is drawn: what else happened says nothing
-        // about it.
+        // In a long history only the cycle is drawn, because the rest does not explain it.
         var shown = (core.Count > 0 && all.Count > ClientTimeline.UsuallyShown ? verdict.Core : all)
             .OrderBy(transaction => transaction.Invoked).Take(MostTaken).ToList();
-        var numbers = shown.Index().ToDictionary(one => one.Item.Name, one => one.Index);
-        var places = verdict.Order.Index().ToDictionary(one => one.Item.Name, one => one.Index + 1);
+        var numbers = shown.Index().ToDictionary(indexed => indexed.Item.Name, indexed => indexed.Index);
+        var places = verdict.Order.Index().ToDictionary(indexed => indexed.Item.Name, indexed => indexed.Index + 1);
         var origin = shown.Count > 0 ? shown[0].Invoked : 0;
         var arrows = verdict.Cycle.Select(step => new TimelineArrow(numbers[step.First.Name], numbers[step.Second.Name],
             step.Because == PrecedenceKind.RealTime ? TimelineArrowKind.Time : TimelineArrowKind.Value));

@@ -1,8 +1,8 @@
 namespace Workbook.Check;
 
 /// <summary>
-/// What others can know of a transaction's dealings with one record: the version it found there,
-/// and whether it made a new one.
+/// A transaction's access to one record, as others can see it: the version that it read, and
+/// whether it wrote a new one.
 /// </summary>
 internal record struct Touch(int Transaction, int Key)
 {
@@ -13,8 +13,7 @@ internal record struct Touch(int Transaction, int Key)
     public const int Beginning = -1;
 
     /// <summary>
-    /// The version it found: of a register the transaction that wrote it, of a list how many
-    /// elements it had.
+    /// The version that it read: the writer for a register, or the length for a list.
     /// </summary>
     public int Read { get; set; } = Nothing;
 
@@ -42,22 +41,22 @@ internal sealed class Record(string name)
     /// <summary>The number of its <see cref="Touch"/>.</summary>
     public int Touch { get; set; }
 
-    /// <summary>What it must find in the register if it looks there again.</summary>
+    /// <summary>The value that it must see if it reads the register again.</summary>
     public TransactionOperation? Known { get; set; }
 
-    /// <summary>How long the list was when it last read it; -1 before that.</summary>
+    /// <summary>The list's length when it last read it; -1 before that.</summary>
     public int KnownLength { get; set; }
 
-    /// <summary>What it appended since.</summary>
+    /// <summary>The elements that it has appended since.</summary>
     public List<string?> Own { get; } = [];
 
-    /// <summary>The longest list that anybody read: all others are beginnings of it.</summary>
+    /// <summary>The longest list that anybody read. All others are prefixes of it.</summary>
     public string[] Longest { get; set; } = [];
 
-    /// <summary>Who read that.</summary>
+    /// <summary>The transaction that read the longest list.</summary>
     public int LongestReader { get; set; }
 
-    /// <summary>Who appended each of its elements.</summary>
+    /// <summary>The transaction that appended each of its elements.</summary>
     public List<int> Writers { get; } = [];
 
     public void Meet(int transaction, int touch)
@@ -67,10 +66,10 @@ internal sealed class Record(string name)
     }
 }
 
-/// <summary>Who wrote a value to a record.</summary>
+/// <summary>The transactions that wrote one value to a record.</summary>
 internal record struct Writers
 {
-    /// <summary>How many did; of more than two it is only known that they are too many.</summary>
+    /// <summary>The number of writers. Only the first two are kept.</summary>
     public int Count { get; private set; }
 
     public int First { get; private set; }
@@ -94,8 +93,8 @@ internal record struct Writers
         (Count > 0 && First == transaction) || (Count > 1 && Second == transaction);
 
     /// <summary>
-    /// How many others than the reader there are, who cannot have read what it had not yet written;
-    /// and one of them.
+    /// The number of writers other than the reader, and one of them. The reader can't have read its
+    /// own later write.
     /// </summary>
     public readonly (int Count, int One) Except(int reader) =>
         !Has(reader) ? (Count, First) : (Count - 1, First == reader ? Second : First);

@@ -44,8 +44,8 @@ internal static class TransactionEvents
     }
 
     /// <summary>
-    /// Where no call is recorded, only what came back, nothing is known about time: all were at
-    /// once.
+    /// If the log has only results and no calls, times are unknown, so all transactions are
+    /// concurrent.
     /// </summary>
     public static IEnumerable<EventPairs.Pair> Pairs(string text) =>
         EventPairs.Events(text).FirstOrDefault(happening => !happening.IsNemesis)
@@ -66,7 +66,8 @@ internal static class TransactionEvents
         if (told.Value is not { Kind: DatumKind.List, Items: { } items })
             throw new HistoryFormatException(told.Line,
                 "the value of a transaction is a list of its operations, [[:r :x 1] [:w :x 2] [:append :y 3]].");
-        // What a transaction read that did not commit is often not told: nil says nothing there.
+        // Logs often omit the reads of a transaction that did not commit, so nil means unknown
+        // there.
         var operations = Array.ConvertAll(items, item => Operation(item, told.Line));
         if (outcome != TransactionOutcome.Committed)
         {

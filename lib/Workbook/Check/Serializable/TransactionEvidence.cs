@@ -4,7 +4,7 @@ namespace Workbook.Check;
 
 /// <summary>Judges the transactions of a run, and finds a cycle's events in the trace.</summary>
 /// <param name="returnsKey">Whether a message brings a client the value of this key.</param>
-/// <param name="routine">How the remarks begin that healthy runs make, too.</param>
+/// <param name="routine">The beginning of remarks that healthy runs make, too.</param>
 internal sealed class TransactionEvidence(Func<Message, string, bool> returnsKey, string routine)
 {
     /// <summary>The run with its anomaly; null if the history is strictly serializable.</summary>

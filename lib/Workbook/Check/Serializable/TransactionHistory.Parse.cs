@@ -24,8 +24,8 @@ public sealed partial class TransactionHistory
     }
 
     /// <summary>
-    /// Some of the transactions as they stand in the text that this history was read from, in the
-    /// same format: a part of a long log that can be shown to others.
+    /// Copies some transactions from the text that this history was read from, in the same format.
+    /// Use it to show others a part of a long log.
     /// </summary>
     /// <param name="text">The text.</param>
     /// <param name="transactions">Transactions of this history.</param>
@@ -52,7 +52,7 @@ public sealed partial class TransactionHistory
         Flaw(transactions) is { } flaw ? throw new HistoryFormatException(transactions[flaw.Index].Line, flaw.Sentence)
             : new(transactions) { Initially = initially, InitialValue = others, IsInTicks = isInTicks };
 
-    /// <summary>The transactions a line each, which <see cref="Parse"/> reads back.</summary>
+    /// <summary>One line per transaction, which <see cref="Parse"/> reads back.</summary>
     public override string ToString()
     {
         var text = new StringBuilder();
@@ -62,7 +62,7 @@ public sealed partial class TransactionHistory
             text.Append(TransactionOperation.Initially)
                 .Append(' ')
                 .AppendJoin(
-                    ", ", others.Concat(Initially.Select(one => $"{Texts.Quoted(one.Key)} {Texts.Quoted(one.Value)}")))
+                    ", ", others.Concat(Initially.Select(register => $"{Texts.Quoted(register.Key)} {Texts.Quoted(register.Value)}")))
                 .Append('\n');
         }
 

@@ -11,26 +11,29 @@ namespace Workbook.Check;
 public sealed partial class TransactionHistory
 {
     /// <summary>A history of the transactions given.</summary>
-    /// <exception cref="ArgumentException">No clients could have seen these; one sentence says
-    /// which transaction is wrong.</exception>
+    /// <exception cref="ArgumentException">
+    /// The transactions are not a possible history; one sentence says which of them is wrong.
+    /// </exception>
     public TransactionHistory(IEnumerable<RecordedTransaction> transactions)
         : this([.. transactions])
     {
         if (Flaw(Transactions) is { } flaw) throw new ArgumentException(flaw.Sentence, nameof(transactions));
     }
 
-    /// <summary>Of transactions that are known to be well formed, or are looked at next.</summary>
+    /// <summary>
+    /// Skips validation, for transactions that are well formed or will be checked next.
+    /// </summary>
     private TransactionHistory(List<RecordedTransaction> transactions) => Transactions = transactions;
 
     /// <summary>The transactions, in the order in which they were given.</summary>
     public IReadOnlyList<RecordedTransaction> Transactions { get; }
 
-    /// <summary>What was in registers before all transactions. Lists begin empty.</summary>
+    /// <summary>The initial values of registers. Lists begin empty.</summary>
     public IReadOnlyDictionary<string, string> Initially { get; init; } = new Dictionary<string, string>();
 
     /// <summary>
-    /// What was in the registers that <see cref="Initially"/> does not name: <c>0</c>, or null for
-    /// nothing.
+    /// The initial value of registers that <see cref="Initially"/> does not name: <c>0</c>, or null
+    /// for nothing.
     /// </summary>
     public string? InitialValue { get; init; } = "0";
 
@@ -64,7 +67,7 @@ public sealed partial class TransactionHistory
 
     internal string? Initial(string key) => Initially.GetValueOrDefault(key, InitialValue!);
 
-    /// <summary>Where a transaction stands in the text, as sentences about it begin.</summary>
+    /// <summary>The prefix <c>line N: </c> for a sentence about a transaction.</summary>
     internal string Where(int transaction) =>
         Transactions[transaction].Line is > 0 and var line
             ? string.Create(CultureInfo.InvariantCulture, $"line {line}: ")
@@ -77,9 +80,7 @@ public sealed partial class TransactionHistory
         : time is > 0 and < TimeSpan.TicksPerMillisecond ? Words.Time(TimeSpan.FromTicks(time))
         : (time / (double)1.Milliseconds().Ticks).ToString("#,0.####", CultureInfo.InvariantCulture) + " ms";
 
-    /// <summary>
-    /// Why no clients could have seen these transactions, or null when all is well.
-    /// </summary>
+    /// <summary>Finds the first flaw in a list of transactions; null if there is none.</summary>
     internal static HistoryFlaw? Flaw(IReadOnlyList<RecordedTransaction> transactions)
     {
         var names = new HashSet<string>(transactions.Count);
@@ -90,8 +91,8 @@ public sealed partial class TransactionHistory
 
         var last = new Dictionary<string, RecordedTransaction>();
         foreach (var (index, next) in transactions.Index()
-            .OrderBy(one => one.Item.Invoked)
-            .ThenBy(one => one.Item.Returned))
+            .OrderBy(indexed => indexed.Item.Invoked)
+            .ThenBy(indexed => indexed.Item.Returned))
         {
             if (last.TryGetValue(next.Client, out var before) && before.Returned > next.Invoked)
                 return new(index, $"Client {next.Client} begins {next.Name} while its {before.Name} is still open: "

@@ -4,9 +4,9 @@ using Workbook.Sim;
 namespace Workbook.Check;
 
 /// <summary>
-/// Transactions a line each: <c>T1 c1 0-8: r x 10, w x 11, a log 3, r log [1 3]</c>, then
-/// <c>aborted</c> or <c>?</c> if so. Client and times (milliseconds) may be missing; before them
-/// may stand <c>initially x 10, y 10</c>.
+/// Parses one transaction per line: <c>T1 c1 0-8: r x 10, w x 11, a log 3, r log [1 3]</c>,
+/// optionally followed by <c>aborted</c> or <c>?</c>. The client and the times (milliseconds) may
+/// be missing. The text may begin with <c>initially x 10, y 10</c>.
 /// </summary>
 internal sealed class TransactionLine
 {
@@ -17,7 +17,7 @@ internal sealed class TransactionLine
     private readonly List<Token> _tokens = [];
     private int _at;
 
-    /// <summary>A word, or one of the marks, which no word in quotes is.</summary>
+    /// <summary>A word or a punctuation mark. A quoted word is never a mark.</summary>
     private readonly record struct Token(string Text, bool IsQuoted);
 
     private TransactionLine(int number, ReadOnlySpan<char> line)
@@ -78,9 +78,7 @@ internal sealed class TransactionLine
         return TransactionHistory.Of(transactions, initially, others, isInTicks: true);
     }
 
-    /// <summary>
-    /// What was in the registers before all transactions: <c>0</c>, or <c>x 10, y 10</c>.
-    /// </summary>
+    /// <summary>Parses the initial values of registers: <c>0</c>, or <c>x 10, y 10</c>.</summary>
     public static (Dictionary<string, string> Initially, string? Others) ReadInitially(string values, string? others)
     {
         var initially = new Dictionary<string, string>();

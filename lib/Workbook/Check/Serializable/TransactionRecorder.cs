@@ -4,8 +4,8 @@ using Workbook.Sim;
 namespace Workbook.Check;
 
 /// <summary>
-/// Writes down what the transactions of simulated clients do while they do it: <see cref="Begin"/>
-/// gives one, which is told each operation with what it saw, and how it ended.
+/// Records the transactions of clients as they happen. <see cref="Begin"/> returns a transaction,
+/// on which you report each operation and the outcome.
 /// </summary>
 /// <remarks>
 /// No two events get the same time (see <see cref="HistoryRecorder"/>), so the history has exactly
@@ -27,12 +27,10 @@ public sealed class TransactionRecorder(Func<Instant>? now = null)
     /// </summary>
     public TransactionRecorder(Simulation run) : this(() => run.Now) => run.Crashed += machine => GiveUp(machine.Name);
 
-    /// <summary>How many transactions were begun so far.</summary>
+    /// <summary>The number of transactions begun so far.</summary>
     public int Count => _transactions.Count;
 
-    /// <summary>
-    /// What is in a register before all transactions; 0 where this is not said. Lists begin empty.
-    /// </summary>
+    /// <summary>Sets a register's initial value; the default is 0. Lists begin empty.</summary>
     public void Initially(string key, string value)
     {
         using var held = _gate.EnterScope();
@@ -40,7 +38,7 @@ public sealed class TransactionRecorder(Func<Instant>? now = null)
     }
 
     /// <summary>A client begins a transaction.</summary>
-    /// <param name="client">Who begins it.</param>
+    /// <param name="client">The client's name.</param>
     /// <param name="name">Its name, such as its identifier in the store; T1, T2 and so on when not
     /// given.</param>
     /// <exception cref="ArgumentException">The client has a transaction open already.</exception>
@@ -86,7 +84,9 @@ public sealed class TransactionRecorder(Func<Instant>? now = null)
         foreach (var name in _open.Keys.Where(name => ProgramName.IsOn(client, name)).ToList()) _open[name].GiveUp();
     }
 
-    /// <summary>What was recorded so far. A transaction that has not ended is unknown.</summary>
+    /// <summary>
+    /// The history so far. A transaction that has not ended has an unknown outcome.
+    /// </summary>
     /// <exception cref="ArgumentException">Two transactions were given one name.</exception>
     public TransactionHistory ToHistory()
     {
@@ -101,8 +101,7 @@ public sealed class TransactionRecorder(Func<Instant>? now = null)
     private long Tick() => _last = Math.Max(now?.Invoke().Ticks ?? 0, _last + 1);
 
     /// <summary>
-    /// A transaction that is open until it commits, aborts or is given up; what it is told after
-    /// that changes nothing.
+    /// An open transaction. After it commits, aborts or is given up, further calls change nothing.
     /// </summary>
     public sealed class Open
     {
@@ -118,29 +117,30 @@ public sealed class TransactionRecorder(Func<Instant>? now = null)
         /// </summary>
         public string Name => _transaction.Name;
 
-        /// <summary>It read a register.</summary>
+        /// <summary>Records a read of a register.</summary>
         /// <param name="key">The register.</param>
-        /// <param name="value">What it saw; null for nothing.</param>
-        /// <param name="writer">Who wrote this: a transaction's name, or
-        /// <see cref="TransactionOperation.Initially"/>; without it no value may be written
-        /// twice.</param>
+        /// <param name="value">The value read; null for nothing.</param>
+        /// <param name="writer">
+        /// The value's writer: a transaction's name, or
+        /// <see cref="TransactionOperation.Initially"/>. Without it, no value may be written twice.
+        /// </param>
         public void Read(string key, string? value, string? writer = null) =>
             Add(new(TransactionFunction.Read, key, value) { Writer = writer });
 
-        /// <summary>It read a list.</summary>
+        /// <summary>Records a read of a list.</summary>
         public void ReadList(string key, IEnumerable<string> elements) =>
             Add(new(TransactionFunction.Read, key) { Elements = [.. elements] });
 
-        /// <summary>It gave a register another value.</summary>
+        /// <summary>Records a write of a register.</summary>
         public void Write(string key, string? value) => Add(new(TransactionFunction.Write, key, value));
 
-        /// <summary>It put an element at the end of a list.</summary>
+        /// <summary>Records an append to a list.</summary>
         public void Append(string key, string element) => Add(new(TransactionFunction.Append, key, element));
 
-        /// <summary>The client was told that it committed.</summary>
+        /// <summary>Records that the transaction committed.</summary>
         public void Commit() => End(TransactionOutcome.Committed);
 
-        /// <summary>The client was told that it was not done, and will not be.</summary>
+        /// <summary>Records that the transaction was not done, and never will be.</summary>
         public void Abort() => End(TransactionOutcome.Aborted);
 
         /// <summary>
