@@ -5,8 +5,8 @@ using Workbook.Sim;
 namespace Workbook.Live;
 
 /// <summary>
-/// Where nodes listen: as given at the start; else what the name itself says, when it is an address
-/// (<c>127.0.0.1:4711</c>); else as the node told when it first spoke to this one.
+/// Finds the address of a node. It uses the addresses given at the start, then the name itself if
+/// it is an address (<c>127.0.0.1:4711</c>), then the address from the node's greeting.
 /// </summary>
 internal sealed class AddressBook
 {
@@ -28,8 +28,8 @@ internal sealed class AddressBook
     public void Learn(NodeId node, IPEndPoint address) => _told[node] = address;
 
     /// <summary>
-    /// Where a node of this machine listens; null when nobody knows. Names come from other nodes
-    /// too, and may be anything.
+    /// The address of a node on this machine; null if it is unknown. Names also come from other
+    /// nodes, so they may be anything.
     /// </summary>
     public IPEndPoint? Find(NodeId node)
     {

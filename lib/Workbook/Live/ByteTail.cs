@@ -4,13 +4,12 @@ using System.Text.Json.Serialization;
 namespace Workbook.Live;
 
 /// <summary>
-/// The bytes that follow a message's JSON. In the JSON stands <c>[offset, length]</c> for each
-/// array of them: megabytes of map output cross without becoming text.
+/// The bytes that follow a message's JSON. The JSON holds only <c>[offset, length]</c> for each
+/// byte array, so megabytes of map output need not become text.
 /// </summary>
 internal sealed class ByteTail
 {
-    // The serializer hands converters nothing of the caller's, but it calls them on the caller's
-    // thread.
+    // The serializer passes no context to converters, but it calls them on the caller's thread.
     [ThreadStatic]
     private static ByteTail? _current;
 
@@ -65,7 +64,7 @@ internal sealed class ByteTail
         var isWhole = isPlace && reader.Read() && reader.TokenType == JsonTokenType.EndArray;
         if (!isWhole) throw new JsonException("Bytes stand as [offset, length].");
 
-        // Nobody may ask for the same bytes again and again, and so for more memory than was sent.
+        // A message must not reuse the same bytes to claim more memory than was sent.
         tail._read += length;
         if (offset < 0 || length < 0 || offset > tail._received.Length - length || tail._read > tail._received.Length)
             throw new JsonException($"There are no {length} bytes at {offset}.");

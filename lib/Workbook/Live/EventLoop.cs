@@ -4,9 +4,8 @@ using Workbook.Sim;
 namespace Workbook.Live;
 
 /// <summary>
-/// The one thread of a live node: it does what is posted to it, and what its timers are set for,
-/// one thing after the other. It is the synchronization context of the process's <c>async</c> code,
-/// so that this comes back to it too.
+/// The single thread of a live node. It runs posted code and timers, one at a time. It is the
+/// synchronization context of the process, so <c>async</c> code resumes on it too.
 /// </summary>
 internal sealed class EventLoop : SynchronizationContext
 {
@@ -17,13 +16,10 @@ internal sealed class EventLoop : SynchronizationContext
     private int _thread;
     private volatile bool _isOver;
 
-    /// <summary>Time since the node began, on a clock that nobody sets.</summary>
+    /// <summary>The time since the node started, on a monotonic clock.</summary>
     public Instant Now => new(Stopwatch.GetElapsedTime(_start).Ticks);
 
-    /// <summary>
-    /// Makes this thread the loop's until <see cref="Stop"/>, or until something that it does
-    /// throws.
-    /// </summary>
+    /// <summary>Runs the loop on this thread, until <see cref="Stop"/> or an exception.</summary>
     public void Run()
     {
         _thread = Environment.CurrentManagedThreadId;
@@ -50,7 +46,7 @@ internal sealed class EventLoop : SynchronizationContext
     }
 
     /// <summary>
-    /// From any thread: lets what runs now come to its end, and nothing after it.
+    /// Stops the loop after the code that is running now. Any thread may call it.
     /// </summary>
     public void Stop()
     {
@@ -62,7 +58,9 @@ internal sealed class EventLoop : SynchronizationContext
         }
     }
 
-    /// <summary>From any thread: runs the code on the loop's, unless it has stopped.</summary>
+    /// <summary>
+    /// Runs the code on the loop's thread, unless the loop has stopped. Any thread may call it.
+    /// </summary>
     public void Post(Action code)
     {
         lock (_gate)
@@ -106,14 +104,14 @@ internal sealed class EventLoop : SynchronizationContext
         _timers.Replan(Now + delay, happening);
     }
 
-    /// <summary>Takes back what was planned and has not happened yet.</summary>
+    /// <summary>Cancels a planned event.</summary>
     public void Cancel(SimEvent happening)
     {
         RequireOwnThread();
         _timers.Cancel(happening);
     }
 
-    /// <summary>Refuses code of a process that has strayed to another thread.</summary>
+    /// <summary>Throws if the process's code is running on another thread.</summary>
     public void RequireOwnThread()
     {
         if (Environment.CurrentManagedThreadId == _thread) return;

@@ -4,20 +4,20 @@ using System.Text;
 namespace Workbook.Live;
 
 /// <summary>
-/// A node's file names, which may be any text, as names that every file system takes and keeps
-/// apart.
+/// Encodes a node's file names, which may be any text, so that every file system accepts them and
+/// keeps them apart.
 /// </summary>
 /// <remarks>
-/// Small letters, digits, <c>-</c>, <c>_</c> and inner dots stand for themselves; of all else,
-/// capitals included since some file systems fold them, each byte of the UTF-8 is written
-/// <c>%4f</c>. A name that begins with a dot is thus never a node's.
+/// Small letters, digits, <c>-</c>, <c>_</c> and inner dots are kept. Every other UTF-8 byte is
+/// written like <c>%4f</c>, including capitals, because some file systems ignore case. So no node's
+/// file begins with a dot.
 /// </remarks>
 internal static class FileNames
 {
     /// <summary>Held by the node that uses the folder.</summary>
     public const string Lock = ".lock";
 
-    /// <summary>Where a file is written before it takes the place of an older one.</summary>
+    /// <summary>The temporary file that is written before it replaces an older one.</summary>
     public const string Unfinished = ".unfinished";
 
     private const string Empty = "%";

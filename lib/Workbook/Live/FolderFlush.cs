@@ -3,8 +3,8 @@ using System.Runtime.InteropServices;
 namespace Workbook.Live;
 
 /// <summary>
-/// Makes the names in a folder outlast a power cut. POSIX wants a folder flushed like a file, and
-/// .NET opens no folders; on Windows the file system logs names by itself.
+/// Makes the names in a folder survive a power cut. POSIX requires flushing the folder like a file,
+/// but .NET can't open folders. On Windows, the file system logs names itself.
 /// </summary>
 internal static partial class FolderFlush
 {

@@ -3,8 +3,8 @@ using System.Buffers.Binary;
 namespace Workbook.Live;
 
 /// <summary>
-/// How the bytes of a connection are cut into messages: four bytes of length, big end first, then
-/// that many bytes.
+/// Splits a connection's bytes into messages: a length of four bytes, big-endian, and then that
+/// many bytes.
 /// </summary>
 internal static class Frame
 {
@@ -28,7 +28,7 @@ internal static class Frame
         var length = BinaryPrimitives.ReadUInt32BigEndian(prefix);
         if (length > longest) throw new MalformedException($"a frame of {length} bytes, where {longest} are the most");
 
-        // Memory is taken as bytes come, not as they are announced.
+        // The buffer grows as bytes arrive, so a false length can't claim memory.
         var frame = new byte[Math.Min(length, FirstPiece)];
         for (var filled = 0; filled < length;)
         {
@@ -41,5 +41,5 @@ internal static class Frame
     }
 }
 
-/// <summary>Bytes that no node of ours sends; what they lacked is in the message.</summary>
+/// <summary>Bytes that no correct node sends. The message says what is wrong with them.</summary>
 internal sealed class MalformedException(string what, Exception? inner = null) : Exception(what, inner);

@@ -4,8 +4,8 @@ namespace Workbook.Live;
 
 /// <summary>A node's disk in a folder of a real one: a file for each of the node's files.</summary>
 /// <remarks>
-/// A file is replaced by writing another beside it and renaming that, so a process that is killed
-/// leaves the old bytes or the new. Only <see cref="Flush"/> makes them outlast a power cut. One
+/// A file is replaced by writing a temporary file and renaming it, so a killed process leaves
+/// either the old bytes or the new. Only <see cref="Flush"/> makes them survive a power cut. One
 /// node at a time may use a folder.
 /// </remarks>
 public sealed class LiveDisk : IDisk, IDisposable
@@ -116,9 +116,7 @@ public sealed class LiveDisk : IDisk, IDisposable
             .Order(StringComparer.Ordinal),
     ];
 
-    /// <summary>
-    /// Waits until the device has what was written, and the names it was written under.
-    /// </summary>
+    /// <summary>Waits until the device has stored all writes and file names.</summary>
     public void Flush()
     {
         foreach (var file in _unflushed)

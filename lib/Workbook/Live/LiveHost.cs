@@ -3,7 +3,7 @@ using Workbook.Sim;
 
 namespace Workbook.Live;
 
-/// <summary>What a process sees of the world when the world is the real one.</summary>
+/// <summary>The host of a process in the real world: real time, sockets and files.</summary>
 internal sealed class LiveHost : IHost
 {
     private readonly OpenCalls<PendingCall> _calls = new();
@@ -13,8 +13,7 @@ internal sealed class LiveHost : IHost
     private readonly Process _process;
     private readonly Action<TraceKind, string> _note;
 
-    // Begins anywhere, so that an answer to a node that died finds no call of the one that came
-    // after it under the same name.
+    // It starts at random, so that a late reply to a dead node matches no call of its successor.
     private long _lastCall = System.Random.Shared.NextInt64(long.MaxValue / 2);
 
     public LiveHost(
@@ -131,7 +130,7 @@ internal sealed class LiveHost : IHost
         _note(kind, text);
     }
 
-    // What the code throws comes out of the loop, and ends the node.
+    // The code's exception propagates out of the loop, and ends the node.
     private static async void Observe(Func<Task> code) => await code();
 
     private void Send(NodeId to, Message message, DeliveryKind kind, long call)

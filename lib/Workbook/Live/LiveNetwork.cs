@@ -6,9 +6,9 @@ using Workbook.Sim;
 namespace Workbook.Live;
 
 /// <summary>
-/// The network as one node has it: an inbox for each connection that others made to it, an outbox
-/// for each address it has sent to. A connection carries messages one way; the answer goes back
-/// over the other node's own.
+/// One node's network: an inbox for each incoming connection, and an outbox for each address that
+/// it has sent to. A connection carries messages one way, so a reply uses the other node's
+/// connection.
 /// </summary>
 internal sealed class LiveNetwork : IDisposable
 {
@@ -74,7 +74,7 @@ internal sealed class LiveNetwork : IDisposable
     /// <summary>Takes the connections that others make, until the end.</summary>
     public Task Accept() => Watched(AcceptAll());
 
-    /// <summary>Lets what was sent go out, as far as the others take it in a second.</summary>
+    /// <summary>Waits up to a second for queued messages to go out.</summary>
     public async Task Finish()
     {
         foreach (var outbox in _outboxes.Values) outbox.Close();
@@ -95,8 +95,8 @@ internal sealed class LiveNetwork : IDisposable
             }
             catch (SocketException exception)
             {
-                // No more sockets to be had, for one: what is there already goes on, and the next
-                // may fare better.
+                // Sockets may have run out. Existing connections go on, and the next try may
+                // succeed.
                 _complain($"a connection could not be taken: {exception.Message}");
                 await Task.Delay(100, _end.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             }
@@ -107,10 +107,7 @@ internal sealed class LiveNetwork : IDisposable
         }
     }
 
-    /// <summary>
-    /// What goes wrong beside the loop, and is none of the things that go wrong in networks, ends
-    /// the node too.
-    /// </summary>
+    /// <summary>An unexpected exception in a background task ends the node too.</summary>
     private async Task Watched(Task task)
     {
         try
@@ -131,8 +128,7 @@ internal sealed class LiveNetwork : IDisposable
         private NodeId _from;
 
         /// <summary>
-        /// Reads until either side ends it. What is malformed ends the connection, and nothing
-        /// else.
+        /// Reads until either side closes. Malformed bytes end only this connection.
         /// </summary>
         public async Task Read()
         {
@@ -143,8 +139,8 @@ internal sealed class LiveNetwork : IDisposable
                 if (await Frame.Read(stream, LongestHello, end).ConfigureAwait(false) is not { } hello) return;
                 Greet(network._codec.DecodeHello(hello));
 
-                // One message is read ahead while the process is at the one before; a sender that
-                // is faster waits in TCP.
+                // One message is read ahead while the process handles the previous one. TCP slows a
+                // faster sender down.
                 var delivered = Task.CompletedTask;
                 while (await Frame.Read(stream, Frame.Longest, end).ConfigureAwait(false) is { } frame)
                 {
@@ -162,8 +158,8 @@ internal sealed class LiveNetwork : IDisposable
                 or OperationCanceledException
                 or ObjectDisposedException)
             {
-                // The other node died or hung up, or this one ends. Whoever waits for it has a
-                // timeout.
+                // The other node died or hung up, or this one is ending. Callers have their
+                // timeouts.
             }
         }
 

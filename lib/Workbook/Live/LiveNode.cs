@@ -5,7 +5,7 @@ using Workbook.Sim;
 
 namespace Workbook.Live;
 
-/// <summary>How a live node is set up.</summary>
+/// <summary>The settings of a live node.</summary>
 public sealed record LiveOptions
 {
     /// <summary>
@@ -18,8 +18,8 @@ public sealed record LiveOptions
     public int Port { get; init; }
 
     /// <summary>
-    /// Where nodes listen whose names do not say it. Nodes that speak to this one first tell it
-    /// themselves.
+    /// The addresses of nodes whose names are not addresses. A node that connects first sends its
+    /// own.
     /// </summary>
     public IReadOnlyDictionary<NodeId, IPEndPoint> Addresses { get; init; } = new Dictionary<NodeId, IPEndPoint>();
 
@@ -36,13 +36,13 @@ public sealed record LiveOptions
     public ulong? Seed { get; init; }
 
     /// <summary>
-    /// Where messages are defined, besides this library and the assembly of the process.
+    /// The assemblies that define messages, besides this library and the process's own.
     /// </summary>
     public IReadOnlyList<Assembly> MessagesFrom { get; init; } = [];
 
     /// <summary>
-    /// Gets a line for each remark, change of state and named timer, and for what goes wrong with
-    /// connections; on the node's own thread.
+    /// Gets a line for each remark, change of state, named timer and connection error. It is called
+    /// on the node's own thread.
     /// </summary>
     public Action<string>? Log { get; init; }
 }
@@ -64,7 +64,7 @@ public sealed class LiveNode : IDisposable
     private int _runs;
 
     /// <summary>
-    /// Takes the port: from here on others can connect, and are heard once the node runs.
+    /// Binds the port. Others can connect from now on, and are heard once the node runs.
     /// </summary>
     /// <exception cref="IOException">The port is taken.</exception>
     /// <exception cref="ArgumentException">An address is not on this machine, or the name is empty,
@@ -88,7 +88,7 @@ public sealed class LiveNode : IDisposable
     /// <summary>The node's name.</summary>
     public NodeId Self { get; }
 
-    /// <summary>Where it listens.</summary>
+    /// <summary>The address on which it listens.</summary>
     public IPEndPoint Address { get; }
 
     /// <summary>

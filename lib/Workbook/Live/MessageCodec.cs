@@ -91,13 +91,12 @@ internal sealed class MessageCodec
         }
         catch (Exception exception) when (exception is not (MalformedException or OutOfMemoryException))
         {
-            // Besides JsonException: whatever a message's own constructor throws at values that
-            // make no sense.
+            // Besides JsonException, a message's constructor may throw anything for bad values.
             throw new MalformedException($"what is no message known here: {exception.Message}", exception);
         }
     }
 
-    /// <summary>What a node says first on a connection, as a whole frame.</summary>
+    /// <summary>Encodes the greeting that opens a connection, as a whole frame.</summary>
     public byte[] Encode(Hello hello)
     {
         var json = JsonSerializer.SerializeToUtf8Bytes(hello, _options);
@@ -107,7 +106,7 @@ internal sealed class MessageCodec
         return frame;
     }
 
-    /// <exception cref="MalformedException">This is not how a node begins.</exception>
+    /// <exception cref="MalformedException">The frame is not a node's greeting.</exception>
     public Hello DecodeHello(byte[] frame)
     {
         try
@@ -123,7 +122,9 @@ internal sealed class MessageCodec
     }
 
     /// <summary>Throws unless messages of that type, and all they hold, can travel.</summary>
-    /// <exception cref="NotSupportedException">What cannot travel.</exception>
+    /// <exception cref="NotSupportedException">
+    /// The type, or something in it, can't be serialized.
+    /// </exception>
     public void Check(Type type) => MessageShapes.Check(_options, _named, type);
 
     private ByteTail Serialize(Message message, ArrayBufferWriter<byte> json)
@@ -167,10 +168,10 @@ internal sealed class MessageCodec
     }
 }
 
-/// <summary>The first thing said on a connection, by the node that made it.</summary>
-/// <param name="Protocol">What is spoken.</param>
+/// <summary>The first message on a connection, from the node that opened it.</summary>
+/// <param name="Protocol">The protocol's name and version.</param>
 /// <param name="Name">The node's name.</param>
-/// <param name="Listens">Where it can be reached, as <c>127.0.0.1:4711</c>.</param>
+/// <param name="Listens">The node's address, such as <c>127.0.0.1:4711</c>.</param>
 internal sealed record Hello(string Protocol, string Name, string Listens)
 {
     public const string ThisProtocol = "workbook 1";

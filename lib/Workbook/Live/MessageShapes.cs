@@ -6,8 +6,8 @@ using Workbook.Sim;
 namespace Workbook.Live;
 
 /// <summary>
-/// How the types that messages hold are written: without what is computed from the rest; and not at
-/// all where something would be lost on the way without a word.
+/// Adjusts the JSON form of the types in messages. It leaves out computed members, and refuses a
+/// type that would silently lose data.
 /// </summary>
 internal static class MessageShapes
 {
@@ -19,7 +19,7 @@ internal static class MessageShapes
         if (info.Type.IsDefined(typeof(InProcessAttribute), false))
             throw new NotSupportedException($"{info.Type} holds what only the process has that made it.");
 
-        // What may be null travels as what it holds.
+        // A nullable value is written as its underlying type.
         if (info.Kind != JsonTypeInfoKind.Object || Nullable.GetUnderlyingType(info.Type) is not null) return;
         if (!info.Type.IsSealed && !info.Type.IsAbstract && HasHeirs(info.Type))
             throw new NotSupportedException(
@@ -33,7 +33,9 @@ internal static class MessageShapes
     /// Throws unless that type, and all it holds, can travel. Messages in it are checked by
     /// themselves.
     /// </summary>
-    /// <exception cref="NotSupportedException">What cannot travel.</exception>
+    /// <exception cref="NotSupportedException">
+    /// The type, or something in it, can't be serialized.
+    /// </exception>
     public static void Check(JsonSerializerOptions options, NamedTypes named, Type type)
     {
         var (waiting, seen) = (new Stack<Type>([type]), new HashSet<Type> { typeof(Message) });

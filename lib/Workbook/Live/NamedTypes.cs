@@ -6,9 +6,9 @@ using Workbook.Sim;
 namespace Workbook.Live;
 
 /// <summary>
-/// Where the type is abstract, the one that is there is named: <c>["Workbook.Raft.RequestVote",
-/// {…}]</c>. Only types of the given assemblies are named and found, so that nobody can have others
-/// built by their name.
+/// Writes the concrete type's name wherever the declared type is abstract:
+/// <c>["Workbook.Raft.RequestVote", {…}]</c>. Only types of the given assemblies are accepted, so a
+/// sender can't make a node build any other type.
 /// </summary>
 internal sealed class NamedTypes : JsonConverterFactory
 {
@@ -26,7 +26,7 @@ internal sealed class NamedTypes : JsonConverterFactory
 
     public override bool CanConvert(Type type) => type.IsAbstract && _assemblies.Contains(type.Assembly);
 
-    /// <summary>What may stand in a place of that type.</summary>
+    /// <summary>The concrete types that fit a declared type.</summary>
     public IEnumerable<Type> For(Type place) => _byName.Values.Where(place.IsAssignableFrom);
 
     public override JsonConverter CreateConverter(Type type, JsonSerializerOptions options) =>

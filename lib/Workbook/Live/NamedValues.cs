@@ -4,8 +4,8 @@ using System.Text.Json.Serialization;
 namespace Workbook.Live;
 
 /// <summary>
-/// A value of an enumeration travels by its name, and only those that have one arrive. As a number
-/// anything would fit its place, and whoever looks something up by it would not expect that.
+/// Sends an enum value by its name, and accepts only named values. As a number, any value could
+/// arrive, and the receiver would not expect that.
 /// </summary>
 internal sealed class NamedValues : JsonConverterFactory
 {

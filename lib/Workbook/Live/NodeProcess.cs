@@ -11,7 +11,7 @@ internal sealed class NodeProcess : IDisposable
     private readonly TaskCompletionSource _saysSomething = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile string? _firstLine;
 
-    /// <param name="name">What its lines are marked with.</param>
+    /// <param name="name">The prefix for its lines in the log.</param>
     /// <param name="command">Program and arguments.</param>
     /// <param name="log">Gets each line that it prints.</param>
     public NodeProcess(string name, IReadOnlyList<string> command, Action<string> log)
@@ -34,10 +34,11 @@ internal sealed class NodeProcess : IDisposable
     }
 
     /// <summary>
-    /// How the program <c>workbook</c> is started, under the runtime that this process runs on.
+    /// The command that starts the program <c>workbook</c>, under this process's runtime.
     /// </summary>
-    /// <exception cref="PlatformNotSupportedException">It is not there, as in a
-    /// browser.</exception>
+    /// <exception cref="PlatformNotSupportedException">
+    /// The program is missing, as in a browser.
+    /// </exception>
     public static IReadOnlyList<string> Workbook
     {
         get

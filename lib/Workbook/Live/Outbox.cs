@@ -6,11 +6,11 @@ using Workbook.Sim;
 namespace Workbook.Live;
 
 /// <summary>
-/// What is on its way to one address. It connects when there is something to send, and again after
-/// a failure.
+/// The queue of messages for one address. It connects when there is something to send, and again
+/// after a failure.
 /// </summary>
 /// <remarks>
-/// What cannot be sent is lost, as in any network; the process above has its timeouts.
+/// A message that can't be sent is lost, as in any network. The process has its timeouts.
 /// </remarks>
 internal sealed class Outbox
 {
@@ -95,8 +95,8 @@ internal sealed class Outbox
         {
             await socket.ConnectAsync(_address, _end).ConfigureAwait(false);
 
-            // Where nobody listens TCP may connect a socket with itself, if it happens to get the
-            // very port that it calls.
+            // If nobody listens, TCP may connect a socket to itself, when it happens to get the
+            // port that it calls.
             if (socket.LocalEndPoint!.Equals(socket.RemoteEndPoint))
                 throw new SocketException((int)SocketError.ConnectionRefused);
             var stream = new NetworkStream(socket, ownsSocket: true);
@@ -113,8 +113,7 @@ internal sealed class Outbox
     }
 
     /// <summary>
-    /// Nothing ever comes this way but the end: the other node died, and the next message needs a
-    /// new connection.
+    /// Waits for the other node to close the connection. The next message then needs a new one.
     /// </summary>
     private async Task Watch(NetworkStream stream)
     {
@@ -138,7 +137,7 @@ internal sealed class Outbox
         stream.Dispose();
     }
 
-    /// <summary>Says so once, until something gets through again.</summary>
+    /// <summary>Reports a loss once, until a message gets through again.</summary>
     private void Lose(string why)
     {
         if (_isLosing) return;

@@ -5,7 +5,7 @@ using Workbook.Sim;
 
 namespace Workbook.Parts;
 
-/// <summary>What can be done to every system, whichever it is.</summary>
+/// <summary>The members that the cluster of every system has.</summary>
 public interface ICluster
 {
     /// <summary>The run, with what its clients can be asked to do.</summary>
@@ -24,12 +24,14 @@ public interface ICluster
 }
 
 /// <summary>
-/// The machines of a system in virtual time, to drive step by step, to break and to look at: what
-/// all clusters have in common. A system derives from it, boots its nodes, and adds its own verbs.
+/// The base of every system's cluster: its machines in virtual time, which you can step, break and
+/// inspect. A system derives from it, boots its nodes, and adds its own operations.
 /// </summary>
-/// <typeparam name="TSelf">The class that derives from it, so that verbs can be strung together:
-/// <c>chain.Crash("s1").RunFor(1.Seconds()).Put("x", "1")</c>.</typeparam>
-/// <param name="run">The run, with or still without its nodes.</param>
+/// <typeparam name="TSelf">
+/// The derived class, so that calls can be chained:
+/// <c>chain.Crash("s1").RunFor(1.Seconds()).Put("x", "1")</c>.
+/// </typeparam>
+/// <param name="run">The run. It need not have its nodes yet.</param>
 [TypeFormatterSource]
 public abstract class Cluster<TSelf>(Simulation run) : ICluster, IDisplay where TSelf : Cluster<TSelf>
 {
@@ -39,8 +41,8 @@ public abstract class Cluster<TSelf>(Simulation run) : ICluster, IDisplay where 
     public Simulation Run => run;
 
     /// <summary>
-    /// Remembers the run for stepping through it; null where nobody does, or less than the whole
-    /// run is kept.
+    /// Records the run for a replay; null if the system has no replay, or the run does not keep its
+    /// whole trace.
     /// </summary>
     protected internal ReplayRecorder? Recorder { get; protected set; }
 
@@ -58,7 +60,7 @@ public abstract class Cluster<TSelf>(Simulation run) : ICluster, IDisplay where 
     }
 
     /// <summary>Makes pictures of this run start here; earlier events are not drawn.</summary>
-    /// <param name="nodes">Whom they show; everybody when left out.</param>
+    /// <param name="nodes">The nodes that pictures show; all by default.</param>
     public TSelf FromNow(params NodeId[] nodes)
     {
         run.View = run.View with { Begins = run.Now.SinceStart, Nodes = [.. nodes.Select(node => node.Name)] };
@@ -118,10 +120,7 @@ public abstract class Cluster<TSelf>(Simulation run) : ICluster, IDisplay where 
         return Self;
     }
 
-    /// <summary>
-    /// Refuses options with which somebody would wait for no time at all, again and again, for
-    /// ever.
-    /// </summary>
+    /// <summary>Refuses waits of zero length, with which a process would loop for ever.</summary>
     /// <exception cref="ArgumentException">One of the lengths is 0 or less.</exception>
     private protected static void CheckWaits(params IEnumerable<TimeSpan> lengths)
     {
@@ -130,8 +129,8 @@ public abstract class Cluster<TSelf>(Simulation run) : ICluster, IDisplay where 
     }
 
     /// <summary>Begins a script on a node, and lets the run go on until it has ended.</summary>
-    /// <returns>False when it had not after that much virtual time.</returns>
-    /// <remarks>What the script throws is thrown here; the run can go on.</remarks>
+    /// <returns>False if the script has not ended after that much virtual time.</returns>
+    /// <remarks>The script's exception is rethrown here, and the run can go on.</remarks>
     protected bool Finish<T>(NodeId node, Func<T, Task> script, TimeSpan atMost) where T : ScriptedProcess<T>
     {
         var (isOver, thrown) = (false, (ExceptionDispatchInfo?)null);
@@ -154,11 +153,11 @@ public abstract class Cluster<TSelf>(Simulation run) : ICluster, IDisplay where 
     }
 
     /// <summary>
-    /// The beginning of a scene's end: what was planned is over, the network is whole and quick,
-    /// and all nodes are up.
+    /// Starts the end of a scene: waits for the planned faults, heals the network, and restarts the
+    /// nodes.
     /// </summary>
-    /// <param name="nodes">Those that may be down.</param>
-    /// <returns>False when the run is cut off before.</returns>
+    /// <param name="nodes">The nodes that may be down.</param>
+    /// <returns>False if the run is cut off first.</returns>
     protected internal bool Mend(params IEnumerable<NodeId> nodes)
     {
         if (run.FaultsEnd > run.Now) RunFor(run.FaultsEnd - run.Now);
@@ -179,8 +178,8 @@ public abstract class Cluster<TSelf>(Simulation run) : ICluster, IDisplay where 
     }
 
     /// <summary>
-    /// The end of a scene: planned faults are over, the network is whole, all machines are up.
-    /// Every client must get its answer, and then looks at everything again, so that losses show.
+    /// Ends a scene: waits for the planned faults, heals the network, and restarts all machines.
+    /// Every client must get its answer. Then it reads everything again, to reveal lost writes.
     /// </summary>
     public virtual TSelf EndInPeace()
     {
@@ -196,7 +195,7 @@ public abstract class Cluster<TSelf>(Simulation run) : ICluster, IDisplay where 
         return Self;
     }
 
-    /// <summary>How long after the last fault every client must have its answer.</summary>
+    /// <summary>The time after the last fault by which every client must have its answer.</summary>
     protected virtual TimeSpan Patience => 10.Seconds();
 
     SceneRun ICluster.PlayOut(Action<Simulation> story) => Play(cluster =>
@@ -207,9 +206,10 @@ public abstract class Cluster<TSelf>(Simulation run) : ICluster, IDisplay where 
     });
 
     /// <summary>Draws a space-time diagram of the messages between the nodes.</summary>
-    /// <param name="all">Draws all messages, those too that are left out as routine.</param>
-    /// <param name="shows">Which of them are drawn: <c>message => message is Put</c>; all when left
-    /// out.</param>
+    /// <param name="all">Also draws the messages that the view leaves out as routine.</param>
+    /// <param name="shows">
+    /// Picks the messages to draw: <c>message => message is Put</c>. The default is all.
+    /// </param>
     public SpaceTimeDiagram SpaceTime(bool all = false, Func<Message, bool>? shows = null) =>
         run.SpaceTime(all: all, shows: shows);
 
@@ -217,7 +217,9 @@ public abstract class Cluster<TSelf>(Simulation run) : ICluster, IDisplay where 
     /// Lets you step through the run so far, showing each node's state, the messages in flight, and
     /// the properties.
     /// </summary>
-    /// <exception cref="InvalidOperationException">Less than the whole run is kept.</exception>
+    /// <exception cref="InvalidOperationException">
+    /// The run does not keep its whole trace.
+    /// </exception>
     public Replay Replay() => Recorder?.ToReplay(run.View.Title)
         ?? throw new InvalidOperationException(
             "This cluster does not keep its whole run; begin it without a trace limit.");
@@ -234,7 +236,7 @@ public abstract class Cluster<TSelf>(Simulation run) : ICluster, IDisplay where 
         Judged(played) with { Recorded = Recorder is { } recorder ? recorder.ToReplay : null, Frames = _frames };
 
     /// <summary>
-    /// What is to be said of a story that was played, besides what the run itself has noticed.
+    /// Adds the system's own verdict on a finished scene, such as a check of its history.
     /// </summary>
     protected virtual SceneRun Judged(SceneRun played) => played;
 

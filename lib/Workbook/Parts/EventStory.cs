@@ -6,15 +6,15 @@ using Workbook.Sim;
 namespace Workbook.Parts;
 
 /// <summary>
-/// What an event of a run is, kept before it happens, and told in words afterwards.
+/// Describes an event of a run. It is captured before the event, and put into words afterwards.
 /// </summary>
 /// <param name="Node">The node on which it happens; null for the script.</param>
-/// <param name="What">What it is when nothing is said of it in the trace.</param>
+/// <param name="What">The description to use if the trace says nothing about it.</param>
 /// <param name="Message">The message that arrives, if it is one.</param>
 /// <param name="Timer">The code of the timer that goes off, if it is one.</param>
 internal sealed record EventStory(NodeId? Node, string What, Message? Message = null, MethodInfo? Timer = null)
 {
-    /// <summary>What the script does between two events.</summary>
+    /// <summary>A step of the script between two events.</summary>
     public static readonly EventStory Outside = new(null, "the script continues");
 
     public static EventStory Of(SimEvent next) => next switch
@@ -51,7 +51,7 @@ internal sealed record EventStory(NodeId? Node, string What, Message? Message = 
         let said = record.Kind == TraceKind.State ? $"is {record.Text}" : $"“{record.Text}”"
         select record.Node.Name is null ? said : $"{record.Node} {said}";
 
-    /// <summary>The code that ran; of <c>async</c> code that goes on it is not known.</summary>
+    /// <summary>The code that ran; null for a continuation of <c>async</c> code.</summary>
     public ReplaySource? Source(Simulation run)
     {
         if (Timer is not null) return SourceLines.Of(Timer);

@@ -2,9 +2,7 @@ using Workbook.Draw;
 
 namespace Workbook.Parts;
 
-/// <summary>
-/// What checking a reader's answer came to: whether it is right, and why not if not.
-/// </summary>
+/// <summary>The verdict on a reader's answer, with its reason.</summary>
 /// <param name="IsRight">Whether the answer is right.</param>
 /// <param name="Reason">One or two sentences for the reader.</param>
 [TypeFormatterSource]

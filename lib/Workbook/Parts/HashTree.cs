@@ -7,11 +7,11 @@ namespace Workbook.Parts;
 /// <summary>A SHA-256 hash.</summary>
 public readonly record struct TreeHash(ulong A, ulong B, ulong C, ulong D)
 {
-    /// <summary>How many bytes it has.</summary>
+    /// <summary>The length in bytes.</summary>
     public const int Length = 32;
 
     /// <summary>Reads it from its bytes.</summary>
-    /// <exception cref="ArgumentException">There are not 32.</exception>
+    /// <exception cref="ArgumentException">There are not exactly 32 bytes.</exception>
     public static TreeHash Of(ReadOnlySpan<byte> bytes) => bytes.Length == Length
         ? new(Part(bytes, 0), Part(bytes, 8), Part(bytes, 16), Part(bytes, 24))
         : throw new ArgumentException($"A hash has {Length} bytes, not {bytes.Length}.");
@@ -45,11 +45,11 @@ public readonly record struct TreeHash(ulong A, ulong B, ulong C, ulong D)
 /// </summary>
 public sealed class HashTree
 {
-    // At height h, place i: the root of the entries from i · 2^h on, 2^h of them. All that is whole
+    // Height h, place i holds the root of the 2^h entries from i · 2^h on. Every complete subtree
     // is kept.
     private readonly List<List<TreeHash>> _whole = [[]];
 
-    /// <summary>How many entries it has.</summary>
+    /// <summary>The number of entries.</summary>
     public long Count => _whole[0].Count;
 
     /// <summary>The root hash over all entries.</summary>
@@ -87,7 +87,7 @@ public sealed class HashTree
         }
     }
 
-    /// <summary>The root as it was when there were so many entries.</summary>
+    /// <summary>The root at the time when the tree had that many entries.</summary>
     public TreeHash RootOf(long count)
     {
         if (count < 0 || count > Count)
@@ -101,7 +101,9 @@ public sealed class HashTree
     /// entries (§2.1.1).
     /// </summary>
     /// <param name="index">The entry's place, from 0.</param>
-    /// <param name="count">Of how many entries; all when left out.</param>
+    /// <param name="count">
+    /// The number of entries in the tree to prove it for; all by default.
+    /// </param>
     public IReadOnlyList<TreeHash> Path(long index, long? count = null)
     {
         var size = count ?? Count;
@@ -114,10 +116,10 @@ public sealed class HashTree
     }
 
     /// <summary>
-    /// The hashes that prove that the first so many entries are the beginning of more (§2.1.2).
+    /// The hashes that prove that an earlier tree is a prefix of a later one (§2.1.2).
     /// </summary>
-    /// <param name="first">How many there were, 1 or more.</param>
-    /// <param name="second">How many there are later; all when left out.</param>
+    /// <param name="first">The size of the earlier tree; 1 or more.</param>
+    /// <param name="second">The size of the later tree; the current size by default.</param>
     public IReadOnlyList<TreeHash> Proof(long first, long? second = null)
     {
         var size = second ?? Count;

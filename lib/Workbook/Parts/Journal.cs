@@ -4,22 +4,22 @@ using Workbook.Sim;
 namespace Workbook.Parts;
 
 /// <summary>
-/// Records in a file on a node's disk, a line each, in the order in which they were written: what a
-/// server must not forget. A crash may tear the last line, which then counts as not written.
+/// A file of records on a node's disk, one per line, for state that a server must not forget. A
+/// crash may tear the last line, which then counts as not written.
 /// </summary>
-/// <typeparam name="T">The records, or what they all derive from.</typeparam>
+/// <typeparam name="T">The type of the records, or their base type.</typeparam>
 /// <param name="disk">The node's disk.</param>
 /// <param name="file">The file's name.</param>
 public sealed class Journal<T>(IDisk disk, string file = "journal") where T : class
 {
-    /// <summary>All that is written, the oldest first.</summary>
+    /// <summary>All records, oldest first.</summary>
     public IReadOnlyList<T> Read()
     {
         var lines = Encoding.UTF8.GetString(disk.Read(file) ?? []).Split('\n');
         return [.. lines[..^1].Select(RecordText.Parse<T>)];
     }
 
-    /// <summary>Writes records behind the others. With the flush they outlast a crash.</summary>
+    /// <summary>Appends records. After a flush they survive a crash.</summary>
     /// <param name="records">The records.</param>
     /// <param name="flush">Whether they have to be on the disk before this returns.</param>
     public void Append(IEnumerable<T> records, bool flush = true)

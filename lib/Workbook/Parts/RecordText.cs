@@ -29,8 +29,7 @@ public static class RecordText
     private static readonly ConcurrentDictionary<Type, Shape> Shapes = [];
     private static readonly ConcurrentDictionary<(Type Place, string Name), Type> Named = [];
 
-    // A cell that is run again defines its records again, and from then on their names mean the new
-    // ones.
+    // Running a cell again defines its records again, and their names must then mean the new types.
     static RecordText() => AppDomain.CurrentDomain.AssemblyLoad += (_, _) => Named.Clear();
 
     /// <summary>Writes a record as one line of text.</summary>
@@ -50,8 +49,8 @@ public static class RecordText
     }
 
     /// <summary>Parses a line back into a record.</summary>
-    /// <typeparam name="T">The record, or what it derives from.</typeparam>
-    /// <exception cref="FormatException">It is no such line.</exception>
+    /// <typeparam name="T">The record's type, or its base type.</typeparam>
+    /// <exception cref="FormatException">The line is not such a record.</exception>
     public static T Parse<T>(string line)
     {
         var json = new Utf8JsonReader(Encoding.UTF8.GetBytes(line));
@@ -65,7 +64,7 @@ public static class RecordText
         }
         catch (JsonException)
         {
-            // What is wrong with it as JSON helps nobody who wrote a record.
+            // The error below helps the author of a record more than JSON's own.
         }
 
         throw new FormatException(
@@ -86,14 +85,14 @@ public static class RecordText
         if (json.TokenType != JsonTokenType.StartArray) throw new JsonException();
         if (isNamed && (!json.Read() || json.TokenType != JsonTokenType.String)) throw new JsonException();
         var type = isNamed
-            ? Named.GetOrAdd((place, json.GetString()!), static one => Find(one.Place, one.Name))
+            ? Named.GetOrAdd((place, json.GetString()!), static wanted => Find(wanted.Place, wanted.Name))
             : place;
         return Shapes.GetOrAdd(type, static type => new Shape(type)).Read(ref json);
     }
 
     /// <summary>
-    /// The latest record of that name that may stand there: it may be defined in a later cell than
-    /// its base, and so in another assembly.
+    /// Finds the newest matching record type of that name. A later cell may define it, so it may be
+    /// in another assembly than its base.
     /// </summary>
     private static Type Find(Type place, string name)
     {
@@ -112,7 +111,7 @@ public static class RecordText
             BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic,
             [typeof(StringBuilder)]) is not null);
 
-    /// <summary>How one type of records is taken apart and put together again.</summary>
+    /// <summary>Writes and reads the members of one record type.</summary>
     private sealed class Shape
     {
         private readonly ConstructorInvoker _constructor;
@@ -120,21 +119,21 @@ public static class RecordText
 
         public Shape(Type type)
         {
-            var constructor = type.GetConstructors().MaxBy(one => one.GetParameters().Length)
+            var constructor = type.GetConstructors().MaxBy(candidate => candidate.GetParameters().Length)
                 ?? throw new ArgumentException($"{type.Name} has no public constructor.");
             var parameters = constructor.GetParameters();
-            var lost = type.GetProperties().FirstOrDefault(
-                property => property.SetMethod is not null && parameters.All(one => one.Name != property.Name));
+            var lost = type.GetProperties().FirstOrDefault(property =>
+                property.SetMethod is not null && parameters.All(parameter => parameter.Name != property.Name));
             if (lost is not null)
                 throw new ArgumentException(
                     $"{type.Name}.{lost.Name} would not come back from the log: let the record's constructor take it.");
             _constructor = ConstructorInvoker.Create(constructor);
-            _members = [.. parameters.Select(one =>
-                (Getter(type, one.Name!), TypeOf(one), one.HasDefaultValue,
-                    one.HasDefaultValue ? one.DefaultValue : null))];
+            _members = [.. parameters.Select(parameter =>
+                (Getter(type, parameter.Name!), TypeOf(parameter), parameter.HasDefaultValue,
+                    parameter.HasDefaultValue ? parameter.DefaultValue : null))];
         }
 
-        /// <summary>Without those at the end that are what they are when left out.</summary>
+        /// <summary>Leaves out trailing members that have their default values.</summary>
         public void WriteMembers(Utf8JsonWriter json, object record)
         {
             var values = Array.ConvertAll(_members, member => member.Get.Invoke(record));
@@ -148,7 +147,7 @@ public static class RecordText
 
             for (var index = 0; index < count; index++)
             {
-                // Most are texts and numbers, and for them the serializer is a long way round.
+                // Most members are strings or numbers, and writing them directly is faster.
                 if (values[index] is string text) json.WriteStringValue(text);
                 else if (values[index] is long number) json.WriteNumberValue(number);
                 else JsonSerializer.Serialize(json, values[index], _members[index].Type);

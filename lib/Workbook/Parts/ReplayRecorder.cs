@@ -70,17 +70,16 @@ public sealed class ReplayRecorder
     /// Names the steps in which a field gets another value, or that one: <c>Landmark("election",
     /// "role", "Candidate")</c>.
     /// </summary>
-    /// <param name="name">What such a step is called.</param>
+    /// <param name="name">The landmark's name.</param>
     /// <param name="field">The field.</param>
-    /// <param name="value">Its new value as it is written; any other than before when left
-    /// out.</param>
+    /// <param name="value">Its new value as text; any change by default.</param>
     public ReplayRecorder Landmark(string name, string field, string? value = null) => Landmark(name, step =>
         step.Restarted.Count == 0
         && step.Changes.Any(
             change => change.Field == field && change.View is { } view && (value is null || view.ToString() == value)));
 
     /// <summary>The run as far as it has come, to step through.</summary>
-    /// <param name="title">Stands above it.</param>
+    /// <param name="title">The title above the replay.</param>
     public Replay ToReplay(string title)
     {
         Begin();
@@ -109,8 +108,8 @@ public sealed class ReplayRecorder
     private void Begin()
     {
         if (_steps.Count > 0) return;
-        // What the script did before the first event is told by the state it led to; time has gone
-        // on to that event already.
+        // The first step shows the state that the script has set up. The run's clock is already at
+        // the first event, so the time comes from the trace.
         var records = _run.Trace.Since(0).ToList();
         var time = records.Count > 0 ? records[^1].Time : _began;
         _read = _run.Trace.Total;
@@ -174,8 +173,8 @@ public sealed class ReplayRecorder
         restarted is [{ Process: { } process }, ..] ? SourceLines.Of(SourceLines.Start(process.GetType())) : null;
 
     /// <summary>
-    /// What the script did between two events happened when it was written down; time may have gone
-    /// on since.
+    /// The time of a step's first record. The run's clock may have moved on since a step of the
+    /// script.
     /// </summary>
     private Instant At(List<TraceRecord> records) => records.Count > 0 ? records[0].Time : _run.Now;
 
@@ -226,10 +225,10 @@ public sealed class ReplayRecorder
     /// <summary>The links that are cut now; null when they are the same as before.</summary>
     private List<(string From, string To)>? Cuts()
     {
-        var cuts = (from one in _run.Nodes
+        var cuts = (from node in _run.Nodes
                     from other in _run.Nodes
-                    where one != other && !_run.Network.Connects(one.Id, other.Id)
-                    select (one.Id.Name, other.Id.Name)).ToList();
+                    where node != other && !_run.Network.Connects(node.Id, other.Id)
+                    select (node.Id.Name, other.Id.Name)).ToList();
         if (_cuts.SetEquals(cuts)) return null;
         _cuts = [.. cuts];
         return cuts;

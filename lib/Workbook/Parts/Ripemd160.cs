@@ -5,20 +5,19 @@ using System.Security.Cryptography;
 namespace Workbook.Parts;
 
 /// <summary>
-/// RIPEMD-160 (Dobbertin, Bosselaers and Preneel, 1996), which .NET has not: two lines of five
-/// rounds of sixteen steps over each 64 bytes, added up at the end. Bitcoin shortens SHA-256 to 20
-/// bytes with it, and programs on Ethereum may ask for it.
+/// RIPEMD-160 (Dobbertin, Bosselaers and Preneel, 1996), which .NET lacks. It runs two lines of
+/// five rounds of sixteen steps over each 64 bytes, and adds them up. Bitcoin uses it to shorten
+/// SHA-256 to 20 bytes, and Ethereum programs may call it.
 /// </summary>
 public static class Ripemd160
 {
-    /// <summary>How many bytes the hash has.</summary>
+    /// <summary>The length of a hash in bytes.</summary>
     public const int Size = 20;
 
     private const int BlockSize = 64;
     private const int Steps = 80;
 
-    // Which word of the message each step takes, and how far it turns, in the one line and in the
-    // other.
+    // The message word and the rotation of each step, for the left line and the right line.
     private static ReadOnlySpan<byte> LeftWord =>
     [
         0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15,

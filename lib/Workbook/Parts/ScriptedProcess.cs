@@ -12,13 +12,15 @@ public abstract class ScriptedProcess<TSelf> : Process where TSelf : ScriptedPro
     /// <summary>The time on this process's clock, for use in scripts.</summary>
     public Instant Time => Now;
 
-    /// <summary>Does this beside what it does already.</summary>
+    /// <summary>Starts a script alongside the process's other work.</summary>
     public void Do(Func<TSelf, Task> script) => Spawn(() => script((TSelf)this));
 
     /// <summary>Waits for the given time, for use in scripts.</summary>
     public Task Pause(TimeSpan length) => Sleep(length);
 
-    /// <summary>Nothing, for whoever only asks: answers come to the calls.</summary>
+    /// <summary>
+    /// Ignores messages. A client that only calls gets its replies from <c>Call</c>.
+    /// </summary>
     protected override void Receive(Message message, Sender from)
     {
     }

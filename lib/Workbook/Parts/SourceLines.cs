@@ -12,9 +12,8 @@ using Workbook.Sim;
 namespace Workbook.Parts;
 
 /// <summary>
-/// Where a method stands in the source, by the symbol file that the compiler puts beside the
-/// library. It reads files of the machine, which nothing in a run may do; what it finds goes into
-/// pictures only.
+/// Finds a method in the source, using the library's symbol file. It reads real files, which a run
+/// must not do, so its results go only into pictures.
 /// </summary>
 internal static class SourceLines
 {
@@ -44,7 +43,7 @@ internal static class SourceLines
     public static MethodInfo? Start(Type process) => Method(process, "Start");
 
     /// <summary>
-    /// Where the method stands, with its text if it is at hand; null without symbols.
+    /// The method's file and line, with its text if that is available; null without symbols.
     /// </summary>
     public static ReplaySource? Of(MethodBase? method) => method is null ? null : Places.GetOrAdd(method, static key =>
     {
@@ -55,7 +54,7 @@ internal static class SourceLines
         return Symbols.GetOrAdd(body.Module.Assembly, Open) is { } reader ? Find(reader, body, key.Name) : null;
     });
 
-    /// <summary>A lambda goes by the name of the method that it stands in.</summary>
+    /// <summary>A lambda gets the name of the method that contains it.</summary>
     private static string NameOf(MethodBase method) =>
         $"{method.DeclaringType?.FullName?.Split('+', '`')[0].Split('.')[^1]}.{method.Name.TrimStart('<').Split('>')[0]}"
         + $"({string.Join(", ", method.GetParameters().Select(parameter => parameter.ParameterType.Name))})";
@@ -78,7 +77,7 @@ internal static class SourceLines
 
     private static MetadataReader? Open(Assembly assembly)
     {
-        // What a notebook compiles is in no file.
+        // A notebook's assembly has no file.
         if (assembly.IsDynamic || !File.Exists(assembly.Location)) return null;
         using var image = new PEReader(File.OpenRead(assembly.Location));
         return image.TryOpenAssociatedPortablePdb(
@@ -105,7 +104,7 @@ internal static class SourceLines
     }
 
     /// <summary>
-    /// A path as seen from the top of the repository; of one that lies elsewhere only the name.
+    /// The path from the repository's root, or only the name of a file outside it.
     /// </summary>
     private static string Relative(string path)
     {
@@ -114,8 +113,8 @@ internal static class SourceLines
     }
 
     /// <summary>
-    /// The lines of the very source that was compiled, where it was or above the library; null when
-    /// it is not there or has changed.
+    /// The lines of the compiled source, from its original path or from a folder above the library;
+    /// null if the file is missing or has changed.
     /// </summary>
     private static string[]? Text(string path, string relative, byte[] hash, string library)
     {
@@ -131,8 +130,7 @@ internal static class SourceLines
     }
 
     /// <summary>
-    /// The line with the method's name, which stands a little above its first statement; a lambda
-    /// has none.
+    /// The line with the method's name, a little above its first statement. A lambda has none.
     /// </summary>
     private static int Heading(string[] lines, int first, string name)
     {

@@ -56,8 +56,7 @@ public static class StableHash
         seed ^= First;
         for (; bytes.Length > 16; bytes = bytes[16..]) seed = Fold(Eight(bytes) ^ Second, Eight(bytes[8..]) ^ seed);
 
-        // What is left is 8 to 16 bytes, or fewer behind others: the last word may overlap what
-        // came before it.
+        // Up to 16 bytes are left, so the last two words may overlap.
         var low = bytes.Length >= 8 ? Eight(bytes) : Word(bytes);
         var high = bytes.Length >= 8 ? Eight(bytes[^8..]) : 0;
         return Fold(Fold(low ^ Second, high ^ seed) ^ Third, length ^ Second);

@@ -6,12 +6,11 @@ using Workbook.Sim;
 
 namespace Workbook.Parts;
 
-/// <summary>What can be written down as JSON and read back whole.</summary>
+/// <summary>Checks that a type survives being written as JSON and read back.</summary>
 internal static class StoredShape
 {
     /// <summary>
-    /// JSON passes over in silence what it cannot set again; here that would be a Raft that
-    /// forgets.
+    /// JSON silently skips members that it can't set. A Raft server would then forget its state.
     /// </summary>
     /// <exception cref="ArgumentException">Some member would not come back as it was.</exception>
     internal static void CheckComesBack(Type type, JsonSerializerOptions options) => CheckComesBack(type, options, []);
@@ -34,10 +33,11 @@ internal static class StoredShape
         foreach (var property in shape.Properties) CheckComesBack(property.PropertyType, options, seen);
     }
 
-    /// <summary>What is only worked out from the rest need not come back.</summary>
+    /// <summary>A computed property need not be stored.</summary>
     private static bool IsStored(JsonPropertyInfo property) =>
-        property.AttributeProvider is not PropertyInfo { DeclaringType: { } owner } one
-        || owner.GetField($"<{one.Name}>k__BackingField", BindingFlags.Instance | BindingFlags.NonPublic) is not null;
+        property.AttributeProvider is not PropertyInfo { DeclaringType: { } owner } declared
+        || owner.GetField($"<{declared.Name}>k__BackingField", BindingFlags.Instance | BindingFlags.NonPublic)
+            is not null;
 
     internal sealed class NodeNames : JsonConverter<NodeId>
     {

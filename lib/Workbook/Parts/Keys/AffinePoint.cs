@@ -1,8 +1,8 @@
 namespace Workbook.Parts.Keys;
 
 /// <summary>
-/// A point (x, y) of the curve y² = x³ + 7, other than the one at infinity. Of x the magnitude is
-/// 1, of y at most 2.
+/// A point (x, y) of the curve y² = x³ + 7, other than the one at infinity. The magnitude of x is
+/// 1, and that of y at most 2.
 /// </summary>
 internal readonly struct AffinePoint(FieldElement x, FieldElement y)
 {
@@ -14,7 +14,7 @@ internal readonly struct AffinePoint(FieldElement x, FieldElement y)
         FieldElement.FromWords(0x59F2815B16F81798, 0x029BFCDB2DCE28D9, 0x55A06295CE870B07, 0x79BE667EF9DCBBAC),
         FieldElement.FromWords(0x9C47D08FFB10D4B8, 0xFD17B448A6855419, 0x5DA4FBFC0E1108A8, 0x483ADA7726A3C465));
 
-    /// <summary>The point opposite, (x, -y); of a point whose y has magnitude 1.</summary>
+    /// <summary>The opposite point, (x, -y). The magnitude of y must be 1.</summary>
     public AffinePoint Opposite => new(X, Y.Negative(1));
 
     /// <summary>Whether y² = x³ + 7 holds.</summary>
@@ -33,12 +33,11 @@ internal readonly struct AffinePoint(FieldElement x, FieldElement y)
     }
 
     /// <summary>
-    /// The points of Jacobian coordinates, none at infinity, all with one inversion: by
-    /// Montgomery's trick.
+    /// Converts Jacobian points, none at infinity, with a single inversion (Montgomery's trick).
     /// </summary>
     public static void FromJacobian(ReadOnlySpan<JacobianPoint> points, Span<AffinePoint> affine)
     {
-        // In affine[i].X stands first the product of all z before z[i].
+        // At first, affine[i].X holds the product of all z before z[i].
         var product = FieldElement.One;
         for (var i = 0; i < points.Length; i++)
         {

@@ -2,7 +2,9 @@ using System.Numerics;
 
 namespace Workbook.Parts.Keys;
 
-/// <summary>Signatures in DER, strictly (BIP 66) and as OpenSSL once took them.</summary>
+/// <summary>
+/// Reads and writes signatures in DER: strictly (BIP 66), or as OpenSSL once accepted them.
+/// </summary>
 internal static class DerSignature
 {
     private const byte Sequence = 0x30;
@@ -11,7 +13,7 @@ internal static class DerSignature
     /// <summary>The longest that BIP 66 allows, its byte for the hash type not counted.</summary>
     private const int Longest = 72;
 
-    /// <summary>Reads a signature; what is returned is null, or what is wrong.</summary>
+    /// <summary>Reads a signature. Returns null on success, and otherwise the error.</summary>
     public static string? Read(ReadOnlySpan<byte> bytes, bool strict, out EcdsaSignature? signature)
     {
         signature = null;
@@ -96,8 +98,8 @@ internal static class DerSignature
     }
 
     /// <summary>
-    /// A length of one byte, or of the long form: how many bytes the length has, with the highest
-    /// bit set, then those.
+    /// Reads a length. In the long form, the first byte has its highest bit set and counts the
+    /// bytes that follow.
     /// </summary>
     private static string? ReadLength(string name, ref ReadOnlySpan<byte> rest, out long length)
     {

@@ -22,7 +22,7 @@ internal ref struct DeterministicNonces
         Update([0x01, .. key, .. hash]);
     }
 
-    /// <summary>The next 32 bytes to try; the caller refuses 0 and what is not below n.</summary>
+    /// <summary>The next 32 bytes to try. The caller rejects 0, and numbers from n on.</summary>
     public ReadOnlySpan<byte> Next()
     {
         if (!_first) Update([0x00]);

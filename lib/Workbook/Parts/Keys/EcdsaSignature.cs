@@ -4,8 +4,8 @@ using System.Numerics;
 namespace Workbook.Parts.Keys;
 
 /// <summary>
-/// A signature: two numbers r and s. What was read may hold numbers that no signature has (0, or n
-/// and more); such a one is well-formed and verifies for no key, as in Bitcoin.
+/// A signature: two numbers r and s. A parsed signature may hold numbers that are out of range (0,
+/// or n and more). As in Bitcoin, it is then well formed but verifies for no key.
 /// </summary>
 public sealed class EcdsaSignature : IEquatable<EcdsaSignature>
 {
@@ -14,8 +14,8 @@ public sealed class EcdsaSignature : IEquatable<EcdsaSignature>
         BigInteger.Pow(2, 256) - BigInteger.Pow(2, 32) - 977 - Scalar.Order;
 
     /// <summary>
-    /// A signature of two numbers, not negative; whether they can be a signature's is
-    /// <see cref="IsInRange"/>.
+    /// Creates a signature from two non-negative numbers. <see cref="IsInRange"/> says whether they
+    /// can be valid.
     /// </summary>
     /// <exception cref="ArgumentOutOfRangeException">A number is negative.</exception>
     public EcdsaSignature(BigInteger r, BigInteger s)
@@ -46,16 +46,15 @@ public sealed class EcdsaSignature : IEquatable<EcdsaSignature>
     /// </summary>
     public bool IsLowS => S <= (Scalar.Order >> 1);
 
-    /// <summary>r of a signature in range; 0 of another.</summary>
+    /// <summary>r as a scalar; 0 if the signature is out of range.</summary>
     internal Scalar ScalarR { get; }
 
-    /// <summary>s of a signature in range; 0 of another.</summary>
+    /// <summary>s as a scalar; 0 if the signature is out of range.</summary>
     internal Scalar ScalarS { get; }
 
     /// <summary>
-    /// The same signature with n - s for s, which anyone can make and which verifies alike: so
-    /// others could change a transaction's identifier, before signatures were set apart as its
-    /// witness.
+    /// The same signature with n - s instead of s. Anyone can compute it, and it verifies too. This
+    /// let others change a transaction's identifier, until signatures moved into the witness.
     /// </summary>
     /// <exception cref="InvalidOperationException">The signature is not
     /// <see cref="IsInRange"/>.</exception>
@@ -69,9 +68,9 @@ public sealed class EcdsaSignature : IEquatable<EcdsaSignature>
     /// </summary>
     /// <param name="bytes">All of the signature.</param>
     /// <param name="strict">
-    /// Whether BIP 66 holds: numbers as short as can be, nothing behind them. Without, as blocks
-    /// before 363,725 may have it: lengths in the long form, numbers padded or negative (taken as
-    /// positive), a wrong outer length, bytes behind.
+    /// Whether BIP 66 applies: numbers are as short as possible, and nothing follows them.
+    /// Otherwise it accepts what blocks before 363,725 may hold: long-form lengths, padded or
+    /// negative numbers (read as positive), a wrong outer length, and trailing bytes.
     /// </param>
     /// <exception cref="KeyException">The bytes are no such signature; the message says what is
     /// wrong.</exception>
@@ -86,7 +85,7 @@ public sealed class EcdsaSignature : IEquatable<EcdsaSignature>
         DerSignature.Read(bytes, strict, out signature) is null;
 
     /// <summary>Reads the compact form: 32 bytes of r, 32 of s, the highest first.</summary>
-    /// <exception cref="KeyException">The bytes are not 64.</exception>
+    /// <exception cref="KeyException">There are not exactly 64 bytes.</exception>
     public static EcdsaSignature ParseCompact(ReadOnlySpan<byte> bytes) => bytes.Length == 64
         ? new EcdsaSignature(Number(bytes[..32]), Number(bytes[32..]))
         : throw new KeyException($"A compact signature has 64 bytes, and this one has {bytes.Length}.");

@@ -1,9 +1,9 @@
 namespace Workbook.Parts.Keys;
 
 /// <summary>
-/// The shortcut that this curve offers (Gallant, Lambert and Vanstone, 2001): λ·(x, y) = (β·x, y),
-/// β being a cube root of 1 modulo p and λ one modulo n. So k·Q is k₁·Q + k₂·(λ·Q) with k₁ and k₂
-/// of half the length, and the doublings are half as many.
+/// A shortcut of this curve (Gallant, Lambert and Vanstone, 2001): λ·(x, y) = (β·x, y), where β is
+/// a cube root of 1 modulo p, and λ is one modulo n. So k·Q is k₁·Q + k₂·(λ·Q) with k₁ and k₂ of
+/// half the length, which halves the doublings.
 /// </summary>
 internal static class Endomorphism
 {
@@ -25,11 +25,12 @@ internal static class Endomorphism
     public static AffinePoint Times(in AffinePoint point) => new(point.X * Beta, point.Y);
 
     /// <summary>
-    /// Two numbers with k = first + second·λ modulo n, each below 2¹²⁸ or n less such a number.
+    /// Two numbers with k = first + second·λ modulo n. Each is below 2¹²⁸, or is n minus such a
+    /// number.
     /// </summary>
     public static (Scalar First, Scalar Second) Split(in Scalar k)
     {
-        // The point of the lattice near (k, 0) is taken away from it; what is left is short.
+        // Subtracting the nearest lattice point from (k, 0) leaves a short vector.
         var second = TimesShifted(k, AOverN) * B - TimesShifted(k, BOverN) * A;
         return (k - second * Lambda, second);
     }

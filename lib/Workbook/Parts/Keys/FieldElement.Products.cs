@@ -105,8 +105,8 @@ internal readonly partial struct FieldElement
     }
 
     /// <summary>
-    /// The upper five columns stand for 2²⁶⁰ times themselves, which is a number of 37 bits: each
-    /// is multiplied by it and comes in five below.
+    /// Reduces the upper five columns. Their weight 2²⁶⁰ is a number of 37 bits modulo p, so each
+    /// is multiplied by it and added five columns lower.
     /// </summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static FieldElement Folded(

@@ -44,7 +44,7 @@ internal readonly partial struct FieldElement
         static ulong Word(ReadOnlySpan<byte> eight) => BinaryPrimitives.ReadUInt64BigEndian(eight);
     }
 
-    /// <summary>Of four words of 64 bits, the lowest first.</summary>
+    /// <summary>Builds an element from four 64-bit words, the lowest first.</summary>
     public static FieldElement FromWords(ulong w0, ulong w1, ulong w2, ulong w3) => new(
         w0 & Mask,
         ((w0 >> 52) | (w1 << 12)) & Mask,
@@ -103,8 +103,8 @@ internal readonly partial struct FieldElement
     public FieldElement Times(ulong small) => new(_l0 * small, _l1 * small, _l2 * small, _l3 * small, _l4 * small);
 
     /// <summary>
-    /// This less another of at most the magnitude given: so many p are added that no limb goes
-    /// below 0. Adds one more than the magnitude.
+    /// Subtracts an element of at most the given magnitude. It adds multiples of p, so that no limb
+    /// goes below 0. The result's magnitude grows by the given one plus 1.
     /// </summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public FieldElement Minus(in FieldElement b, ulong magnitude)
@@ -139,8 +139,8 @@ internal readonly partial struct FieldElement
     }
 
     /// <summary>
-    /// What stands above 2²⁵⁶ comes in again at the bottom, then each limb gives the next what is
-    /// above its own bits; the top may keep one bit.
+    /// Folds the bits above 2²⁵⁶ into the lowest limb, then carries from limb to limb. The top limb
+    /// may keep one extra bit.
     /// </summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static (ulong, ulong, ulong, ulong, ulong) Carried(ulong t0, ulong t1, ulong t2, ulong t3, ulong t4)

@@ -1,9 +1,9 @@
 namespace Workbook.Parts.Keys;
 
 /// <summary>
-/// Multiples of the generator, computed once, when the first is wanted: for each group of eight
-/// bits of a factor 1 to 128 times that group's power of two. A multiple of G then costs an
-/// addition for every group, and no doubling.
+/// Multiples of the generator, computed on first use. For each group of eight bits of a factor, it
+/// holds 1 to 128 times that group's power of two. A multiple of G then costs one addition per
+/// group, and no doubling.
 /// </summary>
 internal static class GeneratorTable
 {

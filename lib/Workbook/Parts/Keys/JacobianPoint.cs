@@ -4,11 +4,11 @@ namespace Workbook.Parts.Keys;
 
 /// <summary>
 /// A point of the curve in Jacobian coordinates, (x / z², y / z³), so that additions need no
-/// division. Of x the magnitude is at most 5, of y at most 4, of z 1.
+/// division. The magnitude of x is at most 5, that of y at most 4, and that of z is 1.
 /// </summary>
 /// <remarks>
-/// The formulas are those of the textbook for y² = x³ + b; a magnitude stands behind what is not a
-/// product.
+/// These are the textbook formulas for y² = x³ + b. A number in a comment gives the magnitude of a
+/// result that is not a product.
 /// </remarks>
 // Points are large, and every local one would be cleared first.
 [SkipLocalsInit]

@@ -1,6 +1,4 @@
 namespace Workbook.Parts.Keys;
 
-/// <summary>
-/// A key or a signature that cannot be: the message says what is wrong with its bytes.
-/// </summary>
+/// <summary>An invalid key or signature. The message says what is wrong with its bytes.</summary>
 public sealed class KeyException(string message) : Exception(message);

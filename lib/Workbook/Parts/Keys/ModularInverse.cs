@@ -59,8 +59,8 @@ internal sealed class ModularInverse
     }
 
     /// <summary>
-    /// What 62 steps do: the new f is (U·f + V·g) / 2⁶², the new g is (Q·f + R·g) / 2⁶². |U| + |V|
-    /// and |Q| + |R| are at most 2⁶².
+    /// The effect of 62 steps: the new f is (U·f + V·g) / 2⁶², and the new g is (Q·f + R·g) / 2⁶².
+    /// |U| + |V| and |Q| + |R| are at most 2⁶².
     /// </summary>
     private readonly record struct Matrix(long U, long V, long Q, long R);
 
@@ -138,7 +138,7 @@ internal sealed class ModularInverse
             return sum.Masked();
         }
 
-        /// <summary>(a·u + b·v + m·k) / 2⁶², which leaves no rest.</summary>
+        /// <summary>(a·u + b·v + m·k) / 2⁶², which must leave no remainder.</summary>
         public static Limbs Sum(in Limbs a, long u, in Limbs b, long v, in Limbs m, long k)
         {
             Limbs sum;

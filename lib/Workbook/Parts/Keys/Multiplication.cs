@@ -46,7 +46,7 @@ internal static class Multiplication
     }
 
     /// <summary>
-    /// The digits of a number that is short, or n less a short one; of such they are negative.
+    /// The digits of a short number. For n minus a short number, they are negated.
     /// </summary>
     private static int Digits(in Scalar number, Span<sbyte> digits)
     {

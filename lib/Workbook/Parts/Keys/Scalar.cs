@@ -32,7 +32,7 @@ internal readonly struct Scalar : IEquatable<Scalar>
     /// <summary>The lowest 128 bits.</summary>
     public UInt128 Low => new(_w1, _w0);
 
-    /// <summary>What stands above the lowest 128 bits.</summary>
+    /// <summary>The highest 128 bits.</summary>
     public UInt128 High => new(_w3, _w2);
 
     /// <summary>
@@ -102,8 +102,8 @@ internal readonly struct Scalar : IEquatable<Scalar>
         Span<ulong> product = stackalloc ulong[8];
         Multiply(a, b, product);
 
-        // 2²⁵⁶ is modulo n a number of 129 bits: what stands above comes in again, multiplied by
-        // that, until nothing is above.
+        // 2²⁵⁶ modulo n has 129 bits. Multiply the upper half by it and add that to the lower half,
+        // until the upper half is 0.
         while ((product[4] | product[5] | product[6] | product[7]) != 0)
         {
             ReadOnlySpan<ulong> above = [product[4], product[5], product[6], product[7]];
@@ -123,7 +123,7 @@ internal readonly struct Scalar : IEquatable<Scalar>
         return new Scalar(i0, i1, i2, i3);
     }
 
-    /// <summary>The product as it is, without n, in eight words.</summary>
+    /// <summary>The full product in eight words, not reduced modulo n.</summary>
     public static void Multiply(in Scalar a, in Scalar b, Span<ulong> product)
     {
         ReadOnlySpan<ulong> words = [a._w0, a._w1, a._w2, a._w3];

@@ -14,7 +14,7 @@ internal static class SignedDigits
     public const int Most = 129;
 
     /// <summary>Writes the digits, the lowest first, zeros between them.</summary>
-    /// <returns>How many there are, up to the highest that is not 0.</returns>
+    /// <returns>The number of digits, up to the highest that is not 0.</returns>
     public static int Write(UInt128 number, Span<sbyte> digits)
     {
         digits.Clear();

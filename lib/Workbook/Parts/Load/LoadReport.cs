@@ -5,14 +5,13 @@ namespace Workbook.Parts;
 
 /// <summary>The requests of one kind that were answered.</summary>
 /// <param name="Kind">The kind, as <see cref="Route.Kind"/> has it.</param>
-/// <param name="Rate">How many a second.</param>
-/// <param name="Median">From request to answer: half of them took no longer.</param>
-/// <param name="P99">99 of 100 took no longer.</param>
+/// <param name="Rate">Requests per second.</param>
+/// <param name="Median">The median time from request to answer.</param>
+/// <param name="P99">The 99th percentile of that time.</param>
 public sealed record LoadOfKind(string Kind, double Rate, TimeSpan Median, TimeSpan P99);
 
 /// <summary>
-/// What came of a <see cref="ClosedLoop"/>: requests a second, how long they took, and how busy the
-/// servers were.
+/// The result of a <see cref="ClosedLoop"/>: throughput, latency, and the load on each server.
 /// </summary>
 [TypeFormatterSource]
 public sealed class LoadReport : IDisplay
@@ -27,13 +26,13 @@ public sealed class LoadReport : IDisplay
         List<AnsweredRequest> answered, IReadOnlyList<LoadServer> servers, TimeSpan from, TimeSpan length) =>
         (_answered, _servers, _from, Length) = (answered, servers, from, length);
 
-    /// <summary>How long was measured.</summary>
+    /// <summary>The duration of the measurement.</summary>
     public TimeSpan Length { get; }
 
-    /// <summary>How many requests were answered.</summary>
+    /// <summary>The number of answered requests.</summary>
     public int Count => _answered.Count;
 
-    /// <summary>Requests a second.</summary>
+    /// <summary>Requests per second.</summary>
     public double Rate => Count / Length.TotalSeconds;
 
     /// <summary>The kinds of requests, by name.</summary>
@@ -55,11 +54,9 @@ public sealed class LoadReport : IDisplay
         : throw new ArgumentException(
             $"Nobody asked “{server}”; the servers are {Words.List(Servers.Select(id => id.Name))}.", nameof(server));
 
-    /// <summary>
-    /// A part of the run: what was answered in it, and how busy the servers were then.
-    /// </summary>
-    /// <param name="from">Where it begins, from the beginning of the run.</param>
-    /// <param name="to">Where it ends.</param>
+    /// <summary>The report for a part of the run.</summary>
+    /// <param name="from">The start of the part, counted from the start of the run.</param>
+    /// <param name="to">The end of the part.</param>
     public LoadReport Between(TimeSpan from, TimeSpan to) => from >= _from && to > from && to <= _from + Length
         ? new(
             [.. _answered.Where(request => request.Answered.SinceStart > from && request.Answered.SinceStart <= to)],
@@ -69,9 +66,8 @@ public sealed class LoadReport : IDisplay
         : throw new ArgumentException(
             $"Measured was from {Words.Time(_from)} to {Words.Time(_from + Length)}; {Words.Time(from)} to {Words.Time(to)} is no part of it.");
 
-    /// <summary>Requests a second and busy servers, over time.</summary>
-    /// <param name="every">For how long each point stands; a sixtieth of the whole when left
-    /// out.</param>
+    /// <summary>Plots requests per second and the load on each server over time.</summary>
+    /// <param name="every">The interval of each point; a sixtieth of the whole by default.</param>
     public Figure OverTime(TimeSpan? every = null)
     {
         var step = every ?? Length / Intervals;

@@ -68,7 +68,8 @@ internal sealed class LoadRun(ClosedLoop loop, Func<LoadClient, Route> next, Rng
         _servers.TryGetValue(id, out var known) ? known : _servers[id] = new LoadServer(id);
 
     /// <summary>
-    /// How many answers somebody still waits for; those that come later find it below 0.
+    /// Counts the answers that are still needed. Later answers take the count below 0, and are
+    /// ignored.
     /// </summary>
     private sealed class Missing(Traveller asker, int answers)
     {
@@ -81,7 +82,8 @@ internal sealed class LoadRun(ClosedLoop loop, Func<LoadClient, Route> next, Rng
     }
 
     /// <summary>
-    /// What follows a route and comes back to where it began. Each of its events is an arrival.
+    /// A request or a question that follows a route and returns to its start. Each of its events is
+    /// an arrival.
     /// </summary>
     private abstract class Traveller(LoadRun run, LoadServer? home) : SimEvent
     {
@@ -110,7 +112,7 @@ internal sealed class LoadRun(ClosedLoop loop, Func<LoadClient, Route> next, Rng
 
                 if (step.Turn is { } turn)
                 {
-                    // What others do until then comes before it.
+                    // Earlier events of other requests must happen before this decision.
                     if (now > run._now)
                     {
                         run._events.Add(now, this);

@@ -3,10 +3,9 @@ using Workbook.Sim;
 namespace Workbook.Parts;
 
 /// <summary>
-/// The way of a request: which servers it goes to, one after the other or several at once, and what
-/// it costs there. Each method gives a longer route and leaves the old one as it was. From one
-/// place to another a message travels as <see cref="ClosedLoop.Travel"/> says, and so does the
-/// answer, back to the client.
+/// The path of a request: the servers that it visits, in turn or in parallel, and its cost at each.
+/// Each method returns a longer route and leaves the old one unchanged. Every hop takes
+/// <see cref="ClosedLoop.Travel"/>, including the answer to the client.
 /// </summary>
 /// <example><code>
 /// new Route("update").To("s1", 50.Milliseconds()).To("s2", 20.Milliseconds())               // a chain: the second answers
@@ -16,11 +15,13 @@ namespace Workbook.Parts;
 public sealed class Route(string kind)
 {
     /// <summary>A visit to a server, questions to several, or a wait.</summary>
-    /// <param name="Length">What it costs at the server, or how long the wait is.</param>
+    /// <param name="Length">The service time at the server, or the length of the wait.</param>
     /// <param name="Server">The server; null for a wait.</param>
-    /// <param name="Questions">What is asked at the same time; null but for questions.</param>
-    /// <param name="Answers">How many answers are waited for.</param>
-    /// <param name="Turn">Decides where to go next; null but for turns.</param>
+    /// <param name="Questions">
+    /// The routes that are followed in parallel; null for other steps.
+    /// </param>
+    /// <param name="Answers">The number of answers to wait for.</param>
+    /// <param name="Turn">Decides where to go next; null for other steps.</param>
     internal readonly record struct Step(
         TimeSpan Length,
         NodeId? Server = null,
@@ -34,17 +35,17 @@ public sealed class Route(string kind)
     internal Step[] Steps { get; private init; } = [];
 
     /// <summary>
-    /// Goes to a server, waits there for its turn, and is served; where the request is already it
-    /// need not travel.
+    /// Goes to a server, waits in its queue, and is served. There is no travel if the request is
+    /// already there.
     /// </summary>
-    /// <param name="server">The server's name; whatever is a queue is one: a processor, a disk, a
-    /// network card.</param>
-    /// <param name="cost">How long the server is busy with it, 0 or more.</param>
+    /// <param name="server">
+    /// The server's name. Any queue can be a server: a processor, a disk, a network card.
+    /// </param>
+    /// <param name="cost">The service time; 0 or more.</param>
     public Route To(NodeId server, TimeSpan cost) => With(new Step(NotNegative(cost), server));
 
     /// <summary>
-    /// Stays where it is: for a message that is under way for longer than others, a pause, or a
-    /// client that gives up.
+    /// Waits in place. Use it for a slow message, a pause, or a client's timeout.
     /// </summary>
     public Route Wait(TimeSpan length) => With(new Step(NotNegative(length)));
 
@@ -53,19 +54,17 @@ public sealed class Route(string kind)
     /// answered.
     /// </summary>
     /// <param name="servers">The servers.</param>
-    /// <param name="cost">How long each is busy with it.</param>
-    /// <param name="answers">How many answers are enough: a quorum, 0 to go on at once; all when
-    /// left out.</param>
+    /// <param name="cost">The service time at each server.</param>
+    /// <param name="answers">
+    /// The number of answers to wait for: a quorum, or 0 to go on at once. The default is all.
+    /// </param>
     public Route ToAll(IEnumerable<NodeId> servers, TimeSpan cost, int? answers = null)
     {
         IReadOnlyList<Route> questions = [.. servers.Select(server => new Route(Kind).To(server, cost))];
         return Ask(questions, answers);
     }
 
-    /// <summary>
-    /// The same with a route for each question, where they differ in cost or distance or go
-    /// further.
-    /// </summary>
+    /// <summary>Like <see cref="ToAll"/>, with a separate route for each question.</summary>
     /// <exception cref="ArgumentOutOfRangeException">There are fewer questions than
     /// answers.</exception>
     public Route Ask(IReadOnlyList<Route> questions, int? answers = null) =>
@@ -75,10 +74,12 @@ public sealed class Route(string kind)
                 nameof(answers), answers, $"Wait for 0 to {questions.Count} answers: that many are asked.");
 
     /// <summary>
-    /// Decides on the way: it is called when the request has come so far, and what it returns comes
-    /// next. A cache that has the answer, or has it not; a lock that is taken from here on.
+    /// Decides the next steps when the request gets here. Use it for a cache that hits or misses,
+    /// or for a lock.
     /// </summary>
-    /// <param name="next">Given the time since the run began; null goes on as it was.</param>
+    /// <param name="next">
+    /// Gets the time since the start of the run, and returns the steps to insert; null for none.
+    /// </param>
     public Route Then(Func<TimeSpan, Route?> next) => With(new Step(TimeSpan.Zero, Turn: next));
 
     private Route With(Step step) => new(Kind) { Steps = [.. Steps, step] };

@@ -7,7 +7,7 @@ namespace Workbook.Parts;
 /// <param name="IsMet">Says whether it has happened. The stage asks after every event.</param>
 public sealed record Challenge(string Goal, Func<bool> IsMet)
 {
-    /// <summary>Enough of the way that a newcomer finds the rest.</summary>
+    /// <summary>A hint that lets a newcomer find the rest of the solution.</summary>
     public required string Hint { get; init; }
 
     /// <summary>Shown on success: why it happened, and how the real system deals with it.</summary>

@@ -3,7 +3,7 @@ using Workbook.Sim;
 
 namespace Workbook.Parts;
 
-/// <summary>How strongly a stage draws a machine.</summary>
+/// <summary>The emphasis with which a stage draws a machine.</summary>
 public enum Emphasis
 {
     /// <summary>A plain ring.</summary>
@@ -33,7 +33,7 @@ public readonly record struct Chip(string Text, int? Hue = null, bool IsTentativ
 
 /// <summary>The state that a stage shows beside a machine.</summary>
 /// <param name="Status">Its role or its work, in a few plain words: <c>leads term 3</c>.</param>
-/// <param name="Emphasis">How strongly it is drawn.</param>
+/// <param name="Emphasis">The emphasis with which it is drawn.</param>
 /// <param name="Hue">The palette's colour for that emphasis.</param>
 public sealed record MachineLook(string Status, Emphasis Emphasis = Emphasis.None, int Hue = 0)
 {

@@ -2,7 +2,7 @@ using Workbook.Sim;
 
 namespace Workbook.Parts;
 
-/// <summary>The way of one message across a stage: how far it had come, and when.</summary>
+/// <summary>The path of one message across a stage, as its progress over time.</summary>
 internal sealed class StageFlight(Delivery delivery, string label, Instant sent)
 {
     private readonly List<(Instant At, int Percent)> _path = [(sent, 0)];

@@ -24,8 +24,8 @@ public enum Err
     WrongGroup,
 
     /// <summary>
-    /// No server says this; a client that lost its patience tells its caller so: it was done, or
-    /// will be, or never.
+    /// The client gave up waiting, so the request was executed, will be, or never will. No server
+    /// sends this.
     /// </summary>
     Maybe,
 }
@@ -33,7 +33,7 @@ public enum Err
 /// <summary>
 /// A client's request to a key/value store, regardless of how the store keeps its servers in sync.
 /// </summary>
-/// <param name="ClientId">Who asks; no two clients have the same.</param>
+/// <param name="ClientId">The client's unique name.</param>
 /// <param name="Sequence">Numbers the client's requests from 1 on. A request that is sent again
 /// keeps its number (lecture 7).</param>
 /// <param name="Key">The key.</param>
@@ -97,17 +97,19 @@ public sealed record CompareAndSet(string ClientId, long Sequence, string Key, s
 
 /// <summary>The reply to any key/value request.</summary>
 /// <param name="Err">The outcome.</param>
-/// <param name="Value">What a get found, and whether a compare-and-set wrote; null
-/// otherwise.</param>
-/// <param name="Leader">With <see cref="Err.WrongLeader"/>: who leads, as far as the server
-/// knows.</param>
+/// <param name="Value">
+/// The value that a get found, or whether a compare-and-set wrote; null otherwise.
+/// </param>
+/// <param name="Leader">
+/// With <see cref="Err.WrongLeader"/>: the leader, as far as the server knows.
+/// </param>
 public sealed record KeyValueReply(Err Err, string? Value = null, NodeId? Leader = null) : Message
 {
     /// <inheritdoc/>
     public override long WireBytes() => 8 + (Value?.Length ?? 0);
 }
 
-/// <summary>What these messages are called in pictures.</summary>
+/// <summary>The labels of these messages in pictures.</summary>
 internal static class StoreWords
 {
     /// <summary><c>put x “1”</c>, <c>get x</c>, <c>“1”</c>, <c>done</c></summary>

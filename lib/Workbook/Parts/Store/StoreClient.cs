@@ -3,31 +3,31 @@ using Workbook.Sim;
 
 namespace Workbook.Parts;
 
-/// <summary>How a client of a store asks.</summary>
+/// <summary>The retry settings of a store's client.</summary>
 public sealed record StoreClientOptions
 {
-    /// <summary>How long one try may take before the request is sent again; above 0.</summary>
+    /// <summary>The time that one try may take before the request is sent again; above 0.</summary>
     public TimeSpan RetryAfter { get; init; } = 100.Milliseconds();
 
     /// <summary>
-    /// After how long a client gives up on a request, without knowing what came of it; null is
+    /// The time after which a client gives up on a request, without knowing its outcome; null means
     /// never.
     /// </summary>
     public TimeSpan? Patience { get; init; }
 
     /// <summary>
-    /// Whether a request that is sent again keeps its number (lecture 7). Otherwise servers take it
-    /// for another one.
+    /// Whether a request that is sent again keeps its number (lecture 7). Otherwise servers treat
+    /// it as a new request.
     /// </summary>
     public bool SameSequenceOnRetry { get; init; } = true;
 }
 
 /// <summary>
-/// A client of a key/value store (lab 3's <c>Clerk</c>): it makes one request at a time, numbers
-/// its requests so that servers can tell one that comes again, tries until it is answered, and
-/// writes down what it did and saw. A system derives from it and says what one try is.
+/// A client of a key/value store (lab 3's <c>Clerk</c>). It makes one request at a time, and
+/// numbers its requests so that servers can detect duplicates. It retries until it gets an answer,
+/// and records its history. A system derives from it and implements one try.
 /// </summary>
-/// <param name="options">How it asks.</param>
+/// <param name="options">The retry settings.</param>
 public abstract class StoreClient(StoreClientOptions? options = null) : ScriptedProcess<StoreClient>
 {
     private readonly StoreClientOptions _options = options ?? new StoreClientOptions();
@@ -41,27 +41,27 @@ public abstract class StoreClient(StoreClientOptions? options = null) : Scripted
     private Instant _since;
 
     /// <summary>
-    /// Its name for servers' tables of duplicates; another one after each boot, because it does not
-    /// remember its numbers.
+    /// Its name in the servers' duplicate tables. It changes with each boot, because a crash loses
+    /// the sequence numbers.
     /// </summary>
     public string ClientId { get; private set; } = "";
 
-    /// <summary>How many requests it has begun.</summary>
+    /// <summary>The number of requests begun.</summary>
     public int Begun { get; private set; }
 
     /// <summary>A value that no client has written before: <c>c2.14,</c></summary>
     public string NewValue() => $"{UniqueName}.{++_values},";
 
-    /// <summary>How many of them were answered.</summary>
+    /// <summary>The number of requests answered.</summary>
     public int Answered { get; private set; }
 
-    /// <summary>How many tries it has made, of all requests.</summary>
+    /// <summary>The number of tries, over all requests.</summary>
     public int Tries { get; private set; }
 
     /// <summary>Whether it waits for an answer.</summary>
     public bool IsWaiting { get; private set; }
 
-    /// <summary>What it last knew to stand under each key: what it got, put, or set.</summary>
+    /// <summary>The last value that it read or wrote for each key.</summary>
     public IReadOnlyDictionary<string, string> Seen => _seen;
 
     /// <summary>
@@ -73,7 +73,7 @@ public abstract class StoreClient(StoreClientOptions? options = null) : Scripted
     public Task<KeyValueReply> Put(string key, string value) =>
         Ask(number => new Put(ClientId, number, key, value), "put", value);
 
-    /// <summary>Puts more at the end of what stands under a key.</summary>
+    /// <summary>Appends to a key's value.</summary>
     public Task<KeyValueReply> Append(string key, string value) =>
         Ask(number => new Append(ClientId, number, key, value), "append", value);
 
@@ -85,12 +85,12 @@ public abstract class StoreClient(StoreClientOptions? options = null) : Scripted
         Ask(number => new CompareAndSet(ClientId, number, key, expected, value), "cas", value, expected);
 
     /// <summary>
-    /// One try: asks whoever should answer, as far as this client knows. Null when no answer came,
-    /// or none that counts: then it is called again. What was learned meanwhile (who leads now) is
-    /// the system's own to keep.
+    /// Makes one try, by asking the server that this client thinks should answer. Returns null if
+    /// no useful answer came, and is then called again. The derived class keeps anything that it
+    /// learns, such as the current leader.
     /// </summary>
     /// <param name="request">The request, which keeps its number from try to try.</param>
-    /// <param name="atMost">How long to wait for an answer.</param>
+    /// <param name="atMost">The longest time to wait for an answer.</param>
     protected abstract Task<KeyValueReply?> Try(KeyValueRequest request, TimeSpan atMost);
 
     /// <summary>
@@ -99,11 +99,11 @@ public abstract class StoreClient(StoreClientOptions? options = null) : Scripted
     /// </summary>
     /// <param name="server">The server.</param>
     /// <param name="request">The request, as this server wants it.</param>
-    /// <param name="atMost">How long to wait for an answer.</param>
+    /// <param name="atMost">The longest time to wait for an answer.</param>
     protected Task<KeyValueReply?> Ask(NodeId server, Message request, TimeSpan atMost) =>
         Call<KeyValueReply>(server, request, atMost, _tries);
 
-    /// <summary>So much of a length as its patience with the open request allows.</summary>
+    /// <summary>Shortens a wait to the patience that is left for the open request.</summary>
     protected TimeSpan Shorter(TimeSpan length)
     {
         if (_options.Patience is not { } patience) return length;
@@ -111,9 +111,7 @@ public abstract class StoreClient(StoreClientOptions? options = null) : Scripted
         return left < TimeSpan.Zero ? TimeSpan.Zero : left < length ? left : length;
     }
 
-    /// <summary>
-    /// Where it writes down what it does and sees, and what it does by itself when it boots.
-    /// </summary>
+    /// <summary>Sets the recorder of its history, and the script that it runs at boot.</summary>
     internal StoreClient With(HistoryRecorder history, Func<StoreClient, Task>? script)
     {
         (_history, _script) = (history, script);
@@ -128,8 +126,8 @@ public abstract class StoreClient(StoreClientOptions? options = null) : Scripted
     }
 
     /// <summary>
-    /// Makes a request when the client's earlier ones are answered: it has one open at a time, or
-    /// servers could not tell a late copy of one from the next (lecture 7).
+    /// Makes a request once the client's earlier ones are answered. With several open, servers
+    /// could not tell a late copy of one from the next (lecture 7).
     /// </summary>
     private async Task<KeyValueReply> Ask(
         Func<long, KeyValueRequest> request, string function, string? argument = null, string? expected = null)

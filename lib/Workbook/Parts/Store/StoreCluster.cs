@@ -8,7 +8,7 @@ namespace Workbook.Parts;
 /// what the clients saw. A system derives from it, boots its servers, and adds clients that know
 /// how to ask them.
 /// </summary>
-/// <param name="run">The run, with or still without its nodes.</param>
+/// <param name="run">The run. It need not have its nodes yet.</param>
 /// <typeparam name="TSelf">The class that derives from it.</typeparam>
 public abstract class StoreCluster<TSelf>(Simulation run) : Cluster<TSelf>(run) where TSelf : StoreCluster<TSelf>
 {
@@ -41,7 +41,7 @@ public abstract class StoreCluster<TSelf>(Simulation run) : Cluster<TSelf>(run) 
     /// </summary>
     /// <returns>The value; null where there is nothing under the key.</returns>
     /// <exception cref="TimeoutException">There was no answer in 10 s of virtual time.</exception>
-    public string? Get(string key, NodeId? client = null) => Await(client, one => one.Get(key)).Value;
+    public string? Get(string key, NodeId? client = null) => Await(client, asked => asked.Get(key)).Value;
 
     /// <summary>
     /// Has a client (c1 by default) set a key's value, and runs until the reply arrives.
@@ -49,7 +49,7 @@ public abstract class StoreCluster<TSelf>(Simulation run) : Cluster<TSelf>(run) 
     /// <exception cref="TimeoutException">There was no answer in 10 s of virtual time.</exception>
     public TSelf Put(string key, string value, NodeId? client = null)
     {
-        Await(client, one => one.Put(key, value));
+        Await(client, asked => asked.Put(key, value));
         return (TSelf)this;
     }
 
@@ -59,7 +59,7 @@ public abstract class StoreCluster<TSelf>(Simulation run) : Cluster<TSelf>(run) 
     /// <exception cref="TimeoutException">There was no answer in 10 s of virtual time.</exception>
     public TSelf Append(string key, string value, NodeId? client = null)
     {
-        Await(client, one => one.Append(key, value));
+        Await(client, asked => asked.Append(key, value));
         return (TSelf)this;
     }
 
@@ -67,10 +67,10 @@ public abstract class StoreCluster<TSelf>(Simulation run) : Cluster<TSelf>(run) 
     /// Has a client (c1 by default) set a key's value if it holds the expected value, and runs
     /// until the reply arrives.
     /// </summary>
-    /// <returns>Whether it was there.</returns>
+    /// <returns>Whether the key held the expected value.</returns>
     /// <exception cref="TimeoutException">There was no answer in 10 s of virtual time.</exception>
     public bool CompareAndSet(string key, string expected, string value, NodeId? client = null) =>
-        Await(client, one => one.CompareAndSet(key, expected, value)).Value == "true";
+        Await(client, asked => asked.CompareAndSet(key, expected, value)).Value == "true";
 
     /// <summary>A client that waits for an answer, in one sentence; null when none does.</summary>
     public string? Unanswered()
@@ -85,23 +85,22 @@ public abstract class StoreCluster<TSelf>(Simulation run) : Cluster<TSelf>(run) 
     }
 
     /// <summary>
-    /// A scene of clients at work while things go wrong; then there is peace, and a last look.
+    /// Plays a workload under faults. Then it mends everything and reads all keys.
     /// </summary>
-    /// <param name="workload">What the clients do, drawn from the run's seed.</param>
-    /// <param name="faults">What goes wrong.</param>
+    /// <param name="workload">The clients' requests, drawn from the run's seed.</param>
+    /// <param name="faults">The faults to inject.</param>
     public SceneRun Play(StoreWorkload workload, IEnumerable<PlannedFault> faults)
     {
-        Run.Plan(faults.Concat(workload.Draw(Run.Seed, _clients)).OrderBy(one => one.At));
+        Run.Plan(faults.Concat(workload.Draw(Run.Seed, _clients)).OrderBy(planned => planned.At));
         return Play(_ => EndInPeace(workload.Keys));
     }
 
     /// <summary>
-    /// The end of a scene: what was planned is over, the network is whole, all servers are up.
-    /// Every client must get its answer, and then reads all keys, so that what was lost shows.
+    /// Ends a scene: waits for the planned faults, heals the network, and restarts all servers.
+    /// Every client must get its answer. Then it reads all keys, to reveal lost writes.
     /// </summary>
     /// <param name="keys">The keys.</param>
-    /// <param name="within">How long it may take to answer whatever is open; 2 s when left
-    /// out.</param>
+    /// <param name="within">The time allowed for answering open requests; 2 s by default.</param>
     public TSelf EndInPeace(IReadOnlyList<string> keys, TimeSpan? within = null)
     {
         var time = within ?? 2.Seconds();
@@ -110,9 +109,9 @@ public abstract class StoreCluster<TSelf>(Simulation run) : Cluster<TSelf>(run) 
         if (Unanswered() is not null) return (TSelf)this;
         foreach (var client in _clients)
         {
-            Do(client, async one =>
+            Do(client, async reader =>
             {
-                foreach (var key in keys) await one.Get(key);
+                foreach (var key in keys) await reader.Get(key);
             });
         }
 
@@ -121,7 +120,8 @@ public abstract class StoreCluster<TSelf>(Simulation run) : Cluster<TSelf>(run) 
     }
 
     /// <summary>
-    /// What scenes under faults ought to come across, or they have shown nothing about clients.
+    /// Adds the situations that runs with faults should reach. Without them, the runs have not
+    /// tested the clients.
     /// </summary>
     public TSelf ExpectTrouble()
     {
@@ -136,9 +136,9 @@ public abstract class StoreCluster<TSelf>(Simulation run) : Cluster<TSelf>(run) 
     }
 
     /// <summary>Boots clients c1, c2…; a system does so when its servers are up.</summary>
-    /// <param name="count">How many.</param>
-    /// <param name="client">Makes one, at each boot anew.</param>
-    /// <param name="script">What each does by itself when it boots; nothing when left out.</param>
+    /// <param name="count">The number of clients.</param>
+    /// <param name="client">Builds a new client at every boot.</param>
+    /// <param name="script">The script that each client runs at boot; none by default.</param>
     protected void AddClients(int count, Func<StoreClient> client, Func<StoreClient, Task>? script = null)
     {
         for (var number = 1; number <= count; number++)
@@ -154,7 +154,7 @@ public abstract class StoreCluster<TSelf>(Simulation run) : Cluster<TSelf>(run) 
         }
     }
 
-    /// <summary>What each client can be asked to do.</summary>
+    /// <summary>The operations that each client can be asked to do.</summary>
     protected virtual IEnumerable<ClientOperation> Operations(NodeId client) =>
     [
         Operation(client, "put x", asked => asked.Put("x", asked.NewValue())),
@@ -167,7 +167,9 @@ public abstract class StoreCluster<TSelf>(Simulation run) : Cluster<TSelf>(run) 
         NodeId client, string name, Func<StoreClient, Task<KeyValueReply>> request) =>
         new(client, name, async process => StoreWords.Of(await request((StoreClient)process)));
 
-    /// <summary>What clients saw says more than what is inside, and it comes first.</summary>
+    /// <summary>
+    /// Judges the clients' history. Its violation replaces any other, because it says more.
+    /// </summary>
     protected override SceneRun Judged(SceneRun played)
     {
         var history = History;
@@ -185,7 +187,7 @@ public abstract class StoreCluster<TSelf>(Simulation run) : Cluster<TSelf>(run) 
     {
         KeyValueReply? reply = null;
         var name = client ?? _clients[0];
-        Do(name, async one => reply = await request(one));
+        Do(name, async asked => reply = await request(asked));
         if (Run.RunUntil(() => reply is not null, Longest)) return reply!;
         throw new TimeoutException(
             $"{name} had no answer in {Longest.TotalSeconds:0} s: is there a server that can answer, and that it can reach? Its request is still open.");

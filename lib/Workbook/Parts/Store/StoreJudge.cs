@@ -3,10 +3,7 @@ using Workbook.Sim;
 
 namespace Workbook.Parts;
 
-/// <summary>
-/// What is wrong with what clients of a key/value store saw: judged from their history, and from
-/// nothing else.
-/// </summary>
+/// <summary>Finds violations of a key/value store, from its clients' history alone.</summary>
 public static class StoreJudge
 {
     /// <summary>The properties that it speaks of.</summary>
@@ -25,12 +22,14 @@ public static class StoreJudge
     };
 
     /// <summary>
-    /// What is wrong; null when nothing is. An append that is there twice is said plainly, all else
-    /// by the checker.
+    /// The violation; null if there is none. A duplicate append gets its own sentence, and the
+    /// linearizability checker explains all others.
     /// </summary>
     public static Violation? Violation(History history) => Judge(history).Violation;
 
-    /// <summary>What is wrong, and whether the checker reached its bounds before it knew.</summary>
+    /// <summary>
+    /// The violation, and whether the checker reached its limits without a verdict.
+    /// </summary>
     internal static (Violation? Violation, bool GaveUp) Judge(History history)
     {
         if (Duplicate(history) is { } twice) return (twice, false);
@@ -40,8 +39,8 @@ public static class StoreJudge
     }
 
     /// <summary>
-    /// When clients had seen what is wrong: the end of the shortest part of the history that is
-    /// judged alike; null when the whole is not.
+    /// The end of the shortest prefix of the history that breaks the property; null if the whole
+    /// history does not.
     /// </summary>
     internal static TimeSpan? SeenBy(History history, string property)
     {
@@ -116,7 +115,7 @@ public static class StoreJudge
     }
 
     /// <summary>
-    /// The part of a long value from the first to the second time that something stands in it.
+    /// The part of a long value from the first to the second occurrence of a piece.
     /// </summary>
     private static string Shortened(string value, string part)
     {
@@ -127,8 +126,8 @@ public static class StoreJudge
     }
 
     /// <summary>
-    /// What was appended to one key, once. A value is read piece by piece: to look each append up
-    /// in it would take as many looks as there are appends.
+    /// The pieces that were appended to one key exactly once. A value is scanned piece by piece,
+    /// which is faster than searching it for every append.
     /// </summary>
     private sealed class Pieces
     {
@@ -142,9 +141,7 @@ public static class StoreJudge
             _lengths = [.. _appends.Keys.Select(value => value.Length).Distinct().Order()];
         }
 
-        /// <summary>
-        /// The append that stands in the value for a second time; null when none does.
-        /// </summary>
+        /// <summary>The append that occurs twice in the value; null when none does.</summary>
         public Operation? Twice(string value)
         {
             var seen = new HashSet<Operation>(ReferenceEqualityComparer.Instance);

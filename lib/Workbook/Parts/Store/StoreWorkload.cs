@@ -4,9 +4,8 @@ using Workbook.Sim;
 namespace Workbook.Parts;
 
 /// <summary>
-/// What clients do when nobody tells them: a mix of requests to a few keys at random times, all
-/// drawn from the seed beforehand, so that a run that goes wrong can be repeated without most of
-/// them.
+/// A mix of requests to a few keys at random times. All are drawn from the seed in advance, so that
+/// shrinking can remove most of them.
 /// </summary>
 public sealed record StoreWorkload
 {
@@ -57,20 +56,21 @@ public sealed record StoreWorkload
 }
 
 /// <summary>
-/// A request that a client will make, unless it still waits for another one's answer then. It
-/// stands among the planned faults, because a smaller run may do without it too.
+/// A request that a client will make, unless it is still waiting for an answer then. It is a
+/// planned fault, so that shrinking can remove it too.
 /// </summary>
-/// <param name="At">When.</param>
-/// <param name="Client">Who.</param>
-/// <param name="Number">Tells the client's requests apart, and stands in the value that it writes:
-/// <c>c2.14,</c></param>
+/// <param name="At">The time since the start of the run.</param>
+/// <param name="Client">The client's node.</param>
+/// <param name="Number">
+/// The request's number for this client. It appears in the value written: <c>c2.14,</c>
+/// </param>
 /// <param name="Function"><c>get</c>, <c>put</c>, <c>append</c> or <c>cas</c>, which expects what
 /// the client saw last.</param>
 /// <param name="Key">The key.</param>
 public sealed record PlannedRequest(TimeSpan At, NodeId Client, int Number, string Function, string Key)
     : PlannedFault(At)
 {
-    /// <summary>What it writes; no two requests write the same.</summary>
+    /// <summary>The value that it writes, which is unique.</summary>
     public string Value => string.Create(CultureInfo.InvariantCulture, $"{Client}.{Number},");
 
     internal override void Apply(Simulation run)
