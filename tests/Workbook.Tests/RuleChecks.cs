@@ -5,8 +5,8 @@ using Workbook.Sim;
 namespace Workbook.Tests;
 
 /// <summary>
-/// What holds of every system's table of rules: each rule off finds its anomaly, all rules on find
-/// none, and no rule is forgotten.
+/// Checks a system's table of rules: each rule off finds its anomaly, all rules on find none, and
+/// no rule is forgotten.
 /// </summary>
 internal static class RuleChecks
 {
@@ -15,7 +15,7 @@ internal static class RuleChecks
     /// the line that repeats it.
     /// </summary>
     /// <param name="rule">The rule.</param>
-    /// <param name="seeds">How many seeds are tried at the most.</param>
+    /// <param name="seeds">The maximum number of seeds to try.</param>
     /// <param name="anomalies">The names of the properties, or what stands in the sentence.</param>
     public static void FindsItsAnomaly<TRules>(Rule<TRules> rule, int seeds, params string[] anomalies)
     {

@@ -3,7 +3,7 @@ using System.Globalization;
 namespace Workbook.Tests;
 
 /// <summary>
-/// How many seeds a test explores: what the test says, or the number in WORKBOOK_SEEDS.
+/// The number of seeds that a test explores: its own, or the one in WORKBOOK_SEEDS.
 /// </summary>
 internal static class Seeds
 {

@@ -2,7 +2,7 @@ using Workbook.Check;
 
 namespace Workbook.Tests;
 
-/// <summary>What every hand-staged failure must show.</summary>
+/// <summary>The checks that every hand-staged failure must pass.</summary>
 internal static class StagedChecks
 {
     /// <summary>Only the run without the rule fails, and its story names the cause.</summary>

@@ -145,7 +145,7 @@ public sealed class EverythingTests
     }
 
     [Fact]
-    public void What_a_scene_leaves_open_is_chosen_in_every_way()
+    public void Every_option_of_Choose_is_explored()
     {
         var seen = new List<(int, int)>();
         var all = Explore.Everything(schedule => SceneRun.Play(schedule, null, run =>

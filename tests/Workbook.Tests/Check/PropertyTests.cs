@@ -19,7 +19,7 @@ public sealed class PropertyTests
     private static int Answers(Simulation run) => run.Process<PingClient>("client").Answers.Count;
 
     [Fact]
-    public void What_never_came_true_is_said_with_the_result()
+    public void The_result_names_sometimes_properties_that_never_came_true()
     {
         var found = Explore.Seeds(10, schedule => Pings(schedule, run => run
             .Sometimes("five answers", () => Answers(run) == 5)
@@ -36,7 +36,7 @@ public sealed class PropertyTests
     }
 
     [Fact]
-    public void What_has_to_come_true_is_waited_for_after_the_faults()
+    public void Eventually_waits_until_after_the_faults()
     {
         var fault = new CrashFault(0.Seconds(), "server");
         var good = Pings(1, run => run.Plan([fault, new RestartFault(5.Seconds(), "server")])
@@ -50,7 +50,7 @@ public sealed class PropertyTests
     }
 
     [Fact]
-    public void What_held_before_the_faults_were_over_has_to_hold_again()
+    public void Eventually_does_not_count_before_the_faults_are_over()
     {
         var run = new Simulation(1);
         run.Add("server", () => new PongServer());
@@ -60,7 +60,7 @@ public sealed class PropertyTests
     }
 
     [Fact]
-    public void What_comes_true_between_two_events_counts()
+    public void A_goal_that_comes_true_between_two_events_counts()
     {
         var run = new Simulation(1);
         run.Eventually("half a second", () => run.Now >= Instant.Start + 0.5.Seconds(), 1.Seconds());
@@ -165,7 +165,7 @@ public sealed class PropertyTests
     }
 
     [Fact]
-    public void What_a_system_says_is_broken_is_told_in_its_own_words()
+    public void A_violation_keeps_the_systems_own_words()
     {
         var found = Explore.Seeds(3, schedule => Pings(schedule, run =>
             run.Always(
@@ -178,7 +178,7 @@ public sealed class PropertyTests
     }
 
     [Fact]
-    public void What_has_to_happen_says_what_was_missing()
+    public void A_missed_goal_says_what_was_missing()
     {
         var run = Pings(7, run => run.Eventually(
             "a thousand answers", () => Answers(run) > 1000 ? null : $"there are {Answers(run)}", within: 1.Seconds()));
@@ -188,7 +188,7 @@ public sealed class PropertyTests
     }
 
     [Fact]
-    public void What_was_counted_is_looked_at_in_the_end()
+    public void SometimesInTheEnd_is_checked_when_the_run_is_over()
     {
         var looks = 0;
         var run = Pings(7, run => run.SometimesInTheEnd("an answer", () => ++looks > 0 && Answers(run) > 0)

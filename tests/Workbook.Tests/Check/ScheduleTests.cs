@@ -31,7 +31,7 @@ public sealed class ScheduleTests
     [InlineData("seed 1 until 99999999999999999999s", "where a length of time")]
     [InlineData("seed 1 faults 1-", "has “1-” where places")]
     [InlineData("priorities depth 2 steps 5: 0 1", "has both")]
-    public void What_is_no_schedule_is_refused_in_a_sentence(string text, string complaint)
+    public void A_malformed_schedule_is_refused_in_a_sentence(string text, string complaint)
     {
         var message = Assert.Throws<FormatException>(() => Schedule.Parse(text)).Message;
         Assert.Contains(complaint, message);
@@ -53,9 +53,9 @@ public sealed class ScheduleTests
     [InlineData("0 1 1")]
     public void The_same_schedule_gives_the_same_run(string text)
     {
-        var (one, two) = (SmallScenes.Door(text), SmallScenes.Door(text));
-        Assert.Equal(one.Run.Trace.Hash, two.Run.Trace.Hash);
-        Assert.Equal(text, one.Run.Schedule.ToString());
+        var (first, second) = (SmallScenes.Door(text), SmallScenes.Door(text));
+        Assert.Equal(first.Run.Trace.Hash, second.Run.Trace.Hash);
+        Assert.Equal(text, first.Run.Schedule.ToString());
     }
 
     /// <summary>
@@ -75,7 +75,7 @@ public sealed class ScheduleTests
     }
 
     [Fact]
-    public void What_priorities_found_is_repeated_by_its_text()
+    public void A_run_found_by_priorities_is_repeated_by_its_text()
     {
         var found = Explore.Priorities(200, schedule => SmallScenes.Door(schedule), depth: 2);
         Assert.StartsWith("SmallScenes.Door(\"seed ", found.Repeat);
@@ -109,9 +109,11 @@ public sealed class ScheduleTests
 
             run.RunFor(2.Seconds());
             Assert.Equal(300, arrived.Count);
-            Assert.All(arrived, one => Assert.InRange(
-                one.At.SinceStart, (one.Number + 1000).Microseconds(), (one.Number + 6000).Microseconds()));
-            latest = arrived.Select(one => one.At.SinceStart - one.Number.Microseconds()).Append(latest).Max();
+            Assert.All(arrived, arrival => Assert.InRange(
+                arrival.At.SinceStart, (arrival.Number + 1000).Microseconds(), (arrival.Number + 6000).Microseconds()));
+            latest = arrived.Select(arrival => arrival.At.SinceStart - arrival.Number.Microseconds())
+                .Append(latest)
+                .Max();
         }
 
         Assert.Equal(6.Milliseconds(), latest);

@@ -50,7 +50,7 @@ public sealed class ShrinkTests
     }
 
     [Fact]
-    public void Whoever_only_counts_does_not_wait_for_the_smallest_run()
+    public void Counting_failures_does_not_shrink_a_run()
     {
         var plays = 0;
         var found = Explore.Seeds(20, schedule => Counted(schedule));
@@ -124,7 +124,7 @@ public sealed class ShrinkTests
     }
 
     [Fact]
-    public void What_is_judged_at_the_end_is_cut_off_where_it_was_broken()
+    public void A_run_judged_at_its_end_is_cut_off_at_the_violation()
     {
         var found = Explore.Seeds(1, schedule => SceneRun.Play(schedule, null, run =>
         {

@@ -47,7 +47,7 @@ public sealed class SmallestTests
     }
 
     [Fact]
-    public void Of_a_drawing_the_bars_stay_in_their_columns() => Assert.Equal(
+    public void An_excerpt_of_a_drawing_keeps_the_bars_in_their_columns() => Assert.Equal(
         "C1: |-Wx1-|-Wx2-|\nB:                 |-Rx1-|\n",
         Smallest("C1: |-Wx1-|-Wx2-| |-Wy7-|\n# nothing\nB:  |-Wy1-|        |-Rx1-|  # late\n"));
 
@@ -79,11 +79,11 @@ public sealed class SmallestTests
     }
 
     /// <summary>
-    /// Whatever is left is wrong, too, and not because a write is missing: each value that is read
-    /// in it was written in it, if it was at all.
+    /// The smallest part is wrong too, and not because a write is missing: it keeps the write of
+    /// each value that it reads.
     /// </summary>
     [Fact]
-    public void What_is_left_is_wrong_for_no_other_reason()
+    public void The_smallest_part_is_not_wrong_for_a_new_reason()
     {
         var wrong = 0;
         for (var seed = 0; seed < Seeds.Count(1_000); seed++)

@@ -5,7 +5,7 @@ using Workbook.Sim;
 
 namespace Workbook.Tests.Check;
 
-/// <summary>What is drawn of a run's trace.</summary>
+/// <summary>The pictures of a run's trace.</summary>
 public sealed class TracePicturesTests
 {
     [Fact]

@@ -100,7 +100,8 @@ public sealed class ValueNameTests
                 {
                     Session = $"{names[2]}{step.Session}",
                     Values = [.. step.Values.Select(
-                        one => ($"{names[2]}{one.Key}", one.Value is null ? null : names[int.Parse(one.Value) - 1]))],
+                        pair => ($"{names[2]}{pair.Key}",
+                            pair.Value is null ? null : names[int.Parse(pair.Value) - 1]))],
                 }));
                 Assert.Equal(
                     CausalHistory.Parse(text).IsCausal().Anomaly,
@@ -198,7 +199,7 @@ public sealed class ValueNameTests
         int number => JsonSerializer.Serialize(names[number]),
         string word => JsonSerializer.Serialize(word),
         IEnumerable<int> several =>
-            $"[{string.Join(separator, several.Select(one => Text(one, names, separator, nothing)))}]",
-        _ => $"[{string.Join(separator, ((object?[])value).Select(one => Text(one, names, separator, nothing)))}]",
+            $"[{string.Join(separator, several.Select(item => Text(item, names, separator, nothing)))}]",
+        _ => $"[{string.Join(separator, ((object?[])value).Select(item => Text(item, names, separator, nothing)))}]",
     };
 }

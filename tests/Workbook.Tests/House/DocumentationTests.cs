@@ -5,7 +5,7 @@ using System.Xml.Linq;
 
 namespace Workbook.Tests.House;
 
-/// <summary>What can be called is explained, and so is where things are.</summary>
+/// <summary>Public types have summaries, and READMEs name the files of their folders.</summary>
 public sealed partial class DocumentationTests
 {
     private const int FilesThatNeedNoGuide = 2;
@@ -64,7 +64,7 @@ public sealed partial class DocumentationTests
         return folder != "lib" && NamesIn($"{folder}/README.md").Any() ? $"{folder}/README.md" : null;
     }
 
-    /// <summary>What a README names in its tables, and in lines that are as good as one.</summary>
+    /// <summary>The names in a README's tables, and in lines that serve as a table.</summary>
     private static IEnumerable<string> NamesIn(string readme) =>
         from line in Repository.Lines(readme)
         where line.Text.StartsWith('|') || line.Text.StartsWith("**`", StringComparison.Ordinal)

@@ -4,7 +4,7 @@ using Mono.Cecil;
 
 namespace Workbook.Tests.House;
 
-/// <summary>Who may use whom: folders of the library, assemblies, projects and packages.</summary>
+/// <summary>The allowed dependencies between folders, assemblies, projects and packages.</summary>
 public sealed partial class LayerTests
 {
     /// <summary>
@@ -15,7 +15,7 @@ public sealed partial class LayerTests
     {
         ["Sim"] = [],
         ["Draw"] = [],
-        // What exploring has found shows itself in a cell.
+        // The result of an exploration draws itself in a cell.
         ["Check"] = ["Sim", "Draw"],
         ["Parts"] = ["Sim", "Check", "Draw"],
         // Trials of real servers are judged and drawn.
@@ -41,7 +41,7 @@ public sealed partial class LayerTests
         // A chain whose other servers answer, too.
         ["Craq"] = ["Sim", "Check", "Draw", "Parts", "ChainReplication"],
         ["Aurora"] = ["Sim", "Check", "Draw", "Parts"],
-        // What a server writes down may stand in the log of a Raft group.
+        // A server may keep its records in the log of a Raft group.
         ["Transactions"] = ["Sim", "Check", "Draw", "Parts", "Raft"],
         ["Farm"] = ["Sim", "Check", "Draw", "Parts"],
         ["Spanner"] = ["Sim", "Check", "Draw", "Parts", "Raft"],
@@ -168,7 +168,7 @@ public sealed partial class LayerTests
         {
             if (reached.Add(next) && MayUse.TryGetValue(next, out var further))
             {
-                foreach (var one in further) waiting.Enqueue(one);
+                foreach (var used in further) waiting.Enqueue(used);
             }
         }
 
@@ -176,7 +176,7 @@ public sealed partial class LayerTests
     }
 
     /// <summary>
-    /// What a project file names; not a program that is only built before it and started.
+    /// The items that a project file includes, except programs that it only builds and starts.
     /// </summary>
     private static IEnumerable<string> Included(string file, string element) =>
         XDocument.Parse(Repository.Text(file)).Descendants(element)

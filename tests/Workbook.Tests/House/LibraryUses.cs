@@ -11,9 +11,9 @@ namespace Workbook.Tests.House;
 internal sealed record LibraryUse(string From, string To, string Member, string Used);
 
 /// <summary>
-/// What types of Workbook.dll name in signatures, fields, attributes and method bodies. The
-/// compiled library is read and not its source, because a <c>var</c> or a chained call uses a type
-/// that the source never spells out.
+/// Finds the types that Workbook.dll uses in signatures, fields, attributes and method bodies. It
+/// reads the compiled library, because a <c>var</c> or a chained call uses a type that the source
+/// never spells out.
 /// </summary>
 internal static class LibraryUses
 {
@@ -44,7 +44,7 @@ internal static class LibraryUses
         yield return (type.FullName,
             [
                 type.BaseType,
-                .. type.Interfaces.Select(one => one.InterfaceType),
+                .. type.Interfaces.Select(implemented => implemented.InterfaceType),
                 .. Attributes(type),
                 .. Constraints(type),
             ]);

@@ -60,7 +60,7 @@ internal static class PublicSurface
             : [];
         IEnumerable<string> interfaces = type.IsEnum ? [] : type.GetInterfaces()
             .Except(type.BaseType?.GetInterfaces() ?? [])
-            .Where(one => one.IsVisible && one != typeof(IEquatable<>).MakeGenericType(type))
+            .Where(contract => contract.IsVisible && contract != typeof(IEquatable<>).MakeGenericType(type))
             .Select(Name)
             .Order(StringComparer.Ordinal);
         var bases = string.Join(", ", above.Concat(interfaces));

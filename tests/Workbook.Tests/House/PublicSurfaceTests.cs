@@ -3,8 +3,8 @@ using Workbook.Sim;
 namespace Workbook.Tests.House;
 
 /// <summary>
-/// What all systems stand on is written down, so that a change of it is seen in the diff of the
-/// commit that makes it.
+/// The public members that all systems build on are listed in a file, so that a change shows in the
+/// commit's diff.
 /// </summary>
 public sealed class PublicSurfaceTests
 {

@@ -71,7 +71,7 @@ public sealed class BothWorldsTests
     }
 
     [Fact]
-    public async Task Give_the_same_answers_though_the_bank_goes_down_in_the_middle()
+    public async Task Both_worlds_give_the_same_answers_although_the_bank_goes_down()
     {
         var simulated = Simulated();
         Assert.Equal(Clients, simulated.Count);

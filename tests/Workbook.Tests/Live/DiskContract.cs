@@ -5,7 +5,7 @@ using Workbook.Tests.Sim;
 
 namespace Workbook.Tests.Live;
 
-/// <summary>What every disk does, the simulated and the real.</summary>
+/// <summary>The behaviour that the simulated disk and the real disk share.</summary>
 public abstract class DiskContract
 {
     protected abstract IDisk Disk { get; }
@@ -25,7 +25,7 @@ public abstract class DiskContract
     }
 
     [Fact]
-    public void What_is_read_is_the_readers_own()
+    public void Read_returns_a_copy_of_the_bytes()
     {
         Disk.Write("log", "one"u8);
         Disk.Read("log")![0] = 0;
@@ -156,7 +156,7 @@ public sealed class LiveDiskContract : DiskContract, IDisposable
     }
 
     [Fact]
-    public void A_folder_is_one_nodes_at_a_time()
+    public void Only_one_node_at_a_time_may_use_a_folder()
     {
         var refusal = Assert.Throws<IOException>(() => new LiveDisk(_folder));
         Assert.Contains("Give each node a folder of its own", refusal.Message);

@@ -19,7 +19,7 @@ internal sealed class LiveCluster : IAsyncDisposable
 
     private sealed record Running(LiveNode Node, Task End, CancellationTokenSource Stop);
 
-    /// <summary>What the nodes logged.</summary>
+    /// <summary>The lines that the nodes logged.</summary>
     public ConcurrentQueue<string> Log { get; } = [];
 
     public LiveNode Start(Process process, LiveOptions? options = null) => StartAndWatch(process, options).Node;

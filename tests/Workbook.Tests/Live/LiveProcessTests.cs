@@ -4,7 +4,7 @@ using Workbook.Tests.Sim;
 
 namespace Workbook.Tests.Live;
 
-/// <summary>What a process may rely on, in this world as in the simulator.</summary>
+/// <summary>A live node gives its process the same guarantees as the simulator.</summary>
 public sealed class LiveProcessTests : IAsyncLifetime
 {
     private static readonly TimeSpan Patience = LiveCluster.Patience;
@@ -153,7 +153,7 @@ public sealed class LiveProcessTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task What_strays_to_another_thread_is_told_so()
+    public async Task Code_on_a_foreign_thread_gets_an_error()
     {
         var refusal = await _cluster.Run(async me => await Task.Run(() =>
         {
@@ -164,7 +164,7 @@ public sealed class LiveProcessTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Remarks_and_wishes_that_cannot_be_met_are_told()
+    public async Task Remarks_and_requests_that_cannot_be_met_are_reported()
     {
         var (noDisk, negative) = await _cluster.Run(me =>
         {

@@ -5,7 +5,7 @@ using Workbook.Sim;
 
 namespace Workbook.Tests.Live;
 
-/// <summary>What messages may hold on the way from one process to another.</summary>
+/// <summary>The values that messages can carry from one process to another.</summary>
 public sealed class MessageTravelTests
 {
     private static readonly MessageCodec Codec = new([typeof(MessageTravelTests).Assembly]);
@@ -115,7 +115,7 @@ public sealed class MessageTravelTests
     }
 
     [Fact]
-    public void A_message_is_what_its_constructor_takes()
+    public void A_message_travels_as_its_constructors_arguments()
     {
         Assert.Equal(new Picky(4), Travelled(new Picky(4)));
         var frame = Codec.Encode(DeliveryKind.Message, 0, new Picky(4));
@@ -152,7 +152,7 @@ public sealed class MessageTravelTests
     }
 
     [Fact]
-    public void No_frame_however_damaged_is_more_than_malformed()
+    public void A_damaged_frame_is_only_ever_reported_as_malformed()
     {
         var frame = Codec.Encode(
             DeliveryKind.Request, 12, new Bytes([1, 2, 3], "…", new byte[] { 4, 5 }, [[6]]))[Frame.LengthBytes..];

@@ -8,7 +8,7 @@ using Workbook.Tests.Sim;
 
 namespace Workbook.Tests.Live;
 
-/// <summary>What comes over the wire, and what does not.</summary>
+/// <summary>A node survives large, malformed and truncated input on its connections.</summary>
 public sealed class WireTests : IAsyncLifetime
 {
     private static readonly TimeSpan Patience = LiveCluster.Patience;

@@ -35,7 +35,7 @@ public sealed class ClosedLoopTests
     public void Questions_to_several_take_as_long_as_the_last_answer_that_is_waited_for(int? answers, int milliseconds)
     {
         Route[] questions = [.. Three.Zip([90, 10, 30])
-            .Select(one => new Route("").To(one.First, one.Second.Milliseconds()))];
+            .Select(pair => new Route("").To(pair.First, pair.Second.Milliseconds()))];
 
         Assert.Equal(
             milliseconds.Milliseconds(),
@@ -47,10 +47,10 @@ public sealed class ClosedLoopTests
     /// taken for one of the second.
     /// </summary>
     [Fact]
-    public void A_late_answer_counts_for_nothing_and_has_its_cost()
+    public void An_answer_after_the_quorum_is_ignored_but_costs_server_time()
     {
         Route[] first = [.. Three.Zip([1, 1, 20])
-            .Select(one => new Route("").To(one.First, one.Second.Milliseconds()))];
+            .Select(pair => new Route("").To(pair.First, pair.Second.Milliseconds()))];
         var report = Alone(
             new Route("write").Ask(first, answers: 2).ToAll(["d", "e"], 50.Milliseconds()).Wait(45.Milliseconds()));
 
@@ -124,7 +124,7 @@ public sealed class ClosedLoopTests
     }
 
     [Fact]
-    public void What_cannot_be_is_refused_with_the_way_out()
+    public void Bad_arguments_are_refused_with_advice()
     {
         var run = Alone(Read);
 

@@ -26,11 +26,11 @@ public sealed partial class FirstSystemTests
     }
 
     [Fact]
-    public void What_was_told_outlasts_the_first_server() =>
+    public void An_acknowledged_write_survives_the_first_server() =>
         Assert.Equal("1", new PairCluster().Put("x", "1").Crash("s1").Get("x"));
 
     [Fact]
-    public void Without_the_rule_a_client_was_told_what_nobody_knows()
+    public void Without_the_rule_an_acknowledged_write_is_lost()
     {
         var found = Explore.Seeds(100, seed => PairScenes.FirstServerDies(seed, Hasty));
 
@@ -41,7 +41,7 @@ public sealed partial class FirstSystemTests
     }
 
     [Fact]
-    public void The_table_finds_it_by_the_name_of_the_rule()
+    public void The_table_finds_the_lost_write_by_the_rules_name()
     {
         var row = Assert.Single(PairRules.Table.Explore(100).Rows);
 

@@ -28,15 +28,17 @@ public sealed class HashTreeTests
     public void Published_proofs_are_judged_right()
     {
         var all = Read<Inclusion>("inclusion").Select(
-            one => (one.Desc, one.WantErr, Wrong: Judged(() => HashTree.CheckPath(
-                    one.LeafIdx, one.TreeSize, TreeHash.Of(one.LeafHash), Hashes(one.Proof), TreeHash.Of(one.Root)))))
+            vector => (vector.Desc, vector.WantErr, Wrong: Judged(() => HashTree.CheckPath(
+                    vector.LeafIdx, vector.TreeSize, TreeHash.Of(vector.LeafHash),
+                    Hashes(vector.Proof), TreeHash.Of(vector.Root)))))
             .Concat(Read<Consistency>("consistency").Select(
-                one => (one.Desc, one.WantErr, Wrong: Judged(() => HashTree.CheckProof(
-                    one.Size1, one.Size2, Root(one.Root1), Root(one.Root2), Hashes(one.Proof)))))).ToList();
+                vector => (vector.Desc, vector.WantErr, Wrong: Judged(() => HashTree.CheckProof(
+                    vector.Size1, vector.Size2, Root(vector.Root1), Root(vector.Root2),
+                    Hashes(vector.Proof)))))).ToList();
 
         Assert.Equal(93, all.Count);
-        Assert.All(all, one => Assert.True(
-            one.WantErr == one.Wrong is not null, $"{one.Desc}: {one.Wrong ?? "no complaint"}"));
+        Assert.All(all, vector => Assert.True(
+            vector.WantErr == vector.Wrong is not null, $"{vector.Desc}: {vector.Wrong ?? "no complaint"}"));
     }
 
     /// <summary>All trees up to 40 entries; and no proof survives a changed bit.</summary>
@@ -67,7 +69,7 @@ public sealed class HashTreeTests
     }
 
     [Fact]
-    public void What_cannot_be_asked_is_refused_with_the_way_out()
+    public void A_size_out_of_range_is_refused_with_advice()
     {
         var tree = TreeOf([[1], [2]]);
         Assert.Contains(

@@ -111,7 +111,7 @@ public sealed class RecordTextTests
     [InlineData("""["Put","c1",7,"x","1","2"]""")]
     [InlineData("""["Put","c1",7,"x","open""")]
     [InlineData("""["Put","c1",7,"x","1"] and more""")]
-    public void What_is_no_such_line_is_refused_in_one_sentence(string line)
+    public void A_malformed_line_is_refused_in_one_sentence(string line)
     {
         var said = Assert.Throws<FormatException>(() => RecordText.Parse<KeyValueRequest>(line)).Message;
         Assert.StartsWith(
@@ -139,7 +139,7 @@ public sealed class RecordTextTests
     public sealed record Counting(Counter Counter);
 
     [Fact]
-    public void What_would_not_come_back_is_refused_when_it_is_written()
+    public void A_record_that_would_lose_data_is_refused_when_written()
     {
         Refused(new Forgetful(1) { Lost = 2 }, "Forgetful.Lost would not come back from the log");
         Refused(new Holder(new Wider(1, 2)), "A Wider would come back as a Open; make Open abstract");

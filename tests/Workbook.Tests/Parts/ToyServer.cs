@@ -40,7 +40,7 @@ internal sealed class ToyServer(IReadOnlyList<NodeId> servers, bool votesOnce) :
 
     public List<LogCell> Log { get; } = [];
 
-    /// <summary>What a replay shows of a server: all that the author of a system writes.</summary>
+    /// <summary>The fields that a replay shows. A system's author writes nothing else.</summary>
     public static IEnumerable<(string, ReplayView)> Fields(Process process)
     {
         if (process is not ToyServer server) yield break;
@@ -81,7 +81,8 @@ internal sealed class ToyServer(IReadOnlyList<NodeId> servers, bool votesOnce) :
                 .GroupBy(server => server.Term)
                 .All(term => term.Count() == 1))
             .Property(
-                "Committed entries agree", () => Up().All(one => Up().All(other => AgreeOnCommitted(one, other))));
+                "Committed entries agree",
+                () => Up().All(server => Up().All(other => AgreeOnCommitted(server, other))));
         IEnumerable<ToyServer> Up() => run.Nodes.Select(node => node.Process).OfType<ToyServer>();
         return (run, recorder);
     }
@@ -176,10 +177,10 @@ internal sealed class ToyServer(IReadOnlyList<NodeId> servers, bool votesOnce) :
         After(40.Milliseconds(), () => Beat(term));
     }
 
-    private static bool AgreeOnCommitted(ToyServer one, ToyServer other)
+    private static bool AgreeOnCommitted(ToyServer server, ToyServer other)
     {
-        var both = Math.Min(one.Commit, other.Commit);
-        return one.Log.Take(both).SequenceEqual(other.Log.Take(both));
+        var both = Math.Min(server.Commit, other.Commit);
+        return server.Log.Take(both).SequenceEqual(other.Log.Take(both));
     }
 
     private IEnumerable<NodeId> Others() => servers.Where(server => server != Self);

@@ -50,16 +50,16 @@ public sealed class DeterminismTests
     [InlineData(3)]
     public void The_same_seed_gives_the_same_run(ulong seed)
     {
-        var (one, two, other) = (Busy(seed), Busy(seed), Busy(seed + 100));
-        one.RunFor(5.Seconds());
-        two.RunFor(5.Seconds());
+        var (first, second, other) = (Busy(seed), Busy(seed), Busy(seed + 100));
+        first.RunFor(5.Seconds());
+        second.RunFor(5.Seconds());
         other.RunFor(5.Seconds());
-        Assert.Equal(one.Trace.Hash, two.Trace.Hash);
-        Assert.Null(Trace.FirstDifference(one.Trace, two.Trace));
-        Assert.NotEqual(one.Trace.Hash, other.Trace.Hash);
-        Assert.NotNull(Trace.FirstDifference(one.Trace, other.Trace));
-        Assert.Contains(one.Trace.Records, record => record.Kind == TraceKind.Fault && record.Text == "crash");
-        Assert.Contains(one.Trace.Records, record => record.Kind == TraceKind.Dropped && record.Text == "cut off");
+        Assert.Equal(first.Trace.Hash, second.Trace.Hash);
+        Assert.Null(Trace.FirstDifference(first.Trace, second.Trace));
+        Assert.NotEqual(first.Trace.Hash, other.Trace.Hash);
+        Assert.NotNull(Trace.FirstDifference(first.Trace, other.Trace));
+        Assert.Contains(first.Trace.Records, record => record.Kind == TraceKind.Fault && record.Text == "crash");
+        Assert.Contains(first.Trace.Records, record => record.Kind == TraceKind.Dropped && record.Text == "cut off");
     }
 
     [Fact]
@@ -95,7 +95,7 @@ public sealed class DeterminismTests
     }
 
     [Fact]
-    public void What_one_link_carries_does_not_move_what_the_others_do()
+    public void Traffic_on_one_link_does_not_change_the_delays_of_another()
     {
         Assert.Equal(Arrivals(chatter: 0), Arrivals(chatter: 100));
 

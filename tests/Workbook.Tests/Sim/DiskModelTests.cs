@@ -12,7 +12,7 @@ public sealed class DiskModelTests
     private static readonly string[] Names = ["log", "term", "snapshot"];
 
     [Fact]
-    public void A_disk_that_shares_bytes_is_as_one_that_copies_them()
+    public void A_disk_that_shares_bytes_behaves_like_one_that_copies_them()
     {
         var (crashes, torn) = (0, 0);
         for (ulong seed = 0; seed < (ulong)Seeds.Count(300); seed++)

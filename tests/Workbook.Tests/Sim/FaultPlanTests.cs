@@ -58,7 +58,7 @@ public sealed class FaultPlanTests
     }
 
     [Fact]
-    public void What_lasts_begins_and_ends_in_the_trace()
+    public void The_trace_shows_the_start_and_end_of_a_lasting_fault()
     {
         Assert.Equal(
             [
@@ -147,13 +147,13 @@ public sealed class FaultPlanTests
     [InlineData(0, "`b", "c")]
     [InlineData(0.5, "ar", "c")] // Bit 12 of 24 is the fifth of the second byte: b becomes r.
     [InlineData(0.9, "ab", "C")]
-    public void A_flipped_bit_hits_what_stands_there(double where, string one, string two)
+    public void A_bit_flip_hits_the_file_at_its_position(double where, string first, string second)
     {
         var run = Run(new BitFlipFault(1.Seconds(), "a", where), new BitFlipFault(1.Seconds(), "b", where));
         run["a"].Disk.Write("1", "ab"u8);
         run["a"].Disk.Write("2", "c"u8);
         run.RunFor(2.Seconds());
-        Assert.Equal((one, two), (Text("1"), Text("2")));
+        Assert.Equal((first, second), (Text("1"), Text("2")));
 
         string Text(string file) => System.Text.Encoding.ASCII.GetString(run["a"].Disk.Read(file)!);
     }

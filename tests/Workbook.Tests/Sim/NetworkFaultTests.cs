@@ -2,7 +2,9 @@ using Workbook.Sim;
 
 namespace Workbook.Tests.Sim;
 
-/// <summary>What readers do to the network: lose one message, or slow all of them.</summary>
+/// <summary>
+/// The network faults that readers cause: losing one message, or slowing all of them.
+/// </summary>
 public sealed class NetworkFaultTests
 {
     private sealed record Number(int Value) : Message;

@@ -30,7 +30,7 @@ public sealed class NetworkTests
     public void Messages_are_lost_and_doubled_at_the_rates_given()
     {
         Run(new NetworkOptions { Loss = 0.2, Duplication = 0.1 }, 10_000).RunFor(1.Seconds());
-        var distinct = _arrived.Select(one => one.Number).Distinct().Count();
+        var distinct = _arrived.Select(arrival => arrival.Number).Distinct().Count();
         Assert.InRange(distinct, 7_800, 8_200);
         Assert.InRange(_arrived.Count - distinct, 700, 900);
     }
@@ -40,10 +40,10 @@ public sealed class NetworkTests
     {
         var loose = new NetworkOptions { Delay = Delay.Exponential(1.Milliseconds(), 5.Milliseconds()) };
         Run(loose, 100).RunFor(1.Seconds());
-        Assert.NotEqual(Enumerable.Range(0, 100), _arrived.Select(one => one.Number));
+        Assert.NotEqual(Enumerable.Range(0, 100), _arrived.Select(arrival => arrival.Number));
         _arrived.Clear();
         Run(loose with { InOrder = true }, 100).RunFor(1.Seconds());
-        Assert.Equal(Enumerable.Range(0, 100), _arrived.Select(one => one.Number));
+        Assert.Equal(Enumerable.Range(0, 100), _arrived.Select(arrival => arrival.Number));
     }
 
     [Fact]
@@ -56,7 +56,7 @@ public sealed class NetworkTests
             Straggling = Delay.Constant(50.Milliseconds()),
         };
         Run(options, 1000).RunFor(1.Seconds());
-        Assert.InRange(_arrived.Count(one => one.At > Instant.Start + 50.Milliseconds()), 70, 130);
+        Assert.InRange(_arrived.Count(arrival => arrival.At > Instant.Start + 50.Milliseconds()), 70, 130);
     }
 
     [Fact]
@@ -106,10 +106,10 @@ public sealed class NetworkTests
             return Task.CompletedTask;
         }));
         run.RunFor(1.Seconds());
-        Assert.Equal([2], _arrived.Select(one => one.Number));
+        Assert.Equal([2], _arrived.Select(arrival => arrival.Number));
         run.Network.Release(Assert.Single(run.Network.Held));
         run.RunFor(1.Seconds());
-        Assert.Equal([2, 1], _arrived.Select(one => one.Number));
+        Assert.Equal([2, 1], _arrived.Select(arrival => arrival.Number));
     }
 
     [Fact]
@@ -129,7 +129,8 @@ public sealed class NetworkTests
         }
 
         run.RunFor(10.Seconds());
-        Assert.Equal([Instant.Start + 1.Seconds(), Instant.Start + 1.5.Seconds()], _arrived.Select(one => one.At));
+        Assert.Equal(
+            [Instant.Start + 1.Seconds(), Instant.Start + 1.5.Seconds()], _arrived.Select(arrival => arrival.At));
 
         _arrived.Clear();
         var slow = new Simulation(
@@ -142,11 +143,12 @@ public sealed class NetworkTests
             return Task.CompletedTask;
         }));
         slow.RunFor(10.Seconds());
-        Assert.Equal([Instant.Start + 0.5.Seconds(), Instant.Start + 1.Seconds()], _arrived.Select(one => one.At));
+        Assert.Equal(
+            [Instant.Start + 0.5.Seconds(), Instant.Start + 1.Seconds()], _arrived.Select(arrival => arrival.At));
     }
 
     [Fact]
-    public void A_long_tail_is_long()
+    public void A_long_tail_delays_some_messages_far_more_than_most()
     {
         var random = new Rng(1);
         var delay = Delay.LongTail(1.Milliseconds(), 1.5);

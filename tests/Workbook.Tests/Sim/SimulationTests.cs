@@ -15,7 +15,7 @@ public sealed class SimulationTests
     }
 
     [Fact]
-    public void Whoever_ends_up_with_a_request_may_answer_it()
+    public void Any_node_may_answer_a_forwarded_request()
     {
         var run = new Simulation(seed: 1);
         run.Add("tail", () => new Script(
@@ -30,7 +30,7 @@ public sealed class SimulationTests
     }
 
     [Fact]
-    public void A_node_is_told_something_as_its_own_code_would_say_it()
+    public void Tell_runs_an_action_as_the_nodes_own_code()
     {
         var run = new Simulation(seed: 1);
         run.Add("server", () => new PongServer());

@@ -42,7 +42,7 @@ public sealed class TriesTests
     }
 
     [Fact]
-    public void A_late_refusal_says_nothing_of_the_server_that_is_asked_now()
+    public void A_late_refusal_does_not_end_a_try_at_another_server()
     {
         var run = Run(6.Milliseconds());
         run.Tell<Script>("s1", server => server.Refuses = true);
@@ -58,7 +58,7 @@ public sealed class TriesTests
     }
 
     [Fact]
-    public void An_answer_to_a_process_that_died_is_none_to_the_next()
+    public void A_reply_to_a_crashed_process_does_not_reach_its_successor()
     {
         var run = Run(6.Milliseconds());
         run.Tell<Script>("c", client => client.Spawn(() => client.Ask<Answer>("s1", new Question(1), Patience)));
@@ -72,7 +72,7 @@ public sealed class TriesTests
     }
 
     [Fact]
-    public void A_process_knows_which_life_of_its_machine_it_is()
+    public void A_process_knows_its_incarnation()
     {
         var run = Run(1.Milliseconds());
         Assert.Equal("c", run.Process<Script>("c").Name);

@@ -69,7 +69,7 @@ internal sealed class HandledSystem
     /// <summary>All machines.</summary>
     public IReadOnlyList<NodeId> Nodes { get; }
 
-    /// <summary>How long the requests take, one after the other.</summary>
+    /// <summary>The time that the requests take, one after the other.</summary>
     public TimeSpan Length { get; }
 
     /// <summary>The loss of each message; of many that are alike, of the first three.</summary>

@@ -25,7 +25,7 @@ public sealed class CausalHistoryTests
     [InlineData("alice: W(acl,1) W(acl,2) W(album,2)|eve: get(acl)=1 get(album)=2", "", "")]
     [InlineData(
         "alice: W(acl,1) W(acl,2) W(album,2)|eve: get_trans(acl,album)=(1,2)", "overwritten value", "monotonic writes")]
-    public void Known_histories(string text, string anomaly, string guarantee)
+    public void Known_histories_get_their_verdicts(string text, string anomaly, string guarantee)
     {
         var history = CausalHistory.Parse(text.Replace('|', '\n'));
         var seen = history.IsCausal();
@@ -46,8 +46,8 @@ public sealed class CausalHistoryTests
             for (var count = 1; count <= 7; count++)
             {
                 var (session, key) = ($"c{random.Next(3)}", random.Pick(["x", "y"]));
-                var known = steps.Where(one => one.IsPut && one.Values[0].Key == key)
-                    .Select(one => one.Values[0].Value)
+                var known = steps.Where(put => put.IsPut && put.Values[0].Key == key)
+                    .Select(put => put.Values[0].Value)
                     .Append(null)
                     .ToList();
                 steps.Add(random.Chance(0.5)
@@ -80,7 +80,7 @@ public sealed class CausalHistoryTests
     }
 
     [Fact]
-    public void What_cannot_be_read_is_named()
+    public void A_malformed_step_is_named()
     {
         Assert.Contains(
             "names no session",
@@ -100,11 +100,11 @@ public sealed class CausalHistoryTests
     {
         var count = steps.Count;
         var before = new bool[count, count];
-        for (var one = 0; one < count; one++)
+        for (var first = 0; first < count; first++)
         {
             for (var other = 0; other < count; other++)
-                before[one, other] = (one < other && steps[one].Session == steps[other].Session)
-                    || (steps[one].IsPut && !steps[other].IsPut && steps[one].Values[0] == steps[other].Values[0]);
+                before[first, other] = (first < other && steps[first].Session == steps[other].Session)
+                    || (steps[first].IsPut && !steps[other].IsPut && steps[first].Values[0] == steps[other].Values[0]);
         }
 
         Close(before);
@@ -112,7 +112,7 @@ public sealed class CausalHistoryTests
         for (var read = 0; read < count; read++)
         {
             if (steps[read].IsPut) continue;
-            var put = steps.FindIndex(one => one.IsPut && one.Values[0] == steps[read].Values[0]);
+            var put = steps.FindIndex(step => step.IsPut && step.Values[0] == steps[read].Values[0]);
             for (var other = 0; other < count; other++)
             {
                 if (!steps[other].IsPut
@@ -129,7 +129,7 @@ public sealed class CausalHistoryTests
         }
 
         Close(order);
-        return Enumerable.Range(0, count).All(one => !before[one, one] && !order[one, one]);
+        return Enumerable.Range(0, count).All(step => !before[step, step] && !order[step, step]);
     }
 
     private static void Close(bool[,] order)
@@ -137,10 +137,10 @@ public sealed class CausalHistoryTests
         var count = order.GetLength(0);
         for (var between = 0; between < count; between++)
         {
-            for (var one = 0; one < count; one++)
+            for (var first = 0; first < count; first++)
             {
                 for (var other = 0; other < count; other++)
-                    order[one, other] |= order[one, between] && order[between, other];
+                    order[first, other] |= order[first, between] && order[between, other];
             }
         }
     }

@@ -3,7 +3,7 @@ using Workbook.Check;
 namespace Workbook.Tests.Check.Formats;
 
 /// <summary>
-/// What is no history gets one sentence with the line, and never another exception.
+/// A malformed history gets one sentence with its line, and never another exception.
 /// </summary>
 public sealed class BadHistoryTests
 {
@@ -165,7 +165,7 @@ public sealed class BadHistoryTests
     }
 
     [Fact]
-    public void A_format_that_is_named_is_kept_to() =>
+    public void A_format_that_is_given_is_not_guessed() =>
         Assert.StartsWith(
             "line 1: ",
             Assert.Throws<HistoryFormatException>(() => History.Parse("|-Wx1-|", HistoryFormat.Edn)).Message);

@@ -96,7 +96,7 @@ public sealed class DrawingTests
     [InlineData("W(x, 1)", "Wx1")]
     [InlineData("R(x) = 1", "Rx1")]
     [InlineData("get(k) = \"\"", "get(k) = \"\"")]
-    public void What_stands_in_a_bar_is_an_operation(string label, string? said)
+    public void A_bars_label_is_read_as_an_operation(string label, string? said)
     {
         var drawing = $"|--{label}--|";
         if (said is not null) Assert.Equal(said, Assert.Single(History.Parse(drawing).Operations).ToString());

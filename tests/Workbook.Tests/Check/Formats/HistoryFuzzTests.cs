@@ -18,7 +18,7 @@ public sealed class HistoryFuzzTests
     ];
 
     [Fact]
-    public void Bytes_by_chance_are_refused()
+    public void Random_bytes_are_refused()
     {
         for (var seed = 0UL; seed < (ulong)Seeds.Count(400); seed++)
         {
@@ -30,7 +30,7 @@ public sealed class HistoryFuzzTests
     }
 
     [Fact]
-    public void Letters_of_the_formats_by_chance_are_read_or_refused()
+    public void Random_characters_of_the_formats_are_read_or_refused()
     {
         const string letters = "|-| WRxC12:>= {}[]()#_\"\\:\n\t,;.nil?-|";
         for (var seed = 0UL; seed < (ulong)Seeds.Count(2_000); seed++)
@@ -79,7 +79,7 @@ public sealed class HistoryFuzzTests
     }
 
     /// <summary>
-    /// What is read is a history that can be written; what is not is refused in one line.
+    /// A text either parses into a history that can be written, or is refused in one line.
     /// </summary>
     private static void Survives(string text, HistoryFormat? format)
     {

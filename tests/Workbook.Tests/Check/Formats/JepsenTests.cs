@@ -62,7 +62,7 @@ public sealed class JepsenTests
     }
 
     [Fact]
-    public void What_failed_was_not_done_and_tells_nothing_whatever_it_was()
+    public void A_failed_call_has_no_effect_and_no_result()
     {
         // The store held 1 and refused the comparison all the same, as one does that has lost its
         // primary.
@@ -88,7 +88,7 @@ public sealed class JepsenTests
     }
 
     [Fact]
-    public void What_a_read_saw_is_what_came_back_whatever_its_call_bears()
+    public void A_reads_result_comes_from_its_return_not_its_call()
     {
         var history = History.Parse("""
             {:process 0, :type :invoke, :f :write, :value 4}

@@ -3,7 +3,7 @@ using Workbook.Check;
 
 namespace Workbook.Tests.Check.Formats;
 
-/// <summary>What the notes of lecture 7 say about their example histories.</summary>
+/// <summary>The example histories of lecture 7 get the verdicts that its notes give.</summary>
 public sealed class LectureHistoryTests
 {
     [Theory]
@@ -11,14 +11,14 @@ public sealed class LectureHistoryTests
     [InlineData(LectureDrawings.History3, "yes: Wx0 Wx2 Rx2 Wx1 Rx1")]
     [InlineData(LectureDrawings.History6, "yes: Wx3 Rx3 Wx4")]
     [InlineData(LectureDrawings.DuplicateTable, "yes: Wx10 Rx10 Wx20")]
-    public void These_have_one_order(string drawing, string said) =>
+    public void The_linearizable_examples_get_the_order_of_the_notes(string drawing, string said) =>
         Assert.Equal(said, History.Parse(drawing).IsLinearizable().ToString());
 
     [Theory]
     [InlineData(LectureDrawings.History2)]
     [InlineData(LectureDrawings.History4)]
     [InlineData(LectureDrawings.History5)]
-    public void These_have_none(string drawing) =>
+    public void The_examples_that_are_not_linearizable_are_refuted(string drawing) =>
         Assert.Equal(Verdict.No, History.Parse(drawing).IsLinearizable().Verdict);
 
     [Fact]
@@ -26,13 +26,13 @@ public sealed class LectureHistoryTests
         "yes: put(k, 1), get(k) = 1", History.Parse("|-put(k, 1)-| |-get(k) = 1-|").IsLinearizable().ToString());
 
     [Fact]
-    public void The_second_would_have_one_without_its_Rx2() => Assert.Equal("yes: Wx1 Rx1 Wx2", History.Parse("""
+    public void Example_2_is_linearizable_without_its_Rx2() => Assert.Equal("yes: Wx1 Rx1 Wx2", History.Parse("""
           |-Wx1-| |-Wx2-|
                       |-Rx1-|
         """).IsLinearizable().ToString());
 
     [Fact]
-    public void The_sixth_has_one_with_the_other_value_too()
+    public void Example_6_is_linearizable_with_the_other_value_too()
     {
         Assert.Equal(
             "yes: Wx3 Wx4 Rx4",

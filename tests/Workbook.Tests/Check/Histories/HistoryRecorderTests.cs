@@ -3,7 +3,7 @@ using Workbook.Sim;
 
 namespace Workbook.Tests.Check.Histories;
 
-/// <summary>What clients do, written down while they do it.</summary>
+/// <summary>The recorder writes down the operations of clients as they happen.</summary>
 public sealed class HistoryRecorderTests
 {
     [Fact]
@@ -61,7 +61,7 @@ public sealed class HistoryRecorderTests
     }
 
     [Fact]
-    public void What_has_not_ended_when_the_history_is_taken_is_unknown()
+    public void A_call_that_is_still_open_has_an_unknown_outcome()
     {
         var recorder = new HistoryRecorder();
         var call = recorder.Invoke("c1", "write", "x", "1");

@@ -55,10 +55,10 @@ public sealed class DrainTests
         : operation.Result!.Trim('[', ']').Split(' ', StringSplitOptions.RemoveEmptyEntries).Append(null)
             .Select((value, place) => operation with { Function = "dequeue", Result = value, Key = $"{place}" });
 
-    private static bool Precedes(Operation one, Operation other) => one.Precedes(other)
-        || (one.Client == other.Client
-            && one.Invoked == other.Invoked
-            && string.CompareOrdinal(one.Key, other.Key) < 0);
+    private static bool Precedes(Operation first, Operation other) => first.Precedes(other)
+        || (first.Client == other.Client
+            && first.Invoked == other.Invoked
+            && string.CompareOrdinal(first.Key, other.Key) < 0);
 
     /// <summary>
     /// A few clients put something in while two drain the queue; then some answers are changed.

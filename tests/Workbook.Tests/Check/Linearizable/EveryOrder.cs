@@ -9,18 +9,17 @@ namespace Workbook.Tests.Check.Linearizable;
 internal static class EveryOrder
 {
     /// <summary>
-    /// What an operation makes of a state, and what it must then return; null when it cannot
-    /// happen.
+    /// The state after an operation, and the result that it must return; null if it cannot happen.
     /// </summary>
     public delegate (string State, string? Result)? Specification(string state, Operation operation);
 
     public static bool HasOne(History history, string initial, Specification specification) =>
         history.Operations.Where(operation => operation.Outcome != Outcome.Failed).GroupBy(operation => operation.Key)
-            .All(part => HasOne([.. part], initial, specification, (one, other) => one.Precedes(other)));
+            .All(part => HasOne([.. part], initial, specification, (first, other) => first.Precedes(other)));
 
     /// <param name="left">The operations that have no place yet.</param>
     /// <param name="state">The object's state.</param>
-    /// <param name="specification">What the object does.</param>
+    /// <param name="specification">The object's sequential behaviour.</param>
     /// <param name="precedes">Whether one operation was over before another began.</param>
     public static bool HasOne(
         List<Operation> left, string state, Specification specification, Func<Operation, Operation, bool> precedes)

@@ -115,7 +115,7 @@ public sealed class OracleTests
         ulong seed)
     {
         var missing = history.Operations.Where(
-            operation => operation.Outcome == Outcome.Ok && !order.Any(one => ReferenceEquals(one, operation)));
+            operation => operation.Outcome == Outcome.Ok && !order.Any(placed => ReferenceEquals(placed, operation)));
         Assert.True(
             !missing.Any() && order.Distinct(ReferenceEqualityComparer.Instance).Count() == order.Count,
             $"seed {seed}");

@@ -89,7 +89,7 @@ public sealed class PictureTests
     }
 
     [Fact]
-    public void What_cannot_be_checked_is_drawn_all_the_same()
+    public void A_history_that_cannot_be_checked_is_still_drawn()
     {
         var verdict = History.Parse("|-frobnicate(x, 1)-|").IsLinearizable();
         Assert.StartsWith(

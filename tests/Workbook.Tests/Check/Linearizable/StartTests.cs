@@ -16,7 +16,7 @@ public sealed class StartTests
     [InlineData("set", "[1 2]", "c1 1-2 read = [1 2]; c1 3-4 remove 1; c1 5-6 read = [2]")]
     [InlineData("set", "1", "c1 1-2 contains 1 = true; c1 3-4 add 1 = false")]
     [InlineData("queue", "1", "c1 1-2 enqueue 3; c1 3-4 dequeue = 1; c1 5-6 dequeue = 3; c1 7-8 dequeue")]
-    public void What_was_there_at_the_start_can_be_said_and_is_guessed(string name, string start, string text)
+    public void An_initial_value_can_be_given_or_guessed(string name, string start, string text)
     {
         var (history, model) = (Sketch.History(text), Model.Named(name)!);
 
@@ -26,7 +26,7 @@ public sealed class StartTests
     }
 
     [Fact]
-    public void A_value_that_no_start_explains_is_no_reason_to_ask_for_one()
+    public void No_initial_value_is_suggested_if_none_explains_the_history()
     {
         Assert.Null(Sketch.History("c1 1-2 write 1; c1 3-4 read = 2").IsLinearizable().PossibleStart());
         Assert.Null(TransactionHistory.Parse("T1 0-1: w x 1\nT2 2-3: r x 2").IsStrictlySerializable().PossibleStart());

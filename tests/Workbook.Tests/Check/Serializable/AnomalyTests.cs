@@ -55,7 +55,7 @@ public sealed class AnomalyTests
                 .ToString());
 
     [Fact]
-    public void Time_is_a_reason_too()
+    public void A_cycle_names_its_real_time_steps()
     {
         var stale = TransactionHistory.Parse("T1 0-8: w x 1\nT2 9-10: r x 0").IsStrictlySerializable();
         Assert.Equal(

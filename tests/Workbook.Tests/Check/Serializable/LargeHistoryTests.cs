@@ -23,7 +23,7 @@ public sealed class LargeHistoryTests
 
         var verdict = recorder.ToHistory().IsSerializable();
         Assert.Equal("lost update", verdict.Anomaly);
-        Assert.Contains("T4001", verdict.Core.Select(one => one.Name));
+        Assert.Contains("T4001", verdict.Core.Select(transaction => transaction.Name));
         Assert.Equal(2, verdict.Drawing().Bars.Count);
         Assert.Contains("Drawn: 2 of 5,000 transactions.", verdict.Drawing().Note);
     }
@@ -69,7 +69,7 @@ public sealed class LargeHistoryTests
     }
 
     [Fact]
-    public void A_limit_that_is_reached_is_said()
+    public void A_search_that_reaches_its_limit_names_it()
     {
         // T3 and T4 read what T1 and T2 wrote, so one of these two must wait for a reader of the
         // other: the first order tried fails.

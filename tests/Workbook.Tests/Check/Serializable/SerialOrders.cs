@@ -9,7 +9,10 @@ namespace Workbook.Tests.Check.Serializable;
 internal static class SerialOrders
 {
     public static bool HasOne(TransactionHistory history, bool isStrict) =>
-        HasOne([.. history.Transactions.Where(one => one.Outcome != TransactionOutcome.Aborted)], [], isStrict);
+        HasOne(
+            [.. history.Transactions.Where(transaction => transaction.Outcome != TransactionOutcome.Aborted)],
+            [],
+            isStrict);
 
     /// <summary>
     /// Whether this is such an order: with all committed transactions, each of which reads what it
@@ -20,14 +23,15 @@ internal static class SerialOrders
         Dictionary<string, string>? state = [];
         foreach (var next in order) state = state is null ? null : Run(next, state);
         return state is not null
-            && history.Transactions.Where(one => one.Outcome == TransactionOutcome.Committed).All(order.Contains)
+            && history.Transactions.Where(transaction => transaction.Outcome == TransactionOutcome.Committed)
+                .All(order.Contains)
             && !(isStrict
                 && order.Index().Any(later => order.Take(later.Index).Any(earlier => later.Item.Precedes(earlier))));
     }
 
     private static bool HasOne(List<RecordedTransaction> left, Dictionary<string, string> state, bool isStrict)
     {
-        if (left.All(one => one.Outcome == TransactionOutcome.Unknown)) return true;
+        if (left.All(transaction => transaction.Outcome == TransactionOutcome.Unknown)) return true;
         foreach (var next in left)
         {
             if (isStrict && left.Any(other => other != next && other.Precedes(next))) continue;
@@ -39,8 +43,8 @@ internal static class SerialOrders
     }
 
     /// <summary>
-    /// What a transaction makes of the state; null when it would have read something else than it
-    /// did. A list is a text such as <c>1 3</c>.
+    /// The state after a transaction; null if it would have read other values than it did. A list
+    /// is a text such as <c>1 3</c>.
     /// </summary>
     private static Dictionary<string, string>? Run(RecordedTransaction transaction, Dictionary<string, string> state)
     {

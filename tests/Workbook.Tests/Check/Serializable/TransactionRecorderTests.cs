@@ -3,7 +3,7 @@ using Workbook.Sim;
 
 namespace Workbook.Tests.Check.Serializable;
 
-/// <summary>What clients do, written down while they do it.</summary>
+/// <summary>The recorder writes down the transactions of clients as they happen.</summary>
 public sealed class TransactionRecorderTests
 {
     [Fact]

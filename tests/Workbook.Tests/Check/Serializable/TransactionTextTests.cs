@@ -21,10 +21,10 @@ public sealed class TransactionTextTests
         var history = TransactionHistory.Parse(text.Replace("T2 ", "# words\n\nT2 ", StringComparison.Ordinal));
 
         Assert.Equal(text, history.ToString());
-        Assert.Equal([2, 5, 6], history.Transactions.Select(one => one.Line));
+        Assert.Equal([2, 5, 6], history.Transactions.Select(transaction => transaction.Line));
         Assert.Equal(
             [TransactionOutcome.Committed, TransactionOutcome.Aborted, TransactionOutcome.Unknown],
-            history.Transactions.Select(one => one.Outcome));
+            history.Transactions.Select(transaction => transaction.Outcome));
         Assert.Equal((85_000L, 90_000L), (history.Transactions[1].Invoked, history.Transactions[1].Returned));
     }
 
@@ -79,7 +79,7 @@ public sealed class TransactionTextTests
             """).IsSerializable();
 
         Assert.Equal("G-single read skew", verdict.Anomaly);
-        Assert.Equal(["T2", "T3", "T4"], verdict.Core.Select(one => one.Name).Order());
+        Assert.Equal(["T2", "T3", "T4"], verdict.Core.Select(transaction => transaction.Name).Order());
     }
 
     [Theory]

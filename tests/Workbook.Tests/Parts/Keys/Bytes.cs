@@ -5,7 +5,7 @@ using Workbook.Parts.Keys;
 
 namespace Workbook.Tests.Parts.Keys;
 
-/// <summary>What the tests of keys share: hashes, numbers as bytes, numbers at the edges.</summary>
+/// <summary>Test data for keys: hashes, numbers as bytes, and edge cases.</summary>
 internal static class Bytes
 {
     public static byte[] Hash(string text) => SHA256.HashData(Encoding.UTF8.GetBytes(text));

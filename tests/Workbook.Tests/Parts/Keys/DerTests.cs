@@ -74,7 +74,7 @@ public sealed class DerTests
     [InlineData(
         "30 06 0289010000000000000000 01", "The signature's r says 4294967296 or more bytes, and only 1 follow.")]
     [InlineData("30 06 020101", "The signature's s must begin with 02, and is not there.")]
-    public void What_is_no_signature_at_all_is_refused_even_then(string bytes, string reason) =>
+    public void Lax_parsing_still_refuses_bytes_that_are_no_signature(string bytes, string reason) =>
         Assert.Equal(
             reason, Assert.Throws<KeyException>(() => EcdsaSignature.ParseDer(Bytes.Of(bytes), strict: false)).Message);
 
