@@ -198,5 +198,5 @@ internal sealed class ForkSearch
     private static string Told(Operation operation) =>
         operation.Function == "write"
             ? $"{operation.Client} wrote {operation.Key} = {Texts.Visible(operation.Argument)}"
-            : $"{operation.Client} read {(one.Result is null ? $"no {operation.Key}" : $"{operation.Key} = {Texts.Visible(operation.Result)}")}";
+            : $"{operation.Client} read {(operation.Result is null ? $"no {operation.Key}" : $"{operation.Key} = {Texts.Visible(operation.Result)}")}";
 }

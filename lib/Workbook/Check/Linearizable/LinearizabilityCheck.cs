@@ -24,7 +24,7 @@ public sealed partial class History
                 Reason = Where(0) + (Operations.Any(
                     operation => FunctionNames.Name(operation) == FunctionNames.Transaction) ? Model.NoTransactions
                     : $"No model has a function {string.Join(" or ", Operations.Select(operation => operation.Function).Distinct().Take(3))}; "
-                        + $"there are {string.Join(", ", Model.All.SelectMany(one => one.Functions).Distinct())}, and Model.Of makes models of one's own."),
+                        + $"there are {string.Join(", ", Model.All.SelectMany(known => known.Functions).Distinct())}, and Model.Of makes models of one's own."),
             };
         }
 

@@ -43,13 +43,13 @@ public sealed class LoadReport : IDisplay
 
     /// <summary>The requests of one kind.</summary>
     /// <exception cref="ArgumentException">None of that kind was answered.</exception>
-    public LoadOfKind this[string kind] => ByKind().Where(each => each.Key == kind).Select(Measured).SingleOrDefault()
+    public LoadOfKind this[string kind] => ByKind().Where(group => group.Key == kind).Select(Measured).SingleOrDefault()
         ?? throw new ArgumentException(
-            $"No “{kind}” was answered; there are {Words.List(Kinds.Select(each => $"“{each.Kind}”"))}.", nameof(kind));
+            $"No “{kind}” was answered; there are {Words.List(Kinds.Select(load => $"“{load.Kind}”"))}.", nameof(kind));
 
     /// <summary>The share of the time in which a server was busy, 0 to 1.</summary>
     /// <exception cref="ArgumentException">Nobody asked that server.</exception>
-    public double Busy(NodeId server) => _servers.FirstOrDefault(each => each.Id == server) is { } known
+    public double Busy(NodeId server) => _servers.FirstOrDefault(asked => asked.Id == server) is { } known
         ? known.BusyShare(_from, Length)
         : throw new ArgumentException(
             $"Nobody asked “{server}”; the servers are {Words.List(Servers.Select(id => id.Name))}.", nameof(server));
