@@ -107,12 +107,15 @@ public sealed record SceneRun(string? Violation, Simulation Run) : IDisplay
         Play(new Simulation(schedule, network), play);
 
     /// <summary>The violation that ended a run.</summary>
-    internal static SceneRun Of(SimulationException failure) => new(Sentence(failure), failure.Run!)
-    {
-        Property = failure.Property,
-        Broken = failure.Violation,
-        IsSafety = !failure.IsLiveness,
-    };
+    /// <param name="failure">The run's failure.</param>
+    /// <param name="start">The instant from which the sentence counts time.</param>
+    internal static SceneRun Of(SimulationException failure, Instant start = default) =>
+        new(Sentence(failure, start), failure.Run!)
+        {
+            Property = failure.Property,
+            Broken = failure.Violation,
+            IsSafety = !failure.IsLiveness,
+        };
 
     /// <summary>Builds a replay with the given title; null unless the whole run was kept.</summary>
     public Func<string, Replay>? Recorded { get; init; }
@@ -176,12 +179,12 @@ public sealed record SceneRun(string? Violation, Simulation Run) : IDisplay
     /// </summary>
     private SceneRun? Whole() => WithSchedule?.Invoke(Run.Schedule with { Trace = TraceLimit.Whole });
 
-    private static string Sentence(SimulationException failure)
+    private static string Sentence(SimulationException failure, Instant start)
     {
         if (failure.Violation is { } violation) return violation.ToString();
         var what = failure.InnerException is null or BeliefException
             ? $"{failure.Node}: {failure.What.TrimEnd('.')}"
             : $"{failure.Node} failed with {failure.InnerException.GetType().Name}: {failure.What.TrimEnd('.')}";
-        return $"{what.TrimEnd('.')} (at {Words.Time(failure.Time.SinceStart)}).";
+        return $"{what.TrimEnd('.')} (at {Words.Time(failure.Time - start)}).";
     }
 }

@@ -154,11 +154,23 @@ public abstract class Process
     }
 
     /// <summary>
-    /// Checks what cannot be otherwise unless this code is wrong; always on, and it ends the run.
+    /// Asserts a condition that must hold unless this code is wrong. The check is always on. If it
+    /// fails, the run ends and names the node, the time, the condition and its place in the source.
     /// </summary>
-    protected static void Believe(bool belief, [CallerArgumentExpression(nameof(belief))] string text = "")
+    /// <param name="belief">The condition. The compiler fills in all other parameters.</param>
+    /// <param name="text">The condition's source text.</param>
+    /// <param name="method">The calling method.</param>
+    /// <param name="path">The caller's source file. Only its name is shown.</param>
+    /// <param name="line">The caller's line, from 1.</param>
+    /// <exception cref="BeliefException">The condition is false.</exception>
+    protected static void Believe(
+        bool belief,
+        [CallerArgumentExpression(nameof(belief))] string text = "",
+        [CallerMemberName] string method = "",
+        [CallerFilePath] string path = "",
+        [CallerLineNumber] int line = 0)
     {
-        if (!belief) throw new BeliefException(text);
+        if (!belief) throw new BeliefException(text, method, path, line);
     }
 
     internal bool IsRead => Host.IsRead;
@@ -220,6 +232,3 @@ public readonly record struct Caller(NodeId Node, long Call)
     /// <summary>The node's name.</summary>
     public override string ToString() => Node.ToString();
 }
-
-/// <summary>Something that cannot be unless the code is wrong.</summary>
-public sealed class BeliefException(string belief) : Exception($"This was believed to hold always: {belief}.");

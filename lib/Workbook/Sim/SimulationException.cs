@@ -30,3 +30,20 @@ public sealed class SimulationException(ulong seed, Instant time, NodeId node, s
     /// <summary>The run, for inspection; null if the exception did not come from a run.</summary>
     public Simulation? Run { get; internal init; }
 }
+
+/// <summary>
+/// A process found one of its beliefs false, so its code is wrong. The message names the condition,
+/// the method, the file and the line.
+/// </summary>
+public sealed class BeliefException : Exception
+{
+    internal BeliefException(string belief, string method, string path, int line)
+        : base($"The belief “{OneLine(belief)}” is false in {method}, {Place(path, line)}.")
+    {
+    }
+
+    private static string OneLine(string text) => string.Join(' ', text.Split('\n', StringSplitOptions.TrimEntries));
+
+    // The path is the compiler's, so it may have another system's separators. A cell has no file.
+    private static string Place(string path, int line) => $"{path.Split('/', '\\')[^1]} line {line}".TrimStart();
+}

@@ -70,8 +70,6 @@ internal sealed class Script(Func<Script, Task> code, Action<Script, Message, Se
 
     public new void Spawn(Func<Task> more) => base.Spawn(more);
 
-    public static new void Believe(bool belief, string text) => Process.Believe(belief, text);
-
     protected override void Start() => Spawn(() => code(this));
 
     protected override void Receive(Message message, Sender from) => receive?.Invoke(this, message, from);

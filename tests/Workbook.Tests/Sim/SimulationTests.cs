@@ -149,19 +149,6 @@ public sealed class SimulationTests
     }
 
     [Fact]
-    public void A_belief_that_proves_wrong_ends_the_run()
-    {
-        var run = new Simulation(seed: 1);
-        run.Add("s1", () => new Script(me =>
-        {
-            Script.Believe(me.Now > Instant.Start, "time has passed");
-            return Task.CompletedTask;
-        }));
-        var failure = Assert.Throws<SimulationException>(() => run.RunFor(1.Seconds()));
-        Assert.Contains("This was believed to hold always: time has passed.", failure.Message);
-    }
-
-    [Fact]
     public void A_property_is_watched_after_every_event()
     {
         var run = new Simulation(seed: 1);

@@ -91,7 +91,7 @@ internal sealed class StageRun
         }
         catch (SimulationException failure)
         {
-            Stage.Broken ??= ViolationOf(SceneRun.Of(failure));
+            Stage.Broken ??= ViolationOf(SceneRun.Of(failure, _begins));
             Follow();
         }
     }
@@ -109,7 +109,7 @@ internal sealed class StageRun
 
     private void Follow()
     {
-        if (Run.Failure is { } failure) Stage.Broken ??= ViolationOf(SceneRun.Of(failure));
+        if (Run.Failure is { } failure) Stage.Broken ??= ViolationOf(SceneRun.Of(failure, _begins));
         foreach (var record in Run.Trace.Since(_read)) Explain(record);
         _read = Run.Trace.Total;
         if (Stage.Said.Count == 0 && Describe(_move) is { } move) Stage.Said.Add(move);
