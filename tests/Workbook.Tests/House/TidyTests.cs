@@ -29,6 +29,9 @@ public sealed partial class TidyTests
     private static IEnumerable<string> Written =>
         Repository.Files.Where(file => Texts.Any(file.EndsWith) && !file.StartsWith("data/", StringComparison.Ordinal));
 
+    private static IEnumerable<string> Sources =>
+        Repository.Under("lib", ".cs").Concat(Repository.Under("tests", ".cs"));
+
     [Fact]
     public void No_source_is_longer_than_one_idea() =>
         Complaints.None(
@@ -42,7 +45,7 @@ public sealed partial class TidyTests
     [Fact]
     public void No_line_of_code_runs_out_of_the_window() =>
         Complaints.None(
-            from file in Repository.Under("lib", ".cs").Concat(Repository.Under("tests", ".cs"))
+            from file in Sources
             from line in OutsideRawText(Repository.Lines(file))
             where line.Text.Length > WidestLine && !Sentence().IsMatch(line.Text) && !AnyComment().IsMatch(line.Text)
             select $"{file}({line.Number}) is {line.Text.Length} characters wide; {WidestLine} is the most.");
@@ -50,7 +53,7 @@ public sealed partial class TidyTests
     [Fact]
     public void No_comment_runs_out_of_the_window() =>
         Complaints.None(
-            from file in Repository.Under("lib", ".cs").Concat(Repository.Under("tests", ".cs"))
+            from file in Sources
             from line in OutsideRawText(Repository.Lines(file))
             where line.Text.Length > WidestComment && Comment().IsMatch(line.Text)
             select $"{file}({line.Number}) is {line.Text.Length} characters wide; {WidestComment} is the most for a comment.");
@@ -85,7 +88,7 @@ public sealed partial class TidyTests
 
     [Fact]
     public void No_type_is_named_for_what_it_is_in_the_program_instead_of_what_it_stands_for() => NoLine(
-        Repository.Under("lib", ".cs").Concat(Repository.Under("tests", ".cs")),
+        Sources,
         EmptyName(),
         "find the noun of the paper, or of what the type is for");
 
@@ -96,6 +99,25 @@ public sealed partial class TidyTests
             from name in Declared().Matches(Repository.Text(file)).Select(match => match.Groups["name"].Value)
             where Repository.Folder(file).Split('/').Contains(name)
             select $"{file} declares {name}, which is also its folder's name.");
+
+    [Fact]
+    public void No_lambda_or_query_variable_is_named_one() =>
+        Complaints.None(
+            from file in Sources
+            from line in OutsideRawText(Repository.Lines(file))
+            where line.Text.Contains("one", StringComparison.Ordinal)
+            where NamedOne().IsMatch(line.Text) && !AnyComment().IsMatch(line.Text)
+            select $"{file}({line.Number}) calls a variable “one”: say what it is, such as “client”.");
+
+    [Fact]
+    public void No_XML_comment_begins_with_a_question_word() =>
+        Complaints.None(
+            from file in Sources
+            let text = Repository.Text(file)
+            from opening in HiddenNoun().Matches(text)
+            let word = opening.Groups["word"]
+            let number = text[..word.Index].Count(letter => letter == '\n') + 1
+            select $"{file}({number}) begins with “{word}”: name the noun first.");
 
     private static void NoLine(IEnumerable<string> files, Regex wrong, string instead) =>
         Complaints.None(
@@ -130,6 +152,14 @@ public sealed partial class TidyTests
 
     [GeneratedRegex(@"^\s*//")]
     private static partial Regex AnyComment();
+
+    [GeneratedRegex(@"\bone =>|\((\w+, )*one(, \w+)*\) =>|\b(from|join|var) one in\b|\b(let) one =|\b(into) one$")]
+    private static partial Regex NamedOne();
+
+    [GeneratedRegex(
+        @"/// <(summary|remarks|returns|value|param|typeparam|exception)\b[^>]*>[\s/]*"
+        + @"(?<word>What|Whatever|Who|Whoever|Whom|Whose|How|Where|Which)\b")]
+    private static partial Regex HiddenNoun();
 
     [GeneratedRegex(@"\bThread\.Sleep\b")]
     private static partial Regex Sleep();
