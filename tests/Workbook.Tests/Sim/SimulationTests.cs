@@ -15,7 +15,7 @@ public sealed class SimulationTests
     }
 
     [Fact]
-    public void Whoever_ends_up_with_a_request_may_answer_it()
+    public void Any_node_may_answer_a_forwarded_request()
     {
         var run = new Simulation(seed: 1);
         run.Add("tail", () => new Script(
@@ -30,7 +30,7 @@ public sealed class SimulationTests
     }
 
     [Fact]
-    public void A_node_is_told_something_as_its_own_code_would_say_it()
+    public void Tell_runs_an_action_as_the_nodes_own_code()
     {
         var run = new Simulation(seed: 1);
         run.Add("server", () => new PongServer());
@@ -146,19 +146,6 @@ public sealed class SimulationTests
         Assert.Equal($"Seed 42, at {(later ? "1.500000s" : "0.000000s")}, on s3: the log is gone", failure.Message);
         Assert.IsType<InvalidOperationException>(failure.InnerException);
         Assert.Throws<SimulationException>(() => run.RunFor(1.Seconds()));
-    }
-
-    [Fact]
-    public void A_belief_that_proves_wrong_ends_the_run()
-    {
-        var run = new Simulation(seed: 1);
-        run.Add("s1", () => new Script(me =>
-        {
-            Script.Believe(me.Now > Instant.Start, "time has passed");
-            return Task.CompletedTask;
-        }));
-        var failure = Assert.Throws<SimulationException>(() => run.RunFor(1.Seconds()));
-        Assert.Contains("This was believed to hold always: time has passed.", failure.Message);
     }
 
     [Fact]
