@@ -7,10 +7,12 @@ namespace Workbook.Raft;
 /// The plainest service: it remembers the commands in the order in which they were applied, and may
 /// take a snapshot now and then.
 /// </summary>
-/// <param name="snapshotEvery">A snapshot after so many commands; 0 takes none.</param>
+/// <param name="snapshotEvery">
+/// The number of commands between two snapshots; 0 takes no snapshots.
+/// </param>
 public sealed class CommandList(int snapshotEvery = 0) : ReplicatedService
 {
-    /// <summary>How the answer to a committed command begins.</summary>
+    /// <summary>The first words of the answer to a committed command.</summary>
     internal const string Committed = "committed at index";
 
     private readonly List<string> _commands = [];
@@ -57,7 +59,7 @@ public sealed class CommandList(int snapshotEvery = 0) : ReplicatedService
         _commands.AddRange(JsonSerializer.Deserialize<List<string>>(state) ?? []);
     }
 
-    /// <summary>It hears from nobody.</summary>
+    /// <summary>Ignores every message.</summary>
     protected override void Receive(Message message, Sender from)
     {
     }

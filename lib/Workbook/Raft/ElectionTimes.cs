@@ -10,19 +10,21 @@ namespace Workbook.Raft;
 /// timeouts between <paramref name="Min"/> and <paramref name="Max"/>.
 /// </summary>
 /// <remarks>
-/// As §9.3 tells it: the leader sends a heartbeat to all right before it crashes, so that all
-/// timers start together; the logs have different lengths, so that two of the four others cannot
-/// win. What the paper does not tell is how much the latencies of its network differ, and it
+/// The setup follows §9.3. The leader sends a heartbeat to all servers right before it crashes, so
+/// that all timers start together. The logs have different lengths, so that two of the four other
+/// servers cannot win. The paper does not say how much its network's latencies vary, although that
 /// decides how often votes are split.
 /// </remarks>
 /// <param name="Min">The shortest timeout.</param>
 /// <param name="Max">The longest timeout.</param>
-/// <param name="Times">From the crash to the next leader, one a trial, shortest first; a trial that
-/// has no leader after <see cref="Limit"/> counts as that.</param>
+/// <param name="Times">
+/// The time from the crash to the next leader, one per trial, shortest first. A trial that has no
+/// leader after <see cref="Limit"/> counts as that long.
+/// </param>
 [TypeFormatterSource]
 public sealed record ElectionTimes(TimeSpan Min, TimeSpan Max, IReadOnlyList<TimeSpan> Times) : IDisplay
 {
-    /// <summary>When a trial is given up.</summary>
+    /// <summary>The time after which a trial is given up.</summary>
     public static readonly TimeSpan Limit = 12.Seconds();
 
     /// <summary>
@@ -42,13 +44,13 @@ public sealed record ElectionTimes(TimeSpan Min, TimeSpan Max, IReadOnlyList<Tim
     /// </summary>
     public static Delay NarrowJitter { get; } = Delay.Uniform(7.4.Milliseconds(), 7.6.Milliseconds());
 
-    /// <summary>The median.</summary>
+    /// <summary>The median time without a leader.</summary>
     public TimeSpan Median => Times[Times.Count / 2];
 
-    /// <summary>The mean.</summary>
+    /// <summary>The mean time without a leader.</summary>
     public TimeSpan Mean => new((long)Times.Average(time => time.Ticks));
 
-    /// <summary>The longest.</summary>
+    /// <summary>The longest time without a leader.</summary>
     public TimeSpan Worst => Times[^1];
 
     /// <summary>
@@ -57,8 +59,8 @@ public sealed record ElectionTimes(TimeSpan Min, TimeSpan Max, IReadOnlyList<Tim
     /// </summary>
     /// <param name="min">The shortest timeout, above 0.</param>
     /// <param name="max">The longest timeout.</param>
-    /// <param name="trials">How many; the paper has 1,000.</param>
-    /// <param name="latency">One way; <see cref="WideJitter"/> when left out.</param>
+    /// <param name="trials">The number of trials; the paper has 1,000.</param>
+    /// <param name="latency">The one-way latency; <see cref="WideJitter"/> when left out.</param>
     public static ElectionTimes Measure(TimeSpan min, TimeSpan max, int trials = 1000, Delay? latency = null)
     {
         if (trials < 1) throw new ArgumentOutOfRangeException(nameof(trials), trials, "Measure at least one trial.");
@@ -70,7 +72,9 @@ public sealed record ElectionTimes(TimeSpan Min, TimeSpan Max, IReadOnlyList<Tim
     /// Compares the numbers that §9.3 gives for Figure 16 with ours, on a network with latencies of
     /// 2 to 4 ms and on two other networks.
     /// </summary>
-    /// <param name="trials">How many for each; the paper has 1,000.</param>
+    /// <param name="trials">
+    /// The number of trials per range of timeouts; the paper has 1,000.
+    /// </param>
     public static Comparison Figure16(int trials = 1000)
     {
         var some = Milliseconds(SomeJitter);
@@ -147,7 +151,7 @@ public sealed record ElectionTimes(TimeSpan Min, TimeSpan Max, IReadOnlyList<Tim
         cluster.Stand("s1");
         cluster.Run.RunUntil(() => leader.Role == Role.Leader, 1.Seconds());
 
-        // On becoming leader it has sent its heartbeat, and nothing more is sent: the logs stay as
+        // The new leader has just sent its heartbeat. It sends nothing more, so the logs stay as
         // they are.
         cluster.Crash(leader);
         var crashed = cluster.Run.Now;

@@ -3,8 +3,8 @@ using Workbook.Sim;
 namespace Workbook.Raft;
 
 /// <summary>
-/// What a leader knows of one other server: Figure 2's <c>nextIndex</c> and <c>matchIndex</c>, and
-/// what reads need.
+/// A leader's record of one other server: Figure 2's <c>nextIndex</c> and <c>matchIndex</c>, and
+/// the state that reads need.
 /// </summary>
 public sealed class Follower(NodeId id)
 {
@@ -22,7 +22,10 @@ public sealed class Follower(NodeId id)
     /// <summary>The latest broadcast that it has answered in this term.</summary>
     public long AnsweredRound { get; internal set; }
 
-    /// <summary>Set by a refusal: nothing runs ahead until the logs are known to meet.</summary>
+    /// <summary>
+    /// Whether the follower has refused entries. The leader then sends nothing ahead until it knows
+    /// where the logs match.
+    /// </summary>
     internal bool IsProbed { get; set; }
 
     /// <summary><c>s2 next 7 match 6</c></summary>

@@ -3,17 +3,20 @@ using Workbook.Sim;
 
 namespace Workbook.Raft;
 
-/// <summary>Whoever was asked does not lead its group, or not yet.</summary>
+/// <summary>
+/// The reply of a server that does not lead its group, or is not ready to serve yet.
+/// </summary>
 public sealed record AskAnother : Message;
 
-/// <summary>Who makes up each server: one machine, or the members of a Raft group.</summary>
+/// <summary>The members of each logical server: one machine, or a Raft group.</summary>
 internal sealed class Groups(IReadOnlyDictionary<string, IReadOnlyList<NodeId>> members)
 {
     private readonly Dictionary<string, int> _asked = [];
 
     /// <summary>
-    /// Asks whoever leads a group, as far as it is known; null when there was no answer, or none
-    /// that counts. The next question goes to another one then.
+    /// Asks the member that is believed to lead the group. Returns null if no reply of the expected
+    /// type arrives. After a timeout or an <see cref="AskAnother"/>, the next request goes to the
+    /// next member.
     /// </summary>
     public async Task<TReply?> Ask<TReply>(string group, Func<NodeId, Task<Message?>> call) where TReply : Message
     {
@@ -23,8 +26,8 @@ internal sealed class Groups(IReadOnlyDictionary<string, IReadOnlyList<NodeId>> 
     }
 }
 
-/// <summary>A client of such groups.</summary>
-/// <typeparam name="TSelf">The class that derives from it, which its scripts are given.</typeparam>
+/// <summary>A client of servers that are single machines or Raft groups.</summary>
+/// <typeparam name="TSelf">The derived class, which the client's scripts receive.</typeparam>
 public abstract class GroupClient<TSelf> : ScriptedProcess<TSelf> where TSelf : GroupClient<TSelf>
 {
     private readonly Groups _groups;
@@ -35,8 +38,8 @@ public abstract class GroupClient<TSelf> : ScriptedProcess<TSelf> where TSelf : 
         (_groups, _patience, _retryAfter) = (groups, patience, retryAfter);
 
     /// <summary>
-    /// Asks whoever leads a group, again and again; null when there was no answer for as long as it
-    /// has patience.
+    /// Sends a request to the group's leader, and retries. Returns null if the client's patience
+    /// runs out before an answer arrives.
     /// </summary>
     private protected async Task<TReply?> Ask<TReply>(string group, Message request) where TReply : Message
     {
@@ -53,10 +56,10 @@ public abstract class GroupClient<TSelf> : ScriptedProcess<TSelf> where TSelf : 
 }
 
 /// <summary>
-/// A server that writes down what it must not forget: on its disk, or in the log of a Raft group.
-/// What it keeps in memory counts for one life only: from a boot, or an election, to the next.
+/// A server that logs its persistent state, on its disk or in the log of a Raft group. Its memory
+/// is valid for one <i>life</i> only: from one boot or election to the next.
 /// </summary>
-/// <typeparam name="TEntry">What it writes down.</typeparam>
+/// <typeparam name="TEntry">The type of its log entries.</typeparam>
 internal abstract class GroupMember<TEntry>(Groups groups) : ReplicatedService<TEntry, GroupMember<TEntry>.Nothing>
     where TEntry : class
 {
@@ -69,26 +72,31 @@ internal abstract class GroupMember<TEntry>(Groups groups) : ReplicatedService<T
     private long _term;
     private long _begins;
 
-    /// <summary>Its life, a number that grows; 0 while it may not serve.</summary>
+    /// <summary>
+    /// The number of the current life, which only grows; 0 while the server may not serve.
+    /// </summary>
     public long Life { get; private set; }
 
     /// <inheritdoc/>
     protected sealed override Nothing State { get; set; } = new();
 
-    /// <summary>What stands in the log when a new life begins.</summary>
+    /// <summary>The log entry that marks the start of a new life.</summary>
     protected abstract TEntry Beginning { get; }
 
-    /// <summary>Memory is empty now, and everything that was written down has been done.</summary>
+    /// <summary>
+    /// Starts a life with empty memory, after all earlier entries have been applied.
+    /// </summary>
     protected abstract void BeginLife();
 
-    /// <summary>Does what was written down.</summary>
+    /// <summary>Applies a log entry.</summary>
     protected abstract void Apply(TEntry entry);
 
-    /// <summary>A message, while it may serve.</summary>
+    /// <summary>Handles a message while the server may serve.</summary>
     protected abstract void Serve(Message message, Sender from);
 
     /// <summary>
-    /// A message that any member may answer, whoever leads; false for all others.
+    /// Handles a message that any member may answer, leader or not. Returns false for all other
+    /// messages.
     /// </summary>
     protected virtual bool ServeAnywhere(Message message, Sender from) => false;
 
@@ -109,7 +117,9 @@ internal abstract class GroupMember<TEntry>(Groups groups) : ReplicatedService<T
         else from.Reply(new AskAnother());
     }
 
-    /// <summary>Whether it leads, and has done all that was written down before it did.</summary>
+    /// <summary>
+    /// Whether this server leads, and has applied all entries from before its election.
+    /// </summary>
     protected bool IsServing()
     {
         var (term, isLeader) = Raft.GetState();
@@ -144,8 +154,8 @@ internal abstract class GroupMember<TEntry>(Groups groups) : ReplicatedService<T
     protected sealed override Message AskAnother() => new AskAnother();
 
     /// <summary>
-    /// Writes it down. Whoever awaits this goes on when it cannot be forgotten any more, or never,
-    /// when another member leads then.
+    /// Logs an entry. The task completes when the entry is durable. It never completes if another
+    /// member takes over first.
     /// </summary>
     protected async Task Force(TEntry entry)
     {
@@ -157,13 +167,14 @@ internal abstract class GroupMember<TEntry>(Groups groups) : ReplicatedService<T
     }
 
     /// <summary>
-    /// Asks whoever leads a group, as far as it is known; null when there was no answer.
+    /// Asks the member that is believed to lead the group. Returns null if no answer arrives.
     /// </summary>
     /// <param name="group">The group.</param>
     /// <param name="request">The request.</param>
-    /// <param name="atMost">How long one try may take.</param>
-    /// <param name="again">Whether to ask again after a try without an answer; once when left
-    /// out.</param>
+    /// <param name="atMost">The timeout of one try.</param>
+    /// <param name="again">
+    /// Decides whether to retry after a try without an answer; no retries when left out.
+    /// </param>
     protected async Task<TReply?> Ask<TReply>(string group, Message request, TimeSpan atMost, Func<bool>? again = null)
         where TReply : Message
     {

@@ -8,26 +8,27 @@ namespace Workbook.Raft;
 /// </summary>
 public abstract record RaftMessage : Message;
 
-/// <summary>What an entry of the log is for.</summary>
+/// <summary>The purpose of a log entry.</summary>
 public enum EntryKind
 {
     /// <summary>A command of the service above.</summary>
     Command,
 
     /// <summary>
-    /// Nothing: a new leader's first entry, which commits all that stands before it (§8).
+    /// A new leader's empty first entry. Committing it commits all entries before it (§8).
     /// </summary>
     NoOp,
 
-    /// <summary>Which servers make up the group from here on (§6).</summary>
+    /// <summary>The servers that make up the group from this entry on (§6).</summary>
     Configuration,
 }
 
 /// <summary>One entry of the log.</summary>
-/// <param name="Term">The term of the leader that made it.</param>
-/// <param name="Command">The command, which Raft does not look into; for a configuration its
-/// text.</param>
-/// <param name="Kind">What it is for.</param>
+/// <param name="Term">The term of the leader that created the entry.</param>
+/// <param name="Command">
+/// The command, which Raft does not interpret; or the text of a configuration.
+/// </param>
+/// <param name="Kind">The purpose of the entry.</param>
 public sealed record LogEntry(long Term, string Command, EntryKind Kind = EntryKind.Command)
 {
     /// <summary><c>x=1 (term 3)</c></summary>
@@ -35,14 +36,18 @@ public sealed record LogEntry(long Term, string Command, EntryKind Kind = EntryK
 }
 
 /// <summary>A candidate asks for a vote (§5.2).</summary>
-/// <param name="Term">The candidate's term; of a pre-vote the term it would campaign in.</param>
-/// <param name="CandidateId">Who asks.</param>
+/// <param name="Term">
+/// The candidate's term; in a pre-vote, the term that it would campaign in.
+/// </param>
+/// <param name="CandidateId">The candidate.</param>
 /// <param name="LastLogIndex">The index of the last entry of its log.</param>
 /// <param name="LastLogTerm">The term of that entry.</param>
-/// <param name="IsPreVote">Only a question whether the vote would be granted (dissertation
-/// §9.6).</param>
-/// <param name="IsTransfer">The leader itself asked the candidate to take over (dissertation
-/// §3.10).</param>
+/// <param name="IsPreVote">
+/// Whether the candidate only asks if it would get the vote (dissertation §9.6).
+/// </param>
+/// <param name="IsTransfer">
+/// Whether the leader asked the candidate to take over (dissertation §3.10).
+/// </param>
 public sealed record RequestVote(
     long Term, NodeId CandidateId, long LastLogIndex, long LastLogTerm, bool IsPreVote = false, bool IsTransfer = false)
     : RaftMessage
@@ -52,8 +57,10 @@ public sealed record RequestVote(
 }
 
 /// <summary>The reply to a vote request.</summary>
-/// <param name="Term">The voter's term, for the candidate to catch up; of a granted pre-vote the
-/// term asked about.</param>
+/// <param name="Term">
+/// The voter's term, so that the candidate can catch up. A granted pre-vote repeats the term of the
+/// request.
+/// </param>
 /// <param name="VoteGranted">Whether the candidate has the vote.</param>
 /// <param name="IsPreVote">Whether it answers a pre-vote.</param>
 public sealed record RequestVoteReply(long Term, bool VoteGranted, bool IsPreVote = false) : RaftMessage
@@ -66,7 +73,7 @@ public sealed record RequestVoteReply(long Term, bool VoteGranted, bool IsPreVot
 /// The leader replicates entries; a message with no entries is a heartbeat (§5.3).
 /// </summary>
 /// <param name="Term">The leader's term.</param>
-/// <param name="LeaderId">So that followers can redirect clients.</param>
+/// <param name="LeaderId">The leader, so that followers can redirect clients.</param>
 /// <param name="PrevLogIndex">The index of the entry right before the new ones.</param>
 /// <param name="PrevLogTerm">The term of that entry.</param>
 /// <param name="Entries">The entries to store.</param>
@@ -96,8 +103,10 @@ public sealed record AppendEntries(
 /// <param name="Success">Whether the follower had the entry at <c>PrevLogIndex</c> with the right
 /// term.</param>
 /// <param name="PrevLogIndex">Copied from the request.</param>
-/// <param name="MatchIndex">On success the last index that is now known to be the leader's:
-/// <c>PrevLogIndex</c> and the entries sent.</param>
+/// <param name="MatchIndex">
+/// On success: the last index that is now known to match the leader's log, which is
+/// <c>PrevLogIndex</c> plus the number of entries sent.
+/// </param>
 /// <param name="XTerm">On refusal: the term of the entry in conflict; 0 when there is none (lecture
 /// 7).</param>
 /// <param name="XIndex">On refusal: the first index of that term.</param>
@@ -121,8 +130,8 @@ public sealed record AppendEntriesReply(
 /// The leader sends its snapshot to a follower that needs entries the leader no longer has (§7).
 /// </summary>
 /// <param name="Term">The leader's term.</param>
-/// <param name="LeaderId">So that followers can redirect clients.</param>
-/// <param name="LastIncludedIndex">The snapshot stands for all entries up to this one.</param>
+/// <param name="LeaderId">The leader, so that followers can redirect clients.</param>
+/// <param name="LastIncludedIndex">The snapshot replaces all entries up to this index.</param>
 /// <param name="LastIncludedTerm">The term of that entry.</param>
 /// <param name="Configuration">The group's configuration as of that entry.</param>
 /// <param name="Data">The state of the service, in one piece.</param>
@@ -140,9 +149,12 @@ public sealed record InstallSnapshot(
     public override long WireBytes() => 64 + Configuration.Length + Data.Length;
 }
 
-/// <summary>The answer.</summary>
+/// <summary>A follower's reply to InstallSnapshot.</summary>
 /// <param name="Term">The follower's term, for the leader to catch up.</param>
-/// <param name="LastIncludedIndex">As it was asked: the follower now has all up to there.</param>
+/// <param name="LastIncludedIndex">
+/// Copied from the request: the follower now has everything up to this index. 0 if the request's
+/// term was stale.
+/// </param>
 /// <param name="Round">Copied from the request.</param>
 public sealed record InstallSnapshotReply(long Term, long LastIncludedIndex, long Round = 0) : RaftMessage
 {

@@ -4,9 +4,8 @@ using Workbook.Sim;
 namespace Workbook.Raft;
 
 /// <summary>
-/// A single machine with a disk in the place of a group, for services that do not care: what is
-/// started is written down, and applied at once. After a crash it is all there again, when the
-/// machine is.
+/// A single machine with a disk, which a service can use instead of a Raft group. It writes each
+/// command to disk and applies it at once. After a reboot, it applies all commands again.
 /// </summary>
 public sealed class OneDisk : RaftPeer
 {
@@ -36,7 +35,7 @@ public sealed class OneDisk : RaftPeer
         foreach (var line in _journal.Read()) Apply(++_index, line.Command);
     }
 
-    /// <summary>It talks to nobody.</summary>
+    /// <summary>Ignores every message.</summary>
     protected override void Receive(Message message, Sender from)
     {
     }

@@ -10,8 +10,8 @@ namespace Workbook.Raft;
 /// </summary>
 /// <example><code>
 /// var cluster = new RaftCluster(servers: 5, seed: 7);
-/// cluster.Start("x=1").RunFor(1.Seconds());        // runs until there is a leader, which takes the command
-/// cluster.Leader                                   // s3, leader of term 1
+/// cluster.Start("x=1").RunFor(1.Seconds()); // waits for a leader, which takes it
+/// cluster.Leader                            // s3, leader of term 1
 /// cluster.Crash(cluster.Leader!).RunFor(1.Seconds());
 /// </code></example>
 [TypeFormatterSource]
@@ -24,18 +24,24 @@ public sealed class RaftCluster : Cluster<RaftCluster>
     private readonly List<string> _acknowledged = [];
 
     /// <summary>Boots servers s1, s2… at virtual time 0.</summary>
-    /// <param name="servers">How many; an odd number is usual.</param>
-    /// <param name="seed">Decides every draw of the run; a schedule may decide the order of its
-    /// events, too. 1 when left out.</param>
+    /// <param name="servers">The number of servers; usually odd.</param>
+    /// <param name="seed">
+    /// Decides every random choice of the run; a schedule may decide the order of its events, too.
+    /// 1 when left out.
+    /// </param>
     /// <param name="rules">The precautions; those of <paramref name="options"/> when left
     /// out.</param>
     /// <param name="options">Timing, reads, precautions.</param>
-    /// <param name="network">How messages travel; about 1 ms each and no losses when left
-    /// out.</param>
-    /// <param name="service">What runs above Raft on each server; a <see cref="CommandList"/> when
-    /// left out.</param>
-    /// <param name="trace">How much of the run is kept; the whole of it, for drawing and stepping
-    /// through, when left out.</param>
+    /// <param name="network">
+    /// The network's delays and losses; about 1 ms and no losses when left out.
+    /// </param>
+    /// <param name="service">
+    /// Creates the service above Raft on each server; a <see cref="CommandList"/> when left out.
+    /// </param>
+    /// <param name="trace">
+    /// The limit on the trace. When left out, the whole run is kept, for drawing and stepping
+    /// through.
+    /// </param>
     public RaftCluster(
         int servers = 5,
         Schedule? seed = null,
@@ -79,10 +85,12 @@ public sealed class RaftCluster : Cluster<RaftCluster>
                 : [];
     }
 
-    /// <summary>The watch over Figure 3's properties.</summary>
+    /// <summary>The checker of Figure 3's properties.</summary>
     public RaftSafety Safety { get; }
 
-    /// <summary>Off lets a run go on after a broken promise, so that the damage shows.</summary>
+    /// <summary>
+    /// Whether a broken promise ends the run. Set it to false to let the damage show.
+    /// </summary>
     internal bool StopsWhenBroken { get; set; } = true;
 
     /// <summary>The names of the servers.</summary>
@@ -175,14 +183,14 @@ public sealed class RaftCluster : Cluster<RaftCluster>
     public RaftCluster Crash(RaftServer server) => Crash(server.Self);
 
     /// <summary>
-    /// Asks something of a server, as the service above it would; one that is down hears nothing.
+    /// Calls a server, as the service above it would. Nothing happens if the server is down.
     /// </summary>
     public RaftCluster Tell(NodeId server, Action<RaftServer> what) =>
         Tell<Replica>(server, replica => what((RaftServer)replica.Raft));
 
     /// <summary>
-    /// Boots a server that is not in the group yet; the leader's
-    /// <see cref="RaftServer.ChangeServers"/> takes it in.
+    /// Boots a server that is not in the group yet. Call the leader's
+    /// <see cref="RaftServer.ChangeServers"/> to add it.
     /// </summary>
     public RaftCluster Add(NodeId server)
     {
@@ -196,10 +204,12 @@ public sealed class RaftCluster : Cluster<RaftCluster>
             ? $"{raft,-26} log {(raft.Log.LastIndex == 0 ? "empty" : raft.Log)}, committed up to {raft.CommitIndex}"
             : $"{server.Id}, down"));
 
-    /// <summary>The servers' logs, and who leads; as text, one line per server.</summary>
+    /// <summary>Shows the servers' logs and the leader; as text, one line per server.</summary>
     public override MimeBundle ToMimeBundle() => new(Run.Logs().ToMimeBundle().Html, ToString());
 
-    /// <summary>Each command that was called committed must still be in a log.</summary>
+    /// <summary>
+    /// Ends the faults, and checks that every acknowledged command is still in a log.
+    /// </summary>
     public override RaftCluster EndInPeace()
     {
         base.EndInPeace();

@@ -3,8 +3,8 @@ using Workbook.Sim;
 namespace Workbook.Raft;
 
 /// <summary>
-/// Which servers make up the group (§6). While it passes from an old set to a new one, both stand
-/// here, and every decision needs a majority of each.
+/// The servers that make up the group (§6). During a change it holds the old set and the new set,
+/// and every decision needs a majority of each.
 /// </summary>
 public sealed class RaftConfiguration
 {
@@ -17,10 +17,10 @@ public sealed class RaftConfiguration
         Servers = _new.Length == 0 ? _old : [.. _old.Union(_new)];
     }
 
-    /// <summary>The servers that vote; of the old and of the new set in between.</summary>
+    /// <summary>The servers that vote; during a change, those of both sets.</summary>
     public IReadOnlyList<NodeId> Servers { get; }
 
-    /// <summary>Whether old and new set must both agree.</summary>
+    /// <summary>Whether the old and the new set must both agree.</summary>
     public bool IsJoint => _new.Length > 0;
 
     /// <summary>The set that a joint configuration leads to; otherwise the set itself.</summary>
@@ -35,7 +35,9 @@ public sealed class RaftConfiguration
         return new(set, []);
     }
 
-    /// <summary>The passage from this set to another: C-old,new of §6.</summary>
+    /// <summary>
+    /// The joint configuration that leads from this set to another: C-old,new of §6.
+    /// </summary>
     public RaftConfiguration JointWith(IEnumerable<NodeId> servers) => new(_old, Of(servers)._old);
 
     /// <summary>Reads what <see cref="ToString"/> writes.</summary>
@@ -52,14 +54,15 @@ public sealed class RaftConfiguration
     public bool Contains(NodeId server) => Servers.Contains(server);
 
     /// <summary>
-    /// Whether those that <paramref name="agrees"/> picks are a majority, of each set when there
-    /// are two.
+    /// Whether the servers that <paramref name="agrees"/> picks are a majority. A joint
+    /// configuration needs a majority of each set.
     /// </summary>
     public bool HasMajority(Func<NodeId, bool> agrees) =>
         Majority(_old, agrees) && (!IsJoint || Majority(_new, agrees));
 
     /// <summary>
-    /// The largest value that a majority has reached, of each set when there are two.
+    /// The largest value that a majority has reached. A joint configuration needs a majority of
+    /// each set.
     /// </summary>
     public long ReachedByMajority(Func<NodeId, long> value) =>
         IsJoint ? Math.Min(Reached(_old, value), Reached(_new, value)) : Reached(_old, value);

@@ -6,23 +6,23 @@ using Workbook.Sim;
 
 namespace Workbook.Raft;
 
-/// <summary>What a server finds on its disk when it boots.</summary>
+/// <summary>The persistent state that a server reads from its disk when it boots.</summary>
 /// <param name="CurrentTerm">The latest term it has seen.</param>
 /// <param name="VotedFor">Its vote in that term.</param>
 /// <param name="Log">Its log.</param>
 /// <param name="Snapshot">The state of the service as of the log's
 /// <see cref="RaftLog.SnapshotIndex"/>; null without one.</param>
-/// <param name="SnapshotConfiguration">The group as of there.</param>
+/// <param name="SnapshotConfiguration">The group's configuration at the snapshot's index.</param>
 public sealed record RaftState(
     long CurrentTerm, NodeId? VotedFor, RaftLog Log, string? Snapshot = null, string SnapshotConfiguration = "");
 
 /// <summary>
-/// Figure 2's persistent state as a journal: each change is one record at the end of one file, with
-/// a checksum of its length and one of the rest. A file that ends before its last record does was
-/// torn by a crash, and what was torn had been promised to nobody. A record that is all there and
-/// does not match its checksums is damaged: a server that goes on without it may vote twice, or
-/// forget what it has acknowledged, so it halts. It halts as well when the disk refuses a write. A
-/// snapshot begins the journal anew, under another name first and then renamed.
+/// Keeps Figure 2's persistent state in a journal. Each change appends one record, with one
+/// checksum for its length and one for the rest. If the file ends inside a record, a crash tore
+/// that write. The server never acknowledged it, so it is safe to drop. If a complete record has a
+/// wrong checksum, the disk is damaged. The server then halts, because otherwise it might vote
+/// twice or forget an acknowledged entry. It also halts when the disk refuses a write. A snapshot
+/// starts a new journal, which is written under another name and then renamed.
 /// </summary>
 /// <param name="disk">The disk.</param>
 /// <param name="halt">Stops the server, and says why; never returns.</param>
@@ -43,7 +43,8 @@ internal sealed class RaftDisk(IDisk disk, Action<string> halt)
     }
 
     /// <summary>
-    /// Bytes in the journal: what lab 3B compares with <c>maxraftstate</c>, without the snapshot.
+    /// The size of the journal's entries in bytes, without the snapshot. Lab 3B compares it with
+    /// <c>maxraftstate</c>.
     /// </summary>
     public long LogBytes { get; private set; }
 
@@ -61,9 +62,10 @@ internal sealed class RaftDisk(IDisk disk, Action<string> halt)
     public void Flush() => Try(0, static (disk, _) => disk.Flush());
 
     /// <summary>Replaces snapshot and log in one step.</summary>
-    /// <param name="state">What the journal is to say.</param>
-    /// <param name="inOneStep">Off: the old journal is cut first, and the snapshot follows without
-    /// being flushed.</param>
+    /// <param name="state">The state that the new journal holds.</param>
+    /// <param name="inOneStep">
+    /// If false, the old journal is emptied first, and the new one is not flushed.
+    /// </param>
     public void Replace(RaftState state, bool inOneStep)
     {
         var journal = Written(state);
@@ -104,8 +106,8 @@ internal sealed class RaftDisk(IDisk disk, Action<string> halt)
             }
         }
 
-        // What was torn at the end must not stand between what is written next and what came
-        // before. The rest outlasts a crash at any point.
+        // Remove a torn record, because new records must follow the last complete one directly. The
+        // rewrite is safe against a crash at any point.
         if (at < bytes.Length) Rewrite(bytes[..at]);
         return new RaftState(term, votedFor, log, snapshot, configuration);
     }
@@ -119,7 +121,7 @@ internal sealed class RaftDisk(IDisk disk, Action<string> halt)
         disk.Flush();
     });
 
-    /// <summary>What <see cref="RaftRules.PersistSnapshotWithLog"/> is there to prevent.</summary>
+    /// <summary>The mistake that <see cref="RaftRules.PersistSnapshotWithLog"/> prevents.</summary>
     private static void WriteInPlace(IDisk disk, byte[] journal)
     {
         disk.Write(Journal, []);
@@ -160,8 +162,8 @@ internal sealed class RaftDisk(IDisk disk, Action<string> halt)
     }
 
     /// <summary>
-    /// What the disk does not take, it may not take later either, and in memory it has happened
-    /// already.
+    /// Halts if the disk refuses a write, because memory has already changed and a retry may fail
+    /// too.
     /// </summary>
     private void Try<T>(T with, Action<IDisk, T> what)
     {
@@ -175,7 +177,10 @@ internal sealed class RaftDisk(IDisk disk, Action<string> halt)
         }
     }
 
-    /// <summary>Length and its checksum, checksum of the rest, tag, two numbers, text.</summary>
+    /// <summary>
+    /// Encodes a record: the length, its checksum, the checksum of the rest, a tag, two numbers and
+    /// a text.
+    /// </summary>
     private ReadOnlySpan<byte> Record(Tag tag, long a, long b, string text)
     {
         var textLength = Encoding.UTF8.GetByteCount(text);
@@ -194,8 +199,8 @@ internal sealed class RaftDisk(IDisk disk, Action<string> halt)
     }
 
     /// <summary>
-    /// Whether the file ends here, or before the record does that begins here. A length that is
-    /// damaged is none to go by.
+    /// Whether the file ends here, or inside the record that begins here. A damaged length is not
+    /// trusted, so it does not count as torn.
     /// </summary>
     private static bool IsTorn(byte[] bytes, int at) =>
         bytes.Length - at < Header || (TryReadLength(bytes, at, out var length) && length > bytes.Length - at - Header);
@@ -228,7 +233,7 @@ internal sealed class RaftDisk(IDisk disk, Action<string> halt)
         for (; body.Length >= sizeof(ulong); body = body[sizeof(ulong)..])
             sum = BitOperations.Crc32C(sum, BinaryPrimitives.ReadUInt64LittleEndian(body));
 
-        foreach (var one in body) sum = BitOperations.Crc32C(sum, one);
+        foreach (var octet in body) sum = BitOperations.Crc32C(sum, octet);
         return ~sum;
     }
 }

@@ -6,7 +6,9 @@ namespace Workbook.Raft;
 /// <summary>An event that helps to explain a failure, with its caption.</summary>
 internal sealed record Clue(TraceRecord Record, string Sentence)
 {
-    /// <summary>Makes captions of clues. Nobody looks for them until a picture asks.</summary>
+    /// <summary>
+    /// Turns clues into captions. The search for clues runs only when a picture needs it.
+    /// </summary>
     public static Func<TraceRecord, string?> Captions(IEnumerable<Clue?> clues)
     {
         var found = new Lazy<List<Clue>>(() => [.. clues.OfType<Clue>()]);
@@ -49,7 +51,7 @@ internal sealed class RaftEvidence(Simulation run)
             : (NodeId?)null;
     }
 
-    /// <summary>How an entry was committed, and how a server won without it.</summary>
+    /// <summary>Shows how an entry was committed, and how a server won without it.</summary>
     public IEnumerable<Clue?> LostEntry(RaftServer leader, Commitment commit)
     {
         var changes = GroupChanges().TakeLast(2).ToList();
@@ -76,7 +78,9 @@ internal sealed class RaftEvidence(Simulation run)
         });
     }
 
-    /// <summary>How two leaders filled one index, and how a server kept the wrong entry.</summary>
+    /// <summary>
+    /// Shows how two leaders filled one index, and how a server kept the wrong entry.
+    /// </summary>
     public IEnumerable<Clue?> WrongEntry(RaftServer server, Commitment? commit)
     {
         if (commit is { } known)
@@ -93,7 +97,9 @@ internal sealed class RaftEvidence(Simulation run)
                 : null);
     }
 
-    /// <summary>How a server lost an entry that it had confirmed, or never confirmed it.</summary>
+    /// <summary>
+    /// Shows how a server lost an entry that it had confirmed, or never confirmed it.
+    /// </summary>
     public IEnumerable<Clue?> MissingCopy(NodeId server, long index)
     {
         var arrival = run.Trace.Records.LastOrDefault(record => record.Kind == TraceKind.Delivered);

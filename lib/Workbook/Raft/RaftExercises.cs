@@ -49,7 +49,7 @@ public static class RaftExercises
     /// Lecture 5, exercise 2: given the logs of three servers (s1's first), which servers can be
     /// elected while all three are up?
     /// </summary>
-    /// <param name="logs">As the lecture writes them.</param>
+    /// <param name="logs">The logs in the lecture's notation, such as <c>"3 3 5"</c>.</param>
     /// <param name="answer">Names, in any order: <c>"s2 s3"</c>.</param>
     public static ExerciseResult CheckWhoCanWin(IReadOnlyList<string> logs, string answer)
     {

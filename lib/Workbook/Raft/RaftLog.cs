@@ -10,13 +10,13 @@ public sealed class RaftLog
 {
     private readonly List<LogEntry> _entries = [];
 
-    /// <summary>The last index that the snapshot stands for; 0 without one.</summary>
+    /// <summary>The last index that the snapshot covers; 0 without a snapshot.</summary>
     public long SnapshotIndex { get; private set; }
 
     /// <summary>The term of the entry at that index.</summary>
     public long SnapshotTerm { get; private set; }
 
-    /// <summary>The index of the first entry that is still here.</summary>
+    /// <summary>The index of the first entry after the snapshot.</summary>
     public long FirstIndex => SnapshotIndex + 1;
 
     /// <summary>The index of the last entry; 0 when there was never one.</summary>
@@ -26,19 +26,19 @@ public sealed class RaftLog
     public long LastTerm => _entries.Count > 0 ? _entries[^1].Term : SnapshotTerm;
 
     /// <summary>
-    /// How many times entries at the end were taken away; whoever watches the log compares all of
-    /// it anew then.
+    /// The number of times that entries were removed from the end. When it changes, a checker
+    /// compares the whole log again.
     /// </summary>
     public int Rewrites { get; private set; }
 
-    /// <summary>The entries that are here, the one at <see cref="FirstIndex"/> first.</summary>
+    /// <summary>The entries after the snapshot, starting at <see cref="FirstIndex"/>.</summary>
     public IReadOnlyList<LogEntry> Entries => _entries;
 
-    /// <summary>The entry at that index, which must be here.</summary>
+    /// <summary>The entry at that index, which the log must have: see <see cref="Has"/>.</summary>
     public LogEntry this[long index] => _entries[(int)(index - FirstIndex)];
 
     /// <summary>
-    /// Whether the entry itself is here: not beyond the end, and not replaced by the snapshot.
+    /// Whether the log has the entry: it is neither beyond the end nor replaced by the snapshot.
     /// </summary>
     public bool Has(long index) => index >= FirstIndex && index <= LastIndex;
 
@@ -49,7 +49,7 @@ public sealed class RaftLog
     /// <summary>Adds an entry at the end.</summary>
     public void Append(LogEntry entry) => _entries.Add(entry);
 
-    /// <summary>Takes away the entry at that index and all after it.</summary>
+    /// <summary>Removes the entry at that index and all entries after it.</summary>
     public void TruncateFrom(long index)
     {
         _entries.RemoveRange((int)(index - FirstIndex), (int)(LastIndex - index + 1));
@@ -57,8 +57,8 @@ public sealed class RaftLog
     }
 
     /// <summary>
-    /// Forgets the entries that a snapshot up to <paramref name="index"/> stands for, and all of
-    /// them where the log has another term there.
+    /// Discards the entries that a snapshot up to <paramref name="index"/> covers. If the log does
+    /// not have that term at that index, it discards all entries.
     /// </summary>
     public void DiscardTo(long index, long term)
     {
@@ -75,7 +75,7 @@ public sealed class RaftLog
         (SnapshotIndex, SnapshotTerm) = (index, term);
     }
 
-    /// <summary>The entries from that index on, <paramref name="most"/> at the most.</summary>
+    /// <summary>At most <paramref name="most"/> entries, starting at that index.</summary>
     public IReadOnlyList<LogEntry> From(long index, int most)
     {
         var count = (int)Math.Min(most, LastIndex - index + 1);

@@ -2,10 +2,12 @@ using Workbook.Sim;
 
 namespace Workbook.Raft;
 
-/// <summary>How the leader answers read-only requests.</summary>
+/// <summary>The way in which the leader answers read-only requests.</summary>
 public enum ReadMode
 {
-    /// <summary>Through the log, as a write (lecture 7: what the labs ask for).</summary>
+    /// <summary>
+    /// The read goes through the log, like a write. The labs require this (lecture 7).
+    /// </summary>
     Log,
 
     /// <summary>
@@ -15,18 +17,18 @@ public enum ReadMode
     ReadIndex,
 
     /// <summary>
-    /// From its own state at once, while a majority has promised not to elect another (§8, lecture
-    /// 7).
+    /// The leader answers from its own state at once, as long as a majority has promised not to
+    /// elect another leader (§8, lecture 7).
     /// </summary>
     Lease,
 }
 
-/// <summary>How a Raft server is set.</summary>
+/// <summary>The settings of a Raft server.</summary>
 public sealed record RaftOptions
 {
     /// <summary>
-    /// The labs' timing: ten heartbeats a second and slower elections (lab 2A), entries numbered
-    /// from 1 without empty ones.
+    /// The labs' settings: ten heartbeats per second, slower elections (lab 2A), and no no-op
+    /// entries, so that commands are numbered from 1.
     /// </summary>
     public static readonly RaftOptions Lab = new()
     {
@@ -57,24 +59,25 @@ public sealed record RaftOptions
     public RaftRules Rules { get; init; } = RaftRules.All;
 
     /// <summary>
-    /// Asks whether an election could be won before it disturbs anybody (dissertation §9.6).
+    /// Whether a server first asks if it could win, before it starts an election (dissertation
+    /// §9.6).
     /// </summary>
     public bool PreVote { get; init; }
 
     /// <summary>
-    /// By how much clocks may run apart, as a share: 0.1 means that while one counts 100 ms another
-    /// counts at least 90. A lease is shorter by it.
+    /// The largest drift between two clocks, as a fraction: 0.1 means that one clock counts at
+    /// least 90 ms while another counts 100 ms. Leases are shortened by this fraction.
     /// </summary>
     public double ClockDriftBound { get; init; } = 0.1;
 
     /// <summary>
-    /// A leader tells its followers at once that entries are committed, and not with the next
-    /// entries or heartbeat: for services whose followers answer clients too. It costs one more
-    /// round of messages for each commit.
+    /// Whether a leader announces each commit at once, instead of with the next entries or
+    /// heartbeat. This helps services whose followers answer clients. It costs one more round of
+    /// messages per commit.
     /// </summary>
     public bool TellCommitsAtOnce { get; init; }
 
-    /// <summary>How many entries one AppendEntries holds at most.</summary>
+    /// <summary>The largest number of entries in one AppendEntries.</summary>
     public int MostEntries { get; init; } = 1000;
 
     internal RaftOptions Checked()

@@ -17,60 +17,69 @@ public abstract class RaftPeer : Process
     private ReplicatedService? _service;
     private StateFile? _file;
 
-    /// <summary>Whether it believes to lead, and the term: lab 2's <c>GetState()</c>.</summary>
+    /// <summary>
+    /// Returns the current term, and whether this server believes that it leads: lab 2's
+    /// <c>GetState()</c>.
+    /// </summary>
     public abstract (long Term, bool IsLeader) GetState();
 
     /// <summary>
     /// Starts agreement on a command, and returns at once. The command counts as agreed only once
     /// it is applied, which may never happen.
     /// </summary>
-    /// <returns>The index it will have if it is ever committed, the term, and whether this server
-    /// leads; if not, nothing was begun.</returns>
+    /// <returns>
+    /// The index that the command will have if it is ever committed, the term, and whether this
+    /// server leads. A server that does not lead ignores the command.
+    /// </returns>
     public abstract (long Index, long Term, bool IsLeader) Start(string command);
 
     /// <summary>
-    /// The service above has put all commands up to <paramref name="index"/> into
-    /// <paramref name="state"/>: the log up to there may go (lab 2D).
+    /// Tells Raft that <paramref name="state"/> covers all commands up to <paramref name="index"/>,
+    /// so that Raft may discard its log up to there (lab 2D).
     /// </summary>
     public virtual void Snapshot(long index, string state) =>
         throw new NotSupportedException(
             $"{GetType().Name} takes no snapshots: override Snapshot(index, state), lab 2D.");
 
     /// <summary>
-    /// Bytes of log on the disk, for services that take snapshots by size (lab 3B); if the peer
-    /// does not say, of what it has persisted.
+    /// The size of the log on disk in bytes, for services that take snapshots by size (lab 3B). By
+    /// default, it is the size of the persisted state.
     /// </summary>
     public virtual long LogBytes => File.StateBytes;
 
     /// <summary>
-    /// Bytes of the snapshot on the disk (lab 3B); if the peer does not say, of the one it has
-    /// persisted. 0 when there is none.
+    /// The size of the snapshot on disk in bytes (lab 3B); 0 without one. By default, it is the
+    /// size of the persisted snapshot.
     /// </summary>
     public virtual long SnapshotBytes => File.SnapshotBytes;
 
     /// <summary>
-    /// Tells the service above that the command at that index is committed: in the order of the
-    /// log, each once.
+    /// Tells the service above that the command at that index is committed. Call it once per
+    /// command, in log order.
     /// </summary>
     protected void Apply(long index, string command) => _service?.Applied(index, command);
 
     /// <summary>
-    /// Tells the service above to take this state for all commands up to that index: after a boot,
-    /// or from InstallSnapshot.
+    /// Gives the service above a state that covers all commands up to that index. Call it after a
+    /// boot, and for InstallSnapshot.
     /// </summary>
     protected void ApplySnapshot(long index, string state) => _service?.Restored(index, state);
 
     /// <summary>
-    /// Puts a copy of the state on the disk, in one step: it outlasts a crash from the moment that
-    /// this returns. A snapshot persisted earlier stays (lab 2C).
+    /// Writes a copy of the state to disk atomically. Once this returns, the state survives a
+    /// crash. An earlier snapshot is kept (lab 2C).
     /// </summary>
     /// <typeparam name="T">A record of public members, which is written as JSON.</typeparam>
-    /// <exception cref="ArgumentException">Some member would not come back as it was.</exception>
+    /// <exception cref="ArgumentException">
+    /// A member would not survive the trip through JSON.
+    /// </exception>
     protected void Persist<T>(T state) => File.Write(state, null);
 
-    /// <summary>Puts state and snapshot on the disk, both in one step (lab 2D).</summary>
+    /// <summary>Writes the state and the snapshot to disk in one atomic step (lab 2D).</summary>
     /// <typeparam name="T">A record of public members, which is written as JSON.</typeparam>
-    /// <exception cref="ArgumentException">Some member would not come back as it was.</exception>
+    /// <exception cref="ArgumentException">
+    /// A member would not survive the trip through JSON.
+    /// </exception>
     protected void Persist<T>(T state, string snapshot) =>
         File.Write(state, snapshot ?? throw new ArgumentNullException(nameof(snapshot)));
 
@@ -97,12 +106,11 @@ public abstract class ReplicatedService : Process
     /// <summary>The Raft server underneath this service.</summary>
     protected RaftPeer Raft { get; private set; } = null!;
 
-    /// <summary>A command is committed: execute it.</summary>
+    /// <summary>Executes a committed command.</summary>
     protected internal abstract void Applied(long index, string command);
 
     /// <summary>
-    /// The state is what <paramref name="state"/> says, and stands for all commands up to that
-    /// index.
+    /// Replaces the service's state with a snapshot that covers all commands up to that index.
     /// </summary>
     protected internal virtual void Restored(long index, string state) =>
         throw new NotSupportedException($"{GetType().Name} takes no snapshots: override Restored(index, state).");

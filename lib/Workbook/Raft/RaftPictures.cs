@@ -43,12 +43,14 @@ public static class RaftPictures
 
     /// <summary>Records a run for stepping through.</summary>
     /// <param name="run">The run.</param>
-    /// <param name="more">What else is shown of a process: of servers that are not the library's
-    /// own, of services and clients; nothing when left out.</param>
+    /// <param name="more">
+    /// Returns more fields to show for a process, such as a service, a client or a reader's own
+    /// server; none when left out.
+    /// </param>
     internal static ReplayRecorder Record(
         Simulation run, Func<Process, IEnumerable<(string Field, ReplayView View)>>? more = null)
     {
-        // Each step shows whole logs again, of which nearly all was there before.
+        // Each step shows the whole logs again, and few entries are new, so their cells are reused.
         var cells = new Dictionary<LogEntry, LogCell>(ReferenceEqualityComparer.Instance);
         return new ReplayRecorder(
             run, process => more is null ? Fields(process, cells) : [.. Fields(process, cells), .. more(process)])
@@ -65,7 +67,7 @@ public static class RaftPictures
         return recorder;
     }
 
-    /// <summary>What a replay shows of a server.</summary>
+    /// <summary>The fields that a replay shows for a server.</summary>
     private static IEnumerable<(string Field, ReplayView View)> Fields(
         Process process, Dictionary<LogEntry, LogCell> cells)
     {
@@ -98,7 +100,9 @@ public static class RaftPictures
             _ => entry.Command,
         });
 
-    /// <summary>How Raft's messages and states are drawn; a system on Raft adds its own.</summary>
+    /// <summary>
+    /// The labels and colours of Raft's messages and states. A system on Raft adds its own.
+    /// </summary>
     internal static TraceView View { get; } = new()
     {
         Title = "A Raft group",
@@ -108,7 +112,7 @@ public static class RaftPictures
         ColourBy = TermOf,
         State = StateOf,
         Lifelines = ["log"],
-        // What a follower's term is, its line says by colour.
+        // A follower needs no mark, because the colour of its line shows its term.
         Mark = text => text.StartsWith("follower", StringComparison.Ordinal) ? null
             : text == "election timeout" ? "timed out"
             : text.Split(" of term ")[0],
@@ -187,7 +191,7 @@ public static class RaftPictures
     public static LogGrid Logs(this Simulation run, LogGrid? before = null)
     {
         var replicas = run.Nodes.Select(node => (node.Id.Name, Replica: node.Process as Replica));
-        var servers = replicas.Select(one => (one.Name, Raft: one.Replica?.Raft as RaftServer, one.Replica?.Service))
+        var servers = replicas.Select(node => (node.Name, Raft: node.Replica?.Raft as RaftServer, node.Replica?.Service))
             .ToList();
         var leader = servers.Select(server => server.Raft)
             .Where(raft => raft?.Role == Role.Leader)

@@ -48,14 +48,14 @@ public sealed record RaftRules
     public bool ConsistencyCheck { get; init; } = true;
 
     /// <summary>
-    /// A follower deletes entries only where one conflicts (§5.3, Students' Guide). Without it: a
-    /// late, shorter AppendEntries takes away what the follower has acknowledged since.
+    /// A follower deletes entries only from a conflict on (§5.3, Students' Guide). Otherwise a
+    /// late, shorter AppendEntries erases entries that the follower has acknowledged since.
     /// </summary>
     public bool TruncateOnlyOnConflict { get; init; } = true;
 
     /// <summary>
-    /// A reply counts only in the term it was asked in, and for what was asked (Students' Guide).
-    /// Without it: a leader believes that a follower has what it was sent long ago, or never, and
+    /// A reply counts only in the term of its request, and only for the entries in that request
+    /// (Students' Guide). Otherwise a leader counts copies that a follower does not have, and
     /// commits too early.
     /// </summary>
     public bool IgnoreOldReplies { get; init; } = true;
@@ -74,14 +74,14 @@ public sealed record RaftRules
     public bool ResetTimerSparingly { get; init; } = true;
 
     /// <summary>
-    /// A leader makes sure that it still is the leader before it answers a read from its own state
-    /// (§8). Without it: a deposed leader serves what is stale.
+    /// A leader confirms that it still leads before it answers a read from its own state (§8).
+    /// Otherwise a deposed leader returns stale data.
     /// </summary>
     public bool ConfirmBeforeRead { get; init; } = true;
 
     /// <summary>
-    /// A new leader begins with an empty entry, and reads wait for it (§8). Without it: a leader
-    /// that does not yet know what is committed answers from a state that lacks it.
+    /// A new leader first commits an empty entry, and reads wait for it (§8). Otherwise a leader
+    /// that does not know the commit index yet answers from a state that lacks committed entries.
     /// </summary>
     public bool NoOpAtTermStart { get; init; } = true;
 
@@ -92,8 +92,8 @@ public sealed record RaftRules
     public bool IgnoreOldSnapshots { get; init; } = true;
 
     /// <summary>
-    /// Snapshot and log are replaced on the disk in one step (§7, lab 2D). Without it: a crash in
-    /// between loses what the log no longer has.
+    /// A server replaces snapshot and log on its disk in one step (§7, lab 2D). Otherwise a crash
+    /// in between loses the entries that the log has discarded.
     /// </summary>
     public bool PersistSnapshotWithLog { get; init; } = true;
 
@@ -104,10 +104,9 @@ public sealed record RaftRules
     public bool JointConsensus { get; init; } = true;
 
     /// <summary>
-    /// A leader changes the group only when an entry of its own term is committed (Ongaro,
-    /// raft-dev, 2015). Without it: a change by a single server that an earlier leader had begun
-    /// comes back later, and its majority misses that of another change that was committed
-    /// meanwhile.
+    /// A leader changes the group only after it has committed an entry of its own term (Ongaro,
+    /// raft-dev, 2015). Otherwise an earlier leader's unfinished single-server change can come
+    /// back, and its majority need not overlap with that of a change that was committed meanwhile.
     /// </summary>
     public bool CommitBeforeChange { get; init; } = true;
 
@@ -119,8 +118,8 @@ public sealed record RaftRules
     public bool DenyVotesWhileLeaderIsHeard { get; init; } = true;
 
     /// <summary>
-    /// A refusal says where the follower's log parts, so that the leader goes back a whole term at
-    /// once (§5.3). Without it: one RPC for each entry.
+    /// A refusal says where the follower's log diverges, so that the leader goes back a whole term
+    /// at once (§5.3). Otherwise the repair takes one RPC per entry.
     /// </summary>
     public bool ConflictTermBackup { get; init; } = true;
 

@@ -4,9 +4,9 @@ using static Workbook.Raft.RaftGuarantees;
 namespace Workbook.Raft;
 
 /// <summary>
-/// Figure 3's five properties, watched from outside after every step of a run, and two that show a
-/// mistake before it has done harm. It compares only what has changed since it last looked, so that
-/// it costs little.
+/// Checks Figure 3's five properties from outside, after every step of a run. It also checks two
+/// invariants that reveal a mistake before it does harm. To stay cheap, it compares only the state
+/// that has changed since the last check.
 /// </summary>
 public sealed class RaftSafety
 {
@@ -18,8 +18,8 @@ public sealed class RaftSafety
     private readonly List<LogEntry?> _applied = [];
 
     /// <summary>
-    /// Watches those of the nodes on which a <see cref="RaftServer"/> is up at each look; nodes may
-    /// be added to the list later.
+    /// Watches every node that is running a <see cref="RaftServer"/>. Nodes may be added to the
+    /// list later.
     /// </summary>
     public RaftSafety(IReadOnlyList<Node> nodes) => _nodes = nodes;
 
@@ -40,8 +40,8 @@ public sealed class RaftSafety
         public long Matches;
 
         /// <summary>
-        /// Looks what is up on the node; says whether it has changed, in what properties speak of,
-        /// since it was looked at last.
+        /// Finds the server that runs on the node, and returns whether its checked state has
+        /// changed since the last check.
         /// </summary>
         public bool HasMoved(Node node)
         {
@@ -72,21 +72,21 @@ public sealed class RaftSafety
     /// <summary>The property that was broken first, and how; null while all hold.</summary>
     public Violation? Violation { get; private set; }
 
-    /// <summary>Who led in which term.</summary>
+    /// <summary>The leader of each term.</summary>
     public IReadOnlyDictionary<long, NodeId> Leaders => _leaders;
 
-    /// <summary>The highest index that any server has taken for committed.</summary>
+    /// <summary>The highest index that any server has considered committed.</summary>
     public long Committed => _committed.Count;
 
     /// <summary>The entry that was committed at that index first; null when none was.</summary>
     public LogEntry? CommittedAt(long index) => CommitmentAt(index)?.Entry;
 
     /// <summary>
-    /// Looks at all servers, and says what is broken; null while all properties hold.
+    /// Checks all servers, and returns the violation; null while all properties hold.
     /// </summary>
     public Violation? Look()
     {
-        // Most events change nothing that a property speaks of.
+        // Most events change nothing that the properties depend on.
         if (!HasMoved()) return Violation;
         foreach (var seen in _seen)
         {
@@ -166,8 +166,8 @@ public sealed class RaftSafety
     }
 
     /// <summary>
-    /// Two logs with the same term at an index have the same entry there and the same one before
-    /// it; by induction all before are the same.
+    /// If two logs have the same term at an index, they have the same entry there and the same term
+    /// before it. By induction, all earlier entries are equal.
     /// </summary>
     private void LookAtEntry(RaftServer server, long index)
     {
@@ -181,7 +181,7 @@ public sealed class RaftSafety
             + $"but {difference}.", Evidence.WrongEntry(server, CommitmentAt(index - 1)));
     }
 
-    /// <summary>What a server has taken for committed stays in its log.</summary>
+    /// <summary>An entry that a server considers committed stays in its log.</summary>
     private void LookAtWhatIsKept(Seen seen, RaftServer server)
     {
         for (var index = server.Log.FirstIndex; index <= Math.Min(seen.CommitIndex, _committed.Count); index++)
@@ -235,7 +235,7 @@ public sealed class RaftSafety
         seen.LastApplied = server.LastApplied;
     }
 
-    /// <summary>A leader does not think that a server has more of its log than it has.</summary>
+    /// <summary>A leader never counts a copy that a follower does not have.</summary>
     private void LookAtMatches(Seen ofLeader, RaftServer leader)
     {
         var hasCounted = ofLeader.Matches != leader.Matches;

@@ -4,14 +4,14 @@ using Workbook.Sim;
 namespace Workbook.Raft;
 
 /// <summary>
-/// Scenes in which the group itself changes (§6), or a server comes back that was away.
+/// Scenes in which the group changes (§6), or a server returns after a partition.
 /// </summary>
 public static partial class RaftScenes
 {
     /// <summary>
-    /// Five servers of which three make up the group, and which three changes again and again,
-    /// while the network divides them. Broken when one of Figure 3's properties is, or when the
-    /// group does not agree on one more command in the end.
+    /// Three of five servers make up the group, and the members keep changing during partitions.
+    /// The run fails if one of Figure 3's properties breaks, or if the group cannot commit one more
+    /// command in the end.
     /// </summary>
     public static SceneRun ChangingGroup(Schedule schedule, RaftRules? rules = null)
     {
@@ -31,8 +31,8 @@ public static partial class RaftScenes
                 for (var command = 0; command < 4; command++)
                 {
                     cluster.RunFor(random.Next(50.Milliseconds(), 250.Milliseconds()));
-                    foreach (var one in cluster.Up.Where(server => server.Role == Role.Leader).ToList())
-                        one.Start($"c{round}.{command}.{one.Self}");
+                    foreach (var claimant in cluster.Up.Where(server => server.Role == Role.Leader).ToList())
+                        claimant.Start($"c{round}.{command}.{claimant.Self}");
                 }
 
                 cluster.Heal().RunFor(random.Next(20.Milliseconds(), 200.Milliseconds()));
@@ -43,9 +43,8 @@ public static partial class RaftScenes
     }
 
     /// <summary>
-    /// Whoever leads changes the group by one server at once, and the network divides it right
-    /// then: changes that were begun and not committed come back later. Broken as
-    /// <see cref="ChangingGroup"/> is.
+    /// Each new leader adds or removes one server, and a partition follows at once. So uncommitted
+    /// changes come back later. The run fails for the same reasons as <see cref="ChangingGroup"/>.
     /// </summary>
     public static SceneRun SingleChanges(Schedule schedule, RaftRules? rules = null)
     {
@@ -108,7 +107,7 @@ public static partial class RaftScenes
     /// A server comes back after being cut off for two seconds. The run fails if the other servers,
     /// which all stay up, then change leaders.
     /// </summary>
-    /// <param name="schedule">Decides the run; a seed is one.</param>
+    /// <param name="schedule">Decides the run; you can pass a seed.</param>
     /// <param name="preVote">Whether servers ask first if an election could be won (dissertation
     /// §9.6).</param>
     public static SceneRun ReturningServer(Schedule schedule, bool preVote = true)
@@ -139,7 +138,9 @@ public static partial class RaftScenes
         };
     }
 
-    /// <summary>Takes a server in that is not in the group, or out if others are left.</summary>
+    /// <summary>
+    /// Adds the server if it is not in the group. Otherwise removes it, if enough servers remain.
+    /// </summary>
     private static void ChangeByOne(RaftServer leader, NodeId other, int fewest)
     {
         var group = leader.Configuration.Target.Servers;

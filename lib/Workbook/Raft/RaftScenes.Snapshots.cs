@@ -7,8 +7,8 @@ namespace Workbook.Raft;
 public static partial class RaftScenes
 {
     /// <summary>
-    /// Servers take snapshots every few commands and crash right after them. Broken when something
-    /// that was committed is gone.
+    /// Servers take snapshots every few commands and crash right after them. The run fails if a
+    /// committed entry is lost.
     /// </summary>
     public static SceneRun CrashAfterSnapshot(Schedule schedule, RaftRules? rules = null)
     {

@@ -3,14 +3,15 @@ using Workbook.Sim;
 
 namespace Workbook.Raft;
 
-/// <summary>The scene in which all that can happen happens.</summary>
+/// <summary>The scene with every kind of fault.</summary>
 public static partial class RaftScenes
 {
     /// <summary>
-    /// All at once: five servers of which some make up the group, and which changes, one server or
-    /// many; leadership is handed over; logs are replaced by snapshots; servers crash, their disks
-    /// fail, fill up and flip bits, the network divides, loses, doubles and overtakes. Half of the
-    /// seeds have pre-votes. Broken as <see cref="ChangingGroup"/> is.
+    /// Everything happens at once to five servers. The group changes by one server or by many,
+    /// leaders hand over, and snapshots replace logs. Servers crash, and their disks fail, fill up
+    /// and flip bits. The network is partitioned, and it loses, duplicates and reorders messages.
+    /// Half of the seeds use pre-votes. The run fails for the same reasons as
+    /// <see cref="ChangingGroup"/>.
     /// </summary>
     public static SceneRun Upheaval(Schedule schedule, RaftRules? rules = null)
     {

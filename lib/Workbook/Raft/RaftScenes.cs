@@ -9,8 +9,8 @@ namespace Workbook.Raft;
 /// the seed. <see cref="RaftStories"/> has the lecture's own examples.
 /// </summary>
 /// <remarks>
-/// A scene is a function of its schedule, which a seed is one of: <c>RaftScenes.Chaos(172)</c>.
-/// Under <see cref="Explore"/> no trace is kept but that of the run that is shown.
+/// A scene is a function of its schedule, and a seed is a schedule: <c>RaftScenes.Chaos(172)</c>.
+/// <see cref="Explore"/> keeps only the trace of the run that it shows.
 /// </remarks>
 public static partial class RaftScenes
 {
@@ -44,7 +44,7 @@ public static partial class RaftScenes
             {
                 cluster.RunFor(random.Next(20.Milliseconds(), 120.Milliseconds()));
 
-                // Every server that believes to lead takes commands: a deposed one does so too.
+                // Every server that believes that it leads accepts commands, even a deposed one.
                 foreach (var leader in cluster.Up.Where(server => server.Role == Role.Leader).ToList())
                     leader.Start($"c{command}.{leader.Self}");
             }
@@ -66,8 +66,7 @@ public static partial class RaftScenes
         {
             for (var round = 0; round < 40; round++)
             {
-                // As soon as there is a leader it takes a command, and gets as far as a few
-                // messages with it.
+                // Each new leader accepts a command, and crashes after a few messages.
                 cluster.Run.RunUntil(() => cluster.Leader is not null, 2.Seconds());
                 if (cluster.Leader is not { } leader) continue;
                 cluster.Start($"c{round}");
@@ -166,7 +165,7 @@ public static partial class RaftScenes
     /// s1 and s2 start an election at the same moment, and s3 may reboot. The scene is small enough
     /// to try every order of its events.
     /// </summary>
-    /// <param name="schedule">Decides the run; a seed is one.</param>
+    /// <param name="schedule">Decides the run; you can pass a seed.</param>
     /// <param name="rules">The precautions.</param>
     /// <param name="voterCrashes">Whether the third server crashes and boots, at some time.</param>
     public static SceneRun TwoCandidates(Schedule schedule, RaftRules? rules = null, bool voterCrashes = false)
@@ -191,8 +190,8 @@ public static partial class RaftScenes
     }
 
     /// <summary>
-    /// All servers up, the network whole: the group must agree on one more command within three
-    /// seconds, and hold one log.
+    /// Restarts all servers and heals the network. The group must then commit one more command
+    /// within three seconds, and all servers must have the same commands.
     /// </summary>
     private static void EndInPeace(RaftCluster cluster)
     {
@@ -203,7 +202,7 @@ public static partial class RaftScenes
         var proposed = 0L;
         cluster.Run.Eventually(RaftGuarantees.Progress, HasAgreed, within: 3.Seconds()).RunToDeadlines();
 
-        // A run that is cut off has not come so far.
+        // A run that was cut off has not got this far.
         if (!AllHaveTheLastOne(cluster)) return;
         var lists = Members(cluster).Where(server => cluster.Run[server].IsUp)
             .Select(server => Commands(cluster, server))
@@ -261,7 +260,10 @@ public static partial class RaftScenes
         return profile.Draw(seed, [.. Enumerable.Range(1, servers).Select(number => new NodeId($"s{number}"))]);
     }
 
-    /// <summary>What the runs of a scene have to come across, or they have shown nothing.</summary>
+    /// <summary>
+    /// Names the situations that some run of the scene must reach. Otherwise the scene tests
+    /// nothing.
+    /// </summary>
     private static RaftCluster Expect(RaftCluster cluster, params string[] signs)
     {
         foreach (var sign in signs) cluster.Run.SometimesInTheEnd(sign, () => HasSeen(cluster, sign));

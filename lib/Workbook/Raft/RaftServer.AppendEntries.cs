@@ -8,8 +8,8 @@ public sealed partial class RaftServer
     private Func<NodeId, long>? _matchOf;
 
     /// <summary>
-    /// On election: next index right after the last entry, heartbeats to all, and an entry of the
-    /// own term (Figure 2, §8).
+    /// On election: sets nextIndex to just after the last entry, appends an entry of the new term,
+    /// and starts the heartbeats (Figure 2, §8).
     /// </summary>
     private void BecomeLeader()
     {
@@ -42,8 +42,8 @@ public sealed partial class RaftServer
     }
 
     /// <summary>
-    /// To those whose logs are known to meet the leader's; the others get it once that is found
-    /// out.
+    /// Sends new entries to the followers whose logs match. The others get them once the leader has
+    /// found the matching index.
     /// </summary>
     private void ReplicateToAllInStep()
     {
@@ -68,8 +68,8 @@ public sealed partial class RaftServer
     }
 
     /// <summary>
-    /// Sends a follower what it lacks, or a heartbeat; the snapshot when the log no longer has it
-    /// (§7).
+    /// Sends a follower its missing entries, or a heartbeat. Sends the snapshot if the log no
+    /// longer has those entries (§7).
     /// </summary>
     private void Replicate(Follower follower)
     {
@@ -113,7 +113,10 @@ public sealed partial class RaftServer
         from.Reply(new AppendEntriesReply(CurrentTerm, true, request.PrevLogIndex, last, Round: request.Round));
     }
 
-    /// <summary>Whoever sends AppendEntries or a snapshot in this term leads it.</summary>
+    /// <summary>
+    /// Follows the sender of an AppendEntries or a snapshot, because only the term's leader sends
+    /// them.
+    /// </summary>
     private void FollowLeader(long term, NodeId leader)
     {
         SeeTerm(term);
@@ -166,8 +169,8 @@ public sealed partial class RaftServer
     }
 
     /// <summary>
-    /// A refusal with XTerm, XIndex and XLen of lecture 7, of which a leader without fast back-up
-    /// makes no use.
+    /// A refusal with lecture 7's XTerm, XIndex and XLen. A leader without fast backup ignores
+    /// them.
     /// </summary>
     private AppendEntriesReply Refusal(AppendEntries request)
     {
@@ -186,7 +189,7 @@ public sealed partial class RaftServer
         Answered(follower, reply.Round);
         if (reply.Success)
         {
-            // What was asked, not what has been sent since (Students' Guide).
+            // Count the entries in the request, not those sent since (Students' Guide).
             Matched(follower, Rules.IgnoreOldReplies ? reply.MatchIndex : follower.NextIndex - 1);
         }
         else if (reply.PrevLogIndex < follower.NextIndex && reply.PrevLogIndex > follower.MatchIndex)
@@ -212,7 +215,8 @@ public sealed partial class RaftServer
     }
 
     /// <summary>
-    /// The three cases of lecture 7; without fast back-up one entry at a time (§5.3).
+    /// Moves nextIndex back by the three cases of lecture 7; without fast backup, by one entry
+    /// (§5.3).
     /// </summary>
     private void GoBack(Follower follower, AppendEntriesReply reply)
     {
@@ -226,8 +230,8 @@ public sealed partial class RaftServer
     }
 
     /// <summary>
-    /// The largest N that a majority has and that is of the current term becomes commitIndex
-    /// (Figure 2, rules for leaders).
+    /// Sets commitIndex to the largest N that a majority has stored and that is from the current
+    /// term (Figure 2, rules for leaders).
     /// </summary>
     private void AdvanceCommitIndex()
     {

@@ -2,9 +2,7 @@ using Workbook.Sim;
 
 namespace Workbook.Raft;
 
-/// <summary>
-/// Changes of the group (§6), and the handing over of leadership (dissertation §3.10).
-/// </summary>
+/// <summary>Membership changes (§6), and leadership transfer (dissertation §3.10).</summary>
 public sealed partial class RaftServer
 {
     private NodeId? _transferTo;
@@ -12,14 +10,14 @@ public sealed partial class RaftServer
     private bool _hasHandedOver;
 
     /// <summary>
-    /// Asks for another set of servers; returns at once. Newcomers first get the log, without a
-    /// vote. Then a single server joins or leaves in one step (dissertation §4.1), and several
-    /// through a joint configuration (§6). A leader that is no longer in the group steps down at
-    /// the end.
+    /// Starts a change to another set of servers, and returns at once. Newcomers first copy the
+    /// log, without a vote. Then a single server joins or leaves in one step (dissertation §4.1);
+    /// several servers need a joint configuration (§6). A leader that is no longer in the group
+    /// steps down at the end, in <see cref="BecomeFollower"/>.
     /// </summary>
     /// <remarks>
-    /// While newcomers are still getting the log, another call puts its set in the place of the one
-    /// before: a newcomer may never answer.
+    /// While newcomers are still copying the log, a second call replaces the first, because a
+    /// newcomer may never answer.
     /// </remarks>
     /// <returns>False when this server does not lead, or the group is changing already.</returns>
     public bool ChangeServers(IEnumerable<NodeId> servers)
@@ -35,9 +33,9 @@ public sealed partial class RaftServer
     }
 
     /// <summary>
-    /// Hands the leadership to another server: it first gets all entries, and then stands for
-    /// election at once. Meanwhile no command is taken. After an election timeout in vain this
-    /// server leads on.
+    /// Transfers the leadership to another server, which first gets all entries and then starts an
+    /// election at once. Meanwhile this server accepts no commands. If the transfer takes longer
+    /// than an election timeout, this server continues to lead.
     /// </summary>
     /// <returns>False when this server does not lead, or the other is not in the group.</returns>
     public bool TransferLeadership(NodeId target)
@@ -80,7 +78,8 @@ public sealed partial class RaftServer
     }
 
     /// <summary>
-    /// Newcomers vote once they have what is committed; until then they only listen (§6).
+    /// Newcomers may vote once they have all committed entries. Until then they only copy the log
+    /// (§6).
     /// </summary>
     private void GoOnWithNewcomers()
     {
@@ -102,7 +101,8 @@ public sealed partial class RaftServer
         target.Except(Configuration.Servers).Count() + Configuration.Servers.Except(target).Count() <= 1;
 
     /// <summary>
-    /// C-old,new committed: C-new follows. C-new committed: who is not in it steps down (§6).
+    /// Once C-old,new is committed, the leader appends C-new. Once C-new is committed, a leader
+    /// that is not in it becomes a follower (§6).
     /// </summary>
     private void GoOnWithConfiguration()
     {
@@ -123,8 +123,8 @@ public sealed partial class RaftServer
     }
 
     /// <summary>
-    /// A server that its own log has put out of the group may still be needed to win, until that is
-    /// committed (dissertation §4.2.2).
+    /// Whether this server may start an election. A server whose own log removes it from the group
+    /// may still be needed as leader, until that change is committed (dissertation §4.2.2).
     /// </summary>
     private bool MayBeNeeded() =>
         Configuration.Contains(Self) || (Configuration.Servers.Count > 0 && !IsConfigurationCommitted());
@@ -145,9 +145,7 @@ public sealed partial class RaftServer
         if (Role == Role.Leader) FollowConfiguration();
     }
 
-    /// <summary>
-    /// The leader knows all others of the group, and those that are about to join.
-    /// </summary>
+    /// <summary>Keeps one <see cref="Follower"/> per other member and per newcomer.</summary>
     private void FollowConfiguration()
     {
         NodeId[] others = [.. Configuration.Servers.Union(_newcomers ?? []).Where(server => server != Self)];

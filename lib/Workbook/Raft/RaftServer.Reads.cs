@@ -17,13 +17,15 @@ public sealed partial class RaftServer
     private sealed record PendingRead(long Index, long Round, Action<bool> Answer);
 
     /// <summary>
-    /// Calls back when the service's own state may be read: with true when this server still led
-    /// after the read was asked and has applied all that was committed then, with false when it
-    /// lost its leadership first.
+    /// Calls back when the service may read its own state. The answer is true if this server still
+    /// led after the read arrived, and has applied everything that was committed then. It is false
+    /// if the server does not lead, or loses its leadership first.
     /// </summary>
-    /// <param name="mode">How leadership is confirmed; not <see cref="ReadMode.Log"/>, which needs
-    /// nothing but <see cref="Start(string)"/>.</param>
-    /// <param name="answer">May be called at once.</param>
+    /// <param name="mode">
+    /// The way to confirm leadership. <see cref="ReadMode.Log"/> is not allowed, because it only
+    /// needs <see cref="Start(string)"/>.
+    /// </param>
+    /// <param name="answer">The callback, which may be called at once.</param>
     public void Read(ReadMode mode, Action<bool> answer)
     {
         if (mode == ReadMode.Log)
@@ -40,7 +42,7 @@ public sealed partial class RaftServer
             return;
         }
 
-        // Until its own first entry is committed a new leader does not know what is (§8).
+        // A new leader does not know the commit index until its own first entry is committed (§8).
         var index = Rules.NoOpAtTermStart ? Math.Max(CommitIndex, _firstIndexOfTerm) : CommitIndex;
         if (mode == ReadMode.Lease && HasLease)
         {
@@ -57,10 +59,10 @@ public sealed partial class RaftServer
     }
 
     /// <summary>
-    /// Whether no other server can have been elected: a majority has answered a broadcast, and its
-    /// members grant no vote for the shortest election timeout from then on, by their own clocks,
-    /// which may run apart as far as the bound says. Whoever was told to take over may do so at any
-    /// time, however late it hears of it: after that there is no lease in this term.
+    /// Whether no other server can have been elected yet. A majority has answered a broadcast, and
+    /// its members then refuse to vote for the shortest election timeout. The lease is shorter than
+    /// that, because their clocks may drift. A leader that has sent TimeoutNow has no lease for the
+    /// rest of its term, because that message may arrive at any later time.
     /// </summary>
     public bool HasLease => Role == Role.Leader && !_hasHandedOver && _leaseFrom is { } from
         && Now - from < _options.ElectionTimeoutMin * (1 - _options.ClockDriftBound);

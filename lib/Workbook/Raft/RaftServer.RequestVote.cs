@@ -8,11 +8,11 @@ public sealed partial class RaftServer
     private readonly HashSet<NodeId> _votes = [];
     private bool _isPreVote;
 
-    /// <summary>Who has granted it a vote in its latest election.</summary>
+    /// <summary>The servers that have voted for this one in its latest election.</summary>
     public IReadOnlyCollection<NodeId> Votes => _votes;
 
     /// <summary>
-    /// Stands for election now, as if its election timeout had elapsed; a leader stays what it is.
+    /// Starts an election now, as if the election timeout had elapsed. A leader ignores the call.
     /// </summary>
     public void StandForElection()
     {
@@ -88,8 +88,9 @@ public sealed partial class RaftServer
     }
 
     /// <summary>
-    /// A server that has heard from a leader within the shortest election timeout answers no
-    /// candidate, unless the leader itself sent it (§6). A leader has heard from itself.
+    /// A server that has heard from a leader within the shortest election timeout refuses all
+    /// candidates, except one that the leader asked to take over (§6). A leader refuses as long as
+    /// a majority answers it.
     /// </summary>
     private bool IsHeldByLeader(RequestVote request) =>
         Rules.DenyVotesWhileLeaderIsHeard && !request.IsTransfer

@@ -9,7 +9,7 @@ public enum Role
     /// <summary>Answers leaders and candidates.</summary>
     Follower,
 
-    /// <summary>Stands for election.</summary>
+    /// <summary>Asks the other servers for their votes.</summary>
     Candidate,
 
     /// <summary>The leader accepts commands and replicates them.</summary>
@@ -35,11 +35,13 @@ public sealed partial class RaftServer : RaftPeer
     private string _snapshotConfiguration = "";
 
     /// <summary>A server that has not booted yet.</summary>
-    /// <param name="servers">The group it boots into; empty for one that is to be added to a
-    /// running group.</param>
+    /// <param name="servers">
+    /// The initial group; empty for a server that will be added to a running group.
+    /// </param>
     /// <param name="options">Timing and precautions.</param>
-    /// <param name="firstBoot">What is on its disk at its first boot, for scenes that begin in the
-    /// middle of a story.</param>
+    /// <param name="firstBoot">
+    /// The contents of its disk at the first boot, for scenes that begin in the middle of a story.
+    /// </param>
     public RaftServer(IEnumerable<NodeId> servers, RaftOptions? options = null, RaftState? firstBoot = null)
     {
         _options = (options ?? new RaftOptions()).Checked();
@@ -67,15 +69,17 @@ public sealed partial class RaftServer : RaftPeer
     /// <summary>The server's current role.</summary>
     public Role Role { get; private set; }
 
-    /// <summary>Who leads this term, as far as it knows.</summary>
+    /// <summary>The leader of the current term; null if this server does not know it.</summary>
     public NodeId? LeaderId { get; private set; }
 
-    /// <summary>What it knows of the others while it leads; empty otherwise.</summary>
+    /// <summary>
+    /// A leader's records of the other servers; empty on followers and candidates.
+    /// </summary>
     public IReadOnlyList<Follower> Followers => _followers;
 
     /// <summary>
-    /// All that it knows to be replicated, as one number: another one when any
-    /// <see cref="Follower.MatchIndex"/> is.
+    /// A hash of every <see cref="Follower.MatchIndex"/>, so that a checker notices changes
+    /// cheaply.
     /// </summary>
     internal long Matches
     {
@@ -130,8 +134,7 @@ public sealed partial class RaftServer : RaftPeer
         Configuration = LatestConfiguration();
         if (_snapshot is not null) ApplySnapshot(Log.SnapshotIndex, _snapshot);
 
-        // It may have promised its vote to a leader's lease, or heard from one, right before it
-        // crashed.
+        // Just before the crash, this server may have answered a leader whose lease depends on it.
         _leaderHeardAt = CurrentTerm > 0 ? Now : null;
         BecomeFollower(CurrentTerm);
         RestartElectionTimer();
@@ -178,6 +181,10 @@ public sealed partial class RaftServer : RaftPeer
         if (term > CurrentTerm) BecomeFollower(term);
     }
 
+    /// <summary>
+    /// Makes this server a follower of that term. A leader steps down here: when it sees a later
+    /// term (§5.1), or when it has committed its own removal from the group (§6).
+    /// </summary>
     private void BecomeFollower(long term)
     {
         var isNew = term != CurrentTerm || Role != Role.Follower;
@@ -199,7 +206,9 @@ public sealed partial class RaftServer : RaftPeer
         if (Rules.PersistVote) _disk.Flush();
     }
 
-    /// <summary>lastApplied follows commitIndex (Figure 2, rules for all servers).</summary>
+    /// <summary>
+    /// Applies entries until lastApplied reaches commitIndex (Figure 2, rules for all servers).
+    /// </summary>
     private void ApplyCommitted()
     {
         while (LastApplied < CommitIndex)
@@ -212,7 +221,7 @@ public sealed partial class RaftServer : RaftPeer
         AnswerReads();
     }
 
-    /// <summary>Since when the server waits to hear from a leader, and for how long.</summary>
+    /// <summary>The start and the length of the current election timeout.</summary>
     internal (Instant Since, TimeSpan Length) ElectionTimer => (_electionTimerSince, _electionTimeout);
 
     private void RestartElectionTimer()
@@ -224,8 +233,8 @@ public sealed partial class RaftServer : RaftPeer
     }
 
     /// <summary>
-    /// One alarm that looks whether the timeout has really elapsed, and sleeps on for what is left:
-    /// cheaper than an alarm taken back with each heartbeat.
+    /// Checks whether the timeout has really elapsed, and otherwise sleeps for the remaining time.
+    /// That is cheaper than cancelling an alarm at each heartbeat.
     /// </summary>
     private void WatchElectionTimer()
     {

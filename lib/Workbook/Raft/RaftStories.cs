@@ -7,7 +7,9 @@ namespace Workbook.Raft;
 /// </summary>
 public static partial class RaftStories
 {
-    /// <summary>Figure 2 and nothing more; elections are called by the story.</summary>
+    /// <summary>
+    /// The rules of Figure 2 alone, with timeouts so long that only the story starts elections.
+    /// </summary>
     internal static readonly RaftOptions Scripted = new()
     {
         ElectionTimeoutMin = 100.Seconds(),
@@ -16,7 +18,7 @@ public static partial class RaftStories
     };
 
     /// <summary>
-    /// Every message takes as long, so that what is counted does not hang on chance.
+    /// Every message takes the same time, so that counts do not depend on chance.
     /// </summary>
     internal static readonly NetworkOptions Even = new() { Delay = Delay.Constant(1.Milliseconds()) };
 
@@ -49,7 +51,7 @@ public static partial class RaftStories
     /// Boots servers with these logs, starts an election, and gives the winner time to repair the
     /// other logs.
     /// </summary>
-    /// <param name="logs">As the lecture writes them; the first is that of s1.</param>
+    /// <param name="logs">The logs in the lecture's notation, s1's first.</param>
     /// <param name="candidate">The server that starts the election.</param>
     /// <param name="term">The latest term that all have seen.</param>
     /// <param name="rules">The precautions; Figure 2 alone when left out.</param>
@@ -65,7 +67,7 @@ public static partial class RaftStories
     /// <param name="follower">S1's log: <c>4 5 5</c>, <c>4 4 4</c> or <c>4</c> in the lecture's
     /// cases.</param>
     /// <param name="leader">S2's log, <c>4 6 6 6</c> in the lecture.</param>
-    /// <param name="fast">Whether S1 says where its log parts (§5.3).</param>
+    /// <param name="fast">Whether S1 says where its log diverges (§5.3).</param>
     public static int RollBack(string follower, string leader = "4 6 6 6", bool fast = true) =>
         SentToS1(follower, leader, fast).Count;
 
@@ -81,9 +83,7 @@ public static partial class RaftStories
         return [.. sent.Select(record => record.Message).OfType<AppendEntries>()];
     }
 
-    /// <summary>
-    /// What is saved by saying where a log parts, for eleven entries that differ.
-    /// </summary>
+    /// <summary>Reports how many messages fast backup saves when eleven entries differ.</summary>
     internal static string CostOfGoingBack()
     {
         const string follower = "4 5 5 5 5 5 5 5 5 5 5 5", leader = "4 6 6 6 6 6 6 6 6 6 6 6";

@@ -5,22 +5,24 @@ using Workbook.Sim;
 namespace Workbook.Raft;
 
 /// <summary>
-/// A service on Raft that is written in records: what its clients ask stands in the log as a
-/// record, and its state in a snapshot as another one. What any such service owes its clients is
-/// here (lecture 7): who asked waits until the entry is applied, is answered with what came of it,
-/// and is sent away when this server has been deposed in between.
+/// A service on Raft whose commands and snapshots are records. This class does what every such
+/// service owes its clients (lecture 7). A client waits until its entry is applied, and then gets
+/// the result. If this server is deposed first, it tells the client to ask another server.
 /// </summary>
-/// <typeparam name="TCommand">What stands in the log; an abstract record where there are
-/// several.</typeparam>
-/// <typeparam name="TState">What stands in a snapshot.</typeparam>
+/// <typeparam name="TCommand">
+/// The commands in the log; an abstract record if there are several kinds.
+/// </typeparam>
+/// <typeparam name="TState">The state in a snapshot.</typeparam>
 /// <example><code>
 /// record Add(long Number) : Message;
 /// record Sum(long Total) : Message;
 /// class Adder : ReplicatedService&lt;Add, Sum&gt;
 /// {
 ///     protected override Sum State { get; set; } = new(0);
-///     protected override void Receive(Message message, Sender from) => Propose((Add)message, from);
-///     protected override Message Apply(long index, Add add) => State = new Sum(State.Total + add.Number);
+///     protected override void Receive(Message message, Sender from) =>
+///         Propose((Add)message, from);
+///     protected override Message Apply(long index, Add add) =>
+///         State = new Sum(State.Total + add.Number);
 ///     protected override Message AskAnother() => new Sum(-1);
 /// }
 /// </code></example>
@@ -28,8 +30,8 @@ public abstract class ReplicatedService<TCommand, TState> : ReplicatedService
     where TCommand : class
     where TState : class
 {
-    // All servers of a run are given the very text that one of them wrote, and soon after; it is
-    // read again only where it comes from a disk.
+    // All servers of a run soon receive the same string object that one of them wrote. This cache
+    // saves parsing it again; text from a disk is still parsed.
     [ThreadStatic]
     private static (string Line, TCommand Command)[]? _recent;
 
@@ -39,23 +41,23 @@ public abstract class ReplicatedService<TCommand, TState> : ReplicatedService
 
     private sealed record Waiting(string Line, long Term, Sender From);
 
-    /// <summary>The index up to which it has done what stands in the log.</summary>
+    /// <summary>The index of the last command that this service has applied.</summary>
     public long LastApplied { get; private set; }
 
-    /// <summary>How many clients it owes an answer.</summary>
+    /// <summary>The number of clients that are waiting for an answer.</summary>
     public int WaitingClients => _waiting.Count;
 
     /// <summary>
-    /// How many clients it sent away because the entry applied at their index was another, since it
-    /// booted.
+    /// The number of clients that were sent away since the boot because another entry was applied
+    /// at their index.
     /// </summary>
     public int Displaced { get; private set; }
 
-    /// <summary>How many snapshots it has taken its state from, since it booted.</summary>
+    /// <summary>The number of snapshots that this service has restored since the boot.</summary>
     public int Restores { get; private set; }
 
     /// <summary>
-    /// All that the commands have led to, for a snapshot; set, when this server starts from one.
+    /// The result of all commands so far. It is read to take a snapshot, and set to restore one.
     /// </summary>
     protected abstract TState State { get; set; }
 
@@ -66,39 +68,41 @@ public abstract class ReplicatedService<TCommand, TState> : ReplicatedService
     protected virtual long? MaxRaftState => null;
 
     /// <summary>
-    /// How often it looks whether it still leads the term in which its clients' commands went into
-    /// its log.
+    /// The interval at which the server checks that it still leads the term in which it logged its
+    /// clients' commands.
     /// </summary>
     protected virtual TimeSpan LookEvery => 100.Milliseconds();
 
     /// <summary>
-    /// Whether the entry applied at a client's index must be the one that was put there for it,
-    /// before the client is answered.
+    /// Whether the server checks that the entry applied at a client's index is that client's own,
+    /// before it answers.
     /// </summary>
     protected virtual bool ChecksEntry => true;
 
     /// <summary>
-    /// Who leads, as far as Raft says, for clients that are sent away; null when it does not know,
-    /// or that was this server.
+    /// The leader to which clients are redirected; null if Raft knows none, or names this server.
     /// </summary>
     protected NodeId? OtherLeader => Raft is RaftServer raft && raft.LeaderId != Self ? raft.LeaderId : null;
 
-    /// <summary>A command is committed: does it, on every server alike.</summary>
-    /// <returns>What the client is told that waits for it; only the server that put it into the log
-    /// has one.</returns>
+    /// <summary>
+    /// Executes a committed command. Every server must execute it in the same way.
+    /// </summary>
+    /// <returns>
+    /// The reply to the client. Only the server that logged the command sends it.
+    /// </returns>
     protected abstract Message Apply(long index, TCommand command);
 
     /// <summary>
-    /// What a client is told that must ask another server. Its command may be done all the same,
+    /// The answer to a client that has to ask another server. Its command may still be carried out,
     /// now or later.
     /// </summary>
     protected abstract Message AskAnother();
 
-    /// <summary>A command as pictures of the log show it: short.</summary>
+    /// <summary>A short label for a command, for pictures of the log.</summary>
     protected virtual string Label(TCommand command) => RecordText.Of(command);
 
     /// <summary>Puts a command into the log, if this server leads.</summary>
-    /// <returns>As <see cref="RaftPeer.Start(string)"/> does.</returns>
+    /// <returns>The same as <see cref="RaftPeer.Start(string)"/>.</returns>
     protected (long Index, long Term, bool IsLeader) Propose(TCommand command) => Raft.Start(Write(command));
 
     /// <summary>
@@ -114,13 +118,12 @@ public abstract class ReplicatedService<TCommand, TState> : ReplicatedService
         }
         else if (index <= LastApplied)
         {
-            // A group of one has applied it before Start came back.
+            // In a group of one, the command is applied before Start returns.
             from.Reply(_latest!);
         }
         else
         {
-            // A client that waits at the same index was there in an earlier term, and its entry is
-            // gone.
+            // A client that waits at the same index is from an earlier term, and its entry is gone.
             if (_waiting.Remove(index, out var displaced)) displaced.From.Reply(AskAnother());
             _waiting.Add(index, new Waiting(line, term, from));
             LookLater();
@@ -149,8 +152,8 @@ public abstract class ReplicatedService<TCommand, TState> : ReplicatedService
         Restores++;
         State = RecordText.Parse<TState>(state);
 
-        // What was waited for may be in the snapshot, and nobody here knows what came of it.
-        SendAway(_waiting.Where(one => one.Key <= index));
+        // The snapshot may cover a waiting client's command, but it does not hold the result.
+        SendAway(_waiting.Where(client => client.Key <= index));
     }
 
     /// <inheritdoc/>
@@ -174,14 +177,13 @@ public abstract class ReplicatedService<TCommand, TState> : ReplicatedService
         ref (_recent ??= new (string, TCommand)[256])[RuntimeHelpers.GetHashCode(line) & 255];
 
     /// <summary>
-    /// A server that leads no longer sends its clients away, lest they wait for what will never be
-    /// applied at their index.
+    /// A deposed leader sends its clients away, because their commands may never be applied.
     /// </summary>
     private void LookWhetherDeposed()
     {
         _isLooking = false;
         var (now, isLeader) = Raft.GetState();
-        SendAway(_waiting.Where(one => !isLeader || one.Value.Term != now));
+        SendAway(_waiting.Where(client => !isLeader || client.Value.Term != now));
         if (_waiting.Count > 0) LookLater();
     }
 
