@@ -191,7 +191,8 @@ public static class RaftPictures
     public static LogGrid Logs(this Simulation run, LogGrid? before = null)
     {
         var replicas = run.Nodes.Select(node => (node.Id.Name, Replica: node.Process as Replica));
-        var servers = replicas.Select(node => (node.Name, Raft: node.Replica?.Raft as RaftServer, node.Replica?.Service))
+        var servers = replicas
+            .Select(node => (node.Name, Raft: node.Replica?.Raft as RaftServer, node.Replica?.Service))
             .ToList();
         var leader = servers.Select(server => server.Raft)
             .Where(raft => raft?.Role == Role.Leader)
