@@ -4,8 +4,8 @@ using Workbook.Sim;
 namespace Workbook.KeyValue;
 
 /// <summary>
-/// A client of the store: it asks one server after the other until the one that leads has done what
-/// it wants.
+/// A client of the store. It tries one server after another until the leader has executed its
+/// request.
 /// </summary>
 public sealed class KeyValueClient : StoreClient
 {
@@ -15,8 +15,8 @@ public sealed class KeyValueClient : StoreClient
     private int _asked;
 
     /// <summary>A client that has not booted yet.</summary>
-    /// <param name="servers">Whom it can ask.</param>
-    /// <param name="options">How long it waits, and its precautions.</param>
+    /// <param name="servers">The servers that it can ask.</param>
+    /// <param name="options">Its timeouts and precautions.</param>
     public KeyValueClient(IReadOnlyList<NodeId> servers, KeyValueOptions? options = null)
         : base((options ?? new KeyValueOptions()).Checked().Client)
     {
@@ -41,7 +41,7 @@ public sealed class KeyValueClient : StoreClient
         return null;
     }
 
-    /// <summary>The server that is said to lead, or the next one.</summary>
+    /// <summary>The leader that the last reply named, or else the next server.</summary>
     private int Next(NodeId? leader)
     {
         for (var index = 0; index < _servers.Count; index++)

@@ -20,17 +20,22 @@ namespace Workbook.KeyValue;
 public sealed class KeyValueCluster : StoreCluster<KeyValueCluster>
 {
     /// <summary>Boots servers s1, s2… and clients c1, c2… at virtual time 0.</summary>
-    /// <param name="servers">How many servers; 3 survive one crash, 5 survive two.</param>
-    /// <param name="clients">How many clients.</param>
-    /// <param name="seed">Decides every draw of the run; a schedule may decide the order of its
-    /// events, too. 1 when left out.</param>
+    /// <param name="servers">The number of servers; 3 survive one crash, 5 survive two.</param>
+    /// <param name="clients">The number of clients.</param>
+    /// <param name="seed">
+    /// Decides every random choice of the run; a schedule may decide the order of its events, too.
+    /// 1 when left out.
+    /// </param>
     /// <param name="options">Timing, reads, snapshots, precautions.</param>
     /// <param name="rules">The store's precautions; those of <paramref name="options"/> when left
     /// out.</param>
-    /// <param name="network">How messages travel; about 1 ms each and no losses when left
-    /// out.</param>
-    /// <param name="script">What each client does on its own; nothing when left out.</param>
-    /// <param name="trace">How much of the run is kept; the whole of it when left out.</param>
+    /// <param name="network">
+    /// The network's delays and losses; about 1 ms and no losses when left out.
+    /// </param>
+    /// <param name="script">
+    /// The script that each client runs on its own; none when left out.
+    /// </param>
+    /// <param name="trace">The limit on the trace; the whole run is kept when left out.</param>
     public KeyValueCluster(
         int servers = 5,
         int clients = 3,
@@ -47,7 +52,7 @@ public sealed class KeyValueCluster : StoreCluster<KeyValueCluster>
         AddClients(clients, () => new KeyValueClient(Servers, Options), script);
     }
 
-    /// <summary>How it is set.</summary>
+    /// <summary>The store's settings.</summary>
     public KeyValueOptions Options { get; }
 
     /// <summary>The servers' lower layer.</summary>
@@ -79,13 +84,13 @@ public sealed class KeyValueCluster : StoreCluster<KeyValueCluster>
         return this;
     }
 
-    /// <summary>One line a server: role, log, and what stands under each key.</summary>
+    /// <summary>One line per server: its role, its term, and each key's value.</summary>
     public override string ToString() => string.Join("\n", Servers.Select(server => Run[server].IsUp
         ? $"{Raft[server],-26} {Words(this[server].Data)}"
         : $"{server}, down"));
 
     private static string Words(IReadOnlyDictionary<string, string> data) =>
-        data.Count == 0 ? "(nothing)" : string.Join("  ", data.Select(one => $"{one.Key}=“{one.Value}”"));
+        data.Count == 0 ? "(nothing)" : string.Join("  ", data.Select(pair => $"{pair.Key}=“{pair.Value}”"));
 
     private static Simulation Boot(
         int servers,

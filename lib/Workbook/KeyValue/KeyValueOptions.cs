@@ -4,7 +4,7 @@ using Workbook.Sim;
 
 namespace Workbook.KeyValue;
 
-/// <summary>How a key/value store is set: servers, clients, and Raft below.</summary>
+/// <summary>The settings of a key/value store: its servers, its clients, and Raft.</summary>
 public sealed record KeyValueOptions
 {
     /// <summary>The labs' timing, see <see cref="RaftOptions.Lab"/>.</summary>
@@ -16,7 +16,7 @@ public sealed record KeyValueOptions
     /// <summary>The store's precautions.</summary>
     public KeyValueRules Rules { get; init; } = KeyValueRules.All;
 
-    /// <summary>How gets are answered.</summary>
+    /// <summary>The way in which the leader answers gets.</summary>
     public ReadMode Reads { get; init; } = ReadMode.Log;
 
     /// <summary>
@@ -26,22 +26,21 @@ public sealed record KeyValueOptions
     public long? MaxRaftState { get; init; }
 
     /// <summary>
-    /// How often a server looks whether it still leads the term in which its clients' commands went
-    /// into its log.
+    /// The interval at which a server checks that it still leads the term in which it logged its
+    /// clients' commands.
     /// </summary>
     public TimeSpan LookEvery { get; init; } = 100.Milliseconds();
 
-    /// <summary>How long a client waits for a server before it asks the next.</summary>
+    /// <summary>The time that a client waits for one server before it asks the next.</summary>
     public TimeSpan RetryAfter { get; init; } = 250.Milliseconds();
 
     /// <summary>
-    /// How long a client rests when it has asked as many times as there are servers, and nobody
-    /// leads.
+    /// The time that a client pauses after it has made one try per server without finding a leader.
     /// </summary>
     public TimeSpan Rest { get; init; } = 50.Milliseconds();
 
     /// <summary>
-    /// After how long a client gives up on a request, without knowing what came of it; null is
+    /// The time after which a client gives up on a request, without knowing its outcome. Null means
     /// never, as in lab 3.
     /// </summary>
     public TimeSpan? Patience { get; init; }

@@ -6,12 +6,12 @@ using Workbook.Sim;
 namespace Workbook.KeyValue;
 
 /// <summary>
-/// The store's pictures. What clients saw is a history, and draws itself with its verdict:
+/// The store's pictures. The clients' history draws itself, with its verdict:
 /// <c>store.History.IsLinearizable()</c>.
 /// </summary>
 public static class KeyValuePictures
 {
-    /// <summary>How the store's messages are drawn, and Raft's below it.</summary>
+    /// <summary>The labels and colours of the store's messages, and of Raft's.</summary>
     internal static TraceView View { get; } = RaftPictures.View with
     {
         Title = "A key/value store",
@@ -25,7 +25,7 @@ public static class KeyValuePictures
     };
 
     /// <summary>
-    /// The share of reads that were answered by then, for each way to answer them.
+    /// Plots the fraction of reads that were answered within a given time, one curve per read mode.
     /// </summary>
     public static Figure Draw(this IEnumerable<ReadCost> costs)
     {

@@ -15,21 +15,21 @@ public sealed record KeyValueRules
     public static readonly KeyValueRules All = new();
 
     /// <summary>
-    /// A server answers when the command is committed and applied, not when it is in its log.
-    /// Without it: what was acknowledged is lost with the leader.
+    /// A server answers only after the command is committed and applied. Otherwise an acknowledged
+    /// write is lost with the leader.
     /// </summary>
     public bool ReplyAfterCommit { get; init; } = true;
 
     /// <summary>
-    /// A server that waits for an index looks whether the entry applied there is the one it put
-    /// there. Without it: a client whose command was overwritten by the next leader is told that
-    /// all is well, with somebody else's answer.
+    /// A server that waits for an index checks that the entry applied there is the one that it
+    /// logged. Otherwise a client whose command was overwritten by the next leader gets another
+    /// client's answer.
     /// </summary>
     public bool CheckEntryIsMine { get; init; } = true;
 
     /// <summary>
-    /// A request that is sent again keeps its number. Without it: to the servers it is another one,
-    /// and it is done twice.
+    /// A retry keeps the request's number. Otherwise the servers see a new request, and execute it
+    /// twice.
     /// </summary>
     public bool SameSequenceOnRetry { get; init; } = true;
 
@@ -39,21 +39,21 @@ public sealed record KeyValueRules
     public bool DuplicateTable { get; init; } = true;
 
     /// <summary>
-    /// The table is looked at when a command is applied, not only when a request comes in. Without
-    /// it: a request that comes again before the first one is applied is in the log twice, and
-    /// is done twice.
+    /// A server checks the duplicate table when it applies a command, not only when a request
+    /// arrives. Otherwise a retry that arrives before the first copy is applied enters the log too,
+    /// and both are executed.
     /// </summary>
     public bool CheckWhenApplied { get; init; } = true;
 
     /// <summary>
-    /// The table holds the reply too. Without it: a request that comes again is told that it was
-    /// done, but not its result.
+    /// The duplicate table holds the reply, too. Otherwise a retry learns that its request was
+    /// executed, but not the result.
     /// </summary>
     public bool RememberReply { get; init; } = true;
 
     /// <summary>
-    /// A snapshot holds the table of duplicates as well as the data. Without it: a server that
-    /// starts from a snapshot does things again.
+    /// A snapshot holds the duplicate table as well as the data. Otherwise a server that starts
+    /// from a snapshot executes retries again.
     /// </summary>
     public bool DuplicateTableInSnapshot { get; init; } = true;
 

@@ -30,9 +30,9 @@ public static class KeyValueScenes
     /// run fails if the clients' history is not linearizable, a property of Figure 3 is violated,
     /// or a client is still waiting for an answer at the end.
     /// </summary>
-    /// <param name="schedule">Decides the run; a seed is one.</param>
+    /// <param name="schedule">Decides the run; you can pass a seed.</param>
     /// <param name="rules">The store's precautions.</param>
-    /// <param name="raftRules">Raft's.</param>
+    /// <param name="raftRules">Raft's precautions.</param>
     /// <param name="options">Timing, reads, snapshots.</param>
     public static SceneRun Workload(
         Schedule schedule, KeyValueRules? rules = null, RaftRules? raftRules = null, KeyValueOptions? options = null) =>
@@ -41,8 +41,8 @@ public static class KeyValueScenes
             DrawNetwork(schedule.Seed));
 
     /// <summary>
-    /// The same with a network that loses and doubles a tenth of the messages, one key, and clients
-    /// who do little but append: each append must be in the end exactly once.
+    /// Like <see cref="Workload"/>, but the network loses and duplicates a tenth of the messages,
+    /// and the clients get and append to one key. Each append must take effect exactly once.
     /// </summary>
     public static SceneRun Appends(Schedule schedule, KeyValueRules? rules = null, KeyValueOptions? options = null) =>
         Run(schedule, rules, null, options ?? DrawOptions(schedule.Seed), AppendsToOneKey, Lossy);
@@ -60,13 +60,12 @@ public static class KeyValueScenes
     }
 
     /// <summary>
-    /// Reads that are not in the log, in the run of <see cref="Workload"/>, mostly gets, with more
-    /// crashes.
+    /// Like <see cref="Workload"/>, but mostly with gets, which may bypass the log.
     /// </summary>
-    /// <param name="schedule">Decides the run; a seed is one.</param>
-    /// <param name="reads">How the leader makes sure that it leads.</param>
+    /// <param name="schedule">Decides the run; you can pass a seed.</param>
+    /// <param name="reads">The way in which the leader confirms that it still leads.</param>
     /// <param name="rules">The store's precautions.</param>
-    /// <param name="raftRules">Raft's.</param>
+    /// <param name="raftRules">Raft's precautions.</param>
     public static SceneRun Reads(
         Schedule schedule, ReadMode reads, KeyValueRules? rules = null, RaftRules? raftRules = null)
     {
@@ -78,11 +77,11 @@ public static class KeyValueScenes
     }
 
     /// <summary>
-    /// The run of <see cref="Workload"/> on disks that fail, fill up and flip bits: a server halts
-    /// rather than promise what it cannot keep, and one that finds its journal damaged never comes
-    /// back. Bits flip on two of the five, so that a majority is left.
+    /// Like <see cref="Workload"/>, but the disks fail, fill up and flip bits. A server halts
+    /// rather than acknowledge a write that it cannot persist. A server with a damaged journal
+    /// never comes back, so bits flip on only two of the five servers.
     /// </summary>
-    /// <param name="schedule">Decides the run; a seed is one.</param>
+    /// <param name="schedule">Decides the run; you can pass a seed.</param>
     /// <param name="rules">The store's precautions.</param>
     public static SceneRun BadDisks(Schedule schedule, KeyValueRules? rules = null)
     {
@@ -136,7 +135,7 @@ public static class KeyValueScenes
     }
 
     /// <summary>
-    /// The run of <see cref="Appends"/> without snapshots, for whoever wants its whole log.
+    /// The run of <see cref="Appends"/> without snapshots, so that the whole log can be read.
     /// </summary>
     internal static KeyValueCluster AppendsInOneLog(ulong seed)
     {

@@ -5,27 +5,25 @@ using Workbook.Sim;
 namespace Workbook.KeyValue;
 
 /// <summary>
-/// A client's entry in the table of duplicates: its last request that was done, and what came of
-/// it.
+/// A client's entry in the duplicate table: its last executed request, and the reply.
 /// </summary>
 /// <param name="Sequence">The number of the request.</param>
 /// <param name="Reply">The reply.</param>
 public sealed record Session(long Sequence, KeyValueReply Reply);
 
 /// <summary>
-/// What a server's snapshot holds (lab 3B). A server that starts from one must know which requests
-/// are in it, so the table of duplicates is part of the state.
+/// The contents of a server's snapshot (lab 3B). A server that starts from a snapshot must know
+/// which requests it covers, so the duplicate table is part of the state.
 /// </summary>
-/// <param name="Data">What stands under each key.</param>
-/// <param name="Sessions">The table of duplicates, by client; null when it is left out.</param>
+/// <param name="Data">The value of each key.</param>
+/// <param name="Sessions">The duplicate table, by client; null when it is left out.</param>
 public sealed record KeyValueState(
     IReadOnlyDictionary<string, string> Data, IReadOnlyDictionary<string, Session>? Sessions = null);
 
 /// <summary>
-/// A server of the key/value store: the service above Raft (lab 3). Requests go into the log; when
-/// their entry is applied, on every server alike, they are done and the server that put them there
-/// answers. The table of duplicates sees to it that each is done once, however often it stands in
-/// the log.
+/// A server of the key/value store: the service above Raft (lab 3). Each request goes into the log.
+/// Every server executes it when its entry is applied, and the server that logged it replies. The
+/// duplicate table ensures that a request is executed once, even if it is in the log several times.
 /// </summary>
 public sealed class KeyValueServer : ReplicatedService<KeyValueRequest, KeyValueState>
 {
@@ -36,14 +34,14 @@ public sealed class KeyValueServer : ReplicatedService<KeyValueRequest, KeyValue
     /// <summary>A server that has not booted yet.</summary>
     public KeyValueServer(KeyValueOptions? options = null) => _options = (options ?? new KeyValueOptions()).Checked();
 
-    /// <summary>What stands under each key, by key.</summary>
+    /// <summary>The value of each key, sorted by key.</summary>
     public IReadOnlyDictionary<string, string> Data => _data;
 
-    /// <summary>The table of duplicates, by client.</summary>
+    /// <summary>The duplicate table, by client.</summary>
     public IReadOnlyDictionary<string, Session> Sessions => _sessions;
 
     /// <summary>
-    /// How many commands stood in its log again and were not done again, since it booted.
+    /// The number of duplicate commands in the log that this server has skipped since it booted.
     /// </summary>
     public int Repeats { get; private set; }
 
@@ -88,7 +86,7 @@ public sealed class KeyValueServer : ReplicatedService<KeyValueRequest, KeyValue
             Propose(request, from);
     }
 
-    /// <summary>Does what a committed command asks for, unless it was done before.</summary>
+    /// <summary>Executes a committed command, unless it is a duplicate.</summary>
     protected override Message Apply(long index, KeyValueRequest request)
     {
         if (Rules.CheckWhenApplied && ReplyToDuplicate(request) is { } known)
@@ -119,8 +117,8 @@ public sealed class KeyValueServer : ReplicatedService<KeyValueRequest, KeyValue
     }
 
     /// <summary>
-    /// What is known of a request that comes again; null of a new one. Of a client that has gone on
-    /// since, nobody waits for an answer.
+    /// The reply to a duplicate request; null for a new request. If the client has sent a later
+    /// request since, nobody waits for the reply.
     /// </summary>
     private Message? ReplyToDuplicate(KeyValueRequest request) =>
         !_sessions.TryGetValue(request.ClientId, out var session) || request.Sequence > session.Sequence ? null
@@ -128,13 +126,11 @@ public sealed class KeyValueServer : ReplicatedService<KeyValueRequest, KeyValue
         : AskAnother();
 
     /// <summary>
-    /// What will come of a request if nothing comes in between; of a get, what comes of it now.
+    /// The reply that the request would get if it were executed now. Nothing is changed.
     /// </summary>
     private KeyValueReply Foreseen(KeyValueRequest request) => request.On(_data.GetValueOrDefault(request.Key)).Reply;
 
-    /// <summary>
-    /// A get that is not an entry of the log (lecture 7, end; extended paper §8).
-    /// </summary>
+    /// <summary>Answers a get without a log entry (end of lecture 7; extended paper §8).</summary>
     private void ReadConfirmed(Get get, Sender from)
     {
         if (Raft is not RaftServer raft)

@@ -13,9 +13,10 @@ public static class KeyValueStories
     /// three servers elect a new leader, and c2 changes x from <c>old</c> to <c>new</c>. Then c1
     /// reads x.
     /// </summary>
-    /// <param name="reads">How gets are answered.</param>
-    /// <param name="confirmGets">Off: the server answers from its own table because it believes to
-    /// lead.</param>
+    /// <param name="reads">The way in which the leader answers gets.</param>
+    /// <param name="confirmGets">
+    /// If false, a server answers from its own table because it believes that it leads.
+    /// </param>
     public static SceneRun DeposedLeader(ReadMode reads = ReadMode.Log, bool confirmGets = true)
     {
         var rules = KeyValueRules.All with { ConfirmGets = confirmGets };
@@ -54,15 +55,17 @@ public static class KeyValueStories
     }
 
     /// <summary>
-    /// A command in the log of a leader that is cut off: the next leader puts another one at that
-    /// index. When the old leader is back it applies that one there, and its client waits. Broken
-    /// when the client is told that its own put is done.
+    /// A leader logs c1's put while it is cut off, and the next leader commits another put at the
+    /// same index. The old leader returns and applies that entry while c1 is waiting. The run fails
+    /// if c1 hears that its own put is done.
     /// </summary>
-    /// <param name="checkEntryIsMine">Off: the server answers whoever waits for the index.</param>
+    /// <param name="checkEntryIsMine">
+    /// If false, the server answers any client that waits for the index.
+    /// </param>
     public static SceneRun OtherEntryAtMyIndex(bool checkEntryIsMine = true)
     {
-        // As in the labs a new leader begins without an empty entry, so that its first command
-        // comes to stand where the old one's stood.
+        // As in the labs, a new leader adds no empty entry. So its first command gets the same
+        // index as the old leader's.
         var raft = new RaftOptions { Rules = RaftRules.All with { NoOpAtTermStart = false } };
         var options = new KeyValueOptions { Raft = raft, LookEvery = 10.Seconds() };
         var store = new KeyValueCluster(
@@ -83,10 +86,12 @@ public static class KeyValueStories
     /// run fails if the read is stale, which requires a slower clock than
     /// <see cref="RaftOptions.ClockDriftBound"/> allows.
     /// </summary>
-    /// <param name="schedule">Decides the run; a seed is one.</param>
-    /// <param name="slow">By how much the leader's clock is slow: 0.3 counts 70 ms while 100 ms
-    /// pass.</param>
-    /// <param name="reads">How the leader makes sure that it leads.</param>
+    /// <param name="schedule">Decides the run; you can pass a seed.</param>
+    /// <param name="slow">
+    /// The fraction by which the leader's clock is slow: with 0.3, it counts 70 ms while 100 ms
+    /// pass.
+    /// </param>
+    /// <param name="reads">The way in which the leader confirms that it still leads.</param>
     public static SceneRun SlowClock(Schedule schedule, double slow, ReadMode reads = ReadMode.Lease)
     {
         if (slow is < 0 or >= 1)
@@ -123,18 +128,18 @@ public static class KeyValueStories
     /// <summary>
     /// The same with a clock that is slow by as much as the lease allows for, or by far more.
     /// </summary>
-    /// <param name="schedule">Decides the run; a seed is one.</param>
+    /// <param name="schedule">Decides the run; you can pass a seed.</param>
     /// <param name="withinBound">Off: the leader's clock counts 60 ms while 100 ms pass.</param>
     public static SceneRun SlowClock(Schedule schedule, bool withinBound) =>
         SlowClock(schedule, withinBound ? 0.1 : 0.4);
 
     /// <summary>
-    /// What a lease rests on: servers that hear their leader vote for nobody else (§6). One server
-    /// is cut off from the leader, and from nobody else; it stands for election while the others
-    /// hear the leader well. c2 writes to whoever that server makes of itself, and c1 reads from
-    /// the leader. Broken when a read is stale.
+    /// A lease relies on a promise: servers that hear their leader vote for nobody else (§6). Here
+    /// one server is cut off from the leader only, and starts elections while the others still hear
+    /// the leader. c2 sends its writes to that server, and c1 reads from the leader. The run fails
+    /// if a read is stale.
     /// </summary>
-    /// <param name="schedule">Decides the run; a seed is one.</param>
+    /// <param name="schedule">Decides the run; you can pass a seed.</param>
     /// <param name="denyVotes">Off: the others vote at once, and do not wait until the lease is
     /// over.</param>
     public static SceneRun BrokenPromise(Schedule schedule, bool denyVotes = true)
@@ -187,10 +192,10 @@ public static class KeyValueStories
     private static void Answered(KeyValueCluster store) =>
         store.Run.Eventually(Guarantee.Answered, store.Unanswered, within: TimeSpan.Zero);
 
-    private static void CutOff(KeyValueCluster store, NodeId one, NodeId other)
+    private static void CutOff(KeyValueCluster store, NodeId server, NodeId other)
     {
-        store.Run.Network.Cut(one, other);
-        store.Run.Network.Cut(other, one);
+        store.Run.Network.Cut(server, other);
+        store.Run.Network.Cut(other, server);
     }
 
     private static SceneRun Told(KeyValueCluster store, string met) => store.Play(_ => { }) with { Met = [met] };

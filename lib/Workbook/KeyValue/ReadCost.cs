@@ -8,18 +8,20 @@ namespace Workbook.KeyValue;
 /// <summary>
 /// The cost of a read, depending on how the leader answers it, and the speed of writes.
 /// </summary>
-/// <param name="Mode">How the leader makes sure that it leads.</param>
-/// <param name="Times">From a client's request to its answer, one a read.</param>
-/// <param name="Messages">Messages for one read, those of the client included, and without the
-/// heartbeats that would have been sent anyway.</param>
-/// <param name="LogBytes">How much one read adds to the leader's log on the disk.</param>
+/// <param name="Mode">The way in which the leader confirms that it still leads.</param>
+/// <param name="Times">The time from a client's request to its answer, one per read.</param>
+/// <param name="Messages">
+/// The messages per read, including the client's, but without the heartbeats that would have been
+/// sent anyway.
+/// </param>
+/// <param name="LogBytes">The bytes that one read adds to the leader's log on disk.</param>
 [TypeFormatterSource]
 public sealed record ReadCost(ReadMode Mode, IReadOnlyList<TimeSpan> Times, double Messages, double LogBytes) : IDisplay
 {
     /// <summary>The mean time per read.</summary>
     public TimeSpan Mean => new((long)Times.Average(time => time.Ticks));
 
-    /// <summary>As a person would say it.</summary>
+    /// <summary>The read mode in words.</summary>
     public string Name => Mode switch
     {
         ReadMode.Log => "through the log",
@@ -31,8 +33,8 @@ public sealed record ReadCost(ReadMode Mode, IReadOnlyList<TimeSpan> Times, doub
     /// Measures one client that reads one key repeatedly from five servers. A message takes 0.5 to
     /// 1.5 ms.
     /// </summary>
-    /// <param name="mode">How the leader makes sure that it leads.</param>
-    /// <param name="reads">How many reads, 1 or more.</param>
+    /// <param name="mode">The way in which the leader confirms that it still leads.</param>
+    /// <param name="reads">The number of reads, 1 or more.</param>
     /// <param name="seed">Decides the run.</param>
     public static ReadCost Measure(ReadMode mode, int reads = 500, ulong seed = 1)
     {
@@ -56,10 +58,10 @@ public sealed record ReadCost(ReadMode Mode, IReadOnlyList<TimeSpan> Times, doub
     }
 
     /// <summary>
-    /// How many requests one client gets done between two heartbeats, one after the other, with the
-    /// labs' timing (TestSpeed asks for at least 3).
+    /// Measures how many requests one client completes per heartbeat interval, one at a time, with
+    /// the labs' timing. TestSpeed requires at least 3.
     /// </summary>
-    /// <param name="requests">How many appends, 1 or more.</param>
+    /// <param name="requests">The number of appends, 1 or more.</param>
     /// <param name="seed">Decides the run.</param>
     public static double RequestsPerHeartbeat(int requests = 1000, ulong seed = 1)
     {
