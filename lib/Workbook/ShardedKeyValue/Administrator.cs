@@ -3,7 +3,7 @@ using Workbook.Sim;
 
 namespace Workbook.ShardedKeyValue;
 
-/// <summary>A client of the controller: it brings groups in and takes them out.</summary>
+/// <summary>A client of the controller, which adds and removes groups.</summary>
 public sealed class Administrator : GroupClient<Administrator>
 {
     private Task _last = Task.CompletedTask;
@@ -11,27 +11,27 @@ public sealed class Administrator : GroupClient<Administrator>
 
     /// <summary>A client that has not booted yet.</summary>
     /// <param name="controller">The controller's servers.</param>
-    /// <param name="groups">The groups that it may bring in.</param>
+    /// <param name="groups">The groups that it may add.</param>
     public Administrator(IReadOnlyList<NodeId> controller, IReadOnlyList<Group>? groups = null)
         : base(ShardController.At(controller), 1.Hours(), 100.Milliseconds()) => Groups = groups ?? [];
 
-    /// <summary>The groups that it may bring in.</summary>
+    /// <summary>The groups that it may add.</summary>
     public IReadOnlyList<Group> Groups { get; }
 
     /// <summary>Whether it waits for the controller.</summary>
     public bool IsBusy => !_last.IsCompleted;
 
-    /// <summary>These groups are there from now on, and get their share.</summary>
+    /// <summary>Adds these groups, and gives them their share of the shards.</summary>
     /// <returns>The latest configuration, once the change is made.</returns>
     public Task<Configuration> Join(params IReadOnlyList<Group> groups) =>
         Ask(new Join(UniqueName, ++_sequence, groups));
 
-    /// <summary>These groups go; the others get what they had.</summary>
+    /// <summary>Removes these groups, and gives their shards to the others.</summary>
     /// <returns>The latest configuration, once the change is made.</returns>
     public Task<Configuration> Leave(params IReadOnlyList<GroupId> groups) =>
         Ask(new Leave(UniqueName, ++_sequence, groups));
 
-    /// <summary>This group owns that shard, until the next Join or Leave.</summary>
+    /// <summary>Assigns a shard to a group, until the next Join or Leave.</summary>
     /// <returns>The latest configuration, once the change is made.</returns>
     public Task<Configuration> Move(int shard, GroupId group) => Ask(new Move(UniqueName, ++_sequence, shard, group));
 

@@ -30,7 +30,7 @@ public sealed record Group(GroupId Id, IReadOnlyList<NodeId> Servers)
 /// <summary>An assignment of shards to groups, valid from one change to the next.</summary>
 /// <param name="Num">Its number, from 0.</param>
 /// <param name="Shards">For each of the ten shards the group that owns it.</param>
-/// <param name="Groups">The groups there are, by number.</param>
+/// <param name="Groups">The groups that have joined, sorted by number.</param>
 public sealed record Configuration(long Num, IReadOnlyList<GroupId> Shards, IReadOnlyList<Group> Groups) : Message
 {
     /// <summary>Keys are divided into that many shards.</summary>
@@ -45,9 +45,9 @@ public sealed record Configuration(long Num, IReadOnlyList<GroupId> Shards, IRea
     /// </summary>
     public static int ShardOf(string key) => key.Length == 0 ? 0 : key[0] % ShardCount;
 
-    /// <summary>The servers of a group; none when it is not there.</summary>
+    /// <summary>The servers of a group; none if the group is not in this configuration.</summary>
     public IReadOnlyList<NodeId> ServersOf(GroupId group) =>
-        Groups.FirstOrDefault(one => one.Id == group)?.Servers ?? [];
+        Groups.FirstOrDefault(joined => joined.Id == group)?.Servers ?? [];
 
     /// <summary>The servers of the group that owns a key.</summary>
     public IReadOnlyList<NodeId> ServersOf(string key) => ServersOf(Shards[ShardOf(key)]);

@@ -5,11 +5,12 @@ using Workbook.Sim;
 namespace Workbook.ShardedKeyValue;
 
 /// <summary>
-/// The driven design's place for configurations: a small key/value store on one disk. It knows
-/// nothing of shards. Under <c>current</c> stands the configuration that counts, under <c>next</c>
-/// the one that somebody is moving shards for; when nobody is, both are the same.
+/// Stores the configurations of the driven design: a small key/value store on one disk, which knows
+/// nothing about shards. The key <c>current</c> holds the configuration in force. The key
+/// <c>next</c> holds the one that a mover is working towards. Both are equal while no shards are
+/// moving.
 /// </summary>
-/// <param name="first">What stands there in the beginning.</param>
+/// <param name="first">The initial value of both keys.</param>
 public sealed class ConfigurationStore(Configuration first) : ReplicatedService<KeyValueRequest, ShardContents>
 {
     internal const string Current = "current", Next = "next";
@@ -26,7 +27,9 @@ public sealed class ConfigurationStore(Configuration first) : ReplicatedService<
         set => _texts = new Shard(ShardState.Served, value);
     }
 
-    /// <summary>Clients ask for the configuration that counts, as they ask a controller.</summary>
+    /// <summary>
+    /// Answers a client's query with the current configuration, as a controller would.
+    /// </summary>
     protected override void Receive(Message message, Sender from)
     {
         if (message is Query) from.Reply(RecordText.Parse<Configuration>(_texts.Contents.Data[Current]));

@@ -24,14 +24,19 @@ public sealed class DrivenCluster : StoreCluster<DrivenCluster>
     /// <summary>
     /// Boots the whole cluster. All groups have already joined and own their share of the shards.
     /// </summary>
-    /// <param name="groups">How many groups, from 1 on: their servers are 1a, 1b, 1c, 2a…</param>
-    /// <param name="clients">How many clients: c1, c2…</param>
-    /// <param name="seed">Decides every draw of the run. 1 when left out.</param>
+    /// <param name="groups">
+    /// The number of groups, 1 or more. Their servers are 1a, 1b, 1c, 2a…
+    /// </param>
+    /// <param name="clients">The number of clients: c1, c2…</param>
+    /// <param name="seed">Decides every random choice of the run; 1 when left out.</param>
     /// <param name="rules">The precautions.</param>
-    /// <param name="network">How messages travel; about 1 ms each and no losses when left
-    /// out.</param>
-    /// <param name="replicas">How many servers each group has, 1 to 9.</param>
-    /// <param name="script">What each client does on its own; nothing when left out.</param>
+    /// <param name="network">
+    /// The network's delays and losses; about 1 ms and no losses when left out.
+    /// </param>
+    /// <param name="replicas">The number of servers per group, 1 to 9.</param>
+    /// <param name="script">
+    /// The script that each client runs on its own; none when left out.
+    /// </param>
     public DrivenCluster(
         int groups = 3,
         int clients = 3,
@@ -75,7 +80,7 @@ public sealed class DrivenCluster : StoreCluster<DrivenCluster>
     public override IReadOnlyList<NodeId> Servers => [.. Groups.SelectMany(group => group.Servers)];
 
     /// <summary>
-    /// How many orders groups have refused, because another mover had taken over.
+    /// The number of orders that groups have refused because another mover had taken over.
     /// </summary>
     public int Refused => Servers.Sum(server => Run[server].IsUp ? this[server].Refused : 0);
 
@@ -98,10 +103,12 @@ public sealed class DrivenCluster : StoreCluster<DrivenCluster>
 
     /// <summary>Starts a script on a mover. The script continues as the simulation runs.</summary>
     public DrivenCluster Begin(NodeId mover, Func<ShardMover, Task> script) =>
-        Tell<ShardMover>(mover, one => one.Do(script));
+        Tell<ShardMover>(mover, process => process.Do(script));
 
     /// <summary>Runs a script on a mover until the script finishes.</summary>
-    /// <exception cref="TimeoutException">It was not in 10 s of virtual time.</exception>
+    /// <exception cref="TimeoutException">
+    /// The script did not finish in 10 s of virtual time.
+    /// </exception>
     public DrivenCluster Drive(NodeId mover, Func<ShardMover, Task> script) => Finish(mover, script, 10.Seconds())
         ? this : throw new TimeoutException(
             $"{mover} has not finished in 10 s: can it reach the store, and most servers of both groups?");
@@ -114,7 +121,7 @@ public sealed class DrivenCluster : StoreCluster<DrivenCluster>
         new(mover, $"move x's shard to group {to}", async process =>
             await ((ShardMover)process).Move(Configuration.ShardOf("x"), to) ? "done" : "another mover has taken over");
 
-    /// <summary>One line a server: the shards that it serves.</summary>
+    /// <summary>One line per server, with the shards that it serves.</summary>
     public override string ToString() => string.Join("\n", Servers.Select(server => Run[server].IsUp
         ? $"{server}: {string.Join(" ", this[server].Shards.Index().Where(one => one.Item.State == ShardState.Served).Select(one => one.Index))}"
         : $"{server}, down"));

@@ -15,20 +15,20 @@ public sealed record DrivenRules
     public bool FenceByNumber { get; init; } = true;
 
     /// <summary>
-    /// A mover writes down what it will do before it does it. Without it: when it dies, nobody
-    /// knows where a frozen shard was going.
+    /// A mover stores its plan before it moves a shard. Otherwise nobody knows where a frozen shard
+    /// was going when the mover dies.
     /// </summary>
     public bool StoreNextFirst { get; init; } = true;
 
     /// <summary>
-    /// A mover replaces the configuration that it has read, and no other. Without it: two movers
-    /// make two configurations of one number.
+    /// A mover replaces only the configuration that it has read. Otherwise two movers make two
+    /// configurations with the same number.
     /// </summary>
     public bool PostByVersionedPut { get; init; } = true;
 
     /// <summary>
-    /// A client that finds another version after an earlier try says that it does not know. Without
-    /// it: it says that its put was not done, and it was.
+    /// A client whose retry finds another version reports an unknown outcome. Otherwise it reports
+    /// that its put failed, although an earlier try succeeded.
     /// </summary>
     public bool RememberEarlierTry { get; init; } = true;
 

@@ -5,7 +5,7 @@ using Workbook.Sim;
 namespace Workbook.ShardedKeyValue;
 
 /// <summary>
-/// Movers that die, are cut off, and meet, while clients write to x, which is in shard 0.
+/// Movers die, are cut off, or compete, while clients write to x, which is in shard 0.
 /// </summary>
 public static class DrivenScenes
 {
@@ -16,7 +16,7 @@ public static class DrivenScenes
     /// m1 is cut off while it moves x to group 2. m2 finishes that, and moves x back to group 1.
     /// Then m1 is heard again.
     /// </summary>
-    /// <param name="schedule">Decides the run; a seed is one.</param>
+    /// <param name="schedule">Decides the run; you can pass a seed.</param>
     /// <param name="rules">The precautions.</param>
     public static SceneRun DeposedMover(Schedule schedule, DrivenRules? rules = null) =>
         Play(schedule, rules, (store, random) =>
@@ -27,7 +27,9 @@ public static class DrivenScenes
                 .RunFor(200.Milliseconds())
                 .Heal());
 
-    /// <summary>m1 dies on the way of x to group 2; later m2 looks for what was begun.</summary>
+    /// <summary>
+    /// m1 dies while it moves x to group 2. Later, m2 looks for the unfinished move.
+    /// </summary>
     /// <inheritdoc cref="DeposedMover"/>
     public static SceneRun DyingMover(Schedule schedule, DrivenRules? rules = null) =>
         Play(schedule, rules, (store, random) =>
@@ -49,8 +51,8 @@ public static class DrivenScenes
         new NetworkOptions { Delay = Delay.Uniform(1.Milliseconds(), 20.Milliseconds()) });
 
     /// <summary>
-    /// Groups of three servers; movers change whatever they like, crash and are cut off, servers
-    /// crash, and messages get lost.
+    /// Movers make random changes, crash and are cut off. Each group has three servers, which crash
+    /// too, and messages get lost.
     /// </summary>
     /// <inheritdoc cref="DeposedMover"/>
     public static SceneRun EverythingAtOnce(Schedule schedule, DrivenRules? rules = null)
@@ -84,16 +86,16 @@ public static class DrivenScenes
         store.Run.SometimesInTheEnd("a mover was refused", () => store.Refused > 0);
         store.Run.SometimesInTheEnd(
             "a put of which nobody knows whether it was done",
-            () => store.History.Operations.Any(one => one.Outcome == Outcome.Unknown));
+            () => store.History.Operations.Any(operation => operation.Outcome == Outcome.Unknown));
         while (store.Run.Now.SinceStart < Length && !store.Run.IsCutOff)
         {
             var (mover, group, shard, kind) =
                 (random.Pick(store.Movers), random.Pick(store.Groups), random.Next(2) * 5, random.Next(4));
-            store.Restart(mover).Begin(mover, one => kind switch
+            store.Restart(mover).Begin(mover, process => kind switch
             {
-                0 => one.Join(group),
-                1 when group.Id != 1 => one.Leave(group.Id),
-                _ => one.Move(shard, group.Id),
+                0 => process.Join(group),
+                1 when group.Id != 1 => process.Leave(group.Id),
+                _ => process.Move(shard, group.Id),
             });
             store.RunFor(random.Next(5.Milliseconds(), 80.Milliseconds()));
             if (random.Chance(0.3)) store.Crash(mover);

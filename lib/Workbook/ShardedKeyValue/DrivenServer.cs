@@ -4,10 +4,12 @@ using Workbook.Sim;
 
 namespace Workbook.ShardedKeyValue;
 
-/// <summary>What a snapshot of a driven group's server holds.</summary>
+/// <summary>The snapshot of a server in the driven design.</summary>
 /// <param name="Shards">The ten shards.</param>
-/// <param name="Obeyed">For each of them the highest configuration for which an order was obeyed.
-/// It stays when the shard has gone.</param>
+/// <param name="Obeyed">
+/// For each shard, the highest configuration number of any order that was obeyed. It is kept after
+/// the shard has left.
+/// </param>
 public sealed record DrivenServerState(IReadOnlyList<StoredShard> Shards, IReadOnlyList<long> Obeyed);
 
 /// <summary>
@@ -40,8 +42,7 @@ public sealed class DrivenServer : ReplicatedService<ShardEntry, DrivenServerSta
     public IReadOnlyList<Shard> Shards => _shards;
 
     /// <summary>
-    /// How many orders it has refused since it booted, because they came from a mover that is not
-    /// in charge any more.
+    /// The number of orders from replaced movers that this server has refused since it booted.
     /// </summary>
     public int Refused { get; private set; }
 
@@ -86,8 +87,8 @@ public sealed class DrivenServer : ReplicatedService<ShardEntry, DrivenServerSta
     protected override string Label(ShardEntry entry) => ShardedKeyValuePictures.Label(entry);
 
     /// <summary>
-    /// An order with a higher number than all before is carried out, one with the same number was
-    /// so before, a lower one is refused.
+    /// Executes an order with a new, higher number. An order with the same number is a repeat,
+    /// except for the delete that follows a freeze. An order with a lower number is refused.
     /// </summary>
     private Message Obey(ShardEntry order, int shard, long num)
     {

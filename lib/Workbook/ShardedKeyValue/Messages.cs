@@ -17,9 +17,9 @@ public abstract record ControllerRequest : Message;
 public sealed record Query(long Num = -1) : ControllerRequest;
 
 /// <summary>
-/// A change, which makes one new configuration. One that is sent again keeps its number.
+/// A request that creates one new configuration. A retry keeps its sequence number.
 /// </summary>
-/// <param name="ClientId">Who asks.</param>
+/// <param name="ClientId">The client that asks.</param>
 /// <param name="Sequence">Numbers the client's changes from 1 on.</param>
 public abstract record Change(string ClientId, long Sequence) : ControllerRequest;
 
@@ -32,44 +32,46 @@ public sealed record Leave(string ClientId, long Sequence, IReadOnlyList<GroupId
 /// <summary>Assigns a shard to a group until the next Join or Leave.</summary>
 public sealed record Move(string ClientId, long Sequence, int Shard, GroupId Group) : Change(ClientId, Sequence);
 
-/// <summary>What stands in a group's log.</summary>
+/// <summary>An entry of a group's log.</summary>
 public abstract record ShardEntry : Message;
 
 /// <summary>A client's request.</summary>
 public sealed record Serve(KeyValueRequest Request) : ShardEntry;
 
-/// <summary>From here on this configuration counts.</summary>
+/// <summary>The group switches to this configuration at this point in its log.</summary>
 public sealed record Configure(Configuration Next) : ShardEntry;
 
-/// <summary>A group asks the one that had a shard before configuration <c>Num</c> for it.</summary>
+/// <summary>
+/// The new owner of a shard in configuration <c>Num</c> asks the old owner for its contents.
+/// </summary>
 public sealed record FetchShard(int Shard, long Num) : Message;
 
-/// <summary>What is in a shard: its data, and its table of duplicates.</summary>
+/// <summary>The contents of a shard: its data and its duplicate table.</summary>
 public sealed record ShardContents(
     IReadOnlyDictionary<string, string> Data, IReadOnlyDictionary<string, Session> Sessions) : Message
 {
     /// <inheritdoc/>
     public override long WireBytes() =>
-        8 + Data.Sum(one => 8L + one.Key.Length + one.Value.Length) + Sessions.Sum(one => 16L + one.Key.Length);
+        8 + Data.Sum(pair => 8L + pair.Key.Length + pair.Value.Length) + Sessions.Sum(pair => 16L + pair.Key.Length);
 }
 
 /// <summary>The shard has arrived, and is served from here on.</summary>
 public sealed record InstallShard(int Shard, long Num, ShardContents Contents) : ShardEntry;
 
 /// <summary>
-/// The new owner has the shard safely: a message to the old one, which puts it into its log and
+/// The new owner tells the old owner that it has stored the shard. The old owner logs this and
 /// deletes its copy.
 /// </summary>
 public sealed record ReleaseShard(int Shard, long Num) : ShardEntry;
 
 /// <summary>
-/// The copy is gone: the old owner's answer, which the new one puts into its log, to ask no more.
+/// The old owner replies that its copy is gone. The new owner logs this and stops asking.
 /// </summary>
 public sealed record Released(int Shard, long Num) : ShardEntry;
 
 /// <summary>
-/// The driven design: a mover tells the old owner to answer for a shard no longer. The answer is
-/// what is in it.
+/// The driven design: a mover tells the old owner to stop serving a shard. The reply holds the
+/// shard's contents.
 /// </summary>
 public sealed record FreezeShard(int Shard, long Num) : ShardEntry;
 
@@ -82,7 +84,7 @@ public sealed record DeleteShard(int Shard, long Num) : ShardEntry;
 public sealed record Obeyed(int Shard, long Num) : Message;
 
 /// <summary>
-/// A group has obeyed a later configuration, <c>Num</c>: whoever gives this order is not in charge
-/// any more.
+/// A group refuses an order, because it has obeyed one from the later configuration <c>Num</c>. The
+/// mover has been replaced.
 /// </summary>
 public sealed record Stale(int Shard, long Num) : Message;

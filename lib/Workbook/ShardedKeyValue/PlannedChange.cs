@@ -3,15 +3,17 @@ using Workbook.Sim;
 namespace Workbook.ShardedKeyValue;
 
 /// <summary>
-/// A change that the administrator will ask for, unless it still waits for another one. It stands
-/// among the planned faults, because a smaller run may do without it too.
+/// A change that the administrator will request, unless it is still waiting for another one. It is
+/// planned like a fault, so that shrinking a run can remove it.
 /// </summary>
-/// <param name="At">When.</param>
-/// <param name="Draw">Decides what changes: a group that is out joins, one that is in leaves or
-/// gets a shard.</param>
+/// <param name="At">The time of the request.</param>
+/// <param name="Draw">
+/// The seed that picks the change. A group that is outside joins; a group that is inside leaves or
+/// gets a shard.
+/// </param>
 public sealed record PlannedChange(TimeSpan At, ulong Draw) : PlannedFault(At)
 {
-    /// <summary>Draws changes from a seed, so often on average.</summary>
+    /// <summary>Draws changes from a seed, on average one per <paramref name="every"/>.</summary>
     public static IReadOnlyList<PlannedChange> From(ulong seed, TimeSpan every, TimeSpan until)
     {
         var (plan, random) = (new List<PlannedChange>(), new Rng(seed).Fork("changes"));
@@ -33,7 +35,7 @@ public sealed record PlannedChange(TimeSpan At, ulong Draw) : PlannedFault(At)
     {
         var (random, latest) = (new Rng(Draw), await admin.Query());
         var (there, group) = (latest.Groups, random.Pick(admin.Groups));
-        if (there.All(one => one.Id != group.Id)) await admin.Join(group);
+        if (there.All(joined => joined.Id != group.Id)) await admin.Join(group);
         else if (there.Count > 1 && random.Chance(0.6)) await admin.Leave(group.Id);
         else await admin.Move(random.Next(Configuration.ShardCount), group.Id);
     }

@@ -6,47 +6,44 @@ namespace Workbook.ShardedKeyValue;
 /// <summary>Whether a group may answer for a shard.</summary>
 public enum ShardState
 {
-    /// <summary>It is another group's.</summary>
+    /// <summary>Another group owns the shard.</summary>
     Elsewhere,
 
-    /// <summary>
-    /// It is ours by the configuration, and its contents are still with its old owner.
-    /// </summary>
+    /// <summary>This group owns the shard, but the old owner still has the contents.</summary>
     Awaited,
 
-    /// <summary>It is ours, and here.</summary>
+    /// <summary>This group owns the shard, and has its contents.</summary>
     Served,
 }
 
 /// <summary>
-/// A tenth of the store: lab 3's data and table of duplicates. Each shard has a table of its own,
-/// which travels with it; one for the whole server would have to be merged wherever a shard
-/// arrives.
+/// A tenth of the store: lab 3's data and duplicate table. Each shard has its own table, which
+/// travels with it. A single table per server would have to be merged whenever a shard arrives.
 /// </summary>
 /// <param name="state">Whether its group may answer for it.</param>
-/// <param name="contents">What is in it; nothing when left out.</param>
+/// <param name="contents">Its contents; empty when left out.</param>
 public sealed class Shard(ShardState state, ShardContents? contents = null)
 {
     internal static readonly ShardContents Empty = new(
         new Dictionary<string, string>(), new Dictionary<string, Session>());
 
-    // Contents are part of messages, which many servers are given, and so are copied.
+    // Copy the contents, because many servers share the message that carries them.
     private readonly SortedDictionary<string, string> _data = Copy((contents ?? Empty).Data);
     private readonly SortedDictionary<string, Session> _sessions = Copy((contents ?? Empty).Sessions);
 
     /// <summary>Whether its group may answer for it.</summary>
     public ShardState State => state;
 
-    /// <summary>What is in it now.</summary>
+    /// <summary>Its current contents.</summary>
     public ShardContents Contents => new(_data, _sessions);
 
-    /// <summary>What came of a request that was done already; null of a new one.</summary>
+    /// <summary>The reply to a request that was already executed; null for a new request.</summary>
     internal KeyValueReply? Known(KeyValueRequest request) =>
         !_sessions.TryGetValue(request.ClientId, out var last) || request.Sequence > last.Sequence ? null
         : request.Sequence == last.Sequence ? last.Reply
         : new KeyValueReply(Err.WrongLeader);
 
-    /// <summary>Does a request, once.</summary>
+    /// <summary>Executes a request, unless it is a duplicate.</summary>
     internal KeyValueReply Do(KeyValueRequest request)
     {
         if (Known(request) is { } known) return known;
@@ -56,8 +53,8 @@ public sealed class Shard(ShardState state, ShardContents? contents = null)
     }
 
     /// <summary>
-    /// Does a request as often as it comes, and remembers nothing: for those that name the version
-    /// they replace.
+    /// Executes a request without the duplicate table. That is safe for requests that name the
+    /// version that they replace.
     /// </summary>
     internal KeyValueReply DoAgain(KeyValueRequest request)
     {

@@ -5,9 +5,10 @@ using Workbook.Sim;
 namespace Workbook.ShardedKeyValue;
 
 /// <summary>
-/// A client of the sharded store: it asks the group that owns the key's shard by the latest
-/// configuration that it has heard of. Told that this is not so, or when nobody answers, it asks
-/// the controller. Its request keeps its number, whoever does it in the end.
+/// A client of the sharded store. It asks the group that owns the key's shard in the latest
+/// configuration that it knows. If that group refuses or does not answer, the client asks the
+/// controller for a newer configuration. A request keeps its number, no matter which group executes
+/// it.
 /// </summary>
 public class ShardClient : StoreClient
 {
@@ -20,7 +21,7 @@ public class ShardClient : StoreClient
 
     /// <summary>A client that has not booted yet.</summary>
     /// <param name="controller">The controller's servers.</param>
-    /// <param name="options">How long it waits.</param>
+    /// <param name="options">Its timeouts.</param>
     public ShardClient(IReadOnlyList<NodeId> controller, ShardedKeyValueOptions? options = null)
         : base((options ?? new ShardedKeyValueOptions()).Checked().Client)
     {

@@ -3,16 +3,16 @@ using Workbook.Sim;
 
 namespace Workbook.ShardedKeyValue;
 
-/// <summary>What a snapshot of the controller holds.</summary>
+/// <summary>The controller's snapshot.</summary>
 /// <param name="Configurations">All of them, from number 0.</param>
 /// <param name="Changes">The number of each client's last change.</param>
 public sealed record ControllerState(
     IReadOnlyList<Configuration> Configurations, IReadOnlyDictionary<string, long> Changes);
 
 /// <summary>
-/// A server of the controller (lab 4A): it numbers the ways in which shards are divided among
-/// groups. After Join and Leave each group has as many shards as any other, or one more, and as few
-/// as possible have moved.
+/// A server of the controller (lab 4A). It keeps a numbered list of configurations, which assign
+/// shards to groups. After a Join or Leave, the groups' shares differ by at most one shard, and as
+/// few shards as possible have moved.
 /// </summary>
 /// <param name="rules">The precautions.</param>
 public sealed class ShardController(ShardedKeyValueRules? rules = null)
@@ -27,7 +27,7 @@ public sealed class ShardController(ShardedKeyValueRules? rules = null)
     /// <summary>All configurations, from number 0.</summary>
     public IReadOnlyList<Configuration> Configurations => _configurations;
 
-    /// <summary>The controller, for whoever wants to ask it.</summary>
+    /// <summary>The controller as a group that clients can ask.</summary>
     internal static Groups At(IReadOnlyList<NodeId> servers) =>
         new(new Dictionary<string, IReadOnlyList<NodeId>> { [Name] = servers });
 
@@ -68,8 +68,8 @@ public sealed class ShardController(ShardedKeyValueRules? rules = null)
     protected override Message AskAnother() => new AskAnother();
 
     /// <summary>
-    /// The configuration that a change makes of the last one; chance decides between equals where
-    /// it is given.
+    /// Applies a change to the last configuration. If <paramref name="chance"/> is given, ties
+    /// between groups are broken at random.
     /// </summary>
     internal static Configuration After(Configuration last, Change change, Rng? chance = null)
     {
@@ -82,7 +82,8 @@ public sealed class ShardController(ShardedKeyValueRules? rules = null)
 
         var groups = change switch
         {
-            Join join => last.Groups.Where(group => join.Groups.All(one => one.Id != group.Id)).Concat(join.Groups),
+            Join join => last.Groups.Where(group => join.Groups.All(joining => joining.Id != group.Id))
+                .Concat(join.Groups),
             Leave leave => last.Groups.Where(group => !leave.Groups.Contains(group.Id)),
             _ => last.Groups,
         };
@@ -91,9 +92,9 @@ public sealed class ShardController(ShardedKeyValueRules? rules = null)
     }
 
     /// <summary>
-    /// Shards without a living owner go to the group that has fewest. Then the fullest group gives
-    /// its lowest shard to the emptiest, while it has two more. Among equals the lowest number
-    /// decides, because all servers must come to the same.
+    /// Shards without an owner go to the group with the fewest. Then the fullest group gives its
+    /// lowest shard to the emptiest, as long as it has at least two more. The lowest group number
+    /// breaks ties, because all servers must get the same result.
     /// </summary>
     private static GroupId[] Rebalanced(IReadOnlyList<GroupId> shards, GroupId[] groups, Rng? chance)
     {

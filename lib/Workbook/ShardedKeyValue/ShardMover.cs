@@ -4,11 +4,11 @@ using Workbook.Sim;
 namespace Workbook.ShardedKeyValue;
 
 /// <summary>
-/// The controller of the driven design (2025): a program that moves shards and keeps nothing. Any
-/// number of them may run at once, and each may die at any moment: the next one finds in the store
-/// what was begun.
+/// The controller of the driven design (2025): a program that moves shards and has no state of its
+/// own. Several movers may run at once, and each may die at any moment. The next mover finds the
+/// unfinished change in the store.
 /// </summary>
-/// <param name="store">Where configurations stand.</param>
+/// <param name="store">The configuration store.</param>
 /// <param name="rules">The precautions.</param>
 public sealed class ShardMover(NodeId store, DrivenRules? rules = null) : ScriptedProcess<ShardMover>
 {
@@ -22,12 +22,14 @@ public sealed class ShardMover(NodeId store, DrivenRules? rules = null) : Script
         if (Incarnation > 1) Spawn(FinishOpen);
     }
 
-    /// <summary>These groups are there from now on, and get their share.</summary>
-    /// <returns>Whether the change is made; not when another mover was first or has taken over, nor
-    /// when a shard would be nobody's.</returns>
+    /// <summary>Adds these groups, and gives them their share of the shards.</summary>
+    /// <returns>
+    /// Whether the change was made. It fails if another mover came first or took over, or if a
+    /// shard would have no owner.
+    /// </returns>
     public Task<bool> Join(params IReadOnlyList<Group> groups) => ChangeConfigTo(new Join(Self.Name, 0, groups));
 
-    /// <summary>These groups go; the others get what they had.</summary>
+    /// <summary>Removes these groups, and gives their shards to the others.</summary>
     /// <inheritdoc cref="Join"/>
     public Task<bool> Leave(params IReadOnlyList<GroupId> groups) => ChangeConfigTo(new Leave(Self.Name, 0, groups));
 
@@ -36,8 +38,9 @@ public sealed class ShardMover(NodeId store, DrivenRules? rules = null) : Script
     public Task<bool> Move(int shard, GroupId group) => ChangeConfigTo(new Move(Self.Name, 0, shard, group));
 
     /// <summary>Finishes a change begun by a mover that may have died.</summary>
-    /// <returns>The configuration that counts then; null when another mover has taken
-    /// over.</returns>
+    /// <returns>
+    /// The configuration that is current afterwards; null if another mover has taken over.
+    /// </returns>
     public async Task<Configuration?> FinishOpen()
     {
         while (true)
@@ -60,8 +63,8 @@ public sealed class ShardMover(NodeId store, DrivenRules? rules = null) : Script
     }
 
     /// <summary>
-    /// Each order is repeated until it is answered. Whoever is told that it is stale gives up:
-    /// another mover has gone on without it.
+    /// Repeats each order until it is answered. Gives up if an order is stale, because another
+    /// mover has then taken over.
     /// </summary>
     private async Task<bool> MoveShards(Configuration current, Configuration next)
     {
@@ -74,7 +77,7 @@ public sealed class ShardMover(NodeId store, DrivenRules? rules = null) : Script
             if (await Order(old, new DeleteShard(shard, next.Num)) is Stale) return false;
         }
 
-        // Where this fails somebody else has posted it.
+        // If this fails, another mover has already posted it.
         await Post(ConfigurationStore.Current, current, next);
         return true;
     }
@@ -95,8 +98,7 @@ public sealed class ShardMover(NodeId store, DrivenRules? rules = null) : Script
             (await Insist<KeyValueReply>(store, new Get(Self.Name, 0, key), RetryAfter)).Value!);
 
     /// <summary>
-    /// Puts a configuration in the place of the one that was read, unless another stands there by
-    /// now.
+    /// Replaces the configuration that was read, unless another mover has changed it since.
     /// </summary>
     private async Task<bool> Post(string key, Configuration old, Configuration young)
     {

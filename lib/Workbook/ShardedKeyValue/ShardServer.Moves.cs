@@ -5,9 +5,9 @@ using Workbook.Sim;
 namespace Workbook.ShardedKeyValue;
 
 /// <summary>
-/// How shards travel. The leader asks the controller for the next configuration, and, once that
-/// counts, the old owners for what is new here. An old owner keeps its copy until the new one's
-/// whole group has it.
+/// This part moves shards. The leader asks the controller for the next configuration. Once that is
+/// applied, it asks the old owners for the group's new shards. An old owner keeps its copy until
+/// the new owner has committed the shard.
 /// </summary>
 public sealed partial class ShardServer
 {
@@ -34,8 +34,8 @@ public sealed partial class ShardServer
     });
 
     /// <summary>
-    /// Asks for the configuration after this one, one at a time. The controller answers with its
-    /// latest where there is none of that number.
+    /// Asks for the next configuration. If that number does not exist yet, the controller answers
+    /// with its latest.
     /// </summary>
     private async Task LookForNext()
     {
@@ -54,8 +54,8 @@ public sealed partial class ShardServer
         Rules.OneConfigurationAtATime ? found.Num == Current.Num + 1 : found.Num > Current.Num;
 
     /// <summary>
-    /// This configuration counts from here on, unless it is not the next one, or a shard of the
-    /// last one is still on its way.
+    /// Switches to this configuration, unless it is not the next one, or a shard of the current one
+    /// has not arrived yet.
     /// </summary>
     private void Follow(Configuration next)
     {
@@ -72,7 +72,7 @@ public sealed partial class ShardServer
             _shards[shard] = new Shard(ShardState.Elsewhere);
         }
 
-        // What nobody had is empty, and need not be waited for.
+        // A shard without a previous owner is empty, so it can be served at once.
         var first = won.FindAll(shard => _previous.Shards[shard] == GroupId.Nobody);
         foreach (var shard in won)
             _shards[shard] = new Shard(first.Contains(shard) ? ShardState.Served : ShardState.Awaited);
@@ -80,15 +80,15 @@ public sealed partial class ShardServer
         NoteShards("awaits", [.. won.Except(first)]);
         NoteShards("has", first);
 
-        var due = _early.FindAll(one => one.Fetch.Num <= next.Num);
+        var due = _early.FindAll(early => early.Fetch.Num <= next.Num);
         _early.RemoveAll(due.Contains);
         foreach (var (fetch, from) in due) Receive(fetch, from);
         MoveShards();
     }
 
     /// <summary>
-    /// A group wants what it owns now: any server that has the copy may answer, since a copy never
-    /// changes. Who is not so far yet answers later.
+    /// Sends a shard to its new owner. Any server that has the copy may answer, because a copy
+    /// never changes. A server that has not reached that configuration yet answers later.
     /// </summary>
     private void Receive(FetchShard fetch, Sender from)
     {
@@ -106,8 +106,8 @@ public sealed partial class ShardServer
     }
 
     /// <summary>
-    /// The shard has arrived. The same contents may come again, when another leader had asked for
-    /// them too: by then they are old.
+    /// Installs a shard that has arrived. The same contents may arrive again if another leader has
+    /// asked for them too. By then they are out of date.
     /// </summary>
     private void Install(InstallShard install)
     {
@@ -127,7 +127,8 @@ public sealed partial class ShardServer
     }
 
     /// <summary>
-    /// The leader fetches what is awaited, and lets the old owners delete what has come.
+    /// The leader fetches the awaited shards, and tells the old owners to delete those that have
+    /// arrived.
     /// </summary>
     private void MoveShards()
     {
@@ -160,8 +161,8 @@ public sealed partial class ShardServer
                 Propose(new InstallShard(fetch.Shard, fetch.Num, contents));
             if (reply is Released released) Propose(released);
 
-            // By then the entry is applied; where it was lost with this leader's term, the next one
-            // asks again.
+            // After this pause the entry should be applied. If it was lost in a change of leader,
+            // the next leader asks again.
             if (reply is not KeyValueReply) await Sleep(_options.Rest);
             else if (at % servers.Count == servers.Count - 1) await Sleep(_options.Rest);
         }

@@ -4,13 +4,14 @@ using Workbook.Sim;
 
 namespace Workbook.ShardedKeyValue;
 
-/// <summary>What a snapshot of a group's server holds: all that its log has led to.</summary>
-/// <param name="Current">The configuration that counts.</param>
+/// <summary>The snapshot of a group's server: the whole state that its log has produced.</summary>
+/// <param name="Current">The current configuration.</param>
 /// <param name="Previous">The one before it, which says who had the shards that are
 /// awaited.</param>
 /// <param name="Shards">The ten shards.</param>
-/// <param name="Kept">Copies that were given away, and of which the new owner has not said that it
-/// has them.</param>
+/// <param name="Kept">
+/// Copies of shards that were given away, but that the new owner has not acknowledged yet.
+/// </param>
 /// <param name="ToRelease">Shards that have arrived, and whose old owner still has its
 /// copy.</param>
 public sealed record ShardServerState(
@@ -24,7 +25,8 @@ public sealed record ShardServerState(
 public sealed record StoredShard(ShardState State, ShardContents Contents);
 
 /// <summary>
-/// A copy of what was in a shard when configuration <c>Num</c> gave it to another group.
+/// A copy of a shard's contents at the moment when configuration <c>Num</c> gave it to another
+/// group.
 /// </summary>
 public sealed record KeptShard(int Shard, long Num, ShardContents Contents);
 
@@ -34,9 +36,9 @@ public sealed record KeptShard(int Shard, long Num, ShardContents Contents);
 public sealed record ArrivedShard(int Shard, long Num, IReadOnlyList<NodeId> From);
 
 /// <summary>
-/// A server of a group (lab 4B): lab 3's store for those shards that its group owns. What changes
-/// stands in the log, requests and configurations alike, so all servers of a group agree on whether
-/// a request came before its shard went. <c>ShardServer.Moves.cs</c> has how shards travel.
+/// A server of a group (lab 4B): lab 3's store, for the shards that its group owns. Both requests
+/// and configurations go through the log. So all servers of a group agree on whether a request came
+/// before its shard left. <c>ShardServer.Moves.cs</c> shows how shards move.
 /// </summary>
 public sealed partial class ShardServer : ReplicatedService<ShardEntry, ShardServerState>
 {
@@ -57,7 +59,7 @@ public sealed partial class ShardServer : ReplicatedService<ShardEntry, ShardSer
     /// <summary>Its group.</summary>
     public GroupId Group { get; }
 
-    /// <summary>The configuration that counts.</summary>
+    /// <summary>The current configuration.</summary>
     public Configuration Current { get; private set; } = Configuration.First;
 
     /// <summary>The ten shards, as far as they are here.</summary>
@@ -67,8 +69,8 @@ public sealed partial class ShardServer : ReplicatedService<ShardEntry, ShardSer
     public IReadOnlyList<KeptShard> Kept => _kept;
 
     /// <summary>
-    /// How many requests stood in its log behind the configuration that took their shard away,
-    /// since it booted.
+    /// The number of requests since the boot that were logged after the configuration that took
+    /// their shard away.
     /// </summary>
     public int TooLate { get; private set; }
 
@@ -103,7 +105,8 @@ public sealed partial class ShardServer : ReplicatedService<ShardEntry, ShardSer
     {
         switch (message)
         {
-            // A look on arrival saves an entry; what counts is the look when it is applied.
+            // This early check only saves a log entry. The check that matters happens when the
+            // entry is applied.
             case KeyValueRequest request when Raft.GetState().IsLeader && Refusal(request) is { } refusal:
                 from.Reply(refusal);
                 break;
@@ -161,7 +164,7 @@ public sealed partial class ShardServer : ReplicatedService<ShardEntry, ShardSer
         return _shards[Configuration.ShardOf(request.Key)].Do(request);
     }
 
-    /// <summary>What a client is told whose key is not served here; null when it is.</summary>
+    /// <summary>The refusal for a key that is not served here; null if the key is served.</summary>
     private KeyValueReply? Refusal(KeyValueRequest request)
     {
         var state = _shards[Configuration.ShardOf(request.Key)].State;

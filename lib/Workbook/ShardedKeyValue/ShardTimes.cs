@@ -5,8 +5,8 @@ using Workbook.Sim;
 namespace Workbook.ShardedKeyValue;
 
 /// <summary>
-/// Notes which group served which shard from when to when: as soon as the first of its servers is
-/// so far.
+/// Records which group served which shard, and when. The first server of a group to apply a change
+/// sets the time.
 /// </summary>
 internal sealed class ShardTimes(Simulation run)
 {
@@ -26,25 +26,28 @@ internal sealed class ShardTimes(Simulation run)
         _applied[server.Group] = server.LastApplied;
         for (var shard = 0; shard < server.Shards.Count; shard++)
         {
-            var (one, isServed) = ((server.Group, shard), server.Shards[shard].State == ShardState.Served);
-            if (isServed) _served.TryAdd(one, run.Now.SinceStart);
-            else if (_served.Remove(one, out var from)) _ended.Add((server.Group, shard, from, run.Now.SinceStart));
+            var (holding, isServed) = ((server.Group, shard), server.Shards[shard].State == ShardState.Served);
+            if (isServed) _served.TryAdd(holding, run.Now.SinceStart);
+            else if (_served.Remove(holding, out var from)) _ended.Add((server.Group, shard, from, run.Now.SinceStart));
         }
     }
 
-    /// <summary>How long each shard that moved was served by nobody.</summary>
-    public IReadOnlyList<TimeSpan> Away => [.. All.GroupBy(one => one.Shard)
-        .SelectMany(shard => shard.OrderBy(one => one.From)
-            .Zip(shard.OrderBy(one => one.From).Skip(1), (old, next) => next.From - old.To))];
+    /// <summary>For each move, the time during which nobody served the shard.</summary>
+    public IReadOnlyList<TimeSpan> Away => [.. All.GroupBy(period => period.Shard)
+        .SelectMany(shard => shard.OrderBy(period => period.From)
+            .Zip(shard.OrderBy(period => period.From).Skip(1), (old, next) => next.From - old.To))];
 
-    /// <summary>A row a shard, a colour a group; white while it is on its way.</summary>
+    /// <summary>
+    /// One row per shard and one colour per group. A row is white while its shard is moving.
+    /// </summary>
     public Figure Draw() => new Figure("Who serves which shard")
         .Gantt(
-            All.OrderBy(one => one.Group.Number)
-                .Select(one => new GanttBar($"shard {one.Shard}", one.From, one.To, $"group {one.Group}")),
+            All.OrderBy(period => period.Group.Number)
+                .Select(period =>
+                    new GanttBar($"shard {period.Shard}", period.From, period.To, $"group {period.Group}")),
             Enumerable.Range(0, Configuration.ShardCount).Select(shard => $"shard {shard}"))
         .XAxis("time", "s");
 
     private IEnumerable<(GroupId Group, int Shard, TimeSpan From, TimeSpan To)> All =>
-        _ended.Concat(_served.Select(one => (one.Key.Group, one.Key.Shard, one.Value, run.Now.SinceStart)));
+        _ended.Concat(_served.Select(period => (period.Key.Group, period.Key.Shard, period.Value, run.Now.SinceStart)));
 }

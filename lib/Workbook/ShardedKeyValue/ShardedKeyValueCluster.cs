@@ -33,17 +33,24 @@ public sealed class ShardedKeyValueCluster : StoreCluster<ShardedKeyValueCluster
     /// Boots the controller s1, s2, s3; groups 1, 2… with servers 1a, 1b, 1c, 2a…; and clients c1,
     /// c2…
     /// </summary>
-    /// <param name="groups">How many groups.</param>
-    /// <param name="clients">How many clients.</param>
-    /// <param name="seed">Decides every draw of the run; a schedule may decide the order of its
-    /// events, too. 1 when left out.</param>
+    /// <param name="groups">The number of groups.</param>
+    /// <param name="clients">The number of clients.</param>
+    /// <param name="seed">
+    /// Decides every random choice of the run; a schedule may decide the order of its events, too.
+    /// 1 when left out.
+    /// </param>
     /// <param name="rules">The precautions; those of <paramref name="options"/> when left
     /// out.</param>
     /// <param name="options">Timing, snapshots, precautions.</param>
-    /// <param name="network">How messages travel; about 1 ms each and no losses when left
-    /// out.</param>
-    /// <param name="replicas">How many servers the controller and each group have, 1 to 9.</param>
-    /// <param name="script">What each client does on its own; nothing when left out.</param>
+    /// <param name="network">
+    /// The network's delays and losses; about 1 ms and no losses when left out.
+    /// </param>
+    /// <param name="replicas">
+    /// The number of servers in the controller and in each group, 1 to 9.
+    /// </param>
+    /// <param name="script">
+    /// The script that each client runs on its own; none when left out.
+    /// </param>
     public ShardedKeyValueCluster(
         int groups = 3,
         int clients = 3,
@@ -99,12 +106,10 @@ public sealed class ShardedKeyValueCluster : StoreCluster<ShardedKeyValueCluster
     public override IReadOnlyList<NodeId> Servers =>
         [.. Controller, .. _groups.Values.SelectMany(group => group.Servers)];
 
-    /// <summary>
-    /// The configuration that the controller has made last, as far as any of its servers knows that
-    /// is up.
-    /// </summary>
+    /// <summary>The latest configuration that any running server of the controller knows.</summary>
     public Configuration Latest =>
-        Up<ShardController>().Select(server => server.Configurations[^1]).MaxBy(one => one.Num) ?? Configuration.First;
+        Up<ShardController>().Select(server => server.Configurations[^1]).MaxBy(last => last.Num)
+        ?? Configuration.First;
 
     /// <summary>The server of that name, which must be up.</summary>
     public ShardServer this[NodeId server] => (ShardServer)Run.Process<Replica>(server).Service;
@@ -128,7 +133,7 @@ public sealed class ShardedKeyValueCluster : StoreCluster<ShardedKeyValueCluster
         return Change(admin => admin.Leave(leaving));
     }
 
-    /// <summary>This group gets that shard.</summary>
+    /// <summary>Moves a shard to a group.</summary>
     /// <inheritdoc cref="Join"/>
     public ShardedKeyValueCluster Move(int shard, int group)
     {
@@ -139,10 +144,10 @@ public sealed class ShardedKeyValueCluster : StoreCluster<ShardedKeyValueCluster
     }
 
     /// <summary>
-    /// Begins something in the administrator's name; it goes on while the run goes on.
+    /// Starts a script on the administrator. The script continues as the simulation runs.
     /// </summary>
     public ShardedKeyValueCluster Administrate(Func<Administrator, Task> script) =>
-        Tell<Administrator>(Admin, one => one.Do(script));
+        Tell<Administrator>(Admin, admin => admin.Do(script));
 
     /// <summary>
     /// Clients wait for as long as the store has no group. So if it has none when the faults are
@@ -165,8 +170,8 @@ public sealed class ShardedKeyValueCluster : StoreCluster<ShardedKeyValueCluster
     public ShardedKeyValueCluster RestartGroup(int group) => ForAll(group, server => Restart(server));
 
     /// <summary>
-    /// What still has to happen until all groups follow the latest configuration and have all their
-    /// shards, in one sentence; null when nothing.
+    /// Says in one sentence which server still lacks the latest configuration or a shard; null if
+    /// none does.
     /// </summary>
     public string? Unmoved()
     {
@@ -197,24 +202,24 @@ public sealed class ShardedKeyValueCluster : StoreCluster<ShardedKeyValueCluster
         "Who owns which shard",
         Up<ShardController>().MaxBy(server => server.Configurations.Count)?.Configurations ?? [],
         [
-            ("", one => one.Num),
+            ("", row => row.Num),
             .. Enumerable.Range(0, Configuration.ShardCount)
-                .Select(shard => ($"{shard}", (Func<Configuration, object?>)(one => one.Shards[shard]))),
+                .Select(shard => ($"{shard}", (Func<Configuration, object?>)(row => row.Shards[shard]))),
         ]);
 
-    /// <summary>One line a server: its configuration, and its shards.</summary>
+    /// <summary>One line per server, with its configuration and its shards.</summary>
     public override string ToString() =>
         string.Join("\n", _groups.Values.SelectMany(group => group.Servers).Select(server =>
             Run[server].IsUp ? $"{server}, configuration {this[server].Current.Num}: {Words(this[server])}"
                 : $"{server}, down"));
 
     /// <summary>
-    /// Nobody has a shard before the first group joins. In the end all shards must have come where
-    /// they belong.
+    /// Lets group 1 join, and plays the workload. In the end, every shard must have reached its
+    /// owner.
     /// </summary>
     internal SceneRun PlayChanges(StoreWorkload workload, IEnumerable<PlannedFault> faults)
     {
-        Run.Plan(faults.Concat(workload.Draw(Run.Seed, Clients)).OrderBy(one => one.At));
+        Run.Plan(faults.Concat(workload.Draw(Run.Seed, Clients)).OrderBy(planned => planned.At));
         return Play(_ =>
         {
             Join(1);
@@ -247,8 +252,8 @@ public sealed class ShardedKeyValueCluster : StoreCluster<ShardedKeyValueCluster
 
     private static string Words(ShardServer server)
     {
-        var shards = server.Shards.Index().Where(one => one.Item.State != ShardState.Elsewhere)
-            .Select(one => one.Item.State == ShardState.Served ? $"{one.Index}" : $"({one.Index})");
+        var shards = server.Shards.Index().Where(shard => shard.Item.State != ShardState.Elsewhere)
+            .Select(shard => shard.Item.State == ShardState.Served ? $"{shard.Index}" : $"({shard.Index})");
         return string.Join(" ", shards.DefaultIfEmpty("no shards"));
     }
 

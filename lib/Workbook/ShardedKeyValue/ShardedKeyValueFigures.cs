@@ -14,24 +14,24 @@ public static class ShardedKeyValueFigures
     /// request at a time, and clients may ask for any key. The group with the most shards sets the
     /// pace.
     /// </summary>
-    /// <param name="mostGroups">Up to how many groups, 1 to 20.</param>
+    /// <param name="mostGroups">The largest number of groups, 1 to 20.</param>
     public static Figure Rate(int mostGroups = 10)
     {
         if (mostGroups is < 1 or > 20)
             throw new ArgumentOutOfRangeException(
                 nameof(mostGroups), mostGroups, "Give 1 to 20 groups; more than 10 have nothing to do.");
         double[] groups = [.. Enumerable.Range(1, mostGroups).Select(count => (double)count)];
-        var one = Measured(1);
+        var baseline = Measured(1);
         return new Figure("More groups, more requests?")
             .XAxis("groups")
             .YAxis("throughput, relative to one group")
             .Layout("yaxis.rangemode", "tozero")
-            .Line(groups, groups.Select(count => Measured((int)count) / one), "measured", stepped: false)
+            .Line(groups, groups.Select(count => Measured((int)count) / baseline), "measured", stepped: false)
             .Line(groups, groups, "perfect scaling");
     }
 
     /// <summary>
-    /// Requests a second with so many groups, 500 clients, and 1 ms for each request.
+    /// Requests per second with that many groups, 500 clients, and 1 ms per request.
     /// </summary>
     internal static double Measured(int groups)
     {
@@ -40,21 +40,21 @@ public static class ShardedKeyValueFigures
         Route[] routes = [.. shards.Select(group => new Route("request").To($"group {group}", 1.Milliseconds()))];
         var load = new ClosedLoop(500, client => client.Random.Pick(routes)).Run(12.Seconds());
 
-        // By then nearly all of them wait at the fullest group.
+        // After 4 s, nearly all clients are waiting at the fullest group.
         return load.Between(4.Seconds(), 12.Seconds())["request"].Rate;
     }
 
     /// <summary>
-    /// For how long nobody serves a shard while it moves, over so many moves from group 1 to group
-    /// 2, at any moment.
+    /// Plots how long nobody serves a shard while it moves from group 1 to group 2. Each move
+    /// starts at a random moment.
     /// </summary>
-    /// <param name="moves">How many.</param>
+    /// <param name="moves">The number of moves.</param>
     public static Figure Away(int moves = 200) => new Figure("How long is a shard away?")
         .Distribution([.. Times(moves).Select(time => time.TotalMilliseconds)], "shards")
         .XAxis("time", "ms")
         .YAxis("share of shards");
 
-    /// <summary>The same as a list.</summary>
+    /// <summary>The times that <see cref="Away"/> plots.</summary>
     internal static IReadOnlyList<TimeSpan> Times(int moves) => Check.Explore.Measure(moves, seed =>
     {
         var store = new ShardedKeyValueCluster(2, 1, Schedule.Times((ulong)seed) with { Trace = TraceLimit.Off })
@@ -79,8 +79,8 @@ public static class ShardedKeyValueFigures
     }
 
     /// <summary>
-    /// Group 1 is down, and has left. How many of ten keys does group 2 still answer for, which had
-    /// five and waits for the others?
+    /// Group 1 is down and has left. Group 2 had five of the ten keys, and waits for the others.
+    /// Counts the keys that it still serves.
     /// </summary>
     internal static int AnsweredByTheLiving(ShardedKeyValueRules rules)
     {

@@ -4,7 +4,7 @@ using Workbook.Sim;
 
 namespace Workbook.ShardedKeyValue;
 
-/// <summary>How a sharded store is set: groups, clients, and Raft below.</summary>
+/// <summary>The settings of a sharded store: its groups, its clients, and Raft.</summary>
 public sealed record ShardedKeyValueOptions
 {
     /// <summary>The labs' timing, see <see cref="RaftOptions.Lab"/>.</summary>
@@ -25,17 +25,21 @@ public sealed record ShardedKeyValueOptions
     /// </summary>
     public long? MaxRaftState { get; init; }
 
-    /// <summary>How often the leader of a group asks for the next configuration.</summary>
+    /// <summary>The interval at which a group's leader asks for the next configuration.</summary>
     public TimeSpan LookForConfigurationEvery { get; init; } = 100.Milliseconds();
 
-    /// <summary>How long anybody waits for a server before it asks the next.</summary>
+    /// <summary>
+    /// The time that a client or a group waits for one server before it asks the next.
+    /// </summary>
     public TimeSpan RetryAfter { get; init; } = 250.Milliseconds();
 
-    /// <summary>How long anybody rests who has been sent away everywhere.</summary>
+    /// <summary>
+    /// The time that a client or a group pauses after all servers have refused it.
+    /// </summary>
     public TimeSpan Rest { get; init; } = 20.Milliseconds();
 
     /// <summary>
-    /// After how long a client gives up on a request, without knowing what came of it; null is
+    /// The time after which a client gives up on a request, without knowing its outcome. Null means
     /// never, as in the labs.
     /// </summary>
     public TimeSpan? Patience { get; init; }

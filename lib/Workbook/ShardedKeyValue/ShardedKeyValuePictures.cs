@@ -9,7 +9,7 @@ namespace Workbook.ShardedKeyValue;
 public static class ShardedKeyValuePictures
 {
     /// <summary>
-    /// How its messages are drawn; what each group's Raft says within the group is left out.
+    /// The labels and colours of the store's messages. Raft's messages within a group are left out.
     /// </summary>
     internal static TraceView View { get; } = new()
     {
@@ -26,11 +26,13 @@ public static class ShardedKeyValuePictures
         Narrates = record => Action(record) is { } action ? $"{record.Node} {action}" : StoreWords.Narrate(record),
     };
 
-    /// <summary>The same for the controller alone: there is nothing but who asks it what.</summary>
+    /// <summary>
+    /// The view of the controller alone, with only its clients' requests and the answers.
+    /// </summary>
     internal static TraceView ControllerView { get; } =
         View with { Title = "A controller", Shows = message => message is not RaftMessage };
 
-    /// <summary>The same for the driven design; who reads the configuration is left out.</summary>
+    /// <summary>The view of the driven design. Reads of the configuration are left out.</summary>
     internal static TraceView DrivenView { get; } = View with
     {
         Title = "A mover gives numbered orders",
@@ -46,7 +48,7 @@ public static class ShardedKeyValuePictures
         ],
     };
 
-    /// <summary>What a message or an entry of a log is called: short.</summary>
+    /// <summary>A short label for a message or a log entry.</summary>
     internal static string Label(Message message) => message switch
     {
         Serve { Request: var request } => StoreWords.Of(request),

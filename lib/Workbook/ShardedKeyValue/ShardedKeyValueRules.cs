@@ -12,8 +12,8 @@ public sealed record ShardedKeyValueRules
     public static readonly ShardedKeyValueRules All = new();
 
     /// <summary>
-    /// A configuration counts from its place in the group's log. Without it each server changes
-    /// when it hears of it, and they disagree on what came in time.
+    /// A configuration takes effect at its place in the group's log. Otherwise each server switches
+    /// when it hears of it, and the servers disagree on which requests came in time.
     /// </summary>
     public bool ConfigureThroughLog { get; init; } = true;
 
@@ -30,26 +30,25 @@ public sealed record ShardedKeyValueRules
     public bool OneConfigurationAtATime { get; init; } = true;
 
     /// <summary>
-    /// A group goes on to the next configuration when all shards of this one have come. Without it:
-    /// it passes on what it never had.
+    /// A group moves to the next configuration only after all shards of the current one have
+    /// arrived. Otherwise it passes on a shard that it never had.
     /// </summary>
     public bool FinishBeforeNext { get; init; } = true;
 
     /// <summary>
-    /// A shard is served once its contents are there. Without it: a get finds nothing, and an
-    /// append is written over.
+    /// A group serves a shard only after its contents have arrived. Otherwise a get finds nothing,
+    /// and an append is overwritten.
     /// </summary>
     public bool ServeOnlyArrivedShards { get; init; } = true;
 
     /// <summary>
-    /// A shard takes its table of duplicates along. Without it: a request that is sent again is
-    /// done once in each group.
+    /// A shard takes its duplicate table along. Otherwise a retry is executed once in each group.
     /// </summary>
     public bool MoveDuplicateTable { get; init; } = true;
 
     /// <summary>
-    /// Contents are put in place once. Without it: when they come again they wipe out what was
-    /// written since.
+    /// A group installs a shard's contents only once. Otherwise a second copy wipes out the writes
+    /// made since.
     /// </summary>
     public bool InstallOnce { get; init; } = true;
 

@@ -15,14 +15,14 @@ public static class ShardedKeyValueScenes
     /// <summary>
     /// Clients get and append while groups join and leave, and shards are moved. Nothing fails.
     /// </summary>
-    /// <param name="schedule">Decides the run; a seed is one.</param>
+    /// <param name="schedule">Decides the run; you can pass a seed.</param>
     /// <param name="rules">The precautions.</param>
     public static SceneRun Changes(Schedule schedule, ShardedKeyValueRules? rules = null) =>
         Play(schedule, rules, new NetworkOptions(), []);
 
     /// <summary>
-    /// The same where messages take 10 to 40 ms: a leader asks again for shards whose entry is
-    /// still on its way through the log.
+    /// Like <see cref="Changes"/>, but messages take 10 to 40 ms. So a leader asks again for a
+    /// shard whose log entry is not committed yet.
     /// </summary>
     /// <inheritdoc cref="Changes"/>
     public static SceneRun FarApart(Schedule schedule, ShardedKeyValueRules? rules = null) =>
@@ -34,8 +34,8 @@ public static class ShardedKeyValueScenes
             250.Milliseconds());
 
     /// <summary>
-    /// The same with messages that are lost, doubled and late, whole groups that are down for a
-    /// while, and single servers that crash.
+    /// Like <see cref="Changes"/>, but messages are lost, duplicated and delayed, whole groups are
+    /// down for a while, and single servers crash.
     /// </summary>
     /// <inheritdoc cref="Changes"/>
     public static SceneRun EverythingAtOnce(Schedule schedule, ShardedKeyValueRules? rules = null)

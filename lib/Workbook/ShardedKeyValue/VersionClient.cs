@@ -5,12 +5,11 @@ using Workbook.Sim;
 namespace Workbook.ShardedKeyValue;
 
 /// <summary>
-/// A client of the driven design, whose groups remember no requests. Its puts name the version that
-/// they replace (lab 2 of 2025): what stands under a key has its version in front, <c>3 abc</c>,
-/// and a put is a compare-and-set from one such text to the next. Done again, it finds another
-/// version and changes nothing.
+/// A client of the driven design, whose groups have no duplicate table. Each value begins with its
+/// version, as in <c>3 abc</c>, and a put is a compare-and-set from one version to the next (lab 2
+/// of 2025). A repeated put finds a newer version and changes nothing.
 /// </summary>
-/// <param name="store">Where configurations stand.</param>
+/// <param name="store">The configuration store.</param>
 /// <param name="rules">The precautions.</param>
 public sealed class VersionClient(NodeId store, DrivenRules? rules = null) : ShardClient([store])
 {
@@ -18,14 +17,14 @@ public sealed class VersionClient(NodeId store, DrivenRules? rules = null) : Sha
     private long _tried;
 
     /// <summary>
-    /// A value with the version after that of the old text: <c>1 abc</c> where nothing stands yet.
+    /// Prefixes a value with the version after that of the old text: <c>1 abc</c> for a new key.
     /// </summary>
     public static string Next(string? old, string value) =>
         $"{(string.IsNullOrEmpty(old) ? 0 : long.Parse(old.Split(' ')[0], CultureInfo.InvariantCulture)) + 1} {value}";
 
     /// <summary>
-    /// Another version stands there: that may be the doing of an earlier try, in this group or in
-    /// the one that had the shard before.
+    /// A put that finds a new version may have been done by its own earlier try, so the client
+    /// cannot know and answers <see cref="Err.Maybe"/>.
     /// </summary>
     protected override async Task<KeyValueReply?> Try(KeyValueRequest request, TimeSpan atMost)
     {
