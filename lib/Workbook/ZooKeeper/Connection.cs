@@ -2,20 +2,17 @@ using Workbook.Sim;
 
 namespace Workbook.ZooKeeper;
 
-/// <summary>What a connection carries, with its place in it.</summary>
-/// <param name="Connection">Which connection, of those between the two.</param>
-/// <param name="Number">The place, from 1.</param>
-/// <param name="Content">What is said.</param>
+/// <summary>A message on a connection, with its sequence number.</summary>
+/// <param name="Connection">The number of the connection between the two machines.</param>
+/// <param name="Number">The sequence number, from 1.</param>
+/// <param name="Content">The message.</param>
 public sealed record Packet(long Connection, long Number, Message Content) : Message;
 
 /// <summary>The connection is over.</summary>
 public sealed record Reset(long Connection) : Message;
 
-/// <summary>
-/// Numbers the connections of a machine, each greater than all before it, those before it was
-/// booted included.
-/// </summary>
-/// <param name="incarnation">Tells the process from those that ran on the machine before.</param>
+/// <summary>Numbers a machine's connections in increasing order, even across reboots.</summary>
+/// <param name="incarnation">Distinguishes this process from earlier ones on the machine.</param>
 internal sealed class ConnectionNumbers(long incarnation)
 {
     private const int MostOfOneBoot = 1_000_000;
@@ -26,13 +23,12 @@ internal sealed class ConnectionNumbers(long incarnation)
 }
 
 /// <summary>
-/// One end of a connection that keeps order, as TCP makes it on a network that loses, doubles and
-/// delays: everything arrives once and in its turn, and nothing after a gap, which ends the
-/// connection.
+/// One end of an ordered connection, like TCP's, on a network that loses, duplicates and delays
+/// messages. Each message arrives once and in order. A gap ends the connection.
 /// </summary>
 /// <param name="id">Its number: greater than those of the connections before it.</param>
 /// <param name="send">Sends a message to the other end.</param>
-/// <param name="keepsOrder">Off: takes whatever comes, whenever.</param>
+/// <param name="keepsOrder">If false, every packet is accepted in any order.</param>
 internal sealed class Channel(long id, Action<Message> send, bool keepsOrder = true)
 {
     private long _sent;
@@ -47,7 +43,7 @@ internal sealed class Channel(long id, Action<Message> send, bool keepsOrder = t
         if (IsOpen) send(new Packet(id, ++_sent, content));
     }
 
-    /// <summary>What a packet says, if it is its turn; null otherwise.</summary>
+    /// <summary>The packet's content if it is next in order; otherwise null.</summary>
     public Message? Take(Packet packet)
     {
         if (!IsOpen || packet.Connection != id) return null;
@@ -67,7 +63,7 @@ internal sealed class Channel(long id, Action<Message> send, bool keepsOrder = t
 }
 
 /// <summary>
-/// A client as its server sees it: its requests that are not answered yet, in their order.
+/// A server's view of one client, with the client's unanswered requests in order.
 /// </summary>
 /// <param name="id">Names the connection.</param>
 /// <param name="send">Sends the client something, after all that was sent before.</param>
@@ -85,7 +81,7 @@ internal sealed class Connection(ConnectionId id, Action<Message> send, Action c
 
     public ConnectionId Id => id;
 
-    /// <summary>What the client said first.</summary>
+    /// <summary>The client's first request.</summary>
     public Connect? Greeting { get; set; }
 
     /// <summary>The client's session, from the moment that it is served; 0 before.</summary>
@@ -108,7 +104,7 @@ internal sealed class Connection(ConnectionId id, Action<Message> send, Action c
     public void Add(Request request) => _open.Enqueue(new OpenRequest(request));
 
     /// <summary>
-    /// The answer to a request has come from elsewhere; it waits for those before it.
+    /// Stores a reply that needed the leader. It is sent after the replies to all earlier requests.
     /// </summary>
     public void Answer(ZooKeeperReply reply)
     {
@@ -120,9 +116,8 @@ internal sealed class Connection(ConnectionId id, Action<Message> send, Action c
         }
     }
 
-    /// <summary>Sends all answers whose turn it is.</summary>
-    /// <param name="answer">Answers what this server can answer by itself; null for what it
-    /// cannot.</param>
+    /// <summary>Sends the replies that are ready, in the order of the requests.</summary>
+    /// <param name="answer">Answers a request locally; returns null if this server cannot.</param>
     public void SendAnswers(Func<Request, ZooKeeperReply?> answer)
     {
         while (!IsOver && _open.TryPeek(out var open) && (open.Reply ?? answer(open.Request)) is { } reply)

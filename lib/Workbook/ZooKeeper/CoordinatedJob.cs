@@ -4,24 +4,25 @@ using Workbook.Sim;
 
 namespace Workbook.ZooKeeper;
 
-/// <summary>Writes a file, all of it.</summary>
+/// <summary>Writes a whole file.</summary>
 /// <param name="Name">Its name.</param>
-/// <param name="Bytes">What is in it.</param>
-/// <param name="Epoch">Which coordinator wants it; 0 for what is the same whoever writes
-/// it.</param>
+/// <param name="Bytes">Its contents.</param>
+/// <param name="Epoch">
+/// The coordinator's epoch; 0 for a file that is the same no matter who writes it.
+/// </param>
 public sealed record WriteFile(string Name, byte[] Bytes, long Epoch = 0) : Message;
 
 /// <summary>Reads a file.</summary>
 public sealed record ReadFile(string Name) : Message;
 
-/// <summary>What is in a file, or whether it was written.</summary>
+/// <summary>The contents of a file, or whether a write succeeded.</summary>
 public sealed record FileReply(bool IsOk, byte[]? Bytes = null) : Message;
 
 /// <summary>
-/// A file system beside ZooKeeper, as GFS is in the lecture. It knows nothing of sessions; what it
-/// can do is to refuse a coordinator that is older than one it has seen.
+/// A file system next to ZooKeeper, like GFS in the lecture. It knows nothing about sessions, but
+/// it can refuse a coordinator whose epoch is older than one that it has seen.
 /// </summary>
-/// <param name="isFencing">Whether it does.</param>
+/// <param name="isFencing">Whether it refuses older epochs.</param>
 public sealed class FileServer(bool isFencing = true) : Process
 {
     private readonly Dictionary<string, byte[]> _files = new(StringComparer.Ordinal);
@@ -52,9 +53,9 @@ public sealed class FileServer(bool isFencing = true) : Process
 }
 
 /// <summary>
-/// A word count whose coordinator keeps nothing to itself (lecture 9): who works, on what, and
-/// which tasks are done stands in ZooKeeper, so any machine can go on with it. What workers write
-/// is in files elsewhere.
+/// A word count whose coordinator has no state of its own (lecture 9). ZooKeeper holds the workers,
+/// their assignments and the finished tasks, so any machine can take over. The workers write their
+/// output to a separate file server.
 /// </summary>
 public static class CoordinatedJob
 {
@@ -70,15 +71,15 @@ public static class CoordinatedJob
         "the fox does not",
     ];
 
-    /// <summary>Writes down what there is to do.</summary>
-    internal static void Submit(ZooKeeperCluster zk)
+    /// <summary>Creates the znodes of the job and its tasks.</summary>
+    internal static void Submit(ZooKeeperCluster cluster)
     {
-        zk.Create("/mr", "word count").Create("/mr/workers").Create("/mr/tasks");
-        for (var map = 0; map < Texts.Length; map++) zk.Create($"/mr/tasks/map-{map}");
-        for (var reduce = 0; reduce < Reducers; reduce++) zk.Create($"/mr/tasks/reduce-{reduce}");
+        cluster.Create("/mr", "word count").Create("/mr/workers").Create("/mr/tasks");
+        for (var map = 0; map < Texts.Length; map++) cluster.Create($"/mr/tasks/map-{map}");
+        for (var reduce = 0; reduce < Reducers; reduce++) cluster.Create($"/mr/tasks/reduce-{reduce}");
     }
 
-    /// <summary>What is wrong with the answer; null when it is that of one machine.</summary>
+    /// <summary>Says how the output differs from a single machine's; null if it does not.</summary>
     internal static string? Difference(FileServer files)
     {
         var right = Jobs.WordCount.RunSequentially(
@@ -88,8 +89,8 @@ public static class CoordinatedJob
     }
 
     /// <summary>
-    /// Waits until it is the coordinator; then gives open tasks to idle workers until none is left.
-    /// All it knows it has read.
+    /// Waits until this client is the coordinator. Then gives open tasks to idle workers until none
+    /// is left. It reads all its state from ZooKeeper.
     /// </summary>
     public static async Task Coordinate(ZooKeeperClient client)
     {
@@ -110,16 +111,16 @@ public static class CoordinatedJob
 
             // A reduce task needs the output of every map task.
             if (open.Exists(IsMap)) open.RemoveAll(task => !IsMap(task));
-            var idle = work.Where(one => one.Value == "").Select(one => one.Key);
+            var idle = work.Where(worker => worker.Value == "").Select(worker => worker.Key);
             await Task.WhenAll(idle.Zip(open.Except(work.Values))
-                .Select(one => client.SetData($"/mr/workers/{one.First}", one.Second)));
+                .Select(assignment => client.SetData($"/mr/workers/{assignment.First}", assignment.Second)));
             await changed.Event;
         }
     }
 
     /// <summary>
-    /// Says that it is there, by a znode that goes with it; does the task that stands in it, and
-    /// says that it is done.
+    /// Registers a worker with an ephemeral znode. Then runs each task that the coordinator writes
+    /// into that znode, and marks it as done.
     /// </summary>
     public static async Task Work(ZooKeeperClient client)
     {
@@ -163,8 +164,8 @@ public static class CoordinatedJob
     }
 
     /// <summary>
-    /// The children of a znode and what they hold, asked for all at once; the watch sees a change
-    /// of any of them.
+    /// Reads a znode's children and their data, with the requests in parallel. The watch fires if
+    /// any of them changes.
     /// </summary>
     private static async Task<SortedDictionary<string, string>> Read(
         ZooKeeperClient client, string path, Watch? changed = null)

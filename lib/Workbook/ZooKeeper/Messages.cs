@@ -18,19 +18,19 @@ public enum CreateFlags
     Sequential = 2,
 }
 
-/// <summary>What came of a request, with ZooKeeper's own numbers.</summary>
+/// <summary>The outcome of a request, with ZooKeeper's own numbers.</summary>
 public enum ErrorCode
 {
     /// <summary>It was done.</summary>
     Ok = 0,
 
-    /// <summary>The connection ended before the answer came: done or not, nobody knows.</summary>
+    /// <summary>The connection ended before the reply arrived, so the outcome is unknown.</summary>
     ConnectionLoss = -4,
 
     /// <summary>This server does not know such a request.</summary>
     Unimplemented = -6,
 
-    /// <summary>The path is none, or there is too much data.</summary>
+    /// <summary>The path is invalid, or there is too much data.</summary>
     BadArguments = -8,
 
     /// <summary>There is no such znode; for a create, no parent.</summary>
@@ -39,7 +39,7 @@ public enum ErrorCode
     /// <summary>The znode has another version.</summary>
     BadVersion = -103,
 
-    /// <summary>An ephemeral znode has no children.</summary>
+    /// <summary>An ephemeral znode cannot have children.</summary>
     NoChildrenForEphemerals = -108,
 
     /// <summary>There is such a znode already.</summary>
@@ -52,7 +52,7 @@ public enum ErrorCode
     SessionExpired = -112,
 }
 
-/// <summary>What a watch has seen. It does not say what the new value is.</summary>
+/// <summary>The kind of change that fired a watch. It does not include the new value.</summary>
 public enum EventKind
 {
     /// <summary>The znode was created.</summary>
@@ -68,29 +68,30 @@ public enum EventKind
     ChildrenChanged = 4,
 
     /// <summary>
-    /// No server says this: the client learns that its session is over, and its watches with it.
+    /// The session is over, and so are its watches. The client library raises this event, not a
+    /// server.
     /// </summary>
     SessionExpired = -1,
 }
 
 /// <summary>
-/// What a client asks of the server that it is connected to (§2.2). Requests are done in the order
-/// of their numbers.
+/// A client's request to the server that it is connected to (§2.2). Requests are executed in the
+/// order of their numbers.
 /// </summary>
 /// <param name="Xid">Numbers the requests of a session.</param>
 public abstract record Request(long Xid) : Message;
 
-/// <summary>A request that changes something: the leader decides what comes of it.</summary>
+/// <summary>A request that changes the state. The leader decides its outcome.</summary>
 public abstract record WriteRequest(long Xid) : Request(Xid);
 
 /// <summary>
 /// The first request of a connection. A server answers when it has seen all that the client has
 /// seen.
 /// </summary>
-/// <param name="Session">The session to go on with; 0 begins one.</param>
+/// <param name="Session">The session to continue; 0 starts a new one.</param>
 /// <param name="Password">Proves that the session is the client's; it is made by the server that
 /// began it.</param>
-/// <param name="Timeout">After how much silence the session ends.</param>
+/// <param name="Timeout">The session ends after this much silence.</param>
 /// <param name="LastZxidSeen">The latest state that the client knows.</param>
 public sealed record Connect(long Session, long Password, TimeSpan Timeout, long LastZxidSeen) : WriteRequest(0);
 
@@ -101,8 +102,7 @@ public sealed record Connected(long Session, long Password, TimeSpan Timeout) : 
 public sealed record Expired : Message;
 
 /// <summary>
-/// Sets the watches of the last connection again; what they have missed since then they say at
-/// once.
+/// Sets the watches of the last connection again. A watch that has missed a change fires at once.
 /// </summary>
 public sealed record SetWatches(
     long Xid,
@@ -120,29 +120,31 @@ public sealed record Delete(long Xid, string Path, int Version) : WriteRequest(X
 /// <summary>Sets the data of a znode that has that version; −1 is any.</summary>
 public sealed record SetData(long Xid, string Path, string Data, int Version) : WriteRequest(Xid);
 
-/// <summary>Is there such a znode? A watch is set if not, too.</summary>
+/// <summary>Asks whether a znode exists. The watch is set even if it does not.</summary>
 public sealed record Exists(long Xid, string Path, bool Watch) : Request(Xid);
 
-/// <summary>What does the znode hold?</summary>
+/// <summary>Reads a znode's data.</summary>
 public sealed record GetData(long Xid, string Path, bool Watch) : Request(Xid);
 
-/// <summary>Which children has the znode?</summary>
+/// <summary>Lists a znode's children.</summary>
 public sealed record GetChildren(long Xid, string Path, bool Watch) : Request(Xid);
 
 /// <summary>Waits until this server has all that was written before (§2.3, “slow read”).</summary>
 public sealed record Sync(long Xid, string Path) : Request(Xid);
 
-/// <summary>I am still there.</summary>
+/// <summary>Keeps an idle session alive.</summary>
 public sealed record Ping(long Xid) : Request(Xid);
 
 /// <summary>Ends the session, and deletes its ephemeral znodes.</summary>
 public sealed record CloseSession(long Xid) : WriteRequest(Xid);
 
 /// <summary>The reply to any client request.</summary>
-/// <param name="Xid">Which request.</param>
-/// <param name="Zxid">Of a write, its place in the order of all writes; of a read, the last write
-/// that the server had done.</param>
-/// <param name="Error">What came of it.</param>
+/// <param name="Xid">The number of the request.</param>
+/// <param name="Zxid">
+/// For a write, its place in the order of all writes. For a read, the last write that the server
+/// had applied.
+/// </param>
+/// <param name="Error">The outcome.</param>
 public sealed record ZooKeeperReply(long Xid, long Zxid, ErrorCode Error) : Message
 {
     /// <summary>Whether the request succeeded.</summary>
@@ -154,14 +156,14 @@ public sealed record ZooKeeperReply(long Xid, long Zxid, ErrorCode Error) : Mess
     /// <summary>The znode's data.</summary>
     public string? Data { get; init; }
 
-    /// <summary>All else about the znode.</summary>
+    /// <summary>The znode's metadata.</summary>
     public Stat? Stat { get; init; }
 
     /// <summary>The names of the children, in order and without their path.</summary>
     public IReadOnlyList<string>? Children { get; init; }
 }
 
-/// <summary>A watch has seen something, and is gone.</summary>
+/// <summary>A watch has fired, and is used up.</summary>
 public sealed record Notification(string Path, EventKind Kind) : Message;
 
 /// <summary>
@@ -173,14 +175,19 @@ public sealed record ConnectionId(NodeId Client, long Number);
 /// <summary>A server passes a client's request on to the leader.</summary>
 public sealed record Forward(ConnectionId Connection, long Session, Request Request) : Message;
 
-/// <summary>A server tells the leader whom it has heard since the last time (§4.4).</summary>
+/// <summary>
+/// A server tells the leader which sessions it has heard from since its last report (§4.4).
+/// </summary>
 public sealed record Heard(IReadOnlyList<long> Sessions) : Message;
 
-/// <summary>The leader's word on a session that came to another server.</summary>
+/// <summary>
+/// The leader says whether a session that has moved to another server is still alive.
+/// </summary>
 public sealed record Revalidated(ConnectionId Connection, bool IsAlive) : Message;
 
 /// <summary>
-/// Whoever has done that much has all that was written before the <see cref="Sync"/>.
+/// The leader's reply to a <see cref="Sync"/>. A server that has applied this zxid has all writes
+/// from before the sync.
 /// </summary>
 public sealed record Synced(ConnectionId Connection, long Xid, long Zxid) : Message;
 
@@ -193,12 +200,13 @@ public sealed record Refused(ConnectionId Connection) : Message;
 /// A log entry, which holds the result of a request rather than the request itself, so that it can
 /// safely be applied twice (§4.1).
 /// </summary>
-/// <param name="Session">Whose request it was.</param>
-/// <param name="Xid">Which one.</param>
+/// <param name="Session">The session that sent the request.</param>
+/// <param name="Xid">The number of the request.</param>
 public abstract record Transaction(long Session, long Xid);
 
 /// <summary>
-/// A session begins. Its number is the place of this transaction in the log, and not known before.
+/// A session begins. Its number is this transaction's index in the log, which is not known in
+/// advance.
 /// </summary>
 public sealed record CreateSessionTxn(long Session, long Xid, ConnectionId Connection, long Password, TimeSpan Timeout)
     : Transaction(Session, Xid);
@@ -219,11 +227,11 @@ public sealed record DeleteTxn(long Session, long Xid, string Path) : Transactio
 /// <summary>A session is over, and its ephemeral znodes are gone.</summary>
 public sealed record CloseSessionTxn(long Session, long Xid, IReadOnlyList<string> Paths) : Transaction(Session, Xid);
 
-/// <summary>A request came to nothing; it has its place in the order all the same.</summary>
+/// <summary>A request failed. It still gets its place in the order of writes.</summary>
 public sealed record ErrorTxn(long Session, long Xid, ErrorCode Error) : Transaction(Session, Xid);
 
 /// <summary>
-/// Without <see cref="ZooKeeperRules.LogResults"/>: the request itself, which each server does for
-/// itself.
+/// The request itself, which each server then executes. Used only without
+/// <see cref="ZooKeeperRules.LogResults"/>.
 /// </summary>
 public sealed record RequestTxn(long Session, long Xid, WriteRequest Request) : Transaction(Session, Xid);

@@ -3,9 +3,9 @@ using System.Globalization;
 namespace Workbook.ZooKeeper;
 
 /// <summary>
-/// What clients build on ZooKeeper by themselves (§2.4, lecture 9). Each gives up, with null or 0,
-/// when its session ends: then all that it held is gone. So it does when the znode above is
-/// missing. None sends again what may have been done.
+/// The recipes that clients build on ZooKeeper (§2.4, lecture 9). A recipe gives up and returns
+/// null or 0 when its session ends, because everything that it held is then gone. It also gives up
+/// if the parent znode is missing. No recipe blindly repeats a write that may have succeeded.
 /// </summary>
 public static class Recipes
 {
@@ -18,16 +18,18 @@ public static class Recipes
     public static Task<long> Win(this ZooKeeperClient client, string path) => Own(client, path, client.Self.Name);
 
     /// <summary>
-    /// Waits for a lock: a sequential znode is a place in the line, and everybody watches the one
-    /// before (§2.4).
+    /// Waits for a lock. Each client's sequential znode is its place in the queue, and it watches
+    /// the znode before its own (§2.4).
     /// </summary>
-    /// <param name="client">Who wants it.</param>
-    /// <param name="root">The lock: a znode that is there.</param>
+    /// <param name="client">The client that wants the lock.</param>
+    /// <param name="root">The lock's znode, which must exist.</param>
     /// <param name="rules">Whether it watches only the one before, and looks again when it is
     /// woken.</param>
-    /// <param name="isMarked">Whether its place bears a random number, by which it is found again
-    /// if the answer was lost.</param>
-    /// <returns>What is to be given to <see cref="Leave"/>.</returns>
+    /// <param name="isMarked">
+    /// Whether the znode's name has a random marker, so that the client can find it if the reply is
+    /// lost.
+    /// </param>
+    /// <returns>The path to pass to <see cref="Leave"/>.</returns>
     public static Task<string?> Lock(
         this ZooKeeperClient client, string root, ZooKeeperRules? rules = null, bool isMarked = true) =>
         rules is { WatchOnlyPredecessor: false }
@@ -35,12 +37,12 @@ public static class Recipes
             : Line(client, root, "lock", _ => true, rules, isMarked);
 
     /// <summary>
-    /// Waits until nobody who writes is before it; readers do not wait for each other.
+    /// Waits until no writer is ahead of this client. Readers do not wait for each other.
     /// </summary>
     public static Task<string?> ReadLock(this ZooKeeperClient client, string root) =>
         Line(client, root, "read", before => before.Contains("write", StringComparison.Ordinal));
 
-    /// <summary>Waits until nobody is before it.</summary>
+    /// <summary>Waits until no client is ahead of this one.</summary>
     public static Task<string?> WriteLock(this ZooKeeperClient client, string root) =>
         Line(client, root, "write", _ => true);
 
@@ -52,8 +54,8 @@ public static class Recipes
         client.Create($"{queue}/item-", item, CreateFlags.Sequential);
 
     /// <summary>
-    /// Takes the oldest item of a queue, and waits while there is none. An item is whose delete is
-    /// told <em>ok</em>.
+    /// Takes the oldest item of a queue, and waits while the queue is empty. An item belongs to the
+    /// client whose delete succeeds.
     /// </summary>
     public static async Task<string?> Dequeue(this ZooKeeperClient client, string queue)
     {
@@ -73,14 +75,16 @@ public static class Recipes
     }
 
     /// <summary>
-    /// Adds to a number. The version says whether somebody else came in between: then it reads
-    /// again (lecture 9).
+    /// Adds to a number. If the version shows that another client wrote in between, it reads again
+    /// and retries (lecture 9).
     /// </summary>
-    /// <param name="client">Who adds.</param>
+    /// <param name="client">The client that adds.</param>
     /// <param name="path">The znode.</param>
-    /// <param name="more">How much.</param>
-    /// <param name="isVersioned">Off: whatever came in between is overwritten.</param>
-    /// <returns>What came of it, and how many tries it took.</returns>
+    /// <param name="more">The amount to add.</param>
+    /// <param name="isVersioned">
+    /// If false, another client's write in between is overwritten.
+    /// </param>
+    /// <returns>The outcome, and the number of tries.</returns>
     public static async Task<(ErrorCode Outcome, int Tries)> Add(
         this ZooKeeperClient client, string path, long more = 1, bool isVersioned = true)
     {
@@ -96,12 +100,12 @@ public static class Recipes
     }
 
     /// <summary>
-    /// Writes a configuration of several znodes, without waiting for answers: <c>ready</c> goes
-    /// first and comes last (§2.3).
+    /// Writes a configuration of several znodes without waiting for replies. It deletes
+    /// <c>ready</c> first, and creates it again last (§2.3).
     /// </summary>
-    /// <param name="client">Who writes.</param>
-    /// <param name="root">The znode above; the parts and <c>ready</c> are its children.</param>
-    /// <param name="parts">What is to stand in each part.</param>
+    /// <param name="client">The client that writes.</param>
+    /// <param name="root">The parent of the parts and of <c>ready</c>.</param>
+    /// <param name="parts">The name and the new data of each part.</param>
     public static Task Publish(this ZooKeeperClient client, string root, IEnumerable<(string Name, string Data)> parts)
     {
         List<Task> open = [client.Delete($"{root}/ready")];
@@ -111,11 +115,10 @@ public static class Recipes
     }
 
     /// <summary>
-    /// Reads a configuration that is all of one piece: again from the beginning, when <c>ready</c>
-    /// went away meanwhile.
+    /// Reads a consistent configuration. It starts over if <c>ready</c> is deleted meanwhile.
     /// </summary>
-    /// <param name="client">Who reads.</param>
-    /// <param name="root">The znode above.</param>
+    /// <param name="client">The client that reads.</param>
+    /// <param name="root">The parent of the parts and of <c>ready</c>.</param>
     /// <param name="parts">The names of the parts.</param>
     public static async Task<IReadOnlyList<string>?> ReadConfiguration(
         this ZooKeeperClient client, string root, params IReadOnlyList<string> parts)
@@ -137,14 +140,17 @@ public static class Recipes
         return null;
     }
 
-    /// <summary>Is there as long as its session: others see it among the children.</summary>
+    /// <summary>
+    /// Joins a group with an ephemeral znode. Other clients see it among the group's children until
+    /// its session ends.
+    /// </summary>
     /// <returns>The zxid of its znode's creation.</returns>
     public static Task<long> Join(this ZooKeeperClient client, string group, string address) =>
         Own(client, $"{group}/{client.Self}", address);
 
     /// <summary>
-    /// Waits until somebody has written into a znode what it needs to know: an address that nobody
-    /// knew when it began (§2.4, rendezvous).
+    /// Waits until another client writes data into a znode, such as an address that was not known
+    /// at the start (§2.4, rendezvous).
     /// </summary>
     public static async Task<string?> Meet(this ZooKeeperClient client, string path)
     {
@@ -171,8 +177,8 @@ public static class Recipes
     }
 
     /// <summary>
-    /// Leaves the barrier, and waits until all have (they end together). Whoever sees that first
-    /// closes it behind them, so that the next round waits again.
+    /// Leaves the barrier, and waits until all have left (they end together). The first client to
+    /// notice deletes <c>ready</c>, so that the next round waits again.
     /// </summary>
     public static async Task LeaveBarrier(this ZooKeeperClient client, string barrier)
     {
@@ -188,9 +194,8 @@ public static class Recipes
     }
 
     /// <summary>
-    /// Creates a znode that goes with the client's session; while another session has it, waits
-    /// until it is gone. Of the same machine, too: the session of a process that crashed ends
-    /// later.
+    /// Creates an ephemeral znode, and waits while another session owns it. That may be a session
+    /// of the same machine, because a crashed process's session expires only later.
     /// </summary>
     private static async Task<long> Own(ZooKeeperClient client, string path, string data)
     {
@@ -202,7 +207,8 @@ public static class Recipes
             var gone = new Watch();
             var there = await client.Exists(path, gone);
 
-            // It may be ours, if only the answer was lost; of an earlier session of ours it is not.
+            // The znode may be ours, if only the reply was lost. One from our earlier session does
+            // not count.
             if (there.Stat is { } stat && stat.Owner == client.Session) return stat.Czxid;
             if (there.IsOk) await gone.Event;
         }
@@ -213,7 +219,7 @@ public static class Recipes
     private static async Task<string?> LockWithHerd(ZooKeeperClient client, string path) =>
         await client.Win(path) > 0 ? path : null;
 
-    /// <summary>Waits in a line until nobody is before it who keeps it from going on.</summary>
+    /// <summary>Waits in a queue until no blocking znode is ahead of this client's.</summary>
     private static async Task<string?> Line(
         ZooKeeperClient client,
         string root,
@@ -241,15 +247,15 @@ public static class Recipes
     }
 
     /// <summary>
-    /// The number at the end of a sequential name; by it alone a line is in order, whatever stands
-    /// before.
+    /// The number at the end of a sequential name. It alone orders a queue, whatever the prefix is.
     /// </summary>
     private static int Number(string name) =>
         name.Length >= 10
         && int.TryParse(name.AsSpan(name.Length - 10), CultureInfo.InvariantCulture, out var number) ? number : -1;
 
     /// <summary>
-    /// Asks again what may be asked twice. A client that is cut off waits until it is connected.
+    /// Repeats a request after each connection loss, so the request must be safe to repeat. A
+    /// client that is cut off waits until it is connected.
     /// </summary>
     internal static async Task<ZooKeeperReply> Surely(Func<Task<ZooKeeperReply>> request)
     {

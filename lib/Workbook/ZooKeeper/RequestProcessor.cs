@@ -3,14 +3,15 @@ using System.Globalization;
 namespace Workbook.ZooKeeper;
 
 /// <summary>
-/// The first box of Figure 4: what comes of a request, worked out before it stands in the log
-/// (§4.1).
+/// The first box of Figure 4. It computes the result of a request before the leader logs it (§4.1).
 /// </summary>
 internal static class RequestProcessor
 {
     private const int MostData = 1 << 20;
 
-    /// <summary>What comes of a request on a tree as this one, which does not change.</summary>
+    /// <summary>
+    /// Computes the transaction that a request causes on this tree. The tree is not changed.
+    /// </summary>
     public static Transaction Prepare(this ZnodeTree tree, long session, WriteRequest request)
     {
         return request switch
@@ -26,8 +27,8 @@ internal static class RequestProcessor
                 : !Fits(set.Version, znode) ? Fails(ErrorCode.BadVersion)
                 : new SetDataTxn(session, request.Xid, set.Path, set.Data, znode.Version + 1),
             CloseSession => new CloseSessionTxn(
-                session, request.Xid, [.. tree.Znodes.Where(one => one.Value.Owner == session)
-                    .Select(one => one.Key)
+                session, request.Xid, [.. tree.Znodes.Where(znode => znode.Value.Owner == session)
+                    .Select(znode => znode.Key)
                     .Order(StringComparer.Ordinal)]),
             _ => Fails(ErrorCode.Unimplemented),
         };

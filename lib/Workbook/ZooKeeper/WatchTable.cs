@@ -1,15 +1,15 @@
 namespace Workbook.ZooKeeper;
 
-/// <summary>What a watch waits for.</summary>
+/// <summary>The change that a watch waits for.</summary>
 public enum WatchKind
 {
-    /// <summary>That a znode's data changes, or that it is deleted.</summary>
+    /// <summary>A znode's data changes, or the znode is deleted.</summary>
     Data,
 
-    /// <summary>That a znode which is missing is created.</summary>
+    /// <summary>A missing znode is created.</summary>
     Missing,
 
-    /// <summary>That children come or go, or that the znode itself is deleted.</summary>
+    /// <summary>A child is created or deleted, or the znode itself is deleted.</summary>
     Children,
 }
 
@@ -29,7 +29,8 @@ internal sealed class WatchTable
     }
 
     /// <summary>
-    /// Whom a transaction concerns, and what they are told; these watches are gone then.
+    /// Removes the watches that a transaction fires, and returns their connections and
+    /// notifications.
     /// </summary>
     public IReadOnlyList<(Connection Connection, Notification Event)> Fire(Transaction transaction)
     {
@@ -57,7 +58,7 @@ internal sealed class WatchTable
 
         return events;
 
-        // Who watches both data and children is told once.
+        // A client that watches both data and children gets one notification.
         void Deleted(string path)
         {
             Tell(Take(_data, path).Union(Take(_children, path)), path, EventKind.Deleted);
@@ -68,7 +69,7 @@ internal sealed class WatchTable
             events.AddRange(connections.Select(connection => (connection, new Notification(path, kind))));
     }
 
-    /// <summary>The connection is over.</summary>
+    /// <summary>Removes the watches of a connection that has ended.</summary>
     public void Forget(Connection connection)
     {
         foreach (var watches in (Dictionary<string, HashSet<Connection>>[])[_data, _children])

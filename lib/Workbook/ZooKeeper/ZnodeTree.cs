@@ -4,38 +4,41 @@ using Workbook.Parts;
 namespace Workbook.ZooKeeper;
 
 /// <summary>A node of the tree.</summary>
-/// <param name="Data">What it holds; of a program that is not ours, a character for each
-/// byte.</param>
+/// <param name="Data">
+/// Its data. For a client on the real protocol, each character is one byte.
+/// </param>
 /// <param name="Version">0 when it was created, and one more with each change of its data.</param>
 /// <param name="Czxid">The zxid of its creation.</param>
 /// <param name="Mzxid">The zxid of the last change of its data.</param>
 /// <param name="Pzxid">The zxid of the last change among its children.</param>
-/// <param name="NextSequence">How many znodes were ever created under it: the number of the next
-/// sequential one.</param>
-/// <param name="Owner">The session that it dies with; 0 when it stays.</param>
+/// <param name="NextSequence">
+/// The number of znodes ever created under it, which is also the number of its next sequential
+/// child.
+/// </param>
+/// <param name="Owner">The session that owns an ephemeral znode; 0 for a regular one.</param>
 public sealed record Znode(string Data, int Version, long Czxid, long Mzxid, long Pzxid, int NextSequence, long Owner);
 
-/// <summary>What clients are told about a znode, besides its data.</summary>
+/// <summary>A znode's metadata, as clients see it.</summary>
 /// <param name="Version">Its version.</param>
 /// <param name="Czxid">The zxid of its creation.</param>
 /// <param name="Mzxid">The zxid of the last change of its data.</param>
 /// <param name="Pzxid">The zxid of the last change among its children.</param>
-/// <param name="NextSequence">How many znodes were ever created under it.</param>
-/// <param name="Owner">The session that it dies with; 0 when it stays.</param>
-/// <param name="DataLength">How long its data is.</param>
-/// <param name="Children">How many children it has.</param>
+/// <param name="NextSequence">The number of znodes ever created under it.</param>
+/// <param name="Owner">The session that owns an ephemeral znode; 0 for a regular one.</param>
+/// <param name="DataLength">The length of its data.</param>
+/// <param name="Children">The number of its children.</param>
 public sealed record Stat(
     int Version, long Czxid, long Mzxid, long Pzxid, int NextSequence, long Owner, int DataLength, int Children);
 
 /// <summary>A client's session.</summary>
 /// <param name="Password">Proves that a connection is of the client that began it.</param>
-/// <param name="Timeout">After how much silence it ends.</param>
+/// <param name="Timeout">The session ends after this much silence.</param>
 public sealed record Session(long Password, TimeSpan Timeout);
 
 /// <summary>
-/// The replicated state: znodes by path, and sessions. Whose child a znode is its path says, so
-/// that a transaction can be applied to a tree that has seen it already, or lacks what was deleted
-/// later (§4.3).
+/// The replicated state: znodes by path, and sessions. A znode's path alone determines its parent.
+/// So a transaction can be applied to a tree that has already seen it, or that lacks znodes which
+/// were deleted later (§4.3).
 /// </summary>
 public sealed class ZnodeTree
 {
@@ -52,7 +55,7 @@ public sealed class ZnodeTree
     /// <summary>The sessions that are not over.</summary>
     public IReadOnlyDictionary<long, Session> Sessions => _sessions;
 
-    /// <summary>A number that two trees share when they hold the same.</summary>
+    /// <summary>A hash of the znodes, which is equal for equal trees.</summary>
     internal ulong Digest { get; private set; }
 
     /// <summary>The znode at that path; null where there is none.</summary>
@@ -61,14 +64,14 @@ public sealed class ZnodeTree
     /// <summary>The names of a znode's children, in their order.</summary>
     public IReadOnlyCollection<string> Children(string path) => _children.TryGetValue(path, out var names) ? names : [];
 
-    /// <summary>What clients are told about a znode; null where there is none.</summary>
+    /// <summary>A znode's metadata; null if there is no such znode.</summary>
     public Stat? Stat(string path) => this[path] is { } node
         ? new(
             node.Version, node.Czxid, node.Mzxid, node.Pzxid, node.NextSequence, node.Owner, node.Data.Length,
             Children(path).Count)
         : null;
 
-    /// <summary>A tree of its own with the same in it.</summary>
+    /// <summary>An independent copy of the tree.</summary>
     public ZnodeTree Copy()
     {
         var copy = new ZnodeTree();
@@ -78,8 +81,7 @@ public sealed class ZnodeTree
     }
 
     /// <summary>
-    /// Does what a transaction says. Doing it again, with all that follow it, ends in the same
-    /// tree.
+    /// Applies a transaction. Applying it again, with all later transactions, gives the same tree.
     /// </summary>
     public void Apply(long zxid, Transaction transaction)
     {
@@ -105,7 +107,7 @@ public sealed class ZnodeTree
         }
     }
 
-    /// <summary>The path of the znode above; of the root, itself.</summary>
+    /// <summary>The path of the parent. The root is its own parent.</summary>
     public static string Parent(string path) => path.LastIndexOf('/') is > 0 and var slash ? path[..slash] : "/";
 
     internal void Put(string path, Znode znode)
@@ -139,8 +141,7 @@ public sealed class ZnodeTree
             if (siblings.Count == 0) _children.Remove(Parent(path));
         }
 
-        // Of a znode that was gone already when a snapshot came to it the parent may not have heard
-        // yet.
+        // In a fuzzy snapshot the znode may already be gone while its parent is still unchanged.
         ChangeParent(zxid, path, 0);
     }
 

@@ -41,9 +41,9 @@ internal static class ZooKeeperCaptions
     };
 
     /// <summary>Names the znode of each read, for a client that reads one at a time.</summary>
-    public static string? NamedReads(ZooKeeperCluster zk, TraceRecord record) =>
+    public static string? NamedReads(ZooKeeperCluster cluster, TraceRecord record) =>
         Arrived(record) is ZooKeeperReply { Data: { } data }
-        && zk.Run.Trace.Records.Where(sent => sent.Index < record.Index && sent.Node == record.Node)
+        && cluster.Run.Trace.Records.Where(sent => sent.Index < record.Index && sent.Node == record.Node)
             .Select(Content).OfType<GetData>().LastOrDefault() is { } read
             ? $"{record.Node} reads “{data}” in {read.Path}."
             : Reads(record);
@@ -71,9 +71,10 @@ internal static class ZooKeeperCaptions
         : null;
 
     /// <summary>The message that tells a follower that the next write is committed.</summary>
-    public static Func<TraceRecord, string?> NextCommit(ZooKeeperCluster zk, string write, params NodeId[] followers)
+    public static Func<TraceRecord, string?> NextCommit(
+        ZooKeeperCluster cluster, string write, params NodeId[] followers)
     {
-        var before = zk.Guarantees.Newest;
+        var before = cluster.Guarantees.Newest;
         return record => (Arrived(record) as AppendEntries)?.LeaderCommit > before && followers.Contains(record.Node)
             ? $"{record.Node} learns from the leader that {write}."
             : null;

@@ -2,7 +2,7 @@ using Workbook.Sim;
 
 namespace Workbook.ZooKeeper;
 
-/// <summary>A session that outlives the connections it goes by (§4.4).</summary>
+/// <summary>This part keeps the session alive across connections (§4.4).</summary>
 public sealed partial class ZooKeeperClient
 {
     private void ConnectToNext()
@@ -19,8 +19,8 @@ public sealed partial class ZooKeeperClient
     }
 
     /// <summary>
-    /// A server has taken the session over. First it hears of the watches, before anything is read
-    /// (§4.4).
+    /// A server has accepted the session. The client sets its watches again before it reads
+    /// anything (§4.4).
     /// </summary>
     private void GoOn(Connected connected)
     {
@@ -37,8 +37,8 @@ public sealed partial class ZooKeeperClient
     }
 
     /// <summary>
-    /// The connection is over: what was under way is lost, or done, and the next server is tried
-    /// after a short rest.
+    /// Ends the connection, and tries the next server after a short pause. The outcome of requests
+    /// in flight is unknown.
     /// </summary>
     private void Disconnect()
     {
@@ -70,8 +70,8 @@ public sealed partial class ZooKeeperClient
     }
 
     /// <summary>
-    /// After a third of the timeout without a word it pings; when it has heard nothing for two
-    /// thirds it goes to another server (§4.4).
+    /// Pings after sending nothing for a third of the timeout. Moves to another server after
+    /// hearing nothing for two thirds (§4.4).
     /// </summary>
     private void KeepAlive()
     {

@@ -3,12 +3,12 @@ using Workbook.Sim;
 
 namespace Workbook.ZooKeeper;
 
-/// <summary>How a client stands with its session.</summary>
+/// <summary>The state of a client's session.</summary>
 public enum SessionState
 {
     /// <summary>
-    /// It looks for a server. Whoever leads something stops acting as the leader now: to wait for
-    /// <see cref="Expired"/> is too late.
+    /// The client is looking for a server. A client that leads something must stop acting as the
+    /// leader now, because <see cref="Expired"/> comes too late.
     /// </summary>
     Disconnected,
 
@@ -42,10 +42,10 @@ public sealed class Watch
 /// set again after a move. Requests are sent without waiting and are answered in order. A request
 /// that was in flight when a connection ended is not resent, and its outcome is unknown.
 /// </summary>
-/// <param name="servers">Whom it may connect to, in the order in which it tries.</param>
+/// <param name="servers">The servers, in the order in which the client tries them.</param>
 /// <param name="options">Its session's timeout.</param>
-/// <param name="guarantees">Watches what it is told; null where nobody does.</param>
-/// <param name="script">What it does by itself when it boots; nothing when left out.</param>
+/// <param name="guarantees">The checker that watches its replies; null for none.</param>
+/// <param name="script">The script that it runs when it boots; none when left out.</param>
 public sealed partial class ZooKeeperClient(
     IReadOnlyList<NodeId> servers,
     ZooKeeperOptions options,
@@ -77,10 +77,12 @@ public sealed partial class ZooKeeperClient(
     /// <summary>The server that it is connected to, or tries to reach.</summary>
     public NodeId Server => servers[Math.Max(0, _server)];
 
-    /// <summary>The latest state that it knows: no server that is behind it is asked.</summary>
+    /// <summary>
+    /// The latest zxid that it has seen. A server that is behind this does not serve it.
+    /// </summary>
     public long LastZxidSeen { get; private set; }
 
-    /// <summary>How many requests wait for their answer.</summary>
+    /// <summary>The number of requests that are waiting for a reply.</summary>
     public int OpenRequests => _open.Count + _unsent.Count;
 
     /// <summary>Creates a znode; the reply has its path.</summary>
@@ -94,7 +96,7 @@ public sealed partial class ZooKeeperClient(
     public Task<ZooKeeperReply> SetData(string path, string data, int version = -1) =>
         Ask(new SetData(++_lastXid, path, data, version));
 
-    /// <summary>Whether there is such a znode. The watch is set if not, too.</summary>
+    /// <summary>Asks whether a znode exists. The watch is set even if it does not.</summary>
     public Task<ZooKeeperReply> Exists(string path, Watch? watch = null) =>
         Ask(new Exists(++_lastXid, path, watch is not null), watch);
 
@@ -106,14 +108,15 @@ public sealed partial class ZooKeeperClient(
     public Task<ZooKeeperReply> GetChildren(string path, Watch? watch = null) =>
         Ask(new GetChildren(++_lastXid, path, watch is not null), watch);
 
-    /// <summary>What is read after this is as new as what anybody had written before it.</summary>
+    /// <summary>Makes later reads see every write that finished before this call.</summary>
     public Task<ZooKeeperReply> Sync(string path = "/") => Ask(new Sync(++_lastXid, path));
 
     /// <summary>Ends the session; its ephemeral znodes go at once.</summary>
     public Task<ZooKeeperReply> Close() => Ask(new CloseSession(++_lastXid));
 
     /// <summary>
-    /// After the end of a session: another one, which owns nothing that the old one did.
+    /// Starts a new session after the old one has ended. The new session owns none of the old one's
+    /// znodes.
     /// </summary>
     public void BeginSession()
     {
@@ -126,7 +129,7 @@ public sealed partial class ZooKeeperClient(
     public void Move() => Disconnect();
 
     /// <summary>
-    /// Asks a machine that is not ZooKeeper's, until it answers: what a program does besides.
+    /// Sends a request to a machine outside ZooKeeper, and retries until it answers.
     /// </summary>
     public Task<FileReply> Call(NodeId files, Message request) => Insist<FileReply>(files, request, 100.Milliseconds());
 
@@ -232,7 +235,7 @@ public sealed partial class ZooKeeperClient(
         _ => null,
     };
 
-    /// <summary>The path that a request is about; of one that is about none, the root's.</summary>
+    /// <summary>The path that a request is about; the root if it has none.</summary>
     internal static string PathOf(Request request) => request switch
     {
         Create create => create.Path,

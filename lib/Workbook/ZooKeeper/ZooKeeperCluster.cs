@@ -28,17 +28,20 @@ public sealed class ZooKeeperCluster : Cluster<ZooKeeperCluster>
     /// Boots servers s1, s2… and clients c1, c2…; c1 connects to s2, c2 to s3, and so on. Runs
     /// until s1 is the leader and every client has a session.
     /// </summary>
-    /// <param name="servers">How many servers; 3 survive one crash, 5 survive two.</param>
-    /// <param name="clients">How many clients.</param>
-    /// <param name="seed">Decides every draw of the run; 1 when left out.</param>
+    /// <param name="servers">The number of servers; 3 survive one crash, 5 survive two.</param>
+    /// <param name="clients">The number of clients.</param>
+    /// <param name="seed">Decides every random choice of the run; 1 when left out.</param>
     /// <param name="rules">The precautions; those of <paramref name="options"/> when left
     /// out.</param>
     /// <param name="options">Timing, snapshots, Raft's options.</param>
-    /// <param name="network">How messages travel; about 1 ms each and no losses when left out. They
-    /// keep their order.</param>
-    /// <param name="script">What each client does by itself when it boots; nothing when left
-    /// out.</param>
-    /// <param name="trace">How much of the run is kept; the whole of it when left out.</param>
+    /// <param name="network">
+    /// The network's delays and losses; about 1 ms and no losses when left out. Messages keep their
+    /// order.
+    /// </param>
+    /// <param name="script">
+    /// The script that each client runs when it boots; none when left out.
+    /// </param>
+    /// <param name="trace">The limit on the trace; the whole run is kept when left out.</param>
     public ZooKeeperCluster(
         int servers = 3,
         int clients = 3,
@@ -89,13 +92,13 @@ public sealed class ZooKeeperCluster : Cluster<ZooKeeperCluster>
         : base(raft.Run) =>
         (Raft, Recorder, _history, _operations) = (raft, raft.Recorder, new(raft.Run), new(raft.Run));
 
-    /// <summary>How it is set.</summary>
+    /// <summary>The cluster's settings.</summary>
     public ZooKeeperOptions Options { get; } = null!;
 
     /// <summary>The servers' lower layer.</summary>
     public RaftCluster Raft { get; }
 
-    /// <summary>The watch over what ZooKeeper promises.</summary>
+    /// <summary>The checker of ZooKeeper's guarantees.</summary>
     public ZooKeeperGuarantees Guarantees { get; } = null!;
 
     /// <summary>The names of the servers.</summary>
@@ -124,15 +127,17 @@ public sealed class ZooKeeperCluster : Cluster<ZooKeeperCluster>
     /// down does nothing.
     /// </summary>
     public ZooKeeperCluster Do(NodeId client, Func<ZooKeeperClient, Task> script) =>
-        Tell<ZooKeeperClient>(client, one => one.Do(script));
+        Tell<ZooKeeperClient>(client, process => process.Do(script));
 
-    /// <summary>Does something in a client's name, and runs until it is done.</summary>
+    /// <summary>Runs a script on a client until it finishes, and returns its result.</summary>
     /// <exception cref="InvalidOperationException">The client is down.</exception>
-    /// <exception cref="TimeoutException">It was not in 10 s of virtual time.</exception>
+    /// <exception cref="TimeoutException">
+    /// The script did not finish in 10 s of virtual time.
+    /// </exception>
     public T Ask<T>(NodeId client, Func<ZooKeeperClient, Task<T>> script)
     {
         Task<T>? answer = null;
-        this[client].Do(one => answer = script(one));
+        this[client].Do(process => answer = script(process));
         if (Run.RunUntil(() => answer is { IsCompleted: true }, Longest)) return answer!.GetAwaiter().GetResult();
         throw new TimeoutException(
             $"{client} had no answer in {Longest.TotalSeconds:0} s: is there a majority of the servers that it can reach, or does it wait for another client?");
@@ -144,37 +149,37 @@ public sealed class ZooKeeperCluster : Cluster<ZooKeeperCluster>
     /// <exception cref="InvalidOperationException">It was refused.</exception>
     public ZooKeeperCluster Create(
         string path, string data = "", CreateFlags flags = CreateFlags.None, NodeId? client = null) =>
-        Done(client, $"create {path}", one => Recorded(one, path, data, one.Create(path, data, flags)));
+        Done(client, $"create {path}", session => Recorded(session, path, data, session.Create(path, data, flags)));
 
     /// <summary>
-    /// Deletes a znode in a client's name, c1's when left out, and runs until that is done.
+    /// Has a client (c1 by default) delete a znode, and runs until the request completes.
     /// </summary>
     /// <exception cref="InvalidOperationException">It was refused.</exception>
     public ZooKeeperCluster Delete(string path, int version = -1, NodeId? client = null) =>
-        Done(client, $"delete {path}", one => one.Delete(path, version));
+        Done(client, $"delete {path}", session => session.Delete(path, version));
 
     /// <summary>
-    /// Sets what a znode holds in a client's name, c1's when left out, and runs until that is done.
+    /// Has a client (c1 by default) set a znode's data, and runs until the request completes.
     /// </summary>
     /// <exception cref="InvalidOperationException">It was refused.</exception>
     public ZooKeeperCluster SetData(string path, string data, int version = -1, NodeId? client = null) =>
-        Done(client, $"set {path}", one => Recorded(one, path, data, one.SetData(path, data, version)));
+        Done(client, $"set {path}", session => Recorded(session, path, data, session.SetData(path, data, version)));
 
     /// <summary>
-    /// What a znode holds, as a client sees it, c1 when left out; null where there is none.
+    /// Reads a znode's data as a client (c1 by default) sees it; null if there is no such znode.
     /// </summary>
     /// <param name="path">The path.</param>
-    /// <param name="client">Who reads.</param>
+    /// <param name="client">The client that reads.</param>
     /// <param name="sync">Whether it asks for a sync first.</param>
     /// <exception cref="InvalidOperationException">The client's session is over.</exception>
     public string? GetData(string path, NodeId? client = null, bool sync = false)
     {
         var name = client ?? Clients[0];
-        var reply = Ask(name, async one =>
+        var reply = Ask(name, async session =>
         {
-            var call = _history.Invoke(_history.FreeName(one.Self.Name), "get", path);
-            if (sync) await Recipes.Surely(() => one.Sync(path));
-            var found = await Recipes.Surely(() => one.GetData(path));
+            var call = _history.Invoke(_history.FreeName(session.Self.Name), "get", path);
+            if (sync) await Recipes.Surely(() => session.Sync(path));
+            var found = await Recipes.Surely(() => session.GetData(path));
             if (found.Error == ErrorCode.SessionExpired) call.Fail();
             else call.Return(found.Data);
             return found;
@@ -182,12 +187,16 @@ public sealed class ZooKeeperCluster : Cluster<ZooKeeperCluster>
         return reply.Error == ErrorCode.SessionExpired ? throw Refused(name, $"read {path}", reply) : reply.Data;
     }
 
-    /// <summary>One line a server: role, log, how far it has come and whom it serves.</summary>
+    /// <summary>
+    /// One line per server: its role, its last zxid, and its numbers of znodes and clients.
+    /// </summary>
     public override string ToString() => string.Join("\n", Servers.Select(server => Run[server].IsUp
         ? $"{Raft[server],-26} has {Server(server).LastApplied,4} and {Server(server).Tree.Znodes.Count - 1} znodes, serves {Server(server).Clients}"
         : $"{server}, down"));
 
-    /// <summary>What clients were told says more than what is inside, and it comes first.</summary>
+    /// <summary>
+    /// Reports a wrong answer to a client first, because it says more than an internal violation.
+    /// </summary>
     protected override SceneRun Judged(SceneRun played) => _operations.Mistake() is not { } mistake ? played
         : played.Breaking(new(Promises.LinearizableWrites, mistake) { Headline = "The counter is wrong" });
 

@@ -24,23 +24,23 @@ public static class ZooKeeperExercises
             var holds = seed % 3 == 0 ? 1.Seconds()
                 : seed % 3 == 1 ? 4.Seconds()
                 : 2.Seconds() + (new Rng(seed).NextDouble() - 0.5) * 20.Milliseconds();
-            var zk = new ZooKeeperCluster(3, 2, seed, trace: TraceLimit.Off).Create("/lock");
-            var before = zk.Ask("c1", one => one.Lock("/lock"))!;
-            zk.Do("c1", async one =>
+            var cluster = new ZooKeeperCluster(3, 2, seed, trace: TraceLimit.Off).Create("/lock");
+            var before = cluster.Ask("c1", session => session.Lock("/lock"))!;
+            cluster.Do("c1", async session =>
             {
-                await one.Pause(holds);
-                await one.Leave(before);
+                await session.Pause(holds);
+                await session.Leave(before);
             });
             bool? answer = null;
-            zk.Do("c2", async one => answer = await tryLock(one));
-            if (!zk.Run.RunUntil(() => answer is not null, 3.Seconds()))
+            cluster.Do("c2", async session => answer = await tryLock(session));
+            if (!cluster.Run.RunUntil(() => answer is not null, 3.Seconds()))
                 return ExerciseResult.NotYet("After 3 s it still waits.");
-            var session = zk["c2"].Session;
-            var tree = zk.RunFor(50.Milliseconds()).Server("s1").Tree;
+            var owner = cluster["c2"].Session;
+            var tree = cluster.RunFor(50.Milliseconds()).Server("s1").Tree;
             var line = tree.Children("/lock")
                 .OrderBy(name => name[^Math.Min(10, name.Length)..], StringComparer.Ordinal)
                 .ToList();
-            var mine = line.Find(name => tree[$"/lock/{name}"]!.Owner == session);
+            var mine = line.Find(name => tree[$"/lock/{name}"]!.Owner == owner);
             var wrong = (answer, mine) switch
             {
                 (false, not null) =>
@@ -67,27 +67,27 @@ public static class ZooKeeperExercises
     {
         for (var seed = 1UL; seed <= 20; seed++)
         {
-            var zk = new ZooKeeperCluster(3, 3, seed, trace: TraceLimit.Off).Create("/queue");
+            var cluster = new ZooKeeperCluster(3, 3, seed, trace: TraceLimit.Off).Create("/queue");
             for (var item = 0; item < 10; item++)
-                zk.Create($"/queue/{(item % 2 == 0 ? "b" : "a")}-", $"{item}", CreateFlags.Sequential);
-            zk.RunFor(50.Milliseconds());
-            var taken = new List<string> { zk.Ask("c1", take) ?? "nothing" };
+                cluster.Create($"/queue/{(item % 2 == 0 ? "b" : "a")}-", $"{item}", CreateFlags.Sequential);
+            cluster.RunFor(50.Milliseconds());
+            var taken = new List<string> { cluster.Ask("c1", take) ?? "nothing" };
             if (taken[0] != "0")
                 return ExerciseResult.NotYet(
                     $"The oldest item is 0, and it took {taken[0]}. b-0000000000 is older than a-0000000001: only the numbers count.");
             var (working, left) = (0, 0);
-            foreach (var client in zk.Clients)
+            foreach (var client in cluster.Clients)
             {
                 working++;
-                zk.Do(client, async one =>
+                cluster.Do(client, async session =>
                 {
-                    while (await take(one) is { } item) taken.Add(item);
+                    while (await take(session) is { } item) taken.Add(item);
                     working--;
-                    left = Math.Max(left, zk.Server("s1").Tree.Children("/queue").Count);
+                    left = Math.Max(left, cluster.Server("s1").Tree.Children("/queue").Count);
                 });
             }
 
-            zk.Run.RunUntil(() => working == 0, 5.Seconds());
+            cluster.Run.RunUntil(() => working == 0, 5.Seconds());
             if (taken.CountBy(item => item).FirstOrDefault(item => item.Value > 1) is { Key: { } twice })
                 return ExerciseResult.NotYet(
                     $"Seed {seed}: two took item {twice}. Delete it first, and use it only when the delete says ok.");
@@ -105,7 +105,7 @@ public static class ZooKeeperExercises
     /// Exercise 3: given a log's transactions in order, which znodes remain after session 2 has
     /// ended?
     /// </summary>
-    /// <param name="left">Gives their paths, without the root.</param>
+    /// <param name="left">Returns the paths of the remaining znodes, without the root.</param>
     public static ExerciseResult CheckLeft(Func<IReadOnlyList<Transaction>, IEnumerable<string>> left)
     {
         for (var seed = 1UL; seed <= 50; seed++)

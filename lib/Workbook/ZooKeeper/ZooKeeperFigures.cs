@@ -84,10 +84,8 @@ public static class ZooKeeperFigures
             [776, 748, 758, 711]);
     }
 
-    /// <summary>
-    /// Thousand requests a second of that many saturated servers, of which a share are reads.
-    /// </summary>
-    /// <param name="servers">How many, 1 or more.</param>
+    /// <summary>The throughput of saturated servers, in thousands of requests per second.</summary>
+    /// <param name="servers">The number of servers, 1 or more.</param>
     /// <param name="reads">The share of reads, 0 to 1.</param>
     public static double Throughput(int servers, double reads)
     {
@@ -128,8 +126,8 @@ public static class ZooKeeperFigures
         new ClosedLoop(1, _ => new Group(servers).Writes).Run(10.Milliseconds())["write"].Median;
 
     /// <summary>
-    /// 2,000 clients with one request open each, as many as the paper's servers take at a time,
-    /// spread evenly.
+    /// 2,000 clients, spread evenly, with one open request each. The paper's servers accept that
+    /// many at a time.
     /// </summary>
     private static ClosedLoop Load(
         double reads, Func<TimeSpan, Group> group, Func<LoadClient, bool, TimeSpan>? wait = null) =>
@@ -144,8 +142,8 @@ public static class ZooKeeperFigures
         { Travel = Delay.Constant(100.Microseconds()) };
 
     /// <summary>
-    /// The ways of requests through a number of servers. A write is answered when a majority has
-    /// it, and all work on it.
+    /// The routes of requests through the servers. All servers work on a write, and it is answered
+    /// when a majority has it.
     /// </summary>
     private sealed class Group
     {
@@ -162,7 +160,7 @@ public static class ZooKeeperFigures
 
         public Route Writes { get; }
 
-        /// <summary>A client's request that cannot begin before a while is over.</summary>
+        /// <summary>A client's request that can begin only after a wait.</summary>
         public Route Late(bool isRead, int client, TimeSpan wait)
         {
             if (isRead) return new Route("read").Wait(wait).To(_servers[client % _servers.Length], Read);

@@ -3,11 +3,11 @@ using Workbook.Sim;
 namespace Workbook.ZooKeeper;
 
 /// <summary>
-/// What ZooKeeper promises (§2.3), watched from outside while servers and clients work: writes are
-/// linearizable, each client's requests are done in order, what it sees only goes forward and has
-/// its own writes in it, an event comes before the data that it announces, a read after a sync is
-/// not stale. And what that rests on: all copies of the tree are the same at the same zxid, and a
-/// session that is over changes nothing any more.
+/// Checks ZooKeeper's guarantees (§2.3) from outside while servers and clients work. Writes are
+/// linearizable. Each client's requests are executed in order. A client's view never goes back, and
+/// includes its own writes. A notification arrives before the data that it announces. A read after
+/// a sync is not stale. It also checks the two invariants behind these: all trees are equal at the
+/// same zxid, and an ended session changes nothing.
 /// </summary>
 public sealed class ZooKeeperGuarantees
 {
@@ -38,22 +38,27 @@ public sealed class ZooKeeperGuarantees
         public bool HasMoved { get; set; }
     }
 
-    /// <summary>What is broken, and how; null while all is well.</summary>
+    /// <summary>The first broken guarantee; null while all hold.</summary>
     public Violation? Violation { get; private set; }
 
     /// <summary>The last zxid that any server has applied.</summary>
     public long Newest { get; private set; }
 
-    /// <summary>How many sessions are over.</summary>
+    /// <summary>The number of sessions that have ended.</summary>
     public int SessionsOver => _over.Count;
 
-    /// <summary>How often a client went on with its session at another server.</summary>
+    /// <summary>
+    /// The number of times that a client continued its session at another server.
+    /// </summary>
     public int Moves { get; private set; }
 
-    /// <summary>How many events came right after such a move: those that had been missed.</summary>
+    /// <summary>
+    /// The number of notifications that arrived right after a reconnect, for changes that the
+    /// client had missed.
+    /// </summary>
     public int LateEvents { get; private set; }
 
-    /// <summary>A server has done a transaction.</summary>
+    /// <summary>A server has applied a transaction.</summary>
     internal void Applied(ZooKeeperServer server, long zxid, Transaction transaction)
     {
         if (zxid > Newest) Add(server.Tree, zxid, transaction);
@@ -134,7 +139,8 @@ public sealed class ZooKeeperGuarantees
     }
 
     /// <summary>
-    /// Who is shown something new has heard first of all that its watches saw on the way there.
+    /// Before a client sees new data, it must have been notified of every watched change up to
+    /// there.
     /// </summary>
     private void LookAtWatches(ZooKeeperClient client, Client known, long zxid)
     {
@@ -157,7 +163,9 @@ public sealed class ZooKeeperGuarantees
         _ => "changed",
     };
 
-    /// <summary>The first server that does a transaction shows what it does.</summary>
+    /// <summary>
+    /// Records a transaction's effect, as seen on the first server that applies it.
+    /// </summary>
     private void Add(ZnodeTree tree, long zxid, Transaction transaction)
     {
         Newest = zxid;
@@ -186,8 +194,7 @@ public sealed class ZooKeeperGuarantees
     }
 
     /// <summary>
-    /// A transaction that is not what comes of its request on the tree as it was right before, in a
-    /// sentence; null for one that is.
+    /// Says why a transaction does not fit the tree right before it; null if it fits.
     /// </summary>
     private string? Mistake(Transaction transaction)
     {
@@ -213,7 +220,7 @@ public sealed class ZooKeeperGuarantees
     };
 
     private Znode? At(string path, long zxid) =>
-        _past.TryGetValue(path, out var past) ? past.FindLast(one => one.Zxid <= zxid).Znode : null;
+        _past.TryGetValue(path, out var past) ? past.FindLast(state => state.Zxid <= zxid).Znode : null;
 
     private void Break(Guarantee promise, string how) => Violation ??= new Violation(promise, $"{how}.");
 }

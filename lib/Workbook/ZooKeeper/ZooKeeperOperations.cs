@@ -4,9 +4,9 @@ using Workbook.Sim;
 namespace Workbook.ZooKeeper;
 
 /// <summary>
-/// What clients can be asked to do at any time: the paper's simple lock, and the lecture's counter.
-/// What they were told of the counter is judged in the end. Plain reads are not, because they may
-/// be stale (§2.3).
+/// The operations that a reader can start at any time: the paper's simple lock, and the lecture's
+/// counter. The counter's history is checked at the end. Plain reads are not checked, because they
+/// may be stale (§2.3).
 /// </summary>
 internal sealed class ZooKeeperOperations(Simulation run)
 {
@@ -14,7 +14,7 @@ internal sealed class ZooKeeperOperations(Simulation run)
 
     private readonly HistoryRecorder _sums = new(run);
 
-    /// <summary>What one client can be asked to do.</summary>
+    /// <summary>The operations of one client.</summary>
     public IEnumerable<ClientOperation> Of(NodeId client) =>
     [
         new(client, "take the lock", process => Take((ZooKeeperClient)process)),
@@ -25,15 +25,15 @@ internal sealed class ZooKeeperOperations(Simulation run)
     ];
 
     /// <summary>
-    /// What is wrong with the sums that clients were told: an addition is lost, or counted twice;
-    /// null when nothing is.
+    /// Says whether the counter's history has lost an addition or counted one twice; null if it is
+    /// correct.
     /// </summary>
     public string? Mistake() =>
         _sums.ToHistory().IsLinearizable(Model.Counter) is { Verdict: Verdict.No } wrong ? wrong.Reason : null;
 
     /// <summary>
-    /// Creates a znode that goes with the session. Whether that was refused, or only the answer was
-    /// lost, the owner of the znode tells.
+    /// Creates an ephemeral znode. Its owner then shows whether the create was refused, or only its
+    /// reply was lost.
     /// </summary>
     private static async Task<string> Take(ZooKeeperClient client)
     {
@@ -50,8 +50,8 @@ internal sealed class ZooKeeperOperations(Simulation run)
     }
 
     /// <summary>
-    /// Deletes the znode only while it is its own: one more delete, sent because an answer was
-    /// lost, would take the lock from the next.
+    /// Deletes the znode only while this client owns it. Blindly repeating the delete after a lost
+    /// reply could take the lock from the next holder.
     /// </summary>
     private static async Task<string> GiveBack(ZooKeeperClient client)
     {

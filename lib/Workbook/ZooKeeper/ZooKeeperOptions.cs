@@ -3,16 +3,17 @@ using Workbook.Sim;
 
 namespace Workbook.ZooKeeper;
 
-/// <summary>How servers and clients are set.</summary>
+/// <summary>The settings of servers and clients.</summary>
 public sealed record ZooKeeperOptions
 {
     /// <summary>
-    /// After how much silence a client's session is over, and its ephemeral znodes with it.
+    /// A session and its ephemeral znodes end after this much silence from the client.
     /// </summary>
     public TimeSpan SessionTimeout { get; init; } = 1.Seconds();
 
     /// <summary>
-    /// How often servers tell the leader whom they have heard, and the leader looks who is gone.
+    /// The interval at which servers report live sessions to the leader, and the leader expires the
+    /// others.
     /// </summary>
     public TimeSpan Tick { get; init; } = 50.Milliseconds();
 
@@ -21,10 +22,10 @@ public sealed record ZooKeeperOptions
     /// </summary>
     public long? MaxRaftState { get; init; }
 
-    /// <summary>How many znodes a snapshot writes at a time.</summary>
+    /// <summary>The number of znodes that a snapshot writes per step.</summary>
     public int SnapshotStep { get; init; } = 1;
 
-    /// <summary>How long a snapshot rests in between, while changes go on.</summary>
+    /// <summary>The pause between two steps of a snapshot, during which writes continue.</summary>
     public TimeSpan SnapshotPause { get; init; } = 1.Milliseconds();
 
     /// <summary>

@@ -9,8 +9,8 @@ namespace Workbook.ZooKeeper;
 public static class ZooKeeperPictures
 {
     /// <summary>
-    /// How the messages are drawn, and Raft's below them; pings and what servers tell the leader
-    /// all the time are left out.
+    /// The labels and colours of ZooKeeper's messages, and of Raft's. Pings and the servers'
+    /// regular reports to the leader are left out.
     /// </summary>
     internal static TraceView View { get; } = RaftPictures.View with
     {
@@ -52,8 +52,9 @@ public static class ZooKeeperPictures
     /// marked.
     /// </summary>
     /// <param name="zk">The cluster.</param>
-    /// <param name="server">Whose tree; that of the server that leads, or of any that is up, when
-    /// left out.</param>
+    /// <param name="server">
+    /// The server whose tree is drawn. When left out, it is the leader, or else any running server.
+    /// </param>
     public static TreeDiagram Tree(this ZooKeeperCluster zk, NodeId? server = null)
     {
         var tree = zk.Server(server ?? zk.Raft.Leader?.Self ?? zk.Up.First().Self).Tree;
@@ -65,7 +66,7 @@ public static class ZooKeeperPictures
             Legend = [(TreeLook.Usual, "regular"), (TreeLook.Marked, "ephemeral: deleted when its session ends")],
         };
 
-        // A znode stands beside its first child, and the others below that.
+        // A znode is drawn beside its first child, and its other children go below that one.
         void Add(string path, int depth)
         {
             var (znode, name) = (tree[path]!, path == "/" ? "/" : path[path.LastIndexOf('/')..]);
@@ -98,8 +99,8 @@ public static class ZooKeeperPictures
             .Distinct()
             .Where(path => path != "/")
             .Order(StringComparer.Ordinal);
-        var columns = trees.Select(one => (one.Key, (Func<string, object?>)(path =>
-            one.Value[path] is { } znode ? $"{znode.Data}, version {znode.Version}" : "–")));
+        var columns = trees.Select(server => (server.Key, (Func<string, object?>)(path =>
+            server.Value[path] is { } znode ? $"{znode.Data}, version {znode.Version}" : "–")));
         return Table.Of("What the servers have", paths, [("", path => path), .. columns]);
     }
 

@@ -48,8 +48,8 @@ public sealed record ZooKeeperRules
     public bool CatchUpBeforeServing { get; init; } = true;
 
     /// <summary>
-    /// The leader makes sure that it leads before it answers a sync. Without it a read after a sync
-    /// is stale.
+    /// The leader confirms that it still leads before it answers a sync. Without it, a read after a
+    /// sync is stale.
     /// </summary>
     public bool ConfirmLeaderOnSync { get; init; } = true;
 
@@ -60,8 +60,8 @@ public sealed record ZooKeeperRules
     public bool RefuseClosedSessions { get; init; } = true;
 
     /// <summary>
-    /// The leader takes a session's requests only from where its client is now (ZooKeeper 3.2).
-    /// Without it an old write comes late and undoes a newer one.
+    /// The leader accepts a session's requests only from the client's current connection (ZooKeeper
+    /// 3.2). Without it, a late old write undoes a newer one.
     /// </summary>
     public bool RefuseMovedSessions { get; init; } = true;
 

@@ -25,7 +25,7 @@ public static class ZooKeeperScenes
     /// are violated (<see cref="ZooKeeperGuarantees"/>), a client gets no answer, or an ephemeral
     /// znode outlives its session.
     /// </summary>
-    /// <param name="schedule">Decides the run; a seed is one.</param>
+    /// <param name="schedule">Decides the run; you can pass a seed.</param>
     /// <param name="rules">The precautions.</param>
     public static SceneRun Workload(Schedule schedule, ZooKeeperRules? rules = null)
     {
@@ -37,18 +37,19 @@ public static class ZooKeeperScenes
             Duplication = random.Chance(0.5) ? 0.05 : 0,
             Reordering = random.Chance(0.5) ? 0.02 : 0,
         };
-        var zk = new ZooKeeperCluster(5, 5, schedule, rules, options, network, StayInSession);
-        zk.Run.Plan(Faults(schedule.Seed, zk).Concat(Requests(schedule.Seed, zk.Clients))
-            .Where(one => one.At > zk.Run.Now.SinceStart)
-            .OrderBy(one => one.At));
-        zk.Run
-            .SometimesInTheEnd("a second leader", () => zk.Raft.Safety.Leaders.Count > 1)
-            .SometimesInTheEnd("a session that ended", () => zk.Guarantees.SessionsOver > 0)
-            .SometimesInTheEnd("a client that went to another server", () => zk.Guarantees.Moves > 0)
+        var cluster = new ZooKeeperCluster(5, 5, schedule, rules, options, network, StayInSession);
+        cluster.Run.Plan(Faults(schedule.Seed, cluster).Concat(Requests(schedule.Seed, cluster.Clients))
+            .Where(planned => planned.At > cluster.Run.Now.SinceStart)
+            .OrderBy(planned => planned.At));
+        cluster.Run
+            .SometimesInTheEnd("a second leader", () => cluster.Raft.Safety.Leaders.Count > 1)
+            .SometimesInTheEnd("a session that ended", () => cluster.Guarantees.SessionsOver > 0)
+            .SometimesInTheEnd("a client that went to another server", () => cluster.Guarantees.Moves > 0)
             .SometimesInTheEnd(
-                "an event that came late because its client had moved", () => zk.Guarantees.LateEvents > 0)
-            .SometimesInTheEnd("a server that started from a snapshot", () => zk.Up.Any(server => server.Restores > 0));
-        return zk.Play(EndInPeace);
+                "an event that came late because its client had moved", () => cluster.Guarantees.LateEvents > 0)
+            .SometimesInTheEnd(
+                "a server that started from a snapshot", () => cluster.Up.Any(server => server.Restores > 0));
+        return cluster.Play(EndInPeace);
     }
 
     /// <summary>A client whose session is over begins another one.</summary>
@@ -62,23 +63,23 @@ public static class ZooKeeperScenes
     }
 
     /// <summary>
-    /// Faults are over, and all is mended: every client must get its answers, and all servers must
-    /// come to the same tree.
+    /// Ends all faults. Every client must then get its answers, and all servers must reach the same
+    /// tree.
     /// </summary>
-    internal static void EndInPeace(ZooKeeperCluster zk)
+    internal static void EndInPeace(ZooKeeperCluster cluster)
     {
-        if (!zk.Mend(zk.Run.Nodes.Select(node => node.Id))) return;
-        zk.Run.Eventually(Guarantee.Answered, () => Unanswered(zk), 3.Seconds()).RunToDeadlines();
-        zk.Run.Eventually(
+        if (!cluster.Mend(cluster.Run.Nodes.Select(node => node.Id))) return;
+        cluster.Run.Eventually(Guarantee.Answered, () => Unanswered(cluster), 3.Seconds()).RunToDeadlines();
+        cluster.Run.Eventually(
             Promises.Convergence,
-            () => zk.Up.All(server => server.LastApplied == zk.Guarantees.Newest),
+            () => cluster.Up.All(server => server.LastApplied == cluster.Guarantees.Newest),
             1.Seconds()).RunToDeadlines();
-        zk.Run.Judge(Promises.Ephemeral, zk.Up.SelectMany(Orphans).FirstOrDefault());
+        cluster.Run.Judge(Promises.Ephemeral, cluster.Up.SelectMany(Orphans).FirstOrDefault());
     }
 
-    private static string? Unanswered(ZooKeeperCluster zk)
+    private static string? Unanswered(ZooKeeperCluster cluster)
     {
-        var waiting = zk.Clients.Select(client => zk[client])
+        var waiting = cluster.Clients.Select(client => cluster[client])
             .FirstOrDefault(client => client.State != SessionState.Connected || client.OpenRequests > 0);
         return waiting is null ? null
             : $"{waiting.Self} is {waiting.State.ToString().ToLowerInvariant()} and waits for {waiting.OpenRequests} answers";
@@ -89,7 +90,7 @@ public static class ZooKeeperScenes
         where znode.Value.Owner != 0 && !server.Tree.Sessions.ContainsKey(znode.Value.Owner)
         select $"{znode.Key} is still there at {server.Self}, and session {znode.Value.Owner} is over";
 
-    private static IEnumerable<PlannedFault> Faults(ulong seed, ZooKeeperCluster zk)
+    private static IEnumerable<PlannedFault> Faults(ulong seed, ZooKeeperCluster cluster)
     {
         var crashes = new FaultProfile { Until = Until, CrashEvery = 5.Seconds(), RestartAfter = 500.Milliseconds() };
         var links = new FaultProfile
@@ -102,8 +103,8 @@ public static class ZooKeeperScenes
             SlowLinkEvery = 1.Seconds(),
         };
         return [
-            .. crashes.Draw(seed, [.. zk.Servers, .. zk.Clients]),
-            .. links.Draw(seed, [.. zk.Servers, .. zk.Clients]),
+            .. crashes.Draw(seed, [.. cluster.Servers, .. cluster.Clients]),
+            .. links.Draw(seed, [.. cluster.Servers, .. cluster.Clients]),
         ];
     }
 
@@ -122,8 +123,8 @@ public static class ZooKeeperScenes
     }
 
     /// <summary>
-    /// What a client does, and when, whatever else it has under way. It stands among the faults,
-    /// because a smaller run may do without it.
+    /// A client's operation at a fixed time, even if others are still open. It is planned like a
+    /// fault, so that shrinking a run can remove it.
     /// </summary>
     private sealed record Deed(TimeSpan At, NodeId Client, string What, string Path) : PlannedFault(At)
     {

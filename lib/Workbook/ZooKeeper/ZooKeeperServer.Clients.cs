@@ -19,10 +19,10 @@ public sealed partial class ZooKeeperServer
     private Channel? _toLeader;
     private Instant _leaderKnownAt;
 
-    /// <summary>How many clients it serves.</summary>
+    /// <summary>The number of clients that this server serves.</summary>
     public int Clients => _served.Count;
 
-    /// <summary>How many notifications it has sent since it booted.</summary>
+    /// <summary>The number of notifications that this server has sent since it booted.</summary>
     public int Notifications { get; private set; }
 
     /// <inheritdoc/>
@@ -79,7 +79,7 @@ public sealed partial class ZooKeeperServer
             return;
         }
 
-        // Whoever asks before it is served does not speak our protocol.
+        // A client that sends a request before its session is accepted violates the protocol.
         if (connection.Session == 0)
         {
             HangUp(connection.Id);
@@ -147,7 +147,9 @@ public sealed partial class ZooKeeperServer
         connection.Send(new Connected(session, password, connection.Greeting!.Timeout));
     }
 
-    /// <summary>Answers from this server's own tree; null where that is not enough.</summary>
+    /// <summary>
+    /// Answers from this server's own tree; null if the request needs the leader.
+    /// </summary>
     private ZooKeeperReply? Read(Connection connection, Request request)
     {
         var reply = new ZooKeeperReply(request.Xid, LastApplied, ErrorCode.Ok);
@@ -183,7 +185,9 @@ public sealed partial class ZooKeeperServer
             Tree.Stat(path) is { } stat ? reply with { Stat = stat } : reply with { Error = ErrorCode.NoNode };
     }
 
-    /// <summary>A transaction of a client that may be this server's.</summary>
+    /// <summary>
+    /// Answers the client of a transaction, if that client is connected to this server.
+    /// </summary>
     private void Answer(long zxid, Transaction transaction, ZooKeeperReply reply)
     {
         if (transaction is CreateSessionTxn begin && Find(begin.Connection) is { } newcomer)
@@ -219,8 +223,8 @@ public sealed partial class ZooKeeperServer
     }
 
     /// <summary>
-    /// Whether it knows who leads. A new leader lets all clients connect again: so it learns where
-    /// they are, and nothing old is on its way.
+    /// Whether this server knows the leader. After a change of leader, all clients must reconnect.
+    /// So the new leader learns where they are, and no old request is still on its way.
     /// </summary>
     private bool FollowLeader()
     {

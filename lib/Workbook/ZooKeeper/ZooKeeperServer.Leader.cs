@@ -4,8 +4,8 @@ using Workbook.Sim;
 namespace Workbook.ZooKeeper;
 
 /// <summary>
-/// What a server does besides while it leads: it works out what comes of writes, and sees which
-/// clients are still there (§4.1, §4.4).
+/// The leader's extra work: it computes the results of writes, and expires silent sessions (§4.1,
+/// §4.4).
 /// </summary>
 public sealed partial class ZooKeeperServer
 {
@@ -14,12 +14,14 @@ public sealed partial class ZooKeeperServer
     private long _leadsIn;
 
     /// <summary>
-    /// Until when a session lasts if nobody hears of it, and by which connection its requests come;
-    /// null where that is not known yet.
+    /// The time at which a silent session expires, and its current connection; the connection is
+    /// null while it is unknown.
     /// </summary>
     private sealed record Lease(Instant Until, ConnectionId? Connection);
 
-    /// <summary>Whether it leads, and has all that was committed before.</summary>
+    /// <summary>
+    /// Whether this server leads, and has applied everything that earlier leaders committed.
+    /// </summary>
     public bool IsLeading => _future is not null;
 
     private void Lead(Message message, NodeId server, Channel channel)
@@ -73,8 +75,8 @@ public sealed partial class ZooKeeperServer
     }
 
     /// <summary>
-    /// A session has come by another connection. Of several that are under way the client waits for
-    /// the last; where they have no numbers, that is the one that was heard last.
+    /// Moves a session to another connection. If several are opening, the client waits for the one
+    /// with the highest number. Among connections without numbers, the last to arrive wins.
     /// </summary>
     private bool TakeOver(ConnectionId connection, Connect greeting)
     {
@@ -87,14 +89,13 @@ public sealed partial class ZooKeeperServer
         return true;
     }
 
-    /// <summary>Whether the session goes on, and this is where its client is.</summary>
+    /// <summary>Whether the session is alive, and this is its current connection.</summary>
     private bool IsTaken(long session, ConnectionId connection) =>
         _leases.TryGetValue(session, out var lease) && (lease.Connection == connection || !Rules.RefuseMovedSessions);
 
     private void Decide(long session, WriteRequest request)
     {
-        // What the state will be when all that is under way is applied: the request is checked
-        // against that.
+        // Check the request against the future state, which includes all pending writes.
         var result = (Rules.CheckAgainstPending ? _future! : Tree).Prepare(session, request);
         Log(result, Rules.LogResults ? result : new RequestTxn(session, request.Xid, request));
         if (request is CloseSession) _leases.Remove(session);
@@ -127,8 +128,8 @@ public sealed partial class ZooKeeperServer
     }
 
     /// <summary>
-    /// A new leader begins when it has applied all that was committed before, and gives every
-    /// session its whole time again.
+    /// A new leader starts once it has applied everything that was committed before. It then gives
+    /// every session a full timeout again.
     /// </summary>
     private void LookWhetherLeading()
     {

@@ -1,11 +1,11 @@
 namespace Workbook.ZooKeeper;
 
-// Watches: whom this server tells of a change, and when (§2.3).
+// Watches: this part notifies clients of changes (§2.3).
 public sealed partial class ZooKeeperServer
 {
     /// <summary>
-    /// Watches that come from another server: those that have missed something fire at once, before
-    /// the client can read what is new.
+    /// Takes over a client's watches from another server. A watch that has missed a change fires at
+    /// once, before the client can read the new data.
     /// </summary>
     private void Resume(Connection connection, SetWatches set)
     {
@@ -22,9 +22,7 @@ public sealed partial class ZooKeeperServer
         }
     }
 
-    /// <summary>
-    /// What a watch would have said if it had been there since that zxid; null for nothing.
-    /// </summary>
+    /// <summary>The event that a watch has missed since that zxid; null if there is none.</summary>
     internal static EventKind? Missed(WatchKind kind, Znode? znode, long since) => kind switch
     {
         WatchKind.Missing => znode is null ? null : EventKind.Created,

@@ -5,23 +5,24 @@ using Workbook.Sim;
 namespace Workbook.ZooKeeper;
 
 /// <summary>
-/// What stands in a snapshot. It is written while changes go on, so such a tree may never have
+/// The contents of a snapshot. Writes continue while it is taken, so this tree may never have
 /// existed (§4.3).
 /// </summary>
-/// <param name="Znodes">The znodes by path, each as it was when the snapshot came to it.</param>
+/// <param name="Znodes">The znodes by path, each as it was when the snapshot reached it.</param>
 /// <param name="Sessions">The sessions.</param>
-/// <param name="Until">The last zxid that may be in it: the tree is whole when that is
-/// applied.</param>
+/// <param name="Until">
+/// The last zxid that the snapshot may include. The tree is consistent once that zxid is applied.
+/// </param>
 public sealed record ZooKeeperState(
     IReadOnlyDictionary<string, Znode> Znodes, IReadOnlyDictionary<long, Session> Sessions, long Until);
 
 /// <summary>
 /// A server: the replicated database of Figure 4, above Raft. All servers apply the same
-/// transactions in the same order, and each answers the reads of its own clients from its own tree.
-/// The other parts have its clients, and what it does while it leads.
+/// transactions in the same order, and each answers its clients' reads from its own tree. The other
+/// parts of this class handle clients, watches and the leader's work.
 /// </summary>
 /// <param name="options">Timing and precautions.</param>
-/// <param name="guarantees">Watches what it does; null where nobody does.</param>
+/// <param name="guarantees">The checker that watches this server; null for none.</param>
 public sealed partial class ZooKeeperServer(ZooKeeperOptions options, ZooKeeperGuarantees? guarantees = null)
     : ReplicatedService<Transaction, ZooKeeperState>
 {
@@ -35,7 +36,8 @@ public sealed partial class ZooKeeperServer(ZooKeeperOptions options, ZooKeeperG
     public ZnodeTree Tree { get; private set; } = new();
 
     /// <summary>
-    /// Whether its tree is one that existed: after a boot from a snapshot not at once.
+    /// Whether the tree is one that really existed. After a restore from a fuzzy snapshot, that
+    /// takes some replay.
     /// </summary>
     public bool IsWhole => LastApplied >= _wholeFrom;
 
@@ -67,7 +69,7 @@ public sealed partial class ZooKeeperServer(ZooKeeperOptions options, ZooKeeperG
     }
 
     /// <summary>
-    /// One transaction at a time, on every server alike: nothing is read in between (§4.4).
+    /// Applies one transaction, in the same way on every server. No read happens in between (§4.4).
     /// </summary>
     protected override Message Apply(long zxid, Transaction transaction)
     {
@@ -94,7 +96,7 @@ public sealed partial class ZooKeeperServer(ZooKeeperOptions options, ZooKeeperG
     }
 
     /// <summary>
-    /// Clients wait at the server that they are connected to, and not at a place in the leader's
+    /// Never sent, because clients wait at their own server and not at an index of the leader's
     /// log.
     /// </summary>
     protected override Message AskAnother() => new Expired();

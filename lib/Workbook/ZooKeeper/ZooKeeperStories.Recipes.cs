@@ -2,7 +2,7 @@ using Workbook.Sim;
 
 namespace Workbook.ZooKeeper;
 
-// What recipes cost (§2.4): time, notifications, tries.
+// The cost of recipes (§2.4): time, notifications and tries.
 public static partial class ZooKeeperStories
 {
     /// <summary>
@@ -10,67 +10,69 @@ public static partial class ZooKeeperStories
     /// With a marker in the znode's name, c1 finds its existing place. Without one, it waits behind
     /// itself until its session ends.
     /// </summary>
-    /// <param name="isMarked">Whether its place bears a random number.</param>
-    /// <returns>How long c1 waited, and for how long it went on waiting at most: 3 s.</returns>
+    /// <param name="isMarked">Whether the znode's name has a random marker.</param>
+    /// <returns>The time that c1 waited. The story stops waiting after 3 s.</returns>
     public static TimeSpan LostCreate(bool isMarked = true)
     {
-        var zk = Begin(1, null).Create("/lock").RunFor(50.Milliseconds());
-        var (began, isDone) = (zk.Run.Now, false);
-        zk.Run.Network.Hold(held => held.Message is Packet { Content: ZooKeeperReply { Path: not null } });
-        zk.Do("c1", async one => isDone = await one.Lock("/lock", isMarked: isMarked) is not null)
+        var cluster = Begin(1, null).Create("/lock").RunFor(50.Milliseconds());
+        var (began, isDone) = (cluster.Run.Now, false);
+        cluster.Run.Network.Hold(held => held.Message is Packet { Content: ZooKeeperReply { Path: not null } });
+        cluster.Do("c1", async session => isDone = await session.Lock("/lock", isMarked: isMarked) is not null)
             .RunFor(30.Milliseconds())
             .Crash("s2");
-        zk.Run.Network.Hold(null);
-        zk.Run.RunUntil(() => isDone, 3.Seconds());
-        return zk.Run.Now - began;
+        cluster.Run.Network.Hold(null);
+        cluster.Run.RunUntil(() => isDone, 3.Seconds());
+        return cluster.Run.Now - began;
     }
 
     /// <summary>One client holds a lock and others wait. Each releases it after 20 ms.</summary>
-    /// <param name="waiting">How many wait.</param>
+    /// <param name="waiting">The number of waiting clients.</param>
     /// <param name="rules">With <see cref="ZooKeeperRules.WatchOnlyPredecessor"/> everybody watches
     /// the one before; without, all watch the lock.</param>
-    /// <returns>How many notifications woke them until all had it.</returns>
+    /// <returns>The number of notifications until every client has had the lock.</returns>
     public static int Notifications(int waiting, ZooKeeperRules? rules = null)
     {
-        var zk = new ZooKeeperCluster(3, waiting + 1, 1, rules, trace: TraceLimit.Off).Create("/lock");
-        var held = zk.Ask("c1", one => one.Lock("/lock", rules));
+        var cluster = new ZooKeeperCluster(3, waiting + 1, 1, rules, trace: TraceLimit.Off).Create("/lock");
+        var held = cluster.Ask("c1", session => session.Lock("/lock", rules));
         var done = 0;
-        foreach (var client in zk.Clients.Skip(1))
+        foreach (var client in cluster.Clients.Skip(1))
         {
-            zk.Do(client, async one =>
+            cluster.Do(client, async session =>
             {
-                var mine = await one.Lock("/lock", rules);
-                await one.Pause(20.Milliseconds());
-                await one.Leave(mine!);
+                var mine = await session.Lock("/lock", rules);
+                await session.Pause(20.Milliseconds());
+                await session.Leave(mine!);
                 done++;
             });
         }
 
-        zk.RunFor(200.Milliseconds())
-            .Do("c1", one => one.Leave(held!)).Run
+        cluster.RunFor(200.Milliseconds())
+            .Do("c1", session => session.Leave(held!)).Run
             .RunUntil(() => done == waiting, 30.Seconds());
-        return zk.Up.Sum(server => server.Notifications);
+        return cluster.Up.Sum(server => server.Notifications);
     }
 
     /// <summary>
     /// Clients repeatedly add 1 to a number. Returns the sum, its version, and the number of tries.
     /// </summary>
-    /// <param name="clients">How many.</param>
-    /// <param name="additions">How often each.</param>
-    /// <param name="isVersioned">Off: nobody looks whether somebody else came in between.</param>
+    /// <param name="clients">The number of clients.</param>
+    /// <param name="additions">The number of additions per client.</param>
+    /// <param name="isVersioned">
+    /// If false, a client does not check whether another one wrote in between.
+    /// </param>
     /// <param name="seed">Decides the run.</param>
     public static (long Sum, int Version, int Tries) Counter(
         int clients = 10, int additions = 10, bool isVersioned = true, ulong seed = 1)
     {
         var (tries, left) = (0, clients);
-        var zk = new ZooKeeperCluster(3, clients, seed, trace: TraceLimit.Off).Create("/n", "0");
-        foreach (var client in zk.Clients)
+        var cluster = new ZooKeeperCluster(3, clients, seed, trace: TraceLimit.Off).Create("/n", "0");
+        foreach (var client in cluster.Clients)
         {
-            zk.Do(client, async one =>
+            cluster.Do(client, async session =>
             {
                 for (var time = 0; time < additions; time++)
                 {
-                    var (_, needed) = await one.Add("/n", isVersioned: isVersioned);
+                    var (_, needed) = await session.Add("/n", isVersioned: isVersioned);
                     tries += needed;
                 }
 
@@ -78,8 +80,8 @@ public static partial class ZooKeeperStories
             });
         }
 
-        zk.Run.RunUntil(() => left == 0, 60.Seconds());
-        var node = zk.RunFor(100.Milliseconds()).Server("s1").Tree["/n"]!;
+        cluster.Run.RunUntil(() => left == 0, 60.Seconds());
+        var node = cluster.RunFor(100.Milliseconds()).Server("s1").Tree["/n"]!;
         return (long.Parse(node.Data, System.Globalization.CultureInfo.InvariantCulture), node.Version, tries);
     }
 }

@@ -22,11 +22,11 @@ public static partial class ZooKeeperStories
     /// before the first is applied.
     /// </summary>
     public static SceneRun TwoCreates(Schedule schedule, ZooKeeperRules? rules = null) =>
-        Begin(schedule, rules).Play(zk =>
+        Begin(schedule, rules).Play(cluster =>
         {
-            foreach (var client in zk.Clients)
-                zk.Do(client, one => one.Create("/lock", client.Name, CreateFlags.Ephemeral));
-            zk.Explain(Race).RunFor(100.Milliseconds());
+            foreach (var client in cluster.Clients)
+                cluster.Do(client, session => session.Create("/lock", client.Name, CreateFlags.Ephemeral));
+            cluster.Explain(Race).RunFor(100.Milliseconds());
         });
 
     /// <summary>
@@ -35,21 +35,21 @@ public static partial class ZooKeeperStories
     /// </summary>
     public static SceneRun FuzzySnapshot(Schedule schedule, ZooKeeperRules? rules = null)
     {
-        var zk = Begin(schedule, rules, options: new ZooKeeperOptions { SnapshotPause = 50.Milliseconds() });
-        return zk.Play(_ =>
+        var cluster = Begin(schedule, rules, options: new ZooKeeperOptions { SnapshotPause = 50.Milliseconds() });
+        return cluster.Play(_ =>
         {
-            zk.Create("/foo")
+            cluster.Create("/foo")
                 .Create("/goo")
                 .SetData("/foo", "f1")
                 .SetData("/goo", "g1")
                 .RunFor(50.Milliseconds())
                 .FromNow();
-            zk.Tell<Replica>("s3", server => ((ZooKeeperServer)server.Service).BeginSnapshot())
+            cluster.Tell<Replica>("s3", server => ((ZooKeeperServer)server.Service).BeginSnapshot())
                 .RunFor(55.Milliseconds());
-            zk.Do("c1", one => Task.WhenAll(
-                one.SetData("/foo", "f2"), one.SetData("/goo", "g2"), one.SetData("/foo", "f3")))
+            cluster.Do("c1", session => Task.WhenAll(
+                session.SetData("/foo", "f2"), session.SetData("/goo", "g2"), session.SetData("/foo", "f3")))
                 .RunFor(200.Milliseconds());
-            zk.Explain(ZooKeeperCaptions.Snapshot).Crash("s3").Restart("s3").RunFor(500.Milliseconds());
+            cluster.Explain(ZooKeeperCaptions.Snapshot).Crash("s3").Restart("s3").RunFor(500.Milliseconds());
         });
     }
 
@@ -57,42 +57,45 @@ public static partial class ZooKeeperStories
     /// c1 writes a configuration without waiting for replies, and the message with the second part
     /// is delayed. c2 reads the configuration once <c>/ready</c> exists.
     /// </summary>
-    public static SceneRun Ready(Schedule schedule, ZooKeeperRules? rules = null) => Begin(schedule, rules).Play(zk =>
-    {
-        Configure(zk);
-        zk.Explain(record => ZooKeeperCaptions.Ready(record, zk.Options.Rules.KeepClientOrder));
-        zk.Run.Network.Hold(held => held.Message is Packet { Content: Forward { Request: SetData { Path: "/f2" } } });
-        zk.Do("c1", one => one.Publish("", [("f1", "new"), ("f2", "new")]))
-            .Do("c2", one => Use(one, zk))
-            .RunFor(100.Milliseconds());
-        zk.Run.Network.ReleaseAll();
-        zk.RunFor(200.Milliseconds());
-    });
+    public static SceneRun Ready(Schedule schedule, ZooKeeperRules? rules = null) =>
+        Begin(schedule, rules).Play(cluster =>
+        {
+            Configure(cluster);
+            cluster.Explain(record => ZooKeeperCaptions.Ready(record, cluster.Options.Rules.KeepClientOrder));
+            cluster.Run.Network.Hold(
+                held => held.Message is Packet { Content: Forward { Request: SetData { Path: "/f2" } } });
+            cluster.Do("c1", session => session.Publish("", [("f1", "new"), ("f2", "new")]))
+                .Do("c2", session => Use(session, cluster))
+                .RunFor(100.Milliseconds());
+            cluster.Run.Network.ReleaseAll();
+            cluster.RunFor(200.Milliseconds());
+        });
 
     /// <summary>
     /// The lecture's order of events: c2 sees <c>ready</c> and reads the first part of the
     /// configuration; c1 deletes <c>ready</c> and changes both parts; c2 reads the second part.
     /// </summary>
     public static SceneRun LateEvent(Schedule schedule, ZooKeeperRules? rules = null) =>
-        Begin(schedule, rules).Play(zk =>
+        Begin(schedule, rules).Play(cluster =>
         {
-            Configure(zk);
-            var commit = NextCommit(zk, "c1 has deleted /ready. The new parts follow at once", "s3");
-            ClientsOnly(zk.FromNow("s1", "s3", "c2")).Explain(record => commit(record) ?? NamedReads(zk, record));
-            zk.Do("c1", one => one.Publish("", [("f1", "new"), ("f2", "new")]))
+            Configure(cluster);
+            var commit = NextCommit(cluster, "c1 has deleted /ready. The new parts follow at once", "s3");
+            ClientsOnly(cluster.FromNow("s1", "s3", "c2"))
+                .Explain(record => commit(record) ?? NamedReads(cluster, record));
+            cluster.Do("c1", session => session.Publish("", [("f1", "new"), ("f2", "new")]))
                 .RunFor(5.Milliseconds())
-                .Do("c2", one => Use(one, zk))
+                .Do("c2", session => Use(session, cluster))
                 .RunFor(60.Milliseconds());
         });
 
     /// <summary>c1 sets x and reads it, without waiting in between.</summary>
     public static SceneRun OwnWrite(Schedule schedule, ZooKeeperRules? rules = null) =>
-        Begin(schedule, rules).Play(zk =>
+        Begin(schedule, rules).Play(cluster =>
         {
-            zk.Create("/x", "1")
+            cluster.Create("/x", "1")
                 .FromNow()
                 .Explain(record => Writes(record) ?? Reads(record))
-                .Do("c1", one => Task.WhenAll(one.SetData("/x", "2"), one.GetData("/x")))
+                .Do("c1", session => Task.WhenAll(session.SetData("/x", "2"), session.GetData("/x")))
                 .RunFor(100.Milliseconds());
         });
 
@@ -101,19 +104,19 @@ public static partial class ZooKeeperStories
     /// s3, and reads again.
     /// </summary>
     public static SceneRun Move(Schedule schedule, ZooKeeperRules? rules = null) =>
-        Begin(schedule, rules, clients: 3).Play(zk =>
+        Begin(schedule, rules, clients: 3).Play(cluster =>
         {
-            zk.Create("/x", "old").RunFor(50.Milliseconds()).FromNow("s1", "s2", "c1", "s3");
-            var commit = NextCommit(zk, "/x is “new”", "s2", "s3");
-            var waits = zk.Options.Rules.CatchUpBeforeServing;
-            ClientsOnly(zk).Explain(record => commit(record) ?? Reads(record) ?? (waits ? Waits(record) : null));
-            zk.Run.Network.Hold(held => held.To == "s3" && held.Message is AppendEntries);
-            zk.SetData("/x", "new", client: "c3").RunFor(5.Milliseconds()).GetData("/x");
-            zk.Tell<ZooKeeperClient>("c1", one => one.Move())
-                .Do("c1", one => one.GetData("/x"))
+            cluster.Create("/x", "old").RunFor(50.Milliseconds()).FromNow("s1", "s2", "c1", "s3");
+            var commit = NextCommit(cluster, "/x is “new”", "s2", "s3");
+            var waits = cluster.Options.Rules.CatchUpBeforeServing;
+            ClientsOnly(cluster).Explain(record => commit(record) ?? Reads(record) ?? (waits ? Waits(record) : null));
+            cluster.Run.Network.Hold(held => held.To == "s3" && held.Message is AppendEntries);
+            cluster.SetData("/x", "new", client: "c3").RunFor(5.Milliseconds()).GetData("/x");
+            cluster.Tell<ZooKeeperClient>("c1", session => session.Move())
+                .Do("c1", session => session.GetData("/x"))
                 .RunFor(70.Milliseconds());
-            zk.Run.Network.ReleaseAll();
-            zk.RunFor(100.Milliseconds());
+            cluster.Run.Network.ReleaseAll();
+            cluster.RunFor(100.Milliseconds());
         });
 
     /// <summary>
@@ -121,14 +124,15 @@ public static partial class ZooKeeperStories
     /// This is allowed: a client that needs a fresh value asks for a sync first. The run's history
     /// says whether it is linearizable.
     /// </summary>
-    /// <param name="sync">Whether c2 does.</param>
+    /// <param name="sync">Whether c2 asks for a sync.</param>
     /// <param name="seed">Decides the run.</param>
     public static ZooKeeperCluster StaleRead(bool sync = false, ulong seed = 1)
     {
-        var zk = Begin(seed, null).Create("/x", "1").RunFor(50.Milliseconds()).FromNow("c1", "s2", "s1", "s3", "c2");
-        zk.Explain(Stale).Run.Network.Slow("s1", "s3", 30.Milliseconds());
-        zk.SetData("/x", "2").GetData("/x", "c2", sync);
-        return zk;
+        var cluster = Begin(seed, null).Create("/x", "1").RunFor(50.Milliseconds())
+            .FromNow("c1", "s2", "s1", "s3", "c2");
+        cluster.Explain(Stale).Run.Network.Slow("s1", "s3", 30.Milliseconds());
+        cluster.SetData("/x", "2").GetData("/x", "c2", sync);
+        return cluster;
     }
 
     /// <summary>
@@ -136,9 +140,9 @@ public static partial class ZooKeeperStories
     /// asks for a sync and reads x.
     /// </summary>
     public static SceneRun SyncAtOldLeader(Schedule schedule, ZooKeeperRules? rules = null) =>
-        Begin(schedule, rules, servers: 5).Play(zk =>
+        Begin(schedule, rules, servers: 5).Play(cluster =>
         {
-            zk.Create("/x", "1")
+            cluster.Create("/x", "1")
                 .RunFor(50.Milliseconds())
                 .FromNow()
                 .Explain(record => record is { Kind: TraceKind.Fault, Node.Name: null }
@@ -148,27 +152,28 @@ public static partial class ZooKeeperStories
                         : Reads(record))
                 .Partition("s1", "s2", "c1")
                 .RunFor(500.Milliseconds());
-            zk.SetData("/x", "2", client: "c2")
-                .Do("c1", one => Task.WhenAll(one.Sync(), one.GetData("/x")))
+            cluster.SetData("/x", "2", client: "c2")
+                .Do("c1", session => Task.WhenAll(session.Sync(), session.GetData("/x")))
                 .RunFor(100.Milliseconds());
         });
 
     /// <summary>
-    /// c1 sets x to 10 at s2, which cannot tell the leader for a while; it goes to s3 and sets x to
-    /// 20. Then the old write arrives: lecture 2's late put.
+    /// c1 sets x to 10 at s2, whose link to the leader is stuck. c1 moves to s3 and sets x to 20.
+    /// Then the old write arrives: lecture 2's late put.
     /// </summary>
     public static SceneRun LateWrite(Schedule schedule, ZooKeeperRules? rules = null) =>
-        Begin(schedule, rules).Play(zk =>
+        Begin(schedule, rules).Play(cluster =>
         {
-            zk.Create("/x", "1").RunFor(50.Milliseconds()).FromNow();
-            zk.Run.Network.Hold(held => held is { From.Name: "s2", Message: Packet { Content: Forward or Heard } });
-            zk.Explain(record => record is { Node.Name: "s2", Message: Packet { Content: SetData } }
+            cluster.Create("/x", "1").RunFor(50.Milliseconds()).FromNow();
+            cluster.Run.Network.Hold(
+                held => held is { From.Name: "s2", Message: Packet { Content: Forward or Heard } });
+            cluster.Explain(record => record is { Node.Name: "s2", Message: Packet { Content: SetData } }
                 ? "c1 asks s2 to set /x to “10”, but s2's link to the leader is stuck."
                 : Writes(record) ?? Reads(record));
-            zk.Do("c1", one => one.SetData("/x", "10")).RunFor(8.Milliseconds());
-            zk.Tell<ZooKeeperClient>("c1", one => one.Move());
-            zk.SetData("/x", "20").Run.Network.ReleaseAll();
-            zk.RunFor(200.Milliseconds());
+            cluster.Do("c1", session => session.SetData("/x", "10")).RunFor(8.Milliseconds());
+            cluster.Tell<ZooKeeperClient>("c1", session => session.Move());
+            cluster.SetData("/x", "20").Run.Network.ReleaseAll();
+            cluster.RunFor(200.Milliseconds());
         });
 
     /// <summary>
@@ -178,19 +183,19 @@ public static partial class ZooKeeperStories
     /// </summary>
     public static SceneRun Deposed(Schedule schedule, ZooKeeperRules? rules = null)
     {
-        var zk = Begin(schedule, rules);
-        zk.Run.Add(CoordinatedJob.Files, () => new FileServer(zk.Options.Rules.FenceOutsideStore));
-        zk.Run.Always(() => zk.Run.Process<FileServer>(CoordinatedJob.Files).Overwritten);
-        return zk.Play(_ =>
+        var cluster = Begin(schedule, rules);
+        cluster.Run.Add(CoordinatedJob.Files, () => new FileServer(cluster.Options.Rules.FenceOutsideStore));
+        cluster.Run.Always(() => cluster.Run.Process<FileServer>(CoordinatedJob.Files).Overwritten);
+        return cluster.Play(_ =>
         {
-            zk.Create("/mr").Create("/mr/state");
-            var epoch = zk.Ask("c1", one => one.Win("/mr/c"));
-            zk.Do("c2", async one => await Act(one, await one.Win("/mr/c"))).RunFor(50.Milliseconds());
-            ClientsOnly(zk.FromNow("s1", "s3", "c2", CoordinatedJob.Files, "c1"))
-                .Explain(record => ZooKeeperCaptions.Deposed(record, zk.Options.Rules.RefuseClosedSessions));
-            foreach (var server in zk.Servers) zk.Run.Network.Cut("c1", server);
-            zk.RunFor(1.5.Seconds()).Do("c1", one => Act(one, epoch)).RunFor(500.Milliseconds()).Heal().RunFor(
-                500.Milliseconds());
+            cluster.Create("/mr").Create("/mr/state");
+            var epoch = cluster.Ask("c1", session => session.Win("/mr/c"));
+            cluster.Do("c2", async session => await Act(session, await session.Win("/mr/c"))).RunFor(50.Milliseconds());
+            ClientsOnly(cluster.FromNow("s1", "s3", "c2", CoordinatedJob.Files, "c1"))
+                .Explain(record => ZooKeeperCaptions.Deposed(record, cluster.Options.Rules.RefuseClosedSessions));
+            foreach (var server in cluster.Servers) cluster.Run.Network.Cut("c1", server);
+            cluster.RunFor(1.5.Seconds()).Do("c1", session => Act(session, epoch))
+                .RunFor(500.Milliseconds()).Heal().RunFor(500.Milliseconds());
         });
 
         static Task Act(ZooKeeperClient client, long epoch) => Task.WhenAll(
@@ -208,17 +213,17 @@ public static partial class ZooKeeperStories
     /// </summary>
     public static SceneRun Coordinators(Schedule schedule, ZooKeeperRules? rules = null)
     {
-        var zk = Begin(schedule, rules, clients: 5);
-        zk.Run.Add(CoordinatedJob.Files, () => new FileServer());
-        return zk.Play(_ =>
+        var cluster = Begin(schedule, rules, clients: 5);
+        cluster.Run.Add(CoordinatedJob.Files, () => new FileServer());
+        return cluster.Play(_ =>
         {
-            CoordinatedJob.Submit(zk);
-            zk.Do("c1", CoordinatedJob.Coordinate).RunFor(50.Milliseconds()).Do("c2", CoordinatedJob.Coordinate);
-            foreach (var worker in zk.Clients.Skip(2)) zk.Do(worker, CoordinatedJob.Work);
-            zk.RunFor(250.Milliseconds()).Crash("c1");
-            var files = zk.Run.Process<FileServer>(CoordinatedJob.Files);
-            zk.Run.Eventually(Promises.JobEnds, () => files["done"] == "c2", 5.Seconds()).RunToDeadlines();
-            zk.Run.Judge(Promises.RightAnswer, CoordinatedJob.Difference(files));
+            CoordinatedJob.Submit(cluster);
+            cluster.Do("c1", CoordinatedJob.Coordinate).RunFor(50.Milliseconds()).Do("c2", CoordinatedJob.Coordinate);
+            foreach (var worker in cluster.Clients.Skip(2)) cluster.Do(worker, CoordinatedJob.Work);
+            cluster.RunFor(250.Milliseconds()).Crash("c1");
+            var files = cluster.Run.Process<FileServer>(CoordinatedJob.Files);
+            cluster.Run.Eventually(Promises.JobEnds, () => files["done"] == "c2", 5.Seconds()).RunToDeadlines();
+            cluster.Run.Judge(Promises.RightAnswer, CoordinatedJob.Difference(files));
         });
     }
 
@@ -227,22 +232,22 @@ public static partial class ZooKeeperStories
     /// and c3 is woken. Is it c3's turn?
     /// </summary>
     public static SceneRun WaiterDies(Schedule schedule, ZooKeeperRules? rules = null) =>
-        Begin(schedule, rules, clients: 3).Play(zk =>
+        Begin(schedule, rules, clients: 3).Play(cluster =>
         {
             var holders = new HashSet<NodeId>();
-            zk.Create("/lock").Run.Always(() => holders.Count > 1
+            cluster.Create("/lock").Run.Always(() => holders.Count > 1
                 ? new(Promises.MutualExclusion, $"{string.Join(" and ", holders)} both believe they hold the lock.")
                 : null);
-            foreach (var client in zk.Clients)
+            foreach (var client in cluster.Clients)
             {
-                zk.FromNow().Do(client, async one =>
+                cluster.FromNow().Do(client, async session =>
                 {
-                    if (await one.Lock("/lock", rules) is not null) holders.Add(client);
+                    if (await session.Lock("/lock", rules) is not null) holders.Add(client);
                 }).RunFor(100.Milliseconds());
             }
 
-            ClientsOnly(zk).Explain(record => Waiter(record, zk.Options.Rules.LookAgainAfterEvent));
-            zk.Crash("c2").RunFor(1.5.Seconds());
+            ClientsOnly(cluster).Explain(record => Waiter(record, cluster.Options.Rules.LookAgainAfterEvent));
+            cluster.Crash("c2").RunFor(1.5.Seconds());
         });
 
     private static ZooKeeperCluster Begin(
@@ -250,22 +255,25 @@ public static partial class ZooKeeperStories
         new(servers, clients, schedule, rules, options, Steady);
 
     /// <summary>Draws replication only where a caption points at it.</summary>
-    private static ZooKeeperCluster ClientsOnly(ZooKeeperCluster zk)
+    private static ZooKeeperCluster ClientsOnly(ZooKeeperCluster cluster)
     {
-        var shows = zk.Run.View.Shows;
-        zk.Run.View = zk.Run.View with { Shows = message => message is not RaftMessage && shows(message) };
-        return zk;
+        var shows = cluster.Run.View.Shows;
+        cluster.Run.View = cluster.Run.View with { Shows = message => message is not RaftMessage && shows(message) };
+        return cluster;
     }
 
-    /// <summary>A configuration of two parts is there.</summary>
-    private static void Configure(ZooKeeperCluster zk) =>
-        zk.Create("/f1", "old").Create("/f2", "old").Create("/ready").RunFor(20.Milliseconds()).FromNow();
+    /// <summary>Creates a configuration of two parts.</summary>
+    private static void Configure(ZooKeeperCluster cluster) =>
+        cluster.Create("/f1", "old").Create("/f2", "old").Create("/ready").RunFor(20.Milliseconds()).FromNow();
 
-    /// <summary>Reads the configuration again and again. Broken when it uses a mixture.</summary>
-    private static async Task Use(ZooKeeperClient client, ZooKeeperCluster zk)
+    /// <summary>
+    /// Reads the configuration again and again. The run fails if the client mixes two
+    /// configurations.
+    /// </summary>
+    private static async Task Use(ZooKeeperClient client, ZooKeeperCluster cluster)
     {
         IReadOnlyList<string>? used = null;
-        zk.Run.Always(() => used?.Distinct().Count() > 1
+        cluster.Run.Always(() => used?.Distinct().Count() > 1
             ? new(Promises.WholeConfiguration, $"{client.Self} uses the {used[0]} /f1 with the {used[1]} /f2.")
             : null);
         while ((used = await client.ReadConfiguration("", "f1", "f2")) is not null)

@@ -2,13 +2,12 @@ using Workbook.Sim;
 
 namespace Workbook.ZooKeeper.Real;
 
-/// <summary>A request that is not among those that we know; it is told so.</summary>
+/// <summary>A request of a type that this server does not implement.</summary>
 internal sealed record UnknownRequest(long Xid) : Request(Xid);
 
 /// <summary>
-/// Requests and answers as Apache ZooKeeper's clients have them on the wire (its
-/// <c>zookeeper.jute</c>), as far as the paper's recipes need them. Access lists are read and not
-/// kept; times of day are 0.
+/// The wire format of Apache ZooKeeper's clients (its <c>zookeeper.jute</c>), as far as the paper's
+/// recipes need it. Access lists are read and ignored, and timestamps are 0.
 /// </summary>
 internal static class ClientProtocol
 {
@@ -51,7 +50,7 @@ internal static class ClientProtocol
     }
 
     /// <summary>
-    /// The answer to a greeting. A session that is over has neither number nor time.
+    /// Writes the reply to a greeting. For an expired session, the number and the timeout are 0.
     /// </summary>
     public static void Write(WireWriter to, Connected? connected)
     {

@@ -5,11 +5,13 @@ using Workbook.Sim;
 namespace Workbook.ZooKeeper.Real;
 
 /// <summary>
-/// A client that came over TCP, on its server's own thread. Answers that are ready at the same time
-/// leave together.
+/// A client that is connected over TCP. It is served on the server's own thread. Replies that are
+/// ready at the same time are sent together.
 /// </summary>
 /// <param name="socket">The connection.</param>
-/// <param name="name">Tells it from all others.</param>
+/// <param name="name">
+/// A name that no other connection to any server of the group has ever had.
+/// </param>
 /// <param name="spawn">Runs code beside the server's.</param>
 internal sealed class WireClient(Socket socket, NodeId name, Action<Func<Task>> spawn)
 {
@@ -26,9 +28,10 @@ internal sealed class WireClient(Socket socket, NodeId name, Action<Func<Task>> 
     /// <summary>Whether anything has come from it.</summary>
     public bool HasSpoken { get; private set; }
 
-    /// <summary>Hands the client's requests to the server, until either hangs up.</summary>
-    /// <exception cref="InvalidDataException">It sent what no client of ZooKeeper
-    /// sends.</exception>
+    /// <summary>Hands the client's requests to the server, until either side hangs up.</summary>
+    /// <exception cref="InvalidDataException">
+    /// The client sent something that is not in ZooKeeper's protocol.
+    /// </exception>
     /// <exception cref="SocketException">The connection broke.</exception>
     public async Task Serve(ZooKeeperServer server)
     {
@@ -53,7 +56,8 @@ internal sealed class WireClient(Socket socket, NodeId name, Action<Func<Task>> 
     }
 
     /// <summary>
-    /// Takes all whole frames; how far it came, and how many bytes the next one lacks at least.
+    /// Handles all complete frames. Returns the bytes consumed, and how many more the next frame
+    /// needs at least.
     /// </summary>
     private (int At, int Missing) Take(ZooKeeperServer server, Connection connection, ReadOnlySpan<byte> bytes)
     {
@@ -111,7 +115,7 @@ internal sealed class WireClient(Socket socket, NodeId name, Action<Func<Task>> 
 
     private async Task Send()
     {
-        // What the server does now may have more to say.
+        // Let the server finish its current step, which may produce more replies.
         await Task.Yield();
         try
         {
@@ -122,13 +126,13 @@ internal sealed class WireClient(Socket socket, NodeId name, Action<Func<Task>> 
                 _leaving.Clear();
             }
 
-            // Whoever reads from it then comes to the end.
+            // This also ends the loop that reads from the socket.
             if (_isOver) socket.Shutdown(SocketShutdown.Both);
             _isSending = false;
         }
         catch (Exception exception) when (exception is SocketException or ObjectDisposedException)
         {
-            // The client is gone; whoever reads from it hears of that, too.
+            // The client is gone. The loop that reads from the socket notices that, too.
         }
     }
 }

@@ -5,8 +5,8 @@ using System.Text;
 namespace Workbook.ZooKeeper.Real;
 
 /// <summary>
-/// Reads what ZooKeeper's own clients write: numbers with the highest byte first; text, bytes and
-/// lists with their length before them, −1 for none.
+/// Reads the format of ZooKeeper's own clients. Numbers are big-endian. Texts, bytes and lists
+/// begin with their length, which is −1 for null.
 /// </summary>
 /// <exception cref="InvalidDataException">From each of its methods, when the bytes end too
 /// soon.</exception>
@@ -25,7 +25,7 @@ internal ref struct WireReader(ReadOnlySpan<byte> bytes)
     public string Text() => Encoding.UTF8.GetString(Bytes());
 
     /// <summary>
-    /// A znode's data. We keep text, and so each byte as the character of its number.
+    /// Reads a znode's data. The tree stores text, so each byte becomes one Latin-1 character.
     /// </summary>
     public string Data() => Encoding.Latin1.GetString(Bytes());
 

@@ -6,9 +6,11 @@ using Workbook.Sim;
 
 namespace Workbook.ZooKeeper.Real;
 
-/// <summary>How a real server is set.</summary>
-/// <param name="Folder">Where it keeps its log and its snapshots: a folder of its own, which it
-/// finds again when it is started again.</param>
+/// <summary>The settings of a real server.</summary>
+/// <param name="Folder">
+/// The folder for its log and snapshots. Each server needs its own, and the same one after a
+/// restart.
+/// </param>
 public sealed record ZooKeeperNodeOptions(string Folder)
 {
     /// <summary>The port of 127.0.0.1 for ZooKeeper's clients; 0 takes any that is free.</summary>
@@ -18,8 +20,8 @@ public sealed record ZooKeeperNodeOptions(string Folder)
     public int Port { get; init; }
 
     /// <summary>
-    /// Where all servers of the group listen for each other, this one included:
-    /// <c>127.0.0.1:4801</c>. Empty for a server that is alone.
+    /// The addresses at which the group's servers listen for each other, this one included:
+    /// <c>127.0.0.1:4801</c>. Empty for a single server.
     /// </summary>
     public IReadOnlyList<string> Servers { get; init; } = [];
 
@@ -30,7 +32,8 @@ public sealed record ZooKeeperNodeOptions(string Folder)
 }
 
 /// <summary>
-/// A server for real: the same as in the simulator, for whoever speaks ZooKeeper's own protocol.
+/// A real server for any client that speaks ZooKeeper's own protocol. It runs the same code as the
+/// simulator.
 /// </summary>
 /// <example><code>
 /// using var server = new ZooKeeperNode(new ZooKeeperNodeOptions("zk"));
@@ -52,7 +55,9 @@ public sealed class ZooKeeperNode : IDisposable
         },
     };
 
-    /// <summary>Who is alone need not wait for anybody.</summary>
+    /// <summary>
+    /// A single server need not wait for a leader, so its election timeout is tiny.
+    /// </summary>
     private static readonly ZooKeeperOptions Alone = Options with
     {
         Raft = Options.Raft with { ElectionTimeoutMin = 1.Milliseconds(), ElectionTimeoutMax = 2.Milliseconds() },
@@ -63,10 +68,12 @@ public sealed class ZooKeeperNode : IDisposable
     private readonly LiveNode _node;
 
     /// <summary>
-    /// Takes both ports: from here on clients can connect, and are heard once it runs.
+    /// Opens both ports. Clients can connect from now on, and are served once the node runs.
     /// </summary>
     /// <exception cref="IOException">A port is taken.</exception>
-    /// <exception cref="ArgumentException">It is not one of its own group.</exception>
+    /// <exception cref="ArgumentException">
+    /// The server's address is not in its own group.
+    /// </exception>
     public ZooKeeperNode(ZooKeeperNodeOptions options)
     {
         _options = options;
@@ -94,10 +101,10 @@ public sealed class ZooKeeperNode : IDisposable
         }
     }
 
-    /// <summary>Where it listens for ZooKeeper's clients.</summary>
+    /// <summary>The address at which it listens for ZooKeeper's clients.</summary>
     public IPEndPoint Clients => (IPEndPoint)_clients.LocalEndpoint;
 
-    /// <summary>Where it listens for the other servers.</summary>
+    /// <summary>The address at which it listens for the other servers.</summary>
     public IPEndPoint Address => _node.Address;
 
     /// <summary>Serves until it is cancelled.</summary>
@@ -118,7 +125,7 @@ public sealed class ZooKeeperNode : IDisposable
         _node.Dispose();
     }
 
-    /// <summary>The server of the simulator, and beside it whoever comes over TCP.</summary>
+    /// <summary>The simulator's server, plus a listener for TCP clients.</summary>
     private sealed class Server(NodeId[] group, TcpListener clients) : Process
     {
         private static readonly TimeSpan Patience = 10.Seconds();
