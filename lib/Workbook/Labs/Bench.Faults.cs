@@ -2,14 +2,14 @@ using Workbook.Sim;
 
 namespace Workbook.Labs;
 
-/// <summary>What goes wrong around the servers, because the test says so.</summary>
+/// <summary>The faults that a test causes around the servers.</summary>
 public abstract partial class Bench
 {
     private readonly HashSet<NodeId> _disconnected = [];
     private readonly List<LabStep> _steps = [];
     private int _next;
 
-    /// <summary>A network that loses nothing; about 1 ms a message.</summary>
+    /// <summary>A network that loses nothing; about 1 ms per message.</summary>
     public static NetworkOptions Reliable { get; } = new();
 
     /// <summary>
@@ -20,8 +20,8 @@ public abstract partial class Bench
         new() { Delay = Delay.Uniform(0.5.Milliseconds(), 27.Milliseconds()), Loss = 0.1 };
 
     /// <summary>
-    /// The labs' long reordering: on top of <see cref="Unreliable"/>, two of three answers come 0.2
-    /// to 2.2 s later, so that a leader hears of terms long past.
+    /// The labs' long reordering: on top of <see cref="Unreliable"/>, two of three replies are
+    /// delayed by 0.2 to 2.2 s. So a leader gets replies from much earlier terms.
     /// </summary>
     public static NetworkOptions LongReordering { get; } =
         Unreliable with
@@ -57,7 +57,7 @@ public abstract partial class Bench
     }
 
     /// <summary>
-    /// Stops the server; its disk stays. The server is as connected afterwards as before.
+    /// Stops the server and keeps its disk. Its network connections do not change.
     /// </summary>
     public void Crash(params IEnumerable<NodeId> servers)
     {
@@ -115,18 +115,17 @@ public abstract partial class Bench
     }
 
     /// <summary>
-    /// Numbers what the test does, and says whether this is done; in a smaller run it may be left
-    /// out.
+    /// Numbers a step of the test, and returns whether to take it. A shrunk run may leave it out.
     /// </summary>
     protected bool Step(string what) => Step(_next++, what);
 
     /// <summary>
-    /// The same with a number of its own, for what goes on beside the test's main course: left-out
-    /// steps there must not move the numbers of the others.
+    /// A step with a fixed number, for work that runs in parallel to the test's main course.
+    /// Leaving out such a step must not renumber the others.
     /// </summary>
     /// <param name="number">A number that no other step of the test has; those of the main course
     /// begin at 0.</param>
-    /// <param name="what">What is done.</param>
+    /// <param name="what">A description of the step.</param>
     internal bool Step(int number, string what)
     {
         if (Setting.LeftOut.Contains(number)) return false;
@@ -134,7 +133,9 @@ public abstract partial class Bench
         return true;
     }
 
-    /// <summary>What was left out already, and all steps so far but those that are kept.</summary>
+    /// <summary>
+    /// The steps that were already left out, plus all steps so far except the kept ones.
+    /// </summary>
     private HashSet<int> LeftOut(IEnumerable<PlannedFault> kept) =>
     [
         .. Setting.LeftOut,

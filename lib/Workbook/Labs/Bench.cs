@@ -7,15 +7,15 @@ using Workbook.Sim;
 namespace Workbook.Labs;
 
 /// <summary>
-/// A test bench in virtual time: the labs' <c>config</c>. It boots servers, breaks and mends what
-/// is around them, and plays the test's own code beside them. Whatever the servers do, throw or
-/// loop, the test comes to an end with one sentence.
+/// A test bench in virtual time: the labs' <c>config</c>. It boots servers, causes and repairs
+/// faults, and runs the test's own code next to them. Even if a server throws or loops, the test
+/// ends with one sentence.
 /// </summary>
 public abstract partial class Bench
 {
     /// <summary>
-    /// The labs' own measure: by then there is a new leader. They ask for elections well within 5
-    /// s, and wait in units of this second.
+    /// The labs' unit of waiting: enough time to elect a new leader. The labs require an election
+    /// within 5 s.
     /// </summary>
     public static readonly TimeSpan ElectionTimeout = 1.Seconds();
 
@@ -23,8 +23,8 @@ public abstract partial class Bench
     public static readonly TimeSpan LongestTest = 120.Seconds();
 
     /// <summary>
-    /// A server that does more than that in a second of virtual time runs in circles; the labs'
-    /// tests come to some thousands.
+    /// A run with more events than this in one second of virtual time is in a loop. The labs' tests
+    /// reach a few thousand.
     /// </summary>
     private const long MostEventsInOneSecond = 100_000;
 
@@ -51,32 +51,36 @@ public abstract partial class Bench
     public abstract IReadOnlyList<NodeId> Servers { get; }
 
     /// <summary>
-    /// The test's own draws; inside <see cref="Rounds"/> each round has a stream of its own, so
-    /// that leaving one out does not move the others.
+    /// The test's own random numbers. Inside <see cref="Rounds"/>, each round has its own stream,
+    /// so that leaving out one round does not change the others.
     /// </summary>
     public Rng Random { get; private set; }
 
-    /// <summary>What has been sent so far, and whether it was left as it was sent.</summary>
+    /// <summary>
+    /// Counts the messages sent so far, and checks that none was changed afterwards.
+    /// </summary>
     public Traffic Traffic { get; }
 
-    /// <summary>How long a server may take over one event, in real time.</summary>
+    /// <summary>The real time that a server may take for one event.</summary>
     internal TimeSpan Patience => Setting.Patience;
 
-    /// <summary>How long a whole run may take, in real time. Most take some milliseconds.</summary>
+    /// <summary>
+    /// The real time that a whole run may take. Most runs take a few milliseconds.
+    /// </summary>
     internal TimeSpan LongPatience => 15 * Patience;
 
-    /// <summary>How this run is made.</summary>
+    /// <summary>The settings of this run.</summary>
     protected BenchSetting Setting { get; }
 
     /// <summary>
-    /// Records what the servers are after each event; null where nobody asked for that.
+    /// Records the servers' state after each event; null unless that was requested.
     /// </summary>
     private protected virtual Parts.ReplayRecorder? Recorder => null;
 
-    /// <summary>What clients did and saw; null in a test without clients.</summary>
+    /// <summary>The clients' history; null in a test without clients.</summary>
     private protected virtual History? Seen => null;
 
-    /// <summary>What the test came across: its <em>sometimes</em> properties.</summary>
+    /// <summary>The situations that the test reached: its <em>sometimes</em> properties.</summary>
     protected List<string> Met { get; } = [];
 
     /// <summary>Boots the servers.</summary>
@@ -91,8 +95,7 @@ public abstract partial class Bench
     }
 
     /// <summary>
-    /// Looks at what has been seen so far: nothing is left to happen, or the run was cut off to
-    /// make it smaller.
+    /// Checks the results so far, when the run has ended or was cut off to shrink it.
     /// </summary>
     protected virtual void AtTheEnd()
     {
@@ -121,9 +124,11 @@ public abstract partial class Bench
     }
 
     /// <summary>Ends the test: it failed.</summary>
-    /// <param name="kind">What was broken, in a word or two.</param>
-    /// <param name="sentence">What was seen, and on which server; the time comes by itself.</param>
-    /// <param name="isCertain">Whether it is wrong whatever the test did before.</param>
+    /// <param name="kind">The kind of failure, in a word or two.</param>
+    /// <param name="sentence">
+    /// The failure and its server, in a sentence. The time is added automatically.
+    /// </param>
+    /// <param name="isCertain">Whether it is a failure no matter what the test did before.</param>
     [DoesNotReturn]
     public void Fail(string kind, string sentence, bool isCertain = false)
     {
@@ -134,9 +139,11 @@ public abstract partial class Bench
     /// <summary>
     /// Notes that the test failed, from outside its own code; the first failure counts.
     /// </summary>
-    /// <param name="kind">What was broken, in a word or two.</param>
-    /// <param name="sentence">What was seen, and on which server; the time comes by itself.</param>
-    /// <param name="isCertain">Whether it is wrong whatever the test did before.</param>
+    /// <param name="kind">The kind of failure, in a word or two.</param>
+    /// <param name="sentence">
+    /// The failure and its server, in a sentence. The time is added automatically.
+    /// </param>
+    /// <param name="isCertain">Whether it is a failure no matter what the test did before.</param>
     /// <param name="verdict">A checker's verdict, whose headline and evidence the picture
     /// shows.</param>
     internal void Report(string kind, string sentence, bool isCertain = true, Violation? verdict = null) =>
@@ -173,7 +180,7 @@ public abstract partial class Bench
     }
 
     /// <summary>
-    /// The result of a run that somebody else found to stand still, or to take far too long.
+    /// The result of a run that the watching thread gave up, because it hung or was far too slow.
     /// </summary>
     internal LabRun GivenUp(LabTest test, bool isSlow)
     {
@@ -198,12 +205,17 @@ public abstract partial class Bench
         { CanBeRepeated = false });
     }
 
-    /// <summary>What a seed decides besides the failure; for the table of rules.</summary>
+    /// <summary>
+    /// The property of Figure 3 that broke first, and after how many events; for the table of
+    /// rules.
+    /// </summary>
     private protected virtual (string? Property, long Events) Figure3 => (null, 0);
 
-    /// <summary>What the reader's function has made, which may be nothing.</summary>
-    private protected static T Made<T>([NotNull] T? one, string what) =>
-        one ?? throw new InvalidOperationException($"No {what} was made: the function that makes them returned null.");
+    /// <summary>
+    /// Returns the object that the reader's function made, and throws if it is null.
+    /// </summary>
+    private protected static T Made<T>([NotNull] T? made, string what) =>
+        made ?? throw new InvalidOperationException($"No {what} was made: the function that makes them returned null.");
 
     private static string Seconds(Instant time) =>
         time.SinceStart.TotalSeconds.ToString("0.000", CultureInfo.InvariantCulture);

@@ -2,10 +2,12 @@ using Workbook.Sim;
 
 namespace Workbook.Labs;
 
-/// <summary>What becomes of the properties of Figure 3 in a test of a lab.</summary>
+/// <summary>The way in which a lab's test treats the properties of Figure 3.</summary>
 public enum Figure3Watch
 {
-    /// <summary>Nobody looks: the labs' own tests know nothing of a server's inside.</summary>
+    /// <summary>
+    /// They are not checked, because the labs' own tests cannot look inside a server.
+    /// </summary>
     Off,
 
     /// <summary>The first that is broken is noted, and the test goes on.</summary>
@@ -15,18 +17,16 @@ public enum Figure3Watch
     Required,
 }
 
-/// <summary>How one run of a test is made.</summary>
+/// <summary>The settings of one run of a test.</summary>
 public sealed record BenchSetting
 {
-    /// <summary>A run from a seed, of which nothing is kept: the fastest.</summary>
+    /// <summary>A run from a seed without a trace, which is the fastest kind.</summary>
     public BenchSetting(ulong seed) => Schedule = Schedule.Times(seed) with { Trace = TraceLimit.Off };
 
-    /// <summary>
-    /// What decides the run: every draw of the network, the servers and the test.
-    /// </summary>
+    /// <summary>Decides every random choice of the network, the servers and the test.</summary>
     public Schedule Schedule { get; init; }
 
-    /// <summary>How much of the run is kept.</summary>
+    /// <summary>The limit on the run's trace.</summary>
     public TraceLimit Trace
     {
         get => Schedule.Trace ?? TraceLimit.Whole;
@@ -37,8 +37,8 @@ public sealed record BenchSetting
     public IReadOnlySet<int> LeftOut { get; init; } = new HashSet<int>();
 
     /// <summary>
-    /// How long a server may take over one event, in real time, before the run is given up; a right
-    /// one needs microseconds.
+    /// The real time that a server may take for one event before the run is given up. A correct
+    /// server needs microseconds.
     /// </summary>
     public TimeSpan Patience { get; init; } = TimeSpan.FromSeconds(1);
 
@@ -49,12 +49,12 @@ public sealed record BenchSetting
     public Figure3Watch Figure3 { get; init; }
 
     /// <summary>
-    /// Whether messages are looked at for changes after they were sent; the library's own servers
-    /// leave them alone.
+    /// Whether messages are checked for changes after they were sent. The library's own servers
+    /// never change them.
     /// </summary>
     public bool GuardMessages { get; init; } = true;
 
-    /// <summary>Who keeps an eye on the run from another thread; nobody when null.</summary>
+    /// <summary>Lets another thread watch the run; null if none does.</summary>
     internal Stage? Stage { get; init; }
 
     /// <summary>

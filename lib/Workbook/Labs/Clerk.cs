@@ -14,19 +14,19 @@ namespace Workbook.Labs;
 public abstract class Clerk : Process
 {
     /// <summary>
-    /// What stands under the key; the empty text where nothing does. It waits for as long as it
+    /// Returns the key's value, or the empty string if it has none. It waits for as long as it
     /// takes.
     /// </summary>
     public abstract Task<string> Get(string key);
 
     /// <summary>
-    /// Puts a value under a key. It comes back once that is done, and is done once.
+    /// Sets a key's value. It must return only after the put has taken effect, exactly once.
     /// </summary>
     public abstract Task Put(string key, string value);
 
     /// <summary>
-    /// Puts more at the end of what stands under a key. It comes back once that is done, and is
-    /// done once.
+    /// Appends to a key's value. It must return only after the append has taken effect, exactly
+    /// once.
     /// </summary>
     public abstract Task Append(string key, string value);
 
@@ -52,7 +52,8 @@ internal sealed class LibraryClerk(StoreClient client) : Clerk
     protected override void Receive(Message message, Sender from) => client.Deliver(message, from);
 
     /// <summary>
-    /// The client, which the labs' tests never ask twice at once: a clerk forgot to wait.
+    /// The client, if it is idle. The labs' tests make one request at a time, so a busy client
+    /// means that a clerk forgot an await.
     /// </summary>
     private StoreClient Free => !client.IsWaiting ? client : throw new InvalidOperationException(
         $"{Self} has a request open; a client has one at a time (lecture 7). Await it, or use another client.");

@@ -5,14 +5,13 @@ using Workbook.Sim;
 namespace Workbook.Labs;
 
 /// <summary>
-/// A bench of servers that keep a store, and of as many clerks as a test wants. What all clerks saw
-/// is recorded, and must be linearizable in the end; a request that nobody answers for long ends
-/// the test.
+/// A bench with the servers of a store and any number of clerks. The clerks' history is recorded,
+/// and must be linearizable. A request that stays unanswered for too long fails the test.
 /// </summary>
 public abstract class ClerkBench : GroupBench
 {
     /// <summary>
-    /// How long any one request may take; by then whatever a test has broken is mended again.
+    /// The longest time that a request may take. Every test repairs its faults within that time.
     /// </summary>
     public static readonly TimeSpan LongestRequest = 15.Seconds();
 
@@ -24,7 +23,7 @@ public abstract class ClerkBench : GroupBench
     private protected ClerkBench(BenchSetting setting, IReadOnlyList<IReadOnlyList<NodeId>> groups)
         : base(setting, groups) => _history = new HistoryRecorder(Run);
 
-    /// <summary>What the clerks did and saw so far.</summary>
+    /// <summary>The clerks' history so far.</summary>
     public History History => _history.ToHistory();
 
     private protected override History? Seen => History;
@@ -39,12 +38,13 @@ public abstract class ClerkBench : GroupBench
     }
 
     /// <summary>
-    /// A value as a sentence has room for it: its end, where what came last stands.
+    /// Shortens a value to fit in a sentence. It keeps the end, which has the latest appends.
     /// </summary>
     internal static string Short(string value) => value.Length > 40 ? "…" + value[^40..] : value;
 
     /// <summary>
-    /// Asks as code of the clerk's own node, so that what it awaits and what it throws are its own.
+    /// Runs a request on the clerk's own node, so that its awaits and exceptions belong to that
+    /// node.
     /// </summary>
     internal Task<string?> Ask(
         StoreClerk clerk, string function, string key, string? argument, Func<Clerk, Task<string?>> question)
@@ -59,11 +59,10 @@ public abstract class ClerkBench : GroupBench
     }
 
     /// <summary>
-    /// Asks as code of a client's own node, and sees to it that the answer does not stay away for
-    /// ever.
+    /// Runs a request on a client's own node, and fails the test if the answer takes too long.
     /// </summary>
-    /// <param name="client">Who asks.</param>
-    /// <param name="request">What, for a sentence: <c>append(x, “1”)</c>.</param>
+    /// <param name="client">The client that asks.</param>
+    /// <param name="request">The request in words: <c>append(x, “1”)</c>.</param>
     /// <param name="question">Asks, and waits for the answer.</param>
     private protected Task<T> Ask<T>(NodeId client, string request, Func<Task<T>> question)
     {
@@ -80,8 +79,7 @@ public abstract class ClerkBench : GroupBench
     }
 
     /// <summary>
-    /// Clerks' and servers' requests of the reader's own are looked at for changes after they were
-    /// sent.
+    /// Checks the requests of a reader's clerk or server for changes after they were sent.
     /// </summary>
     private protected T Guarded<T>(T process)
         where T : Process
@@ -92,7 +90,7 @@ public abstract class ClerkBench : GroupBench
 
     private protected abstract Clerk MakeClerk();
 
-    /// <summary>Who leads now, as a sentence ends.</summary>
+    /// <summary>Names the current leaders, as the end of a sentence.</summary>
     private protected abstract string WhoLeads();
 
     /// <summary>The test's own code.</summary>
@@ -125,8 +123,7 @@ public abstract class ClerkBench : GroupBench
     }
 
     /// <summary>
-    /// Whatever clerks saw must have been possible at a single machine that does one thing at a
-    /// time; the labs ask Porcupine.
+    /// Checks that the clerks' history is linearizable. The labs use Porcupine for this.
     /// </summary>
     private Violation? LookAtHistory()
     {

@@ -5,7 +5,9 @@ namespace Workbook.Labs;
 /// same way. It is a hint and no proof.
 /// </summary>
 /// <param name="Rule">The rule's name, such as <c>IgnoreOldVotes</c>.</param>
-/// <param name="Sentence">What the solution behaves like, and where to read about it.</param>
+/// <param name="Sentence">
+/// The known mistake that the solution resembles, and where to read about it.
+/// </param>
 public sealed record Diagnosis(string Rule, string Sentence)
 {
     /// <summary>A known mistake must be this much like the results, from 0 to 1.</summary>
@@ -51,8 +53,8 @@ public sealed record Diagnosis(string Rule, string Sentence)
         kind => kind is "Not done" or "No output" or "No leader" or "No agreement" or "No answer" or "Exception");
 
     /// <summary>
-    /// The root of each share, because two solutions with one mistake agree on where they fail
-    /// much more than on how often.
+    /// Takes the square root of each share, because two solutions with the same mistake agree on
+    /// where they fail much more than on how often.
     /// </summary>
     private static Dictionary<(string Test, string Kind), double> Weights(
         IEnumerable<(string Test, string Kind, double Share)> failures) =>

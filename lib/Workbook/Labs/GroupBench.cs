@@ -7,8 +7,8 @@ using Workbook.Sim;
 namespace Workbook.Labs;
 
 /// <summary>
-/// A bench whose servers are Raft peers, with a service above each: one group, s1, s2…, or several.
-/// After every event it looks whether a term has got a second leader.
+/// A bench whose servers are Raft peers, each with a service above it: one group, s1, s2…, or
+/// several. After every event, it checks that no term has a second leader.
 /// </summary>
 public abstract class GroupBench : Bench
 {
@@ -53,14 +53,16 @@ public abstract class GroupBench : Bench
 
     private protected override (string? Property, long Events) Figure3 => (_broken?.Property, _brokenAt);
 
-    /// <summary>The server that comes so many after this one in the group, going round.</summary>
+    /// <summary>
+    /// The server that is that many places after this one, wrapping around at the end.
+    /// </summary>
     public NodeId After(NodeId server, int places) =>
         _servers[(Array.IndexOf(_servers, server) + places) % _servers.Length];
 
     /// <summary>One of the servers.</summary>
     public NodeId AnyServer() => Random.Pick(_servers);
 
-    /// <summary>What the server says: its term, and whether it leads.</summary>
+    /// <summary>Asks a server for its term, and whether it leads.</summary>
     public (long Term, bool IsLeader) GetState(NodeId server) => Ask(server, static peer => peer.GetState());
 
     /// <summary>
@@ -74,10 +76,10 @@ public abstract class GroupBench : Bench
         {
             await Sleep(Random.Next(450.Milliseconds(), 550.Milliseconds()));
             var leaders = Connected.Select(server => (Server: server, State: GetState(server)))
-                .Where(one => one.State.IsLeader)
+                .Where(answer => answer.State.IsLeader)
                 .ToList();
             foreach (var (server, _) in leaders) Remark(server, "says that it leads");
-            if (leaders.Count > 0) return leaders.MaxBy(one => one.State.Term).Server;
+            if (leaders.Count > 0) return leaders.MaxBy(answer => answer.State.Term).Server;
         }
 
         foreach (var server in Connected) Remark(server, "still does not lead");
@@ -102,7 +104,7 @@ public abstract class GroupBench : Bench
     protected override void Begin()
     {
         foreach (var server in _servers) _groups[server].Nodes.Add(Run.Add(server, () => Make(server)));
-        // Of a reader's own Raft nobody can tell whether they hold.
+        // Figure 3's properties cannot be checked inside a reader's own Raft.
         if (_groups[_servers[0]].Nodes[0].Process is Replica { Raft: RaftServer }) Recorder?.Watch(_safety[0]);
     }
 
@@ -118,7 +120,7 @@ public abstract class GroupBench : Bench
     }
 
     /// <summary>
-    /// Asks a peer as code of its own node, so that what it awaits and what it throws are its own.
+    /// Calls a peer on its own node, so that its awaits and exceptions belong to that node.
     /// </summary>
     private protected T? Ask<T>(NodeId server, Func<RaftPeer, T> question)
     {
@@ -150,15 +152,15 @@ public abstract class GroupBench : Bench
 
     private void LookAtLeader(NodeId server, RaftPeer peer)
     {
-        // Asked after every event, the library's own peer does nothing that would have to be its
-        // node's.
+        // This runs after every event. The library's own peer is safe to call from outside its
+        // node.
         var (term, isLeader) = peer is RaftServer ? peer.GetState() : GetState(server);
         if (!isLeader || _leaderTerms.GetValueOrDefault(server) == term) return;
         _leaderTerms[server] = term;
         var inGroup = (_groups[server].Group, term);
         if (_leaders.TryAdd(inGroup, server))
         {
-            if (_leaders.Keys.Count(one => one.Group == inGroup.Group) == 2) Came("a second leader");
+            if (_leaders.Keys.Count(led => led.Group == inGroup.Group) == 2) Came("a second leader");
             return;
         }
 

@@ -1,6 +1,6 @@
 namespace Workbook.Labs;
 
-/// <summary>What a report says about each rule in the table of symptoms.</summary>
+/// <summary>A report's explanation of each rule in the table of symptoms.</summary>
 internal static class KnownMistakes
 {
     /// <summary>The diagnosis for a rule; null where it looks like unfinished work.</summary>

@@ -54,8 +54,9 @@ public static partial class Lab2
     /// <param name="seed">The seed of the run.</param>
     /// <param name="make">Makes one server, given the names of the group; the library's own when
     /// left out.</param>
-    /// <param name="expression">How the servers are made, as it was written; the compiler fills it
-    /// in.</param>
+    /// <param name="expression">
+    /// The source text of the argument that makes the servers; the compiler fills it in.
+    /// </param>
     public static LabRun TestReElection(
         ulong seed,
         Func<IReadOnlyList<NodeId>, RaftPeer>? make = null,
@@ -79,7 +80,7 @@ public static partial class Lab2
         var term = bench.CheckTerms();
         await bench.Sleep(2 * Bench.ElectionTimeout);
 
-        // The labs only warn here, since a real machine may be slow for a while. A virtual one is
+        // The labs only warn here, because a real machine may be slow for a while. A virtual one is
         // not.
         if (bench.CheckTerms() is var later && later != term)
             bench.Fail("Needless election", $"the term went from {term} to {later}, although nothing has failed.");

@@ -2,7 +2,7 @@ using Workbook.Sim;
 
 namespace Workbook.Labs;
 
-/// <summary>What the tests of part 2B do, and ask.</summary>
+/// <summary>The scripts of part 2B's tests.</summary>
 public static partial class Lab2
 {
     private static async Task BasicAgree(RaftBench bench)
@@ -91,8 +91,8 @@ public static partial class Lab2
         await bench.Sleep(2 * Bench.ElectionTimeout);
         MustNotBeCommitted(bench, index);
 
-        // The majority that was cut off may have elected a leader of its own, and forget what was
-        // at index 2.
+        // The majority that was cut off may have elected its own leader, and may drop the entry at
+        // index 2.
         bench.Connect(others);
         var second = await bench.CheckOneLeader();
         (index, _, isLeader) = bench.Start(second, "30");
@@ -103,7 +103,7 @@ public static partial class Lab2
     }
 
     /// <summary>
-    /// An election in the middle takes the meaning from the test; then it is tried again.
+    /// An election in the middle makes the result meaningless, so the test then tries again.
     /// </summary>
     private static async Task ConcurrentStarts(RaftBench bench)
     {
@@ -115,7 +115,7 @@ public static partial class Lab2
             if (!isLeader) continue;
             string[] commands = [.. Enumerable.Range(100, 5).Select(number => $"{number} of attempt {attempt}")];
             var started = commands.Select(command => bench.Start(leader, command)).ToList();
-            if (started.Any(one => one.Term != term || !one.IsLeader)) continue;
+            if (started.Any(start => start.Term != term || !start.IsLeader)) continue;
 
             var committed = new List<string>();
             foreach (var (index, _, _) in started)

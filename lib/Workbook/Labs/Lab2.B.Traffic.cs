@@ -23,7 +23,7 @@ public static partial class Lab2
 
         // Their leader and one of them, alone, with 50 more that cannot be committed.
         var second = await bench.CheckOneLeader();
-        var third = bench.After(first, 2) is var one && one != second ? one : bench.After(second, 1);
+        var third = bench.After(first, 2) is var candidate && candidate != second ? candidate : bench.After(second, 1);
         bench.Disconnect(third);
         Start50(bench, second);
         await bench.Sleep(Bench.ElectionTimeout / 2);
@@ -37,8 +37,8 @@ public static partial class Lab2
         var repairing = await RequestsWithin(bench, Bench.ElectionTimeout);
         await bench.One(bench.AnyCommand(), 5, retry: true);
 
-        // The labs only look at the time, and a real network is slow enough for that; here one
-        // entry at a time would take no time, but many requests.
+        // The labs only check the time, which works because a real network is slow. Here, going
+        // back one entry at a time is fast, so we count the requests.
         var beyond = repairing - await RequestsWithin(bench, Bench.ElectionTimeout);
         if (beyond > 60)
         {
@@ -93,9 +93,9 @@ public static partial class Lab2
             if (!isLeader) continue;
             string[] commands = [.. Enumerable.Range(0, Commands + 1).Select(_ => bench.AnyCommand())];
             var started = commands.Select(command => bench.Start(leader, command)).ToList();
-            if (started.Any(one => one.Term != term || !one.IsLeader)) continue;
+            if (started.Any(start => start.Term != term || !start.IsLeader)) continue;
             if (started.Index()
-                .FirstOrDefault(one => one.Item.Index != first + 1 + one.Index) is { Item.Index: > 0 } wrong)
+                .FirstOrDefault(start => start.Item.Index != first + 1 + start.Index) is { Item.Index: > 0 } wrong)
             {
                 bench.Fail("Wrong index",
                     $"command {wrong.Index + 2} of those given to {leader} in a row got index {wrong.Item.Index}; the first of them got {first}.");

@@ -87,7 +87,7 @@ public static partial class Lab2
         [CallerArgumentExpression(nameof(make))] string expression = "") =>
         Play(B, seed, make, expression);
 
-    /// <summary>Logs that are wrong for 50 entries are soon right.</summary>
+    /// <summary>A log with 50 wrong entries is repaired quickly.</summary>
     /// <inheritdoc cref="TestReElection" path="/param"/>
     public static LabRun TestBackup(
         ulong seed,
@@ -96,7 +96,7 @@ public static partial class Lab2
         Play(B, seed, make, expression);
 
     /// <summary>
-    /// Requests to elect a leader, to agree, and at rest are not many more than needed.
+    /// The servers send few requests to elect a leader, to agree, and while idle.
     /// </summary>
     /// <inheritdoc cref="TestReElection" path="/param"/>
     public static LabRun TestCount(

@@ -2,7 +2,7 @@ using Workbook.Sim;
 
 namespace Workbook.Labs;
 
-/// <summary>What the tests of part 2C do, and ask.</summary>
+/// <summary>The scripts of part 2C's tests.</summary>
 public static partial class Lab2
 {
     private static async Task Persist1(RaftBench bench)
@@ -76,9 +76,9 @@ public static partial class Lab2
     }
 
     /// <summary>
-    /// A leader crashes soon after it got a command: now and then late enough that others have it.
-    /// With fewer than three up, one is restarted. All thousand rounds of the labs, since in
-    /// virtual time they take a quarter of a minute's events.
+    /// A leader crashes soon after it gets a command, sometimes late enough that others have it. If
+    /// fewer than three servers are up, one is restarted. All of the labs' thousand rounds are
+    /// played, because they are cheap in virtual time.
     /// </summary>
     private static async Task Figure8(RaftBench bench)
     {
@@ -88,7 +88,7 @@ public static partial class Lab2
             var leader = StartOnAll(bench);
             await bench.Sleep(SoonOrLater(bench));
             if (leader is { } server) bench.Crash(server);
-            if (bench.Servers.Count(one => bench.Run[one].IsUp) < 3
+            if (bench.Servers.Count(member => bench.Run[member].IsUp) < 3
                 && bench.AnyServer() is var down
                 && !bench.Run[down].IsUp)
             {
@@ -113,7 +113,8 @@ public static partial class Lab2
             if (bench.Servers.Count(bench.IsConnected) < 3) bench.Connect(bench.AnyServer());
         }
 
-        // While answers straggle for seconds, a right Raft may find no leader in time.
+        // While replies are delayed for seconds, even a correct Raft may not elect a leader in
+        // time.
         bench.Use(Bench.Unreliable);
         bench.Connect(bench.Servers);
         await bench.One(bench.AnyCommand(), 5, retry: true);
@@ -136,7 +137,8 @@ public static partial class Lab2
     }
 
     /// <summary>
-    /// Gives a command to every server that is up; the last that took it for a leader's.
+    /// Gives a command to every running server. Returns the last one that accepted it as the
+    /// leader.
     /// </summary>
     private static NodeId? StartOnAll(RaftBench bench)
     {

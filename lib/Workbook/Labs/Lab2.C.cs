@@ -96,7 +96,8 @@ public static partial class Lab2
         Play(C, seed, make, expression);
 
     /// <summary>
-    /// Three clients while servers crash, restart and are cut off: what a client saw agreed stays.
+    /// Three clients work while servers crash, restart and are cut off. A command that a client saw
+    /// committed stays committed.
     /// </summary>
     /// <inheritdoc cref="TestReElection" path="/param"/>
     public static LabRun TestReliableChurn(

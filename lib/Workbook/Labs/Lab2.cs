@@ -29,9 +29,10 @@ public static partial class Lab2
     /// <summary>Runs all tests of all parts, each from many seeds.</summary>
     /// <param name="make">Makes one server, given the names of the group; the library's own when
     /// left out.</param>
-    /// <param name="seeds">How many seeds each.</param>
-    /// <param name="expression">How the servers are made, as it was written; the compiler fills it
-    /// in.</param>
+    /// <param name="seeds">The number of seeds per test.</param>
+    /// <param name="expression">
+    /// The source text of the argument that makes the servers; the compiler fills it in.
+    /// </param>
     public static LabReport Run(
         Func<IReadOnlyList<NodeId>, RaftPeer>? make = null,
         int seeds = 20,
@@ -56,7 +57,7 @@ public static partial class Lab2
         new(name, asks, (setting, make) => new RaftBench(
             setting, servers, make, agrees ? ThenAgree(script) : script, snapshots));
 
-    /// <summary>Whatever has happened, in the end all servers agree.</summary>
+    /// <summary>Runs a script, and then requires all servers to agree.</summary>
     private static Func<RaftBench, Task> ThenAgree(Func<RaftBench, Task> script) => async bench =>
     {
         await script(bench);

@@ -2,7 +2,7 @@ using Workbook.Sim;
 
 namespace Workbook.Labs;
 
-/// <summary>What the tests of part 3A do that are not one <see cref="StoreLoad"/>.</summary>
+/// <summary>The scripts of part 3A's tests that are more than a <see cref="StoreLoad"/>.</summary>
 public static partial class Lab3
 {
     private const int SpeedRequests = 1000;
@@ -77,15 +77,13 @@ public static partial class Lab3
         await clerk.Check("1", "15");
     }
 
-    /// <summary>
-    /// Each append stands in the value, once, and in the order in which the clerk made them.
-    /// </summary>
+    /// <summary>Checks that the value has each append exactly once, in the clerk's order.</summary>
     /// <param name="bench">The bench.</param>
-    /// <param name="clerk">Who appended.</param>
+    /// <param name="clerk">The clerk that appended.</param>
     /// <param name="key">The key.</param>
-    /// <param name="found">What stands under it.</param>
+    /// <param name="found">The key's value.</param>
     /// <param name="appended">The appends, in order; none is part of another.</param>
-    /// <param name="areAll">Whether nothing else may stand there.</param>
+    /// <param name="areAll">Whether the value must contain nothing else.</param>
     internal static void CheckAppends(
         Bench bench, StoreClerk clerk, string key, string found, IReadOnlyList<string> appended, bool areAll)
     {

@@ -72,7 +72,7 @@ public static partial class Lab3
         Play(A, seed, store, expression);
 
     /// <summary>
-    /// A thousand appends, one after the other, at three or more between two heartbeats.
+    /// A thousand appends, one at a time, with at least three per heartbeat interval.
     /// </summary>
     /// <inheritdoc cref="TestOnePartition" path="/param"/>
     public static LabRun TestSpeed(
@@ -100,7 +100,8 @@ public static partial class Lab3
         Play(A, seed, store, expression);
 
     /// <summary>
-    /// Progress in a majority, none in a minority, and completion once all is whole again.
+    /// A majority makes progress and a minority does not. Waiting requests complete after the
+    /// partition heals.
     /// </summary>
     /// <param name="seed">The seed of the run.</param>
     /// <param name="store">The store's parts; the library's own when left out.</param>

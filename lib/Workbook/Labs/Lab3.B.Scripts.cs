@@ -1,6 +1,6 @@
 namespace Workbook.Labs;
 
-/// <summary>What the tests of part 3B do that are not one <see cref="StoreLoad"/>.</summary>
+/// <summary>The scripts of part 3B's tests that are more than a <see cref="StoreLoad"/>.</summary>
 public static partial class Lab3
 {
     private const long LargestSnapshot = 500;
@@ -20,7 +20,8 @@ public static partial class Lab3
         await first.Put("b", "B");
         CheckLogSize(bench);
 
-        // Now nothing goes on without it, and what it misses is in no log any more.
+        // Now the majority needs the third server, and the entries that it missed are only in
+        // snapshots.
         bench.Partition(servers[0], servers[2]);
         var second = bench.NewClerk(servers[0], servers[2]);
         await second.Put("c", "C");

@@ -8,8 +8,8 @@ namespace Workbook.Labs;
 /// <see cref="LabStore"/>.
 /// </summary>
 /// <example><code>
-/// Lab3.A.Run(new() { Server = most => new MyServer(most) })              // the tests of part 3A, 20 seeds each
-/// Lab3.TestOnePartition(7, new() { Server = most => new MyServer(most) }) // one of them, from one seed
+/// Lab3.A.Run(new() { Server = most => new MyServer(most) })               // 20 seeds per test
+/// Lab3.TestOnePartition(7, new() { Server = most => new MyServer(most) }) // one test, one seed
 /// </code></example>
 public static partial class Lab3
 {
@@ -21,7 +21,7 @@ public static partial class Lab3
 
     /// <summary>Runs all tests of both parts, each from many seeds.</summary>
     /// <param name="store">The store's parts; the library's own when left out.</param>
-    /// <param name="seeds">How many seeds each.</param>
+    /// <param name="seeds">The number of seeds per test.</param>
     /// <param name="expression">The store, as it was written; the compiler fills it in.</param>
     public static LabReport Run(
         LabStore? store = null, int seeds = 20, [CallerArgumentExpression(nameof(store))] string expression = "") =>

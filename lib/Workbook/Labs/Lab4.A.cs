@@ -13,8 +13,8 @@ public static partial class Lab4
     ];
 
     /// <summary>
-    /// Groups join and leave one by one, also many at once; old configurations can be asked for; as
-    /// few shards move as can be.
+    /// Groups join and leave, one by one and concurrently. Old configurations can be queried, and
+    /// as few shards as possible move.
     /// </summary>
     /// <param name="seed">Decides the run.</param>
     /// <param name="shards">The store's parts; the library's own when left out.</param>
@@ -64,7 +64,7 @@ public static partial class Lab4
         await ManyAtOnce(bench, admin, 3);
         await FewestMoves(bench, admin, inOneRequest: true);
 
-        // Whoever leads then has computed the configuration for itself.
+        // The next leader has computed the configuration on its own.
         var before = await admin.Query();
         var leader = bench.Controller.MaxBy(server => bench.GetState(server) is (var term, true) ? term : 0);
         bench.Crash(leader);
@@ -75,7 +75,9 @@ public static partial class Lab4
         bench.Restart(leader);
     }
 
-    /// <summary>Each server in turn is down, and the others still know what was.</summary>
+    /// <summary>
+    /// Each server in turn is down, and the others must still know the old configurations.
+    /// </summary>
     private static async Task CheckOldConfigurations(
         ShardBench bench, LabAdministrator admin, IReadOnlyList<Configuration> seen)
     {
@@ -112,18 +114,18 @@ public static partial class Lab4
     }
 
     /// <summary>
-    /// Ten administrators at once: each brings groups in, and takes some of them out again.
+    /// Ten administrators work at once. Each adds groups, and removes some of them again.
     /// </summary>
     private static async Task ManyAtOnce(ShardBench bench, LabAdministrator admin, int each)
     {
         var numbers = Enumerable.Range(1, 10).Select(number => number * 100).ToList();
         await bench.Together(numbers.Select(number => (Func<Task>)(async () =>
         {
-            var one = bench.NewAdministrator();
+            var rival = bench.NewAdministrator();
             Group[] stay = [.. Enumerable.Range(number, each).Select(Named)], go =
                 [.. Enumerable.Range(number + 1000, each).Select(Named)];
-            await one.Join([.. stay, .. go]);
-            await one.Leave([.. go.Select(group => group.Id)]);
+            await rival.Join([.. stay, .. go]);
+            await rival.Leave([.. go.Select(group => group.Id)]);
         })));
         int[] all = [.. numbers.SelectMany(number => Enumerable.Range(number, each))];
         await Check(bench, admin, all);
@@ -170,15 +172,15 @@ public static partial class Lab4
         ShardBench bench, Configuration before, Configuration after, string what, Func<int, bool> hadTo)
     {
         var shard = Enumerable.Range(0, Configuration.ShardCount)
-            .FirstOrDefault(one => before.Shards[one] != after.Shards[one] && !hadTo(one), -1);
+            .FirstOrDefault(index => before.Shards[index] != after.Shards[index] && !hadTo(index), -1);
         if (shard < 0) return;
         Fail(bench, "Needless move",
             $"when groups {what}, shard {shard} went from group {before.Shards[shard]} to group {after.Shards[shard]}, and could have stayed: {Text(before)} became {Text(after)}.");
     }
 
     /// <summary>
-    /// The latest configuration has these groups, in which each shard has an owner, and none has
-    /// two more than another.
+    /// Checks that the latest configuration has these groups, that each shard has an owner, and
+    /// that the groups' shares differ by at most one.
     /// </summary>
     private static async Task<Configuration> Check(
         ShardBench bench, LabAdministrator admin, params IReadOnlyList<int> groups)
@@ -193,7 +195,7 @@ public static partial class Lab4
             Fail(bench, "Wrong servers",
                 $"group {wrong.Id} joined with {string.Join(" ", Named(wrong.Id.Number).Servers)}, and configuration {found.Num} has {string.Join(" ", wrong.Servers)}.");
         if (groups.Count == 0) return found;
-        var lost = found.Shards.Index().FirstOrDefault(one => !groups.Contains(one.Item.Number), (-1, default));
+        var lost = found.Shards.Index().FirstOrDefault(shard => !groups.Contains(shard.Item.Number), (-1, default));
         if (lost.Index >= 0)
             Fail(bench, "Lost shard",
                 $"shard {lost.Index} belongs to group {lost.Item} in configuration {found.Num}, and that one is not there.");
@@ -212,6 +214,6 @@ public static partial class Lab4
     private static string Numbers(IEnumerable<int> groups) =>
         string.Join(", ", groups.Select(group => $"{group}").DefaultIfEmpty("none"));
 
-    private static string Text(Configuration one) =>
-        $"{string.Join(" ", one.Shards)} for groups {Numbers(one.Groups.Select(group => group.Id.Number))}";
+    private static string Text(Configuration configuration) =>
+        $"{string.Join(" ", one.Shards)} for groups {Numbers(configuration.Groups.Select(group => group.Id.Number))}";
 }

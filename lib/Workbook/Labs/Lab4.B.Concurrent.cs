@@ -92,8 +92,8 @@ public static partial class Lab4
     }
 
     /// <summary>
-    /// Ten clients work while the configuration changes. Then nothing is broken any more, all get
-    /// their answers, and each client's appends must be there, once and in order.
+    /// Ten clients work while the configuration changes. Then the faults end, and all clients get
+    /// their answers. Each client's appends must be there, once and in order.
     /// </summary>
     private static async Task While(
         ShardBench bench, Func<LabAdministrator, IReadOnlyList<Group>, Task> changes, bool sharesKeys = false)

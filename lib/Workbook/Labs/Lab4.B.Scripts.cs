@@ -3,8 +3,8 @@ using Workbook.Sim;
 namespace Workbook.Labs;
 
 /// <summary>
-/// What the tests of part 4B do in which nobody appends all the time. In all of them groups 100,
-/// 101 and 102 run, and have not joined yet.
+/// The scripts of part 4B's tests without concurrent clients. In all of them, groups 100, 101 and
+/// 102 are running but have not joined yet.
 /// </summary>
 public static partial class Lab4
 {
@@ -85,7 +85,7 @@ public static partial class Lab4
         await keys.CheckAndAppend();
         await bench.Sleep(2.Seconds());
 
-        // From now on nothing goes without those that have missed it.
+        // From now on, each majority needs the server that missed the changes.
         bench.Crash(groups.Select(group => group.Servers[1]));
         await admin.Join(groups[0]);
         await admin.Leave(groups[2]);

@@ -92,7 +92,7 @@ public static partial class Lab4
         Play(B, seed, shards, expression);
 
     /// <summary>
-    /// The same, and groups crash and restart from which others still want shards.
+    /// The same, and groups crash and restart while others still need their shards.
     /// </summary>
     /// <inheritdoc cref="TestBasic" path="/param"/>
     public static LabRun TestConcurrent2(

@@ -8,8 +8,8 @@ namespace Workbook.Labs;
 /// controller, server, clerk and Raft; see <see cref="LabShards"/>.
 /// </summary>
 /// <example><code>
-/// Lab4.A.Run(new() { Controller = () => new MyController() })             // the tests of part 4A, 20 seeds each
-/// Lab4.TestJoinLeave(7)                                                   // one test, one seed, on the library's store
+/// Lab4.A.Run(new() { Controller = () => new MyController() }) // 20 seeds per test
+/// Lab4.TestJoinLeave(7)                                       // one seed, the library's store
 /// </code></example>
 public static partial class Lab4
 {
@@ -20,14 +20,14 @@ public static partial class Lab4
     public static LabPart<LabShards> B { get; } = Part("4B", PartB);
 
     /// <summary>
-    /// What the lab asks of those who want more: moved shards are deleted, and unaffected ones go
-    /// on.
+    /// The lab's optional challenges: moved shards are deleted, and unaffected shards are served
+    /// during a move.
     /// </summary>
     public static LabPart<LabShards> Challenges { get; } = Part("4B, challenges", PartChallenges);
 
     /// <summary>Runs all tests, each with many seeds.</summary>
     /// <param name="shards">The store's parts; the library's own when left out.</param>
-    /// <param name="seeds">How many seeds each.</param>
+    /// <param name="seeds">The number of seeds per test.</param>
     /// <param name="expression">The store, as it was written; the compiler fills it in.</param>
     public static LabReport Run(
         LabShards? shards = null, int seeds = 20, [CallerArgumentExpression(nameof(shards))] string expression = "") =>

@@ -4,8 +4,7 @@ using Workbook.Sim;
 namespace Workbook.Labs;
 
 /// <summary>
-/// An administrator of a bench, as the test's own code sees it: a change is a step that a smaller
-/// run may do without.
+/// A test's handle on an administrator. Each change is a step that a shrunk run may leave out.
 /// </summary>
 internal sealed class LabAdministrator(ShardBench bench, NodeId name)
 {
@@ -24,7 +23,8 @@ internal sealed class LabAdministrator(ShardBench bench, NodeId name)
     public Task Move(int shard, GroupId group) => Change($"move {shard} to {group}", admin => admin.Move(shard, group));
 
     /// <summary>
-    /// The configuration of that number, the latest when left out; and a look whether it is one.
+    /// Gets the configuration with that number (the latest by default), and checks that it is well
+    /// formed.
     /// </summary>
     public async Task<Configuration> Query(long num = -1)
     {

@@ -3,15 +3,19 @@ using Workbook.Sim;
 namespace Workbook.Labs;
 
 /// <summary>Why a test failed.</summary>
-/// <param name="Kind">What was broken, in a word or two; a smaller run must break the same.</param>
-/// <param name="Sentence">What was seen, with server and virtual time.</param>
+/// <param name="Kind">
+/// The kind of failure, in a word or two. A shrunk run must fail with the same kind.
+/// </param>
+/// <param name="Sentence">The failure in a sentence, with its server and its virtual time.</param>
 /// <param name="IsCertain">
-/// Whether it is wrong whatever the test did before (two leaders in one term); if not, it is wrong
-/// only because of what the test did (no leader, although a majority is connected).
+/// Whether it is a failure no matter what the test did before, like two leaders in one term. Other
+/// failures depend on the test's steps, like no leader although a majority is connected.
 /// </param>
 internal sealed record LabFailure(string Kind, string Sentence, bool IsCertain)
 {
-    /// <summary>Off for what would leave another thread behind, or fill the stack again.</summary>
+    /// <summary>
+    /// False if a repeat would leave another thread behind, or overflow the stack again.
+    /// </summary>
     public bool CanBeRepeated { get; init; } = true;
 
     /// <summary>A checker's own verdict, with its evidence; null where the test judges.</summary>

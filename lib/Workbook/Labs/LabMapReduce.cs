@@ -8,7 +8,11 @@ namespace Workbook.Labs;
 /// the same messages.
 /// </summary>
 /// <example><code>
-/// Lab1.All.Run(new() { Coordinator = (files, reducers) => new MyCoordinator(files, reducers), Worker = () => new MyWorker() })
+/// Lab1.All.Run(new()
+/// {
+///     Coordinator = (files, reducers) => new MyCoordinator(files, reducers),
+///     Worker = () => new MyWorker(),
+/// })
 /// </code></example>
 public sealed record LabMapReduce
 {
@@ -83,7 +87,7 @@ public abstract class LabWorker : Process
     /// may crash while running it.
     /// </summary>
     /// <param name="file">The name of an input file.</param>
-    /// <param name="text">What is in it.</param>
+    /// <param name="text">The file's contents.</param>
     protected async Task<IReadOnlyList<(string Key, string Value)>> Map(string file, string text)
     {
         await Bench.Compute(Self, isMap: true, file, Sleep);

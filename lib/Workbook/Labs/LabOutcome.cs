@@ -2,10 +2,10 @@ using Workbook.Sim;
 
 namespace Workbook.Labs;
 
-/// <summary>How one test went over many seeds.</summary>
+/// <summary>The results of one test over many seeds.</summary>
 /// <param name="Test">The test.</param>
-/// <param name="Runs">How many seeds were played to their end.</param>
-/// <param name="Failed">In how many of them the test failed.</param>
+/// <param name="Runs">The number of seeds that were played to the end.</param>
+/// <param name="Failed">The number of those seeds for which the test failed.</param>
 public sealed record LabOutcome(LabTest Test, int Runs, int Failed)
 {
     /// <summary>A finished run can hold a megabyte, so only this many are kept.</summary>
@@ -21,25 +21,25 @@ public sealed record LabOutcome(LabTest Test, int Runs, int Failed)
     public LabRun? Smallest { get; private init; }
 
     /// <summary>
-    /// Whether it was not run at all, because servers of earlier runs loop on and hold all cores.
+    /// Whether the test was skipped, because servers of earlier runs still loop and occupy all
+    /// cores.
     /// </summary>
     public bool IsCrowdedOut { get; private init; }
 
-    /// <summary>What was seen; empty when nothing went wrong.</summary>
+    /// <summary>The failure in a sentence; empty if nothing went wrong.</summary>
     public string Sentence => IsCrowdedOut
         ? "Not run: servers of earlier tests loop for ever, in code that cannot be ended, and hold all cores. Mend that, and restart the kernel."
         : Smallest?.Sentence ?? "";
 
     /// <summary>
-    /// What was broken, in a word or two; null when nothing was. Tests that fail for one reason are
-    /// told together.
+    /// The kind of failure, in a word or two; null without one. A report groups tests by it.
     /// </summary>
     internal string? Reason => Smallest?.Failure?.Kind;
 
-    /// <summary>How many runs failed, for each kind of failure.</summary>
+    /// <summary>The number of failed runs, per kind of failure.</summary>
     internal IReadOnlyDictionary<string, int> Kinds { get; init; } = new Dictionary<string, int>();
 
-    /// <summary>What it came across, and in how many runs.</summary>
+    /// <summary>The situations that the test reached, each with its number of runs.</summary>
     public IReadOnlyDictionary<string, int> Met { get; private init; } = new Dictionary<string, int>();
 
     /// <summary>
@@ -52,10 +52,12 @@ public sealed record LabOutcome(LabTest Test, int Runs, int Failed)
 
     /// <summary>Plays the test from seeds 0, 1, 2…</summary>
     /// <param name="test">The test.</param>
-    /// <param name="seeds">How many seeds.</param>
+    /// <param name="seeds">The number of seeds.</param>
     /// <param name="figure3">Whether Figure 3's properties are watched.</param>
-    /// <param name="isDrawn">Whether a run that fails for that reason is to be drawn: it is then
-    /// made smaller, which takes longer than the test itself.</param>
+    /// <param name="isDrawn">
+    /// Whether a failure of that kind will be drawn. Its run is then shrunk, which takes longer
+    /// than the test itself.
+    /// </param>
     internal static LabOutcome Of(LabTest test, int seeds, Figure3Watch figure3, Func<string, bool> isDrawn)
     {
         if (LabRunner.IsCrowdedOut) return new LabOutcome(test, 0, 0) { IsCrowdedOut = true };
@@ -86,7 +88,7 @@ public sealed record LabOutcome(LabTest Test, int Runs, int Failed)
     }
 
     /// <summary>
-    /// Plays it once more; to be drawn, with its trace kept, and takes away what it does not need.
+    /// Plays a failed run again. If it will be drawn, keeps its trace and shrinks it.
     /// </summary>
     private static LabRun Shown(LabTest test, LabRun failed, Figure3Watch figure3, Func<string, bool> draws)
     {

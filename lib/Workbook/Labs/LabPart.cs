@@ -6,7 +6,7 @@ namespace Workbook.Labs;
 /// <summary>
 /// A part of a lab: its tests, which run on the library's servers or on a reader's.
 /// </summary>
-/// <typeparam name="TMake">What makes the servers.</typeparam>
+/// <typeparam name="TMake">The type of the factory that makes the servers.</typeparam>
 [TypeFormatterSource]
 public sealed class LabPart<TMake> : IDisplay
     where TMake : class
@@ -26,9 +26,10 @@ public sealed class LabPart<TMake> : IDisplay
 
     /// <summary>Runs all the tests in this part, each with many seeds.</summary>
     /// <param name="make">Makes one server; the library's own when left out.</param>
-    /// <param name="seeds">How many seeds each.</param>
-    /// <param name="expression">How the servers are made, as it was written; the compiler fills it
-    /// in.</param>
+    /// <param name="seeds">The number of seeds per test.</param>
+    /// <param name="expression">
+    /// The source text of the argument that makes the servers; the compiler fills it in.
+    /// </param>
     public LabReport Run(
         TMake? make = null, int seeds = 20, [CallerArgumentExpression(nameof(make))] string expression = "") =>
         LabReport.Of($"Lab {Name}", [.. _scripts.Select(script => On(script, make, expression))], seeds);
@@ -36,8 +37,9 @@ public sealed class LabPart<TMake> : IDisplay
     /// <summary>One of the tests in this part.</summary>
     /// <param name="name">The test's name.</param>
     /// <param name="make">Makes one server; the library's own when left out.</param>
-    /// <param name="expression">How the servers are made, as it was written; the compiler fills it
-    /// in.</param>
+    /// <param name="expression">
+    /// The source text of the argument that makes the servers; the compiler fills it in.
+    /// </param>
     /// <exception cref="ArgumentException">The part has no such test.</exception>
     public LabTest Test(
         string name, TMake? make = null, [CallerArgumentExpression(nameof(make))] string expression = "") => On(

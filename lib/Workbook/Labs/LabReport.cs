@@ -9,13 +9,13 @@ namespace Workbook.Labs;
 /// The results of a lab's tests: a table, then each cause of failure, listed once with all the
 /// tests that it stopped. The first two failures are drawn.
 /// </summary>
-/// <param name="Title">What was tested.</param>
+/// <param name="Title">The name of the lab, part or test.</param>
 /// <param name="Outcomes">The tests, in the order of the lab.</param>
 [TypeFormatterSource]
 public sealed record LabReport(string Title, IReadOnlyList<LabOutcome> Outcomes) : IDisplay
 {
-    // A server that can do nothing yet fails in all tests, and for one reason: to make all those
-    // runs smaller and to draw them takes long, and nobody looks.
+    // An unfinished server fails all tests for the same reason. Shrinking and drawing all those
+    // runs would take long, and would help nobody.
     private const int MostDrawn = 2;
 
     /// <summary>Whether all tests were passed from every seed.</summary>
@@ -79,15 +79,15 @@ public sealed record LabReport(string Title, IReadOnlyList<LabOutcome> Outcomes)
     }
 
     /// <summary>
-    /// The table and the diagnosis; then for each reason what was seen, in which tests, and the
-    /// lines that repeat it.
+    /// The table and the diagnosis. Then, for each reason: the failure, its tests, and the lines
+    /// that repeat it.
     /// </summary>
     public override string ToString() => string.Join(
         "\n\n",
         Reasons().Select(failed => $"{Said(failed)}\n{Repeated(failed)}")
             .Prepend(Table().ToText() + (Diagnosis is { } diagnosis ? $"\n\nA hint. {diagnosis}" : "")));
 
-    /// <summary>The tests that failed, those together that failed for one reason.</summary>
+    /// <summary>The failed tests, grouped by reason.</summary>
     private IEnumerable<IReadOnlyList<LabOutcome>> Reasons() =>
         Outcomes.Where(outcome => outcome.Smallest is not null)
             .GroupBy(outcome => outcome.Reason)

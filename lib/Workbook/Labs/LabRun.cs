@@ -24,7 +24,7 @@ public sealed record LabRun(string Name, ulong Seed, SceneRun Scene) : IDisplay
     public bool Passed => Scene.Violation is null;
 
     /// <summary>
-    /// What was seen when it failed, with server and virtual time; null when it was passed.
+    /// The failure in a sentence, with its server and its virtual time; null if the test passed.
     /// </summary>
     public string? Sentence => Scene.Violation;
 
@@ -93,8 +93,7 @@ public sealed record LabRun(string Name, ulong Seed, SceneRun Scene) : IDisplay
             $"{MimeBundle.Text(ToString()).Html}\n{Pictures()}", $"{ToString()}\n\n{Last(FewEvents).ToText()}");
 
     /// <summary>
-    /// What clients saw, where there are any and no single machine could have answered so; then who
-    /// said what to whom. As HTML.
+    /// The pictures as HTML: the clients' history if it is not linearizable, and then the messages.
     /// </summary>
     internal string Pictures()
     {
@@ -112,7 +111,8 @@ public sealed record LabRun(string Name, ulong Seed, SceneRun Scene) : IDisplay
         : $"✗ {Name}, seed {Seed}. {Sentence}{(Scene.Faults.Count > 0 ? "\n  " : "")}{Steps()}";
 
     /// <summary>
-    /// The same seed went another way than the first time: then no run of it can be trusted.
+    /// Marks a run whose seed gave a different result the first time, so that neither result can be
+    /// trusted.
     /// </summary>
     internal LabRun Otherwise(string first)
     {
@@ -127,9 +127,7 @@ public sealed record LabRun(string Name, ulong Seed, SceneRun Scene) : IDisplay
         };
     }
 
-    /// <summary>
-    /// What the test did up to the failure, in a line; empty when it did nothing.
-    /// </summary>
+    /// <summary>The test's steps up to the failure, in one line; empty if it took none.</summary>
     internal string Steps() => Scene.Faults.Count switch
     {
         0 => "",

@@ -4,16 +4,15 @@ using System.Runtime.ExceptionServices;
 namespace Workbook.Labs;
 
 /// <summary>
-/// Plays runs on threads of its own, and gives up on one whose server does not come back from its
-/// code. The thread of such a run is left behind: it ends at its next event, should it ever come to
-/// one. To end it from outside is possible in .NET, and now and then takes the whole program with
-/// it.
+/// Plays runs on its own threads, and gives up on a run whose server never returns. That thread is
+/// left behind, and ends at its next event if it ever reaches one. .NET can abort a thread from
+/// outside, but that sometimes kills the whole program.
 /// </summary>
 internal static class LabRunner
 {
     /// <summary>
-    /// A run that has come no further when its time is up sleeps in real time, or computes for
-    /// long; others do that many in a moment.
+    /// A run with fewer events when its time is up must be sleeping in real time, or computing for
+    /// long. A normal run has that many in a moment.
     /// </summary>
     private const long FewEvents = 10_000;
 
@@ -24,8 +23,8 @@ internal static class LabRunner
     private static readonly List<Thread> LeftBehind = [];
 
     /// <summary>
-    /// Whether threads that were left behind compute on and on, on as many cores as there are:
-    /// further runs would only seem to stand still.
+    /// Whether abandoned threads are still computing on all cores. Further runs would then wrongly
+    /// seem to hang.
     /// </summary>
     public static bool IsCrowdedOut
     {
@@ -44,8 +43,8 @@ internal static class LabRunner
     public static LabRun Play(LabTest test, BenchSetting setting) => Play(test, [setting])[0]!;
 
     /// <summary>
-    /// Many runs of one test, on all cores; the results stand in the order of the settings. After a
-    /// run that had to be given up no further ones are begun, and their results are null.
+    /// Plays many runs of one test on all cores, and returns the results in the order of the
+    /// settings. After one run is given up, no more are started, and their results are null.
     /// </summary>
     public static IReadOnlyList<LabRun?> Play(LabTest test, IReadOnlyList<BenchSetting> settings)
     {
@@ -53,13 +52,13 @@ internal static class LabRunner
         var work = new Work(test, settings, results);
         if (OperatingSystem.IsBrowser())
         {
-            // It has no threads; whoever reads the page ends a run that does not come back.
+            // A browser has no threads. The reader of the page stops a run that hangs.
             work.PlayAll(new Stage(), _ => { });
         }
         else
         {
-            // A server that loops for ever mostly does so from the first seed on: then it holds one
-            // core, and not all.
+            // An endless loop usually shows with the first seed. Playing that seed alone blocks one
+            // core instead of all.
             PlaySome(players: 1, upTo: 1);
             PlaySome(Math.Min(Environment.ProcessorCount, settings.Count - 1), settings.Count);
         }
@@ -75,7 +74,7 @@ internal static class LabRunner
         }
     }
 
-    /// <summary>What is to be played.</summary>
+    /// <summary>The runs that are waiting to be played.</summary>
     private sealed class Work(LabTest test, IReadOnlyList<BenchSetting> settings, LabRun?[] results)
     {
         private int _next;
@@ -83,7 +82,9 @@ internal static class LabRunner
 
         public ExceptionDispatchInfo? Error { get; private set; }
 
-        /// <summary>So many of the runs are played now, those before included.</summary>
+        /// <summary>
+        /// The number of runs to play by the end of this phase, including earlier phases.
+        /// </summary>
         public int End { get; set; } = settings.Count;
 
         /// <summary>Plays one run after another, while there are any.</summary>
@@ -125,7 +126,7 @@ internal static class LabRunner
             }
             catch (Exception error)
             {
-                // Of a run that was given up nobody wants to hear any more, whatever it throws.
+                // An exception from a run that was given up no longer matters.
                 if (stage.IsStopped) return;
                 Error = ExceptionDispatchInfo.Capture(error);
                 _isGivenUp = true;
@@ -133,7 +134,7 @@ internal static class LabRunner
         }
     }
 
-    /// <summary>A thread that plays, and the eye on it.</summary>
+    /// <summary>A thread that plays runs, and its watchdog.</summary>
     private sealed class Player
     {
         private readonly Work _work;
@@ -175,8 +176,9 @@ internal static class LabRunner
         }
 
         /// <summary>
-        /// A busy machine may just not have let the thread run. So this thread computes, too: by
-        /// the time that it has had its share of the cores, the other has had one like it.
+        /// On a busy machine, the player's thread may just not have been scheduled. So this thread
+        /// computes, too. Once it has had its share of the cores, the player has had a similar
+        /// share.
         /// </summary>
         private bool StandsStill(Bench bench, long events)
         {
@@ -198,8 +200,8 @@ internal static class LabRunner
         private static volatile uint s_result;
 
         /// <summary>
-        /// What a piece takes on a core of its own: the shortest of a few, the others having been
-        /// interrupted.
+        /// The time that one piece takes on a free core. It is the shortest of several tries,
+        /// because the others were interrupted.
         /// </summary>
         public static TimeSpan Piece { get; } = Enumerable.Range(0, 20).Select(_ => Length()).Min();
 

@@ -3,7 +3,9 @@ using Workbook.Sim;
 
 namespace Workbook.Labs;
 
-/// <summary>The service above Raft in lab 2: it tells the bench what it was told.</summary>
+/// <summary>
+/// The service above Raft in lab 2. It passes each applied command and snapshot on to the bench.
+/// </summary>
 internal sealed class LabService(RaftBench bench, NodeId server) : ReplicatedService
 {
     protected override void Start() => bench.Booted(server);

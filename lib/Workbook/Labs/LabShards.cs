@@ -11,7 +11,10 @@ namespace Workbook.Labs;
 /// </summary>
 /// <example><code>
 /// Lab4.A.Run(new() { Controller = () => new MyController() })
-/// Lab4.B.Run(new() { Server = (group, controller, most) => new MyServer(group, controller, most) })
+/// Lab4.B.Run(new()
+/// {
+///     Server = (group, controller, most) => new MyServer(group, controller, most),
+/// })
 /// </code></example>
 public sealed record LabShards
 {

@@ -9,7 +9,11 @@ namespace Workbook.Labs;
 /// the server. Each defaults to the library's own, so you can write one at a time.
 /// </summary>
 /// <example><code>
-/// var mine = new LabStore { Server = most => new MyServer(most), Clerk = servers => new MyClerk(servers) };
+/// var mine = new LabStore
+/// {
+///     Server = most => new MyServer(most),
+///     Clerk = servers => new MyClerk(servers),
+/// };
 /// Lab3.A.Run(mine)
 /// Lab3.B.Run(mine with { Raft = servers => new MyRaft(servers) })      // on the Raft of lab 2
 /// </code></example>
@@ -34,7 +38,7 @@ public sealed record LabStore
     public Func<IReadOnlyList<NodeId>, RaftPeer> Raft { get; init; } =
         servers => new RaftServer(servers, RaftOptions.Lab);
 
-    /// <summary>The library's three parts with precautions and timing as one likes.</summary>
+    /// <summary>The library's three parts, with the given precautions and timing.</summary>
     public static LabStore On(KeyValueOptions options) => new()
     {
         Server = most => new KeyValueServer(options with { MaxRaftState = most }),

@@ -9,7 +9,7 @@ public sealed class LabTest
     private readonly Func<BenchSetting, Bench> _fair;
 
     /// <param name="name">Its name in the lab.</param>
-    /// <param name="asks">What it asks for, in a line.</param>
+    /// <param name="asks">The test's requirement, in one line.</param>
     /// <param name="bench">The bench with the servers to be tested.</param>
     /// <param name="fair">The same with servers that pass, to know whether a smaller test can be
     /// passed at all.</param>
@@ -25,7 +25,7 @@ public sealed class LabTest
     /// <summary>Its name in the lab: <c>TestBasicAgree</c>.</summary>
     public string Name { get; }
 
-    /// <summary>What it asks for, in a line.</summary>
+    /// <summary>The test's requirement, in one line.</summary>
     public string Asks { get; }
 
     /// <summary>The part of a lab that it belongs to: <c>2A</c>.</summary>
@@ -43,7 +43,7 @@ public sealed class LabTest
     public LabRun Run(BenchSetting setting) => LabRunner.Play(this, setting);
 
     /// <summary>Runs the test with many seeds, on all cores.</summary>
-    /// <param name="seeds">How many: seeds 0, 1, 2…</param>
+    /// <param name="seeds">The number of seeds, which are 0, 1, 2…</param>
     /// <param name="figure3">Whether the properties of Figure 3 are watched as well.</param>
     public LabReport Explore(int seeds = 200, Figure3Watch figure3 = Figure3Watch.Off) =>
         LabReport.Of(Name, [this], seeds, figure3);
@@ -54,12 +54,12 @@ public sealed class LabTest
     internal LabRun Play(BenchSetting setting) => _bench(setting).Play(this);
 
     /// <summary>
-    /// A smaller run: without some steps, or messages. What it breaks counts only if it is the
-    /// same, and if the test can still be passed.
+    /// Plays a smaller run, without some steps or messages. Its failure counts only if it is of the
+    /// same kind, and if correct servers still pass.
     /// </summary>
     internal SceneRun Smaller(Shrinkage shrinkage, BenchSetting setting)
     {
-        // What is drawn in the end is played in any case.
+        // The final run, which is drawn, is always played.
         if (shrinkage.IsOver && setting.Trace.Most == 0) return Nothing;
         var run = LabRunner.Play(this, setting with { Shrinkage = shrinkage });
         if (!shrinkage.Accepts(run)) return Nothing;

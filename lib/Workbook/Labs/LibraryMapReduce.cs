@@ -8,8 +8,8 @@ internal sealed record AskForTask : Message;
 /// <summary>Coordinator → worker: this is your task; none means that all is done.</summary>
 /// <param name="File">The input of a map task; null for a reduce task.</param>
 /// <param name="Number">The number of the task, from 0.</param>
-/// <param name="Files">How many map tasks there are.</param>
-/// <param name="Reducers">How many reduce tasks there are.</param>
+/// <param name="Files">The number of map tasks.</param>
+/// <param name="Reducers">The number of reduce tasks.</param>
 internal sealed record LabTask(string? File, int Number, int Files, int Reducers) : Message;
 
 /// <summary>Worker → coordinator: it is done.</summary>
@@ -63,7 +63,7 @@ internal sealed class LibraryCoordinator(IReadOnlyList<string> files, int reduce
 }
 
 /// <summary>
-/// A worker that passes lab 1: whatever it writes gets its name when it is whole.
+/// A worker that passes lab 1. It renames each output file only when the file is complete.
 /// </summary>
 internal class LibraryWorker : LabWorker
 {
@@ -71,7 +71,8 @@ internal class LibraryWorker : LabWorker
     {
         while (true)
         {
-            // The coordinator may know of no free task for long. One that is gone has finished.
+            // The coordinator may have no free task for a long time. A coordinator that is gone has
+            // finished.
             if (await Call<LabTask>(Coordinator, new AskForTask(), 30.Seconds()) is not { Number: >= 0 } task) return;
             if (task.File is { } file) await DoMap(task, file);
             else await DoReduce(task);

@@ -3,14 +3,14 @@ using Workbook.Sim;
 namespace Workbook.Labs;
 
 /// <summary>
-/// A client that goes on while other things happen: it appends to its key and gets it, and
-/// remembers what must stand there; or to any key, like all others.
+/// A client that keeps working during faults. It appends to its own key, reads it, and remembers
+/// the expected value. With shared keys, it uses any key.
 /// </summary>
 internal sealed class LoadClient(ClerkBench bench, int number, int clients, bool sharesKeys, TimeSpan thought)
 {
     /// <summary>
-    /// Steps of clients are numbered by round, client and place, so that one left out does not move
-    /// the others.
+    /// A client's steps are numbered by round, client and position, so that leaving one out does
+    /// not renumber the others.
     /// </summary>
     private const int FirstStep = 1_000_000, StepsInRound = 1_000_000, StepsOfClient = 10_000;
 

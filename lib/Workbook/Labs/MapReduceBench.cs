@@ -10,10 +10,10 @@ internal sealed record LabApp(
     Func<string, string, IReadOnlyList<(string Key, string Value)>> Map,
     Func<string, IReadOnlyList<string>, string> Reduce)
 {
-    /// <summary>How long a call of the map function takes.</summary>
+    /// <summary>The duration of one call of the map function.</summary>
     public Delay MapTakes { get; init; } = Delay.Uniform(50.Milliseconds(), 150.Milliseconds());
 
-    /// <summary>How long a call of the reduce function takes.</summary>
+    /// <summary>The duration of one call of the reduce function.</summary>
     public Delay ReduceTakes { get; init; } = Delay.Constant(1.Milliseconds());
 
     /// <summary>
@@ -58,12 +58,12 @@ public sealed class MapReduceBench : Bench
     /// <inheritdoc/>
     public override IReadOnlyList<NodeId> Servers { get; }
 
-    /// <summary>What all workers see.</summary>
+    /// <summary>The files that all workers share.</summary>
     internal SortedDictionary<string, string> Files { get; } = new(StringComparer.Ordinal);
 
     internal LabApp App { get; }
 
-    /// <summary>How many times the map function was called.</summary>
+    /// <summary>The number of calls of the map function.</summary>
     internal int Maps => _calls.Count(call => call.IsMap);
 
     private string Output => string.Join("\n", Files
@@ -120,7 +120,7 @@ public sealed class MapReduceBench : Bench
     {
         var calls = _calls.Where(call => call.IsMap == isMap).ToList();
         if (!calls.Exists(
-            one => calls.Exists(other => other.Worker != one.Worker && other.From < one.To && one.From < other.To)))
+            call => calls.Exists(other => other.Worker != call.Worker && other.From < call.To && call.From < other.To)))
         {
             Fail("One after the other",
                 $"no two workers were ever in {(isMap ? "map" : "reduce")} at the same time: hand out a task while others are under way.");
@@ -128,7 +128,7 @@ public sealed class MapReduceBench : Bench
     }
 
     /// <summary>
-    /// Workers that are idle must go home too, and nothing may change after the first has gone.
+    /// Idle workers must exit too, and the output must not change after the first exit.
     /// </summary>
     internal async Task CheckExits()
     {
@@ -144,11 +144,14 @@ public sealed class MapReduceBench : Bench
                 $"{first.Who} exited before the output was complete. Exit only when all reduce tasks are done.");
     }
 
-    /// <summary>Somebody has gone home: by then all output must be there.</summary>
+    /// <summary>
+    /// Records the output at the first exit, because it must be complete by then.
+    /// </summary>
     internal void Exit(string who) => _firstExit ??= (who, Output);
 
     /// <summary>
-    /// A call of the map or the reduce function: it takes time, and may be the worker's last.
+    /// Simulates a call of the map or the reduce function. It takes time, and the worker may crash
+    /// in it.
     /// </summary>
     internal async Task Compute(NodeId worker, bool isMap, string what, Func<TimeSpan, Task> sleep)
     {

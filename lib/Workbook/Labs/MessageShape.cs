@@ -17,11 +17,11 @@ internal static class MessageShape
     private static readonly ConcurrentDictionary<Type, FieldInfo[]> Fields = new();
     private static readonly ConcurrentDictionary<Type, bool> Fixed = new();
 
-    /// <summary>What the parts of a message add up to: 8 bytes a number, 1 a letter.</summary>
+    /// <summary>The estimated size of a message: 8 bytes per number, and 1 per character.</summary>
     public static long Bytes(Message message) => Bytes(message, 0);
 
     /// <summary>
-    /// Differs with the content, within one process; 0 for messages that cannot change.
+    /// A hash of the content, valid within one process; 0 for immutable messages.
     /// </summary>
     public static ulong Fingerprint(Message message)
     {
@@ -49,8 +49,8 @@ internal static class MessageShape
         }
         else if (IsFixed(value.GetType()))
         {
-            // What cannot change is known by itself; two that are equal may differ here, but a
-            // message is only compared with itself.
+            // An immutable object is hashed by its identity. Two equal objects may differ here, but
+            // a message is only compared with itself.
             hash = Step(
                 hash, (uint)(value is ValueType or string ? value.GetHashCode() : RuntimeHelpers.GetHashCode(value)));
         }
@@ -67,17 +67,18 @@ internal static class MessageShape
     private static ulong Step(ulong hash, ulong value) => (hash ^ value) * 0x9E3779B97F4A7C15 + 1;
 
     private static FieldInfo[] FieldsOf(Type type) => Fields.GetOrAdd(type, static type => [.. Ancestry(type)
-        .SelectMany(one => one.GetFields(
+        .SelectMany(ancestor => ancestor.GetFields(
             BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.DeclaredOnly))]);
 
     private static IEnumerable<Type> Ancestry(Type type)
     {
-        for (var one = type; one is not null && one != typeof(object); one = one.BaseType!) yield return one;
+        for (var current = type; current is not null && current != typeof(object); current = current.BaseType!)
+            yield return current;
     }
 
     /// <summary>
-    /// Whether an object of exactly that type stays what it is: numbers, strings, and sealed types
-    /// of read-only fields of such.
+    /// Whether an object of exactly that type is immutable: a number, a string, or a sealed type
+    /// with only read-only fields of such types.
     /// </summary>
     private static bool IsFixed(Type type) =>
         Fixed.TryGetValue(type, out var known) ? known : Fixed[type] = IsFixed(type, []);

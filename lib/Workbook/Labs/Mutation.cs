@@ -4,16 +4,18 @@ using Workbook.Sim;
 namespace Workbook.Labs;
 
 /// <summary>
-/// What happens to the labs' tests when a rule of Raft, or of the store above it, is switched off.
+/// The results of the labs' tests when one rule of Raft, or of a store above it, is switched off.
 /// </summary>
 /// <param name="Rule">The rule.</param>
-/// <param name="Source">Where it stands.</param>
+/// <param name="Source">The rule's place in the paper, lecture or lab.</param>
 /// <param name="Caught">The tests that fail, and in what share of the seeds; the surest
 /// first.</param>
 /// <param name="Property">The property that is broken first, most often; "liveness" when something
 /// that should come does not; null when nothing was seen.</param>
-/// <param name="Share">In what share of the seeds, where it is seen most.</param>
-/// <param name="Where">Where that is: a test, or the rule's own scene.</param>
+/// <param name="Share">
+/// The largest fraction of seeds for which one test or scene breaks that property.
+/// </param>
+/// <param name="Where">The test or scene with that fraction.</param>
 /// <param name="Events">The events of the smallest run in which anything is caught; null when
 /// nothing is.</param>
 public sealed record Mutation(
@@ -39,13 +41,12 @@ public sealed record Mutation(
             seen?.Property, seen?.PropertyShare ?? 0, seen?.Name, findings.Min(finding => finding.Events));
     }
 
-    /// <summary>What one test, or one scene, has shown.</summary>
+    /// <summary>The result of one test or scene.</summary>
     private sealed record Finding(
         string Name, bool IsTest, double Share, string? Property, double PropertyShare, long? Events)
     {
         /// <summary>
-        /// A scene in which nothing was seen is looked at from more seeds, up to so many times as
-        /// many.
+        /// A scene that shows no failure is tried with more seeds, up to this multiple.
         /// </summary>
         private const int MostScenes = 75;
 

@@ -8,16 +8,16 @@ namespace Workbook.Labs;
 /// which property is violated, and for what fraction of the seeds. If a test suite does not notice
 /// that a rule is missing, it does not test that rule.
 /// </summary>
-/// <param name="Seeds">How many seeds each test was run from.</param>
+/// <param name="Seeds">The number of seeds per test.</param>
 /// <param name="Rows">One row per rule.</param>
 [TypeFormatterSource]
 public sealed record MutationTable(int Seeds, IReadOnlyList<Mutation> Rows) : IDisplay
 {
-    /// <summary>Of the tests that fail so many are named; their names are long.</summary>
+    /// <summary>Only this many failing tests are named, because their names are long.</summary>
     private const int MostTests = 2;
 
     /// <summary>Computes the table, which takes rules × (tests + 1) × seeds runs.</summary>
-    /// <param name="seeds">How many seeds for each rule and test.</param>
+    /// <param name="seeds">The number of seeds per rule and test.</param>
     /// <param name="rules">The names of the rules; all when left out.</param>
     /// <exception cref="ArgumentException">There is no such rule.</exception>
     public static MutationTable Explore(int seeds, IEnumerable<string>? rules = null) => seeds >= 1
@@ -25,8 +25,7 @@ public sealed record MutationTable(int Seeds, IReadOnlyList<Mutation> Rows) : ID
         : throw new ArgumentOutOfRangeException(nameof(seeds), seeds, "Run the tests from at least one seed.");
 
     /// <summary>
-    /// The names of the rules in the table: Raft's, noticed by lab 2 or not, and the stores',
-    /// noticed by labs 3 and 4 or not.
+    /// The names of all rules in the table: Raft's, for lab 2, and the stores', for labs 3 and 4.
     /// </summary>
     public static IReadOnlyList<string> Rules { get; } = [.. RuleOff.All.Select(rule => rule.Name)];
 
@@ -62,7 +61,7 @@ public sealed record MutationTable(int Seeds, IReadOnlyList<Mutation> Rows) : ID
 
     private static string Tests(Mutation row) => row.Caught.Count == 0
         ? "none"
-        : string.Join(", ", row.Caught.Take(MostTests).Select(one => $"{one.Test} {Percent(one.Share)}"))
+        : string.Join(", ", row.Caught.Take(MostTests).Select(caught => $"{caught.Test} {Percent(caught.Share)}"))
             + (row.Caught.Count > MostTests ? $", {row.Caught.Count - MostTests} more" : "");
 
     private static string Percent(double share) => share is > 0 and < 0.01

@@ -11,8 +11,7 @@ using Workbook.Sim;
 namespace Workbook.Labs;
 
 /// <summary>
-/// What a replay shows of a reader's own Raft, service or clerk: its fields, under the names that
-/// the reader gave them.
+/// Shows the fields of a reader's own Raft, service or clerk in a replay, under the reader's names.
 /// </summary>
 internal static class ProcessFields
 {
@@ -41,17 +40,18 @@ internal static class ProcessFields
     {
         KeyValueServer store =>
         [
-            ("data", ReplayView.List(store.Data.Select(one => $"{one.Key}=“{Short(one.Value)}”"))),
-            ("sessions", ReplayView.List(store.Sessions.Select(one => $"{one.Key}#{one.Value.Sequence}"))),
+            ("data", ReplayView.List(store.Data.Select(pair => $"{pair.Key}=“{Short(pair.Value)}”"))),
+            ("sessions", ReplayView.List(store.Sessions.Select(pair => $"{pair.Key}#{pair.Value.Sequence}"))),
         ],
         ShardServer group =>
         [
             ("configuration", group.Current.Num),
-            ("shards", ReplayView.List(group.Shards.Index().Where(one => one.Item.State != ShardState.Elsewhere)
-                .Select(one => one.Item.State == ShardState.Served ? $"{one.Index}" : $"{one.Index} awaited"))),
+            ("shards", ReplayView.List(group.Shards.Index().Where(shard => shard.Item.State != ShardState.Elsewhere)
+                .Select(shard => shard.Item.State == ShardState.Served ? $"{shard.Index}" : $"{shard.Index} awaited"))),
         ],
         ShardController controller => [(
-            "configurations", ReplayView.List(controller.Configurations.Select(one => string.Join(" ", one.Shards))))],
+            "configurations",
+            ReplayView.List(controller.Configurations.Select(made => string.Join(" ", made.Shards))))],
         _ => OfReaders(service),
     };
 
@@ -64,14 +64,17 @@ internal static class ProcessFields
     }
 
     private static (string, FieldInfo)[] FieldsOf(Type type) => [.. Ancestry(type).Reverse()
-        .SelectMany(one => one.GetFields(
+        .SelectMany(ancestor => ancestor.GetFields(
             BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.DeclaredOnly))
-        .Select(field => (Name(field.Name), field)).Where(one => one.Item1.Length > 0).DistinctBy(one => one.Item1)];
+        .Select(field => (Name(field.Name), field))
+        .Where(named => named.Item1.Length > 0)
+        .DistinctBy(named => named.Item1)];
 
     /// <summary>The reader's classes, down to the first that is the library's.</summary>
     private static IEnumerable<Type> Ancestry(Type type)
     {
-        for (var one = type; one.Assembly != typeof(ProcessFields).Assembly; one = one.BaseType!) yield return one;
+        for (var current = type; current.Assembly != typeof(ProcessFields).Assembly; current = current.BaseType!)
+            yield return current;
     }
 
     /// <summary>

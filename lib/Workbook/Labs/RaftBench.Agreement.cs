@@ -5,8 +5,7 @@ using Workbook.Sim;
 namespace Workbook.Labs;
 
 /// <summary>
-/// What the labs ask about commands: how many servers have applied them, and whether they all
-/// agree.
+/// The labs' checks on commands: how many servers have applied them, and whether all agree.
 /// </summary>
 public sealed partial class RaftBench
 {
@@ -20,8 +19,7 @@ public sealed partial class RaftBench
     private int _from;
 
     /// <summary>
-    /// How many servers have applied a command at that index; and the command, of which there is
-    /// only one.
+    /// The number of servers that have applied a command at that index, and that command.
     /// </summary>
     public (int Servers, string? Command) Committed(long index)
     {
@@ -35,13 +33,15 @@ public sealed partial class RaftBench
     }
 
     /// <summary>
-    /// Gives a command to whichever server leads, and waits until so many servers have applied it;
-    /// its index. The test fails when that takes more than 10 s.
+    /// Gives a command to the leader, waits until enough servers have applied it, and returns its
+    /// index. The test fails if that takes more than 10 s.
     /// </summary>
     /// <param name="command">The command.</param>
-    /// <param name="servers">How many must have applied it.</param>
-    /// <param name="retry">Whether it is given again when it does not come within 2 s: its leader
-    /// may have been deposed. If not, the test fails then.</param>
+    /// <param name="servers">The number of servers that must apply it.</param>
+    /// <param name="retry">
+    /// Whether to submit the command again if it is not applied within 2 s, because its leader may
+    /// have been deposed. Without a retry, the test then fails.
+    /// </param>
     public async Task<long> One(string command, int servers, bool retry)
     {
         for (var end = Run.Now + 10.Seconds(); Run.Now < end;)
@@ -90,7 +90,7 @@ public sealed partial class RaftBench
         return command;
     }
 
-    /// <summary>A command that no other is like.</summary>
+    /// <summary>A new, unique command.</summary>
     public string AnyCommand(int length = 8)
     {
         const string Letters = "abcdefghijklmnopqrstuvwxyz";
@@ -168,7 +168,8 @@ public sealed partial class RaftBench
     private string SnapshotAt(long index)
     {
         if (!_snapshots.TryGetValue(index, out var state))
-            _snapshots[index] = state = JsonSerializer.Serialize(_agreed.Take((int)index).Select(one => one.Command));
+            _snapshots[index] = state =
+                JsonSerializer.Serialize(_agreed.Take((int)index).Select(agreed => agreed.Command));
 
         return state;
     }
@@ -187,7 +188,7 @@ public sealed partial class RaftBench
     [DoesNotReturn]
     private void FailToAgree(string command, int servers, long? index, string time)
     {
-        var place = index is { } at ? at : _agreed.FindIndex(one => one.Command == command) + 1;
+        var place = index is { } at ? at : _agreed.FindIndex(agreed => agreed.Command == command) + 1;
         var have = place < 1 ? [] : Servers.Where(server => _applied.GetValueOrDefault(server) >= place).ToList();
         var leader = Connected.Where(server => GetState(server).IsLeader)
             .Select(server => $"{server} leads")

@@ -1,6 +1,6 @@
 namespace Workbook.Labs;
 
-/// <summary>What the labs ask about leaders and terms.</summary>
+/// <summary>The labs' checks on leaders and terms.</summary>
 public sealed partial class RaftBench
 {
     /// <summary>No connected server may think that it leads.</summary>

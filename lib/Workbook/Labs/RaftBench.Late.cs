@@ -73,7 +73,7 @@ public sealed partial class RaftBench
     /// still start an election.
     /// </summary>
     /// <param name="requests">The requests.</param>
-    /// <param name="what">What they are, for a sentence.</param>
+    /// <param name="what">A description of the requests, for the failure's sentence.</param>
     internal async Task RepeatUntilElection(IReadOnlyList<HeldMessage> requests, string what)
     {
         var term = Connected.Select(server => GetState(server).Term).DefaultIfEmpty().Max();

@@ -4,9 +4,9 @@ using Workbook.Sim;
 namespace Workbook.Labs;
 
 /// <summary>
-/// The bench of lab 2: a group of Raft peers, a service above each that writes down what is
-/// applied, and the questions that the labs ask of them. Some things are watched after every event:
-/// no index has two commands, and commands come in order, each once.
+/// The bench of lab 2: a group of Raft peers, a service above each that records applied commands,
+/// and the labs' checks. After every event, it checks that no index has two commands, and that
+/// commands are applied once and in order.
 /// </summary>
 public sealed partial class RaftBench : GroupBench
 {
@@ -24,14 +24,14 @@ public sealed partial class RaftBench : GroupBench
     {
         (_make, _script, Snapshots) = (make, script, snapshots);
 
-        // Where the test's own question finds the failure, no earlier message is to blame.
+        // If the test's own check finds the failure, no earlier message is to blame.
         Run.View = Run.View with { IsFatal = record => record.Time == Run.Now };
     }
 
     /// <summary>Whether the services take a snapshot after every tenth command (lab 2D).</summary>
     public bool Snapshots { get; }
 
-    /// <summary>Gives the server a command; not even asked when it is down.</summary>
+    /// <summary>Gives the server a command. A server that is down is not called.</summary>
     public (long Index, long Term, bool IsLeader) Start(NodeId server, string command)
     {
         _given.Add(command);

@@ -11,7 +11,7 @@ namespace Workbook.Labs;
 /// A rule that is switched off: the tests of the lab that should notice, and the scene that does.
 /// </summary>
 /// <param name="Name">The rule.</param>
-/// <param name="Source">Where it stands.</param>
+/// <param name="Source">The rule's place in the paper, lecture or lab.</param>
 /// <param name="Tests">The tests, on servers that do without it.</param>
 /// <param name="Scene">The scene, without it; null where nothing can break and only the number of
 /// requests shows.</param>
@@ -23,9 +23,7 @@ internal sealed record RuleOff(
     Func<Schedule, SceneRun>? Scene,
     Func<LabRun, string?> Broken)
 {
-    /// <summary>
-    /// What can be broken in a scene by what was done; all else is that something does not come.
-    /// </summary>
+    /// <summary>The safety properties. Every other failure counts as one of liveness.</summary>
     private static readonly string[] Properties = [.. RaftSafety.Properties, StoreJudge.Linearizable, StoreJudge.Once];
 
     /// <summary>
@@ -34,8 +32,8 @@ internal sealed record RuleOff(
     public static IReadOnlyList<RuleOff> OfLab2 { get; } = [.. RaftRules.Table.Select(Of)];
 
     /// <summary>
-    /// The store's rules, which lab 3 should notice. One that only ends in faster reads stands in
-    /// neither lab.
+    /// The store's rules, which lab 3 should notice. The rules for reads that bypass the log belong
+    /// to neither lab.
     /// </summary>
     public static IReadOnlyList<RuleOff> OfLab3 { get; } =
         [.. KeyValueRules.Table.Where(rule => rule.Without is not null).Select(Of)];
@@ -47,7 +45,7 @@ internal sealed record RuleOff(
     /// <summary>All of them.</summary>
     public static IReadOnlyList<RuleOff> All { get; } = [.. OfLab2, .. OfLab3, .. OfLab4];
 
-    /// <summary>What a scene has broken, as the table calls it.</summary>
+    /// <summary>The table's name for the property that a scene has broken.</summary>
     public static string Named(string? property) => Properties.Contains(property) ? property! : "liveness";
 
     private static RuleOff Of(Rule<RaftRules> rule)

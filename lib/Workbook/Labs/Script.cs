@@ -3,8 +3,8 @@ using Workbook.Sim;
 namespace Workbook.Labs;
 
 /// <summary>
-/// The code of a test: <c>async</c>, in virtual time, on the run's one thread. It is no node of the
-/// run, and so stands in no picture.
+/// Runs a test's <c>async</c> code in virtual time, on the run's only thread. It is not a node, so
+/// it appears in no picture.
 /// </summary>
 internal sealed class Script(Simulation run) : SynchronizationContext
 {
@@ -31,8 +31,8 @@ internal sealed class Script(Simulation run) : SynchronizationContext
     }
 
     /// <summary>
-    /// What was awaited completed in the middle of other code, that of a server perhaps: the test
-    /// goes on after it.
+    /// An awaited task has completed in the middle of other code, perhaps a server's. The test
+    /// continues after that code.
     /// </summary>
     public override void Post(SendOrPostCallback code, object? state) =>
         run.At(run.Now.SinceStart, () => Enter(() => code(state)));

@@ -21,12 +21,15 @@ public sealed class ShardBench : ClerkBench
     private int _administrators;
 
     /// <summary>A bench whose servers have not booted yet.</summary>
-    /// <param name="setting">How this run is made.</param>
-    /// <param name="groups">How many groups; none for part 4A, where all groups are only
-    /// names.</param>
+    /// <param name="setting">The settings of this run.</param>
+    /// <param name="groups">
+    /// The number of groups; 0 for part 4A, where groups are only names.
+    /// </param>
     /// <param name="shards">The parts of the store.</param>
-    /// <param name="maxRaftState">How many bytes of log Raft may hold before the groups' servers
-    /// take a snapshot; null where they take none.</param>
+    /// <param name="maxRaftState">
+    /// The size of Raft's log in bytes at which a group's server takes a snapshot; null for no
+    /// snapshots.
+    /// </param>
     /// <param name="script">The test.</param>
     internal ShardBench(
         BenchSetting setting, int groups, LabShards shards, long? maxRaftState, Func<ShardBench, Task> script)
@@ -50,8 +53,8 @@ public sealed class ShardBench : ClerkBench
     public IReadOnlyList<Group> Groups { get; }
 
     /// <summary>
-    /// How many bytes of log Raft may hold before the groups' servers take a snapshot; null where
-    /// they take none.
+    /// The size of Raft's log in bytes at which a group's server takes a snapshot; null for no
+    /// snapshots.
     /// </summary>
     public long? MaxRaftState => _maxRaftState;
 

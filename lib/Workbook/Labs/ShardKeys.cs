@@ -4,8 +4,8 @@ using Workbook.Sim;
 namespace Workbook.Labs;
 
 /// <summary>
-/// The keys of a test of lab 4, <c>0</c>, <c>1</c>…, ten of which are in ten shards; and what must
-/// stand under them.
+/// The keys of a test of lab 4, and their expected values. The keys are <c>0</c>, <c>1</c>…, and
+/// the first ten are in ten different shards.
 /// </summary>
 internal sealed class ShardKeys
 {

@@ -1,14 +1,12 @@
 namespace Workbook.Labs;
 
-/// <summary>
-/// What is known while one failing run is made smaller: shared by all runs that are played for it.
-/// </summary>
-/// <param name="failure">What must still go wrong.</param>
+/// <summary>The state that all runs share while one failing run is shrunk.</summary>
+/// <param name="failure">The failure that a smaller run must still show.</param>
 /// <param name="events">The events of the run that failed.</param>
 internal sealed class Shrinkage(LabFailure failure, long events)
 {
-    // Of what servers did the picture is worth some time. Where they did nothing, each try also
-    // needs a run that passes, and a picture shows little.
+    // A safety failure's picture is worth some time. For a liveness failure, each try also needs a
+    // run that passes, and the picture shows little.
     private readonly long _most = failure.IsCertain ? 1_000_000 : 150_000;
 
     private long _played;
@@ -22,7 +20,7 @@ internal sealed class Shrinkage(LabFailure failure, long events)
     /// <summary>Whether enough has been played; a picture need not be perfect.</summary>
     public bool IsOver => _played > _most;
 
-    /// <summary>Whether the run breaks the same, and is no longer.</summary>
+    /// <summary>Whether the run fails in the same way, and is not longer.</summary>
     public bool Accepts(LabRun run)
     {
         _played += run.Scene.Run.Events;

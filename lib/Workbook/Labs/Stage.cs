@@ -1,6 +1,6 @@
 namespace Workbook.Labs;
 
-/// <summary>Where one run is played, for somebody who looks on from another thread.</summary>
+/// <summary>The handle through which another thread watches a run, and stops it.</summary>
 internal sealed class Stage
 {
     private volatile Bench? _bench;

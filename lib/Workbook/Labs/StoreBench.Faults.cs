@@ -8,16 +8,17 @@ public sealed partial class StoreBench
     /// <summary>
     /// Divides the servers into these and the others, in place of any earlier division.
     /// </summary>
-    public void Partition(params IReadOnlyList<NodeId> one)
+    public void Partition(params IReadOnlyList<NodeId> chosen)
     {
-        NodeId[] other = [.. Servers.Except(one)];
+        NodeId[] other = [.. Servers.Except(chosen)];
         var sides = string.Join(
-            " | ", new[] { one, other }.Where(side => side.Count > 0).Select(side => string.Join(" ", side)));
+            " | ", new[] { chosen, other }.Where(side => side.Count > 0).Select(side => string.Join(" ", side)));
         if (!Step($"partition {sides}")) return;
-        if (one.Count > 0 && other.Length > 0) Came("a partition");
+        if (chosen.Count > 0 && other.Length > 0) Came("a partition");
         foreach (var from in Servers)
         {
-            foreach (var to in Servers.Where(to => to != from)) Link(from, to, one.Contains(from) == one.Contains(to));
+            foreach (var to in Servers.Where(to => to != from))
+                Link(from, to, chosen.Contains(from) == chosen.Contains(to));
         }
     }
 
@@ -41,17 +42,17 @@ public sealed partial class StoreBench
         ConnectAll();
     }
 
-    private void Link(NodeId one, NodeId other, bool isWhole)
+    private void Link(NodeId node, NodeId other, bool isWhole)
     {
         if (isWhole)
         {
-            Run.Network.Mend(one, other);
-            Run.Network.Mend(other, one);
+            Run.Network.Mend(node, other);
+            Run.Network.Mend(other, node);
         }
         else
         {
-            Run.Network.Cut(one, other);
-            Run.Network.Cut(other, one);
+            Run.Network.Cut(node, other);
+            Run.Network.Cut(other, node);
         }
     }
 }

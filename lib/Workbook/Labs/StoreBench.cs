@@ -18,8 +18,8 @@ public sealed partial class StoreBench : ClerkBench
         : base(setting, [Named(servers)]) => (_store, MaxRaftState, _script) = (store, maxRaftState, script);
 
     /// <summary>
-    /// How many bytes of log Raft may hold before the servers take a snapshot; null in part 3A,
-    /// where they take none.
+    /// The size of Raft's log in bytes at which a server takes a snapshot; null in part 3A, which
+    /// has no snapshots.
     /// </summary>
     public long? MaxRaftState { get; }
 

@@ -2,9 +2,7 @@ using Workbook.Sim;
 
 namespace Workbook.Labs;
 
-/// <summary>
-/// A clerk of a bench, as the test's own code sees it: what it asks and is told is recorded.
-/// </summary>
+/// <summary>A test's handle on a clerk. Its requests and answers are recorded.</summary>
 public sealed class StoreClerk
 {
     private readonly ClerkBench _bench;
@@ -14,7 +12,7 @@ public sealed class StoreClerk
     /// <summary>Its node's name: c1, c2…</summary>
     public NodeId Name { get; }
 
-    /// <summary>What stands under the key; the empty text where nothing does.</summary>
+    /// <summary>Returns the key's value, or the empty string if it has none.</summary>
     public async Task<string> Get(string key) =>
         await _bench.Ask(this, "get", key, null, async clerk => await clerk.Get(key)) ?? "";
 
@@ -22,11 +20,11 @@ public sealed class StoreClerk
     public Task Put(string key, string value) =>
         _bench.Ask(this, "put", key, value, clerk => Done(clerk.Put(key, value)));
 
-    /// <summary>Puts more at the end of what stands under a key.</summary>
+    /// <summary>Appends to a key's value.</summary>
     public Task Append(string key, string value) =>
         _bench.Ask(this, "append", key, value, clerk => Done(clerk.Append(key, value)));
 
-    /// <summary>Gets the key, and fails the test when something else stands there.</summary>
+    /// <summary>Gets the key, and fails the test if it has another value.</summary>
     public async Task Check(string key, string value)
     {
         var found = await Get(key);

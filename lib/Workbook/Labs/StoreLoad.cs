@@ -3,16 +3,16 @@ using Workbook.Sim;
 namespace Workbook.Labs;
 
 /// <summary>
-/// The labs' <c>GenericTest</c>: three rounds of five seconds in which clients append and get,
-/// while what may go wrong goes wrong. After each round everything is mended, all clients get their
-/// answers, and each client's appends must be there, once and in order.
+/// The labs' <c>GenericTest</c>: three rounds of five seconds in which clients append and get
+/// during faults. After each round, the faults are repaired and all clients get their answers. Each
+/// client's appends must then be there, once and in order.
 /// </summary>
 internal sealed record StoreLoad
 {
-    /// <summary>How many clients.</summary>
+    /// <summary>The number of clients.</summary>
     public required int Clients { get; init; }
 
-    /// <summary>How many servers.</summary>
+    /// <summary>The number of servers.</summary>
     public int Servers { get; init; } = 5;
 
     /// <summary>Whether the network loses one message in ten.</summary>
@@ -25,20 +25,19 @@ internal sealed record StoreLoad
     public bool IsPartitioned { get; init; }
 
     /// <summary>
-    /// Whether all clients use all keys, and put as well. Else each has a key of its own, and knows
-    /// what must stand there.
+    /// Whether all clients use all keys, and also put. Otherwise each client has its own key, and
+    /// knows its expected value.
     /// </summary>
     public bool SharesKeys { get; init; }
 
     /// <summary>
-    /// How many bytes of log Raft may hold before the servers take a snapshot; null in part 3A.
+    /// The size of Raft's log in bytes at which a server takes a snapshot; null in part 3A.
     /// </summary>
     public long? MaxRaftState { get; init; }
 
     /// <summary>
-    /// How long a client thinks between requests, on average. The labs' clients do not think, and
-    /// come to some thousands of requests; it is what is under way when something breaks that
-    /// counts, and some hundreds do for that.
+    /// A client's average pause between requests. The labs' clients never pause, and send thousands
+    /// of requests. Hundreds are enough, because only the requests in flight during a fault matter.
     /// </summary>
     private TimeSpan Thought => Clients * 40.Milliseconds();
 

@@ -2,16 +2,20 @@ using System.Globalization;
 
 namespace Workbook.Labs;
 
-/// <summary>How one wrong solution fails a lab's tests: a row of <c>symptoms.tsv</c>.</summary>
+/// <summary>
+/// The way in which one wrong solution fails a lab's tests: a row of <c>symptoms.tsv</c>.
+/// </summary>
 /// <param name="Lab">The lab, from 1 to 4.</param>
 /// <param name="Rule">The rule that the solution lacks.</param>
-/// <param name="Solution">Which solution it is.</param>
-/// <param name="Seeds">How many seeds each test was run from.</param>
-/// <param name="Failures">How many runs of a test failed, for each kind of failure.</param>
+/// <param name="Solution">The name of the solution.</param>
+/// <param name="Seeds">The number of seeds per test.</param>
+/// <param name="Failures">The number of failed runs, per test and kind of failure.</param>
 internal sealed record Symptoms(
     int Lab, string Rule, string Solution, int Seeds, IReadOnlyList<(string Test, string Kind, int Runs)> Failures)
 {
-    /// <summary>The stored table. The tests compute it, and hold that it is current.</summary>
+    /// <summary>
+    /// The stored table. The project's tests compute it again, and check that it is current.
+    /// </summary>
     public static IReadOnlyList<Symptoms> Table { get; } = Read();
 
     public static Symptoms Parse(string line)

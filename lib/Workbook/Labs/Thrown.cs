@@ -47,8 +47,8 @@ internal static class Thrown
     }
 
     /// <summary>
-    /// Async code and lambdas stand in methods that the compiler named: <c>&lt;Start&gt;b__0</c>,
-    /// <c>&lt;Start&gt;d__3.MoveNext</c>.
+    /// The compiler moves async code and lambdas into methods with generated names:
+    /// <c>&lt;Start&gt;b__0</c>, <c>&lt;Start&gt;d__3.MoveNext</c>.
     /// </summary>
     private static string Written(string method, Type? type)
     {

@@ -3,9 +3,9 @@ using Workbook.Sim;
 namespace Workbook.Labs;
 
 /// <summary>
-/// Counts what servers send, as the labs do: requests and not their answers. And sees to it that
-/// nobody changes a message after it was sent: here it is handed over as it is, and a change would
-/// reach the receiver, as it never does through a real network.
+/// Counts the servers' requests, but not their replies, as the labs do. It also checks that no
+/// message is changed after it was sent. The simulator passes the object itself, so a change would
+/// reach the receiver, which cannot happen on a real network.
 /// </summary>
 public sealed class Traffic
 {
@@ -28,8 +28,7 @@ public sealed class Traffic
     public long Requests { get; private set; }
 
     /// <summary>
-    /// Bytes of those requests: what the message says, or what its parts add up to where it says
-    /// nothing.
+    /// The bytes of those requests: each message's own size, or an estimate if it gives none.
     /// </summary>
     public long Bytes { get; private set; }
 
