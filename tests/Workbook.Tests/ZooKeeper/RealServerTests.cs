@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Net;
 using System.Net.Sockets;
 using Workbook.ZooKeeper;
 using Workbook.ZooKeeper.Real;
@@ -52,7 +53,7 @@ public sealed class RealServerTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Whoever_sends_nonsense_is_hung_up_on_and_nobody_else()
+    public async Task Only_the_client_that_sends_nonsense_is_disconnected()
     {
         using var client = await WireSession.Connect(_server.Clients.Port);
         using var silent = new TcpClient("127.0.0.1", _server.Clients.Port);
@@ -87,6 +88,27 @@ public sealed class RealServerTests : IAsyncLifetime
         var answers = client.Answers(20_000);
         for (var xid = 1; xid <= 20_000; xid++) client.Ask(xid, 3, to => to.Text("/").Bool(false));
         Assert.Equal(Enumerable.Range(1, 20_000), (await answers).Select(answer => answer.Xid));
+    }
+
+    [Fact]
+    public async Task A_client_is_not_given_a_session_that_began_at_another_server()
+    {
+        var ports = FreePorts(3);
+        var group = ports.Select(port => new ZooKeeperNode(new(Path.Combine(_folder, $"{port}"))
+        {
+            ClientPort = 0,
+            Port = port,
+            Servers = [.. ports.Select(other => $"127.0.0.1:{other}")],
+        })).ToList();
+        _running = Task.WhenAll([_running, .. group.Select(server => server.RunAsync(_stop.Token))]);
+
+        // Once there is a leader, both other servers number their clients from the start.
+        (await WireSession.Connect(group[0].Clients.Port)).Dispose();
+        using var client = await WireSession.Connect(group[1].Clients.Port);
+        for (var count = 0; count < 5; count++) (await WireSession.Connect(group[2].Clients.Port)).Dispose();
+
+        // A change of leader may end the connection, but nothing may come before the ping's reply.
+        Assert.Contains(await client.Ping(xid: 7), (int?[])[7, null]);
     }
 
     /// <summary>Python's client for ZooKeeper, where Debian's package is installed.</summary>
@@ -126,6 +148,15 @@ public sealed class RealServerTests : IAsyncLifetime
             });
     }
 
+    private static int[] FreePorts(int count)
+    {
+        var listeners = Enumerable.Range(0, count).Select(_ => new TcpListener(IPAddress.Loopback, 0)).ToList();
+        listeners.ForEach(listener => listener.Start());
+        int[] ports = [.. listeners.Select(listener => ((IPEndPoint)listener.LocalEndpoint).Port)];
+        listeners.ForEach(listener => listener.Dispose());
+        return ports;
+    }
+
     /// <summary>The least client that there can be.</summary>
     private sealed class WireSession(TcpClient tcp) : IDisposable
     {
@@ -146,6 +177,20 @@ public sealed class RealServerTests : IAsyncLifetime
         }
 
         public void Ask(int xid, int type, Action<WireWriter> content) => Say(to => content(to.Int(xid).Int(type)));
+
+        /// <summary>Pings, and returns the next frame's xid; null if the server hangs up.</summary>
+        public async Task<int?> Ping(int xid)
+        {
+            try
+            {
+                Ask(xid, 11, _ => { });
+                return await Frame() is { } frame ? new WireReader(frame).Int() : null;
+            }
+            catch (IOException)
+            {
+                return null;
+            }
+        }
 
         public async Task<IReadOnlyList<(int Xid, ErrorCode Error)>> Answers(int count)
         {

@@ -166,7 +166,9 @@ public sealed class ZooKeeperNode : IDisposable
         {
             using var _ = socket;
             var name = $"client {++_lastClient}";
-            var client = new WireClient(socket, name, Spawn);
+
+            // The name goes into the log, where all servers read it, even after a restart.
+            var client = new WireClient(socket, $"{name} of {UniqueName}", Spawn);
             var silent = After(Patience, () =>
             {
                 if (!client.HasSpoken) socket.Dispose();
