@@ -11,7 +11,7 @@ public sealed class KeyValueClientTests
         new KeyValueCluster(3, 2, seed: 1, options).RunUntilLeader().RunFor(100.Milliseconds());
 
     [Fact]
-    public void It_finds_the_leader_and_stays_with_it()
+    public void A_client_finds_the_leader_and_stays_with_it()
     {
         var store = Store();
         store.Put("x", "1");
@@ -21,7 +21,7 @@ public sealed class KeyValueClientTests
     }
 
     [Fact]
-    public void It_asks_on_until_there_is_a_new_leader()
+    public void A_client_retries_until_there_is_a_new_leader()
     {
         var store = Store();
         store.Put("x", "1").Crash(store.Leader!.Self);
@@ -29,7 +29,7 @@ public sealed class KeyValueClientTests
     }
 
     [Fact]
-    public void It_has_one_request_open_at_a_time()
+    public void A_client_has_one_request_open_at_a_time()
     {
         var store = Store();
         store.Do("c1", client => Task.WhenAll(client.Put("x", "1"), client.Get("x"))).RunFor(1.Seconds());
@@ -65,7 +65,7 @@ public sealed class KeyValueClientTests
     }
 
     [Fact]
-    public void No_answer_in_ten_seconds_is_told_to_whoever_waits()
+    public void A_request_without_an_answer_times_out_after_ten_seconds()
     {
         var store = Store();
         store.Crash("s1").Crash("s2");

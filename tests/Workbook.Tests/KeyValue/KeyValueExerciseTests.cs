@@ -26,7 +26,7 @@ public sealed class KeyValueExerciseTests
         Replay(log, (last, request) => request.Sequence > last.GetValueOrDefault(request.ClientId))).IsRight);
 
     [Fact]
-    public void A_replay_without_them_is_told_what_stands_there_twice()
+    public void A_replay_without_a_duplicate_table_is_told_which_request_is_repeated()
     {
         var result = KeyValueExercises.CheckReplay(log => Replay(log, (_, _) => true));
         Assert.False(result.IsRight);
@@ -50,7 +50,7 @@ public sealed class KeyValueExerciseTests
     }
 
     [Fact]
-    public void A_stale_get_is_proved_and_less_is_not_enough()
+    public void The_stale_get_exercise_accepts_only_a_provably_stale_get()
     {
         var rules = KeyValueRules.All with { ConfirmGets = false };
         var store = new KeyValueCluster(seed: 3, rules: rules).RunUntilLeader();

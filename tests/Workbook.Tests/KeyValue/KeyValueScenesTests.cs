@@ -20,7 +20,7 @@ public sealed class KeyValueScenesTests
         NothingBreaks(Explore.Seeds(Seeds.Count(40), seed => KeyValueScenes.BadDisks(seed)));
 
     [Fact]
-    public void Unlikely_orders_break_nothing_either() =>
+    public void Unlikely_orders_of_events_break_no_property() =>
         NothingBreaks(Explore.Priorities(Seeds.Count(60), schedule => KeyValueScenes.Workload(schedule)));
 
     [Theory]
@@ -45,7 +45,7 @@ public sealed class KeyValueScenesTests
             KeyValueScenes.Workload(7).Traced().Run.Trace.Hash, KeyValueScenes.Workload(7).Traced().Run.Trace.Hash);
 
     [Fact]
-    public void An_append_that_is_there_twice_is_said_plainly()
+    public void A_duplicated_append_is_reported_in_plain_words()
     {
         var recorder = new HistoryRecorder();
         recorder.Invoke("c1", "append", "x", "c1.1,").Return();

@@ -5,7 +5,7 @@ using Workbook.Sim;
 
 namespace Workbook.Tests.KeyValue;
 
-/// <summary>What a server does with a request, step by step.</summary>
+/// <summary>Follows a request through a server, step by step.</summary>
 public sealed class KeyValueServerTests
 {
     private static KeyValueCluster Store(

@@ -42,7 +42,7 @@ public sealed class Lab1Tests
             "the job is not done after 45 s", Lab1.TestWordCount(0, new() { Worker = () => new Idle() }).Sentence);
 
     [Fact]
-    public void One_that_is_done_too_early_is_told_which_line_is_missing() => Assert.Contains(
+    public void A_coordinator_that_is_done_too_early_is_told_which_line_is_missing() => Assert.Contains(
         "” is in no mr-out file", Lab1.TestWordCount(0, new() { Coordinator = (_, _) => new Done() }).Sentence);
 
     [Fact]

@@ -4,7 +4,7 @@ using Workbook.Raft;
 
 namespace Workbook.Tests.Labs;
 
-/// <summary>Which tests of the labs notice that a rule is missing.</summary>
+/// <summary>The table that says which of the labs' tests notice a missing rule.</summary>
 public sealed class MutationTableTests
 {
     [Fact]
@@ -25,8 +25,8 @@ public sealed class MutationTableTests
     public void A_Raft_without_its_log_is_noticed_by_the_tests_of_persistence()
     {
         var row = MutationTable.Explore(2, [nameof(RaftRules.PersistLog)]).Rows[0];
-        Assert.Contains(row.Caught, one => one.Test == nameof(Lab2.TestPersist1));
-        Assert.DoesNotContain(row.Caught, one => one.Test == nameof(Lab2.TestInitialElection));
+        Assert.Contains(row.Caught, caught => caught.Test == nameof(Lab2.TestPersist1));
+        Assert.DoesNotContain(row.Caught, caught => caught.Test == nameof(Lab2.TestInitialElection));
         Assert.Contains(row.Property, RaftSafety.Properties);
         Assert.InRange(row.Events ?? 0, 1, 100_000);
     }
@@ -35,13 +35,13 @@ public sealed class MutationTableTests
     public void A_store_without_its_table_of_duplicates_is_noticed_where_messages_are_lost()
     {
         var table = MutationTable.Explore(2, [nameof(KeyValueRules.DuplicateTable)]);
-        Assert.Contains(table.Rows[0].Caught, one => one.Test == nameof(Lab3.TestUnreliable));
-        Assert.DoesNotContain(table.Rows[0].Caught, one => one.Test == nameof(Lab3.TestBasic));
+        Assert.Contains(table.Rows[0].Caught, caught => caught.Test == nameof(Lab3.TestUnreliable));
+        Assert.DoesNotContain(table.Rows[0].Caught, caught => caught.Test == nameof(Lab3.TestBasic));
         Assert.Contains("DuplicateTable", table.ToString());
     }
 
     [Fact]
-    public void A_rule_that_is_not_there_is_told_with_those_that_are() =>
+    public void An_unknown_rule_is_refused_with_the_list_of_rules() =>
         Assert.Contains(
             "There is no rule PersistTheLog; there are CommitOnlyOwnTerm",
             Assert.Throws<ArgumentException>(() => MutationTable.Explore(1, ["PersistTheLog"])).Message);

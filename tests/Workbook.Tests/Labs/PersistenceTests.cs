@@ -3,11 +3,11 @@ using Workbook.Sim;
 
 namespace Workbook.Tests.Labs;
 
-/// <summary>What a reader's Raft puts on the disk, and finds there again.</summary>
+/// <summary>A reader's Raft persists its state, and reads it back after a crash.</summary>
 public sealed class PersistenceTests
 {
     [Fact]
-    public void What_was_persisted_is_there_after_a_crash_and_the_rest_is_not()
+    public void Only_persisted_state_survives_a_crash()
     {
         var run = Run(out var keeper);
         keeper().Save(new Kept(3, "s2", [new LogEntry(1, "x=1"), new LogEntry(3, "y", EntryKind.NoOp)]));
@@ -28,7 +28,7 @@ public sealed class PersistenceTests
     }
 
     [Fact]
-    public void What_is_changed_later_in_memory_does_not_reach_the_disk()
+    public void A_later_change_in_memory_does_not_reach_the_disk()
     {
         Run(out var keeper);
         List<LogEntry> log = [new LogEntry(1, "x=1")];
@@ -67,7 +67,7 @@ public sealed class PersistenceTests
     [InlineData(typeof(WithPrivateField), "_log")]
     [InlineData(typeof(WithGetOnly), "Term")]
     [InlineData(typeof(List<WithPrivateField>), "_log")]
-    public void What_would_not_come_back_is_refused(Type type, string member)
+    public void State_that_would_not_survive_JSON_is_refused(Type type, string member)
     {
         Run(out var keeper);
         var save = typeof(Keeper)

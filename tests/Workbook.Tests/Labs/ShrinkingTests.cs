@@ -6,8 +6,7 @@ using Workbook.Sim;
 namespace Workbook.Tests.Labs;
 
 /// <summary>
-/// What is shown of a failure: as little as still leads to it, and nothing that a right Raft would
-/// fail, too.
+/// A shrunk run has as few steps as still cause the failure, and a correct Raft passes it.
 /// </summary>
 public sealed class ShrinkingTests
 {
@@ -33,7 +32,7 @@ public sealed class ShrinkingTests
         // Nobody ever catches up: it fails once servers come back. Without “connect” every Raft
         // would.
         var failing = Enumerable.Range(0, 30).Select(seed => Lab2.TestRejoin((ulong)seed, servers => new Deaf(servers)))
-            .First(one => !one.Passed && one.Scene.Faults.OfType<LabStep>()
+            .First(tried => !tried.Passed && tried.Scene.Faults.OfType<LabStep>()
                 .Any(step => step.What.StartsWith("connect", StringComparison.Ordinal)));
         var run = failing.Shrunk();
         Assert.False(run.Passed);
@@ -94,7 +93,7 @@ public sealed class ShrinkingTests
     }
 
     [Fact]
-    public void A_test_that_is_not_there_is_told_with_those_that_are() =>
+    public void An_unknown_test_is_refused_with_the_list_of_tests() =>
         Assert.Contains(
             "Lab 2A has no TestBasicAgree; it has TestInitialElection, TestReElection, TestManyElections, TestLateVotes, TestOldRequests.",
             Assert.Throws<ArgumentException>(() => Lab2.A.Test("TestBasicAgree")).Message);

@@ -3,7 +3,7 @@ using Workbook.Sim;
 
 namespace Workbook.Tests.Labs;
 
-/// <summary>What it must not forget.</summary>
+/// <summary>The persistent state.</summary>
 internal sealed record SmallState(
     long Term, NodeId? VotedFor, long SnapshotIndex, long SnapshotTerm, List<LogEntry> Log);
 
@@ -210,7 +210,7 @@ internal class SmallRaft(IReadOnlyList<NodeId> servers) : RaftPeer
     {
         _match[server] = Math.Max(_match[server], index);
         _next[server] = _match[server] + 1;
-        var reached = Others.Select(one => _match[one]).Append(Last).Order().ElementAt((servers.Count - 1) / 2);
+        var reached = Others.Select(other => _match[other]).Append(Last).Order().ElementAt((servers.Count - 1) / 2);
         if (reached > _commit && TermAt(reached) == _term) Commit(reached);
     }
 

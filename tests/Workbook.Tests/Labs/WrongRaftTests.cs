@@ -7,8 +7,8 @@ using Workbook.Sim;
 namespace Workbook.Tests.Labs;
 
 /// <summary>
-/// What readers' Rafts do: each ends its test with a sentence that says what was seen, on which
-/// server and when, and the other tests still run.
+/// Readers' wrong Rafts. Each fails its test with a sentence that names the failure, the server and
+/// the time, and the other tests still run.
 /// </summary>
 [Collection("Servers that loop")]
 public sealed class WrongRaftTests
@@ -16,7 +16,7 @@ public sealed class WrongRaftTests
     private static readonly BenchSetting Whole = new(1) { Trace = TraceLimit.Whole };
 
     [Fact]
-    public void One_that_throws_is_quoted_with_server_time_and_method()
+    public void A_Raft_that_throws_is_quoted_with_server_time_and_method()
     {
         var run = Elect(_ => throw new KeyNotFoundException("no s4 here"));
         Assert.Matches(
@@ -26,7 +26,7 @@ public sealed class WrongRaftTests
     }
 
     [Fact]
-    public void One_that_throws_in_its_async_code_is_quoted_too() =>
+    public void A_Raft_that_throws_in_its_async_code_is_quoted_too() =>
         Assert.Contains("threw a FormatException", Elect(peer => peer.Begin(async () =>
         {
             await peer.Rest(1.Milliseconds());
@@ -34,17 +34,17 @@ public sealed class WrongRaftTests
         })).Sentence);
 
     [Fact]
-    public void One_that_throws_in_its_constructor_is_quoted() =>
+    public void A_Raft_that_throws_in_its_constructor_is_quoted() =>
         Assert.Contains(
             "At 0.000 s: s1 threw a NotSupportedException",
             Play("TestInitialElection", _ => throw new NotSupportedException("not written yet")).Sentence);
 
     [Fact]
-    public void One_that_is_made_of_nothing_is_told() =>
+    public void A_factory_that_returns_null_is_reported() =>
         Assert.Contains("the function that makes them returned null", Play("TestInitialElection", _ => null!).Sentence);
 
     [Fact]
-    public void One_that_never_answers_has_no_leader()
+    public void A_Raft_that_never_answers_has_no_leader()
     {
         var run = Play("TestInitialElection", _ => new Silent());
 
@@ -56,7 +56,7 @@ public sealed class WrongRaftTests
     }
 
     [Fact]
-    public void One_that_loops_without_awaiting_is_given_up()
+    public void A_Raft_that_loops_without_awaiting_is_given_up()
     {
         var stop = false;
         var run = Stand(_ =>
@@ -71,13 +71,13 @@ public sealed class WrongRaftTests
     }
 
     [Fact]
-    public void One_that_blocks_its_thread_is_given_up() =>
+    public void A_Raft_that_blocks_its_thread_is_given_up() =>
         Assert.Contains(
             "has not come back",
             Stand(peer => peer.Ask<RequestVoteReply>("s1", new RequestVote(0, "s1", 0, 0)).Wait()).Sentence);
 
     [Fact]
-    public void One_that_loops_after_an_await_is_left_behind()
+    public void A_Raft_that_loops_after_an_await_is_left_behind()
     {
         var stop = false;
         var run = Stand(peer => peer.Begin(async () =>
@@ -92,18 +92,18 @@ public sealed class WrongRaftTests
     }
 
     [Fact]
-    public void One_that_sleeps_in_real_time_again_and_again_is_given_up() =>
+    public void A_Raft_that_sleeps_in_real_time_again_and_again_is_given_up() =>
         Assert.Contains("Servers sleep in real time (use await Sleep)", Stand(_ => Thread.Sleep(100)).Sentence);
 
     [Fact]
-    public void One_that_sleeps_for_no_time_again_and_again_is_stopped() =>
+    public void A_Raft_that_sleeps_for_no_time_again_and_again_is_stopped() =>
         Assert.Contains("more than 100,000 events in one second", Elect(peer => peer.Begin(async () =>
         {
             while (true) await peer.Rest(TimeSpan.Zero);
         })).Sentence);
 
     [Fact]
-    public void One_that_fills_its_stack_is_played_from_one_seed_only()
+    public void A_Raft_that_fills_its_stack_is_played_from_one_seed_only()
     {
         var outcome = Lab2.A.Test(
                 "TestInitialElection",
@@ -113,14 +113,14 @@ public sealed class WrongRaftTests
     }
 
     [Fact]
-    public void One_that_sends_without_end_is_stopped() =>
+    public void A_Raft_that_sends_without_end_is_stopped() =>
         Assert.Contains("sends more than 10,000 messages at one moment", Elect(peer =>
         {
             while (true) peer.SendTo("s1", new TimeoutNow(1));
         }).Sentence);
 
     [Fact]
-    public void One_that_answers_each_message_with_two_is_stopped() =>
+    public void A_Raft_that_answers_each_message_with_two_is_stopped() =>
         Assert.Contains("events in one second of virtual time", Elect((peer, message, from) =>
         {
             peer.SendTo(from.Node, message);
@@ -128,7 +128,7 @@ public sealed class WrongRaftTests
         }).Sentence);
 
     [Fact]
-    public void One_that_waits_for_real_time_is_told_what_to_use() =>
+    public void A_Raft_that_waits_for_real_time_is_told_what_to_use() =>
         Assert.Contains("use Sleep, After, Call and Spawn, not Task.Delay", Elect(peer => peer.Begin(async () =>
         {
             // The run, which takes no real time, must not be over before the other thread has
@@ -139,64 +139,64 @@ public sealed class WrongRaftTests
         })).Sentence);
 
     [Fact]
-    public void One_that_sends_what_is_no_message_of_Raft_is_told() =>
+    public void A_Raft_that_sends_what_is_no_message_of_Raft_is_reported() =>
         Assert.Contains(
             "sent Postcard(text hello), which no peer receives: derive Postcard from RaftMessage",
             Elect((peer, _, from) => peer.SendTo(from.Node, new Postcard("hello"))).Sentence);
 
     [Fact]
-    public void One_that_sends_to_nobody_is_told_who_there_is() =>
+    public void A_Raft_that_sends_to_nobody_is_told_who_there_is() =>
         Assert.Contains(
             "There is no node s9 in this run; there are s1, s2, s3",
             Elect(peer => peer.SendTo("s9", new TimeoutNow(1))).Sentence);
 
     [Fact]
-    public void One_that_changes_a_message_it_has_sent_is_told() =>
+    public void A_Raft_that_changes_a_message_it_has_sent_is_reported() =>
         Assert.Equal(
             "the AppendEntries from s1 to s2 was changed after it was sent. A message is handed over as it is: put a copy of a list into it ([.. list]), and change none that you were given.",
             After(Play("TestInitialElection", servers => new Sharing(servers)).Sentence));
 
     [Fact]
-    public void One_that_applies_twice_is_told() =>
+    public void A_Raft_that_applies_twice_is_reported() =>
         Assert.Matches(
             @"s\d applied index 1 \(“\w+”\) after it had applied everything up to 1: each index comes once\.",
             Agree(peer => peer.ApplyAt(1, "100")).Sentence);
 
     [Fact]
-    public void One_that_leaves_an_index_out_is_told() =>
+    public void A_Raft_that_leaves_an_index_out_is_reported() =>
         Assert.Matches(
             @"s\d applied index 7 \(“100”\) right after index \d: indices come one after the other, from 1\.",
             Agree(peer => peer.ApplyAt(7, "100")).Sentence);
 
     [Fact]
-    public void One_that_applies_what_nobody_asked_for_is_told() =>
+    public void A_Raft_that_applies_what_nobody_asked_for_is_reported() =>
         Assert.Matches(
             @"s\d applied “rubbish” at index 1, which nobody has asked for\.",
             Agree(peer => peer.ApplyAt(1, "rubbish")).Sentence);
 
     [Fact]
-    public void One_that_lets_all_lead_is_told() =>
+    public void A_Raft_that_lets_all_lead_is_reported() =>
         Assert.Matches(
             @"s\d says that it leads term 1, which s\d has led already\.",
             Play("TestInitialElection", _ => new Anarchist()).Sentence);
 
     [Fact]
-    public void One_that_commits_before_a_majority_has_it_is_told() =>
+    public void A_Raft_that_commits_before_a_majority_has_it_is_reported() =>
         Assert.Contains(
             "although no majority was connected", Play("TestFollowerFailure", servers => new Hasty(servers)).Sentence);
 
     [Fact]
-    public void One_that_forgets_is_told_what_was_lost() =>
+    public void A_Raft_that_forgets_is_told_what_was_lost() =>
         Assert.False(Lab2.C.Test("TestPersist1", servers => new Forgetful(servers)).Explore(5).Passed);
 
     [Fact]
-    public void One_that_takes_no_snapshots_is_told_what_to_override() =>
+    public void A_Raft_that_takes_no_snapshots_is_told_what_to_override() =>
         Assert.Contains(
             "takes no snapshots: override Snapshot(index, state), lab 2D",
             Play("TestSnapshotBasic", servers => new Hasty(servers)).Sentence);
 
     [Fact]
-    public void One_that_goes_another_way_from_the_same_seed_is_told()
+    public void A_Raft_that_goes_another_way_from_the_same_seed_is_reported()
     {
         var sentence = Lab2.A.Test("TestInitialElection", servers => new Erratic(servers))
             .Explore(1).Outcomes[0].Smallest!.Sentence!;

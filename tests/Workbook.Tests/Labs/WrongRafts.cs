@@ -95,7 +95,7 @@ internal sealed class Sharing(IReadOnlyList<NodeId> servers) : Silent
     });
 }
 
-/// <summary>What SmallRaft is without persistence.</summary>
+/// <summary>SmallRaft without persistence.</summary>
 internal sealed class Forgetful(IReadOnlyList<NodeId> servers) : SmallRaft(servers)
 {
     protected override void Save()

@@ -7,8 +7,8 @@ using Workbook.Sim;
 namespace Workbook.Tests.Labs;
 
 /// <summary>
-/// What readers' controllers, servers and clerks do in lab 4: each ends its test with a sentence
-/// that says what was seen.
+/// Readers' wrong controllers, servers and clerks in lab 4. Each fails its test with a sentence
+/// that names the failure.
 /// </summary>
 [Collection("Servers that loop")]
 public sealed class WrongShardsTests
@@ -37,7 +37,7 @@ public sealed class WrongShardsTests
             Server((message, from) => message is not KeyValueRequest || Answer(from, new KeyValueReply(Err.Ok)))));
 
     [Fact]
-    public void One_that_throws_is_quoted()
+    public void A_server_that_throws_is_quoted()
     {
         Assert.Contains(
             "s1 threw a KeyNotFoundException",
@@ -48,7 +48,7 @@ public sealed class WrongShardsTests
     }
 
     [Fact]
-    public void One_that_loops_is_told_to_await()
+    public void A_server_that_loops_is_told_to_await()
     {
         var stop = false;
         var sentence = Play("TestStaticShards", Server((_, _) =>
@@ -71,7 +71,7 @@ public sealed class WrongShardsTests
             new LabShards { Clerk = controller => new Hurried(LabShards.Library.Clerk(controller)) }));
 
     [Fact]
-    public void One_that_is_made_of_nothing_is_told() =>
+    public void A_factory_that_returns_null_is_reported() =>
         Assert.Contains("No server was made", Play("TestStaticShards", new LabShards { Server = (_, _, _) => null! }));
 
     [Fact]

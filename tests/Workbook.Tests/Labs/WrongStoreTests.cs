@@ -7,8 +7,8 @@ using Workbook.Sim;
 namespace Workbook.Tests.Labs;
 
 /// <summary>
-/// What readers' servers and clerks do in lab 3: each ends its test with a sentence, and stands on
-/// the Raft of lab 2 as well.
+/// Readers' wrong servers and clerks in lab 3. Each fails its test with a sentence. The store also
+/// runs on the Raft of lab 2.
 /// </summary>
 public sealed class WrongStoreTests
 {
@@ -21,7 +21,7 @@ public sealed class WrongStoreTests
     }
 
     [Fact]
-    public void One_that_answers_before_anything_is_agreed_is_told_what_was_found()
+    public void A_server_that_answers_before_anything_is_agreed_is_told_what_was_found()
     {
         var outcome = Lab3.A.Test("TestOnePartition", new LabStore { Server = _ => new Hasty() })
             .Explore(2).Outcomes[0];
@@ -37,7 +37,7 @@ public sealed class WrongStoreTests
     }
 
     [Fact]
-    public void One_that_forgets_who_has_asked_appends_twice()
+    public void A_server_that_forgets_who_has_asked_appends_twice()
     {
         var store = LabStore.On(KeyValueOptions.Lab with { Rules = KeyValueRules.All with { DuplicateTable = false } });
         var outcome = Lab3.A.Test("TestUnreliableOneKey", store).Explore(10).Outcomes[0];
@@ -45,19 +45,19 @@ public sealed class WrongStoreTests
     }
 
     [Fact]
-    public void One_that_throws_is_quoted() =>
+    public void A_server_that_throws_is_quoted() =>
         Assert.Contains(
             "threw a NotSupportedException",
             Lab3.TestBasic(0, new LabStore { Server = _ => throw new NotSupportedException("not yet") }).Sentence);
 
     [Fact]
-    public void One_that_never_answers_is_told_which_request_waits() =>
+    public void A_server_that_never_answers_is_told_which_request_waits() =>
         Assert.Contains(
             "c1's get(x) has had no answer for 15 s",
             Lab3.TestSpeed(0, new LabStore { Clerk = _ => new Silent() }).Sentence);
 
     [Fact]
-    public void A_clerk_that_is_made_of_nothing_is_told() =>
+    public void A_clerk_factory_that_returns_null_is_reported() =>
         Assert.Contains("No clerk was made", Lab3.TestSpeed(0, new LabStore { Clerk = _ => null! }).Sentence);
 
     private sealed class Hasty : ReplicatedService

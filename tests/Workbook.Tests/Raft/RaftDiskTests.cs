@@ -3,9 +3,7 @@ using Workbook.Sim;
 
 namespace Workbook.Tests.Raft;
 
-/// <summary>
-/// What a server finds on its disk after a crash, and what it makes of a disk that fails.
-/// </summary>
+/// <summary>A server recovers from its disk after a crash, and halts when the disk fails.</summary>
 public sealed class RaftDiskTests
 {
     private static readonly NodeId S1 = "s1";

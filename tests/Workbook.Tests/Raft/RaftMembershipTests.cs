@@ -91,7 +91,7 @@ public sealed class RaftMembershipTests
     }
 
     [Fact]
-    public void Whoever_was_told_to_take_over_may_do_so_later_and_until_then_there_is_no_lease()
+    public void A_leader_has_no_lease_after_it_has_asked_a_follower_to_take_over()
     {
         var cluster = new RaftCluster(3, seed: 5).RunUntilLeader().Start("x=1").RunFor(0.1.Seconds());
         var (leader, next) = (cluster.Leader!, cluster.Servers.First(server => server != cluster.Leader!.Self));

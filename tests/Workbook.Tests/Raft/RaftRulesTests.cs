@@ -5,7 +5,7 @@ namespace Workbook.Tests.Raft;
 /// <summary>Each rule off finds its anomaly, all rules on find none.</summary>
 public sealed class RaftRulesTests
 {
-    /// <summary>What must be broken without the rule.</summary>
+    /// <summary>The property that must break without each rule.</summary>
     private static readonly Dictionary<string, string[]> Anomalies = new()
     {
         ["CommitOnlyOwnTerm"] = ["Leader Completeness", "State Machine Safety"],

@@ -8,7 +8,7 @@ namespace Workbook.Tests.Raft;
 public sealed class RaftScenesTests
 {
     [Fact]
-    public void Chaos_breaks_nothing_and_meets_everything()
+    public void Chaos_breaks_no_property_and_reaches_every_expected_situation()
     {
         var explored = Explore.Seeds(Seeds.Count(200), seed => RaftScenes.Chaos(seed, RaftRules.All));
 
@@ -35,7 +35,7 @@ public sealed class RaftScenesTests
     }
 
     [Fact]
-    public void Unlikely_orders_break_nothing_either()
+    public void Unlikely_orders_of_events_break_no_property()
     {
         var chaos = Explore.Priorities(Seeds.Count(50), schedule => RaftScenes.Chaos(schedule));
         var changes = Explore.Priorities(Seeds.Count(40), schedule => RaftScenes.ChangingGroup(schedule));

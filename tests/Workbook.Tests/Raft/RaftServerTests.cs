@@ -110,7 +110,7 @@ public sealed class RaftServerTests
     }
 
     [Fact]
-    public void What_is_acknowledged_is_on_the_disk()
+    public void An_acknowledged_entry_is_on_the_disk()
     {
         Ask("4", term: 6, Append(6, previous: 1, previousTerm: 4, new LogEntry(6, "a")));
         _run.Crash(S1).Restart(S1);

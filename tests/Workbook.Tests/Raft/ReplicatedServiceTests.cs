@@ -4,7 +4,7 @@ using Workbook.Sim;
 namespace Workbook.Tests.Raft;
 
 /// <summary>
-/// What a service gets that is written in records: the smallest one, which adds up numbers.
+/// Tests the base class of services with the smallest one, which adds up numbers.
 /// </summary>
 public sealed class ReplicatedServiceTests
 {
@@ -58,7 +58,7 @@ public sealed class ReplicatedServiceTests
     }
 
     [Fact]
-    public void A_client_is_told_what_came_of_its_command_and_all_servers_have_done_it()
+    public void A_client_gets_its_result_and_all_servers_execute_its_command()
     {
         var cluster = Adders();
         Ask(cluster, cluster.Leader!.Self, 3);
@@ -86,7 +86,7 @@ public sealed class ReplicatedServiceTests
     }
 
     [Fact]
-    public void Its_state_outlasts_the_log()
+    public void A_service_restores_its_state_from_a_snapshot()
     {
         var cluster = Adders(maxRaftState: 200);
         for (var number = 1; number <= 20; number++) Ask(cluster, cluster.Leader!.Self, number);

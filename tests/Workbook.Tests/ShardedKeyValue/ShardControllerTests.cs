@@ -3,7 +3,7 @@ using Workbook.Sim;
 
 namespace Workbook.Tests.ShardedKeyValue;
 
-/// <summary>Who gets which shard: the examples of the folder's README.</summary>
+/// <summary>The assignment of shards to groups: the examples of the folder's README.</summary>
 public sealed class ShardControllerTests
 {
     [Fact]

@@ -53,7 +53,7 @@ public sealed class ShardedKeyValueStoriesTests
     }
 
     [Fact]
-    public void Names_that_are_not_there_are_told()
+    public void Unknown_groups_and_shards_are_refused()
     {
         var store = new ShardedKeyValueCluster(groups: 2, replicas: 1);
         Assert.Contains(

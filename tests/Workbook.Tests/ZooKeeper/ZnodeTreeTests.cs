@@ -5,7 +5,7 @@ using Workbook.ZooKeeper;
 namespace Workbook.Tests.ZooKeeper;
 
 /// <summary>
-/// What comes of a request on a tree (§2.2), and what transactions do to it (§4.1, §4.3).
+/// The results of requests on a tree (§2.2), and the effects of transactions (§4.1, §4.3).
 /// </summary>
 public sealed class ZnodeTreeTests
 {
@@ -30,7 +30,7 @@ public sealed class ZnodeTreeTests
 
     [Theory]
     [MemberData(nameof(Refused))]
-    public void What_does_not_fit_is_refused_with_ZooKeepers_own_error(WriteRequest request, ErrorCode error) =>
+    public void An_invalid_request_is_refused_with_ZooKeepers_own_error(WriteRequest request, ErrorCode error) =>
         Assert.Equal(error, Assert.IsType<ErrorTxn>(Tree().Prepare(Mine, request)).Error);
 
     [Fact]
@@ -52,8 +52,8 @@ public sealed class ZnodeTreeTests
     }
 
     /// <summary>
-    /// Whatever a snapshot has caught of each znode, applying all transactions since its beginning
-    /// again ends in the right tree (§4.3).
+    /// A fuzzy snapshot may hold any version of each znode. Replaying all transactions since its
+    /// start still gives the right tree (§4.3).
     /// </summary>
     [Fact]
     public void From_a_fuzzy_snapshot_the_same_transactions_lead_to_the_same_tree()
@@ -74,14 +74,14 @@ public sealed class ZnodeTreeTests
                     _ => new SetData(zxid, path, $"{zxid}", -1),
                 }));
                 tree.Apply(zxid, log[^1]);
-                foreach (var there in caught[zxid].Where(one => tree[one] is not null))
+                foreach (var there in caught[zxid].Where(path => tree[path] is not null))
                     snapshot.Put(there, tree[there]!);
             }
 
             for (var index = 0; index < log.Count; index++) snapshot.Apply(10 + index, log[index]);
             Assert.Equal(
-                tree.Znodes.OrderBy(one => one.Key, StringComparer.Ordinal),
-                snapshot.Znodes.OrderBy(one => one.Key, StringComparer.Ordinal));
+                tree.Znodes.OrderBy(znode => znode.Key, StringComparer.Ordinal),
+                snapshot.Znodes.OrderBy(znode => znode.Key, StringComparer.Ordinal));
             Assert.Equal(tree.Digest, snapshot.Digest);
         }
     }
@@ -95,7 +95,8 @@ public sealed class ZnodeTreeTests
             new CreateTxn(1, 2, "/a", "“ä”\n", 1, 3), new SetDataTxn(1, 2, "/a", "", 4), new DeleteTxn(1, 2, "/a"),
             new ErrorTxn(1, 2, ErrorCode.NoNode), new RequestTxn(1, 2, new SetData(2, "/a", "x", -1)),
         ];
-        foreach (var one in all) Assert.Equal(one, RecordText.Parse<Transaction>(RecordText.Of(one)));
+        foreach (var transaction in all)
+            Assert.Equal(transaction, RecordText.Parse<Transaction>(RecordText.Of(transaction)));
         var close = Assert.IsType<CloseSessionTxn>(
             RecordText.Parse<Transaction>(RecordText.Of(new CloseSessionTxn(1, 2, ["/a", "/b"]))));
         Assert.Equal(["/a", "/b"], close.Paths);

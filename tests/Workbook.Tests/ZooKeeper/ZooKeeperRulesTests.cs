@@ -36,7 +36,7 @@ public sealed class ZooKeeperRulesTests
         RuleChecks.FindsNothing(ZooKeeperRules.Table[name], Seeds.Count(20));
 
     [Fact]
-    public void Under_faults_all_promises_are_kept_and_all_that_was_to_be_met_is_met()
+    public void Faults_break_no_guarantee_and_reach_every_expected_situation()
     {
         var explored = Explore.Seeds(Seeds.Count(80), schedule => ZooKeeperScenes.Workload(schedule));
         Assert.True(explored.Violations.Count == 0, explored.ToString());

@@ -22,7 +22,7 @@ public sealed class ZooKeeperTests
         var zk = new ZooKeeperCluster(seed: 7).Create("/c", "c1", CreateFlags.Ephemeral).Create("/x", "1");
         var (session, server) = (zk["c1"].Session, zk["c1"].Server);
         var watch = new Watch();
-        zk.Ask("c1", one => one.GetData("/x", watch));
+        zk.Ask("c1", session => session.GetData("/x", watch));
         zk.Crash(server).SetData("/x", "2", client: "c2").RunFor(900.Milliseconds());
         Assert.Equal((session, SessionState.Connected), (zk["c1"].Session, zk["c1"].State));
         Assert.NotEqual(server, zk["c1"].Server);
@@ -35,14 +35,14 @@ public sealed class ZooKeeperTests
     {
         var zk = new ZooKeeperCluster(seed: 7).Create("/c", "c1", CreateFlags.Ephemeral);
         var watch = new Watch();
-        zk.Ask("c1", one => one.GetData("/c", watch));
+        zk.Ask("c1", session => session.GetData("/c", watch));
         zk.Partition("c1").RunFor(1.5.Seconds());
         Assert.Equal(SessionState.Disconnected, zk["c1"].State);
         zk.Heal().RunFor(500.Milliseconds());
         Assert.Equal(SessionState.Expired, zk["c1"].State);
         Assert.Equal(EventKind.SessionExpired, (await watch.Event).Kind);
-        Assert.Equal(ErrorCode.SessionExpired, zk.Ask("c1", one => one.GetData("/c")).Error);
-        zk.Tell<ZooKeeperClient>("c1", one => one.BeginSession()).RunFor(100.Milliseconds());
+        Assert.Equal(ErrorCode.SessionExpired, zk.Ask("c1", session => session.GetData("/c")).Error);
+        zk.Tell<ZooKeeperClient>("c1", session => session.BeginSession()).RunFor(100.Milliseconds());
         Assert.Null(zk.GetData("/c"));
     }
 
@@ -53,14 +53,15 @@ public sealed class ZooKeeperTests
     [InlineData("create", "Created", null, "ChildrenChanged")]
     [InlineData("set", "DataChanged", null, null)]
     [InlineData("delete", "Deleted", "Deleted", "ChildrenChanged")]
-    public void A_change_tells_those_whom_it_concerns(string change, string? reader, string? lister, string? above)
+    public void A_change_fires_the_watches_that_it_concerns(
+        string change, string? reader, string? lister, string? above)
     {
         var zk = new ZooKeeperCluster(seed: 7).Create("/a");
         if (change != "create") zk.Create("/a/b");
         var watches = new[] { new Watch(), new Watch(), new Watch() };
-        zk.Ask("c1", one => one.Exists("/a/b", watches[0]));
-        zk.Ask("c2", one => one.GetChildren("/a/b", watches[1]));
-        zk.Ask("c3", one => one.GetChildren("/a", watches[2]));
+        zk.Ask("c1", session => session.Exists("/a/b", watches[0]));
+        zk.Ask("c2", session => session.GetChildren("/a/b", watches[1]));
+        zk.Ask("c3", session => session.GetChildren("/a", watches[2]));
         _ = change switch
         {
             "create" => zk.Create("/a/b"),
@@ -116,13 +117,13 @@ public sealed class ZooKeeperTests
         var taken = new List<string?>();
         foreach (var client in (NodeId[])["c2", "c3"])
         {
-            zk.Do(client, async one =>
+            zk.Do(client, async session =>
             {
-                while (true) taken.Add(await one.Dequeue("/q"));
+                while (true) taken.Add(await session.Dequeue("/q"));
             });
         }
 
-        for (var item = 0; item < 10; item++) zk.Ask("c1", one => one.Enqueue("/q", $"{item}"));
+        for (var item = 0; item < 10; item++) zk.Ask("c1", session => session.Enqueue("/q", $"{item}"));
         zk.RunFor(200.Milliseconds());
         Assert.Equal(Enumerable.Range(0, 10).Select(item => $"{item}"), taken.Order());
     }
@@ -132,22 +133,22 @@ public sealed class ZooKeeperTests
     {
         var zk = new ZooKeeperCluster(clients: 4, seed: 7).Create("/lock");
         var events = new List<string>();
-        Begin("c1", one => one.ReadLock("/lock"));
-        Begin("c2", one => one.ReadLock("/lock"));
-        Begin("c3", one => one.WriteLock("/lock"));
-        Begin("c4", one => one.ReadLock("/lock"));
+        Begin("c1", session => session.ReadLock("/lock"));
+        Begin("c2", session => session.ReadLock("/lock"));
+        Begin("c3", session => session.WriteLock("/lock"));
+        Begin("c4", session => session.ReadLock("/lock"));
         zk.RunFor(2.Seconds());
         Assert.Equal(
             ["c1 has it", "c2 has it", "c1 leaves", "c2 leaves", "c3 has it", "c3 leaves", "c4 has it", "c4 leaves"],
             events);
 
-        void Begin(NodeId client, Func<ZooKeeperClient, Task<string?>> enter) => zk.Do(client, async one =>
+        void Begin(NodeId client, Func<ZooKeeperClient, Task<string?>> enter) => zk.Do(client, async session =>
         {
-            var place = await enter(one);
+            var place = await enter(session);
             events.Add($"{client} has it");
-            await one.Pause(200.Milliseconds());
+            await session.Pause(200.Milliseconds());
             events.Add($"{client} leaves");
-            await one.Leave(place!);
+            await session.Leave(place!);
         }).RunFor(50.Milliseconds());
     }
 
@@ -158,12 +159,12 @@ public sealed class ZooKeeperTests
         var (entered, left) = (new List<TimeSpan>(), new List<TimeSpan>());
         foreach (var client in zk.Clients)
         {
-            zk.Do(client, async one =>
+            zk.Do(client, async session =>
             {
-                await one.EnterBarrier("/b", 3);
+                await session.EnterBarrier("/b", 3);
                 entered.Add(zk.Run.Now.SinceStart);
-                await one.Pause((100 * entered.Count).Milliseconds());
-                await one.LeaveBarrier("/b");
+                await session.Pause((100 * entered.Count).Milliseconds());
+                await session.LeaveBarrier("/b");
                 left.Add(zk.Run.Now.SinceStart);
             }).RunFor(100.Milliseconds());
         }
@@ -181,15 +182,15 @@ public sealed class ZooKeeperTests
         var arrived = new int[3];
         foreach (var client in zk.Clients)
         {
-            zk.Do(client, async one =>
+            zk.Do(client, async session =>
             {
                 for (var round = 0; round < arrived.Length; round++)
                 {
-                    await one.Pause(one.Dice.Next(TimeSpan.Zero, 100.Milliseconds()));
+                    await session.Pause(session.Dice.Next(TimeSpan.Zero, 100.Milliseconds()));
                     arrived[round]++;
-                    await one.EnterBarrier("/b", 3);
+                    await session.EnterBarrier("/b", 3);
                     Assert.Equal(3, arrived[round]);
-                    await one.LeaveBarrier("/b");
+                    await session.LeaveBarrier("/b");
                 }
             });
         }
@@ -208,15 +209,15 @@ public sealed class ZooKeeperTests
         zk.RunFor(3.Seconds());
         Assert.Equal(["c1"], zk.Server("s1").Tree.Children("/group"));
 
-        void Join() => zk.Do("c1", one => one.Join("/group", ""));
+        void Join() => zk.Do("c1", session => session.Join("/group", ""));
     }
 
     [Fact]
-    public void Who_waits_for_an_event_hears_that_the_session_is_over()
+    public void A_client_that_waits_for_a_watch_hears_that_its_session_is_over()
     {
         var zk = new ZooKeeperCluster(seed: 7);
         IReadOnlyList<string>? read = [];
-        zk.Do("c1", async one => read = await one.ReadConfiguration("", "f1"));
+        zk.Do("c1", async session => read = await session.ReadConfiguration("", "f1"));
         zk.Partition("c1").RunFor(2.Seconds()).Heal().RunFor(1.Seconds());
         Assert.Null(read);
         Assert.Contains(
@@ -233,8 +234,8 @@ public sealed class ZooKeeperTests
     public void Nobody_waits_at_a_lock_that_is_not_there()
     {
         var zk = new ZooKeeperCluster(seed: 7);
-        Assert.Null(zk.Ask("c1", one => one.Lock("/lock")));
-        Assert.Equal(0, zk.Ask("c1", one => one.Win("/lock/owner")));
+        Assert.Null(zk.Ask("c1", session => session.Lock("/lock")));
+        Assert.Equal(0, zk.Ask("c1", session => session.Win("/lock/owner")));
         Assert.Contains(
             "none above",
             Assert.Throws<InvalidOperationException>(() => zk.Create("/a/b")).Message,
@@ -264,11 +265,11 @@ public sealed class ZooKeeperTests
     }
 
     [Fact]
-    public void Who_waits_for_an_address_gets_it_when_it_is_known()
+    public void A_rendezvous_returns_the_address_once_it_is_written()
     {
         var zk = new ZooKeeperCluster(seed: 7).Create("/address");
         string? found = null;
-        zk.Do("c2", async one => found = await one.Meet("/address")).RunFor(100.Milliseconds());
+        zk.Do("c2", async session => found = await session.Meet("/address")).RunFor(100.Milliseconds());
         Assert.Null(found);
         zk.SetData("/address", "10.0.0.7").RunFor(50.Milliseconds());
         Assert.Equal("10.0.0.7", found);

@@ -1,6 +1,6 @@
 namespace Workbook.Tests.Labs.Students;
 
-/// <summary>What a student gets wrong. Each is a line or two in a solution here.</summary>
+/// <summary>A student's mistake. Each is a line or two in a solution here.</summary>
 internal enum Slip
 {
     None,

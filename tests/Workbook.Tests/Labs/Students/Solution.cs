@@ -75,7 +75,7 @@ internal sealed record Solution(int Lab, string Rule, string Name, IReadOnlyList
             rule.Tests)),
     ];
 
-    /// <summary>How many seeds the table has for each test; the later labs cost more.</summary>
+    /// <summary>The table's number of seeds per test; the later labs cost more.</summary>
     public int TableSeeds => Lab switch { 1 => 100, 2 => 10, _ => 6 };
 
     /// <summary>The tests of a lab on the students' solution with one slip, or none.</summary>
@@ -102,7 +102,7 @@ internal sealed record Solution(int Lab, string Rule, string Name, IReadOnlyList
     /// <summary>One run, of which nothing is kept.</summary>
     public static LabRun Play(LabTest test, ulong seed) => test.Play(new BenchSetting(seed) { GuardMessages = false });
 
-    /// <summary>How a test fails from the table's seeds.</summary>
+    /// <summary>Runs a test with the table's seeds, and returns its failures.</summary>
     public IEnumerable<(string Test, string Kind, int Runs)> Failures(LabTest test) => Enumerable.Range(0, TableSeeds)
         .Select(seed => Play(test, FirstSeed + (ulong)seed).Failure?.Kind)
         .OfType<string>()
