@@ -28,11 +28,16 @@ public sealed record KeyValueState(
 public sealed class KeyValueServer : ReplicatedService<KeyValueRequest, KeyValueState>
 {
     private readonly KeyValueOptions _options;
+    private readonly bool _hasAllRules;
     private readonly SortedDictionary<string, string> _data = new(StringComparer.Ordinal);
     private readonly SortedDictionary<string, Session> _sessions = new(StringComparer.Ordinal);
 
     /// <summary>A server that has not booted yet.</summary>
-    public KeyValueServer(KeyValueOptions? options = null) => _options = (options ?? new KeyValueOptions()).Checked();
+    public KeyValueServer(KeyValueOptions? options = null)
+    {
+        _options = (options ?? new KeyValueOptions()).Checked();
+        _hasAllRules = Rules == KeyValueRules.All;
+    }
 
     /// <summary>The value of each key, sorted by key.</summary>
     public IReadOnlyDictionary<string, string> Data => _data;
@@ -51,6 +56,7 @@ public sealed class KeyValueServer : ReplicatedService<KeyValueRequest, KeyValue
         get => new(_data, Rules.DuplicateTableInSnapshot ? _sessions : null);
         set
         {
+            if (ChecksBeliefs) Believe(value.Sessions is not null);
             _data.Clear();
             foreach (var (key, text) in value.Data) _data.Add(key, text);
             if (value.Sessions is null) return;
@@ -69,6 +75,8 @@ public sealed class KeyValueServer : ReplicatedService<KeyValueRequest, KeyValue
     protected override bool ChecksEntry => Rules.CheckEntryIsMine;
 
     private KeyValueRules Rules => _options.Rules;
+
+    private bool ChecksBeliefs => _hasAllRules && HasSoundLog;
 
     /// <inheritdoc/>
     protected override void Receive(Message message, Sender from)
@@ -95,6 +103,9 @@ public sealed class KeyValueServer : ReplicatedService<KeyValueRequest, KeyValue
             return known;
         }
 
+        // Exactly once: a client's requests are executed in the order of their numbers.
+        if (ChecksBeliefs && _sessions.TryGetValue(request.ClientId, out var lastExecuted))
+            Believe(request.Sequence > lastExecuted.Sequence);
         var reply = Change(request);
         if (Rules.DuplicateTable)
             _sessions[request.ClientId] =
@@ -137,6 +148,17 @@ public sealed class KeyValueServer : ReplicatedService<KeyValueRequest, KeyValue
             throw new InvalidOperationException(
                 $"{Raft.GetType().Name} cannot confirm reads; only the library's RaftServer can. Set Reads to ReadMode.Log.");
 
-        raft.Read(_options.Reads, isLeader => from.Reply(isLeader ? Foreseen(get) : AskAnother()));
+        var committedOnArrival = raft.CommitIndex;
+        raft.Read(_options.Reads, isLeader =>
+        {
+            if (ChecksBeliefs && isLeader)
+            {
+                // The data has every earlier write, including those of earlier leaders (§8).
+                Believe(raft.LastApplied >= committedOnArrival);
+                Believe(raft.Log.TermAt(raft.LastApplied) == raft.CurrentTerm);
+            }
+
+            from.Reply(isLeader ? Foreseen(get) : AskAnother());
+        });
     }
 }

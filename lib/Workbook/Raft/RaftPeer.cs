@@ -106,6 +106,12 @@ public abstract class ReplicatedService : Process
     /// <summary>The Raft server underneath this service.</summary>
     protected RaftPeer Raft { get; private set; } = null!;
 
+    /// <summary>
+    /// Whether the log below is the library's own, with all rules. Only then may a service state
+    /// beliefs that rely on it: a reader's Raft is judged by the lab's tests instead.
+    /// </summary>
+    private protected bool HasSoundLog => Raft is OneDisk or RaftServer { HasAllRules: true };
+
     /// <summary>Executes a committed command.</summary>
     protected internal abstract void Applied(long index, string command);
 

@@ -47,6 +47,7 @@ public sealed partial class RaftServer : RaftPeer
         _options = (options ?? new RaftOptions()).Checked();
         _initial = RaftConfiguration.Of(servers);
         _firstBoot = firstBoot;
+        HasAllRules = Rules == RaftRules.All;
     }
 
     /// <summary>The latest term it has seen. Persistent.</summary>
@@ -103,6 +104,9 @@ public sealed partial class RaftServer : RaftPeer
     public override long SnapshotBytes => _snapshot is null ? 0 : Encoding.UTF8.GetByteCount(_snapshot);
 
     internal RaftRules Rules => _options.Rules;
+
+    /// <summary>Beliefs hold only with all rules. Without one, a checker finds the harm.</summary>
+    internal bool HasAllRules { get; }
 
     /// <inheritdoc/>
     public override (long Term, bool IsLeader) GetState() => (CurrentTerm, Role == Role.Leader);
@@ -187,6 +191,7 @@ public sealed partial class RaftServer : RaftPeer
     /// </summary>
     private void BecomeFollower(long term)
     {
+        if (HasAllRules) Believe(term >= CurrentTerm);
         var isNew = term != CurrentTerm || Role != Role.Follower;
         if (term != CurrentTerm)
         {
@@ -211,6 +216,7 @@ public sealed partial class RaftServer : RaftPeer
     /// </summary>
     private void ApplyCommitted()
     {
+        if (HasAllRules) Believe(LastApplied <= CommitIndex && CommitIndex <= Log.LastIndex);
         while (LastApplied < CommitIndex)
         {
             LastApplied++;

@@ -59,6 +59,7 @@ public sealed class ShardController(ShardedKeyValueRules? rules = null)
         {
             _changes[change.ClientId] = change.Sequence;
             _configurations.Add(After(_configurations[^1], change, _rules.BreakTiesByNumber ? null : Random));
+            if (_rules == ShardedKeyValueRules.All) Believe(_configurations[^1].Num == _configurations.Count - 1);
         }
 
         return _configurations[^1];

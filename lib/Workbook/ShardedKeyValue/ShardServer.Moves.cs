@@ -60,6 +60,7 @@ public sealed partial class ShardServer
     private void Follow(Configuration next)
     {
         if (!IsNext(next) || (IsWaiting && Rules.FinishBeforeNext)) return;
+        if (ChecksBeliefs) Believe(next.Num == Current.Num + 1);
         (_previous, Current) = (Current, next);
         var changed = Enumerable.Range(0, _shards.Length)
             .Where(shard => _previous.Shards[shard] != next.Shards[shard])
@@ -68,6 +69,8 @@ public sealed partial class ShardServer
             changed.FindAll(shard => next.Shards[shard] == Group));
         foreach (var shard in lost)
         {
+            // A group can only give away a shard that has arrived.
+            if (ChecksBeliefs) Believe(_shards[shard].State == ShardState.Served);
             _kept.Add(new KeptShard(shard, next.Num, _shards[shard].Contents));
             _shards[shard] = new Shard(ShardState.Elsewhere);
         }
@@ -119,6 +122,7 @@ public sealed partial class ShardServer
             return;
         }
 
+        if (ChecksBeliefs) Believe(state == ShardState.Awaited && Current.Shards[install.Shard] == Group);
         _shards[install.Shard] = new Shard(ShardState.Served, install.Contents);
         _toRelease.Add(
             new ArrivedShard(install.Shard, install.Num, _previous.ServersOf(_previous.Shards[install.Shard])));

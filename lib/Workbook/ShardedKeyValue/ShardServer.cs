@@ -43,6 +43,7 @@ public sealed record ArrivedShard(int Shard, long Num, IReadOnlyList<NodeId> Fro
 public sealed partial class ShardServer : ReplicatedService<ShardEntry, ShardServerState>
 {
     private readonly ShardedKeyValueOptions _options;
+    private readonly bool _hasAllRules;
     private readonly Shard[] _shards = [.. Enumerable.Range(0, Configuration.ShardCount)
         .Select(_ => new Shard(ShardState.Elsewhere))];
 
@@ -54,6 +55,7 @@ public sealed partial class ShardServer : ReplicatedService<ShardEntry, ShardSer
     {
         (Group, _options) = (group, (options ?? new ShardedKeyValueOptions()).Checked());
         _controller = ShardController.At(controller);
+        _hasAllRules = Rules == ShardedKeyValueRules.All;
     }
 
     /// <summary>Its group.</summary>
@@ -99,6 +101,8 @@ public sealed partial class ShardServer : ReplicatedService<ShardEntry, ShardSer
     protected override long? MaxRaftState => _options.MaxRaftState;
 
     private ShardedKeyValueRules Rules => _options.Rules;
+
+    private bool ChecksBeliefs => _hasAllRules && HasSoundLog;
 
     /// <inheritdoc/>
     protected override void Receive(Message message, Sender from)
@@ -161,7 +165,9 @@ public sealed partial class ShardServer : ReplicatedService<ShardEntry, ShardSer
             return refusal;
         }
 
-        return _shards[Configuration.ShardOf(request.Key)].Do(request);
+        var shard = Configuration.ShardOf(request.Key);
+        if (ChecksBeliefs) Believe(Current.Shards[shard] == Group);
+        return _shards[shard].Do(request);
     }
 
     /// <summary>The refusal for a key that is not served here; null if the key is served.</summary>

@@ -152,6 +152,8 @@ public sealed partial class ZooKeeperServer
     /// </summary>
     private ZooKeeperReply? Read(Connection connection, Request request)
     {
+        // No client sees the tree of a fuzzy snapshot before the replay has repaired it (§4.3).
+        if (ChecksBeliefs) Believe(IsWhole);
         var reply = new ZooKeeperReply(request.Xid, LastApplied, ErrorCode.Ok);
         switch (request)
         {

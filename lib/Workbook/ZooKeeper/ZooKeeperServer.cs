@@ -27,6 +27,7 @@ public sealed partial class ZooKeeperServer(ZooKeeperOptions options, ZooKeeperG
     : ReplicatedService<Transaction, ZooKeeperState>
 {
     private readonly List<(long Zxid, Action Do)> _whenApplied = [];
+    private readonly bool _hasAllRules = options.Rules == ZooKeeperRules.All;
     private FuzzySnapshot? _snapshot;
     private long _wholeFrom;
 
@@ -57,6 +58,8 @@ public sealed partial class ZooKeeperServer(ZooKeeperOptions options, ZooKeeperG
 
     private ZooKeeperRules Rules => options.Rules;
 
+    private bool ChecksBeliefs => _hasAllRules && HasSoundLog;
+
     private RaftServer Group => (RaftServer)Raft;
 
     /// <summary>Writes a snapshot, znode by znode, while changes go on.</summary>
@@ -74,6 +77,7 @@ public sealed partial class ZooKeeperServer(ZooKeeperOptions options, ZooKeeperG
     protected override Message Apply(long zxid, Transaction transaction)
     {
         if (transaction is RequestTxn undone) transaction = Tree.Prepare(undone.Session, undone.Request);
+        if (ChecksBeliefs && zxid > _wholeFrom) BelieveThatItFits(transaction);
         Tree.Apply(zxid, transaction);
         guarantees?.Applied(this, zxid, transaction);
         Notify(transaction);
@@ -103,6 +107,19 @@ public sealed partial class ZooKeeperServer(ZooKeeperOptions options, ZooKeeperG
 
     /// <inheritdoc/>
     protected override string Label(Transaction transaction) => ZooKeeperPictures.LabelOf(transaction);
+
+    /// <summary>
+    /// The leader computed the transaction from the state that this tree now has (§4.1). Only the
+    /// replay over a fuzzy snapshot finds another state.
+    /// </summary>
+    private void BelieveThatItFits(Transaction transaction)
+    {
+        if (transaction is CreateTxn create)
+            Believe(Tree[create.Path] is null && Tree[ZnodeTree.Parent(create.Path)] is not null);
+        if (transaction is SetDataTxn set) Believe(Tree[set.Path]?.Version == set.Version - 1);
+        if (transaction is DeleteTxn delete)
+            Believe(Tree[delete.Path] is not null && Tree.Children(delete.Path).Count == 0);
+    }
 
     private void WhenApplied(long zxid, Action action)
     {
