@@ -215,5 +215,6 @@ public static partial class Lab4
         string.Join(", ", groups.Select(group => $"{group}").DefaultIfEmpty("none"));
 
     private static string Text(Configuration configuration) =>
-        $"{string.Join(" ", one.Shards)} for groups {Numbers(configuration.Groups.Select(group => group.Id.Number))}";
+        $"{string.Join(" ", configuration.Shards)} for groups "
+        + Numbers(configuration.Groups.Select(group => group.Id.Number));
 }

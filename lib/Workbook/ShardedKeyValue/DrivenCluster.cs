@@ -123,6 +123,8 @@ public sealed class DrivenCluster : StoreCluster<DrivenCluster>
 
     /// <summary>One line per server, with the shards that it serves.</summary>
     public override string ToString() => string.Join("\n", Servers.Select(server => Run[server].IsUp
-        ? $"{server}: {string.Join(" ", this[server].Shards.Index().Where(one => one.Item.State == ShardState.Served).Select(one => one.Index))}"
+        ? $"{server}: " + string.Join(" ", this[server].Shards.Index()
+            .Where(shard => shard.Item.State == ShardState.Served)
+            .Select(shard => shard.Index))
         : $"{server}, down"));
 }

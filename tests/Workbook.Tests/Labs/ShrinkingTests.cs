@@ -43,9 +43,9 @@ public sealed class ShrinkingTests
     [Fact]
     public void A_run_repeats_itself_to_the_last_event()
     {
-        var (one, other) = (Lab2.TestUnreliableChurn(5), Lab2.TestUnreliableChurn(5));
-        Assert.Equal(one.Scene.Run.Trace.Hash, other.Scene.Run.Trace.Hash);
-        Assert.NotEqual(one.Scene.Run.Trace.Hash, Lab2.TestUnreliableChurn(6).Scene.Run.Trace.Hash);
+        var (first, other) = (Lab2.TestUnreliableChurn(5), Lab2.TestUnreliableChurn(5));
+        Assert.Equal(first.Scene.Run.Trace.Hash, other.Scene.Run.Trace.Hash);
+        Assert.NotEqual(first.Scene.Run.Trace.Hash, Lab2.TestUnreliableChurn(6).Scene.Run.Trace.Hash);
     }
 
     [Fact]
