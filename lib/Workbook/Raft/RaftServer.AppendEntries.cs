@@ -8,11 +8,12 @@ public sealed partial class RaftServer
     private Func<NodeId, long>? _matchOf;
 
     /// <summary>
-    /// On election: next index right after the last entry, heartbeats to all, and an entry of the
-    /// own term (Figure 2, §8).
+    /// On election: sets nextIndex to just after the last entry, appends an entry of the new term,
+    /// and starts the heartbeats (Figure 2, §8).
     /// </summary>
     private void BecomeLeader()
     {
+        if (HasAllRules) Believe(Role == Role.Candidate && VotedFor == Self);
         Role = Role.Leader;
         LeaderId = Self;
         Became(Title);
@@ -34,6 +35,7 @@ public sealed partial class RaftServer
 
     private void AppendAsLeader(LogEntry entry)
     {
+        if (HasAllRules) Believe(Role == Role.Leader && entry.Term == CurrentTerm);
         Store(entry);
         if (Rules.PersistLog) _disk.Flush();
         BeginRound();
@@ -42,8 +44,8 @@ public sealed partial class RaftServer
     }
 
     /// <summary>
-    /// To those whose logs are known to meet the leader's; the others get it once that is found
-    /// out.
+    /// Sends new entries to the followers whose logs match. The others get them once the leader has
+    /// found the matching index.
     /// </summary>
     private void ReplicateToAllInStep()
     {
@@ -68,11 +70,12 @@ public sealed partial class RaftServer
     }
 
     /// <summary>
-    /// Sends a follower what it lacks, or a heartbeat; the snapshot when the log no longer has it
-    /// (§7).
+    /// Sends a follower its missing entries, or a heartbeat. Sends the snapshot if the log no
+    /// longer has those entries (§7).
     /// </summary>
     private void Replicate(Follower follower)
     {
+        if (HasAllRules) Believe(follower.MatchIndex < follower.NextIndex && follower.NextIndex <= Log.LastIndex + 1);
         if (follower.NextIndex < Log.FirstIndex)
         {
             SendSnapshot(follower);
@@ -113,7 +116,10 @@ public sealed partial class RaftServer
         from.Reply(new AppendEntriesReply(CurrentTerm, true, request.PrevLogIndex, last, Round: request.Round));
     }
 
-    /// <summary>Whoever sends AppendEntries or a snapshot in this term leads it.</summary>
+    /// <summary>
+    /// Follows the sender of an AppendEntries or a snapshot, because only the term's leader sends
+    /// them.
+    /// </summary>
     private void FollowLeader(long term, NodeId leader)
     {
         SeeTerm(term);
@@ -158,6 +164,8 @@ public sealed partial class RaftServer
 
     private void Truncate(long index)
     {
+        // The leader has every committed entry (§5.4), so none of them can be in conflict.
+        if (HasAllRules) Believe(index > CommitIndex);
         var hadConfiguration = Enumerable.Range(0, (int)(Log.LastIndex - index + 1))
             .Any(offset => Log[index + offset].Kind == EntryKind.Configuration);
         Log.TruncateFrom(index);
@@ -166,8 +174,8 @@ public sealed partial class RaftServer
     }
 
     /// <summary>
-    /// A refusal with XTerm, XIndex and XLen of lecture 7, of which a leader without fast back-up
-    /// makes no use.
+    /// A refusal with lecture 7's XTerm, XIndex and XLen. A leader without fast backup ignores
+    /// them.
     /// </summary>
     private AppendEntriesReply Refusal(AppendEntries request)
     {
@@ -186,7 +194,7 @@ public sealed partial class RaftServer
         Answered(follower, reply.Round);
         if (reply.Success)
         {
-            // What was asked, not what has been sent since (Students' Guide).
+            // Count the entries in the request, not those sent since (Students' Guide).
             Matched(follower, Rules.IgnoreOldReplies ? reply.MatchIndex : follower.NextIndex - 1);
         }
         else if (reply.PrevLogIndex < follower.NextIndex && reply.PrevLogIndex > follower.MatchIndex)
@@ -212,7 +220,8 @@ public sealed partial class RaftServer
     }
 
     /// <summary>
-    /// The three cases of lecture 7; without fast back-up one entry at a time (§5.3).
+    /// Moves nextIndex back by the three cases of lecture 7; without fast backup, by one entry
+    /// (§5.3).
     /// </summary>
     private void GoBack(Follower follower, AppendEntriesReply reply)
     {
@@ -226,8 +235,8 @@ public sealed partial class RaftServer
     }
 
     /// <summary>
-    /// The largest N that a majority has and that is of the current term becomes commitIndex
-    /// (Figure 2, rules for leaders).
+    /// Sets commitIndex to the largest N that a majority has stored and that is from the current
+    /// term (Figure 2, rules for leaders).
     /// </summary>
     private void AdvanceCommitIndex()
     {
@@ -235,6 +244,7 @@ public sealed partial class RaftServer
         while (reached > CommitIndex && Rules.CommitOnlyOwnTerm && Log.TermAt(reached) != CurrentTerm) reached--;
         if (reached <= CommitIndex) return;
         CommitIndex = Math.Min(reached, Log.LastIndex);
+        if (HasAllRules) Believe(Log.TermAt(CommitIndex) == CurrentTerm);
         if (_options.TellCommitsAtOnce) ReplicateToAllInStep();
         ApplyCommitted();
         GoOnWithConfiguration();
