@@ -4,44 +4,44 @@ using Workbook.Sim;
 namespace Workbook.Rpc;
 
 /// <summary>
-/// A call. Who calls and the number of the call (its XID) stand in the body, and stay the same when
-/// it is sent again. It is answered by a <see cref="KeyValueReply"/>.
+/// A call. The body holds the client's ID and the call's number (its XID), and both stay the same
+/// when the call is resent. The server answers with a <see cref="KeyValueReply"/>.
 /// </summary>
 /// <param name="SeenUpTo">The client has the replies to all its calls up to this one.</param>
-/// <param name="Body">What is to be done.</param>
+/// <param name="Body">The operation to execute.</param>
 public sealed record RpcRequest(long SeenUpTo, KeyValueRequest Body) : Message
 {
     /// <inheritdoc/>
     public override long WireBytes() => 8 + Body.WireBytes();
 }
 
-/// <summary>What stands under the key, and in which version?</summary>
+/// <summary>Asks for a key's value and version.</summary>
 public sealed record GetVersion(string Key) : Message;
 
 /// <summary>
-/// A put that names the version it replaces, 0 where nothing stands yet. So it can happen only once
+/// A put that names the version it replaces, or 0 for a new key. So it can take effect only once
 /// (lab 2 of 2025).
 /// </summary>
 public sealed record PutVersion(string Key, string Value, long Version) : Message;
 
-/// <summary>The answer to both.</summary>
-/// <param name="Result">What came of it.</param>
-/// <param name="Value">What stands under the key now; empty where nothing does.</param>
-/// <param name="Version">How often something was put there.</param>
+/// <summary>The reply to <see cref="GetVersion"/> and <see cref="PutVersion"/>.</summary>
+/// <param name="Result">The outcome.</param>
+/// <param name="Value">The key's current value; empty if it has none.</param>
+/// <param name="Version">The number of successful puts to the key.</param>
 public sealed record VersionReply(PutResult Result, string Value, long Version) : Message;
 
-/// <summary>What came of a put that names a version.</summary>
+/// <summary>The outcome of a versioned put.</summary>
 public enum PutResult
 {
-    /// <summary>It was done; so is every get.</summary>
+    /// <summary>The put succeeded. A get always has this result.</summary>
     Done,
 
-    /// <summary>Another version stands there, and stays.</summary>
+    /// <summary>The key has another version, so the put changed nothing.</summary>
     WrongVersion,
 
     /// <summary>
-    /// No server says this: another version stands there, but the put was sent more than once, and
-    /// an earlier copy may have made it.
+    /// The key has another version, but the put was resent, so an earlier copy may have succeeded.
+    /// Only a client reports this, never the server.
     /// </summary>
     Maybe,
 }

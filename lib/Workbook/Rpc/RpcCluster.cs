@@ -4,10 +4,12 @@ using Workbook.Sim;
 namespace Workbook.Rpc;
 
 /// <summary>A client that sends a call again until it is answered.</summary>
-/// <param name="server">Whom it calls.</param>
-/// <param name="script">What it does by itself when it boots; nothing when left out.</param>
-/// <param name="clientId">Under which name it numbers its calls; one of its own when left out, as
-/// it should be.</param>
+/// <param name="server">The server to call.</param>
+/// <param name="script">The calls that the client makes when it boots; none when left out.</param>
+/// <param name="clientId">
+/// The ID under which the client numbers its calls. Leave it out to get a unique ID, as a correct
+/// client must.
+/// </param>
 public sealed class RpcClient(NodeId server, Func<StoreClient, Task>? script = null, string? clientId = null)
     : StoreClient(new StoreClientOptions { RetryAfter = 100.Milliseconds() })
 {
@@ -18,7 +20,9 @@ public sealed class RpcClient(NodeId server, Func<StoreClient, Task>? script = n
         if (script is not null) Do(script);
     }
 
-    /// <summary>With one call open at a time it has the replies to all before.</summary>
+    /// <summary>
+    /// The client has only one call open at a time, so it has the replies to all earlier calls.
+    /// </summary>
     protected override Task<KeyValueReply?> Try(KeyValueRequest request, TimeSpan atMost) =>
         Ask(
             server,
@@ -36,11 +40,13 @@ public sealed class RpcCluster : StoreCluster<RpcCluster>
     public static readonly NodeId Server = "server";
 
     /// <summary>Boots the server, and clients c1, c2…, at virtual time 0.</summary>
-    /// <param name="clients">How many clients.</param>
-    /// <param name="seed">Decides every draw of the run. 1 when left out.</param>
+    /// <param name="clients">The number of clients.</param>
+    /// <param name="seed">The seed for every random choice of the run; 1 when left out.</param>
     /// <param name="rules">The precautions.</param>
-    /// <param name="network">How messages travel; 10 ms each and no losses when left out.</param>
-    /// <param name="handling">How long a handler takes; 1 ms when left out.</param>
+    /// <param name="network">
+    /// The network's behaviour. When left out, messages take 10 ms and are never lost.
+    /// </param>
+    /// <param name="handling">The time that a handler takes; 1 ms when left out.</param>
     public RpcCluster(
         int clients = 2,
         Schedule? seed = null,

@@ -13,7 +13,7 @@ public static class RpcExercises
     /// In the run of <see cref="RpcScenes.ForgottenTooEarly"/> with all precautions, when may the
     /// server forget its reply to the first call?
     /// </summary>
-    /// <param name="moment">The first moment at which it may, to the millisecond.</param>
+    /// <param name="moment">The earliest safe moment, to the millisecond.</param>
     public static ExerciseResult CheckForget(TimeSpan moment)
     {
         var records = RpcScenes.ForgottenTooEarly(1).Run.Trace.Records.ToList();

@@ -14,7 +14,7 @@ public static class RpcFigures
     /// <summary>
     /// Measures how many calls are executed more than once as the network loses more messages.
     /// </summary>
-    /// <param name="calls">How many calls for each point.</param>
+    /// <param name="calls">The number of calls per point.</param>
     public static Figure DoneAgain(int calls = 2_000)
     {
         var atMostOnce = Measure(RpcRules.All);
@@ -31,7 +31,7 @@ public static class RpcFigures
             Explore.Measure(Losses.Length, point => 100 * ShareDoneAgain(Losses[point], calls, rules));
     }
 
-    /// <summary>The share of calls that are done more than once.</summary>
+    /// <summary>The fraction of calls that are executed more than once.</summary>
     internal static double ShareDoneAgain(double loss, int calls, RpcRules rules)
     {
         var network = new NetworkOptions { Delay = Delay.Constant(10.Milliseconds()), Loss = loss };

@@ -11,7 +11,7 @@ namespace Workbook.Rpc;
 /// </summary>
 public static class RpcProcesses
 {
-    // Far more than a process needs to start; only what fails waits so long.
+    // This is far more than a process needs to start. Only a failure waits this long.
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
 
     /// <summary>
@@ -20,8 +20,9 @@ public static class RpcProcesses
     /// restarts from its disk and answers. Then c1 reads the key. This runs twice: with the replies
     /// saved on the server's disk, and with the replies only in memory.
     /// </summary>
-    /// <exception cref="PlatformNotSupportedException">No program can be started here, as in a
-    /// browser.</exception>
+    /// <exception cref="PlatformNotSupportedException">
+    /// This platform cannot start programs, as in a browser.
+    /// </exception>
     public static async Task<Table> KillServer()
     {
         string[] who = ["server", "server, killed and started again", "client", "client"];
@@ -35,8 +36,8 @@ public static class RpcProcesses
     }
 
     /// <summary>
-    /// What the server does at first, what it does first when it was killed and started again, and
-    /// the client's two answers.
+    /// Returns four lines: the server's first action, its first action after the restart, and the
+    /// client's two answers.
     /// </summary>
     internal static async Task<IReadOnlyList<string>> KillServer(bool durableTable)
     {

@@ -18,8 +18,8 @@ public sealed record RpcRules
     public bool FilterDuplicates { get; init; } = true;
 
     /// <summary>
-    /// A call counts as known from when its handler begins (L2). Without it a call that comes again
-    /// meanwhile is done twice.
+    /// The server marks a call as pending when its handler begins (L2). Without it, a duplicate
+    /// that arrives meanwhile is executed, too.
     /// </summary>
     public bool MarkPending { get; init; } = true;
 
@@ -30,20 +30,20 @@ public sealed record RpcRules
     public bool PersistTableWithData { get; init; } = true;
 
     /// <summary>
-    /// Calls whose replies were forgotten are ignored (L2). Without it a late copy of one counts as
-    /// new.
+    /// The server ignores a call whose reply it has discarded (L2). Without it, a late copy of that
+    /// call looks new.
     /// </summary>
     public bool IgnoreForgotten { get; init; } = true;
 
     /// <summary>
-    /// A reply is kept until the client says that it has it (L2). Without it a call whose reply was
-    /// lost is done again.
+    /// The server keeps a reply until the client acknowledges it (L2). Without it, a call whose
+    /// reply was lost is executed again.
     /// </summary>
     public bool KeepUntilSeen { get; init; } = true;
 
     /// <summary>
-    /// Each client numbers its calls under a name of its own, another one after each boot (L2).
-    /// Without it one is told the other's reply.
+    /// Each client numbers its calls under a unique ID, which changes with each boot (L2). Without
+    /// it, one client gets another's reply.
     /// </summary>
     public bool OwnClientId { get; init; } = true;
 

@@ -27,10 +27,10 @@ public static class RpcScenes
     };
 
     /// <summary>
-    /// Messages are lost, doubled and late, handlers take their time, and the server crashes and
-    /// boots again.
+    /// Messages are lost, duplicated and delayed, handlers take a random time, and the server
+    /// crashes and reboots.
     /// </summary>
-    /// <param name="schedule">Decides the run; a seed is one.</param>
+    /// <param name="schedule">The schedule of the run, or just a seed.</param>
     /// <param name="rules">The precautions.</param>
     public static SceneRun Troubles(Schedule schedule, RpcRules? rules = null)
     {

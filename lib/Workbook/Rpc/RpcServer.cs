@@ -5,20 +5,22 @@ using Workbook.Sim;
 namespace Workbook.Rpc;
 
 /// <summary>
-/// A key/value store behind calls that are done at most once: it keeps its replies, and answers
-/// from them when a call comes again (L2). Handlers take a while, and several run at the same time.
+/// A key/value server that executes each call at most once. It saves its replies, and answers a
+/// duplicate call with the saved reply (L2). Handlers take time, and several run at once.
 /// </summary>
 /// <param name="rules">The precautions.</param>
-/// <param name="handling">How long a handler takes.</param>
+/// <param name="handling">The time that a handler takes.</param>
 public sealed class RpcServer(RpcRules rules, Delay handling) : Process
 {
     private const string StateFile = "state";
 
-    // Not on the disk: after a crash nothing is under way, and a call that comes again begins anew.
+    // This is only in memory. A crash ends all handlers, so a resent call must start again.
     private readonly Dictionary<(string Client, long Xid), Caller> _pending = [];
     private Kept _kept = new();
 
-    /// <summary>How many calls were carried out since it booted, each as often as it was.</summary>
+    /// <summary>
+    /// The number of executions since the server booted, including repeated ones.
+    /// </summary>
     public int Done { get; private set; }
 
     /// <summary>The latest of those calls.</summary>
@@ -45,8 +47,8 @@ public sealed class RpcServer(RpcRules rules, Delay handling) : Process
     }
 
     /// <summary>
-    /// Whether the call must be carried out. A known one is answered here, and one that nobody
-    /// waits for any more is not.
+    /// Whether the call must be executed. A duplicate gets its saved reply here, and a call that
+    /// the client has already acknowledged is ignored.
     /// </summary>
     private bool IsNew(RpcRequest request, Caller client)
     {
@@ -67,7 +69,8 @@ public sealed class RpcServer(RpcRules rules, Delay handling) : Process
 
         if (!rules.MarkPending) return true;
 
-        // The reply goes to whoever asked last: the one before may wait no longer.
+        // The reply goes to the latest copy of the call, because the client may have stopped
+        // waiting for the earlier one.
         var isNew = !_pending.ContainsKey((request.Body.ClientId, xid));
         _pending[(request.Body.ClientId, xid)] = client;
         return isNew;
@@ -102,7 +105,9 @@ public sealed class RpcServer(RpcRules rules, Delay handling) : Process
         public Dictionary<string, ClientLine> Clients { get; init; } = [];
     }
 
-    /// <summary>What is remembered of one client: the replies that it may not have yet.</summary>
+    /// <summary>
+    /// The server's state for one client: the replies that the client may not have yet.
+    /// </summary>
     private sealed class ClientLine
     {
         public long ForgottenUpTo { get; set; }

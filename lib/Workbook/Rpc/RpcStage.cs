@@ -11,7 +11,9 @@ public sealed class RpcStage() : SystemStage<RpcCluster, RpcRules>(RpcRules.Tabl
     private static readonly Guarantee AtMostOnce = new(
         "At most once", "The server never executes a call twice, however often it arrives.", "A call runs twice");
 
-    /// <summary>Each client's latest call, how often it was sent, and when it last was.</summary>
+    /// <summary>
+    /// Each client's latest call, its number of tries, and the time of the last try.
+    /// </summary>
     private readonly Dictionary<NodeId, (KeyValueRequest Call, int Tries, Instant Sent)> _sent = [];
 
     /// <summary>The process that first executed each call. A reboot makes a new process.</summary>

@@ -10,7 +10,7 @@ public sealed class VersionServer : Process
 {
     private readonly Dictionary<string, (string Value, long Version)> _data = [];
 
-    /// <summary>What stands under a key; null where nothing ever did.</summary>
+    /// <summary>A key's value; null if it was never written.</summary>
     public string? this[string key] => _data.GetValueOrDefault(key).Value;
 
     /// <inheritdoc/>
@@ -31,16 +31,16 @@ public sealed class VersionServer : Process
 }
 
 /// <summary>
-/// A client that wants a lock: whoever puts its name under a key where nothing stands has it, until
-/// it puts the empty text there.
+/// A client that wants a lock. It acquires the lock by putting its name into an empty key, and
+/// releases it by putting the empty string there.
 /// </summary>
-/// <param name="server">Where the lock is.</param>
+/// <param name="server">The server that stores the lock.</param>
 /// <param name="rules">The precautions.</param>
 public sealed class LockClient(NodeId server, RpcRules rules) : Process
 {
     internal const string Key = "lock";
 
-    /// <summary>Whether it has had the lock and given it back.</summary>
+    /// <summary>Whether the client has acquired and released the lock.</summary>
     public bool IsDone { get; private set; }
 
     /// <summary>Whether it thinks that somebody else has the lock.</summary>
@@ -61,7 +61,7 @@ public sealed class LockClient(NodeId server, RpcRules rules) : Process
     }
 
     /// <summary>Waits until it has the lock.</summary>
-    /// <returns>The version that says so.</returns>
+    /// <returns>The key's version while this client holds the lock.</returns>
     private async Task<long> Lock()
     {
         while (true)
@@ -70,7 +70,7 @@ public sealed class LockClient(NodeId server, RpcRules rules) : Process
             var (now, _) = await Ask(new GetVersion(Key));
             var put = now.Value.Length == 0 ? await Put(UniqueName, now.Version) : PutResult.WrongVersion;
 
-            // Maybe: then it has the lock if its name stands there.
+            // After Maybe, the client holds the lock if the key contains its name.
             var isMine = put == PutResult.Done
                 || (put == PutResult.Maybe && (await Ask(new GetVersion(Key))).Reply.Value == UniqueName);
             IsRefused = !isMine;

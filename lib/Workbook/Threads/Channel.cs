@@ -1,17 +1,16 @@
 namespace Workbook.Threads;
 
 /// <summary>
-/// Hands things from thread to thread, in order; Go's <c>chan</c>. It has room for so many that
-/// nobody has received yet; whoever sends more waits. With room for none, every sender waits until
-/// somebody receives.
+/// Passes items from thread to thread in order, like Go's <c>chan</c>. A sender waits while the
+/// buffer is full. Without a buffer, every sender waits until another thread receives.
 /// </summary>
-/// <typeparam name="T">What is sent.</typeparam>
+/// <typeparam name="T">The type of the items.</typeparam>
 public sealed class Channel<T> : SharedObject
 {
     private readonly Queue<Parcel> _parcels = new();
 
-    // The sender of a thing may go on when the thing so many places before it was received, which
-    // then happened before.
+    // The send of item n completes once item n - capacity is received. So that receive happens
+    // before the end of the send, and the sender needs the receiver's clock.
     private readonly Dictionary<int, VectorClock> _received = [];
     private readonly int _capacity;
     private int _sent;

@@ -23,7 +23,7 @@ public sealed class Mutex : SharedObject
     public Task Lock() => Threads.Step("locks", this, Take, wait: new(() => IsFree, () => Held));
 
     /// <summary>Releases the lock.</summary>
-    /// <exception cref="InvalidOperationException">The thread does not have it.</exception>
+    /// <exception cref="InvalidOperationException">The thread does not hold the lock.</exception>
     public Task Unlock() => Threads.Step("unlocks", this, thread => Release(thread, "unlocks"));
 
     internal object? Take(GroupThread thread)
@@ -45,8 +45,8 @@ public sealed class Mutex : SharedObject
 
 /// <summary>
 /// A condition variable: threads sleep here until the data under a lock changes. It is Go's
-/// <c>sync.Cond</c>, .NET's <c>Monitor.Wait</c> and <c>Pulse</c>. A signal that nobody waits for is
-/// gone.
+/// <c>sync.Cond</c>, or .NET's <c>Monitor.Wait</c> and <c>Pulse</c>. A signal is lost if no thread
+/// is waiting.
 /// </summary>
 public sealed class Condition : SharedObject
 {
@@ -59,7 +59,7 @@ public sealed class Condition : SharedObject
     /// Releases the lock and sleeps until a signal, then takes the lock again. Another thread may
     /// get the lock first, so check the condition again afterwards.
     /// </summary>
-    /// <exception cref="InvalidOperationException">The thread does not have the lock.</exception>
+    /// <exception cref="InvalidOperationException">The thread does not hold the lock.</exception>
     public async Task Wait()
     {
         var waiter = new Waiter();
@@ -80,7 +80,7 @@ public sealed class Condition : SharedObject
     /// <summary>Wakes the thread that has waited longest, if there is one.</summary>
     public Task Signal() => Threads.Step($"signals {this} of", _mutex, thread => Wake(thread, 1));
 
-    /// <summary>Wakes all that wait.</summary>
+    /// <summary>Wakes all waiting threads.</summary>
     public Task Broadcast() =>
         Threads.Step($"signals all at {this} of", _mutex, thread => Wake(thread, _waiting.Count));
 
@@ -93,13 +93,13 @@ public sealed class Condition : SharedObject
 
     private sealed class Waiter
     {
-        /// <summary>What was known to whoever sent the signal; null until then.</summary>
+        /// <summary>The clock of the thread that signalled; null before the signal.</summary>
         public VectorClock? Signal { get; set; }
     }
 }
 
 /// <summary>
-/// Counts what is still to be done, and lets a thread wait until nothing is; Go's
+/// Counts unfinished tasks, and lets a thread wait until none is left, like Go's
 /// <c>sync.WaitGroup</c>.
 /// </summary>
 public sealed class WaitGroup : SharedObject
@@ -116,8 +116,8 @@ public sealed class WaitGroup : SharedObject
     /// </summary>
     public Task Add(int count) => Threads.Step("adds to", this, _ => _count += count);
 
-    /// <summary>One thing is done.</summary>
-    /// <exception cref="InvalidOperationException">Nothing was left to be done.</exception>
+    /// <summary>Subtracts 1 from the count.</summary>
+    /// <exception cref="InvalidOperationException">The count is already 0.</exception>
     public Task Done() => Threads.Step("is done with one of", this, thread =>
     {
         if (_count == 0)
@@ -127,7 +127,7 @@ public sealed class WaitGroup : SharedObject
         return --_count;
     });
 
-    /// <summary>Waits until nothing is to be done any more.</summary>
+    /// <summary>Waits until the count is 0.</summary>
     public Task Wait() => Threads.Step(
         "has waited for",
         this,

@@ -1,7 +1,8 @@
 namespace Workbook.Threads;
 
 /// <summary>
-/// Something that several threads of a group use. What is done to it is a step, and is awaited.
+/// An object that several threads of a group use. Each operation on it is a step, and must be
+/// awaited.
 /// </summary>
 public abstract class SharedObject
 {
@@ -21,8 +22,9 @@ public abstract class SharedObject
 /// between any two steps. Two unordered accesses, at least one of them a write, are a
 /// <see cref="Race"/>, which is recorded even if it does no harm.
 /// </summary>
-/// <typeparam name="T">What it holds: a number, or a collection that is changed in
-/// place.</typeparam>
+/// <typeparam name="T">
+/// The value's type: a number, or a collection that is changed in place.
+/// </typeparam>
 public sealed class Shared<T> : SharedObject
 {
     private readonly List<Access> _reads = [];
@@ -40,7 +42,7 @@ public sealed class Shared<T> : SharedObject
     public Task<T> Read() => Read(value => value);
 
     /// <summary>
-    /// Reads something of what it holds: <c>fetched.Read(pages => pages.Contains(url))</c>.
+    /// Reads a part of the value, in one step: <c>fetched.Read(pages => pages.Contains(url))</c>.
     /// </summary>
     public Task<TPart> Read<TPart>(Func<T, TPart> part) => Threads.Step("reads", this, thread =>
     {
@@ -63,7 +65,8 @@ public sealed class Shared<T> : SharedObject
     });
 
     /// <summary>
-    /// The same where the change gives something back: <c>queue.Take(items => items.Dequeue())</c>.
+    /// Changes a collection and returns a result, in one step: <c>queue.Take(items =>
+    /// items.Dequeue())</c>.
     /// </summary>
     public Task<TPart> Take<TPart>(Func<T, TPart> take) => Threads.Step("takes from", this, thread =>
     {
@@ -89,24 +92,27 @@ public sealed class Shared<T> : SharedObject
     }
 
     /// <summary>
-    /// One access: the group's step, and the thread's own, by which others may know of it.
+    /// One access, with its step number in the group and in its own thread. Vector clocks count the
+    /// thread's own steps.
     /// </summary>
     private sealed record Access(GroupThread Thread, int Step, int OwnStep, bool IsWrite);
 }
 
 /// <summary>
-/// Two accesses to one variable, one of them a write, that nothing orders: on another day they come
-/// the other way round.
+/// A data race: two accesses to one variable, at least one of them a write, that no synchronization
+/// orders. In another run they may happen in the opposite order.
 /// </summary>
 /// <param name="Variable">The variable.</param>
 /// <param name="First">The thread that came first in this run.</param>
 /// <param name="FirstStep">Its step, counted over all threads from 1.</param>
-/// <param name="FirstWrites">Whether it wrote; then the second may have read or written.</param>
+/// <param name="FirstWrites">
+/// Whether the first access was a write. If so, the second may be a read or a write.
+/// </param>
 /// <param name="Second">The thread that came second.</param>
 /// <param name="SecondStep">Its step.</param>
 public sealed record Race(string Variable, string First, int FirstStep, bool FirstWrites, string Second, int SecondStep)
 {
-    /// <summary>One sentence: who touched what, in which steps.</summary>
+    /// <summary>One sentence that names the threads, the variable and the steps.</summary>
     public override string ToString() =>
         $"{First} {(FirstWrites ? "wrote" : "read")} “{Variable}” in step {FirstStep}, {Second} {(FirstWrites ? "used" : "wrote")} it "
         + $"in step {SecondStep}, and nothing orders the two.";

@@ -7,11 +7,14 @@ namespace Workbook.Threads;
 /// <summary>Captions for the steps that explain why one of the small programs failed.</summary>
 internal static class ThreadEvidence
 {
-    /// <summary>Tells a failed run by the steps that have captions. The last is fatal.</summary>
+    /// <summary>
+    /// Turns a failed run into a story of the steps that have captions. The last of them is the
+    /// fatal one.
+    /// </summary>
     /// <param name="played">The run.</param>
     /// <param name="caption">A sentence for each step that matters.</param>
-    /// <param name="headline">What happened.</param>
-    /// <param name="cure">How the missing rule prevents it.</param>
+    /// <param name="headline">A headline that says what happened.</param>
+    /// <param name="cure">A clause that says how the missing rule prevents the failure.</param>
     public static SceneRun Explained(
         this SceneRun played, Func<TraceRecord, string?> caption, string headline, string cure)
     {

@@ -10,7 +10,7 @@ namespace Workbook.Threads;
 /// </summary>
 public sealed class Ballot
 {
-    /// <summary>How many votes the candidate needs.</summary>
+    /// <summary>The number of votes that the candidate needs.</summary>
     public const int Needed = 5;
 
     private const int Servers = 10;
@@ -19,7 +19,9 @@ public sealed class Ballot
     private int _asked;
 
     /// <param name="seed">Decides which thread is next. 1 when left out.</param>
-    /// <param name="apart">How long after each other the votes come; at once when left out.</param>
+    /// <param name="apart">
+    /// The time between two votes. When left out, all votes come at once.
+    /// </param>
     internal Ballot(Schedule? seed = null, TimeSpan apart = default)
     {
         _apart = apart;
@@ -32,7 +34,7 @@ public sealed class Ballot
     /// <summary>The threads: <c>Threads.Sleep(…)</c> lets time pass.</summary>
     public ThreadGroup Threads { get; }
 
-    /// <summary>How many votes there are.</summary>
+    /// <summary>The number of votes so far.</summary>
     public Shared<int> Votes { get; }
 
     /// <summary>A lock.</summary>
@@ -74,7 +76,7 @@ public sealed class PageTree
     internal int MostAtOnce { get; private set; }
 
     /// <summary>Fetches a page.</summary>
-    /// <returns>Its links, each to a page that no other links to.</returns>
+    /// <returns>The page's links. No two pages link to the same page.</returns>
     public async Task<IReadOnlyList<string>> Fetch(string page)
     {
         MostAtOnce = Math.Max(MostAtOnce, ++_open);
@@ -101,10 +103,10 @@ public static class ThreadExercises
     /// <summary>
     /// Count the votes of ten servers, and let the candidate continue as soon as it has five.
     /// </summary>
-    /// <param name="vote">What the thread of each server does: waits for the answer, and counts
-    /// it.</param>
-    /// <param name="wait">What the candidate does: comes to its end when five votes are
-    /// there.</param>
+    /// <param name="vote">
+    /// The code of each server's thread. It waits for the answer, and counts the vote.
+    /// </param>
+    /// <param name="wait">The candidate's code. It returns once there are five votes.</param>
     public static ExerciseResult CheckVotes(Func<Ballot, Task> vote, Func<Ballot, Task> wait)
     {
         const int orders = 500, fifth = 45;
@@ -140,7 +142,7 @@ public static class ThreadExercises
     /// <summary>
     /// Crawl a tree of pages with as many threads as you like, but let only three fetch at a time.
     /// </summary>
-    /// <param name="crawl">Fetches a page, and all that it leads to.</param>
+    /// <param name="crawl">Fetches a page, and every page that can be reached from it.</param>
     public static ExerciseResult CheckLimit(Func<PageTree, string, Task> crawl)
     {
         const int best = 500;

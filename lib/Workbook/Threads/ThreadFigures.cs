@@ -14,7 +14,7 @@ public static class ThreadFigures
     /// compares picking a random thread for each step with scheduling by priorities, and shows the
     /// bound that the theorem guarantees for priorities (Burckhardt and others, ASPLOS 2010).
     /// </summary>
-    /// <param name="runs">How many runs for each bar.</param>
+    /// <param name="runs">The number of runs per bar.</param>
     public static Figure WhoFindsTheRace(int runs = 2_000)
     {
         (string Name, Web Web)[] webs = [("4 pages", Web.Diamond), ("5 pages", Web.Tutorial)];
@@ -29,8 +29,8 @@ public static class ThreadFigures
     }
 
     /// <summary>
-    /// In how many percent of the runs the race is found: by priorities of that depth, or by chance
-    /// without one.
+    /// The percentage of runs that find the race. Threads are scheduled by priorities of that
+    /// depth, or at random if the depth is null.
     /// </summary>
     internal static double Found(Web web, int runs, int? depth = null)
     {
@@ -41,8 +41,8 @@ public static class ThreadFigures
     }
 
     /// <summary>
-    /// In how many percent of the runs priorities of depth 2 find it at the least: 1 in threads
-    /// times steps.
+    /// The guaranteed percentage of runs that find the race with priorities of depth 2: 1 /
+    /// (threads × steps).
     /// </summary>
     internal static double Promised(Web web)
     {

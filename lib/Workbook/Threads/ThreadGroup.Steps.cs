@@ -2,10 +2,12 @@ using Workbook.Sim;
 
 namespace Workbook.Threads;
 
-// How the threads take turns: one at a time, from step to step.
+// The scheduler: threads take turns, and only one runs at a time, from one step to its next.
 public sealed partial class ThreadGroup
 {
-    /// <summary>The running thread says what it will do, and stops until its turn comes.</summary>
+    /// <summary>
+    /// The running thread announces its next step, and pauses until its turn comes.
+    /// </summary>
     internal Task<T> Step<T>(
         string what, SharedObject on, Func<GroupThread, T> effect, bool changes = true, Wait? wait = null) =>
         Ask(new ThreadStep<T>(Caller($"{what} {on}"), $"{what} {on}", on, effect, changes, wait));
@@ -19,7 +21,7 @@ public sealed partial class ThreadGroup
         }
     }
 
-    /// <summary>A step happens, and the thread's code runs on to the next one.</summary>
+    /// <summary>Performs a step, and runs the thread's code up to its next step.</summary>
     internal void Do(ThreadStep step)
     {
         var thread = step.Thread;
@@ -60,7 +62,7 @@ public sealed partial class ThreadGroup
                     ThreadGuarantees.Termination, $"The program is still running after {MostSteps:N0} steps."));
         }
 
-        // With somebody's turn still to come the run was cut off.
+        // If a step is still scheduled, the run was cut off, and that is no deadlock.
         IsOver = isOver();
         var isStuck = !IsOver && !_threads.Exists(thread => thread.Next is { IsPlanned: true });
         Simulation.Judge(isStuck ? Deadlock() : null);
@@ -76,7 +78,7 @@ public sealed partial class ThreadGroup
     }
 
     /// <summary>
-    /// Starts what is to be started, and plans the steps of all who need not wait.
+    /// Starts the new threads, and schedules the next step of every thread that is not blocked.
     /// </summary>
     private void GoOn()
     {
@@ -104,7 +106,7 @@ public sealed partial class ThreadGroup
         return step.Task;
     }
 
-    /// <summary>The thread whose code runs, which must be done with its last step.</summary>
+    /// <summary>The running thread. It must have awaited its previous step.</summary>
     private GroupThread Caller(string what)
     {
         if (_running is not { } thread)
@@ -147,8 +149,8 @@ public sealed partial class ThreadGroup
     }
 
     /// <summary>
-    /// Keeps the threads' code on the one real thread there is: it runs on where what it waits for
-    /// is done.
+    /// Keeps all the threads' code on one real thread. Code after an await runs on the thread that
+    /// completes the step.
     /// </summary>
     private sealed class OwnContext : SynchronizationContext
     {
@@ -172,8 +174,8 @@ public sealed partial class ThreadGroup
         }
 
         /// <summary>
-        /// Code that comes back from a real thread comes too late: its thread has been told that it
-        /// waits for what is no step.
+        /// Drops code that resumes on another real thread. Its simulated thread has already failed,
+        /// because it awaited something that is not a step.
         /// </summary>
         public override void Post(SendOrPostCallback code, object? state)
         {

@@ -16,7 +16,7 @@ namespace Workbook.Threads;
 /// </code></example>
 public sealed partial class ThreadGroup
 {
-    // More than that is a loop that asks for ever, not a run.
+    // A run with more steps than this is treated as an endless loop.
     private const int MostSteps = 200_000;
 
     // Exponential, so that every ready thread is equally likely to be next.
@@ -29,18 +29,19 @@ public sealed partial class ThreadGroup
     private GroupThread? _running;
 
     /// <summary>A group without threads, at virtual time 0.</summary>
-    /// <param name="seed">Decides who is next; a schedule may do so step by step. 1 when left
-    /// out.</param>
+    /// <param name="seed">
+    /// Decides which thread is next. A schedule may decide each step. 1 when left out.
+    /// </param>
     public ThreadGroup(Schedule? seed = null) =>
         Simulation = new Simulation(seed ?? 1UL) { View = new TraceView { Title = "Threads" } };
 
-    /// <summary>The run that the threads are in: its trace has a line for each step.</summary>
+    /// <summary>The simulation that runs the threads. Its trace has one line per step.</summary>
     public Simulation Simulation { get; }
 
-    /// <summary>How many steps there were, of all threads.</summary>
+    /// <summary>The number of steps so far, over all threads.</summary>
     public int Steps { get; private set; }
 
-    /// <summary>How much virtual time has passed. A step takes a microsecond on average.</summary>
+    /// <summary>The virtual time so far. A step takes a microsecond on average.</summary>
     public TimeSpan Time => Simulation.Now.SinceStart;
 
     /// <summary>The names of all threads, in the order they were started.</summary>
@@ -51,8 +52,7 @@ public sealed partial class ThreadGroup
         [.. _threads.Where(thread => !thread.HasEnded).Select(thread => thread.Name)];
 
     /// <summary>
-    /// Whether the run came to its end; one that is cut off did not, and nothing can be said of
-    /// what it left.
+    /// Whether the run reached its end. The results of a run that was cut off mean nothing.
     /// </summary>
     public bool IsOver { get; private set; }
 
@@ -67,16 +67,19 @@ public sealed partial class ThreadGroup
     /// <summary>A lock.</summary>
     public Mutex Mutex(string name = "lock") => new(this, name);
 
-    /// <summary>A place to wait for a change of what the lock protects.</summary>
+    /// <summary>
+    /// A condition variable, to wait for a change in the data that the lock protects.
+    /// </summary>
     public Condition Condition(Mutex mutex, string name = "changed") => new(this, mutex, name);
 
-    /// <summary>A count of what is still to be done.</summary>
+    /// <summary>A wait group, which counts unfinished tasks.</summary>
     public WaitGroup WaitGroup(string name = "work") => new(this, name);
 
     /// <summary>A channel.</summary>
     /// <param name="name">Its name.</param>
-    /// <param name="capacity">How many things it has room for; with 0 a sender waits until somebody
-    /// receives.</param>
+    /// <param name="capacity">
+    /// The size of the buffer. With 0, a sender waits until another thread receives.
+    /// </param>
     public Channel<T> Channel<T>(string name = "channel", int capacity = 0) => capacity >= 0
         ? new(this, name, capacity)
         : throw new ArgumentOutOfRangeException(nameof(capacity), capacity, "A channel has room for 0 things or more.");
@@ -84,20 +87,22 @@ public sealed partial class ThreadGroup
     /// <summary>
     /// Starts a thread. The new thread begins when the calling code reaches its next step.
     /// </summary>
-    /// <param name="name">Its name; a number is added where there is one of that name.</param>
-    /// <param name="code">What it does.</param>
+    /// <param name="name">The thread's name. A number is added if the name is taken.</param>
+    /// <param name="code">The thread's code.</param>
     public ThreadGroup Go(string name, Func<Task> code) => Start(name, code, isMain: false);
 
     /// <summary>Starts a thread named by its number: T1, T2…</summary>
     public ThreadGroup Go(Func<Task> code) => Go($"T{_threads.Count + 1}", code);
 
     /// <summary>Runs the threads that were started until all have ended.</summary>
-    /// <exception cref="SimulationException">A thread threw, or nobody can go on: the sentence says
-    /// who waits for what.</exception>
+    /// <exception cref="SimulationException">
+    /// A thread threw, or the threads are deadlocked. The message says what each thread waits for.
+    /// </exception>
     public ThreadGroup Run() => RunUntil(() => _threads.TrueForAll(thread => thread.HasEnded));
 
     /// <summary>
-    /// Runs a main thread, with all that it starts, until it ends; the others are dropped then.
+    /// Runs a main thread, and the threads that it starts, until the main thread ends. The other
+    /// threads are then dropped.
     /// </summary>
     /// <inheritdoc cref="Run()"/>
     public ThreadGroup Run(Func<Task> main)
@@ -115,10 +120,14 @@ public sealed partial class ThreadGroup
     /// deadlock, or a wrong result.
     /// </summary>
     /// <param name="property">The promise that must hold in the end.</param>
-    /// <param name="wrong">Says in one sentence with a full stop what is wrong in the end; null
-    /// when nothing is.</param>
-    /// <param name="main">The main thread, with which the run ends; when left out it ends with the
-    /// last of those that were started.</param>
+    /// <param name="wrong">
+    /// Checks the final state. Returns one sentence with a full stop that says what is wrong, or
+    /// null.
+    /// </param>
+    /// <param name="main">
+    /// The main thread, whose end ends the run. When left out, the run ends when all threads have
+    /// ended.
+    /// </param>
     public SceneRun Play(Guarantee property, Func<string?> wrong, Func<Task>? main = null) =>
         SceneRun.Play(Simulation, run =>
         {
@@ -129,11 +138,15 @@ public sealed partial class ThreadGroup
     /// <summary>
     /// Runs the threads as a scene that fails only on a deadlock or an exception.
     /// </summary>
-    /// <param name="main">The main thread, with which the run ends; when left out it ends with the
-    /// last of those that were started.</param>
+    /// <param name="main">
+    /// The main thread, whose end ends the run. When left out, the run ends when all threads have
+    /// ended.
+    /// </param>
     public SceneRun Play(Func<Task>? main = null) => Play(ThreadGuarantees.Termination, () => null, main);
 
-    /// <summary>Lets that much time pass; the others go on meanwhile.</summary>
+    /// <summary>
+    /// Pauses the calling thread for that much virtual time. The other threads keep running.
+    /// </summary>
     public Task Sleep(TimeSpan length) => Ask(new ThreadStep<object?>(
         Caller("sleeps"),
         FormattableString.Invariant($"sleeps {length.TotalMilliseconds:0.###} ms"),
@@ -143,12 +156,14 @@ public sealed partial class ThreadGroup
         null)
     { Sleep = Life.Ahead(length) });
 
-    /// <summary>Waits until a thread has ended; what it did happened before.</summary>
+    /// <summary>
+    /// Waits until a thread has ended. All its steps happen before the caller's next step.
+    /// </summary>
     /// <param name="thread">Its name.</param>
     /// <exception cref="ArgumentException">No thread of that name was started.</exception>
     public Task Join(string thread)
     {
-        var other = _threads.Find(one => one.Name == thread)
+        var other = _threads.Find(started => started.Name == thread)
             ?? throw new ArgumentException(
                 $"There is no thread {thread} to wait for; there are {string.Join(", ", Threads)}.");
         return Ask(new ThreadStep<object?>(Caller($"joins {thread}"), $"joins {thread}", null, self =>

@@ -15,8 +15,10 @@ public static class ThreadPictures
     /// <summary>
     /// Runs two threads that each add 1 to n, interleaved in the order you choose, and draws them.
     /// </summary>
-    /// <param name="order">Which thread takes each step: <c>1212</c>. A thread's steps alternate
-    /// between reading n and writing it. Spaces are ignored.</param>
+    /// <param name="order">
+    /// The thread that takes each step: <c>1212</c>. A thread's steps alternate between reading n
+    /// and writing it. Spaces are ignored.
+    /// </param>
     /// <exception cref="ArgumentException">The order has other characters, or is empty.</exception>
     public static StripDiagram Interleaving(string order)
     {
@@ -75,15 +77,15 @@ public static class ThreadPictures
     public static Table Steps(this ThreadGroup threads) => Steps(threads.Simulation, "Step by step");
 
     /// <summary>
-    /// The steps of a scene, a column for each thread that took one. Of a long run the last ones
-    /// are shown.
+    /// The steps of a scene, with a column for each thread that took a step. For a long run, only
+    /// the last steps are shown.
     /// </summary>
     public static Table Steps(this SceneRun run) =>
         Steps(run.Traced().Run, run.Violation?.TrimEnd('.') ?? "Step by step");
 
     /// <summary>
-    /// The steps of the smallest run that was found. Where nothing went wrong, those of the first
-    /// run, and the title says so.
+    /// The steps of the smallest failing run. If no run failed, the table shows the first run, and
+    /// its title says so.
     /// </summary>
     public static Table Steps(this Exploration found) =>
         found.Smallest is null ? Steps(found.Shown.Run, "Nothing went wrong. The first run") : Steps(found.Smallest);

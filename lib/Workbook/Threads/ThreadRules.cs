@@ -17,14 +17,14 @@ public sealed record ThreadRules
     public bool LockSharedData { get; init; } = true;
 
     /// <summary>
-    /// Children are counted before they are started (L2). Without it a thread waits for nobody,
-    /// since none has counted itself yet.
+    /// A parent counts each child before it starts the child (L2). Without it, the parent may find
+    /// the count at 0, and wait for nobody.
     /// </summary>
     public bool CountBeforeStart { get; init; } = true;
 
     /// <summary>
-    /// A worker answers whatever happens (L2). Without it the coordinator waits for the links of a
-    /// missing page, forever.
+    /// A worker always answers (L2). Without it, the coordinator waits forever for the links of a
+    /// missing page.
     /// </summary>
     public bool AnswerAlways { get; init; } = true;
 
@@ -35,19 +35,20 @@ public sealed record ThreadRules
     public bool LookAgainAfterWait { get; init; } = true;
 
     /// <summary>
-    /// What others wait for is changed under the lock (2020). Without it that happens between look
-    /// and wait, and its signal wakes nobody.
+    /// A thread holds the lock while it changes a condition that others wait for (2020). Without
+    /// it, the signal may come between a waiter's check and its sleep, and wake nobody.
     /// </summary>
     public bool ChangeUnderLock { get; init; } = true;
 
     /// <summary>
-    /// No lock is held while another server is called (L2). Without it two servers that call each
-    /// other hold what the other needs.
+    /// A server holds no lock while it calls another server (L2). Without it, two servers that call
+    /// each other deadlock.
     /// </summary>
     public bool CallWithoutLock { get; init; } = true;
 
     /// <summary>
-    /// No lock is held while a page is fetched (L2). Without it pages come one at a time.
+    /// A thread holds no lock while it fetches a page (L2). Without it, pages are fetched one at a
+    /// time.
     /// </summary>
     public bool FetchWithoutLock { get; init; } = true;
 

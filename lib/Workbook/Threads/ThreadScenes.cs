@@ -15,13 +15,15 @@ public static class ThreadScenes
     /// Threads that each add 1 to the same number, a few times. An addition is two steps: read,
     /// write.
     /// </summary>
-    /// <param name="schedule">Decides the run; a seed is one.</param>
-    /// <param name="threads">How many threads.</param>
-    /// <param name="additions">How often each adds 1.</param>
-    /// <param name="rules">The precautions: whether they lock, that is; they do when left
-    /// out.</param>
-    /// <param name="atLeast">What the sum must come to; one for each addition when left
-    /// out.</param>
+    /// <param name="schedule">The schedule of the run, or just a seed.</param>
+    /// <param name="threads">The number of threads.</param>
+    /// <param name="additions">The number of additions per thread.</param>
+    /// <param name="rules">
+    /// The precautions, which decide whether the threads lock. They lock when this is left out.
+    /// </param>
+    /// <param name="atLeast">
+    /// The smallest acceptable sum; the total number of additions when left out.
+    /// </param>
     public static SceneRun Add(
         Schedule schedule, int threads = 2, int additions = 3, ThreadRules? rules = null, int? atLeast = null) =>
         Add(schedule, threads, additions, rules, n => n < (atLeast ?? threads * additions)
@@ -49,11 +51,12 @@ public static class ThreadScenes
     }
 
     /// <summary>A crawl with a thread for each link.</summary>
-    /// <param name="schedule">Decides the run; a seed is one.</param>
-    /// <param name="web">What is crawled.</param>
+    /// <param name="schedule">The schedule of the run, or just a seed.</param>
+    /// <param name="web">The pages to crawl.</param>
     /// <param name="rules">The precautions.</param>
-    /// <param name="pageTime">How long a fetch takes; 100 ms when left out. Pages that take no time
-    /// come from a cache.</param>
+    /// <param name="pageTime">
+    /// The time per fetch; 100 ms when left out. Zero models pages that come from a cache.
+    /// </param>
     public static SceneRun Crawl(Schedule schedule, Web web, ThreadRules? rules = null, TimeSpan? pageTime = null) =>
         new WebCrawl(web, CrawlStyle.Mutex, schedule, rules, pageTime).Play();
 
@@ -69,7 +72,7 @@ public static class ThreadScenes
     /// The serial crawler with <c>go</c> before its recursive call. Nothing waits for the new
     /// threads, so the main thread ends after the first page.
     /// </summary>
-    /// <param name="schedule">Decides the run; a seed is one.</param>
+    /// <param name="schedule">The schedule of the run, or just a seed.</param>
     public static SceneRun GoBeforeSerial(Schedule schedule)
     {
         var threads = new ThreadGroup(schedule);
@@ -93,7 +96,7 @@ public static class ThreadScenes
     /// The coordinator sends the first list itself. The channel has no buffer, so the coordinator
     /// waits for a receiver, but it is the only receiver.
     /// </summary>
-    /// <param name="schedule">Decides the run; a seed is one.</param>
+    /// <param name="schedule">The schedule of the run, or just a seed.</param>
     public static SceneRun NobodyReceives(Schedule schedule)
     {
         var threads = new ThreadGroup(schedule);
@@ -108,7 +111,7 @@ public static class ThreadScenes
     /// <summary>
     /// Two threads each wait for an item from a queue, and a third thread adds two items.
     /// </summary>
-    /// <param name="schedule">Decides the run; a seed is one.</param>
+    /// <param name="schedule">The schedule of the run, or just a seed.</param>
     /// <param name="rules">The precautions.</param>
     public static SceneRun TwoTakers(Schedule schedule, ThreadRules? rules = null)
     {
@@ -176,8 +179,8 @@ public static class ThreadScenes
     }
 
     /// <summary>
-    /// Two servers change something of their own under their lock, and tell the other, which needs
-    /// its own lock for that.
+    /// Two servers each take their own lock, and then call the other server. That call needs the
+    /// other server's lock.
     /// </summary>
     /// <inheritdoc cref="TwoTakers"/>
     public static SceneRun TwoServers(Schedule schedule, ThreadRules? rules = null)
@@ -198,7 +201,7 @@ public static class ThreadScenes
         }
     }
 
-    /// <summary>What it costs to hold the lock while a page is fetched.</summary>
+    /// <summary>A sentence on the cost of holding the lock during a fetch.</summary>
     internal static string CostOfFetchingUnderLock()
     {
         var (with, without) = (Time(ThreadRules.All), Time(ThreadRules.All with { FetchWithoutLock = false }));

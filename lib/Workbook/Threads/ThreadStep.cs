@@ -2,16 +2,14 @@ using Workbook.Sim;
 
 namespace Workbook.Threads;
 
-/// <summary>One thread of a group: where it stands, and what it knows of the others.</summary>
+/// <summary>One thread of a group, with its next step and its vector clock.</summary>
 internal sealed class GroupThread(ThreadGroup group, string name, int number, Rng random)
 {
     public ThreadGroup Group => group;
 
     public string Name => name;
 
-    /// <summary>
-    /// Its place among the threads of the group, from 0, and in all vector clocks.
-    /// </summary>
+    /// <summary>The thread's index in the group and in all vector clocks, from 0.</summary>
     public int Number => number;
 
     public Rng Random => random;
@@ -20,7 +18,7 @@ internal sealed class GroupThread(ThreadGroup group, string name, int number, Rn
 
     public VectorClock Clock { get; } = new();
 
-    /// <summary>What it is about to do; null while its code runs, and when it has ended.</summary>
+    /// <summary>The thread's next step; null while its code runs, and after it has ended.</summary>
     public ThreadStep? Next { get; set; }
 
     public bool HasEnded { get; set; }
@@ -31,14 +29,14 @@ internal sealed class GroupThread(ThreadGroup group, string name, int number, Rn
     public override string ToString() => name;
 }
 
-/// <summary>What a step must wait for.</summary>
-/// <param name="IsOver">Whether it may happen now.</param>
-/// <param name="What">What is waited for, as the end of the sentence “T1 waits for …”.</param>
+/// <summary>The condition that a step must wait for.</summary>
+/// <param name="IsOver">Whether the step may happen now.</param>
+/// <param name="What">The end of the sentence “T1 waits for …”.</param>
 internal sealed record Wait(Func<bool> IsOver, Func<string> What);
 
 /// <summary>
-/// What a thread is about to do. When its turn comes it happens, and the thread's code runs on to
-/// its next step.
+/// A thread's next step. When its turn comes, the step happens, and the thread's code runs up to
+/// the following step.
 /// </summary>
 internal abstract class ThreadStep(GroupThread thread, string what, SharedObject? on, bool changes, Wait? wait)
     : SimEvent
@@ -47,7 +45,7 @@ internal abstract class ThreadStep(GroupThread thread, string what, SharedObject
 
     public string What => what;
 
-    /// <summary>For how long the thread sleeps first.</summary>
+    /// <summary>The time that the thread sleeps before the step.</summary>
     public TimeSpan Sleep { get; init; }
 
     public bool MayHappen => wait is null || wait.IsOver();
@@ -66,16 +64,16 @@ internal abstract class ThreadStep(GroupThread thread, string what, SharedObject
         other is ThreadStep step && step.Due == Due && step.Thread != thread
         && !thread.IsMain && !step.Thread.IsMain && !step.Touches(on, changes);
 
-    /// <summary>Does it, and says what came of it: a value that was read, say.</summary>
+    /// <summary>Performs the step, and returns its result, such as a value that was read.</summary>
     public abstract object? Act();
 
-    /// <summary>Lets the thread's code run on.</summary>
+    /// <summary>Resumes the thread's code.</summary>
     public abstract void GoOn();
 
     private bool Touches(SharedObject? other, bool isChange) => on is not null && on == other && (changes || isChange);
 }
 
-/// <summary>The same, with what the thread is told.</summary>
+/// <summary>A step that returns a result to its thread.</summary>
 internal sealed class ThreadStep<T>(
     GroupThread thread, string what, SharedObject? on, Func<GroupThread, T> effect, bool changes, Wait? wait)
     : ThreadStep(thread, what, on, changes, wait)
@@ -94,7 +92,7 @@ internal sealed class ThreadStep<T>(
         }
         catch (Exception exception)
         {
-            // It belongs to the thread's code, which may catch it.
+            // The exception is rethrown in the thread's code, which may catch it.
             _exception = exception;
             return exception.Message;
         }

@@ -1,14 +1,14 @@
 namespace Workbook.Threads;
 
 /// <summary>
-/// How many steps of each thread are known to have happened before now (Lamport 1978; Fidge and
-/// Mattern 1988).
+/// Counts, for each thread, the steps that are known to have happened before now (Lamport 1978;
+/// Fidge and Mattern 1988).
 /// </summary>
 internal sealed class VectorClock
 {
     private int[] _steps = [];
 
-    /// <summary>How many steps of that thread are known.</summary>
+    /// <summary>The number of known steps of that thread.</summary>
     public int this[int thread] => thread < _steps.Length ? _steps[thread] : 0;
 
     /// <summary>The thread itself takes a step.</summary>
@@ -19,7 +19,7 @@ internal sealed class VectorClock
     }
 
     /// <summary>
-    /// All that the other knows is known here, too: what hands it over happened before.
+    /// Merges the other clock into this one, so every step that it knows happened before now.
     /// </summary>
     public void Learn(VectorClock other)
     {
@@ -28,7 +28,7 @@ internal sealed class VectorClock
             _steps[thread] = Math.Max(_steps[thread], other._steps[thread]);
     }
 
-    /// <summary>What is known now, to be handed over later.</summary>
+    /// <summary>A snapshot of the clock, to be merged into another clock later.</summary>
     public VectorClock Copy() => new() { _steps = [.. _steps] };
 
     private void Grow(int length)

@@ -35,7 +35,7 @@ public sealed class Web : IEnumerable<string>
         private set;
     }
 
-    /// <summary>Adds a page, or more links to one that there is.</summary>
+    /// <summary>Adds a page, or adds more links to an existing page.</summary>
     public void Add(string page, params string[] links)
     {
         First = _links.Count == 0 ? page : First;
@@ -46,8 +46,8 @@ public sealed class Web : IEnumerable<string>
     public IReadOnlyList<string>? Links(string page) => _links.GetValueOrDefault(page);
 
     /// <summary>
-    /// All pages that links lead to from the first one on, missing ones too: what a crawler has to
-    /// fetch, once each.
+    /// All pages that can be reached from the first, including missing ones. A crawler must fetch
+    /// each of them once.
     /// </summary>
     public IReadOnlyList<string> Reachable()
     {
@@ -57,7 +57,7 @@ public sealed class Web : IEnumerable<string>
         return found;
     }
 
-    /// <summary>The pages that are there.</summary>
+    /// <summary>The pages that exist.</summary>
     public IEnumerator<string> GetEnumerator() => _links.Keys.GetEnumerator();
 
     IEnumerator IEnumerable.GetEnumerator() => GetEnumerator();

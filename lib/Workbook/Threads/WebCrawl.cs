@@ -22,10 +22,10 @@ public enum CrawlStyle
 }
 
 /// <summary>The result of a crawl.</summary>
-/// <param name="Style">How it was done.</param>
-/// <param name="Fetches">How many pages were fetched, each as often as it was.</param>
-/// <param name="Time">How long it took, in virtual time, to the millisecond.</param>
-/// <param name="Threads">How many threads there were, the main thread too.</param>
+/// <param name="Style">The crawler that was used.</param>
+/// <param name="Fetches">The number of fetches, including repeated ones.</param>
+/// <param name="Time">The crawl's length in virtual time, to the millisecond.</param>
+/// <param name="Threads">The number of threads, including the main thread.</param>
 public sealed record CrawlRun(CrawlStyle Style, int Fetches, TimeSpan Time, int Threads);
 
 /// <summary>
@@ -44,11 +44,11 @@ public sealed class WebCrawl
     private readonly Channel<IReadOnlyList<string>> _lists;
 
     /// <summary>A crawl that has not begun.</summary>
-    /// <param name="web">What is crawled.</param>
-    /// <param name="style">How.</param>
+    /// <param name="web">The pages to crawl.</param>
+    /// <param name="style">The crawler to use.</param>
     /// <param name="seed">Decides which thread is next. 1 when left out.</param>
     /// <param name="rules">The precautions; all when left out.</param>
-    /// <param name="pageTime">How long a fetch takes; 100 ms when left out.</param>
+    /// <param name="pageTime">The time per fetch; 100 ms when left out.</param>
     public WebCrawl(
         Web web,
         CrawlStyle style = CrawlStyle.Mutex,
@@ -66,7 +66,7 @@ public sealed class WebCrawl
     /// <summary>The threads of the crawl.</summary>
     public ThreadGroup Threads { get; }
 
-    /// <summary>The pages that were fetched, in order, each as often as it was.</summary>
+    /// <summary>The fetched pages in order, including repeats.</summary>
     public IReadOnlyList<string> Fetches => _fetches;
 
     /// <summary>Crawls a web in each style.</summary>
@@ -74,7 +74,7 @@ public sealed class WebCrawl
         [.. Enum.GetValues<CrawlStyle>().Select(style => new WebCrawl(web, style).Run())];
 
     /// <summary>Runs the crawl.</summary>
-    /// <exception cref="SimulationException">Nobody can go on.</exception>
+    /// <exception cref="SimulationException">The threads are deadlocked.</exception>
     public CrawlRun Run()
     {
         Threads.Run(Main);
@@ -85,7 +85,9 @@ public sealed class WebCrawl
             Threads.Threads.Count);
     }
 
-    /// <summary>Crawls as a scene that can be explored: every page is to be fetched once.</summary>
+    /// <summary>
+    /// Runs the crawl as a scene that can be explored. Every page must be fetched exactly once.
+    /// </summary>
     public SceneRun Play()
     {
         var played = Threads.Play(ThreadGuarantees.EachPageOnce, Wrong, Main);
@@ -143,7 +145,8 @@ public sealed class WebCrawl
 
     private async Task ConcurrentChannel(string url)
     {
-        // Sent by a thread of its own: a sender waits for a receiver, and that is this one.
+        // A separate thread sends the first list, because a sender waits for a receiver, and this
+        // thread is the only receiver.
         Threads.Go("first", () => _lists.Send([url]));
         var known = new HashSet<string>();
         for (var workers = 1; workers > 0; workers--)

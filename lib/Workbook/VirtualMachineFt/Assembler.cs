@@ -3,16 +3,16 @@ using System.Globalization;
 namespace Workbook.VirtualMachineFt;
 
 /// <summary>
-/// Makes a program of its text: first places for all labels, then the instructions. What it cannot
-/// read it tells with the line.
+/// Turns text into a program in two passes: the first places all labels, and the second reads the
+/// instructions. Each error names its line.
 /// </summary>
 internal sealed class Assembler(string text)
 {
     private const string Data = "word";
 
     /// <summary>
-    /// Of each instruction what follows its name: r a register, x a register or a number, m a place
-    /// in memory, l a label.
+    /// The operands of each instruction: r is a register, x a register or a number, m a memory
+    /// address, and l a label.
     /// </summary>
     private static readonly Dictionary<string, (Op Op, string Operands)> Known = new()
     {
@@ -61,7 +61,7 @@ internal sealed class Assembler(string text)
         _line = _lastLabel;
         if (_labels.FirstOrDefault(label => label.Value == _instructions.Count) is { Key: { } last })
             throw Wrong($"nothing follows the label “{last}”");
-        Instruction[] code = [.. _instructions.Select(one => ReadInstruction(one.Words, one.Line))];
+        Instruction[] code = [.. _instructions.Select(instruction => ReadInstruction(instruction.Words, instruction.Line))];
         var words = new int[Cpu.MemorySize + Cpu.RegisterCount + _constants.Count];
         _own.CopyTo(words);
         _constants.CopyTo(words, Cpu.MemorySize + Cpu.RegisterCount);
@@ -129,7 +129,8 @@ internal sealed class Assembler(string text)
     }
 
     /// <summary>
-    /// A place in memory: numbers and names, added up, and at most one register: <c>last+e</c>.
+    /// Parses a memory address: a sum of numbers, names and at most one register, such as
+    /// <c>last+e</c>.
     /// </summary>
     private (int Place, int Index) Memory(string word)
     {
@@ -164,7 +165,7 @@ internal sealed class Assembler(string text)
     private string Labels() => _labels.Count == 0 ? "there are none" : $"there are {string.Join(", ", _labels.Keys)}";
 
     private static string Operands(string operands) =>
-        operands.Length == 0 ? "nothing" : string.Join(" and ", operands.Select(one => one switch
+        operands.Length == 0 ? "nothing" : string.Join(" and ", operands.Select(kind => kind switch
         {
             'r' => "a register",
             'x' => "a register or a number",

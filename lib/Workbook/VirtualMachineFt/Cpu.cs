@@ -2,27 +2,31 @@ using System.Runtime.CompilerServices;
 
 namespace Workbook.VirtualMachineFt;
 
-/// <summary>Why a machine stopped executing.</summary>
+/// <summary>The reason why a machine stopped executing.</summary>
 public enum CpuStop
 {
-    /// <summary>It has executed as many instructions as it was to.</summary>
+    /// <summary>It has executed the requested number of instructions.</summary>
     Reached,
 
-    /// <summary>It stands at a <c>wait</c> that does not let it pass yet.</summary>
+    /// <summary>
+    /// It is blocked until an interrupt has been handled or its disk operation has ended.
+    /// </summary>
     Waits,
 
     /// <summary>
-    /// It stands before an instruction that asks the world outside: <c>clock</c>, <c>send</c>,
-    /// <c>read</c>, <c>write</c>.
+    /// Its next instruction needs the outside world: <c>clock</c>, <c>send</c>, <c>read</c> or
+    /// <c>write</c>.
     /// </summary>
     AsksOutside,
 }
 
-/// <summary>A disk operation under way; part of the machine's state.</summary>
-/// <param name="At">How many instructions the machine had executed when it began: later operations
-/// have higher numbers.</param>
-/// <param name="Block">Which block.</param>
-/// <param name="Words">What is to be written; null for a read.</param>
+/// <summary>A disk operation in progress. It is part of the machine's state.</summary>
+/// <param name="At">
+/// The machine's instruction count when the operation began, so later operations have higher
+/// numbers.
+/// </param>
+/// <param name="Block">The block's number.</param>
+/// <param name="Words">The words to write; null for a read.</param>
 public sealed record DiskOperation(long At, int Block, IReadOnlyList<int>? Words);
 
 /// <summary>
@@ -34,8 +38,8 @@ public sealed record DiskOperation(long At, int Block, IReadOnlyList<int>? Words
 public sealed class Cpu
 {
     /// <summary>
-    /// Where in memory the words of a packet that came in stand, those of one to go out, and a disk
-    /// block: 8 words each.
+    /// The memory addresses of the incoming packet, the outgoing packet and the disk block. Each
+    /// has 8 words.
     /// </summary>
     public const int PacketIn = 16, PacketOut = 24, DiskBlock = 32;
 
@@ -43,8 +47,8 @@ public sealed class Cpu
 
     private readonly Instruction[] _code;
 
-    // Memory, then the registers, then the program's constants: so every operand is a place in one
-    // array.
+    // One array holds the memory, then the registers, then the program's constants, so every
+    // operand is an index into it.
     private readonly int[] _words;
     private int _pc;
     private int _back;
@@ -61,34 +65,35 @@ public sealed class Cpu
         (Executed, Ticks, Busy) = (other.Executed, other.Ticks, other.Busy);
     }
 
-    /// <summary>What it executes.</summary>
+    /// <summary>The program that the machine executes.</summary>
     public GuestProgram Program { get; }
 
-    /// <summary>How many instructions it has executed; waiting is none.</summary>
+    /// <summary>The number of instructions executed so far. Waiting does not count.</summary>
     public long Executed { get; private set; }
 
-    /// <summary>How many timer interrupts it has taken.</summary>
+    /// <summary>The number of timer interrupts taken so far.</summary>
     public long Ticks { get; private set; }
 
     /// <summary>
-    /// Whether it is in an interrupt's handler; no other interrupt comes until it returns.
+    /// Whether the machine is in an interrupt handler. Other interrupts wait until the handler
+    /// returns.
     /// </summary>
     public bool InHandler { get; private set; }
 
-    /// <summary>The disk operation under way; null when there is none.</summary>
+    /// <summary>The disk operation in progress; null when there is none.</summary>
     public DiskOperation? Busy { get; private set; }
 
-    /// <summary>Whether it can do nothing before its disk operation has ended.</summary>
+    /// <summary>Whether the machine is blocked until its disk operation ends.</summary>
     public bool WaitsForDisk =>
         Busy is not null && (Next.Op is Op.Read or Op.Write || (Next.Op == Op.Wait && InHandler));
 
-    /// <summary>What it executes next.</summary>
+    /// <summary>The next instruction.</summary>
     internal Instruction Next => _code[_pc];
 
     /// <summary>Its memory and its registers.</summary>
     internal ReadOnlySpan<int> Words => _words.AsSpan(0, MemorySize + RegisterCount);
 
-    /// <summary>The same machine once more, at the same instruction.</summary>
+    /// <summary>Copies the machine at its current instruction.</summary>
     public Cpu Copy() => new(this);
 
     /// <summary>
@@ -128,8 +133,8 @@ public sealed class Cpu
     }
 
     /// <summary>
-    /// The same where nobody listens: what it sends is lost, and its disk operations begin in its
-    /// own mind only. It stops before a <c>clock</c>.
+    /// Runs like <see cref="Run"/>, but discards all output: packets are dropped, and disk
+    /// operations never reach a disk. It stops before a <c>clock</c>.
     /// </summary>
     public CpuStop RunUnheard(long until)
     {
@@ -138,10 +143,15 @@ public sealed class Cpu
         return stop;
     }
 
-    /// <summary>Executes the <c>send</c>, <c>read</c> or <c>write</c> that it stands at.</summary>
-    /// <returns>The packet that leaves; null for a disk operation, which is <see cref="Busy"/> from
-    /// now on.</returns>
-    /// <exception cref="InvalidOperationException">It stands at something else.</exception>
+    /// <summary>
+    /// Executes the next instruction, which must be <c>send</c>, <c>read</c> or <c>write</c>.
+    /// </summary>
+    /// <returns>
+    /// The outgoing packet; null for a disk operation, which is then in <see cref="Busy"/>.
+    /// </returns>
+    /// <exception cref="InvalidOperationException">
+    /// The next instruction is of another kind.
+    /// </exception>
     public IReadOnlyList<int>? Ask()
     {
         var next = Next;
@@ -154,7 +164,7 @@ public sealed class Cpu
         return next.Op == Op.Send ? Eight(PacketOut) : null;
     }
 
-    /// <summary>Whether what an entry of the log says can happen right here.</summary>
+    /// <summary>Whether the log entry's event can happen at the current instruction.</summary>
     public bool CanTake(LogEntry entry) => entry.Kind switch
     {
         EntryKind.Timer or EntryKind.Packet => !InHandler,
@@ -165,8 +175,8 @@ public sealed class Cpu
     };
 
     /// <summary>
-    /// Takes what comes from outside, between two instructions: an interrupt with its data, the end
-    /// of a disk operation, the time.
+    /// Delivers an input between two instructions: an interrupt with its data, the end of a disk
+    /// operation, or the time.
     /// </summary>
     public void Take(LogEntry entry)
     {
@@ -195,9 +205,7 @@ public sealed class Cpu
         }
     }
 
-    /// <summary>
-    /// What is not the same in two machines: its name, and what it is here and there.
-    /// </summary>
+    /// <summary>The differences between two machines, each with its name and both values.</summary>
     internal IEnumerable<(string Name, string Here, string There)> DifferencesTo(Cpu other)
     {
         for (var place = 0; place < MemorySize + RegisterCount; place++)

@@ -4,13 +4,13 @@ using Workbook.Sim;
 namespace Workbook.VirtualMachineFt;
 
 /// <summary>
-/// A client. It knows one address; which computer answers there it learns by trying, and from
-/// whoever goes live.
+/// A client of the virtual machine. It finds the computer that serves by trying each in turn, or
+/// from the announcement of a backup that goes live.
 /// </summary>
-/// <param name="number">What programs know it by, from 1.</param>
+/// <param name="number">The number by which programs know the client, from 1.</param>
 /// <param name="servers">The computers, in the order in which it tries them.</param>
-/// <param name="history">Where it writes down what it saw.</param>
-/// <param name="options">How long things take.</param>
+/// <param name="history">The recorder for the client's requests and answers.</param>
+/// <param name="options">The timeouts.</param>
 public sealed class FtClient(int number, IReadOnlyList<NodeId> servers, HistoryRecorder history, FtOptions options)
     : Process
 {
@@ -22,7 +22,7 @@ public sealed class FtClient(int number, IReadOnlyList<NodeId> servers, HistoryR
     private TaskCompletionSource _answered = new();
     private Alarm? _retry;
 
-    /// <summary>How many requests it has made.</summary>
+    /// <summary>The number of requests since the client booted.</summary>
     public int Requests { get; private set; }
 
     /// <summary>Whether it waits for an answer.</summary>
@@ -31,26 +31,27 @@ public sealed class FtClient(int number, IReadOnlyList<NodeId> servers, HistoryR
     /// <summary>The last answer.</summary>
     public int Answer { get; private set; }
 
-    /// <summary>How often it was answered what it knew already.</summary>
+    /// <summary>The number of duplicate answers that the client has dropped.</summary>
     public int Repeated { get; private set; }
 
     /// <summary>
-    /// Makes a request, and sends it again until it is answered. One at a time: while it waits
-    /// nothing happens.
+    /// Sends a request, and resends it until it is answered. The call does nothing while an earlier
+    /// request is still open.
     /// </summary>
-    /// <param name="data">What it says besides its number and the request's; at most 6
-    /// words.</param>
+    /// <param name="data">
+    /// The words that follow the client's number and the request's number; at most 6.
+    /// </param>
     public void Ask(params IReadOnlyList<int> data)
     {
         if (IsWaiting) return;
 
-        // Programs remember the number of a client's last request. Numbers go on after a reboot, or
-        // the next request would be taken for an old one.
+        // Programs remember the number of a client's last request. Numbers keep growing after a
+        // reboot, or the next request would look like a duplicate.
         Begin("increment", [number, ((int)(Incarnation - 1) * RequestsPerBoot) + ++Requests, .. data]);
     }
 
     /// <summary>
-    /// Makes a request as soon as the one before is answered, and waits for the answer.
+    /// Makes a request as soon as the previous one is answered, and waits for the answer.
     /// </summary>
     public async Task<int> Request()
     {
@@ -61,8 +62,8 @@ public sealed class FtClient(int number, IReadOnlyList<NodeId> servers, HistoryR
     }
 
     /// <summary>
-    /// Sends its last request again, as if it had not heard the answer, which must be the same.
-    /// Null when it has made none since it booted.
+    /// Resends the last request, as if its answer had been lost. The answer must be the same.
+    /// Returns null if the client has made no request since it booted.
     /// </summary>
     public async Task<int?> Repeat()
     {
@@ -104,8 +105,8 @@ public sealed class FtClient(int number, IReadOnlyList<NodeId> servers, HistoryR
         var asked = _server;
         _retry = After(options.RetryAfter, () =>
         {
-            // Nobody answers there: the next one, unless another has said meanwhile that the
-            // address is its own.
+            // No answer came. Try the next computer, unless another has advertised itself
+            // meanwhile.
             if (_server == asked) _server = servers[(servers.ToList().IndexOf(asked) + 1) % servers.Count];
             Try();
         });
@@ -113,12 +114,12 @@ public sealed class FtClient(int number, IReadOnlyList<NodeId> servers, HistoryR
 }
 
 /// <summary>
-/// A request that a client will make, unless it still waits for another's answer then. A smaller
-/// run may do without it.
+/// A request that a client will make, unless it is still waiting for an earlier answer. Shrinking a
+/// run may remove it.
 /// </summary>
-/// <param name="At">When.</param>
-/// <param name="Client">Who.</param>
-/// <param name="Data">What it says besides.</param>
+/// <param name="At">The time of the request.</param>
+/// <param name="Client">The client that asks.</param>
+/// <param name="Data">The request's further words.</param>
 public sealed record PlannedPacket(TimeSpan At, NodeId Client, params IReadOnlyList<int> Data) : PlannedFault(At)
 {
     internal override void Apply(Simulation run) => run.Tell<FtClient>(Client, client => client.Ask(Data));

@@ -27,18 +27,21 @@ public sealed class FtCluster : Cluster<FtCluster>
     private bool _isDivergenceDrawn;
 
     /// <summary>
-    /// Boots computers s1 (the primary), s2 (its backup) and more as spares, the shared disk, and
-    /// clients c1, c2…, at virtual time 0.
+    /// Boots the computers, the shared disk and clients c1, c2…, at virtual time 0. s1 is the
+    /// primary, s2 is its backup, and the others are spares.
     /// </summary>
-    /// <param name="program">What the virtual machine executes; <see cref="Programs.Counter"/> when
-    /// left out.</param>
-    /// <param name="seed">Decides every draw of the run. 1 when left out.</param>
+    /// <param name="program">
+    /// The virtual machine's program; <see cref="Programs.Counter"/> when left out.
+    /// </param>
+    /// <param name="seed">The seed for every random choice of the run; 1 when left out.</param>
     /// <param name="rules">The precautions.</param>
-    /// <param name="options">How long things take.</param>
-    /// <param name="servers">How many computers, 2 or more.</param>
-    /// <param name="clients">How many clients, 1 to 4.</param>
-    /// <param name="network">How messages travel; when left out, about 1 ms each, in order, and
-    /// without losses.</param>
+    /// <param name="options">The timeouts and speeds.</param>
+    /// <param name="servers">The number of computers, 2 or more.</param>
+    /// <param name="clients">The number of clients, 1 to 4.</param>
+    /// <param name="network">
+    /// The network's behaviour. When left out, messages take about 1 ms, arrive in order, and are
+    /// never lost.
+    /// </param>
     public FtCluster(
         GuestProgram? program = null, Schedule? seed = null, FtRules? rules = null, FtOptions? options = null,
         int servers = 2, int clients = 2, NetworkOptions? network = null)
@@ -61,7 +64,7 @@ public sealed class FtCluster : Cluster<FtCluster>
 
         for (var number = 0; number < servers; number++)
         {
-            // Whoever boots again has nothing.
+            // A computer that reboots has lost its virtual machine, so it becomes a spare.
             var begins = number switch { 0 => FtRole.Primary, 1 => FtRole.Backup, _ => FtRole.Spare };
             Run.Add(_servers[number], () =>
             {
@@ -76,40 +79,40 @@ public sealed class FtCluster : Cluster<FtCluster>
         Recorder = FtPictures.Record(this);
     }
 
-    /// <summary>What the virtual machine executes.</summary>
+    /// <summary>The program that the virtual machine executes.</summary>
     public GuestProgram Program { get; }
 
     /// <summary>The computers.</summary>
     public IReadOnlyList<NodeId> Servers => _servers;
 
     /// <summary>The computer that answers clients.</summary>
-    /// <exception cref="InvalidOperationException">None does.</exception>
-    public NodeId Primary => Up.FirstOrDefault(one => one.Serves)?.Self
+    /// <exception cref="InvalidOperationException">No computer serves at the moment.</exception>
+    public NodeId Primary => Up.FirstOrDefault(server => server.Serves)?.Self
         ?? throw new InvalidOperationException("Nobody serves at the moment; run on until a backup has taken over.");
 
-    /// <summary>What clients did and saw so far.</summary>
+    /// <summary>The clients' requests and answers so far.</summary>
     public History History => _history.ToHistory();
 
     /// <summary>
-    /// What all machines were given, a tape for each side of each pair, also of computers that are
-    /// down.
+    /// The inputs of all machines: one tape for each side of each pair, including computers that
+    /// are down.
     /// </summary>
-    public IEnumerable<Tape> Tapes => _booted.SelectMany(one => one.Tapes);
+    public IEnumerable<Tape> Tapes => _booted.SelectMany(server => server.Tapes);
 
     /// <summary>
-    /// Where the two machines of a pair part, in a sentence; null while they are one.
+    /// A sentence that says where primary and backup first diverge; null while they are identical.
     /// </summary>
     public string? FirstDifference => FtJudge.LockStep(Tapes)?.Sentence;
 
     private IEnumerable<Hypervisor> Up => _servers.Select(server => Run[server].Process).OfType<Hypervisor>();
 
-    /// <summary>The virtual machine's side on that computer, which must be up.</summary>
+    /// <summary>The hypervisor on that computer, which must be up.</summary>
     public Hypervisor this[NodeId server] => Run.Process<Hypervisor>(server);
 
     /// <summary>Sends a request from a client, and runs until the answer arrives.</summary>
     /// <param name="client">The client, from 1.</param>
-    /// <param name="data">What it says besides; at most 6 words.</param>
-    /// <returns>What it is told.</returns>
+    /// <param name="data">The request's further words; at most 6.</param>
+    /// <returns>The answer.</returns>
     /// <exception cref="TimeoutException">There was no answer in 10 s of virtual time.</exception>
     public int Request(int client = 1, params IReadOnlyList<int> data)
     {
@@ -120,7 +123,7 @@ public sealed class FtCluster : Cluster<FtCluster>
                 $"Besides who asks and the request's number a packet has {Cpu.PacketSize - 2} words; {data.Count} are too many.");
 
         var asking = Run.Process<FtClient>(_clients[client - 1]);
-        Run.Tell<FtClient>(_clients[client - 1], one => one.Ask(data));
+        Run.Tell<FtClient>(_clients[client - 1], process => process.Ask(data));
         if (Run.RunUntil(() => !asking.IsWaiting, Longest)) return asking.Answer;
         throw new TimeoutException(
             $"c{client} had no answer in {Longest.TotalSeconds:0} s: does a computer serve that it can reach, and does the program answer? It still waits.");
@@ -129,19 +132,20 @@ public sealed class FtCluster : Cluster<FtCluster>
     /// <summary>
     /// Reboots the computers that are down, and runs until the server has a backup again.
     /// </summary>
-    /// <exception cref="TimeoutException">Nobody serves, or no spare can be reached, for 10 s of
-    /// virtual time.</exception>
+    /// <exception cref="TimeoutException">
+    /// For 10 s of virtual time, no computer serves or no spare can be reached.
+    /// </exception>
     public FtCluster AddBackup()
     {
         foreach (var server in _servers) Restart(server);
-        return Run.RunUntil(() => Up.Any(one => one.Role == FtRole.Backup), Longest) ? this
+        return Run.RunUntil(() => Up.Any(server => server.Role == FtRole.Backup), Longest) ? this
             : throw new TimeoutException(
                 $"There is no backup after {Longest.TotalSeconds:0} s. A spare has nothing: somebody must serve whose machine it can copy.");
     }
 
     /// <summary>
-    /// The end of a scene that is drawn: what was planned is over, the network is whole, and
-    /// whoever is down stays so. Every client must be answered in two seconds.
+    /// Ends a scene that is drawn: waits for the planned faults and heals the network, but restarts
+    /// no computer. Every client must get its answer within two seconds.
     /// </summary>
     internal FtCluster EndAsItIs()
     {
@@ -152,7 +156,7 @@ public sealed class FtCluster : Cluster<FtCluster>
     }
 
     /// <summary>
-    /// In the end every client asks once more: a count that was forgotten shows in the next number.
+    /// In the end every client asks once more, because a lost count shows in the next number.
     /// </summary>
     public override FtCluster EndInPeace()
     {
@@ -163,12 +167,15 @@ public sealed class FtCluster : Cluster<FtCluster>
         return this;
     }
 
-    /// <summary>One line a computer.</summary>
+    /// <summary>One line per computer.</summary>
     public override string ToString() =>
         string.Join("\n", _servers.Select(server => Run[server] is { IsUp: true, Process: { } up } ? $"{up}"
             : $"{server}, down{(Run[server].Halted is { } why ? $": {why}" : "")}"));
 
-    /// <summary>What clients saw says more than what is inside, and it comes first.</summary>
+    /// <summary>
+    /// Checks the clients' history first, because a wrong answer explains more than a difference in
+    /// memory.
+    /// </summary>
     protected override SceneRun Judged(SceneRun played)
     {
         var wrong = Program.Promise(History) ?? FtJudge.LockStep(Tapes) ?? played.Broken;

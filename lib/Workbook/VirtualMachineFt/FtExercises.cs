@@ -102,7 +102,7 @@ public static class FtExercises
                 $"{inARow} lost heartbeats in a row cause a false alarm, which happens {alarms:0.##} times an hour."));
     }
 
-    /// <summary>One client draws; what is wrong, or null.</summary>
+    /// <summary>Lets one client draw a ticket. Returns the mistake, or null.</summary>
     private static string? Draw(GuestProgram program, int book, int client, Rng random)
     {
         var cpu = new Cpu(program);

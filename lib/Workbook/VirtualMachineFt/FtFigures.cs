@@ -9,12 +9,14 @@ public static class FtFigures
     private const string Paper = "VMware FT (OSR 2010)";
 
     /// <summary>
-    /// Bits that are under way in one round trip of a TCP connection: a window of 64 KB, which the
-    /// paper does not give and is assumed.
+    /// The bits in flight during one round trip of a TCP connection. The paper gives no window
+    /// size, so we assume 64 KB.
     /// </summary>
     private const double Window = 64 * 1024 * 8;
 
-    /// <summary>How long a client waits for its answer, with and without the Output Rule.</summary>
+    /// <summary>
+    /// Measures a client's wait for its answer, with and without the Output Rule.
+    /// </summary>
     public static Table OutputDelay()
     {
         (string Network, int Ping, FtRules Rules)[] rows =
@@ -43,7 +45,7 @@ public static class FtFigures
     }
 
     /// <summary>
-    /// Table 2: how fast a virtual machine sends and receives over a 1 Gbit/s link.
+    /// Table 2: the rates at which a virtual machine sends and receives over a 1 Gbit/s link.
     /// </summary>
     public static Comparison Table2()
     {
@@ -68,7 +70,7 @@ public static class FtFigures
     }
 
     /// <summary>
-    /// How long a failover takes when the backup runs at half the primary's speed.
+    /// Measures the length of a failover when the backup runs at half the primary's speed.
     /// </summary>
     public static Figure TimeWithoutServer()
     {
@@ -104,7 +106,7 @@ public static class FtFigures
             .YAxis("sent per second", "bytes", log: true);
     }
 
-    /// <summary>What it costs not to slow the primary down, in a sentence.</summary>
+    /// <summary>A sentence on the cost of never slowing the primary down.</summary>
     internal static string CostOfFallingBehind()
     {
         var without = FtRules.All with { SlowPrimary = false };
@@ -115,8 +117,8 @@ public static class FtFigures
     }
 
     /// <summary>
-    /// From the primary's death to the backup that serves: the longer of finding out and of
-    /// catching up.
+    /// The time from the primary's crash until the backup serves. The backup must both detect the
+    /// crash and catch up, and the slower of the two decides.
     /// </summary>
     private static TimeSpan Outage(int after, FtRules rules)
     {

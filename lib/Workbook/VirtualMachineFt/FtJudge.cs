@@ -4,7 +4,7 @@ using Workbook.Sim;
 namespace Workbook.VirtualMachineFt;
 
 /// <summary>
-/// What is wrong with a run: with what clients were told, or with two machines that should be one.
+/// Checks a run: the answers that clients got, and the states of primary and backup.
 /// </summary>
 public static class FtJudge
 {
@@ -53,7 +53,7 @@ public static class FtJudge
             [.. history.Operations.Where(operation => operation.Function == function)];
     }
 
-    /// <summary>Homework is marked once: a student who asks again is told the same.</summary>
+    /// <summary>Homework is graded once, so a student who asks again gets the same grade.</summary>
     public static Violation? SaysTheSame(History history)
     {
         foreach (var client in history.Operations.Where(operation => operation.Outcome == Outcome.Ok)
@@ -68,12 +68,12 @@ public static class FtJudge
         return null;
     }
 
-    /// <summary>The two machines of a pair are the same after the same instruction.</summary>
+    /// <summary>Primary and backup are in the same state after the same instruction.</summary>
     public static Violation? LockStep(IEnumerable<Tape> tapes)
     {
         foreach (var pair in tapes.GroupBy(tape => tape.Pair))
         {
-            if (pair.ToList() is [var one, var other] && one.PartsFrom(other) is { } parts)
+            if (pair.ToList() is [var first, var other] && first.PartsFrom(other) is { } parts)
                 return new(Replay, parts);
         }
 

@@ -17,7 +17,9 @@ public static class FtPictures
     /// </summary>
     /// <param name="pair">The computers.</param>
     /// <param name="first">Inputs before this instruction are skipped.</param>
-    /// <exception cref="ArgumentException">One of the machines has not come that far.</exception>
+    /// <exception cref="ArgumentException">
+    /// One of the machines has not reached that instruction.
+    /// </exception>
     public static Story LockStep(this FtCluster pair, long first = 0)
     {
         var sides = Sides(pair);
@@ -49,9 +51,10 @@ public static class FtPictures
     /// Gives a machine a packet, and shows each instruction that it executes until it waits. The
     /// table lists at most 100 instructions, each with the changes it made.
     /// </summary>
-    /// <param name="cpu">The machine, which goes on.</param>
-    /// <param name="packet">The packet's words: the client, the number of its request, and what it
-    /// says.</param>
+    /// <param name="cpu">The machine. This call advances it.</param>
+    /// <param name="packet">
+    /// The packet's words: the client's number, the request's number, and any data.
+    /// </param>
     public static Table Steps(this Cpu cpu, params IReadOnlyList<int> packet)
     {
         var rows = new List<(long Number, string Instruction, string Changed)>();
@@ -63,9 +66,9 @@ public static class FtPictures
             var (before, next) = (cpu.Copy(), cpu.Next);
             if (cpu.RunUnheard(cpu.Executed + 1) != CpuStop.Reached) break;
             var changes = before.DifferencesTo(cpu)
-                .Where(one => !one.Name.StartsWith("the ", StringComparison.Ordinal));
+                .Where(change => !change.Name.StartsWith("the ", StringComparison.Ordinal));
             var leaves = string.Join(' ', cpu.Words.Slice(Cpu.PacketOut, 3).ToArray());
-            var changed = string.Join(", ", changes.Select(one => $"{one.Name}: {one.Here} → {one.There}"));
+            var changed = string.Join(", ", changes.Select(change => $"{change.Name}: {change.Here} → {change.There}"));
             rows.Add((cpu.Executed, next.Text, next.Op == Op.Send ? $"a packet leaves: {leaves}" : changed));
         }
 
@@ -86,7 +89,7 @@ public static class FtPictures
         ("data", entry => string.Join(' ', entry.Data)));
 
     /// <summary>
-    /// Records a run for stepping through it event by event; null where less than the whole run is
+    /// Records a run so that a reader can step through it. Returns null unless the whole trace is
     /// kept.
     /// </summary>
     internal static ReplayRecorder? Record(FtCluster pair) =>
@@ -106,7 +109,9 @@ public static class FtPictures
                 _ => [],
             }).Landmark("role", "role");
 
-    /// <summary>Both processors, from the first input that only one of them took.</summary>
+    /// <summary>
+    /// Draws both processors, starting at the first input that only one of them took.
+    /// </summary>
     internal static IReadOnlyList<StoryFrame> Divergence(FtCluster pair)
     {
         var inputs = Sides(pair).SelectMany(side => side.Entries).Where(entry => entry.Kind != EntryKind.Output);

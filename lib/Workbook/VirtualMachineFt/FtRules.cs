@@ -3,43 +3,43 @@ using Workbook.Sim;
 
 namespace Workbook.VirtualMachineFt;
 
-/// <summary>How long things take.</summary>
+/// <summary>The timeouts, speeds and buffer size of a pair.</summary>
 public sealed record FtOptions
 {
     /// <summary>
-    /// After how long without a word the other side counts as dead. The paper waits some seconds.
+    /// The failure timeout: after this much silence, the other side is presumed dead. The paper
+    /// waits a few seconds.
     /// </summary>
     public TimeSpan Silence { get; init; } = 1.Seconds();
 
-    /// <summary>How often each side of a pair says that it lives.</summary>
+    /// <summary>The interval between heartbeats, on both sides of a pair.</summary>
     public TimeSpan Heartbeat { get; init; } = 50.Milliseconds();
 
-    /// <summary>After how long a client asks again.</summary>
+    /// <summary>The time after which a client resends its request.</summary>
     public TimeSpan RetryAfter { get; init; } = 200.Milliseconds();
 
     /// <summary>
-    /// After how long entries without an acknowledgement are sent again; then after twice as long,
-    /// and so on.
+    /// The time after which unacknowledged entries are resent. It doubles with each try.
     /// </summary>
     public TimeSpan ResendAfter { get; init; } = 5.Milliseconds();
 
-    /// <summary>The time from tick to tick.</summary>
+    /// <summary>The interval between timer interrupts.</summary>
     public TimeSpan Tick { get; init; } = 10.Milliseconds();
 
     /// <summary>
-    /// How many entries may wait for an acknowledgement before the guest stands still (§3.2).
+    /// The guest pauses when this many entries wait for an acknowledgement (§3.2).
     /// </summary>
     public int LogBuffer { get; init; } = 1000;
 
     /// <summary>
-    /// How fast a backup executes, from above 0 to 1; 1 is as fast as the primary.
+    /// The backup's speed as a fraction of the primary's: above 0, and at most 1.
     /// </summary>
     public double BackupSpeed { get; init; } = 1;
 
-    /// <summary>How far the backup may be behind before the primary slows down (§3.2).</summary>
+    /// <summary>The primary slows down when the backup lags by more than this (§3.2).</summary>
     public TimeSpan MostLag { get; init; } = 1.Seconds();
 
-    /// <summary>Refuses what cannot work, before anything waits for it.</summary>
+    /// <summary>Rejects settings that cannot work, before a run can hang on them.</summary>
     internal FtOptions Checked()
     {
         (string Name, TimeSpan Time)[] times =
@@ -108,14 +108,14 @@ public sealed record FtRules
     public bool StayBehindLog { get; init; } = true;
 
     /// <summary>
-    /// Whoever goes live first replays all that it has acknowledged (§2.3). Without it that is
-    /// forgotten.
+    /// The backup replays all acknowledged entries before it goes live (§2.3). Without it, the new
+    /// server forgets requests.
     /// </summary>
     public bool ReplayWholeLog { get; init; } = true;
 
     /// <summary>
-    /// Whoever goes live begins again the disk operation whose end it has not seen (§3.4). Without
-    /// it the guest waits for ever.
+    /// A backup that goes live reissues its unfinished disk operation (§3.4). Without it, the guest
+    /// waits forever.
     /// </summary>
     public bool ReissueDisk { get; init; } = true;
 
@@ -132,8 +132,8 @@ public sealed record FtRules
     public bool NumberWrites { get; init; } = true;
 
     /// <summary>
-    /// The primary slows down for a backup that is far behind (§3.2). Without it a take-over takes
-    /// the longer the later it comes.
+    /// The primary slows down for a backup that is far behind (§3.2). Without it, the lag keeps
+    /// growing, and so does the time for a failover.
     /// </summary>
     public bool SlowPrimary { get; init; } = true;
 

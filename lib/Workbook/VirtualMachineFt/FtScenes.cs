@@ -17,7 +17,7 @@ public static class FtScenes
     /// The logging channel is cut, a client sends a request, the primary dies, and then another
     /// client sends a request.
     /// </summary>
-    /// <param name="schedule">Decides the run; a seed is one.</param>
+    /// <param name="schedule">The schedule of the run, or just a seed.</param>
     /// <param name="rules">The precautions.</param>
     public static SceneRun ElevenTwice(Schedule schedule, FtRules? rules = null) =>
         Play(Programs.Counter, schedule, rules,
@@ -53,17 +53,17 @@ public static class FtScenes
     public static SceneRun HalfAPacket(Schedule schedule, FtRules? rules = null)
     {
         var pair = Pair(Programs.Peek, schedule, rules, null, [new PlannedPacket(Draw(schedule, 1, 3), "c1", 42)]);
-        return pair.Play(one => one.RunFor(6.Milliseconds()));
+        return pair.Play(cluster => cluster.RunFor(6.Milliseconds()));
     }
 
     /// <summary>A program that never waits is interrupted by ticks. Nothing fails.</summary>
     /// <inheritdoc cref="ElevenTwice"/>
     public static SceneRun AheadOfTheLog(Schedule schedule, FtRules? rules = null) =>
-        Pair(Programs.Spin, schedule, rules, null, []).Play(one => one.RunFor(35.Milliseconds()));
+        Pair(Programs.Spin, schedule, rules, null, []).Play(cluster => cluster.RunFor(35.Milliseconds()));
 
     /// <summary>
-    /// The backup has half the primary's speed, and an answer stands in the part of the log that it
-    /// has not come to when the primary dies.
+    /// The backup runs at half the primary's speed. The primary dies after it has answered a
+    /// request that the backup has not yet replayed.
     /// </summary>
     /// <inheritdoc cref="ElevenTwice"/>
     public static SceneRun FarBehind(Schedule schedule, FtRules? rules = null) => Play(
@@ -76,7 +76,7 @@ public static class FtScenes
         new CrashFault(Draw(schedule, 10.6, 13), "s1"),
         new PlannedPacket(40.Milliseconds(), "c2"));
 
-    /// <summary>The primary dies while the disk writes for it.</summary>
+    /// <summary>The primary dies during a disk operation.</summary>
     /// <inheritdoc cref="ElevenTwice"/>
     public static SceneRun LostCompletion(Schedule schedule, FtRules? rules = null) => Play(
         Programs.Ledger, schedule, rules, new PlannedPacket(5.Milliseconds(), "c1"),
@@ -97,8 +97,8 @@ public static class FtScenes
     }
 
     /// <summary>
-    /// The primary dies, and a write of its own is still under way to the disk when its backup
-    /// serves.
+    /// The primary dies, and one of its writes is still on the way to the disk when the backup
+    /// takes over.
     /// </summary>
     /// <inheritdoc cref="ElevenTwice"/>
     public static SceneRun OldWrite(Schedule schedule, FtRules? rules = null) => Play(
@@ -120,8 +120,8 @@ public static class FtScenes
         new CrashFault(Draw(schedule, 5, 8), "s1"), new PlannedPacket(200.Milliseconds(), "c2"));
 
     /// <summary>
-    /// Three computers, one trouble after the other: crashes, cuts, messages that are lost, doubled
-    /// or late. Whoever is down comes back as a spare before the next.
+    /// Three computers suffer one fault after another: crashes, cuts, and lost, duplicated or late
+    /// messages. A crashed computer returns as a spare before the next fault.
     /// </summary>
     /// <inheritdoc cref="ElevenTwice"/>
     public static SceneRun Chaos(Schedule schedule, FtRules? rules = null)
@@ -134,7 +134,7 @@ public static class FtScenes
         pair.Run.SometimesInTheEnd("an answer given twice", () => Clients(pair).Any(client => client.Repeated > 0));
         pair.Run.SometimesInTheEnd("a third pair", () => pair.Tapes.Any(tape => tape.Pair >= 3));
         pair.Run.Sometimes("a loser that halts", () => pair.Servers.Any(server => pair.Run[server].Halted is not null));
-        return pair.Play(one => one.EndAsItIs());
+        return pair.Play(cluster => cluster.EndAsItIs());
     }
 
     private static IEnumerable<FtClient> Clients(FtCluster pair) =>
@@ -146,20 +146,20 @@ public static class FtScenes
         for (var round = 0; round < 4; round++)
         {
             var (at, begin) = ((600 * round).Milliseconds(), (600 * round + random.Next(5, 100)).Milliseconds());
-            var (one, other) = (random.Pick(servers), random.Pick(servers));
+            var (victim, other) = (random.Pick(servers), random.Pick(servers));
             if (random.Chance(0.5))
-                yield return new CrashFault(begin, one);
-            else if (random.Chance(0.5) && one != other)
-                yield return new CutFault(begin, 250.Milliseconds(), one, other);
+                yield return new CrashFault(begin, victim);
+            else if (random.Chance(0.5) && victim != other)
+                yield return new CutFault(begin, 250.Milliseconds(), victim, other);
             else
-                yield return new PartitionFault(begin, 250.Milliseconds(), [one]);
+                yield return new PartitionFault(begin, 250.Milliseconds(), [victim]);
             foreach (var server in servers) yield return new RestartFault(at + 450.Milliseconds(), server);
             for (var request = 0; request < 12; request++)
                 yield return new PlannedPacket(at + random.Next(0, 600).Milliseconds(), $"c{random.Next(1, 4)}");
         }
     }
 
-    /// <summary>A moment drawn from the seed, between two given in milliseconds.</summary>
+    /// <summary>A random time between two bounds, which are given in milliseconds.</summary>
     private static TimeSpan Draw(Schedule schedule, double from, double to) =>
         new Rng(schedule.Seed).Fork("moment").Next(from.Milliseconds(), to.Milliseconds());
 
@@ -169,7 +169,7 @@ public static class FtScenes
 
     private static SceneRun Play(
         GuestProgram program, Schedule schedule, FtRules? rules, FtOptions options, params PlannedFault[] planned) =>
-        Pair(program, schedule, rules, options, planned).Play(one => one.EndAsItIs());
+        Pair(program, schedule, rules, options, planned).Play(cluster => cluster.EndAsItIs());
 
     private static FtCluster Pair(
         GuestProgram program, Schedule schedule, FtRules? rules, FtOptions? options, IEnumerable<PlannedFault> planned)

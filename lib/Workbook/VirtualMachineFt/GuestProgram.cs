@@ -23,16 +23,15 @@ internal enum Op
 }
 
 /// <summary>
-/// An instruction: its operands are places in the machine's words, or of the program for a jump.
+/// An instruction. Its operands are indexes into the machine's words, or into the program for a
+/// jump.
 /// </summary>
 internal readonly record struct Instruction(Op Op, int A, int B, int Index, int Line, string Text)
 {
     public override string ToString() => Text;
 }
 
-/// <summary>
-/// A program for <see cref="Cpu"/>, read from text; a text will do wherever one is wanted.
-/// </summary>
+/// <summary>A program for <see cref="Cpu"/>. A string converts to a program implicitly.</summary>
 [TypeFormatterSource]
 public sealed record GuestProgram : IDisplay
 {
@@ -52,25 +51,27 @@ public sealed record GuestProgram : IDisplay
     /// <summary>The program as it was written.</summary>
     public string Text { get; }
 
-    /// <summary>How many instructions it has.</summary>
+    /// <summary>The number of instructions.</summary>
     public int Length => Code.Length;
 
-    /// <summary>What its clients may rely on: what is wrong with what they saw, or null.</summary>
+    /// <summary>
+    /// Checks the clients' history against the program's promise. Returns the violation, or null.
+    /// </summary>
     internal Func<History, Violation?> Promise { get; init; } = _ => null;
 
     internal Instruction[] Code { get; }
 
-    /// <summary>What the machine's words are at first.</summary>
+    /// <summary>The initial values of the machine's words.</summary>
     internal int[] Words { get; }
 
-    /// <summary>The handler of a tick; null when the program ignores them.</summary>
+    /// <summary>The timer interrupt's handler; null when the program ignores ticks.</summary>
     internal int? Timer { get; }
 
-    /// <summary>The handler of a packet; null when the program ignores them.</summary>
+    /// <summary>The packet interrupt's handler; null when the program ignores packets.</summary>
     internal int? Packet { get; }
 
     /// <summary>
-    /// The program's own words by name, each with its place in memory and how many there are.
+    /// The program's variables, each with its name, its address and its number of words.
     /// </summary>
     internal IEnumerable<(string Name, int Place, int Count)> Own
     {
@@ -82,17 +83,21 @@ public sealed record GuestProgram : IDisplay
         }
     }
 
-    /// <summary>Reads a program.</summary>
-    /// <param name="text">A line for each instruction: <c>main: load a value ; a remark</c>. The
-    /// folder's README has them all.</param>
-    /// <exception cref="FormatException">There is an instruction that the machine does not have, a
-    /// jump to nowhere, …: the line and what to do.</exception>
+    /// <summary>Parses a program.</summary>
+    /// <param name="text">
+    /// One instruction per line: <c>main: load a value ; a remark</c>. The folder's README lists
+    /// all instructions.
+    /// </param>
+    /// <exception cref="FormatException">
+    /// The text has an error, such as an unknown instruction or label. The message names the line
+    /// and says what to do.
+    /// </exception>
     public static GuestProgram Parse(string text) => new Assembler(text).Assemble();
 
     public static implicit operator GuestProgram(string text) => Parse(text);
 
     /// <summary>
-    /// A place in the machine's words as a program names it: <c>value</c>, <c>packet+1</c>,
+    /// The program's name for one of the machine's words: <c>value</c>, <c>packet+1</c>,
     /// <c>register a</c>.
     /// </summary>
     internal string NameOf(int place)

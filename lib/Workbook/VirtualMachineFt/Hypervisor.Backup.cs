@@ -2,8 +2,7 @@ using Workbook.Sim;
 
 namespace Workbook.VirtualMachineFt;
 
-// The backup: it does what the log says, at the instruction that the log says, and is never ahead
-// of it.
+// The backup replays each logged event at the logged instruction, and never runs ahead of the log.
 public sealed partial class Hypervisor
 {
     internal const string SkipsLog = "skips the rest of its log";
@@ -13,13 +12,15 @@ public sealed partial class Hypervisor
     private long _received;
     private bool _takesOver;
 
-    /// <summary>How many entries of the log it has not come to yet.</summary>
+    /// <summary>
+    /// The number of log entries that the backup has received but not yet replayed.
+    /// </summary>
     public int Behind => _log.Count;
 
     private void Receive(Clone clone, NodeId from)
     {
-        // An offer of an earlier boot is void: that copy was good once, and entries that followed
-        // it were acknowledged and forgotten.
+        // Ignore a clone that answers an offer from an earlier boot. The entries that followed that
+        // clone may have been acknowledged, and then lost in the crash.
         if (Role == FtRole.Spare && clone.Offer == _offer) Join(FtRole.Backup, clone.Pair, from, clone.Machine.Copy());
         if (Role == FtRole.Backup && clone.Pair == Pair) Acknowledge();
     }
@@ -30,7 +31,8 @@ public sealed partial class Hypervisor
         _heard = Now;
         for (var index = 0; index < entries.Entries.Count; index++)
         {
-            // Only up to the first gap: what is acknowledged is all there.
+            // Accept entries only up to the first gap, so an acknowledgement covers all earlier
+            // entries.
             if (entries.First + index != _received + 1) continue;
             _received++;
             Enter(entries.Entries[index]);
@@ -50,8 +52,8 @@ public sealed partial class Hypervisor
     private void Acknowledge() => Send(_peer, new LogAck(Pair, _received, Guest!.Executed));
 
     /// <summary>
-    /// Gives the guest what the log has for right here. Returns how far it may go then: up to the
-    /// next entry, and not without one (§3.2).
+    /// Gives the guest the entries for its current instruction. Returns the instruction count up to
+    /// which the guest may run: as far as the next entry, and no further if there is none (§3.2).
     /// </summary>
     private long Follow(Cpu guest)
     {
@@ -60,8 +62,8 @@ public sealed partial class Hypervisor
             if (guest.Executed < entry.At) return Math.Min(entry.At, guest.Executed + Stretch);
             if (guest.Executed > entry.At || !guest.CanTake(entry))
             {
-                // Only without one of the rules: this guest is another one than the primary's by
-                // now.
+                // The guest has diverged from the primary's. That can only happen while a rule is
+                // off.
                 Believe(rules != FtRules.All);
                 if (guest.InHandler && entry.Kind is EntryKind.Timer or EntryKind.Packet) return guest.Executed + 1;
                 if (entry.Kind is EntryKind.Clock or EntryKind.Output)
@@ -71,8 +73,8 @@ public sealed partial class Hypervisor
                 }
             }
 
-            // A packet leaves here. Whether it did nobody knows until there is more: whoever takes
-            // over begins right before it, and sends it again.
+            // The primary sends a packet here, but may have crashed first. So the backup stops just
+            // before the send, and sends the packet again if it takes over.
             if (entry.Kind == EntryKind.Output && guest.Next.Op == Op.Send && _log.Count == 1) break;
             _log.Dequeue();
             Take(entry.Kind == EntryKind.Clock && !rules.ReplayClock ? entry with { Data = [Clock] } : entry);
@@ -85,8 +87,8 @@ public sealed partial class Hypervisor
     }
 
     /// <summary>
-    /// It may go live, and does so when it has replayed all that it has acknowledged (§2.3): the
-    /// primary may have acted on it.
+    /// The backup may go live. It first replays all entries that it has acknowledged, because the
+    /// primary may have acted on them (§2.3).
     /// </summary>
     private void TakeOver()
     {

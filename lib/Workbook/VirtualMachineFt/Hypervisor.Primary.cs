@@ -2,8 +2,8 @@ using Workbook.Sim;
 
 namespace Workbook.VirtualMachineFt;
 
-// Whoever serves: what comes from outside goes to the guest and into the log, and what leaves waits
-// for the backup.
+// The primary gives each input to the guest and logs it, and holds each output until the backup has
+// the log. A live server runs the same code, but logs and holds nothing.
 public sealed partial class Hypervisor
 {
     private readonly List<LogEntry> _unacknowledged = [];
@@ -15,22 +15,25 @@ public sealed partial class Hypervisor
     private Clone? _clone;
     private double _speed = 1;
 
-    /// <summary>How many packets and writes wait for the backup's acknowledgement.</summary>
+    /// <summary>
+    /// The number of packets and disk writes that wait for the backup's acknowledgement.
+    /// </summary>
     public int Held => _held.Count;
 
-    /// <summary>What the guest's <c>clock</c> reads: microseconds.</summary>
+    /// <summary>The value that the guest's <c>clock</c> reads, in microseconds.</summary>
     private int Clock => (int)Now.SinceStart.TotalMicroseconds;
 
     private long Logged => _acknowledged + _unacknowledged.Count;
 
     /// <summary>
-    /// The other side is heard, but has not acknowledged anything for long: nothing can leave any
-    /// more.
+    /// Whether the backup has acknowledged nothing for a whole timeout. Then all output is stuck,
+    /// even if heartbeats still arrive.
     /// </summary>
     private bool IsUnacknowledged => _unacknowledged.Count > 0 && Now - _progress >= options.Silence;
 
     /// <summary>
-    /// Gives the guest what is due between two instructions. Returns how far it may go then.
+    /// Gives the guest the input that is due between two instructions. Returns the instruction
+    /// count up to which the guest may run.
     /// </summary>
     private long Serve(Cpu guest)
     {
@@ -42,8 +45,8 @@ public sealed partial class Hypervisor
             Take(entry);
         }
 
-        // What waits for the end of a handler comes right behind it; otherwise interrupts fall
-        // anywhere.
+        // A waiting interrupt comes right after the current handler ends. Otherwise an interrupt
+        // may fall on any instruction.
         return guest.Executed + (guest.InHandler && (_packets.Count > 0 || HasTick(guest)) ? 1 : Random.Next(1, 100));
     }
 
@@ -51,8 +54,8 @@ public sealed partial class Hypervisor
         guest.Next.Op is Op.Clock or Op.Send || (guest.Next.Op is Op.Read or Op.Write && guest.Busy is null);
 
     /// <summary>
-    /// The guest asks the world outside: its only instructions that are no function of its state,
-    /// or that others see.
+    /// Executes an instruction that needs the outside world. Only these instructions are
+    /// non-deterministic, or visible to others.
     /// </summary>
     private void Answer(Cpu guest)
     {
@@ -82,7 +85,9 @@ public sealed partial class Hypervisor
             Leave(() => Send(clients[packet[0] - 1], new Packet(packet)));
     }
 
-    /// <summary>What waits outside the guest's memory and can be given to it now.</summary>
+    /// <summary>
+    /// The next buffered input that the guest can take now; null if there is none.
+    /// </summary>
     private LogEntry? Due(Cpu guest)
     {
         if (_block is { } block && guest.WaitsForDisk)
@@ -97,12 +102,11 @@ public sealed partial class Hypervisor
     }
 
     /// <summary>
-    /// Ticks are counted by the machine, so that those which were due while nobody served are not
-    /// lost.
+    /// The guest counts its own ticks, so the ticks that fall due during a failover are not lost.
     /// </summary>
     private bool HasTick(Cpu guest) => program.Timer is not null && guest.Ticks < Now.Ticks / options.Tick.Ticks;
 
-    /// <summary>Tells the backup.</summary>
+    /// <summary>Appends an entry to the log, and sends it to the backup.</summary>
     private void Log(LogEntry entry)
     {
         if (Role != FtRole.Primary) return;
@@ -126,8 +130,8 @@ public sealed partial class Hypervisor
     }
 
     /// <summary>
-    /// Lets a packet or a write out when the backup has all that led to it (§2.2). The guest does
-    /// not wait for that.
+    /// The Output Rule (§2.2): releases a packet or a disk write once the backup has all entries
+    /// that led to it. The guest keeps running meanwhile.
     /// </summary>
     private void Leave(Action output)
     {
@@ -152,8 +156,8 @@ public sealed partial class Hypervisor
     }
 
     /// <summary>
-    /// A backup that is far behind gets time: the primary's processor a few per cent less, again
-    /// and again, until it has caught up (§3.2).
+    /// Slows the primary by 3% per acknowledgement while the backup is far behind, and speeds it up
+    /// again afterwards (§3.2).
     /// </summary>
     private void Adapt(long behind)
     {
@@ -163,7 +167,7 @@ public sealed partial class Hypervisor
     }
 
     /// <summary>
-    /// It serves alone from now on: what was held back leaves, and nothing is logged.
+    /// Releases all held output and drops the log, because this computer now serves alone.
     /// </summary>
     private void LetGo()
     {
@@ -174,8 +178,8 @@ public sealed partial class Hypervisor
     }
 
     /// <summary>
-    /// Makes a spare the backup of a new pair. What leaves from here on is held back until the
-    /// spare has its copy and all that came since (§3.1).
+    /// Makes a spare the backup of a new pair. From now on, output is held until the spare has the
+    /// clone and all later entries (§3.1).
     /// </summary>
     private void CloneTo(NodeId spare, int offer)
     {

@@ -3,17 +3,17 @@ using Workbook.Sim;
 namespace Workbook.VirtualMachineFt;
 
 /// <summary>
-/// What a computer's virtual machine is good for at the moment. A loser halts: its node is down.
+/// A computer's current role. A computer that loses the test-and-set has no role, because it halts.
 /// </summary>
 public enum FtRole
 {
-    /// <summary>It has no machine, and offers itself as a backup.</summary>
+    /// <summary>It has no virtual machine, and offers itself as a backup.</summary>
     Spare,
 
-    /// <summary>It serves, and tells its backup what comes from outside.</summary>
+    /// <summary>It serves clients, and sends every input to its backup.</summary>
     Primary,
 
-    /// <summary>It does what the log says, and nobody hears it.</summary>
+    /// <summary>It replays the log, and its output is discarded.</summary>
     Backup,
 
     /// <summary>It serves alone.</summary>
@@ -21,16 +21,16 @@ public enum FtRole
 }
 
 /// <summary>
-/// Runs a guest that does not know it, and keeps a second one elsewhere the same (§2). This file
-/// has what all roles share: the guest's time, its devices, and who is alive. The primary's side
-/// and the backup's have files of their own.
+/// Runs an unmodified guest, and keeps a copy on another computer identical to it (§2). This file
+/// has the code that all roles share: the guest's time, its devices, and failure detection. The
+/// primary and the backup each have their own file.
 /// </summary>
 /// <param name="program">The guest's program.</param>
-/// <param name="first">What it begins as: one of the first pair, or a spare.</param>
+/// <param name="first">The role at boot: the first pair's primary or backup, or a spare.</param>
 /// <param name="servers">All computers; the first two are the first pair.</param>
 /// <param name="clients">The clients by their numbers, from 1.</param>
 /// <param name="rules">The precautions.</param>
-/// <param name="options">How long things take.</param>
+/// <param name="options">The timeouts and speeds.</param>
 public sealed partial class Hypervisor(
     GuestProgram program,
     FtRole first,
@@ -41,7 +41,7 @@ public sealed partial class Hypervisor(
 {
     private readonly List<Tape> _tapes = [];
 
-    // Bounce buffers: what came in and is not the guest's yet.
+    // Bounce buffers (§3.4): input waits here until the guest takes its interrupt.
     private readonly Queue<IReadOnlyList<int>> _packets = [];
     private IReadOnlyList<int>? _block;
 
@@ -52,19 +52,19 @@ public sealed partial class Hypervisor(
     private long _charged;
     private int _offer;
 
-    /// <summary>What it is now.</summary>
+    /// <summary>The current role.</summary>
     public FtRole Role { get; private set; } = first;
 
-    /// <summary>Which pair it belongs to, or belonged to last.</summary>
+    /// <summary>The number of the computer's current or last pair.</summary>
     public int Pair { get; private set; }
 
     /// <summary>The guest; null in a spare.</summary>
     public Cpu? Guest { get; private set; }
 
-    /// <summary>What its guests were given, a tape for each pair.</summary>
+    /// <summary>The inputs of this computer's guest, one tape per pair.</summary>
     public IReadOnlyList<Tape> Tapes => _tapes;
 
-    /// <summary>Whether clients are answered from here.</summary>
+    /// <summary>Whether this computer answers clients.</summary>
     public bool Serves => Role is FtRole.Primary or FtRole.Live;
 
     /// <summary>When it last heard from the other side of its pair.</summary>
@@ -105,9 +105,9 @@ public sealed partial class Hypervisor(
     }
 
     /// <summary>
-    /// Lets the guest go on, unless it does already: it takes what is due between two instructions,
-    /// executes some, and when the time for them is over, goes on. A guest that waits is woken by
-    /// whatever it may wait for.
+    /// Runs the guest, unless it is already running. The guest takes any input that is due,
+    /// executes some instructions, and continues when their virtual time has passed. Every event
+    /// that a guest may wait for calls this method.
     /// </summary>
     private void GoOn()
     {
@@ -128,7 +128,7 @@ public sealed partial class Hypervisor(
 
     private double Speed => Role == FtRole.Backup ? options.BackupSpeed : _speed;
 
-    /// <summary>Gives the guest what the entry says, right here.</summary>
+    /// <summary>Gives the guest an entry's input at its current instruction.</summary>
     private void Take(LogEntry entry)
     {
         var taken = entry with { At = Guest!.Executed };
@@ -160,7 +160,7 @@ public sealed partial class Hypervisor(
         }
     }
 
-    /// <summary>Carries out a disk operation: asks until there is an answer.</summary>
+    /// <summary>Carries out a disk operation, and retries until the disk answers.</summary>
     private void Do(DiskOperation operation) => Spawn(async () =>
     {
         var reply = await AskDisk(operation.Words is { } words
@@ -187,7 +187,10 @@ public sealed partial class Hypervisor(
         AwaitTick();
     });
 
-    /// <summary>Says that it is alive, and looks whether the other side is.</summary>
+    /// <summary>
+    /// Sends a heartbeat, and checks whether the other side has timed out. A spare offers itself
+    /// instead.
+    /// </summary>
     private void Beat()
     {
         if (Role == FtRole.Spare)
@@ -204,8 +207,8 @@ public sealed partial class Hypervisor(
     }
 
     /// <summary>
-    /// The other side is silent: dead, or cut off. The disk, which both reach, lets one of them go
-    /// live (§2.3).
+    /// The other side is silent, so it is dead or cut off. The shared disk lets only one of the two
+    /// go live (§2.3).
     /// </summary>
     private async Task AskToGoLive()
     {

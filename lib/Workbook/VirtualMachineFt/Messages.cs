@@ -2,43 +2,46 @@ using Workbook.Sim;
 
 namespace Workbook.VirtualMachineFt;
 
-/// <summary>What an entry of the log tells the backup.</summary>
+/// <summary>The kinds of event in the log.</summary>
 public enum EntryKind
 {
-    /// <summary>A tick interrupts.</summary>
+    /// <summary>A timer interrupt.</summary>
     Timer,
 
-    /// <summary>A packet interrupts; the data are its words.</summary>
+    /// <summary>A packet interrupt. The data is the packet's words.</summary>
     Packet,
 
     /// <summary>
-    /// A disk operation is over; the data are the block that was read, or nothing.
+    /// The end of a disk operation. The data is the block that was read, or empty after a write.
     /// </summary>
     Disk,
 
-    /// <summary>What <c>clock</c> gives.</summary>
+    /// <summary>The result of a <c>clock</c> instruction.</summary>
     Clock,
 
     /// <summary>
-    /// Something leaves the machine here: how far the backup must have come before the world may
-    /// see it (§2.2).
+    /// The guest produces output here. The backup must replay up to this point before it goes live
+    /// (§2.2).
     /// </summary>
     Output,
 
     /// <summary>
-    /// A single word got into memory without an interrupt. It is never in the log: see
+    /// A single word entered memory without an interrupt. This never appears in the log; see
     /// <see cref="FtRules.UseBounceBuffer"/>.
     /// </summary>
     Word,
 }
 
-/// <summary>An event, and the instruction at which it came.</summary>
-/// <param name="Kind">What it is.</param>
-/// <param name="At">How many instructions had been executed before it.</param>
-/// <param name="Data">What came with it.</param>
+/// <summary>An event, and the instruction at which it happened.</summary>
+/// <param name="Kind">The kind of event.</param>
+/// <param name="At">The number of instructions executed before the event.</param>
+/// <param name="Data">The event's data.</param>
 public sealed record LogEntry(EntryKind Kind, long At, IReadOnlyList<int> Data)
 {
-    /// <summary>Its size in the log: kind and number of words, instruction, words.</summary>
+    /// <summary>
+    /// The entry's size in bytes: 4 for kind and length, 8 for the instruction count, and 4 per
+    /// word.
+    /// </summary>
     public int Bytes => 4 + 8 + (4 * Data.Count);
 
     /// <summary><c>Packet at 14: 1 1</c></summary>
@@ -47,14 +50,14 @@ public sealed record LogEntry(EntryKind Kind, long At, IReadOnlyList<int> Data)
 }
 
 /// <summary>
-/// What clients and the program say to each other: who, the number of the request, and what is
-/// said; at most 8 words.
+/// A request or an answer of at most 8 words: the client's number, the request's number, and the
+/// data.
 /// </summary>
 public sealed record Packet(IReadOnlyList<int> Words) : Message;
 
-/// <summary>From the primary: what the backup needs to do the same.</summary>
-/// <param name="Pair">Which primary with which backup: a number that is never used again.</param>
-/// <param name="First">The number of the first entry; they are counted from 1.</param>
+/// <summary>The primary sends log entries to its backup.</summary>
+/// <param name="Pair">The pair's number. Each new backup starts a new pair.</param>
+/// <param name="First">The number of the first entry, counted from 1.</param>
 /// <param name="Entries">The entries.</param>
 public sealed record LogEntries(int Pair, long First, IReadOnlyList<LogEntry> Entries) : Message;
 
@@ -63,47 +66,54 @@ public sealed record LogEntries(int Pair, long First, IReadOnlyList<LogEntry> En
 /// </summary>
 /// <param name="Pair">The pair.</param>
 /// <param name="UpTo">The number of the last entry before the first gap.</param>
-/// <param name="Executed">How many instructions it has executed.</param>
+/// <param name="Executed">The number of instructions that the backup has executed.</param>
 public sealed record LogAck(int Pair, long UpTo, long Executed) : Message;
 
-/// <summary>Both of a pair say that they live.</summary>
+/// <summary>Primary and backup tell each other that they are alive.</summary>
 public sealed record Heartbeat(int Pair) : Message;
 
-/// <summary>A computer that has booted with nothing offers itself as a backup.</summary>
-/// <param name="Offer">Tells its boots apart: what was meant for an earlier one is not for
-/// this.</param>
+/// <summary>A computer without a virtual machine offers itself as a backup.</summary>
+/// <param name="Offer">
+/// A random number per boot, so that the spare can ignore a clone for an earlier boot.
+/// </param>
 public sealed record Spare(int Offer) : Message;
 
 /// <summary>
 /// The whole machine between two instructions, for a new backup (FT VMotion, §3.1).
 /// </summary>
 /// <param name="Pair">The new pair.</param>
-/// <param name="Offer">Which offer it answers.</param>
-/// <param name="Machine">The machine. Whoever gets it takes a copy.</param>
+/// <param name="Offer">The offer that this clone answers.</param>
+/// <param name="Machine">The machine. The receiver makes its own copy.</param>
 [InProcess]
 public sealed record Clone(int Pair, int Offer, Cpu Machine) : Message;
 
-/// <summary>From a new server to all clients: the address is mine (§2.3).</summary>
+/// <summary>A new server tells all clients to send their requests to it (§2.3).</summary>
 public sealed record Advertise : Message;
 
 /// <summary>Asks the shared disk for a block.</summary>
 public sealed record ReadBlock(int Block) : Message;
 
-/// <summary>Puts a block on the shared disk.</summary>
-/// <param name="Executed">At which instruction: both machines count alike, so an old write is known
-/// by it.</param>
-/// <param name="Block">Which block.</param>
-/// <param name="Words">What it is to hold.</param>
+/// <summary>Writes a block to the shared disk.</summary>
+/// <param name="Executed">
+/// The instruction count at the write. Both machines count alike, so the disk can recognise an old
+/// write.
+/// </param>
+/// <param name="Block">The block's number.</param>
+/// <param name="Words">The block's new contents.</param>
 public sealed record WriteBlock(long Executed, int Block, IReadOnlyList<int> Words) : Message;
 
-/// <summary>The disk has done it.</summary>
-/// <param name="Words">What was read; nothing after a write.</param>
+/// <summary>The disk has completed a read or a write.</summary>
+/// <param name="Words">The block that was read; empty after a write.</param>
 public sealed record DiskReply(IReadOnlyList<int> Words) : Message;
 
-/// <summary>The disk has a newer write than this: somebody else serves.</summary>
+/// <summary>
+/// The disk refuses a write because it has a newer one. So another computer serves by now.
+/// </summary>
 public sealed record TooOld : Message;
 
-/// <summary>May I go live? Only the first of a pair may (§2.3).</summary>
+/// <summary>
+/// Asks the disk for permission to go live. Only the first of a pair to ask gets it (§2.3).
+/// </summary>
 public sealed record TestAndSet(int Pair) : Message;
 
 /// <summary>Whether the asker was the first.</summary>

@@ -82,8 +82,8 @@ public static class Programs
         """) with { Promise = FtJudge.SaysTheSame };
 
     /// <summary>
-    /// Counts as <see cref="Counter"/> does, but keeps the number on the shared disk, in block 0,
-    /// where 10 stands at first.
+    /// Counts like <see cref="Counter"/>, but keeps the number in block 0 of the shared disk, which
+    /// starts at 10.
     /// </summary>
     public static GuestProgram Ledger { get; } = Counts("""
         last:   word 0 0 0 0 0
@@ -114,9 +114,7 @@ public static class Programs
                 return
         """);
 
-    /// <summary>
-    /// Looks at the place where packets come in, all the time, without waiting for the interrupt.
-    /// </summary>
+    /// <summary>Reads the packet buffer in a loop, without waiting for the interrupt.</summary>
     public static GuestProgram Peek { get; } = """
         seen:   word 0
         kept:   word 0
@@ -140,7 +138,7 @@ public static class Programs
                 return
         """;
 
-    /// <summary>Tells clients what time it is, and writes down what it told last.</summary>
+    /// <summary>Tells clients the time, and stores its last answer.</summary>
     public static GuestProgram Stamp { get; } = """
         told:   word 0
         main:   wait

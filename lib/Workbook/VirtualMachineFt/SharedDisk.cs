@@ -16,13 +16,13 @@ public sealed class SharedDisk(FtRules rules) : Process
     private readonly Dictionary<int, NodeId> _flags = [];
     private long _lastWrite;
 
-    /// <summary>What it remembers of a flag: who was the first to ask for it.</summary>
+    /// <summary>The journal's record of the first computer that asked for a pair's flag.</summary>
     private sealed record Winner(int Pair, NodeId Node) : Message;
 
-    /// <summary>What the blocks hold that were written, and block 0.</summary>
+    /// <summary>The contents of block 0 and of every block that was written.</summary>
     public IReadOnlyDictionary<int, IReadOnlyList<int>> Blocks => _blocks;
 
-    /// <summary>Who won the flag of each pair that somebody asked for.</summary>
+    /// <summary>The winner of each pair's test-and-set.</summary>
     public IReadOnlyDictionary<int, NodeId> Flags => _flags;
 
     /// <inheritdoc/>
@@ -47,7 +47,7 @@ public sealed class SharedDisk(FtRules rules) : Process
                 from.Reply(new DiskReply([]));
                 break;
             case TestAndSet flag:
-                // It remembers who won: the winner may ask again, because the first answer was
+                // The disk remembers the winner, because the winner asks again if the reply is
                 // lost.
                 if (!_flags.ContainsKey(flag.Pair)) Keep(new Winner(flag.Pair, from));
                 from.Reply(new TestAndSetReply(_flags[flag.Pair] == from.Node));

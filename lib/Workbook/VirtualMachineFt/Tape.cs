@@ -3,9 +3,9 @@ using Workbook.Sim;
 namespace Workbook.VirtualMachineFt;
 
 /// <summary>
-/// One side of a pair as it was: where its machine began, and all that it was given since, each at
-/// its instruction. That is enough to have the machine again at any instruction; it is what the log
-/// does for the backup.
+/// A recording of one side of a pair: the machine's initial state, and every input with its
+/// instruction count. That is enough to rebuild the machine at any instruction, just as the backup
+/// does from the log.
 /// </summary>
 /// <param name="pair">The pair.</param>
 /// <param name="node">The computer.</param>
@@ -22,16 +22,16 @@ public sealed class Tape(int pair, NodeId node, Cpu begin)
     /// <summary>The computer.</summary>
     public NodeId Node => node;
 
-    /// <summary>What the machine was given, and where it said something.</summary>
+    /// <summary>The machine's inputs, and the points at which it produced output.</summary>
     public IReadOnlyList<LogEntry> Entries => _entries;
 
-    /// <summary>At which instruction it begins.</summary>
+    /// <summary>The instruction count at which the tape begins.</summary>
     public long First => _begin.Executed;
 
-    /// <summary>How far the machine has come, or had when it left the pair.</summary>
+    /// <summary>The machine's instruction count now, or when it left the pair.</summary>
     public long Last => _end ?? begin.Executed;
 
-    /// <summary>Plays it from the beginning.</summary>
+    /// <summary>Replays the tape from the beginning.</summary>
     internal Player Play() => new(this);
 
     internal void Add(LogEntry entry) => _entries.Add(entry);
@@ -39,7 +39,7 @@ public sealed class Tape(int pair, NodeId node, Cpu begin)
     internal void End() => _end = begin.Executed;
 
     /// <summary>
-    /// Where two machines part that should be one: in a sentence; null when they do not. They are
+    /// A sentence that says where the two machines diverge; null if they never do. They are
     /// compared after the same instruction, not at the same time.
     /// </summary>
     /// <param name="other">The other side of the pair.</param>
@@ -48,8 +48,8 @@ public sealed class Tape(int pair, NodeId node, Cpu begin)
         var upTo = Math.Min(Last, other.Last);
         var (mine, theirs) = (Play(), other.Play());
 
-        // Between two events a machine is a function of its state: what is the same after one is
-        // the same until the next.
+        // A machine is deterministic between two events. So machines that agree after one event
+        // agree until the next.
         var moments = Entries.Concat(other.Entries)
             .SelectMany(entry => new[] { entry.At, entry.At + 1 })
             .Where(at => at < upTo)
@@ -61,7 +61,7 @@ public sealed class Tape(int pair, NodeId node, Cpu begin)
             if (here.DifferencesTo(there).FirstOrDefault() is not { Name: { } name } first) continue;
             var sentence = FormattableString.Invariant(
                 $"After instruction {moment:N0}, “{name}” is {first.Here} on {Node} and {first.There} on {other.Node}");
-            var kept = mine.To(upTo - 1).DifferencesTo(theirs.To(upTo - 1)).LastOrDefault(one => IsOwn(one.Name));
+            var kept = mine.To(upTo - 1).DifferencesTo(theirs.To(upTo - 1)).LastOrDefault(difference => IsOwn(difference.Name));
             return kept.Name is null || kept.Name == name
                 ? $"{sentence}."
                 : $"{sentence}. In the end, “{kept.Name}” is {kept.Here} on {Node} and {kept.There} on {other.Node}.";
@@ -72,14 +72,15 @@ public sealed class Tape(int pair, NodeId node, Cpu begin)
 
     private bool IsOwn(string name) => _begin.Program.Own.Any(word => name.Split('+')[0] == word.Name);
 
-    /// <summary>A machine that does again what is on a tape.</summary>
+    /// <summary>A machine that replays a tape.</summary>
     internal sealed class Player(Tape tape)
     {
         private readonly Cpu _cpu = tape._begin.Copy();
         private int _next;
 
         /// <summary>
-        /// The machine after that many instructions, with all that came before the next one.
+        /// The machine after that many instructions, with every input that came before the next
+        /// instruction.
         /// </summary>
         public Cpu To(long instruction)
         {
@@ -87,7 +88,7 @@ public sealed class Tape(int pair, NodeId node, Cpu begin)
             {
                 _cpu.RunUnheard(entry.At);
 
-                // The time is given by an instruction, which is the next one.
+                // A clock reading belongs to the next instruction, which must not run yet.
                 if (entry.Kind == EntryKind.Clock && entry.At == instruction) return _cpu;
                 _cpu.Take(entry);
                 _next++;
