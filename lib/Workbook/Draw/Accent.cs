@@ -1,6 +1,6 @@
 namespace Workbook.Draw;
 
-/// <summary>How much a part of a picture stands out.</summary>
+/// <summary>The emphasis of one part of a picture.</summary>
 public enum Accent
 {
     /// <summary>An ordinary part.</summary>

@@ -4,25 +4,27 @@ using System.Text.Json.Nodes;
 
 namespace Workbook.Draw;
 
-/// <summary>How a published number relates to the true value.</summary>
+/// <summary>The relation between a published number and the true value.</summary>
 public enum Bound
 {
-    /// <summary>That it is this.</summary>
+    /// <summary>The true value is the published number.</summary>
     Exactly,
 
     /// <summary>The true value is greater than the published number.</summary>
     MoreThan,
 
-    /// <summary>That it is less.</summary>
+    /// <summary>The true value is less than the published number.</summary>
     LessThan,
 }
 
 /// <summary>A published number beside ours.</summary>
-/// <param name="Quantity">What is counted or measured.</param>
-/// <param name="Published">What the paper has, with its unit.</param>
-/// <param name="Ours">What comes out here; null when it is not reproduced.</param>
-/// <param name="Gap">By how much ours differs: <c>none</c>, <c>+3.1 %</c>, <c>× 2.4</c>; <c>not
-/// reproduced</c> where there is no number of ours.</param>
+/// <param name="Quantity">The quantity that is counted or measured.</param>
+/// <param name="Published">The paper's value, with its unit.</param>
+/// <param name="Ours">Our value; null when it is not reproduced.</param>
+/// <param name="Gap">
+/// The difference: <c>none</c>, <c>+3.1 %</c>, <c>× 2.4</c>, or <c>not reproduced</c> when we have
+/// no value.
+/// </param>
 /// <param name="Why">The reason for this gap alone; empty when <see cref="Comparison.Reason"/> says
 /// all.</param>
 public sealed record ComparedNumber(string Quantity, string Published, string? Ours, string Gap, string Why = "");
@@ -33,8 +35,8 @@ public sealed record ComparedNumber(string Quantity, string Published, string? O
 /// collects all figures.
 /// </summary>
 /// <param name="Source">The paper: <c>MapReduce (OSDI 2004)</c>.</param>
-/// <param name="Figure">Which figure, table or section of it: <c>Figure 3</c>.</param>
-/// <param name="About">What it is about; may be empty.</param>
+/// <param name="Figure">The figure, table or section of the paper: <c>Figure 3</c>.</param>
+/// <param name="About">The figure's subject; may be empty.</param>
 [TypeFormatterSource(PreferredMimeTypes = [MimeTypes.Html, MimeTypes.Plain, MimeTypes.Comparison])]
 public sealed record Comparison(string Source, string Figure, string About = "") : IDisplay
 {
@@ -43,7 +45,7 @@ public sealed record Comparison(string Source, string Figure, string About = "")
     /// <summary>All numbers, in the order in which they were given.</summary>
     public IReadOnlyList<ComparedNumber> Rows { get; init; } = [];
 
-    /// <summary>Why ours differ, in a sentence or two; empty when nothing is said.</summary>
+    /// <summary>The reason why our numbers differ, in a sentence or two; may be empty.</summary>
     public string Reason { get; init; } = "";
 
     /// <summary>
@@ -59,9 +61,9 @@ public sealed record Comparison(string Source, string Figure, string About = "")
     public int? Decimals { get; init; }
 
     /// <summary>Adds a number.</summary>
-    /// <param name="quantity">What is counted or measured.</param>
-    /// <param name="published">What the paper has.</param>
-    /// <param name="ours">What comes out here, in the same unit.</param>
+    /// <param name="quantity">The quantity that is counted or measured.</param>
+    /// <param name="published">The paper's value.</param>
+    /// <param name="ours">Our value, in the same unit.</param>
     /// <param name="unit">The unit of both; may be empty.</param>
     /// <param name="bound">Whether the paper gives the number itself or a bound.</param>
     /// <exception cref="ArgumentException">There is no name, or a number is not finite.</exception>
@@ -76,8 +78,8 @@ public sealed record Comparison(string Source, string Figure, string About = "")
     }
 
     /// <summary>Adds a number of the paper's that is not reproduced, and says why.</summary>
-    /// <param name="quantity">What is counted or measured.</param>
-    /// <param name="published">What the paper has, in words.</param>
+    /// <param name="quantity">The quantity that is counted or measured.</param>
+    /// <param name="published">The paper's value, as text.</param>
     /// <param name="why">One sentence.</param>
     /// <exception cref="ArgumentException">There is no name or no reason.</exception>
     public Comparison LeftOut(string quantity, string published, string why) => With(new(
@@ -93,7 +95,7 @@ public sealed record Comparison(string Source, string Figure, string About = "")
     public Comparison DrawnAs(string title) => this with { Drawn = title };
 
     /// <summary>
-    /// A column more, for other settings than the one that is compared: a number for each row.
+    /// Adds a column for settings other than the compared one, with one number per row.
     /// </summary>
     /// <exception cref="ArgumentException">There are more or fewer numbers than rows.</exception>
     public Comparison Beside(string header, string unit, IEnumerable<double> values)

@@ -28,7 +28,9 @@ internal readonly record struct Extent(double Min, double Max)
 
     public Extent With(double value) => With(new Extent(value, value));
 
-    /// <summary>A little air at both ends; on a logarithmic axis the air is a factor.</summary>
+    /// <summary>
+    /// Adds a small margin at both ends. On a logarithmic axis the margin is a factor.
+    /// </summary>
     public Extent Padded(bool isLog)
     {
         if (isLog && Min > 0) return new(Min / 1.2, Max * 1.2);

@@ -3,9 +3,9 @@ using System.Runtime.CompilerServices;
 namespace Workbook.Draw;
 
 /// <summary>
-/// Shows values in a program on the console as a notebook shows them at the end of a cell: their
-/// text where they come, and pictures together on one page, which opens in the browser at the end.
-/// <c>workbook export</c> writes programs that use it; any other may.
+/// Shows values in a console program, as a notebook shows them at the end of a cell. Text is
+/// printed at once. Pictures are collected on one page, which opens in the browser at the end.
+/// Programs from <c>workbook export</c> use this class, and so can any other.
 /// </summary>
 /// <example><code>
 /// using var gallery = new Gallery("An election", args);
@@ -14,8 +14,8 @@ namespace Workbook.Draw;
 public sealed class Gallery : IDisposable
 {
     /// <summary>
-    /// The argument, and the environment's variable, with which a program only says where the page
-    /// is.
+    /// With this argument, or the environment variable below, the program only prints the page's
+    /// path.
     /// </summary>
     private const string NoBrowser = "--no-browser";
     private const string NoBrowserVariable = "WORKBOOK_NO_BROWSER";
@@ -26,7 +26,7 @@ public sealed class Gallery : IDisposable
     private bool _isClosed;
 
     /// <summary>Begins a program's page.</summary>
-    /// <param name="title">What the page is called.</param>
+    /// <param name="title">The page's title.</param>
     /// <param name="arguments">The program's arguments; with <c>--no-browser</c> among them, or the
     /// environment variable <c>WORKBOOK_NO_BROWSER</c> set, the page is written and not
     /// opened.</param>
@@ -36,21 +36,23 @@ public sealed class Gallery : IDisposable
         _title = title;
         _opens = !arguments.Contains(NoBrowser)
             && string.IsNullOrEmpty(Environment.GetEnvironmentVariable(NoBrowserVariable));
-        // What was shown before the program broke is worth seeing; nothing else is asked to leave
-        // in that case.
+        // Write the page even if the program crashes, because an unhandled exception may skip
+        // Dispose.
         AppDomain.CurrentDomain.UnhandledException += (_, _) => Dispose();
     }
 
-    /// <summary>The pictures so far as one HTML page that stands by itself.</summary>
+    /// <summary>The pictures so far, as one self-contained HTML page.</summary>
     public string ToHtml() => GalleryPage.Html(_title, _pictures);
 
     /// <summary>
-    /// Shows a value: its text on the console, and when it is a picture, that on the page.
+    /// Prints a value's text on the console. If the value is a picture, it is also added to the
+    /// page.
     /// </summary>
-    /// <param name="value">What to show; null is shown as <c>&lt;null&gt;</c>.</param>
-    /// <param name="caption">What stands over the picture; by default the expression that made
-    /// it.</param>
-    /// <returns>What is shown, to change it later.</returns>
+    /// <param name="value">The value; null is shown as <c>&lt;null&gt;</c>.</param>
+    /// <param name="caption">
+    /// The caption above the picture; by default, the expression that made it.
+    /// </param>
+    /// <returns>A handle for updating the value later.</returns>
     public ShownValue Show(object? value, [CallerArgumentExpression(nameof(value))] string caption = "")
     {
         var forms = GalleryForms.Of(value);
@@ -67,7 +69,7 @@ public sealed class Gallery : IDisposable
     public ShownValue ShowAs(string text, string mimeType) =>
         mimeType is MimeTypes.Html or "image/svg+xml" ? Show(Html(text), mimeType) : Show(text, mimeType);
 
-    /// <summary>HTML as a value, which a page shows as it stands.</summary>
+    /// <summary>Wraps HTML in a value that the page shows unchanged.</summary>
     public static IDisplay Html(string content) => new HtmlText(content);
 
     /// <summary>
@@ -89,9 +91,7 @@ public sealed class Gallery : IDisposable
     }
 }
 
-/// <summary>
-/// A value that a <see cref="Gallery"/> shows, and that can be changed where it stands.
-/// </summary>
+/// <summary>A value that a <see cref="Gallery"/> shows, and that can be replaced later.</summary>
 public sealed class ShownValue
 {
     private readonly Gallery _gallery;
@@ -102,8 +102,7 @@ public sealed class ShownValue
         (_gallery, _picture, _caption) = (gallery, picture, caption);
 
     /// <summary>
-    /// Shows another value in this one's place on the page; the console, which can't go back, has
-    /// its text below.
+    /// Replaces the value on the page. The console cannot go back, so it prints the new text below.
     /// </summary>
     public void Update(object? updatedValue)
     {

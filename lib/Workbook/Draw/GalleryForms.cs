@@ -4,12 +4,11 @@ using System.Globalization;
 namespace Workbook.Draw;
 
 /// <summary>
-/// The forms that values offer of themselves, found as notebooks find them, and the text of those
-/// that offer none.
+/// Finds a value's display forms in the way that notebooks do, and formats other values as text.
 /// </summary>
 internal static class GalleryForms
 {
-    /// <summary>Elements of a sequence that are told.</summary>
+    /// <summary>At most this many elements of a sequence are printed.</summary>
     private const int Told = 20;
 
     private const int Deepest = 3;

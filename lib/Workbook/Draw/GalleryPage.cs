@@ -5,7 +5,7 @@ using System.Text;
 
 namespace Workbook.Draw;
 
-/// <summary>The page of a <see cref="Gallery"/>, and its way to the browser.</summary>
+/// <summary>Builds the page of a <see cref="Gallery"/>, and opens it in the browser.</summary>
 internal static class GalleryPage
 {
     private const int LongestCaption = 100;

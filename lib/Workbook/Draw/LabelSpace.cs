@@ -1,12 +1,12 @@
 namespace Workbook.Draw;
 
 /// <summary>
-/// Which parts of a diagram already carry text, so that no two texts lie on each other.
+/// Tracks the parts of a diagram that already have text, so that texts never overlap.
 /// </summary>
 internal sealed class LabelSpace
 {
     /// <summary>
-    /// Texts are looked up by the strip of the page they lie in; a text is lower than a strip.
+    /// Texts are indexed by horizontal strips of this height, which is more than a line of text.
     /// </summary>
     private const double Strip = 40;
 
@@ -41,7 +41,7 @@ internal sealed class LabelSpace
     private static int Index(double y) => (int)Math.Floor(y / Strip);
 }
 
-/// <summary>Where lines run in a diagram, so that texts can be set where few of them do.</summary>
+/// <summary>Tracks the lines of a diagram, so that texts can go where few lines run.</summary>
 internal sealed class LineSpace
 {
     /// <summary>Lines are looked up by the strips of the page they run through.</summary>
@@ -65,8 +65,8 @@ internal sealed class LineSpace
     }
 
     /// <summary>
-    /// How many lines but one run through a box. A line that runs through two strips of the box may
-    /// count twice; it is only a measure.
+    /// Counts the lines through a box, except for one. This is an estimate: a line in two strips of
+    /// the box may count twice.
     /// </summary>
     public int Through(LabelSpace.Box box, int except)
     {

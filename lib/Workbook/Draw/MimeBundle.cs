@@ -4,15 +4,14 @@ using System.Text.RegularExpressions;
 namespace Workbook.Draw;
 
 /// <summary>One value in the forms that notebooks choose from.</summary>
-/// <param name="Html">Markup that stands by itself: it needs no script or style from the page
-/// around it.</param>
+/// <param name="Html">Self-contained markup, which needs no script or style from the page.</param>
 /// <param name="Plain">The same for a terminal or a screen reader.</param>
 /// <param name="Plotly">A figure as Plotly's JSON, where there is one.</param>
 public sealed partial record MimeBundle(string Html, string Plain, string? Plotly = null)
 {
     /// <summary>
-    /// The same as facts, for a page that collects those of all notebooks: JSON, and the MIME type
-    /// that says of what kind; null where there are none.
+    /// The value as JSON with its MIME type, for a page that collects data from all notebooks; null
+    /// if there is none.
     /// </summary>
     public (string MimeType, string Json)? Facts { get; init; }
 
@@ -75,7 +74,7 @@ public sealed partial record MimeBundle(string Html, string Plain, string? Plotl
     [GeneratedRegex("<style>.*?</style>", RegexOptions.Singleline)]
     private static partial Regex Style();
 
-    /// <summary>Lines of text, shown as they stand.</summary>
+    /// <summary>Lines of text, shown unchanged.</summary>
     public static MimeBundle Text(string lines) =>
         new($"<pre class=\"wb-text\" style=\"white-space:pre-wrap\">{WebUtility.HtmlEncode(lines)}</pre>", lines);
 }
@@ -88,8 +87,7 @@ public static class MimeTypes
     public const string Plotly = "application/vnd.plotly.v1+json";
 
     /// <summary>
-    /// What was found without each rule of a system, as JSON (<c>Check/RuleFindings.cs</c> writes
-    /// it).
+    /// The findings for each rule of a system, as JSON (<c>Check/RuleFindings.cs</c> writes it).
     /// </summary>
     public const string Rules = "application/vnd.workbook.rules+json";
 

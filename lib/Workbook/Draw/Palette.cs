@@ -15,7 +15,7 @@ public static class Palette
         ("sky blue", "#1897fa"), ("red", "#c0361f"), ("grey", "#787878"),
     ];
 
-    /// <summary>How many colours there are before they repeat.</summary>
+    /// <summary>The number of colours before they repeat.</summary>
     public static int Count => Colours.Length;
 
     /// <summary>
@@ -24,6 +24,6 @@ public static class Palette
     /// </summary>
     public static string Colour(int index) => Colours[(int)((uint)index % (uint)Colours.Length)].Hex;
 
-    /// <summary>What that colour is called.</summary>
+    /// <summary>The name of that colour.</summary>
     public static string Name(int index) => Colours[(int)((uint)index % (uint)Colours.Length)].Name;
 }

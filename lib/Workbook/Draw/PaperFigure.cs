@@ -2,14 +2,15 @@ namespace Workbook.Draw;
 
 /// <summary>A number of a published figure, and ours.</summary>
 /// <param name="Panel">The part of the figure, such as the program; may be empty.</param>
-/// <param name="Category">What it stands for on the horizontal axis, such as the system.</param>
-/// <param name="Series">Which bars or curve it belongs to, such as the first iteration; may be
-/// empty.</param>
-/// <param name="Paper">What the paper has; null where that cannot be read off.</param>
-/// <param name="Ours">What comes out here.</param>
+/// <param name="Category">The label on the horizontal axis, such as the system.</param>
+/// <param name="Series">
+/// The bars or curve that it belongs to, such as the first iteration; may be empty.
+/// </param>
+/// <param name="Paper">The paper's value; null if it cannot be read off the figure.</param>
+/// <param name="Ours">Our value.</param>
 public sealed record PaperNumber(string Panel, string Category, string Series, double? Paper, double Ours)
 {
-    /// <summary>Where it stands on the horizontal axis, if it belongs to a curve.</summary>
+    /// <summary>The horizontal coordinate, if the number belongs to a curve.</summary>
     public double? X { get; init; }
 
     /// <summary>Ours as a multiple of the paper's.</summary>
@@ -27,50 +28,52 @@ public sealed record PaperNumber(string Panel, string Category, string Series, d
 ///     .Curve("queries", servers, ours: servers.Select(Measure), paper: [28, 51, 80])
 /// </code></example>
 /// <param name="Source">The paper, as in <see cref="Comparison"/>.</param>
-/// <param name="Name">Which figure: <c>Figure 7</c>.</param>
-/// <param name="About">What it shows.</param>
+/// <param name="Name">The figure's name in the paper: <c>Figure 7</c>.</param>
+/// <param name="About">The figure's subject.</param>
 [TypeFormatterSource(PreferredMimeTypes = [MimeTypes.Html, MimeTypes.Plain, MimeTypes.Comparison])]
 public record PaperFigure(string Source, string Name, string About) : IDisplay
 {
     private Comparison _said = new(Source, Name, About);
 
-    /// <summary>All numbers, in the order in which they stand.</summary>
+    /// <summary>All numbers, in the order in which they are drawn.</summary>
     public IReadOnlyList<PaperNumber> Numbers { get; init; } = [];
 
-    /// <summary>What stands below the horizontal axis.</summary>
+    /// <summary>The name of the horizontal axis.</summary>
     public string Axis { get; init; } = "";
 
-    /// <summary>What is measured: the vertical axis.</summary>
+    /// <summary>The measured quantity, which names the vertical axis.</summary>
     public string Quantity { get; init; } = "";
 
     /// <summary>The unit of all numbers; may be empty.</summary>
     public string Unit { get; init; } = "";
 
-    /// <summary>Digits after the point that are shown of ours.</summary>
+    /// <summary>The number of decimals shown for our values.</summary>
     public int Decimals { get; init; } = 1;
 
     /// <summary>Why ours differ from the paper's, in a sentence or two.</summary>
     public string Reason { get; init; } = "";
 
-    /// <summary>Which figure, and of what.</summary>
+    /// <summary>The figure's name and subject.</summary>
     public string Title => $"{Name}: {About}";
 
     /// <summary>A number.</summary>
     /// <exception cref="ArgumentException">There is none, or more than one.</exception>
     public PaperNumber this[string panel, string category, string series] =>
         Numbers.Where(number => (number.Panel, number.Category, number.Series) == (panel, category, series))
-            .ToList() is [var one] ? one
+            .ToList() is [var only] ? only
             : throw new ArgumentException(
                 $"{Title} has no number '{panel}', '{category}', '{series}': {nameof(Numbers)} lists the valid names.");
 
     /// <summary>
     /// Adds a curve: ours is drawn as a line, the paper's as points on it or beside it.
     /// </summary>
-    /// <param name="series">What the curve is called.</param>
-    /// <param name="x">Where its points stand on the horizontal axis.</param>
-    /// <param name="ours">As many numbers of ours.</param>
-    /// <param name="paper">As many of the paper's, null where one cannot be read off; none at all
-    /// when left out.</param>
+    /// <param name="series">The curve's name.</param>
+    /// <param name="x">The points' horizontal coordinates.</param>
+    /// <param name="ours">Our value for each point.</param>
+    /// <param name="paper">
+    /// The paper's value for each point, or null if it cannot be read off. When left out, the paper
+    /// has no values.
+    /// </param>
     /// <param name="panel">The part of the figure.</param>
     /// <exception cref="ArgumentException">There are more or fewer numbers than places.</exception>
     public PaperFigure Curve(

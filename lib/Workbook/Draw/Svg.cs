@@ -4,8 +4,7 @@ using System.Xml.Linq;
 namespace Workbook.Draw;
 
 /// <summary>
-/// The few SVG elements that diagrams are made of. The XML library escapes whatever stands in names
-/// and labels.
+/// The few SVG elements that diagrams are made of. The XML library escapes all names and labels.
 /// </summary>
 internal static class Svg
 {
@@ -58,34 +57,34 @@ internal static class Svg
     /// <summary>The width of a title's character, roughly.</summary>
     public const double TitleCharacter = 9.7;
 
-    /// <summary>What browsers show under the pointer and read aloud.</summary>
+    /// <summary>A tooltip, which screen readers also read aloud.</summary>
     public static XElement Title(string text) => Element("title", Printable(text));
 
     /// <summary>
-    /// How wide a character of a label is about: the style sheets set labels in 13 pixels, which is
-    /// a page's small print.
+    /// The rough width of a label's character. The style sheets set labels in 13 pixels.
     /// </summary>
     public const double Character = 6.9;
 
-    /// <summary>The same of a bold one.</summary>
+    /// <summary>The rough width of a bold character.</summary>
     public const double BoldCharacter = 7.4;
 
     /// <summary>
-    /// A drawing becomes this much smaller than it is meant to be before it is scrolled: its labels
-    /// then still have 12 pixels.
+    /// A drawing shrinks to this fraction of its size, and then scrolls. Its labels still have 12
+    /// pixels.
     /// </summary>
     private const double Least = 12.0 / 13;
 
     /// <summary>A whole drawing: a picture with a name and a description, on its paper.</summary>
     /// <param name="cssClass">The class of its kind of drawing; its paper's is this with
     /// <c>-paper</c>.</param>
-    /// <param name="id">What its name and description are known by in a page: another one for each
-    /// drawing.</param>
+    /// <param name="id">
+    /// The prefix for the IDs of its name and description. It must be unique in a page.
+    /// </param>
     /// <param name="sheet">The style sheet of its kind, a resource.</param>
-    /// <param name="size">How large it is.</param>
+    /// <param name="size">The size in pixels.</param>
     /// <param name="title">Its name.</param>
     /// <param name="alt">Its description.</param>
-    /// <param name="content">What is drawn.</param>
+    /// <param name="content">The elements to draw.</param>
     public static string Drawing(
         string cssClass,
         string id,

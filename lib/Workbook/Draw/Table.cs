@@ -21,8 +21,7 @@ public sealed partial record Table : IDisplay
             + ".wb-table .wb-num{text-align:right;font-variant-numeric:tabular-nums}.wb-table .wb-long{min-width:14em}";
 
     /// <summary>
-    /// A column with a text of more characters is not squeezed to a word a line beside others; the
-    /// table scrolls instead.
+    /// A column with a longer text than this keeps a minimum width, and the table scrolls instead.
     /// </summary>
     private const int LongText = 60;
 
@@ -33,10 +32,10 @@ public sealed partial record Table : IDisplay
 
     private sealed record Column(string Header, IReadOnlyList<string> Cells, bool IsNumber);
 
-    /// <summary>What the table shows; it stands above it.</summary>
+    /// <summary>The caption above the table.</summary>
     public string Caption { get; private init; }
 
-    /// <summary>How many rows there are, shown or not.</summary>
+    /// <summary>The number of rows, including hidden ones.</summary>
     public int Count { get; }
 
     internal int Most { get; private init; } = 100;
@@ -59,8 +58,8 @@ public sealed partial record Table : IDisplay
     }
 
     /// <summary>
-    /// A table with the columns given: <c>Table.Of("Rules", rules, ("rule", r => r.Name), ("seeds",
-    /// r => r.Seeds))</c>.
+    /// A table with the given columns: <c>Table.Of("Rules", rules, ("rule", rule =>
+    /// rule.Name))</c>.
     /// </summary>
     /// <exception cref="ArgumentException">The caption is empty or there is no column.</exception>
     public static Table Of<T>(
@@ -78,11 +77,11 @@ public sealed partial record Table : IDisplay
         ? this with { Most = most }
         : throw new ArgumentException($"Cannot show {most} rows; give 1 or more.", nameof(most));
 
-    /// <summary>Where a long name may be broken: before a word in it.</summary>
+    /// <summary>Matches the places where a long name may break: before each word in it.</summary>
     [GeneratedRegex(@"(?<=\w{6}\p{Ll})(?=\p{Lu}\w{3})")]
     private static partial Regex LongNames();
 
-    /// <summary>The table as HTML that stands by itself.</summary>
+    /// <summary>The table as self-contained HTML.</summary>
     public string ToHtml()
     {
         var html = new StringBuilder(

@@ -12,8 +12,8 @@ public sealed class TypeFormatterSourceAttribute : Attribute
     public Type FormatterSourceType { get; } = typeof(DisplayFormatters);
 
     /// <summary>
-    /// What a cell shows, all at once. Without it a host shows <c>text/html</c> only, and a page
-    /// has no text alternative.
+    /// The forms that a cell outputs together. Without this, a host outputs only <c>text/html</c>,
+    /// and a page has no text alternative.
     /// </summary>
     public string[] PreferredMimeTypes { get; set; } = [MimeTypes.Html, MimeTypes.Plain];
 }
@@ -36,7 +36,7 @@ internal sealed class DisplayFormatter(string mimeType)
 {
     public string MimeType => mimeType;
 
-    /// <summary>False sends the host on to its own formatter for the type.</summary>
+    /// <summary>Returns false to make the host use its own formatter for the type.</summary>
     public bool Format(object instance, TextWriter writer)
     {
         if (instance is not IDisplay display || display.ToMimeBundle()[mimeType] is not { } text) return false;

@@ -21,8 +21,8 @@ internal static class Words
     }
 
     /// <summary>
-    /// The same, but what is nothing beside <paramref name="scale"/> is spelled 0: <c>3.6e-49</c>
-    /// of a thousand says no more.
+    /// Formats a number, but as 0 if it is negligible beside <paramref name="scale"/>, as
+    /// <c>3.6e-49</c> is beside 1,000.
     /// </summary>
     public static string Number(double value, double scale) => Number(Math.Abs(value) < scale * 1e-4 ? 0 : value);
 
@@ -42,7 +42,9 @@ internal static class Words
         _ => $"{Number(Math.Round(time.TotalDays, 1))} days",
     };
 
-    /// <summary><c>a, b and c</c>; from the seventh on only how many more there are.</summary>
+    /// <summary>
+    /// <c>a, b and c</c>. With more than seven items, it names six and counts the rest.
+    /// </summary>
     public static string List(IEnumerable<string> items)
     {
         var all = items.ToList();

@@ -14,7 +14,7 @@ public sealed record DiagramBox(string Name, double Column, double Row, string D
     /// <summary>Boxes of the same group share a frame with this heading; empty for none.</summary>
     public string Group { get; init; } = "";
 
-    /// <summary>How much the box stands out.</summary>
+    /// <summary>The box's emphasis.</summary>
     public Accent Accent { get; init; }
 
     internal string[] Lines => [Label, .. Detail.Split('\n', StringSplitOptions.RemoveEmptyEntries)];
@@ -24,7 +24,7 @@ public sealed record DiagramBox(string Name, double Column, double Row, string D
 /// <param name="From">The name of the box where it starts.</param>
 /// <param name="To">The name of the box where it ends. The same name draws a loop.</param>
 /// <param name="Label">A few words on it; <c>\n</c> starts a new line.</param>
-/// <param name="Accent">How much the arrow stands out.</param>
+/// <param name="Accent">The arrow's emphasis.</param>
 public sealed record DiagramLink(string From, string To, string Label = "", Accent Accent = Accent.Normal);
 
 /// <summary>

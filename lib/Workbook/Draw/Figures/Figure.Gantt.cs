@@ -3,16 +3,16 @@ namespace Workbook.Draw;
 public sealed partial record Figure
 {
     /// <summary>
-    /// Up to this many bars are bars to Plotly. More would be as many elements in the page: 20,000
-    /// took 2.3 s to draw and 2.7 s to zoom. As one outline a kind they take 0.8 s and 0.3 s.
+    /// Up to this many bars are drawn as Plotly bars, with one page element each. 20,000 of those
+    /// took 2.3 s to draw and 2.7 s to zoom. With one outline per kind, they take 0.8 s and 0.3 s.
     /// </summary>
     internal const int MostRectangles = 2500;
 
     private const int MostRowNames = 30;
 
     /// <summary>
-    /// Of a row's height. Left to itself Plotly sizes a kind's bars by the distance of its own
-    /// rows, and so over the rows between them.
+    /// A bar's share of its row's height. By default Plotly sizes a kind's bars by the distance
+    /// between that kind's rows, so they would cover the rows in between.
     /// </summary>
     private const double BarHeight = 0.85;
 
@@ -84,8 +84,8 @@ public sealed partial record Figure
     }
 
     /// <summary>
-    /// Numbers as places and names as their texts: a category axis of 1,746 names draws slowly. Of
-    /// many names every n-th is shown.
+    /// Uses a numeric axis with the names as tick labels, because a category axis with 1,746 names
+    /// draws slowly. With many rows, only every n-th name is shown.
     /// </summary>
     private static Axis GanttRows(Axis axis, List<string> names)
     {

@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 
 namespace Workbook.Draw;
 
-/// <summary>A figure that stands in a larger one, by row and column from the upper left.</summary>
+/// <summary>A figure inside a larger one, placed by row and column from the upper left.</summary>
 internal sealed record Panel(Figure Figure, int Row, int Column, string Heading);
 
 public sealed partial record Figure
@@ -12,14 +12,14 @@ public sealed partial record Figure
     internal ImmutableArray<(string Name, Figure Figure)> Moments { get; private init; } = [];
 
     /// <summary>
-    /// Figures under each other. Those whose horizontal axis has the same name and unit share it:
-    /// zooming one zooms all, and only the lowest shows numbers. The same name of a series has the
-    /// same colour and one entry in the legend.
+    /// Stacks figures vertically. Figures whose horizontal axes have the same name and unit share
+    /// that axis: they zoom together, and only the lowest shows numbers. Series with the same name
+    /// share a colour and a legend entry.
     /// </summary>
-    /// <param name="title">Stands above all, and is the heading of the column in
-    /// <see cref="Columns"/>.</param>
-    /// <param name="figures">The figures, the first at the top; each one's title stands over
-    /// it.</param>
+    /// <param name="title">
+    /// The title above all figures. It becomes the column's heading in <see cref="Columns"/>.
+    /// </param>
+    /// <param name="figures">The figures, from the top. Each keeps its own title.</param>
     /// <exception cref="ArgumentException">There is no figure, or one is itself made of
     /// figures.</exception>
     public static Figure Stack(string title, params IReadOnlyList<Figure> figures) => new(title)
@@ -28,13 +28,13 @@ public sealed partial record Figure
     };
 
     /// <summary>
-    /// Figures or stacks of figures beside each other. In a row, those whose vertical axis has the
-    /// same name and unit share it, and all share the horizontal one likewise: so columns can be
-    /// compared by eye.
+    /// Puts figures or stacks side by side. Axes with the same name and unit are shared, so that
+    /// the columns are easy to compare: vertical axes within a row, and horizontal axes everywhere.
     /// </summary>
-    /// <param name="title">Stands above all.</param>
-    /// <param name="columns">Figures, or what <see cref="Stack"/> gave; each one's title heads its
-    /// column.</param>
+    /// <param name="title">The title above all columns.</param>
+    /// <param name="columns">
+    /// Figures, or results of <see cref="Stack"/>. Each title becomes its column's heading.
+    /// </param>
     /// <exception cref="ArgumentException">There is no column, or one is an animation or has
     /// columns itself.</exception>
     public static Figure Columns(string title, params IReadOnlyList<Figure> columns)
@@ -54,12 +54,9 @@ public sealed partial record Figure
         };
     }
 
-    /// <summary>
-    /// Figures one after the other in time, with a slider and a button that plays them; the axes
-    /// stand still.
-    /// </summary>
-    /// <param name="title">Stands above all.</param>
-    /// <param name="what">What the slider counts: <c>round</c>, <c>time</c>.</param>
+    /// <summary>Animates figures, with a slider and a play button. The axes stay fixed.</summary>
+    /// <param name="title">The title above the animation.</param>
+    /// <param name="what">The slider's quantity: <c>round</c>, <c>time</c>.</param>
     /// <param name="frames">The slider's places and their figures, each with the same series in the
     /// same order.</param>
     /// <exception cref="ArgumentException">There is no frame, or the frames' series differ in

@@ -36,15 +36,14 @@ internal enum ReferenceKind
 }
 
 /// <summary>
-/// Something drawn on a figure that is not data: a line across it, a shaded stretch, a note at a
-/// point.
+/// A part of a figure that is not data: a reference line, a shaded band, or a note at a point.
 /// </summary>
 internal sealed record Reference(ReferenceKind Kind, double X, double Y, string Label)
 {
     public const int RowHeight = 16;
     private const string Ink = "#808080";
 
-    /// <summary>Whether its label stands at the upper edge of the figure.</summary>
+    /// <summary>Whether its label goes at the upper edge of the figure.</summary>
     public bool StandsAtTop => Kind is ReferenceKind.Vertical or ReferenceKind.Band;
 
     public string InWords(Axis x, Axis y) => Kind switch
@@ -56,7 +55,7 @@ internal sealed record Reference(ReferenceKind Kind, double X, double Y, string 
     };
 
     /// <summary>
-    /// The shape, with places in data units even on logarithmic axes: so Plotly wants shapes.
+    /// The shape. Plotly wants a shape's coordinates in data units, even on logarithmic axes.
     /// </summary>
     public Members? Shape(string x, string y)
     {
@@ -74,12 +73,12 @@ internal sealed record Reference(ReferenceKind Kind, double X, double Y, string 
     }
 
     /// <summary>
-    /// The label, with places as exponents on logarithmic axes: so Plotly wants annotations.
+    /// The label. Plotly wants an annotation's coordinates as exponents on logarithmic axes.
     /// </summary>
     /// <param name="x">Plotly's name of the horizontal axis.</param>
     /// <param name="y">Plotly's name of the vertical axis.</param>
     /// <param name="on">The axes themselves.</param>
-    /// <param name="row">In which row the label stands, of those that have their own rows.</param>
+    /// <param name="row">The label's row, for the kinds whose labels are arranged in rows.</param>
     /// <param name="left">Whether it lies to the left of its place.</param>
     /// <param name="inside">Whether the rows go down from the upper edge; otherwise they go up from
     /// it.</param>

@@ -7,12 +7,12 @@ public sealed partial record Figure
     /// <summary>
     /// A line through points, in the order given; a value that is not a number leaves a gap.
     /// </summary>
-    /// <param name="x">Where the points stand on the horizontal axis.</param>
-    /// <param name="y">As many values for the vertical axis.</param>
+    /// <param name="x">The points' horizontal coordinates.</param>
+    /// <param name="y">Their vertical coordinates.</param>
     /// <param name="name">The line's name in the legend.</param>
     /// <param name="stepped">Whether each value holds until the next one, as a count or a rate
     /// does.</param>
-    /// <exception cref="ArgumentException">There are more of the one than of the other.</exception>
+    /// <exception cref="ArgumentException">The numbers of x and y values differ.</exception>
     public Figure Line<TX, TY>(IEnumerable<TX> x, IEnumerable<TY> y, string? name = null, bool stepped = false)
         where TX : INumber<TX> where TY : INumber<TY>
     {
@@ -32,11 +32,13 @@ public sealed partial record Figure
     }
 
     /// <summary>Single points, not joined.</summary>
-    /// <param name="x">Where the points stand on the horizontal axis.</param>
-    /// <param name="y">As many values for the vertical axis.</param>
+    /// <param name="x">The points' horizontal coordinates.</param>
+    /// <param name="y">Their vertical coordinates.</param>
     /// <param name="name">The points' name in the legend.</param>
-    /// <param name="labels">What each point says under the pointer.</param>
-    /// <exception cref="ArgumentException">There are not as many of each.</exception>
+    /// <param name="labels">A tooltip for each point.</param>
+    /// <exception cref="ArgumentException">
+    /// The numbers of x values, y values and labels differ.
+    /// </exception>
     public Figure Scatter<TX, TY>(
         IEnumerable<TX> x, IEnumerable<TY> y, string? name = null, IEnumerable<string>? labels = null)
         where TX : INumber<TX> where TY : INumber<TY>
@@ -63,12 +65,13 @@ public sealed partial record Figure
     /// Draws one bar per category. Bars from several calls appear side by side;
     /// <see cref="Stacked"/> stacks them instead.
     /// </summary>
-    /// <param name="categories">What each bar stands for.</param>
-    /// <param name="values">As many values.</param>
-    /// <param name="name">What these bars are called in the legend.</param>
-    /// <param name="horizontal">Whether the bars lie; long names of categories then have
-    /// room.</param>
-    /// <exception cref="ArgumentException">There are more of the one than of the other.</exception>
+    /// <param name="categories">The bars' names.</param>
+    /// <param name="values">One value per category.</param>
+    /// <param name="name">The name of these bars in the legend.</param>
+    /// <param name="horizontal">
+    /// Whether the bars are horizontal, which leaves room for long names.
+    /// </param>
+    /// <exception cref="ArgumentException">The numbers of categories and values differ.</exception>
     public Figure Bars<T>(
         IEnumerable<string> categories, IEnumerable<T> values, string? name = null, bool horizontal = false)
         where T : INumber<T>
@@ -89,7 +92,7 @@ public sealed partial record Figure
             : new(SeriesKind.Bar, name, members, Extent.Empty, lengths, text, "marker.color"));
     }
 
-    /// <summary>One bar an entry.</summary>
+    /// <summary>Draws one bar per entry.</summary>
     public Figure Bars<T>(IEnumerable<KeyValuePair<string, T>> bars, string? name = null, bool horizontal = false)
         where T : INumber<T>
     {

@@ -11,13 +11,15 @@ public sealed partial record Figure
     private const int MostSteps = 1000;
 
     /// <summary>
-    /// How many values fall into each of equally wide bins; the bins are counted here, so that
-    /// every host shows the same.
+    /// Draws a histogram with bins of equal width. The values are counted here and not by Plotly,
+    /// so that every host shows the same bins.
     /// </summary>
     /// <param name="values">The values; those that are not finite are left out.</param>
     /// <param name="name">The histogram's name in the legend.</param>
-    /// <param name="bins">How many bins, from 1 to 1,000; 0 takes the square root of the number of
-    /// values, at most 50.</param>
+    /// <param name="bins">
+    /// The number of bins, from 1 to 1,000. With 0, it is the square root of the number of values,
+    /// but at most 50.
+    /// </param>
     public Figure Histogram<T>(IEnumerable<T> values, string? name = null, int bins = 0) where T : INumber<T>
     {
         if (bins is < 0 or > 1000)
@@ -44,9 +46,9 @@ public sealed partial record Figure
     }
 
     /// <summary>
-    /// The empirical distribution: for each value the share of values no larger than it, from 0 to
-    /// 1. Of more than a thousand values, a thousand evenly spread quantiles are drawn, the
-    /// smallest and the largest among them.
+    /// Draws the empirical distribution: for each value, the share of values that are no larger,
+    /// from 0 to 1. With more than 1,000 values, it draws 1,000 evenly spaced quantiles, including
+    /// the minimum and the maximum.
     /// </summary>
     /// <param name="values">The values; those that are not finite are left out.</param>
     /// <param name="name">Its name in the legend.</param>
@@ -74,9 +76,10 @@ public sealed partial record Figure
     /// <param name="columns">The columns' names.</param>
     /// <param name="values">The numbers, by row and column; one that is not a number leaves a
     /// hole.</param>
-    /// <param name="unit">What the numbers are, beside the colour scale.</param>
-    /// <exception cref="ArgumentException">The names are not as many as the rows and
-    /// columns.</exception>
+    /// <param name="unit">The numbers' unit, shown beside the colour scale.</param>
+    /// <exception cref="ArgumentException">
+    /// The number of names differs from the number of rows or columns.
+    /// </exception>
     public Figure HeatMap(IEnumerable<string> rows, IEnumerable<string> columns, double[,] values, string unit = "")
     {
         var (down, across) = (rows.Select(Markup.Literal).ToList(), columns.Select(Markup.Literal).ToList());

@@ -15,7 +15,7 @@ namespace Workbook.Draw;
 [TypeFormatterSource(PreferredMimeTypes = [MimeTypes.Plotly, MimeTypes.Html, MimeTypes.Plain])]
 public sealed partial record Figure : IDisplay
 {
-    /// <param name="title">Stands above the figure, and begins its text alternative.</param>
+    /// <param name="title">The title above the figure. It also begins the text alternative.</param>
     /// <exception cref="ArgumentException">The title is empty.</exception>
     public Figure(string title)
     {
@@ -25,7 +25,7 @@ public sealed partial record Figure : IDisplay
         Title = title;
     }
 
-    /// <summary>Stands above the figure.</summary>
+    /// <summary>The title above the figure.</summary>
     public string Title { get; private init; }
 
     internal ImmutableList<Trace> Traces { get; private init; } = [];
@@ -45,8 +45,8 @@ public sealed partial record Figure : IDisplay
     private string? Description { get; init; }
 
     /// <summary>
-    /// What the figure shows, in words: what <see cref="Describe"/> was given, otherwise made from
-    /// titles, axes and data.
+    /// The text alternative. It is generated from titles, axes and data, unless
+    /// <see cref="Describe"/> has set it.
     /// </summary>
     public string Alt => Description ?? FigureAlt.Of(this);
 
@@ -90,7 +90,7 @@ public sealed partial record Figure : IDisplay
 
     /// <summary>
     /// Sets a member of the layout, by Plotly's path: <c>Layout("xaxis.showgrid", false)</c>. It
-    /// has the last word.
+    /// overrides all defaults.
     /// </summary>
     public Figure Layout(string path, object? value) => this with { LayoutMembers = LayoutMembers.With(path, value) };
 

@@ -32,7 +32,9 @@ internal static class FigureAlt
         return string.Join(' ', parts.Where(part => part.Length > 0));
     }
 
-    /// <summary>How a line runs; null when it has no point.</summary>
+    /// <summary>
+    /// Describes a line by its ends and its extremes; null when it has no points.
+    /// </summary>
     public static string? Course(List<double> x, List<double> y)
     {
         var points = x.Zip(y).Where(point => double.IsFinite(point.First) && double.IsFinite(point.Second)).ToList();
@@ -48,7 +50,7 @@ internal static class FigureAlt
         return text;
     }
 
-    /// <summary>How many points there are; null when there is none.</summary>
+    /// <summary>The number of points, in words; null when there are none.</summary>
     public static string? Cloud(List<double> x, List<double> y)
     {
         var count = x.Zip(y).Count(point => double.IsFinite(point.First) && double.IsFinite(point.Second));
@@ -68,7 +70,9 @@ internal static class FigureAlt
             + $"least {least.First} {Words.Number(least.Second)}";
     }
 
-    /// <summary>How many values there are and how they lie; null when there is none.</summary>
+    /// <summary>
+    /// The values' count, median and 99th percentile, in words; null when there are none.
+    /// </summary>
     public static string? Spread(List<double> values)
     {
         var sorted = values.Order().ToList();

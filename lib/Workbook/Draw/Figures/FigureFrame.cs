@@ -3,7 +3,7 @@ using System.Collections.Immutable;
 namespace Workbook.Draw;
 
 /// <summary>
-/// A figure's height in pixels, and what of it goes to title, legend, headings and slider.
+/// A figure's height in pixels, and the margins for its title, legend, headings and slider.
 /// </summary>
 internal sealed record FigureFrame(int Height, int Top, int Bottom, bool HasLegend)
 {
@@ -14,7 +14,7 @@ internal sealed record FigureFrame(int Height, int Top, int Bottom, bool HasLege
     public static FigureFrame Of(Figure figure, ImmutableArray<Panel> panels)
     {
         var isGrid = !figure.Panels.IsEmpty;
-        // One name alone is what the title speaks of.
+        // A single series needs no legend, because the title names it.
         var names = panels.SelectMany(panel => panel.Figure.Traces)
             .Where(trace => trace.Name is not null)
             .Select(trace => trace.Name)
@@ -37,8 +37,7 @@ internal sealed record FigureFrame(int Height, int Top, int Bottom, bool HasLege
     public double Share(int pixels) =>
         Math.Round((double)pixels / (Height - Top - Bottom - (HasLegend ? Legend : 0)), 4);
 
-    /// <param name="rowsAbove">How many rows of labels stand between the title and the plotted
-    /// part.</param>
+    /// <param name="rowsAbove">The number of label rows between the title and the plot.</param>
     public Members ToMembers(int rowsAbove)
     {
         var extra = rowsAbove * Reference.RowHeight;

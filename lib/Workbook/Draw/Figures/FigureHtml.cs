@@ -6,9 +6,9 @@ using System.Text;
 namespace Workbook.Draw;
 
 /// <summary>
-/// A figure as markup that stands by itself: its text alternative, which stays when nothing can be
-/// drawn, and a script that draws it with the page's <c>window.Plotly</c>, or with one loaded from
-/// a public server and checked against its hash.
+/// A figure as self-contained HTML: its text alternative, which remains if nothing can be drawn,
+/// and a script that draws it. The script uses the page's <c>window.Plotly</c>, or loads Plotly
+/// from a public server and checks its hash.
 /// </summary>
 internal static class FigureHtml
 {
@@ -24,7 +24,7 @@ internal static class FigureHtml
     private static readonly Lazy<string> Script = new(() => Resource.Text("figure.js"));
 
     /// <param name="figure">The figure.</param>
-    /// <param name="json">The figure's JSON, in which no <c>&lt;</c> stands bare.</param>
+    /// <param name="json">The figure's JSON, with every <c>&lt;</c> escaped.</param>
     public static string Of(Figure figure, string json)
     {
         var hash = Hash(json);
@@ -39,9 +39,7 @@ internal static class FigureHtml
             """);
     }
 
-    /// <summary>
-    /// Twelve hexadecimal digits that stand for a text: the same text has the same ones everywhere.
-    /// </summary>
+    /// <summary>A hash of twelve hexadecimal digits, which is the same on every machine.</summary>
     internal static string Hash(string text) =>
         Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text)).AsSpan(0, 6));
 }

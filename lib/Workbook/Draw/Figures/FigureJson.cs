@@ -12,13 +12,13 @@ namespace Workbook.Draw;
 internal static class FigureJson
 {
     /// <summary>
-    /// Still escapes <c>&lt;</c>, <c>&gt;</c>, <c>&amp;</c> and quotes, so that the JSON can stand
+    /// The encoder escapes <c>&lt;</c>, <c>&gt;</c>, <c>&amp;</c> and quotes, so the JSON is safe
     /// inside a script.
     /// </summary>
     private static readonly JsonWriterOptions Options = new() { Encoder = JavaScriptEncoder.Create(UnicodeRanges.All) };
 
     /// <summary>
-    /// The first button that goes would send the reader's data to a public service.
+    /// The first of the removed buttons would send the reader's data to a public service.
     /// </summary>
     private static readonly Members Config = Members.None.With("responsive", true).With("displaylogo", false)
         .With("modeBarButtonsToRemove", new[] { "sendChartToCloud", "select2d", "lasso2d", "autoScale2d" });

@@ -3,7 +3,7 @@ using System.Collections.Immutable;
 namespace Workbook.Draw;
 
 /// <summary>
-/// Plotly's layout of a figure: where its panels stand, and what axes they share.
+/// Plotly's layout of a figure: the positions of its panels, and their shared axes.
 /// </summary>
 internal static class FigureLayout
 {
@@ -30,8 +30,8 @@ internal static class FigureLayout
     }
 
     /// <summary>
-    /// What a panel's author said of its axes goes to those axes; all else, like the bars' mode, to
-    /// the whole.
+    /// A panel's axis settings move to that panel's axes. All other settings, such as the bar mode,
+    /// apply to the whole figure.
     /// </summary>
     private static Members Moved(Members own, int at) => own.Renamed(path =>
         path.Split('.')[0] is "xaxis" or "yaxis" ? Id(path[..5], at) + path[5..] : path);
@@ -88,8 +88,8 @@ internal static class FigureLayout
     }
 
     /// <summary>
-    /// A range on one group of matched axes makes plotly.js forget to look for that of the other
-    /// groups, unless they ask for it.
+    /// When one group of matched axes has a range, plotly.js computes none for the other groups,
+    /// unless they ask for it.
     /// </summary>
     private static Members SelfFitting(Members axis, bool isRanged) => isRanged ? axis : axis.With("autorange", true);
 

@@ -5,14 +5,13 @@ namespace Workbook.Draw;
 /// <summary>
 /// The lines, shaded stretches, notes and headings of a figure, as Plotly's shapes and annotations.
 /// </summary>
-/// <param name="Shapes">What has no text.</param>
-/// <param name="Annotations">What is text.</param>
-/// <param name="RowsAbove">How many rows of labels stand above the plotted part.</param>
+/// <param name="Shapes">The lines and bands.</param>
+/// <param name="Annotations">The texts.</param>
+/// <param name="RowsAbove">The number of label rows above the plot.</param>
 internal sealed record FigureNotes(ImmutableList<Members> Shapes, ImmutableList<Members> Annotations, int RowsAbove)
 {
     /// <summary>
-    /// How wide the plotted part is taken to be; what matters is only that labels do not run into
-    /// each other on a usual page.
+    /// The assumed width of the plot in pixels. It only has to keep labels apart on a typical page.
     /// </summary>
     private const double Width = 560;
 
@@ -45,7 +44,7 @@ internal sealed record FigureNotes(ImmutableList<Members> Shapes, ImmutableList<
         var shapes = figure.References.Select(reference => reference.Shape(x, y)).OfType<Members>();
         var (annotations, rows) = (new List<Members>(), new List<double>());
         var extent = Extent.Around(figure.Traces.Select(trace => trace.X)
-            .Append(Extent.Of(figure.References.Where(r => r.StandsAtTop).Select(r => r.X))));
+            .Append(Extent.Of(figure.References.Where(line => line.StandsAtTop).Select(line => line.X))));
         foreach (var reference in figure.References.Where(reference => reference.Label.Length > 0)
             .OrderBy(reference => reference.X))
         {
@@ -58,8 +57,8 @@ internal sealed record FigureNotes(ImmutableList<Members> Shapes, ImmutableList<
     }
 
     /// <summary>
-    /// The lowest row in which the label meets no other, and whether it lies to the left of its
-    /// place because the right has no room.
+    /// The lowest row with room for the label, and whether the label goes left of its position
+    /// because the right side is too short.
     /// </summary>
     private static (int Row, bool Left) Row(Reference label, Extent extent, bool isLog, List<double> rows)
     {

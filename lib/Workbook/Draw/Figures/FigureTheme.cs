@@ -1,9 +1,9 @@
 namespace Workbook.Draw;
 
 /// <summary>
-/// What all figures look like. Nothing here knows whether the page is light or dark: backgrounds
-/// are transparent, lines are half-transparent grey, and the text is a grey that can be read on
-/// both until the page or our script sets <c>font.color</c>.
+/// The look of all figures, for both light and dark pages. Backgrounds are transparent, and lines
+/// are half-transparent grey. The text is a grey that is readable on both, until the page or our
+/// script sets <c>font.color</c>.
 /// </summary>
 internal static class FigureTheme
 {
@@ -46,7 +46,7 @@ internal static class FigureTheme
         .With("yref", $"{y} domain")
         .With("x", 0.5).With("y", 0.5).With("showarrow", false).With("font.size", 20);
 
-    /// <summary>What stays of an axis on which nothing lies.</summary>
+    /// <summary>Removes the ticks and the grid from an axis without data.</summary>
     public static Members Bare(Members axis) =>
         axis.With("showticklabels", false).With("ticks", "").With("zeroline", false)
             .With("showgrid", false);

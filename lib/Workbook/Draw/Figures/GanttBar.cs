@@ -1,12 +1,11 @@
 namespace Workbook.Draw;
 
 /// <summary>One bar of a Gantt chart: something that one worker did for a while.</summary>
-/// <param name="Row">Who did it; bars of the same name lie in one row.</param>
+/// <param name="Row">The worker. Bars with the same name share a row.</param>
 /// <param name="Start">When it began, in seconds.</param>
 /// <param name="End">When it ended, in seconds, not before it began.</param>
-/// <param name="Kind">What kind of work it was; each kind has its colour and its entry in the
-/// legend.</param>
-/// <param name="Label">What the bar says under the pointer; without one, the kind.</param>
+/// <param name="Kind">The kind of work. Each kind has its own colour and legend entry.</param>
+/// <param name="Label">The bar's tooltip; the kind when left out.</param>
 public sealed record GanttBar(string Row, double Start, double End, string Kind = "task", string? Label = null)
 {
     /// <summary>
@@ -60,8 +59,8 @@ internal static class GanttOutline
             Draw(left, lower);
         }
 
-        // Plotly's simplification moves points by less than a pixel, and the pen's way back then no
-        // longer meets its way there.
+        // Plotly's simplification moves points by less than a pixel, and then the pen no longer
+        // returns along the same line.
         return Members.None.With("mode", "lines").With("fill", "toself").With("line.width", 0).With(
             "line.simplify", false)
             .With("hoverinfo", "skip").With("x", x).With("y", y);
@@ -74,7 +73,7 @@ internal static class GanttOutline
     }
 
     /// <summary>
-    /// An invisible point in the middle of each bar, which says under the pointer what the bar is.
+    /// An invisible point in the middle of each bar, which carries the bar's tooltip.
     /// </summary>
     public static Trace Labels(List<GanttBar> bars, Dictionary<string, int> places)
     {
@@ -93,7 +92,8 @@ internal static class GanttOutline
         Markup.Literal($"{bar.Label ?? bar.Kind} · {bar.Row}, {Words.Number(bar.Start)}–{Words.Number(bar.End)} s");
 
     /// <summary>
-    /// Of so many bars each is a few pixels wide; more digits would only make the page heavier.
+    /// Rounds to milliseconds. Each bar is only a few pixels wide, so more digits would just make
+    /// the page larger.
     /// </summary>
     private static double Milli(double seconds) => Math.Round(seconds, 3);
 }

@@ -38,7 +38,7 @@ internal sealed class Members
     public void Write(Utf8JsonWriter json) => Write(json, Tree());
 
     /// <summary>
-    /// What a caller may change later is copied now, so that a figure stays the value it was.
+    /// Copies a mutable value, so that the caller cannot change the figure later.
     /// </summary>
     private static object? Frozen(object? value) => value switch
     {
@@ -110,8 +110,7 @@ internal sealed class Members
     private static void WriteObject(Utf8JsonWriter json, Dictionary<string, object?> tree)
     {
         json.WriteStartObject();
-        // A Dictionary that only ever grows keeps the order of insertion, but that is no promise of
-        // its type: the order here is by name.
+        // Members are sorted by name, because a Dictionary does not promise any order.
         foreach (var (name, value) in tree.OrderBy(member => member.Key, StringComparer.Ordinal))
         {
             json.WritePropertyName(name);
@@ -122,7 +121,8 @@ internal sealed class Members
     }
 
     /// <summary>
-    /// Apart from other arrays because it is the long one, and would box every number.
+    /// Number arrays have their own method, because they are long and the general one would box
+    /// every number.
     /// </summary>
     private static void WriteNumbers(Utf8JsonWriter json, ImmutableArray<double?> numbers)
     {

@@ -1,6 +1,6 @@
 namespace Workbook.Draw;
 
-/// <summary>What a trace shows, for the text alternative.</summary>
+/// <summary>The kind of a trace, for the text alternative.</summary>
 internal enum SeriesKind
 {
     Line,
@@ -14,14 +14,16 @@ internal enum SeriesKind
 }
 
 /// <summary>One trace of Plotly's, with what its text alternative needs to know.</summary>
-/// <param name="Kind">What it shows.</param>
+/// <param name="Kind">The kind of chart.</param>
 /// <param name="Name">Its name in the legend; null when it needs none.</param>
-/// <param name="Members">Plotly's members, without colour and axes: those depend on where the trace
-/// stands.</param>
-/// <param name="X">Where its data lies on the horizontal axis.</param>
-/// <param name="Y">Where its data lies on the vertical axis.</param>
-/// <param name="Text">What the text alternative says of its data; null when there is no
-/// data.</param>
+/// <param name="Members">
+/// Plotly's members, without colour and axes, which depend on the trace's position.
+/// </param>
+/// <param name="X">The data's range on the horizontal axis.</param>
+/// <param name="Y">The data's range on the vertical axis.</param>
+/// <param name="Text">
+/// The data's description for the text alternative; null when there is no data.
+/// </param>
 /// <param name="ColourPath">The member that its palette colour goes to; null when it takes
 /// none.</param>
 internal sealed record Trace(
@@ -40,8 +42,9 @@ internal sealed record Axis(string Title, string Unit, bool IsLog, (double From,
     public string Caption => Unit.Length == 0 ? Title : Title.Length == 0 ? Unit : $"{Title} ({Unit})";
 
     /// <summary>Plotly wants the exponents as the range of a logarithmic axis.</summary>
-    /// <param name="data">Where the data on it lies: over few powers of ten, a logarithmic axis
-    /// names twos and fives, too.</param>
+    /// <param name="data">
+    /// The data's range. A logarithmic axis over few powers of ten also labels the twos and fives.
+    /// </param>
     public Members ToMembers(Extent data)
     {
         var members = AxisTicks.Of(this, data);
@@ -57,6 +60,6 @@ internal sealed record Axis(string Title, string Unit, bool IsLog, (double From,
 /// <summary>Plotly reads a small part of HTML in every text.</summary>
 internal static class Markup
 {
-    /// <summary>The text as it stands, whatever characters it has.</summary>
+    /// <summary>Escapes a text, so that Plotly shows it literally.</summary>
     public static string Literal(string text) => text.Replace("&", "&amp;").Replace("<", "&lt;");
 }

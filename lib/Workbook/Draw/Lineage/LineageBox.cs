@@ -9,7 +9,7 @@ internal sealed record LineageBox(IReadOnlyList<List<LineageBox.Part>> Lines, do
     private const double LineHeight = 15;
     private const double Narrowest = 64;
 
-    /// <summary>One text, and the end of the class of its style.</summary>
+    /// <summary>One text, and the suffix of its CSS class.</summary>
     public readonly record struct Part(string Style, string Text)
     {
         public double Width => Text.Length * (Style == "soft" ? Svg.Character : 7.6);
@@ -38,8 +38,7 @@ internal sealed record LineageBox(IReadOnlyList<List<LineageBox.Part>> Lines, do
     public static double WidthOf(List<Part> line) => line.Sum(part => part.Width + Gap) - Gap;
 
     /// <summary>
-    /// What is said of a dataset besides what the caller says: where it is kept, and how often it
-    /// was computed.
+    /// A remark that says where a dataset is stored, and how often it was computed.
     /// </summary>
     public static string Remark(LineageNode node) =>
         string.Join(" · ", new[] { Word(node.Mark), Often(node.Times) }.Where(word => word.Length > 0));

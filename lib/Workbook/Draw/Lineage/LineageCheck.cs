@@ -1,6 +1,6 @@
 namespace Workbook.Draw;
 
-/// <summary>Refuses what cannot be a lineage, with a sentence that says what to do.</summary>
+/// <summary>Rejects an invalid lineage, with a sentence that says what to do.</summary>
 internal static class LineageCheck
 {
     public static void Check(LineageGraph graph)
@@ -46,7 +46,9 @@ internal static class LineageCheck
         }
     }
 
-    /// <summary>Each group is one thing, and so is each dataset in no group.</summary>
+    /// <summary>
+    /// The graph of blocks. Each group is one block, and so is each dataset outside a group.
+    /// </summary>
     private static (List<string> Names, List<(int From, int To)> Edges) Blocks(
         LineageGraph graph, List<(int From, int To)> edges)
     {

@@ -1,9 +1,9 @@
 namespace Workbook.Draw;
 
 /// <summary>
-/// Where in its row each item stands: under what it comes from, so that lines are short and long
-/// ones straight. Items move within their block, row by row; then blocks move as a whole, side by
-/// side with the others of their layer.
+/// Chooses each item's horizontal position, below its parents, so that lines are short and long
+/// lines are straight. Items first move within their block, row by row. Then whole blocks move
+/// within their layer.
 /// </summary>
 internal sealed class LineageColumns
 {
@@ -33,7 +33,8 @@ internal sealed class LineageColumns
 
         for (var round = 0; round < Rounds; round++)
         {
-            // First all from above, then all from below, and at last between the two.
+            // Rounds alternate between pulling from above and from below. The last rounds pull from
+            // both.
             var (above, below) = round > Rounds - 8 ? (true, true) : (round % 2 == 0, round % 2 == 1);
             foreach (var layer in above ? layers.Layers : Enumerable.Reverse(layers.Layers))
             {
@@ -93,8 +94,8 @@ internal sealed class LineageColumns
     }
 
     /// <summary>
-    /// What lies outside of the block pulls only as far as the block's boxes reach, or it would
-    /// make the region wide.
+    /// An item's preferred position. Items outside the block pull only as far as the block's boxes
+    /// reach, or the region would grow wide.
     /// </summary>
     private static (double X, double Weight) Wish(
         LineageItem item, bool above, bool below, (double Left, double Right) edges)
@@ -109,15 +110,13 @@ internal sealed class LineageColumns
         }
 
         if (weight > 0) return (sum / weight, weight);
-        // What is made from nothing and into nothing has no place of its own; it would make the
-        // region wide where it happened to be.
+        // An item without lines goes to the middle, so that it does not widen the region.
         return item.Above.Count + item.Below.Count == 0 ? ((edges.Left + edges.Right) / 2, 0.1) : (item.X, 0.1);
     }
 
     /// <summary>
-    /// How much two ends of a line want to be under each other. Long lines more than short ones;
-    /// but where a line sends a branch into a group and goes on, the branch may go aside, or group
-    /// after group would be drawn over to it.
+    /// The force that aligns the two ends of a line. Long lines pull harder than short ones. A
+    /// branch into a group pulls weakly, or every group would drift towards the main line.
     /// </summary>
     private static double Pull(LineageItem item, LineageItem other)
     {

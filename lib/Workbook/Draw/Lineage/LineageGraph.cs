@@ -1,29 +1,29 @@
 namespace Workbook.Draw;
 
 /// <summary>
-/// What was made from what: a box for each dataset, under those it is made from; thin lines for
-/// narrow dependencies, double lines with a bar across for wide ones; regions for the groups
-/// (stages) in which datasets are made together. After Figures 3 and 5 of M. Zaharia and others,
-/// <i>Resilient Distributed Datasets</i>, NSDI 2012. Of a long lineage the beginning and the end
-/// are drawn, and all between is one box that says how much it is; <see cref="Ends"/> says how many
-/// stay on either side.
+/// Draws how datasets are derived from each other. Each dataset is a box below its parents. Narrow
+/// dependencies are thin lines, wide ones are double lines with a bar, and groups (stages) are
+/// regions. It follows Figures 3 and 5 of M. Zaharia and others, <i>Resilient Distributed
+/// Datasets</i>, NSDI 2012. The middle of a long lineage is folded into one box; <see cref="Ends"/>
+/// sets how many datasets stay on each side.
 /// </summary>
 [TypeFormatterSource]
 public sealed record LineageGraph : IDisplay
 {
     /// <summary>
-    /// Of more datasets than these those in the middle are one box, unless <see cref="Ends"/> says
-    /// otherwise.
+    /// With more datasets than this, the middle is folded into one box, unless <see cref="Ends"/>
+    /// says otherwise.
     /// </summary>
     public const int UsuallyShown = 48;
 
     /// <summary>At most this many datasets are drawn.</summary>
     public const int MostShown = 400;
 
-    /// <param name="title">Stands above the drawing.</param>
-    /// <param name="nodes">The datasets, in any order; those given first stand further left where
-    /// nothing else decides.</param>
-    /// <param name="edges">What is made from what.</param>
+    /// <param name="title">The title above the drawing.</param>
+    /// <param name="nodes">
+    /// The datasets, in any order. In a tie, earlier ones go further left.
+    /// </param>
+    /// <param name="edges">The dependencies.</param>
     /// <param name="groups">The groups that <see cref="LineageNode.Group"/> counts, the first being
     /// 0.</param>
     /// <exception cref="ArgumentException">A dataset is named twice, an edge or a group is not
@@ -36,7 +36,7 @@ public sealed record LineageGraph : IDisplay
         LineageCheck.Check(this);
     }
 
-    /// <summary>Stands above the drawing, and begins its text alternative.</summary>
+    /// <summary>The title above the drawing. It also begins the text alternative.</summary>
     public string Title { get; }
 
     /// <summary>All datasets, also those that are not drawn.</summary>
@@ -52,12 +52,12 @@ public sealed record LineageGraph : IDisplay
     public string Note { get; init; } = "";
 
     /// <summary>
-    /// How many datasets are drawn at the beginning and at the end; null to choose so that groups
-    /// stay whole.
+    /// The numbers of datasets drawn at the beginning and at the end. With null, they are chosen to
+    /// keep groups whole.
     /// </summary>
     internal (int First, int Last)? Kept { get; private init; }
 
-    /// <summary>What the drawing shows, in words.</summary>
+    /// <summary>The text alternative.</summary>
     public string Alt => LineageAlt.Of(this, LineageWindow.Of(this));
 
     /// <summary>
@@ -73,8 +73,7 @@ public sealed record LineageGraph : IDisplay
                 + $"give two numbers of at least 0 whose sum is 1 to {MostShown}.");
 
     /// <summary>
-    /// The drawing as one SVG element that stands by itself, light or dark as the page or the
-    /// reader's system is.
+    /// The drawing as one self-contained SVG element, which follows the light or dark theme.
     /// </summary>
     public string ToSvg() => new LineageSvg(this, Svg.PageWidth).ToString();
 

@@ -11,15 +11,15 @@ internal sealed class LineageItem(int row, LineageBlock block, double width)
 
     public double Width { get; } = width;
 
-    /// <summary>The dataset it is the box of; -1 when it is no box.</summary>
+    /// <summary>The index of the box's dataset; -1 if this is not a box.</summary>
     public int Node { get; init; } = -1;
 
     public bool IsHeading { get; init; }
 
-    /// <summary>What its lines come from in the row above.</summary>
+    /// <summary>The connected items in the row above.</summary>
     public List<LineageItem> Above { get; } = [];
 
-    /// <summary>What its lines go to in the row below.</summary>
+    /// <summary>The connected items in the row below.</summary>
     public List<LineageItem> Below { get; } = [];
 
     /// <summary>Its place in its row, from the left, the first being 0.</summary>
@@ -32,8 +32,7 @@ internal sealed class LineageItem(int row, LineageBlock block, double width)
 }
 
 /// <summary>
-/// What stays together and lets nothing else in: a group, a dataset in no group, or a line that
-/// passes by.
+/// A set of items that stay together: a group, a dataset outside any group, or a passing line.
 /// </summary>
 internal sealed class LineageBlock(int layer, int group, int height)
 {
@@ -52,10 +51,10 @@ internal sealed class LineageBlock(int layer, int group, int height)
 }
 
 /// <summary>
-/// Which row everything stands in. Blocks stand in layers, as far down as what they need says; a
-/// layer is a row of headings and as many rows of boxes as its highest block has. All lines of one
-/// kind that leave a dataset run down together and part only where they must, so that a dataset
-/// which ten others use costs one line beside them and not ten.
+/// Assigns every item to a row. Each block goes in a layer below the blocks that it depends on. A
+/// layer has one row of headings, and as many rows of boxes as its tallest block. All lines of one
+/// kind from a dataset run together as far as they can, so a dataset with ten children needs one
+/// line and not ten.
 /// </summary>
 internal sealed class LineageLayers
 {
@@ -94,7 +93,7 @@ internal sealed class LineageLayers
 
     private void Place(Func<int, double> boxWidth, Func<int, double> headingWidth)
     {
-        // The datasets of a group follow each other, so the first of each stands for its block.
+        // The datasets of a group are consecutive, so the first of them identifies its block.
         var heads = new int[_window.Nodes.Count];
         for (var node = 0; node < heads.Length; node++)
         {

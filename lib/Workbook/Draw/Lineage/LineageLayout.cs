@@ -1,9 +1,6 @@
 namespace Workbook.Draw;
 
-/// <summary>
-/// Where everything of a lineage stands on the page: boxes, the regions of groups, and the lines
-/// from box to box.
-/// </summary>
+/// <summary>The positions of a lineage's boxes, regions and lines on the page.</summary>
 internal sealed class LineageLayout
 {
     private const double HeadingHeight = 18;
@@ -49,13 +46,15 @@ internal sealed class LineageLayout
     public readonly record struct Line(
         int Node, int End, DependencyKind Kind, double X1, double Y1, double Bend1, double Bend2, double X2, double Y2)
     {
-        /// <summary>Where the line runs up between two columns; null for most lines.</summary>
+        /// <summary>
+        /// The x at which the line runs up between two columns; null for most lines.
+        /// </summary>
         public double? Gutter { get; init; }
     }
 
     public IReadOnlyList<LineageBox> Boxes { get; }
 
-    /// <summary>Where each dataset's box stands.</summary>
+    /// <summary>The position of each dataset's box.</summary>
     public IReadOnlyList<LabelSpace.Box> Places { get; private set; }
 
     public IReadOnlyList<Region> Regions { get; private set; }
@@ -105,7 +104,7 @@ internal sealed class LineageLayout
 
     private static string Short(string heading) => heading.Length <= 36 ? heading : heading[..35].TrimEnd() + "…";
 
-    /// <summary>A box lower than its row stands in the middle of it.</summary>
+    /// <summary>A box is centred vertically in its row.</summary>
     private double Top(int node)
     {
         var row = _layers.Nodes[node].Row;
@@ -146,7 +145,7 @@ internal sealed class LineageLayout
     }
 
     /// <summary>
-    /// Where lines go straight down from the heading's row into boxes, they need no room to bend.
+    /// The gap below a heading. Lines that run straight down into boxes need no room to bend.
     /// </summary>
     private double UnderHeading(int row, bool hasHeading)
     {
@@ -189,8 +188,8 @@ internal sealed class LineageLayout
     }
 
     /// <summary>
-    /// Where along the edge of a box lines end: straight above or below their other ends if they
-    /// can, and never two at one point.
+    /// Places the ends of lines along a box's edge: straight above or below their other ends if
+    /// possible, and never two at one point.
     /// </summary>
     private static void Ports(LineageItem item, List<int> steps, Func<int, double> other, double[] ports)
     {

@@ -1,11 +1,12 @@
 namespace Workbook.Draw;
 
 /// <summary>
-/// Where a dataset is kept once it was made; a picture fills what is kept, and says how in a word.
+/// The place where a dataset is stored after it is computed. The picture fills and labels the boxes
+/// of stored datasets.
 /// </summary>
 public enum DatasetMark
 {
-    /// <summary>Nowhere: whoever needs it again must make it again.</summary>
+    /// <summary>Nowhere, so each use computes it again.</summary>
     None,
 
     /// <summary>In memory, as long as there is room and the machine lives.</summary>
@@ -18,8 +19,10 @@ public enum DatasetMark
 /// <summary>A dataset in a <see cref="LineageGraph"/>.</summary>
 /// <param name="Name">Its name, in bold; edges name it by this, so no two datasets share
 /// one.</param>
-/// <param name="Label">How it is made, in a few words: <c>groupByKey</c>. May be empty; a long
-/// label is cut, and stands whole under the pointer.</param>
+/// <param name="Label">
+/// The operation that makes it: <c>groupByKey</c>. It may be empty. A long label is cut, but
+/// appears in full in the tooltip.
+/// </param>
 public sealed record LineageNode(string Name, string Label = "")
 {
     /// <summary>A second line of a few words: <c>8 partitions</c>.</summary>
@@ -31,18 +34,18 @@ public sealed record LineageNode(string Name, string Label = "")
     /// </summary>
     public int? Group { get; init; }
 
-    /// <summary>Where it is kept.</summary>
+    /// <summary>The place where it is stored.</summary>
     public DatasetMark Mark { get; init; }
 
     /// <summary>
-    /// How often it was computed; said from the second time on. 0 when it never was.
+    /// The number of times it was computed, or 0 for never. The box mentions any number but 1.
     /// </summary>
     public int Times { get; init; } = 1;
 }
 
 /// <summary>
-/// How a dataset depends on another: M. Zaharia and others, <i>Resilient Distributed Datasets</i>,
-/// NSDI 2012, §4.
+/// The kinds of dependency between datasets: M. Zaharia and others, <i>Resilient Distributed
+/// Datasets</i>, NSDI 2012, §4.
 /// </summary>
 public enum DependencyKind
 {
@@ -61,7 +64,7 @@ public enum DependencyKind
 /// <summary>One dataset is made from another, in a <see cref="LineageGraph"/>.</summary>
 /// <param name="From">The parent's name.</param>
 /// <param name="To">The child's name.</param>
-/// <param name="Kind">How the child depends on the parent.</param>
+/// <param name="Kind">The kind of dependency.</param>
 public sealed record LineageEdge(string From, string To, DependencyKind Kind = DependencyKind.Narrow)
 {
     /// <summary>
@@ -74,12 +77,12 @@ public sealed record LineageEdge(string From, string To, DependencyKind Kind = D
 /// Datasets that are made together, drawn as a region around them: a stage. A string is a group
 /// with that heading.
 /// </summary>
-/// <param name="Heading">Stands at the top of the region: <c>Stage 1: 8 tasks</c>.</param>
+/// <param name="Heading">The text at the top of the region: <c>Stage 1: 8 tasks</c>.</param>
 public sealed record LineageGroup(string Heading)
 {
     /// <summary>
-    /// Whether it was not run, since what it makes was still there; it is then faint, and the
-    /// heading says so.
+    /// Whether the stage was skipped because its output still existed. It is then drawn faint, and
+    /// its heading says so.
     /// </summary>
     public bool IsSkipped { get; init; }
 

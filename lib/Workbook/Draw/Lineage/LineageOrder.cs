@@ -1,14 +1,11 @@
 namespace Workbook.Draw;
 
 /// <summary>
-/// Orders of things of which some come before others; things are numbered, and among equals the
-/// lower number goes first.
+/// Topological orders of a graph with numbered vertices. In a tie, the lower number goes first.
 /// </summary>
 internal static class LineageOrder
 {
-    /// <summary>
-    /// All things that are in no circle nor behind one, each after those it depends on.
-    /// </summary>
+    /// <summary>The vertices in topological order, without those in or after a cycle.</summary>
     public static List<int> Sorted(int count, IReadOnlyCollection<(int From, int To)> edges)
     {
         var waiting = new int[count];
@@ -30,15 +27,13 @@ internal static class LineageOrder
         return sorted;
     }
 
-    /// <summary>
-    /// A circle of things, each of which comes before the next, and the last of them before the
-    /// first; empty when there is none.
-    /// </summary>
+    /// <summary>The vertices of one cycle, in order; empty when there is none.</summary>
     public static List<int> Circle(int count, IReadOnlyCollection<(int From, int To)> edges)
     {
         var left = Enumerable.Range(0, count).Except(Sorted(count, edges)).ToHashSet();
         if (left.Count == 0) return [];
-        // Each of those left has one of them before it, so that walking back must come round.
+        // Every remaining vertex has a remaining predecessor, so walking backwards must reach a
+        // cycle.
         var above = edges.Where(edge => left.Contains(edge.From)).ToLookup(edge => edge.To, edge => edge.From);
         var walked = new List<int> { left.Min() };
         while (true)
@@ -51,9 +46,8 @@ internal static class LineageOrder
     }
 
     /// <summary>
-    /// A level for each thing, the first being 0, so that each stands below all it depends on: as
-    /// high as can be, and then, where that makes lines shorter, down again to what is made from
-    /// it.
+    /// A level for each vertex, from 0, below all its predecessors. Each starts as high as
+    /// possible, and then moves down towards its successors if that shortens the lines.
     /// </summary>
     public static int[] Levels(int count, IReadOnlyCollection<(int From, int To)> edges)
     {

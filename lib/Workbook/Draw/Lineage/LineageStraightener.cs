@@ -1,9 +1,8 @@
 namespace Workbook.Draw;
 
 /// <summary>
-/// Makes a line that runs through several rows one straight stroke where its neighbours leave room
-/// for that. Least squares give each row a little of the way from one end to the other, which looks
-/// as if the line staggered.
+/// Straightens a line that runs through several rows, where its neighbours leave room. Least
+/// squares alone shift the line a little in each row, so it seems to wobble.
 /// </summary>
 internal static class LineageStraightener
 {
@@ -30,7 +29,7 @@ internal static class LineageStraightener
     }
 
     /// <summary>
-    /// As many rows from the top as can share one column do; then it goes on with the rest.
+    /// Aligns as many rows as possible from the top, and then repeats with the rest.
     /// </summary>
     private static void Straighten(LineageLayers layers, List<LineageItem> stroke)
     {
@@ -52,7 +51,7 @@ internal static class LineageStraightener
             }
 
             var wanted = stroke[start..end].Average(item => item.X);
-            // At either end the line had best stand right under or over the box it leads to.
+            // A line should end directly below or above its box.
             var ends = stroke[start..end].SelectMany(item => item.Above.Concat(item.Below))
                 .Where(item => item.Node >= 0)
                 .ToList();
@@ -66,7 +65,7 @@ internal static class LineageStraightener
     }
 
     /// <summary>
-    /// Where in its row an item may stand without coming too near to another, or out of its block.
+    /// The range in which an item can move without crowding a neighbour or leaving its block.
     /// </summary>
     private static (double Left, double Right) Room(LineageLayers layers, LineageItem item)
     {

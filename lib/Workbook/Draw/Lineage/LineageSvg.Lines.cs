@@ -54,7 +54,8 @@ internal sealed partial class LineageSvg
         Svg.Path("wb-ln-head", $"M{x} {y}L{x - 4.5} {y - HeadLength}L{x + 4.5} {y - HeadLength}Z");
 
     /// <summary>
-    /// Across the middle of the bend: the mark of a barrier, behind which all must have arrived.
+    /// A bar across the middle of the bend. It marks a barrier, at which all partitions must
+    /// arrive.
     /// </summary>
     private XElement Bar(LineageLayout.Line line)
     {

@@ -96,7 +96,7 @@ internal sealed partial class LineageSvg
         return group;
     }
 
-    /// <summary>Only what occurs is explained.</summary>
+    /// <summary>The legend lists only the signs that the drawing uses.</summary>
     private List<object?> Legend(ref double y)
     {
         var entries = new List<(object Sample, string Text)>();

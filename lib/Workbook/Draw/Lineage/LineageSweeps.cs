@@ -1,11 +1,11 @@
 namespace Workbook.Draw;
 
 /// <summary>
-/// Who stands left of whom, so that few lines cross: each row is sorted by the middle of what its
-/// lines lead to in the row before, down and up again several times, and the order with the fewest
-/// crossings stays (K. Sugiyama, S. Tagawa, M. Toda, <i>Methods for Visual Understanding of
-/// Hierarchical System Structures</i>, 1981). Blocks are sorted first and their items within them,
-/// so that a block stays in one piece. Nothing is drawn by lot: ties stay as they are.
+/// Orders each row so that few lines cross. Sweeps go down and up several times, and sort each row
+/// by the mean position of its neighbours in the previous row. The order with the fewest crossings
+/// wins (K. Sugiyama, S. Tagawa, M. Toda, <i>Methods for Visual Understanding of Hierarchical
+/// System Structures</i>, 1981). Blocks are sorted before their items, so that a block stays in one
+/// piece. Ties keep their order, so nothing is random.
 /// </summary>
 internal static class LineageSweeps
 {
@@ -33,7 +33,7 @@ internal static class LineageSweeps
         return fewest;
     }
 
-    /// <summary>How many pairs of lines between two neighbouring rows cross.</summary>
+    /// <summary>The number of pairs of lines that cross between neighbouring rows.</summary>
     public static int Crossings(LineageLayers layers)
     {
         var count = 0;
@@ -69,8 +69,7 @@ internal static class LineageSweeps
     }
 
     /// <summary>
-    /// The middle of what a block's lines lead to outside of it; without such lines, of where it
-    /// is.
+    /// The mean position of a block's outside neighbours, or its own if it has none.
     /// </summary>
     private static double Middle(LineageBlock block, bool isDown)
     {

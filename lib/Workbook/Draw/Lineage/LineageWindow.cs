@@ -3,10 +3,11 @@ namespace Workbook.Draw;
 /// <summary>The part of a lineage that is drawn.</summary>
 /// <param name="Nodes">The datasets drawn, parents before children and each group in one
 /// piece.</param>
-/// <param name="Lines">What is made from what, by places in that list.</param>
-/// <param name="Fold">The place of the box that stands for all that is not drawn; -1 when
-/// everything is.</param>
-/// <param name="Note">What is said when it is not the whole lineage; otherwise empty.</param>
+/// <param name="Lines">The dependencies, as indexes into that list.</param>
+/// <param name="Fold">
+/// The index of the box that replaces the hidden datasets; -1 when none are hidden.
+/// </param>
+/// <param name="Note">A note that says which part is drawn; empty for the whole lineage.</param>
 internal sealed record LineageWindow(
     IReadOnlyList<LineageNode> Nodes, IReadOnlyList<LineageWindow.Line> Lines, int Fold, string Note)
 {
@@ -63,10 +64,7 @@ internal sealed record LineageWindow(
         return [.. LineageOrder.Sorted(graph.Nodes.Count, edges).OrderBy(node => rank[homes[node]])];
     }
 
-    /// <summary>
-    /// Which places of the order are one box: those from the first number on, up to but without the
-    /// second.
-    /// </summary>
+    /// <summary>The range of the order that is folded into one box. The end is exclusive.</summary>
     private static (int First, int End) Middle(LineageGraph graph, List<int> order)
     {
         var count = order.Count;
@@ -76,7 +74,7 @@ internal sealed record LineageWindow(
         var half = LineageGraph.UsuallyShown / 2;
         return (Whole(half, -1), Whole(count - half, 1));
 
-        // A group is cut only when it is so large that without it little would be left.
+        // A group is cut only if hiding all of it would leave too little.
         int Whole(int cut, int step)
         {
             for (var at = cut; Math.Abs(at - cut) <= half / 2; at += step)

@@ -1,15 +1,14 @@
 namespace Workbook.Draw;
 
 /// <summary>
-/// Sets things side by side in a given order, none nearer to the next than allowed, and each as
-/// near to where it wants to be as that lets it: the least sum of squares, found by pooling
-/// neighbours that would come too near to each other and moving the pool to the mean of what its
-/// members want (isotonic regression).
+/// Places items side by side in a given order, with minimum distances, and as near to their
+/// preferred positions as possible (least squares). Neighbours that would come too close are
+/// pooled, and each pool moves to its members' weighted mean. This is isotonic regression.
 /// </summary>
 internal static class RowSpacing
 {
-    /// <param name="wanted">Where each wants its middle to be.</param>
-    /// <param name="weights">How much each wants it; above 0.</param>
+    /// <param name="wanted">The preferred position of each item's middle.</param>
+    /// <param name="weights">The weight of each preference, above 0.</param>
     /// <param name="apart">The least distance of the middle of the i-th from that of the one before
     /// it; the first entry is not read.</param>
     public static double[] Place(

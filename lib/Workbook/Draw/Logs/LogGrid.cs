@@ -8,10 +8,10 @@ namespace Workbook.Draw;
 [TypeFormatterSource]
 public sealed record LogGrid : IDisplay
 {
-    /// <summary>Of more indexes than these only the last are drawn.</summary>
+    /// <summary>At most this many indexes are drawn, counted from the end.</summary>
     public const int MostIndexes = 40;
 
-    /// <param name="title">Stands above the grid.</param>
+    /// <param name="title">The title above the grid.</param>
     /// <param name="rows">The logs, the first at the top.</param>
     /// <exception cref="ArgumentException">There is no row, a first index is below 0, or an entry
     /// lies inside its row's snapshot.</exception>
@@ -29,7 +29,7 @@ public sealed record LogGrid : IDisplay
                     + "an entry cannot be in both.", nameof(rows));
     }
 
-    /// <summary>Stands above the grid, and begins its text alternative.</summary>
+    /// <summary>The title above the grid. It also begins the text alternative.</summary>
     public string Title { get; }
 
     /// <summary>The logs, the first at the top.</summary>
@@ -38,12 +38,10 @@ public sealed record LogGrid : IDisplay
     /// <summary>One sentence under the grid.</summary>
     public string Note { get; init; } = "";
 
-    /// <summary>What a ring means.</summary>
+    /// <summary>The legend's text for a ring.</summary>
     internal string Ring { get; init; } = "different or missing";
 
-    /// <summary>
-    /// These logs below those of an earlier time, with what has changed since ringed.
-    /// </summary>
+    /// <summary>Draws these logs below their earlier state, and rings the changes.</summary>
     public LogGrid After(LogGrid before)
     {
         var old = before.Rows.Where(row => !row.IsDown).ToLookup(row => row.Name);
@@ -59,7 +57,7 @@ public sealed record LogGrid : IDisplay
             rows.Select((row, at) => row with { Heading = at == 0 ? heading : "" });
     }
 
-    /// <summary>What the grid shows, in words.</summary>
+    /// <summary>The text alternative.</summary>
     public string Alt =>
         $"{(Title[^1] is '.' or '?' or '!' ? Title : Title + ".")} Logs of {Words.Count(Names.Count, "server")} ({Words.List(Names)}), "
             + FormattableString.Invariant(
@@ -76,15 +74,15 @@ public sealed record LogGrid : IDisplay
         Begin, Rows.Max(row => row.Marks.Select(mark => mark.Index).Append(row.Last).Append(row.Snapshot).Max()));
 
     /// <summary>
-    /// Up to here nobody has entries any more; of that the last two indexes are enough.
+    /// Every running server has a snapshot up to this index. Only the last two of those indexes are
+    /// drawn.
     /// </summary>
     private long InAllSnapshots => Rows.Where(row => !row.IsDown).Select(row => row.Snapshot).DefaultIfEmpty().Min();
 
     private long Begin => Rows.Min(row => row.Snapshot > 0 ? Math.Min(1, row.First) : row.First);
 
     /// <summary>
-    /// The grid as one SVG element that stands by itself, light or dark as the page or the reader's
-    /// system is.
+    /// The grid as one self-contained SVG element, which follows the light or dark theme.
     /// </summary>
     public string ToSvg() => new LogGridSvg(this, Svg.PageWidth).ToString();
 
@@ -117,7 +115,7 @@ public sealed record LogGrid : IDisplay
         for (var index = First; index <= Last; index++) yield return index;
     }
 
-    /// <summary>What is drawn beside the cells, in words.</summary>
+    /// <summary>A row's notes and marks, in words.</summary>
     internal string Remarks(LogRow row)
     {
         List<string> remarks =

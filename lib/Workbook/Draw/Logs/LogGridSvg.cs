@@ -201,7 +201,7 @@ internal sealed class LogGridSvg
         if (x > 14) _y += 26;
     }
 
-    /// <summary>Only what occurs is explained.</summary>
+    /// <summary>The legend lists only the signs that the drawing uses.</summary>
     private List<(string Class, string Text)> LegendEntries()
     {
         var entries = new List<(string, string)>();

@@ -31,13 +31,10 @@ public sealed record LogRow(string Name, IReadOnlyList<LogCell> Cells, long Firs
     /// </summary>
     public IReadOnlyList<(long Index, string Label)> Marks { get; init; } = [];
 
-    /// <summary>
-    /// Indexes that are ringed: of an entry that is not what it should be, or of none where there
-    /// should be one.
-    /// </summary>
+    /// <summary>The indexes to ring, because their entries are wrong or missing.</summary>
     public IReadOnlyList<long> Ringed { get; init; } = [];
 
-    /// <summary>Stands above the row: what the rows from here on show.</summary>
+    /// <summary>A heading above this row and the rows that follow.</summary>
     public string Heading { get; init; } = "";
 
     /// <summary>
@@ -93,8 +90,8 @@ public sealed record LogRow(string Name, IReadOnlyList<LogCell> Cells, long Firs
 }
 
 /// <summary>One entry of a replicated log, as pictures show it.</summary>
-/// <param name="Term">The term in which a leader took it in; it decides the colour.</param>
-/// <param name="Label">What it asks for, in a few characters; may be empty.</param>
+/// <param name="Term">The term in which a leader created the entry. It decides the colour.</param>
+/// <param name="Label">The command, in a few characters; may be empty.</param>
 public readonly record struct LogCell(long Term, string Label = "")
 {
     public override string ToString() => Label is { Length: > 0 } ? $"{Term}:{Label}" : $"{Term}";

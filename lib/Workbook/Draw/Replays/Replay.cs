@@ -12,14 +12,16 @@ namespace Workbook.Draw;
 public sealed record Replay : IDisplay
 {
     /// <summary>
-    /// Of a longer run the last so many steps can be stepped through, and the replay says so.
+    /// A longer run keeps only this many of its last steps, and the replay says so.
     /// </summary>
     public const int MostSteps = 50_000;
 
-    /// <param name="title">Stands above the replay.</param>
+    /// <param name="title">The title above the replay.</param>
     /// <param name="nodes">The nodes, in the order they are shown.</param>
-    /// <param name="steps">What happened, in order. The first is the state that the run begins
-    /// with. Steps that are all at 0 are shown without times.</param>
+    /// <param name="steps">
+    /// The events, in order. The first is the run's initial state. If all steps are at time 0, no
+    /// times are shown.
+    /// </param>
     /// <exception cref="ArgumentException">There is no node or no step, a node is named twice,
     /// something happens on a node that is not among them, time goes back, or a message ends that
     /// nobody sent.</exception>
@@ -31,13 +33,13 @@ public sealed record Replay : IDisplay
         ReplayCheck.Of(this);
     }
 
-    /// <summary>Stands above the replay, and begins its text alternative.</summary>
+    /// <summary>The title above the replay. It also begins the text alternative.</summary>
     public string Title { get; private init; }
 
     /// <summary>The nodes, in the order they are shown.</summary>
     public IReadOnlyList<string> Nodes { get; }
 
-    /// <summary>What happened, in order.</summary>
+    /// <summary>The events, in order.</summary>
     public IReadOnlyList<ReplayStep> Steps { get; private init; }
 
     /// <summary>
@@ -46,12 +48,11 @@ public sealed record Replay : IDisplay
     /// </summary>
     public string Id { get; private init; }
 
-    /// <summary>How many steps of the run lie before the first one kept.</summary>
+    /// <summary>The number of steps that were dropped from the start of the run.</summary>
     public int LeftOut { get; private init; }
 
     /// <summary>
-    /// Whether time goes on in the run. Where everything happens at 0, steps are told by their
-    /// numbers alone.
+    /// Whether time passes in the run. If not, steps are shown by their numbers alone.
     /// </summary>
     internal bool IsTimed => Steps[^1].Time > TimeSpan.Zero;
 
@@ -64,7 +65,7 @@ public sealed record Replay : IDisplay
 
     private int? First(Predicate<ReplayStep> picks) => Steps.ToList().FindIndex(picks) is >= 0 and var at ? at : null;
 
-    /// <summary>What the run shows, in words.</summary>
+    /// <summary>The text alternative.</summary>
     public string Alt => ReplayAlt.Of(Last(MostSteps));
 
     /// <summary>
@@ -95,7 +96,7 @@ public sealed record Replay : IDisplay
     /// Shows two runs side by side, such as with a rule on and off, and marks the first difference.
     /// Both advance through time in lockstep.
     /// </summary>
-    /// <param name="title">Stands above both.</param>
+    /// <param name="title">The title above both runs.</param>
     /// <param name="left">The run at the left and its name.</param>
     /// <param name="right">The run at the right and its name.</param>
     /// <exception cref="ArgumentException">A run has more than <see cref="MostSteps"/>
@@ -104,8 +105,7 @@ public sealed record Replay : IDisplay
         new(title, left, right);
 
     /// <summary>
-    /// The replay as JSON, in which only what changes is told of each step; no <c>&lt;</c> stands
-    /// in it.
+    /// The replay as JSON, with only the changes of each step. It contains no <c>&lt;</c>.
     /// </summary>
     public string ToJson() => ReplayJson.Of(Title, Id, [("", Last(MostSteps))], null);
 

@@ -1,7 +1,7 @@
 namespace Workbook.Draw;
 
 /// <summary>
-/// What a replay is made of must fit together; otherwise one sentence says what does not.
+/// Checks that a replay's nodes, steps and messages are consistent. One sentence names any problem.
 /// </summary>
 internal static class ReplayCheck
 {
@@ -42,7 +42,7 @@ internal static class ReplayCheck
             yield return message.To;
         }
 
-        foreach (var one in step.Crashed.Concat(step.Restarted)) yield return one;
+        foreach (var affected in step.Crashed.Concat(step.Restarted)) yield return affected;
         foreach (var (from, to) in step.Cuts ?? [])
         {
             yield return from;

@@ -3,8 +3,8 @@ using System.Globalization;
 namespace Workbook.Draw;
 
 /// <summary>
-/// One run as numbers: of each step only what it changes, every text and every view once. A log is
-/// told by how much of it stays and what is put at its end.
+/// Encodes a run as numbers. Each step stores only its changes, and each text and view is stored
+/// once. A log is stored as the number of entries that stay, plus the appended ones.
 /// </summary>
 internal sealed class ReplayDeltas
 {
@@ -40,13 +40,13 @@ internal sealed class ReplayDeltas
     public List<long> Codes { get; } = [];
 
     /// <summary>
-    /// What each step changes: operations one after the other, each a code and its arguments.
+    /// The changes of each step, as a sequence of operations. Each is a code and its arguments.
     /// </summary>
     public List<long[]> Operations { get; } = [];
 
     /// <summary>
-    /// Seven numbers a way: from, to, label, detail, first step since the way before, steps until
-    /// its end or -1, why it was lost or -1.
+    /// Seven numbers per flight: from, to, label, detail, steps since the previous flight began,
+    /// steps until its end or -1, and the reason for its loss or -1.
     /// </summary>
     public long[] Messages { get; }
 
@@ -65,8 +65,8 @@ internal sealed class ReplayDeltas
         Codes.Add(step.Source is { } source ? Number(source) : -1);
         var operations = new List<long>();
         foreach (var change in step.Changes) Add(operations, _nodes[change.Node], _texts[change.Field], change.View);
-        operations.AddRange(step.Crashed.SelectMany(one => new long[] { 3, _nodes[one] }));
-        operations.AddRange(step.Restarted.SelectMany(one => new long[] { 4, _nodes[one] }));
+        operations.AddRange(step.Crashed.SelectMany(name => new long[] { 3, _nodes[name] }));
+        operations.AddRange(step.Restarted.SelectMany(name => new long[] { 4, _nodes[name] }));
         operations.AddRange(
             step.Verdicts.SelectMany(verdict => new long[] { 5, _texts[verdict.Property], verdict.Holds ? 1 : 0 }));
         if (step.Cuts is { } cuts)
@@ -100,8 +100,8 @@ internal sealed class ReplayDeltas
     }
 
     /// <summary>
-    /// How many cells of the old log, counted from the new one's first index, stand in the new one
-    /// too.
+    /// The number of cells that the new log keeps from the old one, counted from the new log's
+    /// first index.
     /// </summary>
     private static int Kept(ReplayLog? old, ReplayLog log)
     {
@@ -138,7 +138,8 @@ internal sealed class ReplayDeltas
     }
 
     /// <summary>
-    /// A message that was doubled goes two ways, one that has not ended goes one without an end.
+    /// A duplicated message has two flights. A message that is still under way has one flight
+    /// without an end.
     /// </summary>
     private IEnumerable<long[]> Ways(IReadOnlyList<ReplayStep> steps)
     {

@@ -3,9 +3,9 @@ using System.Net;
 namespace Workbook.Draw;
 
 /// <summary>
-/// A replay as markup that stands by itself: its words, which stay where no script runs, its data,
-/// and the script that puts the widget in their place. Nothing is fetched from anywhere. The long
-/// script is marked as shared: a page with several replays may keep one of them.
+/// A replay as self-contained HTML: its text, which remains where no script runs, its data, and the
+/// script that replaces the text by the widget. It fetches nothing. The long script is marked as
+/// shared, so a page with several replays needs only one copy.
 /// </summary>
 internal static class ReplayHtml
 {

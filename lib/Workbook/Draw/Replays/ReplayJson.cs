@@ -12,7 +12,7 @@ namespace Workbook.Draw;
 internal static class ReplayJson
 {
     /// <summary>
-    /// Still escapes <c>&lt;</c>, <c>&gt;</c>, <c>&amp;</c> and quotes, so that the JSON can stand
+    /// The encoder escapes <c>&lt;</c>, <c>&gt;</c>, <c>&amp;</c> and quotes, so the JSON is safe
     /// inside a script.
     /// </summary>
     private static readonly JsonWriterOptions Options = new() { Encoder = JavaScriptEncoder.Create(UnicodeRanges.All) };

@@ -17,7 +17,7 @@ public sealed record ReplayPair : IDisplay
         (Left, Right, Id, FirstDifference) = (left, right, Replay.Slug(title), Compare(left.Run, right.Run));
     }
 
-    /// <summary>Stands above both runs.</summary>
+    /// <summary>The title above both runs.</summary>
     public string Title { get; }
 
     /// <summary>The run at the left and its name.</summary>
@@ -30,12 +30,12 @@ public sealed record ReplayPair : IDisplay
     public string Id { get; private init; }
 
     /// <summary>
-    /// The index, from 0, of the first step in which something else happened or came of it; where
-    /// one run ends first, the index after its end. Null when the runs are the same.
+    /// The index, from 0, of the first step whose event or effect differs. If one run ends first,
+    /// it is the index after that end. Null when the runs are the same.
     /// </summary>
     public int? FirstDifference { get; }
 
-    /// <summary>What the runs show, in words.</summary>
+    /// <summary>The text alternative.</summary>
     public string Alt => ReplayAlt.Of(this);
 
     /// <summary>

@@ -43,7 +43,7 @@ internal sealed class ReplayState
         var done = replay.Steps.Take(index + 1).ToList();
         done.ForEach(state.Apply);
         var ended = done.SelectMany(step => step.Ended).Select(end => end.Id).ToHashSet();
-        // What was doubled on the way may have arrived once already and still be under way.
+        // A duplicated message may have arrived once and still be in flight.
         ended.ExceptWith(replay.Steps.Skip(index + 1).SelectMany(step => step.Ended).Select(end => end.Id));
         return new(done[^1].Time, done[^1].Text, done[^1].Node, ReplayKind.Start)
         {

@@ -1,6 +1,6 @@
 namespace Workbook.Draw;
 
-/// <summary>What kind of event a step of a <see cref="Replay"/> is.</summary>
+/// <summary>The kinds of step in a <see cref="Replay"/>.</summary>
 public enum ReplayKind
 {
     /// <summary>Anything else: code that goes on, a step of the script.</summary>
@@ -24,9 +24,9 @@ public enum ReplayKind
 
 /// <summary>One event of a run: what happened, and what was different after it.</summary>
 /// <param name="Time">When, since the start of the run; not before the step before it.</param>
-/// <param name="Text">What happened, in one line.</param>
+/// <param name="Text">The event, in one line.</param>
 /// <param name="Node">The node on which it happened; null for the run as a whole.</param>
-/// <param name="Kind">What kind of event it was.</param>
+/// <param name="Kind">The kind of event.</param>
 public sealed record ReplayStep(TimeSpan Time, string Text, string? Node = null, ReplayKind Kind = ReplayKind.Other)
 {
     /// <summary>The fields that have another value now.</summary>
@@ -45,14 +45,12 @@ public sealed record ReplayStep(TimeSpan Time, string Text, string? Node = null,
     public IReadOnlyList<string> Restarted { get; init; } = [];
 
     /// <summary>
-    /// The properties that hold now and did not before, or the other way round; at first, all of
-    /// them.
+    /// The properties whose verdict changed. The first step lists all properties.
     /// </summary>
     public IReadOnlyList<ReplayVerdict> Verdicts { get; init; } = [];
 
     /// <summary>
-    /// The one-way links over which nothing gets any more, when they are others than before;
-    /// otherwise null.
+    /// The one-way links that are cut after this step; null if they have not changed.
     /// </summary>
     public IReadOnlyList<(string From, string To)>? Cuts { get; init; }
 
@@ -61,7 +59,7 @@ public sealed record ReplayStep(TimeSpan Time, string Text, string? Node = null,
     /// </summary>
     public IReadOnlyList<string> Landmarks { get; init; } = [];
 
-    /// <summary>What else was said: states in the process's own words, remarks.</summary>
+    /// <summary>Further notes, such as a state in the process's own words.</summary>
     public IReadOnlyList<string> Remarks { get; init; } = [];
 
     /// <summary>The code that ran; null when it is not known.</summary>
@@ -84,7 +82,7 @@ public sealed record ReplayChange(string Node, string Field, ReplayView? View);
 /// <param name="Detail">The whole of it in one line.</param>
 public sealed record ReplayMessage(long Id, string From, string To, string Label, string Detail = "");
 
-/// <summary>The end of a message's way. One that was doubled on the way ends twice.</summary>
+/// <summary>A message arrives or is lost. A duplicated message ends twice.</summary>
 /// <param name="Id">The message's number.</param>
 /// <param name="Lost">Why it was lost; null when it arrived.</param>
 public sealed record ReplayEnd(long Id, string? Lost = null);

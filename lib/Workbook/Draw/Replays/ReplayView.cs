@@ -26,9 +26,8 @@ public abstract record ReplayView
     public static ReplayView List(params IEnumerable<string> items) => new ReplayList([.. items]);
 
     /// <summary>A small table, such as a leader's next and match indexes.</summary>
-    /// <param name="columns">What stands over the columns.</param>
-    /// <param name="rows">The rows: what stands before each, and as many cells as there are
-    /// columns.</param>
+    /// <param name="columns">The column headings.</param>
+    /// <param name="rows">The rows, each with its name and one cell per column.</param>
     /// <exception cref="ArgumentException">A row has more or fewer cells than there are
     /// columns.</exception>
     public static ReplayView Table(

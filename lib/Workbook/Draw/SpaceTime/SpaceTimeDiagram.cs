@@ -3,24 +3,24 @@ using System.Net;
 namespace Workbook.Draw;
 
 /// <summary>
-/// Who sent what to whom, when: a line for each node with time running down, arrows for messages,
-/// crosses where they were lost, shading for crashes and partitions. Long quiet stretches are cut
-/// out, and the cut says how long it was. Of a long record the first events are shown;
+/// Draws the messages between nodes. Each node is a line with time running down. Messages are
+/// arrows, losses are crosses, and crashes and partitions are shaded. Long quiet periods are cut
+/// out and labelled with their length. A long record shows only its first events;
 /// <see cref="Between"/> and <see cref="Events"/> choose others.
 /// </summary>
 [TypeFormatterSource]
 public sealed record SpaceTimeDiagram : IDisplay
 {
     /// <summary>
-    /// Of more nodes than these only the first are drawn, and the diagram says so.
+    /// At most this many nodes are drawn, and the diagram says if there are more.
     /// </summary>
     public const int MostNodes = 40;
 
-    /// <param name="title">Stands above the diagram.</param>
+    /// <param name="title">The title above the diagram.</param>
     /// <param name="nodes">The nodes, from left to right.</param>
     /// <param name="arrows">The messages, in any order.</param>
-    /// <param name="stretches">What held for a while.</param>
-    /// <param name="marks">What happened at one moment.</param>
+    /// <param name="stretches">The states, crashes and partitions.</param>
+    /// <param name="marks">The events that take no time.</param>
     /// <exception cref="ArgumentException">A node is named twice, or something happens on a node
     /// that is not among them, or ends before it begins.</exception>
     public SpaceTimeDiagram(
@@ -35,7 +35,7 @@ public sealed record SpaceTimeDiagram : IDisplay
         Check();
     }
 
-    /// <summary>Stands above the diagram, and begins its text alternative.</summary>
+    /// <summary>The title above the diagram. It also begins the text alternative.</summary>
     public string Title { get; }
 
     /// <summary>The nodes, from left to right.</summary>
@@ -44,14 +44,15 @@ public sealed record SpaceTimeDiagram : IDisplay
     /// <summary>All messages, also those outside the window.</summary>
     public IReadOnlyList<Arrow> Arrows { get; }
 
-    /// <summary>All that held for a while.</summary>
+    /// <summary>All states, crashes and partitions.</summary>
     public IReadOnlyList<Stretch> Stretches { get; }
 
-    /// <summary>All that happened at one moment.</summary>
+    /// <summary>All events that take no time.</summary>
     public IReadOnlyList<Mark> Marks { get; private init; }
 
     /// <summary>
-    /// What the nodes held, beside their lines; <see cref="Showing"/> takes it from a recorded run.
+    /// The nodes' values, drawn beside their lines. <see cref="Showing"/> takes them from a
+    /// recorded run.
     /// </summary>
     /// <exception cref="ArgumentException">A node is not among those of the diagram.</exception>
     public IReadOnlyList<Holding> Holdings
@@ -78,10 +79,12 @@ public sealed record SpaceTimeDiagram : IDisplay
     /// <summary>Whether a node gets no lane when nothing happens to it in the window.</summary>
     public bool HidesIdle { get; init; }
 
-    /// <summary>Earlier events only set the scene, so nobody misses them.</summary>
+    /// <summary>
+    /// Earlier events only set the scene, so the note on hidden events does not count them.
+    /// </summary>
     internal TimeSpan Begins { get; init; } = TimeSpan.MinValue;
 
-    /// <summary>How many lost messages are not among the arrows.</summary>
+    /// <summary>The number of lost messages that have no arrow.</summary>
     internal int Omitted { get; init; }
 
     /// <summary>Explains the omitted messages; empty if there are none.</summary>
@@ -91,19 +94,21 @@ public sealed record SpaceTimeDiagram : IDisplay
     /// <summary>Whether this is a frame of a story: narrow, and without title or legend.</summary>
     internal bool IsFrame { get; init; }
 
-    /// <summary>How many pixels the window's time takes, uncut; null to fit the events.</summary>
+    /// <summary>
+    /// The height of the window's time in pixels, without cuts; null to fit the events.
+    /// </summary>
     internal double? Height { get; init; }
 
     internal (int First, int Count) Shown { get; private init; } = (0, 300);
 
     internal (TimeSpan From, TimeSpan To)? Times { get; private init; }
 
-    /// <summary>What the diagram shows, in words.</summary>
+    /// <summary>The text alternative.</summary>
     public string Alt => SpaceTimeAlt.Of(this, SpaceTimeWindow.Of(this));
 
     /// <summary>
-    /// The same with what the nodes held, each time it changed:
-    /// <c>diagram.Showing(cluster.Replay(), "log")</c>.
+    /// Adds the values of some fields, each time they change: <c>diagram.Showing(cluster.Replay(),
+    /// "log")</c>.
     /// </summary>
     /// <param name="run">The recorded run.</param>
     /// <param name="fields">The names of the fields that are shown.</param>
@@ -121,12 +126,11 @@ public sealed record SpaceTimeDiagram : IDisplay
     }
 
     /// <summary>
-    /// The same with a ring around the event by which the run went wrong, and a sentence about it
-    /// under the diagram.
+    /// Rings the event that made the run go wrong, and puts a sentence about it under the diagram.
     /// </summary>
-    /// <param name="node">Where it happened.</param>
+    /// <param name="node">The event's node.</param>
     /// <param name="at">When, since the start of the run.</param>
-    /// <param name="sentence">What went wrong.</param>
+    /// <param name="sentence">A sentence that says what went wrong.</param>
     /// <exception cref="ArgumentException">The node is not among those of the diagram.</exception>
     public SpaceTimeDiagram Blaming(string node, TimeSpan at, string sentence)
     {
@@ -159,8 +163,7 @@ public sealed record SpaceTimeDiagram : IDisplay
             + "the first event is number 1, and at most 2,000 can be drawn.");
 
     /// <summary>
-    /// The diagram as one SVG element that stands by itself, light or dark as the page or the
-    /// reader's system is.
+    /// The diagram as one self-contained SVG element, which follows the light or dark theme.
     /// </summary>
     public string ToSvg() => new SpaceTimeSvg(this, isNarrow: IsFrame).ToString();
 

@@ -1,6 +1,6 @@
 namespace Workbook.Draw;
 
-/// <summary>What became of a message.</summary>
+/// <summary>The fate of a message.</summary>
 public enum ArrowFate
 {
     /// <summary>It arrived.</summary>
@@ -9,7 +9,7 @@ public enum ArrowFate
     /// <summary>The network lost it.</summary>
     LostOnTheWay,
 
-    /// <summary>It came to a node that was down, or that took nothing.</summary>
+    /// <summary>It reached a node that was down or not accepting messages.</summary>
     LostAtReceiver,
 
     /// <summary>It was still in flight when the record ended.</summary>
@@ -26,27 +26,23 @@ public enum ArrowFate
 /// it was lost.</param>
 /// <param name="Label">A few words on the arrow, such as the message's name; left out where there
 /// is no room.</param>
-/// <param name="Fate">What became of it.</param>
+/// <param name="Fate">The message's fate.</param>
 public sealed record Arrow(
     string From, string To, TimeSpan Sent, TimeSpan? Ended, string Label = "", ArrowFate Fate = ArrowFate.Received)
 {
-    /// <summary>
-    /// What the pointer says of it besides its label, nodes and times: the message's content, say.
-    /// </summary>
+    /// <summary>More text for the tooltip, such as the message's content.</summary>
     public string Detail { get; init; } = "";
 
     /// <summary>
-    /// Its colour, by <see cref="Palette"/>; null for the colour of text. One kind of message or
-    /// one term, one colour.
+    /// The arrow's colour in the <see cref="Palette"/>; null for the colour of text. For a
+    /// simulated run, the system's <c>TraceView.ColourOf</c> decides it.
     /// </summary>
     public int? Hue { get; init; }
 
-    /// <summary>
-    /// What its colour stands for, in the legend; nothing when that explains itself.
-    /// </summary>
+    /// <summary>The meaning of its colour, for the legend; empty for no entry.</summary>
     public string Kind { get; init; } = "";
 
-    /// <summary>How much it stands out. A thick arrow never loses its label.</summary>
+    /// <summary>The arrow's emphasis. A thick arrow never loses its label.</summary>
     public Accent Accent { get; init; }
 
     /// <summary>A message that was lost.</summary>
@@ -66,8 +62,7 @@ public sealed record Arrow(
 }
 
 /// <summary>
-/// What a mark stands for, which decides its shape and which labels go first where there is little
-/// room.
+/// The kind of a mark. It decides the mark's shape, and its label's priority when room is short.
 /// </summary>
 public enum MarkKind
 {
@@ -83,34 +78,36 @@ public enum MarkKind
     /// <summary>Something went wrong: a property was broken, a disk failed.</summary>
     Fault,
 
-    /// <summary>The event by which the whole run went wrong: it is ringed.</summary>
+    /// <summary>The event that made the whole run go wrong. It is ringed.</summary>
     Fatal,
 }
 
 /// <summary>Something that happened at one moment in a <see cref="SpaceTimeDiagram"/>.</summary>
-/// <param name="Node">Where; null for the whole system, drawn as a line across all nodes.</param>
+/// <param name="Node">
+/// The event's node. Null means the whole system, and draws a line across all nodes.
+/// </param>
 /// <param name="At">When, since the start of the run.</param>
 /// <param name="Label">A few words; left out where there is no room.</param>
-/// <param name="Kind">What it stands for.</param>
+/// <param name="Kind">The kind of event.</param>
 public sealed record Mark(string? Node, TimeSpan At, string Label, MarkKind Kind = MarkKind.Note)
 {
-    /// <summary>What the pointer says of it besides.</summary>
+    /// <summary>More text for the tooltip.</summary>
     public string Detail { get; init; } = "";
 
     /// <summary>Its colour, by <see cref="Palette"/>; null for the colour of text.</summary>
     public int? Hue { get; init; }
 
-    /// <summary>How much it stands out.</summary>
+    /// <summary>The mark's emphasis.</summary>
     public Accent Accent { get; init; }
 }
 
 /// <summary>A number in a <see cref="SpaceTimeDiagram"/>, with its sentence below.</summary>
 /// <param name="Node">The lane that gets the number; null for the whole system.</param>
 /// <param name="At">When, since the start of the run.</param>
-/// <param name="Sentence">What happens there, and why it matters.</param>
+/// <param name="Sentence">A sentence that says what happens there, and why it matters.</param>
 public sealed record Callout(string? Node, TimeSpan At, string Sentence);
 
-/// <summary>What held on a node, or on several, for a while.</summary>
+/// <summary>The kinds of condition that last for a while on one or more nodes.</summary>
 public enum StretchKind
 {
     /// <summary>
@@ -132,9 +129,10 @@ public enum StretchKind
 /// <param name="Nodes">The nodes it held on.</param>
 /// <param name="From">When it began.</param>
 /// <param name="To">When it ended; null when it still held at the end.</param>
-/// <param name="Kind">What it was.</param>
-/// <param name="Label">What the legend (states) or the place where it begins (partitions) calls
-/// it.</param>
+/// <param name="Kind">The kind of condition.</param>
+/// <param name="Label">
+/// Its name, which appears in the legend for a state, and at the start for a partition.
+/// </param>
 public sealed record Stretch(
     IReadOnlyList<string> Nodes, TimeSpan From, TimeSpan? To, StretchKind Kind, string Label = "")
 {
@@ -145,21 +143,21 @@ public sealed record Stretch(
     }
 
     /// <summary>
-    /// A state's colour, by <see cref="Palette"/>; states of the same label should have the same.
-    /// Terms count on: 1, 2, 3…
+    /// A state's colour in the <see cref="Palette"/>. States with the same label should share one.
+    /// For a term, use its number.
     /// </summary>
     public int Hue { get; init; }
 }
 
 /// <summary>
-/// What a node held from a moment on, shown beside its line: its log, a version, a lock. Times are
-/// lengths since the start of the run.
+/// A node's value from some moment on, shown beside its line: a log, a version, a lock. Times are
+/// measured from the start of the run.
 /// </summary>
 /// <param name="Node">The node.</param>
 /// <param name="At">Since when.</param>
 /// <param name="Value">The value; the entries of a log are tiles, anything else is a few
 /// words.</param>
-/// <param name="Name">What stands before those words: <c>votedFor</c>.</param>
+/// <param name="Name">The name before those words: <c>votedFor</c>.</param>
 public sealed record Holding(string Node, TimeSpan At, ReplayView Value, string Name = "")
 {
     /// <inheritdoc/>

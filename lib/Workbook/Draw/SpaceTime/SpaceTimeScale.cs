@@ -3,8 +3,8 @@ using System.Globalization;
 namespace Workbook.Draw;
 
 /// <summary>
-/// Where on the page a moment stands. Time runs evenly, so that a steeper arrow is a slower
-/// message; only where nothing happens for long a piece is cut out.
+/// Maps times to vertical positions. Time runs evenly, so a steeper arrow is a slower message. Only
+/// long quiet periods are cut out.
 /// </summary>
 internal sealed class SpaceTimeScale
 {
@@ -36,10 +36,10 @@ internal sealed class SpaceTimeScale
     /// <summary>A quiet stretch of which only a little is drawn.</summary>
     /// <param name="From">When the quiet begins.</param>
     /// <param name="To">When it ends.</param>
-    /// <param name="Shift">How far all that follows moves up; negative.</param>
+    /// <param name="Shift">The shift of everything below the cut, in pixels; negative.</param>
     public sealed record Cut(TimeSpan From, TimeSpan To, double Shift)
     {
-        /// <summary>How much time is missing, to two digits: <c>+ 12 s</c>.</summary>
+        /// <summary>The length of the cut, to two digits: <c>+ 12 s</c>.</summary>
         public string Label
         {
             get
@@ -56,7 +56,7 @@ internal sealed class SpaceTimeScale
     /// <summary>From the upper edge of the lines to the lower one.</summary>
     public double Height { get; }
 
-    /// <summary>How far below the upper edge a moment stands.</summary>
+    /// <summary>The distance of a moment from the upper edge, in pixels.</summary>
     public double this[TimeSpan time]
     {
         get
@@ -72,9 +72,7 @@ internal sealed class SpaceTimeScale
         }
     }
 
-    /// <summary>
-    /// Round times that stand far enough apart and not in a cut, and how they are written.
-    /// </summary>
+    /// <summary>Round times with their labels, far enough apart and outside the cuts.</summary>
     public IEnumerable<(TimeSpan At, string Label)> Ticks(SpaceTimeWindow window)
     {
         var step = Step();
@@ -136,8 +134,8 @@ internal sealed class SpaceTimeScale
     }
 
     /// <summary>
-    /// Fast enough that a usual message falls visibly on its way, and that events have about a row
-    /// each.
+    /// The pixels per second: enough that a typical message slopes visibly, and that each event has
+    /// about one row.
     /// </summary>
     private static double Speed(SpaceTimeWindow window, List<TimeSpan> times)
     {

@@ -6,11 +6,13 @@ namespace Workbook.Draw;
 /// <summary>The messages.</summary>
 internal sealed partial class SpaceTimeSvg
 {
-    /// <summary>Where between the last two lanes a message without a known end stops.</summary>
+    /// <summary>
+    /// A message that does not arrive stops at this share of the last gap between lanes.
+    /// </summary>
     private const double HalfWay = 0.55;
 
     /// <summary>
-    /// Labels that are set when all arrows are there, each with the number of its arrow's line.
+    /// Labels wait here until all arrows are drawn, each with the number of its arrow's line.
     /// </summary>
     private readonly List<(Arrow Arrow, Point Start, Point End, int Line)> _waiting = [];
 
@@ -66,9 +68,7 @@ internal sealed partial class SpaceTimeSvg
         return (start, end);
     }
 
-    /// <summary>
-    /// The middle of all flights, for messages of which nobody knows how far they came.
-    /// </summary>
+    /// <summary>The median flight time, for messages whose end is unknown.</summary>
     private TimeSpan Usual()
     {
         var flights = _window.Arrows.Where(arrow => arrow.Fate == ArrowFate.Received)
@@ -133,8 +133,8 @@ internal sealed partial class SpaceTimeSvg
         ?? places[0];
 
     /// <summary>
-    /// Takes the first free place that nothing runs through, or else the free place that the least
-    /// runs through.
+    /// Takes the first free place that no line crosses, or else the free place with the fewest
+    /// crossings.
     /// </summary>
     private LabelSpace.Box? Place(IEnumerable<LabelSpace.Box> places, int line)
     {
@@ -155,9 +155,9 @@ internal sealed partial class SpaceTimeSvg
     }
 
     /// <summary>
-    /// Where the label of an arrow may stand, clear of its line: above or below a flat one, beside
-    /// a steep one. The receiver's end comes first, because messages that were sent together have
-    /// come apart there. A lost message needs some more room for its cross.
+    /// The candidate places for an arrow's label: above or below a flat arrow, and beside a steep
+    /// one. The receiver's end comes first, because messages that were sent together have spread
+    /// out there. A lost message needs more room for its cross.
     /// </summary>
     private IEnumerable<LabelSpace.Box> Places(Point start, Point end, double wide, double clear)
     {
@@ -184,7 +184,7 @@ internal sealed partial class SpaceTimeSvg
         }
     }
 
-    /// <summary>How much runs through a place; a lane weighs more than an arrow.</summary>
+    /// <summary>The cost of the lines through a place. A lane costs more than an arrow.</summary>
     private double Crossed(LabelSpace.Box box, int own = -1)
     {
         var (first, last) = ((box.Left - 5 - _margin) / _spacing, (box.Left + box.Width + 5 - _margin) / _spacing);

@@ -4,8 +4,8 @@ using System.Xml.Linq;
 namespace Workbook.Draw;
 
 /// <summary>
-/// What the nodes held, beside their lines: the entries of a log as tiles, anything else as words
-/// on one.
+/// Draws the nodes' values beside their lines: one tile per log entry, or one tile of text for any
+/// other value.
 /// </summary>
 internal sealed partial class SpaceTimeSvg
 {
@@ -18,7 +18,7 @@ internal sealed partial class SpaceTimeSvg
     }
 
     /// <summary>
-    /// Of what changes again before a tile's height has passed, only the last is shown.
+    /// If a value changes again within a tile's height, only the later value is shown.
     /// </summary>
     private XElement Holdings()
     {
@@ -40,7 +40,7 @@ internal sealed partial class SpaceTimeSvg
         var (x, y) = (_lanes[holding.Node], Y(holding.At));
         var tiles = Tiles(holding, holding.Value is ReplayLog ? Math.Max(56, _spacing - 18) : LabelRoom);
         var wide = tiles.Sum(tile => tile.Width);
-        // Below the moment, where what led to it has ended.
+        // Prefer places below the moment, where the arrow that caused the change has ended.
         var places = from shift in (double[])[3, 10, 17, -8]
                      from start in (double[])[x + 9, x - 9 - wide, x + 17, x - 17 - wide]
                      where start > 2 && start + wide < _width
@@ -65,8 +65,8 @@ internal sealed partial class SpaceTimeSvg
     }
 
     /// <summary>
-    /// Entries with their commands where there is room for all, otherwise their terms; of a log too
-    /// long for that, the last.
+    /// Shows the entries with their commands if all fit, or else only their terms, or else only the
+    /// last terms.
     /// </summary>
     private static List<Tile> Tiles(Holding holding, double room)
     {

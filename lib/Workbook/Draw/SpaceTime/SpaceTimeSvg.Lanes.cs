@@ -74,9 +74,7 @@ internal sealed partial class SpaceTimeSvg
         return life;
     }
 
-    /// <summary>
-    /// Where time was cut out, the lines break off and the ruler says how much is missing.
-    /// </summary>
+    /// <summary>Breaks the lines at each cut, and writes the missing time on the ruler.</summary>
     private XElement Cuts()
     {
         var parts = new List<object?>();
@@ -191,7 +189,7 @@ internal sealed partial class SpaceTimeSvg
         return hit;
     }
 
-    /// <summary>An open circle with a point: it runs again.</summary>
+    /// <summary>The sign for a restart: a circular arrow.</summary>
     private static XElement Again(double x, double y) => Svg.Path("wb-st-again",
         $"M{x + 5} {y - 2}A5.5 5.5 0 1 0 {x + 5} {y + 3}M{x + 5.5} {y - 6.5}L{x + 5.5} {y - 1.5}L{x + 0.5} {y - 1.5}");
 

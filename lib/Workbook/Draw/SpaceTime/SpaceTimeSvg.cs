@@ -3,9 +3,9 @@ using System.Xml.Linq;
 namespace Workbook.Draw;
 
 /// <summary>
-/// Draws one space-time diagram, from the back to the front: shading, lines of the nodes, arrows,
-/// marks, and texts that are only set where no other text stands. Widths of texts are estimated,
-/// since nothing here can measure them.
+/// Draws one space-time diagram from back to front: shading, the nodes' lines, arrows, marks, and
+/// texts. A text goes only where no other text is. Text widths are estimated, because nothing here
+/// can measure them.
 /// </summary>
 internal sealed partial class SpaceTimeSvg
 {
@@ -18,7 +18,7 @@ internal sealed partial class SpaceTimeSvg
     private readonly Dictionary<string, double> _lanes = [];
     private readonly double _spacing;
 
-    /// <summary>Where the first lane stands: times are written to the left of it.</summary>
+    /// <summary>The x of the first lane. Times are written to its left.</summary>
     private readonly double _margin;
     private readonly double _width;
 
@@ -44,7 +44,9 @@ internal sealed partial class SpaceTimeSvg
 
     private double Bottom => _top + _scale.Height;
 
-    /// <summary>How wide a label may be. Where lanes are close, it may reach across one.</summary>
+    /// <summary>
+    /// The greatest width of a label. Where lanes are close, a label may cross one.
+    /// </summary>
     private double LabelRoom => Math.Max(_spacing - 20, _isNarrow ? 130 : 170);
 
     public override string ToString()
@@ -130,7 +132,7 @@ internal sealed partial class SpaceTimeSvg
         return items;
     }
 
-    /// <summary>Only what occurs is explained.</summary>
+    /// <summary>The legend lists only the signs that the drawing uses.</summary>
     private List<(object Sample, string Text)> LegendEntries()
     {
         var entries = new List<(object, string)>();
@@ -211,14 +213,14 @@ internal sealed partial class SpaceTimeSvg
         return Svg.Group("wb-st-names", names);
     }
 
-    /// <summary>The text as far as it fits; the rest is read under the pointer.</summary>
+    /// <summary>Cuts a text to fit. The tooltip has the whole text.</summary>
     private static string Cut(string text, double room, double character = Svg.Character)
     {
         var fits = Fitting(room, character);
         return text.Length <= fits ? text : text[..Math.Max(1, fits - 1)].TrimEnd() + "…";
     }
 
-    /// <summary>How many letters fit there.</summary>
+    /// <summary>The number of letters that fit the room.</summary>
     private static int Fitting(double room, double character) => Math.Max(1, (int)(room / character));
 
     private static double Wide(string text) => text.Length * Svg.Character;

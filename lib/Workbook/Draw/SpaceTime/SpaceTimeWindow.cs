@@ -5,11 +5,10 @@ namespace Workbook.Draw;
 /// <param name="From">The upper edge.</param>
 /// <param name="To">The lower edge.</param>
 /// <param name="Arrows">Messages that are sent or arrive in it, by time of sending.</param>
-/// <param name="Stretches">What holds in it, for some of its time.</param>
-/// <param name="Marks">What happens in it, by time.</param>
-/// <param name="Holdings">What the nodes hold at its beginning, and what changes of that, by
-/// time.</param>
-/// <param name="Note">What is said when it is not the whole record; otherwise empty.</param>
+/// <param name="Stretches">The stretches that overlap it.</param>
+/// <param name="Marks">The marks in it, by time.</param>
+/// <param name="Holdings">The nodes' values at its start, and their changes, by time.</param>
+/// <param name="Note">A note that says which part is drawn; empty for the whole record.</param>
 internal sealed record SpaceTimeWindow(IReadOnlyList<string> Nodes, TimeSpan From, TimeSpan To,
     IReadOnlyList<Arrow> Arrows, IReadOnlyList<Stretch> Stretches, IReadOnlyList<Mark> Marks,
     IReadOnlyList<Holding> Holdings, string Note)
@@ -82,7 +81,7 @@ internal sealed record SpaceTimeWindow(IReadOnlyList<string> Nodes, TimeSpan Fro
     private static bool InSight(Arrow arrow, TimeSpan from, TimeSpan to) =>
         (arrow.Sent >= from && arrow.Sent <= to) || (arrow.Sent < from && arrow.Ended >= from && arrow.Ended <= to);
 
-    /// <summary>What was held when the window begins is told at its upper edge.</summary>
+    /// <summary>A value from before the window is shown at the upper edge.</summary>
     private static IEnumerable<Holding> InSight(List<Holding> held, TimeSpan from, TimeSpan to)
     {
         var before = held.FindLastIndex(holding => holding.At < from);
@@ -96,7 +95,8 @@ internal sealed record SpaceTimeWindow(IReadOnlyList<string> Nodes, TimeSpan Fro
     {
         if (diagram.Times is { } times) return (times.From, next ?? times.To);
         if (shown.Count == 0) return (TimeSpan.Zero, TimeSpan.FromSeconds(1));
-        // What is shown may last into events that are not shown; the window ends where those begin.
+        // A message may still fly when the first hidden event happens. The window ends at that
+        // event.
         var end = shown.Max(happening => happening.What is Arrow { Ended: { } ended } ? ended : happening.At);
         if (next is null) end = diagram.Stretches.Select(stretch => stretch.To ?? stretch.From).Append(end).Max();
         return (late ? shown[0].At : TimeSpan.FromTicks(Math.Min(0, shown[0].At.Ticks)), next < end ? next.Value : end);

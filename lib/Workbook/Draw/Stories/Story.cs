@@ -3,19 +3,19 @@ using System.Net;
 namespace Workbook.Draw;
 
 /// <summary>One step of a <see cref="Story"/>.</summary>
-/// <param name="Sentence">What happens in this step.</param>
+/// <param name="Sentence">A sentence that says what happens in this step.</param>
 /// <param name="Picture">Any picture. Two fit side by side when each is at most 350 pixels
 /// wide.</param>
 public sealed record StoryFrame(string Sentence, IDisplay Picture)
 {
     /// <summary>
-    /// What would happen here instead: <c>With the rule, s2 says no.</c> Empty in most frames.
+    /// The alternative at this step: <c>With the rule, s2 says no.</c> Empty in most frames.
     /// </summary>
     public string Otherwise { get; init; } = "";
 }
 
 /// <summary>A run told like a comic strip: a few numbered pictures with a sentence each.</summary>
-/// <param name="Headline">What happens in the end: <c>c1's write is lost</c>.</param>
+/// <param name="Headline">The outcome: <c>c1's write is lost</c>.</param>
 /// <param name="Frames">The steps, in order. Four to six read best.</param>
 [TypeFormatterSource]
 public sealed record Story(string Headline, IReadOnlyList<StoryFrame> Frames) : IDisplay

@@ -12,7 +12,7 @@ public sealed record StripCell(
     double From, double To, string Label, int? Hue = null, Accent Accent = Accent.Normal);
 
 /// <summary>One row of a <see cref="StripDiagram"/>.</summary>
-/// <param name="Name">Whose row it is: <c>s1</c>.</param>
+/// <param name="Name">The row's name: <c>s1</c>.</param>
 /// <param name="Cells">Its pieces from left to right. They may leave gaps.</param>
 public sealed record Strip(string Name, IReadOnlyList<StripCell> Cells);
 

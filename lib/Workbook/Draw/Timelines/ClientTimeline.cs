@@ -1,29 +1,28 @@
 namespace Workbook.Draw;
 
 /// <summary>
-/// Who called what, and from when to when the answer took: a row for each client, a bar for each
-/// operation from its call to its return, open where none came. Bars may carry their places in one
-/// order of all operations, and arrows may say what must come before what. Time runs to the right;
-/// its lengths are only roughly to scale, since what counts is what came before what. Of a long
-/// record the first operations are shown; <see cref="Operations"/> chooses others.
+/// Draws the clients' operations. Each client is a row, and each operation is a bar from its call
+/// to its return, with an open end if it never returned. Bars may show their places in a total
+/// order, and arrows may show which must come first. Time runs to the right, and is only roughly to
+/// scale, because only the order matters. A long record shows only its first operations;
+/// <see cref="Operations"/> chooses others.
 /// </summary>
 [TypeFormatterSource]
 public sealed record ClientTimeline : IDisplay
 {
     /// <summary>
-    /// Of a longer record this many operations are drawn, unless <see cref="Operations"/> says
-    /// otherwise.
+    /// At most this many operations are drawn, unless <see cref="Operations"/> says otherwise.
     /// </summary>
     public const int UsuallyShown = 60;
 
     /// <summary>At most this many operations are drawn.</summary>
     public const int MostShown = 500;
 
-    /// <param name="title">Stands above the drawing.</param>
-    /// <param name="bars">The operations, in any order; a client has its row where its first
-    /// operation stands among them.</param>
-    /// <param name="arrows">What must come before what, by the numbers of the bars, the first being
-    /// 0.</param>
+    /// <param name="title">The title above the drawing.</param>
+    /// <param name="bars">
+    /// The operations, in any order. Rows follow the order in which the clients first appear.
+    /// </param>
+    /// <param name="arrows">The ordering constraints, between bars numbered from 0.</param>
     /// <exception cref="ArgumentException">A bar ends before it begins or has no finite time, or an
     /// arrow names a bar that is not there.
     /// </exception>
@@ -34,14 +33,14 @@ public sealed record ClientTimeline : IDisplay
         Check();
     }
 
-    /// <summary>Stands above the drawing, and begins its text alternative.</summary>
+    /// <summary>The title above the drawing. It also begins the text alternative.</summary>
     public string Title { get; }
 
     /// <summary>All operations, also those outside the window.</summary>
     public IReadOnlyList<TimelineBar> Bars { get; }
 
     /// <summary>
-    /// What must come before what; an arrow is drawn when both its operations are.
+    /// The ordering constraints. An arrow is drawn only if both its operations are.
     /// </summary>
     public IReadOnlyList<TimelineArrow> Arrows { get; }
 
@@ -56,7 +55,7 @@ public sealed record ClientTimeline : IDisplay
 
     internal (int First, int Count) Shown { get; private init; } = (0, UsuallyShown);
 
-    /// <summary>What the drawing shows, in words.</summary>
+    /// <summary>The text alternative.</summary>
     public string Alt => TimelineAlt.Of(this, TimelineWindow.Of(this));
 
     /// <summary>
@@ -71,8 +70,7 @@ public sealed record ClientTimeline : IDisplay
             + $"the first operation is number 1, and at most {MostShown} can be drawn.");
 
     /// <summary>
-    /// The drawing as one SVG element that stands by itself, light or dark as the page or the
-    /// reader's system is.
+    /// The drawing as one self-contained SVG element, which follows the light or dark theme.
     /// </summary>
     public string ToSvg() => new TimelineSvg(this, Svg.PageWidth).ToString();
 
@@ -106,7 +104,7 @@ public sealed record ClientTimeline : IDisplay
 }
 
 /// <summary>An operation in a <see cref="ClientTimeline"/>.</summary>
-/// <param name="Client">Who called it.</param>
+/// <param name="Client">The client that called it.</param>
 /// <param name="From">When it was called.</param>
 /// <param name="To">When it returned; null when it never did.</param>
 /// <param name="Label">A few words in the bar. They are wrapped where room is short.</param>
@@ -118,7 +116,7 @@ public sealed record TimelineBar(string Client, double From, double? To, string 
     public int? Place { get; init; }
 
     /// <summary>
-    /// Whether it is among those that the reader must look at. If any is, the others step back.
+    /// Whether the operation is highlighted. If any is, the others are drawn faint.
     /// </summary>
     public bool StandsOut { get; init; }
 
@@ -128,7 +126,7 @@ public sealed record TimelineBar(string Client, double From, double? To, string 
     /// </summary>
     public bool GaveUp { get; init; }
 
-    /// <summary>What the pointer says of it besides.</summary>
+    /// <summary>More text for the tooltip.</summary>
     public string Detail { get; init; } = "";
 
     internal bool IsOpen => GaveUp || To is null;
@@ -137,7 +135,7 @@ public sealed record TimelineBar(string Client, double From, double? To, string 
 /// <summary>Why one operation must come before another.</summary>
 public enum TimelineArrowKind
 {
-    /// <summary>The one had returned before the other was called.</summary>
+    /// <summary>The first returned before the second was called.</summary>
     Time,
 
     /// <summary>The values returned leave no other way.</summary>

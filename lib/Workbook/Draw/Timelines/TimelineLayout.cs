@@ -1,10 +1,10 @@
 namespace Workbook.Draw;
 
 /// <summary>
-/// Where each call, return and place in the order stands on the page. A bar is wide enough for its
-/// label, the places in the order are as far apart as their numbers are wide, and otherwise time is
-/// about to scale. What comes first stands further left, always: a call at the very moment of a
-/// return comes first, so that the two bars are seen to overlap.
+/// The positions of all calls, returns and places in the order. Each bar is wide enough for its
+/// label, and the places' numbers do not overlap. Otherwise time is roughly to scale. An earlier
+/// event is always further left. A call at the same time as a return comes first, so that the two
+/// bars visibly overlap.
 /// </summary>
 internal sealed class TimelineLayout
 {
@@ -60,7 +60,7 @@ internal sealed class TimelineLayout
     public (double Left, double Right) this[int bar] => _spans[bar];
 
     /// <summary>
-    /// Where in its bar an operation takes effect; null when it has no place in the order.
+    /// The x at which an operation takes effect; null when it has no place in the order.
     /// </summary>
     public double? Point(int bar) => _points.TryGetValue(bar, out var x) ? x : null;
 
@@ -75,8 +75,8 @@ internal sealed class TimelineLayout
         Label(bar).Select(line => line.Length).Append(2).Max() * (bar.StandsOut ? 8 : Svg.Character) + 16;
 
     /// <summary>
-    /// Goes through the moments from left to right; each stands as far right as any rule wants it.
-    /// Gives the right edge of all.
+    /// Places the moments from left to right, each at the first position that all rules allow.
+    /// Returns the right edge.
     /// </summary>
     private double Place(List<TimelineMoment> moments, TimelineOrder order, double scale)
     {
@@ -98,8 +98,8 @@ internal sealed class TimelineLayout
     }
 
     /// <summary>
-    /// Pixels for one unit of time: so that a usual bar is a little wider than its label, unless
-    /// the whole would be much wider than a page then. Long silences do not count.
+    /// The pixels per unit of time. A typical bar becomes a little wider than its label, unless the
+    /// drawing would then be much wider than a page. Long silences do not count.
     /// </summary>
     private double Scale(List<TimelineMoment> moments)
     {
@@ -118,8 +118,7 @@ internal sealed class TimelineLayout
     }
 
     /// <summary>
-    /// Each place stands in the middle between the first and the last position that leaves room for
-    /// all others.
+    /// Each place goes midway between its leftmost and rightmost possible positions.
     /// </summary>
     private void PlacePoints(TimelineOrder order)
     {
@@ -130,7 +129,8 @@ internal sealed class TimelineLayout
             latest = Math.Min(latest - Spread, right);
             var (left, until) = _spans[bar];
             var point = (earliest + Math.Max(earliest, latest)) / 2;
-            // What nobody waited for may take effect at any later time; its bar then reaches there.
+            // An operation whose client gave up may take effect at any later time, so its bar is
+            // extended.
             if (_timeline.Bars[bar].GaveUp) _spans[bar] = (left, until = Math.Max(until, point + OpenEnd));
             _points[bar] = Math.Clamp(point, left, Math.Max(left, until));
         }

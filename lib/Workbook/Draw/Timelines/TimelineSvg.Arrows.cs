@@ -3,15 +3,17 @@ using System.Xml.Linq;
 namespace Workbook.Draw;
 
 /// <summary>
-/// What must come before what: grey and whole for time, red and dashed for values. Each arrow
-/// carries its number, so that a text can give its reason.
+/// Draws the ordering constraints: solid grey for time, and dashed red for values. Each arrow has a
+/// number, so that a text can explain it.
 /// </summary>
 internal sealed partial class TimelineSvg
 {
     /// <summary>Arrows that come closer than this are hard to tell apart.</summary>
     private const double Apart = 16;
 
-    /// <summary>Where along a bar an arrow may begin or end.</summary>
+    /// <summary>
+    /// The points along a bar at which an arrow may begin or end, as shares of its width.
+    /// </summary>
     private static readonly double[] Ports = [0.2, 0.5, 0.8];
 
     private readonly record struct Curve(double X1, double Y1, double Cx, double Cy, double X2, double Y2)
@@ -83,7 +85,7 @@ internal sealed partial class TimelineSvg
     private double Cost(Curve route, List<(double X, double Y)> drawn)
     {
         var points = route.Points(20).ToList();
-        var length = points.Zip(points.Skip(1), (one, next) => double.Hypot(next.X - one.X, next.Y - one.Y)).Sum();
+        var length = points.Zip(points.Skip(1), (point, next) => double.Hypot(next.X - point.X, next.Y - point.Y)).Sum();
         return length
             + 200 * points[1..^1].Count(point => point.X < _left || point.X > _width - Margin || IsOnBar(point))
             + 40 * points.Count(point => drawn.Exists(

@@ -62,8 +62,8 @@ internal sealed partial class TimelineSvg
     private double Middle(int row) => _top + row * _pitch + _pitch - BarHeight / 2 - 8;
 
     /// <summary>
-    /// A client has as many rows as it has drawn bars above each other: one, unless it went on
-    /// after a call that never returned. Clients stand in the order of the bars given.
+    /// Assigns bars to rows. A client has one row, unless it continued after a call that never
+    /// returned. Clients appear in the order of the given bars.
     /// </summary>
     private int Arrange()
     {
@@ -213,7 +213,7 @@ internal sealed partial class TimelineSvg
         return Svg.Group("wb-tl-numbered", plate, Svg.Text("wb-tl-number", x, y + 4, text, "middle"));
     }
 
-    /// <summary>Only what occurs is explained.</summary>
+    /// <summary>The legend lists only the signs that the drawing uses.</summary>
     private List<object?> Legend(ref double y)
     {
         var entries = new List<(object Sample, string Text)>();

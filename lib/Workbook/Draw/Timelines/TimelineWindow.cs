@@ -3,7 +3,7 @@ namespace Workbook.Draw;
 /// <summary>The operations of a timeline that are drawn, by the time of their call.</summary>
 /// <param name="Bars">The numbers of their bars.</param>
 /// <param name="Arrows">The arrows between them.</param>
-/// <param name="Note">What is said when it is not the whole record; otherwise empty.</param>
+/// <param name="Note">A note that says which part is drawn; empty for the whole record.</param>
 internal sealed record TimelineWindow(IReadOnlyList<int> Bars, IReadOnlyList<TimelineArrow> Arrows, string Note)
 {
     public static TimelineWindow Of(ClientTimeline timeline)

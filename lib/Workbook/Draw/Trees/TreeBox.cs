@@ -1,23 +1,25 @@
 namespace Workbook.Draw;
 
 /// <summary>
-/// How a box of a <see cref="TreeDiagram"/> looks; what each look means the diagram's legend says.
+/// The look of a box in a <see cref="TreeDiagram"/>. The diagram's legend explains each look.
 /// </summary>
 public enum TreeLook
 {
     /// <summary>A plain frame.</summary>
     Usual,
 
-    /// <summary>Filled: what belongs together.</summary>
+    /// <summary>Filled, for boxes that belong together.</summary>
     Filled,
 
-    /// <summary>A strong frame in another colour: what is to be looked at.</summary>
+    /// <summary>
+    /// A strong frame in another colour, for boxes that the reader should look at.
+    /// </summary>
     Marked,
 
-    /// <summary>Dashed: what was given up.</summary>
+    /// <summary>Dashed, for abandoned boxes.</summary>
     Left,
 
-    /// <summary>Faint: what stands for many.</summary>
+    /// <summary>Faint, for a box that represents many.</summary>
     Faint,
 }
 
@@ -33,10 +35,10 @@ public sealed record TreeBox(string Name, double Column, double Row)
     /// <summary>A few words below the label.</summary>
     public string Detail { get; init; } = "";
 
-    /// <summary>What stands under the pointer, and in the text form.</summary>
+    /// <summary>The box's tooltip, which also appears in the text form.</summary>
     public string Hint { get; init; } = "";
 
-    /// <summary>How it looks.</summary>
+    /// <summary>The box's look.</summary>
     public TreeLook Look { get; init; }
 
     /// <summary>The boxes that it is linked to: the one before, or those it is made of.</summary>

@@ -10,10 +10,11 @@ public sealed record TreeDiagram : IDisplay
     /// <summary>At most this many boxes are drawn.</summary>
     public const int MostShown = 400;
 
-    /// <param name="title">Stands above the drawing.</param>
+    /// <param name="title">The title above the drawing.</param>
     /// <param name="boxes">The boxes.</param>
-    /// <exception cref="ArgumentException">There are too many boxes, one is named twice or stands
-    /// outside, or a link leads to none.</exception>
+    /// <exception cref="ArgumentException">
+    /// There are too many boxes, a box is named twice or is out of range, or a link names no box.
+    /// </exception>
     public TreeDiagram(string title, IEnumerable<TreeBox> boxes)
     {
         Title = Figure.Wanted(title, "a title");
@@ -35,7 +36,7 @@ public sealed record TreeDiagram : IDisplay
                 $"A box is linked to '{missing}', but no box has that name; add one.");
     }
 
-    /// <summary>Stands above the drawing, and begins its text alternative.</summary>
+    /// <summary>The title above the drawing. It also begins the text alternative.</summary>
     public string Title { get; }
 
     /// <summary>All boxes.</summary>
@@ -44,13 +45,13 @@ public sealed record TreeDiagram : IDisplay
     /// <summary>Whether links run from below to above, not from left to right.</summary>
     public bool IsUpright { get; init; }
 
-    /// <summary>What the looks mean, in a few words each.</summary>
+    /// <summary>The meaning of each look, in a few words.</summary>
     public IReadOnlyList<(TreeLook Look, string Meaning)> Legend { get; init; } = [];
 
     /// <summary>One or two sentences under the drawing.</summary>
     public string Note { get; init; } = "";
 
-    /// <summary>What the drawing shows, in words.</summary>
+    /// <summary>The text alternative.</summary>
     public string Alt
     {
         get
@@ -64,8 +65,7 @@ public sealed record TreeDiagram : IDisplay
     }
 
     /// <summary>
-    /// The drawing as one SVG element that stands by itself, light or dark as the page or the
-    /// reader's system is.
+    /// The drawing as one self-contained SVG element, which follows the light or dark theme.
     /// </summary>
     public string ToSvg() => new TreeSvg(this, Svg.PageWidth).ToString();
 
@@ -78,7 +78,7 @@ public sealed record TreeDiagram : IDisplay
 
     public override string ToString() => Alt;
 
-    /// <summary>What is told of a box in one line.</summary>
+    /// <summary>Describes a box in one line.</summary>
     internal string Line(TreeBox box)
     {
         var meaning = Legend.FirstOrDefault(entry => entry.Look == box.Look).Meaning;
