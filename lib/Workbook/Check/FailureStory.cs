@@ -97,7 +97,7 @@ internal sealed class FailureStory(SceneRun scene, SceneRun? withRule)
 
     /// <summary>The name of a machine keeps its small letter.</summary>
     private static string Capitalized(string clause) => clause.Split(' ')[0] is "the" or "a" or "an" or "on" or "nobody"
-        ? char.ToUpperInvariant(clause[0]) + clause[1..]
+        ? Words.Capital(clause)
         : clause;
 
     /// <summary>All frames have the same lanes, so that the eye finds each machine again.</summary>

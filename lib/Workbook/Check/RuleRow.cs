@@ -19,7 +19,7 @@ internal sealed partial class RuleRow
     }
 
     /// <summary>Turns <c>PersistVote</c> into <c>Persist vote</c>.</summary>
-    public static string Name(RuleFinding finding) => Capitalized(finding.Rule.Contains(' ') ? finding.Rule
+    public static string Name(RuleFinding finding) => Words.Capital(finding.Rule.Contains(' ') ? finding.Rule
         : InnerWord().Replace(finding.Rule, word => word.Value switch
         {
             "Id" or "Vdl" => $" {word.Value.ToUpperInvariant()}",
@@ -74,10 +74,6 @@ internal sealed partial class RuleRow
         ["picture"] = _story,
         ["overview"] = _overview,
     };
-
-    private static string Capitalized(string text) => text is [var first, .. var rest]
-        ? char.ToUpperInvariant(first) + rest
-        : text;
 
     [GeneratedRegex(@"\B\p{Lu}\p{Ll}*")]
     private static partial Regex InnerWord();

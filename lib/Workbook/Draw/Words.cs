@@ -59,6 +59,9 @@ internal static class Words
     public static string Count(int count, string noun, string? plural = null) =>
         count == 1 ? $"1 {noun}" : $"{Number(count)} {plural ?? noun + "s"}";
 
+    /// <summary>The text with its first letter in upper case. An empty text stays empty.</summary>
+    public static string Capital(string text) => text.Length == 0 ? text : char.ToUpperInvariant(text[0]) + text[1..];
+
     /// <summary>At most so many letters; a longer text ends in an ellipsis.</summary>
     public static string Cut(string text, int most) => text.Length <= most ? text : text[..(most - 1)].TrimEnd() + "…";
 

@@ -1,3 +1,4 @@
+using Workbook.Draw;
 using Workbook.Sim;
 
 namespace Workbook.Labs;
@@ -36,7 +37,7 @@ internal sealed record LabFailure(string Kind, string Sentence, bool IsCertain)
 
     /// <summary>The failure as pictures tell it. The promise is the test's own demand.</summary>
     public Violation ToViolation(LabTest test) => Verdict
-        ?? new(new Guarantee(test.Name, $"{char.ToUpperInvariant(test.Asks[0])}{test.Asks[1..]}.", Headline), Sentence)
+        ?? new(new Guarantee(test.Name, $"{Words.Capital(test.Asks)}.", Headline), Sentence)
         {
             IsLiveness = !IsCertain,
         };

@@ -120,7 +120,7 @@ public sealed partial record Figure : IDisplay
     public override string ToString() => Alt;
 
     internal static string Wanted(string text, string what) => string.IsNullOrWhiteSpace(text)
-        ? throw new ArgumentException($"{char.ToUpperInvariant(what[0])}{what[1..]} must not be empty.", nameof(text))
+        ? throw new ArgumentException($"{Words.Capital(what)} must not be empty.", nameof(text))
         : text;
 
     private static Axis Checked(Axis axis) => axis.Range switch

@@ -113,7 +113,7 @@ internal static class FigureAlt
         var said = traces.Where(trace => trace.Text is { Length: > 0 }).ToList();
         var parts = said.Take(8).Select(trace => trace.Name is null ? trace.Text : $"{trace.Name}: {trace.Text}");
         var text = string.Join("; ", parts) + (said.Count > 8 ? $"; and {said.Count - 8} more" : "");
-        return said.Count == 0 ? "" : Sentence(said[0].Name is null ? Capital(text) : text);
+        return said.Count == 0 ? "" : Sentence(said[0].Name is null ? Words.Capital(text) : text);
     }
 
     private static string References(Figure figure)
@@ -125,6 +125,4 @@ internal static class FigureAlt
 
     private static string Sentence(string text) =>
         text.EndsWith('.') || text.EndsWith('?') || text.EndsWith('!') ? text : text + ".";
-
-    private static string Capital(string text) => char.ToUpperInvariant(text[0]) + text[1..];
 }
