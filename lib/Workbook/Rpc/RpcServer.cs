@@ -14,6 +14,8 @@ public sealed class RpcServer(RpcRules rules, Delay handling) : Process
 {
     private const string StateFile = "state";
 
+    private readonly bool _isRuleOff = rules != RpcRules.All;
+
     // This is only in memory. A crash ends all handlers, so a resent call must start again.
     private readonly Dictionary<(string Client, long Xid), Caller> _pending = [];
     private Kept _kept = new();
@@ -53,7 +55,11 @@ public sealed class RpcServer(RpcRules rules, Delay handling) : Process
     private bool IsNew(RpcRequest request, Caller client)
     {
         var (line, xid) = (LineOf(request.Body), request.Body.Sequence);
+        var forgottenBefore = line.ForgottenUpTo;
         line.Forget(request.SeenUpTo);
+
+        // A late request carries an old SeenUpTo. It must not make forgotten calls look new.
+        Believe(_isRuleOff || line.ForgottenUpTo >= forgottenBefore);
         if (rules.IgnoreForgotten && xid <= line.ForgottenUpTo)
         {
             Note("ignores an old call");
@@ -79,6 +85,10 @@ public sealed class RpcServer(RpcRules rules, Delay handling) : Process
     private async Task Handle(KeyValueRequest call, Caller client)
     {
         await Sleep(handling.Draw(Random));
+
+        // At most once: the call is still marked as running, and no other handler has answered it.
+        Believe(_isRuleOff || _pending.ContainsKey((call.ClientId, call.Sequence)));
+        Believe(_isRuleOff || !LineOf(call).Replies.ContainsKey(call.Sequence));
         var (value, reply) = call.On(_kept.Data.GetValueOrDefault(call.Key));
         _kept.Data[call.Key] = value;
         if (rules.FilterDuplicates && rules.KeepUntilSeen) LineOf(call).Replies[call.Sequence] = reply;

@@ -61,7 +61,7 @@ internal sealed class Assembler(string text)
         _line = _lastLabel;
         if (_labels.FirstOrDefault(label => label.Value == _instructions.Count) is { Key: { } last })
             throw Wrong($"nothing follows the label “{last}”");
-        Instruction[] code = [.. _instructions.Select(instruction => ReadInstruction(instruction.Words, instruction.Line))];
+        Instruction[] code = [.. _instructions.Select(source => ReadInstruction(source.Words, source.Line))];
         var words = new int[Cpu.MemorySize + Cpu.RegisterCount + _constants.Count];
         _own.CopyTo(words);
         _constants.CopyTo(words, Cpu.MemorySize + Cpu.RegisterCount);

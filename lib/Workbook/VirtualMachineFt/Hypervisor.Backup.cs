@@ -17,6 +17,9 @@ public sealed partial class Hypervisor
     /// </summary>
     public int Behind => _log.Count;
 
+    /// <summary>A final output entry may remain, because the backup repeats that output.</summary>
+    private bool HasReplayedAllInput => _log.Count == 0 || (_log.Count == 1 && _log.Peek().Kind == EntryKind.Output);
+
     private void Receive(Clone clone, NodeId from)
     {
         // Ignore a clone that answers an offer from an earlier boot. The entries that followed that
@@ -60,11 +63,11 @@ public sealed partial class Hypervisor
         while (_log.TryPeek(out var entry))
         {
             if (guest.Executed < entry.At) return Math.Min(entry.At, guest.Executed + Stretch);
-            if (guest.Executed > entry.At || !guest.CanTake(entry))
+            var isInLockStep = guest.Executed == entry.At && guest.CanTake(entry);
+            Believe(isInLockStep || _isRuleOff);
+            if (!isInLockStep)
             {
-                // The guest has diverged from the primary's. That can only happen while a rule is
-                // off.
-                Believe(rules != FtRules.All);
+                // The guest has diverged from the primary's, and continues as well as it can.
                 if (guest.InHandler && entry.Kind is EntryKind.Timer or EntryKind.Packet) return guest.Executed + 1;
                 if (entry.Kind is EntryKind.Clock or EntryKind.Output)
                 {

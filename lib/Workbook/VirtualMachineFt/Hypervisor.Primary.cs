@@ -110,6 +110,9 @@ public sealed partial class Hypervisor
     private void Log(LogEntry entry)
     {
         if (Role != FtRole.Primary) return;
+
+        // The backup replays the event at exactly this instruction (§2.1).
+        Believe(entry.At == Guest!.Executed || _isRuleOff);
         if (_unacknowledged.Count == 0) _progress = Now;
         _unacknowledged.Add(entry);
         Send(_peer, new LogEntries(Pair, Logged, [entry]));
@@ -136,8 +139,15 @@ public sealed partial class Hypervisor
     private void Leave(Action output)
     {
         if (Role == FtRole.Backup) return;
-        if (Role == FtRole.Live || !rules.HoldOutput || _acknowledged == Logged) output();
-        else _held.Enqueue((Logged, output));
+        var lastCause = Logged;
+        if (Role == FtRole.Live || !rules.HoldOutput || _acknowledged == lastCause) Release();
+        else _held.Enqueue((lastCause, Release));
+
+        void Release()
+        {
+            Believe(lastCause <= _acknowledged || Role == FtRole.Live || _isRuleOff);
+            output();
+        }
     }
 
     private void Receive(LogAck ack)
@@ -183,6 +193,8 @@ public sealed partial class Hypervisor
     /// </summary>
     private void CloneTo(NodeId spare, int offer)
     {
+        // The clone replaces all history, so the new pair starts with an empty log.
+        Believe((Logged == 0 && Held == 0) || _isRuleOff);
         Join(FtRole.Primary, Pair + 1, spare, Guest!);
         _progress = Now;
         _clone = new Clone(Pair, offer, Guest!.Copy());

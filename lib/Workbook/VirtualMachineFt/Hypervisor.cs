@@ -40,6 +40,7 @@ public sealed partial class Hypervisor(
     FtOptions options) : Process
 {
     private readonly List<Tape> _tapes = [];
+    private readonly bool _isRuleOff = rules != FtRules.All;
 
     // Bounce buffers (§3.4): input waits here until the guest takes its interrupt.
     private readonly Queue<IReadOnlyList<int>> _packets = [];
@@ -98,6 +99,8 @@ public sealed partial class Hypervisor(
 
     private void Join(FtRole role, int pair, NodeId peer, Cpu guest)
     {
+        // Each pair has its own flag on the disk, so a pair's number is never used again.
+        Believe(pair > Pair || _isRuleOff);
         (Role, Pair, _peer, Guest, _heard) = (role, pair, peer, guest, Now);
         _charged = guest.Executed;
         _tapes.Add(new Tape(pair, Self, guest));
@@ -200,7 +203,11 @@ public sealed partial class Hypervisor(
         else if (Role != FtRole.Live)
         {
             Send(_peer, new Heartbeat(Pair));
-            if (!_isAsking && (Now - _heard >= options.Silence || IsUnacknowledged)) Spawn(AskToGoLive);
+
+            // A backup that has won must not ask again while it replays its log. The late reply
+            // could arrive when it is the primary of a new pair, and cause split brain.
+            var hasTimedOut = Now - _heard >= options.Silence || IsUnacknowledged;
+            if (hasTimedOut && !_isAsking && !_takesOver) Spawn(AskToGoLive);
         }
 
         After(options.Heartbeat, Beat);
@@ -224,13 +231,15 @@ public sealed partial class Hypervisor(
 
     private void GoLive()
     {
+        Believe(Role is FtRole.Primary or FtRole.Backup || _isRuleOff);
         if (Role == FtRole.Backup)
         {
+            Believe(HasReplayedAllInput || _isRuleOff);
             foreach (var client in clients) Send(client, new Advertise());
             if (Guest!.Busy is { } operation && rules.ReissueDisk) Do(operation);
         }
 
-        Role = FtRole.Live;
+        (Role, _takesOver) = (FtRole.Live, false);
         _tapes[^1].End();
         Became("live");
         LetGo();

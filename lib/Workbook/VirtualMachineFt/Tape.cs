@@ -61,7 +61,8 @@ public sealed class Tape(int pair, NodeId node, Cpu begin)
             if (here.DifferencesTo(there).FirstOrDefault() is not { Name: { } name } first) continue;
             var sentence = FormattableString.Invariant(
                 $"After instruction {moment:N0}, “{name}” is {first.Here} on {Node} and {first.There} on {other.Node}");
-            var kept = mine.To(upTo - 1).DifferencesTo(theirs.To(upTo - 1)).LastOrDefault(difference => IsOwn(difference.Name));
+            var kept = mine.To(upTo - 1).DifferencesTo(theirs.To(upTo - 1))
+                .LastOrDefault(difference => IsOwn(difference.Name));
             return kept.Name is null || kept.Name == name
                 ? $"{sentence}."
                 : $"{sentence}. In the end, “{kept.Name}” is {kept.Here} on {Node} and {kept.There} on {other.Node}.";

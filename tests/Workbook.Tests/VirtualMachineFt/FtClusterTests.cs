@@ -22,6 +22,19 @@ public sealed class FtClusterTests
     }
 
     [Fact]
+    public void A_backup_with_a_long_log_asks_the_disk_once_and_goes_live_once()
+    {
+        var options = new FtOptions { BackupSpeed = 0.5, Silence = 5.Milliseconds(), Heartbeat = 1.Milliseconds() };
+        var pair = new FtCluster(Programs.Spin, seed: 7, options: options);
+
+        // The backup is 25 ms of the primary's work behind, so its replay outlasts many timeouts.
+        pair.RunFor(55.Milliseconds()).Crash("s1").RunFor(100.Milliseconds());
+        Assert.Equal(FtRole.Live, pair["s2"].Role);
+        Assert.Single(pair.Run.Trace.Records, record => record.Text == "no longer hears s1");
+        Assert.Single(pair.Run.Trace.Records, record => record.Text == "live");
+    }
+
+    [Fact]
     public void A_dead_backup_costs_the_time_to_notice_it()
     {
         var pair = new FtCluster(Programs.Counter, seed: 7);
@@ -134,7 +147,7 @@ public sealed class FtClusterTests
     }
 
     [Fact]
-    public void Whoever_asks_for_what_cannot_be_is_told_so()
+    public void An_impossible_request_is_refused_with_a_sentence()
     {
         Assert.Throws<ArgumentException>(() => new FtCluster(Programs.Counter, servers: 1));
         Assert.Throws<ArgumentException>(() => new FtCluster(Programs.Counter, clients: 5));
