@@ -24,7 +24,8 @@ public sealed record PaperNumber(string Panel, string Category, string Series, d
 /// reason for them, for the page that collects all figures.
 /// </summary>
 /// <example><code>
-/// new PaperFigure("Chain replication (OSDI 2004)", "Figure 5", "more and more servers") { Axis = "servers", Quantity = "requests a second", Reason = "…" }
+/// new PaperFigure("Chain replication (OSDI 2004)", "Figure 5", "more and more servers")
+///     { Axis = "servers", Quantity = "requests per second", Reason = "…" }
 ///     .Curve("queries", servers, ours: servers.Select(Measure), paper: [28, 51, 80])
 /// </code></example>
 /// <param name="Source">The paper, as in <see cref="Comparison"/>.</param>

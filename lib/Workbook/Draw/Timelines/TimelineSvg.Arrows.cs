@@ -85,7 +85,7 @@ internal sealed partial class TimelineSvg
     private double Cost(Curve route, List<(double X, double Y)> drawn)
     {
         var points = route.Points(20).ToList();
-        var length = points.Zip(points.Skip(1), (point, next) => double.Hypot(next.X - point.X, next.Y - point.Y)).Sum();
+        var length = points.Zip(points.Skip(1), (from, to) => double.Hypot(to.X - from.X, to.Y - from.Y)).Sum();
         return length
             + 200 * points[1..^1].Count(point => point.X < _left || point.X > _width - Margin || IsOnBar(point))
             + 40 * points.Count(point => drawn.Exists(
