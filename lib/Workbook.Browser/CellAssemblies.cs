@@ -7,9 +7,9 @@ using Microsoft.CodeAnalysis;
 namespace Workbook.Browser;
 
 /// <summary>
-/// The assemblies in memory: for the compiler, whose references would otherwise be files, and for
-/// the runtime, which asks here when one cell calls another or the library. They stand apart from
-/// the program's own, so that a trace shows theirs only.
+/// Keeps assemblies in memory. The compiler needs them because its references would otherwise be
+/// files. The runtime asks for them when a cell calls another cell or the library. They have their
+/// own load context, so that a stack trace shows only their frames.
 /// </summary>
 internal sealed class CellAssemblies : MetadataReferenceResolver
 {
@@ -28,7 +28,7 @@ internal sealed class CellAssemblies : MetadataReferenceResolver
     }
 
     /// <summary>
-    /// An assembly as the compiler reads it: the very bytes that the runtime has.
+    /// A reference for the compiler, made from the bytes that the runtime has loaded.
     /// </summary>
     internal unsafe PortableExecutableReference Reference(Assembly assembly)
     {
@@ -56,7 +56,7 @@ internal sealed class CellAssemblies : MetadataReferenceResolver
         }
         catch (FileNotFoundException)
         {
-            // Trimmed away, since nobody calls it.
+            // The assembly was trimmed away, because nothing calls it.
             return null;
         }
     }

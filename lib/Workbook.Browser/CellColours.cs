@@ -27,7 +27,10 @@ internal static class CellColours
         _ => null,
     };
 
-    /// <summary>What a name declares or means; the compiler's best guess in wrong code.</summary>
+    /// <summary>
+    /// The symbol that a name declares or refers to. In wrong code, it is the compiler's best
+    /// guess.
+    /// </summary>
     internal static ISymbol? SymbolOf(SyntaxToken name, SemanticModel model)
     {
         if (!name.IsKind(SyntaxKind.IdentifierToken) || name.Parent is not { } node) return null;

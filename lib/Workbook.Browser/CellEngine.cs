@@ -17,7 +17,9 @@ internal sealed class CellEngine
         "This code needs threads, sockets or something else that a browser lacks. "
             + "Download the notebook and run it on your machine.";
 
-    /// <summary>What every cell sees, in .NET Interactive and when the page was made.</summary>
+    /// <summary>
+    /// The imports of every cell, the same as in .NET Interactive and in the render.
+    /// </summary>
     private static readonly string[] Imports =
     [
         "System", "System.Text", "System.Collections", "System.Collections.Generic", "System.Threading.Tasks",
@@ -25,7 +27,8 @@ internal sealed class CellEngine
     ];
 
     /// <summary>
-    /// Whose types cells name without <c>#r</c>. What these refer to is found when it is needed.
+    /// The assemblies that cells can use without <c>#r</c>. Their dependencies are resolved on
+    /// demand.
     /// </summary>
     private static readonly string[] Platform =
     [
@@ -55,14 +58,15 @@ internal sealed class CellEngine
     }
 
     /// <summary>
-    /// The last cell that came to its end, from which the next one continues. An earlier one may be
-    /// put back: what came after it is then forgotten, but not what that did to objects.
+    /// The last cell that completed. The next cell continues from it. Setting an earlier one
+    /// forgets the later cells, but does not undo their changes to objects.
     /// </summary>
     internal CSharpCompilation? Last { get; set; }
 
-    /// <summary>Runs a cell. What it ends with is shown on the stage.</summary>
-    /// <returns>Why it failed, in the order of its lines: nothing when it came to its end; and
-    /// whether it began at all.</returns>
+    /// <summary>Runs a cell, and shows its final value on the stage.</summary>
+    /// <returns>
+    /// The errors in line order, or none if the cell completed; and whether it began to run.
+    /// </returns>
     internal async Task<(IReadOnlyList<ErrorOutput> Errors, bool HasBegun)> RunAsync(
         int number, string source, CellStage stage)
     {
@@ -74,7 +78,7 @@ internal sealed class CellEngine
         var emitted = cell.Emit(image);
         if (emitted.Diagnostics.Any(IsError))
         {
-            // Complaints are about the reader's own text. If that has none, it runs untraced.
+            // Errors must refer to the reader's own text. If that text has none, it runs untraced.
             if (isParsed) emitted = (cell = own).Emit(image);
             if (emitted.Diagnostics.Any(IsError)) return (Complaints(own, emitted.Diagnostics), false);
         }
@@ -135,8 +139,8 @@ internal sealed class CellEngine
     }
 
     /// <summary>
-    /// Whether something wants what .NET does not have in a browser, or what the program leaves out
-    /// because it would be of no use there.
+    /// Whether the exception means that a feature is missing: .NET lacks it in a browser, or this
+    /// program leaves it out.
     /// </summary>
     private static bool IsMissingHere(Exception? exception) =>
         exception is PlatformNotSupportedException

@@ -29,8 +29,10 @@ internal sealed class CellHelp(CellEngine engine)
     private CSharpCompilation? Last => _before.LastOrDefault(earlier => earlier.Cell is not null).Cell;
 
     /// <summary>Answers with JSON.</summary>
-    /// <param name="json">What is wanted, the code of all cells up to the one that is being
-    /// written, and a position in that one, or in the last list of offers.</param>
+    /// <param name="json">
+    /// The question: its kind, the code of all cells up to the edited one, and a position in that
+    /// cell or in the last list of offers.
+    /// </param>
     internal string Answer(string json)
     {
         var question = JsonNode.Parse(json)!;

@@ -3,8 +3,8 @@ using System.Text.RegularExpressions;
 namespace Workbook.Browser;
 
 /// <summary>
-/// Where a cell is. The runtime of a browser knows no lines of code unless it is made slow, so
-/// <see cref="TracedCell"/> makes cells call this class.
+/// Tracks the line that a cell is executing. The browser's runtime knows line numbers only in a
+/// slow mode, so <see cref="TracedCell"/> makes cells call this class.
 /// </summary>
 public static partial class CellLine
 {
@@ -69,12 +69,15 @@ public static partial class CellLine
         Seen.Clear();
     }
 
-    /// <summary>Where an exception or its cause was thrown; null if not in a function.</summary>
+    /// <summary>
+    /// The place where an exception or its cause was thrown; null if that was outside any function.
+    /// </summary>
     internal static string? PlaceOf(Exception? exception) =>
         exception is null ? null : PlaceOf(exception.InnerException) ?? exception.Data[PlaceKey] as string;
 
     /// <summary>
-    /// The exceptions whose places an output names. Others were caught, and are nobody's worry.
+    /// The exceptions whose places appear in an output. The others were caught, so they do not
+    /// matter.
     /// </summary>
     internal static IEnumerable<Thrown> NamedIn(string output) => Seen.Count == 0
         ? []

@@ -6,7 +6,7 @@ namespace Workbook.Browser;
 
 /// <summary>Something that the reader could write.</summary>
 /// <param name="Name">The text.</param>
-/// <param name="Symbol">What it means; null for a keyword.</param>
+/// <param name="Symbol">The symbol that it names; null for a keyword.</param>
 internal sealed record Offer(string Name, ISymbol? Symbol);
 
 /// <summary>Finds the names that fit at a place in a cell.</summary>
@@ -27,7 +27,9 @@ internal sealed class CellOffers(SemanticModel model)
 
     private readonly SyntaxNode _root = model.SyntaxTree.GetRoot();
 
-    /// <summary>What fits in place of the word that starts here; the nearest names first.</summary>
+    /// <summary>
+    /// The names that could replace the word that starts here, with the nearest scope first.
+    /// </summary>
     internal IEnumerable<Offer> At(int start)
     {
         var left = Before(start);

@@ -8,8 +8,8 @@ using Workbook.Site.Running.Host;
 namespace Workbook.Browser;
 
 /// <summary>
-/// Where a cell's console text and shown values go, in the order they came: to the page, as HTML.
-/// The browser's counterpart of the class that sends them to the process which makes the page.
+/// Sends a cell's console text and displayed values to the page as HTML, in order. It is the
+/// browser's counterpart of the class that sends them to the rendering process.
 /// </summary>
 internal sealed class CellStage
 {
@@ -27,8 +27,10 @@ internal sealed class CellStage
     private int _places;
     private int _values;
 
-    /// <param name="cell">The cell's name, to begin ids with; null for one that only runs because
-    /// another needs it, and is not seen.</param>
+    /// <param name="cell">
+    /// The cell's name, which prefixes its ids. It is null for a hidden cell that runs only because
+    /// another needs it.
+    /// </param>
     internal CellStage(string? cell)
     {
         _isSeen = cell is not null;
@@ -38,7 +40,7 @@ internal sealed class CellStage
         CellFunctions.Stage = this;
     }
 
-    /// <summary>Pictures are described with it.</summary>
+    /// <summary>Pictures use the plain text as their description.</summary>
     internal bool WithPlainText => true;
 
     internal void Print(bool isError, ReadOnlySpan<char> text)
@@ -50,7 +52,8 @@ internal sealed class CellStage
         _printed += text.Length;
         if (_printed >= MostText) _text.Append("\n… the rest of the output is not shown.\n");
 
-        // A cell that never ends is seen to print, and one that prints much is not held up by it.
+        // Flush now and then. An endless cell still shows its output, and a cell that prints a lot
+        // is not slowed down.
         if (Stopwatch.GetElapsedTime(_textSent) > Pause) Flush();
     }
 
@@ -64,7 +67,7 @@ internal sealed class CellStage
         return _places++;
     }
 
-    /// <summary>Changes what a value shown before looks like.</summary>
+    /// <summary>Updates a value that was shown earlier.</summary>
     internal void ShowAgain(long id, Dictionary<string, string> data)
     {
         if (id != LeftOut) Send((int)id, new DisplayOutput(data));
@@ -84,7 +87,7 @@ internal sealed class CellStage
         _textSent = Stopwatch.GetTimestamp();
     }
 
-    /// <summary>What comes next is an output of its own.</summary>
+    /// <summary>Ends the current text, so that the next output is a separate one.</summary>
     internal void EndText()
     {
         if (_text.Length == 0) return;

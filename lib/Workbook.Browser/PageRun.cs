@@ -7,13 +7,13 @@ using Workbook.Site.Running.Host;
 namespace Workbook.Browser;
 
 /// <summary>
-/// The cells of a page, run in whatever order its reader likes. Runs repeat exactly, so to run a
-/// cell again gives the same objects; what has run already is kept only where nothing can have
-/// touched it since.
+/// Runs a page's cells in any order that the reader chooses. Runs are deterministic, so running a
+/// cell again gives the same objects. An earlier result is reused only if nothing can have changed
+/// it since.
 /// </summary>
 internal sealed partial class PageRun(CellEngine engine)
 {
-    /// <summary>Where a cell's relative paths start.</summary>
+    /// <summary>The folder in which a cell's relative paths start.</summary>
     internal const string Folder = "/workbook/notebooks";
 
     private readonly List<RanCell> _ran = [];
@@ -56,8 +56,9 @@ internal sealed partial class PageRun(CellEngine engine)
         _ran.RemoveRange(kept, _ran.Count - kept);
         engine.Last = kept == 0 ? null : _ran[^1].Engine;
 
-        // The cells that it needs are those that the page has now, the first of them, and untouched
-        // by what is forgotten; others have nothing to do with it.
+        // The needed cells that have run must be the first ones in order, have the page's current
+        // code, and share no name with a forgotten cell. All other kept cells must be unrelated to
+        // this cell.
         bool CanGoOn(List<RanCell> those, List<RanCell> forgotten)
         {
             var needed = those.Where(ran => before.Contains(ran.Cell)).ToList();
@@ -84,10 +85,10 @@ internal sealed partial class PageRun(CellEngine engine)
     }
 
     /// <summary>A cell that has run.</summary>
-    /// <param name="Cell">Which.</param>
+    /// <param name="Cell">The cell's number, from 0.</param>
     /// <param name="Source">Its code then; null when it failed half-way.</param>
     /// <param name="Names">The shared names that it uses.</param>
-    /// <param name="Engine">From where to go on after it.</param>
+    /// <param name="Engine">The compilation from which later cells continue.</param>
     private sealed record RanCell(int Cell, string? Source, IReadOnlySet<string> Names, CSharpCompilation? Engine);
 
     /// <summary>

@@ -6,8 +6,8 @@ using System.Runtime.Versioning;
 namespace Workbook.Browser;
 
 /// <summary>
-/// What the worker calls (<c>worker.js</c>), and what it is told. All of it lives as long as the
-/// worker does.
+/// The interface to the web worker (<c>worker.js</c>), in both directions. All state lives as long
+/// as the worker does.
 /// </summary>
 public static partial class Program
 {
@@ -29,8 +29,8 @@ public static partial class Program
 
     private static async Task Main()
     {
-        // Once the pool has worked on this thread, whoever waits for a task does it, instead of
-        // waiting for a thread that is not there.
+        // A browser gives us one thread. After one task has gone through the pool, a wait runs the
+        // task itself and cannot block forever.
         await Task.Run(() => { });
 
         // A notebook's folder, so that paths in cells mean what they mean on a disk.
@@ -38,7 +38,7 @@ public static partial class Program
         Directory.SetCurrentDirectory(PageRun.Folder);
     }
 
-    /// <summary>Brings a library that cells name by <c>#r</c>.</summary>
+    /// <summary>Loads a library that cells name by <c>#r</c>.</summary>
     [JSExport]
     internal static void Load(byte[] library)
     {
@@ -53,7 +53,7 @@ public static partial class Program
     internal static string Ask(string topic, string question) => Topics[topic](question);
 
     /// <summary>
-    /// Brings a file that cells read; the path starts at the repository's folder.
+    /// Stores a file that cells read. The path starts at the repository's folder.
     /// </summary>
     [JSExport]
     internal static void Write(string path, byte[] content)
@@ -64,7 +64,7 @@ public static partial class Program
     }
 
     /// <summary>Runs a cell of a page, after those before it that it needs.</summary>
-    /// <param name="cell">Which, from 0 on.</param>
+    /// <param name="cell">The cell's number, from 0.</param>
     /// <param name="sources">The code of all cells, as the reader has it now.</param>
     /// <returns>Whether it came to its end.</returns>
     [JSExport]
@@ -75,15 +75,16 @@ public static partial class Program
     internal static partial void Begin(int cell);
 
     /// <summary>The running cell shows something.</summary>
-    /// <param name="place">Which of its outputs it is, from 0 on; one that is there already
-    /// changes.</param>
-    /// <param name="html">What it looks like.</param>
+    /// <param name="place">
+    /// The output's number, from 0. An existing output with that number is replaced.
+    /// </param>
+    /// <param name="html">The output as HTML.</param>
     [JSImport("show", "page")]
     internal static partial void Show(int place, string html);
 
-    /// <summary>A line is what went wrong.</summary>
+    /// <summary>Marks the line of an error.</summary>
     /// <param name="cell">Its cell, from 0 on: the running one, or one that it needs.</param>
-    /// <param name="line">Which, from 1 on.</param>
+    /// <param name="line">The line's number, from 1.</param>
     /// <param name="message">One sentence.</param>
     [JSImport("mark", "page")]
     internal static partial void Mark(int cell, int line, string message);

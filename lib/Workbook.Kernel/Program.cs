@@ -5,13 +5,12 @@ using Microsoft.DotNet.Interactive.Connection;
 using Microsoft.DotNet.Interactive.CSharp;
 using Microsoft.DotNet.Interactive.Formatting;
 
-// Commands come and events go on the standard streams; a cell that reads the console finds its end,
-// and no command.
+// The standard streams carry commands and events. A cell that reads the console gets an empty
+// input, so it cannot swallow a command.
 var (output, input) = (Console.Out, Console.In);
 Console.SetIn(TextReader.Null);
 
-// What a value is shown as in VS Code, and plain text beside it for a terminal and for those who do
-// not see the page.
+// Show values as HTML, as VS Code does, and add plain text for terminals and screen readers.
 Formatter.DefaultMimeType = HtmlFormatter.MimeType;
 Formatter.SetPreferredMimeTypesFor(typeof(object), HtmlFormatter.MimeType, PlainTextFormatter.MimeType);
 Formatter.SetPreferredMimeTypesFor(typeof(IHtmlContent), HtmlFormatter.MimeType);
@@ -21,7 +20,7 @@ using var kernel = new CompositeKernel { new CSharpKernel().UseKernelHelpers().U
 kernel.DefaultKernelName = "csharp";
 
 // In .NET Interactive's last version, display() shows a value under one id and returns another, so
-// every update is lost. These functions hide its own, and go a way that keeps the id.
+// every update is lost. These functions hide the built-in ones, and keep the id.
 await kernel.SendAsync(new SubmitCode("""
     using DisplayedValue = Microsoft.DotNet.Interactive.Formatting.DisplayedValue;
     static DisplayedValue display(object value, params string[] mimeTypes) => Display(value, mimeTypes);

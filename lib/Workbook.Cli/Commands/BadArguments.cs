@@ -5,20 +5,21 @@ using System.CommandLine.Parsing;
 namespace Workbook.Cli.Commands;
 
 /// <summary>
-/// What is wrong on the command line: one sentence, and an exit code that no run of notebooks has.
+/// Reports a wrong command line with one sentence, and an exit code that no run of notebooks uses.
 /// </summary>
 internal static class BadArguments
 {
     public const int NotTried = 2;
 
     /// <summary>
-    /// Refuses empty values, wherever one can be given: no file, folder or name is called nothing.
+    /// Rejects an empty value for every option and argument, because no file, folder or name is
+    /// empty.
     /// </summary>
     public static void RefuseEmpty(Command root)
     {
         var commands = new List<Command> { root };
         for (var at = 0; at < commands.Count; at++) commands.AddRange(commands[at].Subcommands);
-        // Some commands share theirs.
+        // Some commands share their options and arguments.
         foreach (var option in commands.SelectMany(command => command.Options).Distinct())
             option.Validators.Add(result => Refuse(result, option.Name));
         foreach (var argument in commands.SelectMany(command => command.Arguments).Distinct())

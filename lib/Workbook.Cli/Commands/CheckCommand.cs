@@ -11,9 +11,8 @@ namespace Workbook.Cli.Commands;
 /// transactions, serializable.
 /// </summary>
 /// <remarks>
-/// The first word printed is yes, no, unknown or error, and the exit code says the same: scripts
-/// need no more than one of them. So what is wrong on the command line is an error of this kind
-/// too.
+/// The first word printed is yes, no, unknown or error, and the exit code says the same, so a
+/// script needs only one of them. A wrong command line is therefore reported as an error, too.
 /// </remarks>
 internal static class CheckCommand
 {
@@ -82,10 +81,7 @@ internal static class CheckCommand
         return command;
     }
 
-    /// <summary>
-    /// What is wrong on the command line of this command is bad input; of all others it is what the
-    /// parser makes of it.
-    /// </summary>
+    /// <summary>Whether this command's arguments are wrong. It reports that as bad input.</summary>
     public static bool Refuses(ParseResult arguments) => arguments.Action is ParseErrorAction && IsIn(arguments);
 
     /// <summary>Whether a command line asks for this command.</summary>

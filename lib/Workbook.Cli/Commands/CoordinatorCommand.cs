@@ -55,11 +55,13 @@ internal static class CoordinatorCommand
         return command;
     }
 
-    /// <summary>What says the job: for another command that starts a coordinator.</summary>
+    /// <summary>
+    /// The options and arguments that define a job, for other commands that start a coordinator.
+    /// </summary>
     internal static IReadOnlyList<Symbol> JobSymbols { get; } =
         [App, Reducers, Output, SplitSize, AppsFrom, WorkerTimeout, BackupAfter, Files];
 
-    /// <summary>The same, as it stands on the command line.</summary>
+    /// <summary>The job's options and files, as command-line arguments for a coordinator.</summary>
     internal static IReadOnlyList<string> Spelled(ParseResult arguments) =>
     [
         .. JobSymbols.OfType<Option>().SelectMany(option =>
@@ -69,7 +71,7 @@ internal static class CoordinatorCommand
         "--", .. arguments.GetRequiredValue(Files),
     ];
 
-    /// <summary>Where its jobs come from, for the workers too.</summary>
+    /// <summary>The <c>--apps-from</c> option, which the workers need, too.</summary>
     internal static IReadOnlyList<string> AppsOption(ParseResult arguments) =>
         arguments.GetValue(AppsFrom) is { } library ? [AppsFrom.Name, library] : [];
 
@@ -100,7 +102,7 @@ internal static class CoordinatorCommand
             Log = Console.WriteLine,
         };
 
-    /// <summary>Prints how far the job is, whenever that has changed.</summary>
+    /// <summary>Prints the job's progress whenever it changes.</summary>
     private static async Task ShowProgress(CoordinatorNode coordinator, int reducers, Task job)
     {
         var shown = "";

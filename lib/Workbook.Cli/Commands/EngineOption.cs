@@ -3,7 +3,7 @@ using Workbook.Site.Running;
 
 namespace Workbook.Cli.Commands;
 
-/// <summary>The option <c>--engine</c> of what runs notebooks.</summary>
+/// <summary>The <c>--engine</c> option of the commands that run notebooks.</summary>
 internal static class EngineOption
 {
     internal static Option<string> Create()
@@ -19,7 +19,7 @@ internal static class EngineOption
     }
 
     /// <summary>
-    /// The engine that was asked for; that it must be built first is told on standard error.
+    /// Finds the requested engine. If it must be built first, a note on standard error says so.
     /// </summary>
     internal static Task<NotebookEngine> FindAsync(string name, CancellationToken cancellationToken) =>
         NotebookEngine.NamedAsync(name, Console.Error.WriteLine, cancellationToken);

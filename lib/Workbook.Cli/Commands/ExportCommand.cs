@@ -82,8 +82,8 @@ internal static class ExportCommand
     }
 
     /// <summary>
-    /// The repository that the notebook is in; for a notebook from elsewhere, the one that the
-    /// reader is in, or this program.
+    /// The repository that contains the notebook, or else the working directory, or else this
+    /// program.
     /// </summary>
     private static string Root(Notebook notebook)
     {
@@ -95,7 +95,7 @@ internal static class ExportCommand
             }
             catch (SiteException)
             {
-                // The next one may be.
+                // Try the next folder.
             }
         }
 

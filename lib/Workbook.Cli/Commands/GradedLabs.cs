@@ -123,8 +123,8 @@ internal static class GradedLabs
 
     private static TestResult Result(LabOutcome outcome, int seeds)
     {
-        // The lab gives such a run up by the real clock, and its thread goes on. Later results
-        // would depend on the machine.
+        // The lab abandons such a run by the real clock, but its thread keeps running. Later
+        // results would then depend on the machine.
         if (outcome.Runs < seeds || outcome.Sentence.Contains(" s of real time", StringComparison.Ordinal))
             throw new SubmissionException(
                 $"The submission never ends: in {outcome.Test.Name}, its code loops or blocks without awaiting.");

@@ -4,10 +4,10 @@ using Workbook.Draw;
 
 namespace Workbook.Cli.Commands;
 
-/// <summary>What <c>workbook check</c> answers, of whichever kind the history is.</summary>
+/// <summary>The answer of <c>workbook check</c>, for any kind of history.</summary>
 /// <param name="Verdict">Yes, no or unknown.</param>
-/// <param name="Text">What is printed, the verdict first.</param>
-/// <param name="Picture">The same, drawn.</param>
+/// <param name="Text">The text to print. It begins with the verdict.</param>
+/// <param name="Picture">The answer as a picture.</param>
 internal sealed record HistoryAnswer(Verdict Verdict, string Text, IDisplay Picture)
 {
     public const string Serializable = "serializable";
@@ -18,23 +18,24 @@ internal sealed record HistoryAnswer(Verdict Verdict, string Text, IDisplay Pict
     public string? Refusal { get; private init; }
 
     /// <summary>
-    /// Whether a model is a promise about many records, and not what one object does.
+    /// Whether a model is a guarantee about many records, as opposed to the behaviour of one
+    /// object.
     /// </summary>
     public static bool IsPromise(string? model) => model is Serializable or StrictlySerializable or Causal;
 
     /// <summary>
-    /// Writes the smallest part of the history that is wrong, too, in the format that was read.
+    /// Writes the smallest part of the history that still fails, in the input's format.
     /// </summary>
     public required Func<string> Smallest { get; init; }
 
     /// <summary>
-    /// Reads a history and gives back how to judge it; without a name the text tells of which kind
-    /// it is.
+    /// Parses a history, and returns a function that checks it. Without a model's name, the kind of
+    /// history is guessed from the text.
     /// </summary>
     /// <param name="text">The history.</param>
-    /// <param name="file">What it is called.</param>
+    /// <param name="file">The file's name, for error messages.</param>
     /// <param name="name">The model or promise that was asked for.</param>
-    /// <param name="start">How things stood at the start; null where nothing is said.</param>
+    /// <param name="start">The initial state; null if none was given.</param>
     public static Func<SearchLimits, HistoryAnswer> Read(string text, string file, string? name, string? start)
     {
         try
@@ -101,7 +102,8 @@ internal sealed record HistoryAnswer(Verdict Verdict, string Text, IDisplay Pict
             var said = Said(
                 verdict.Verdict == Verdict.No ? $"no: {Anomaly(verdict)}" : verdict.ToString(),
                 $"{Count(history.Transactions.Count, "transaction")} of {Count(clients, "client")}, {level ?? Serializable}");
-            // Most who ask for nothing in particular expect a store that forgets nothing.
+            // A user who names no level probably expects strict serializability, so mention it if
+            // it fails.
             if (level is null
                 && verdict.Verdict == Verdict.Yes
                 && history.IsStrictlySerializable(limits).Verdict == Verdict.No)
@@ -138,14 +140,14 @@ internal sealed record HistoryAnswer(Verdict Verdict, string Text, IDisplay Pict
             + $"try --initially {(start.Contains(' ') ? $"'{start}'" : start)}.";
 
     /// <summary>
-    /// A circle is read a sentence a line; under it stand its transactions, with their lines in the
+    /// Lists a cycle with one sentence per line, and then its transactions with their lines in the
     /// file.
     /// </summary>
     private static string Anomaly(Serializability no)
     {
         var sentences = no.Cycle.Count > 0 ? no.Cycle.Select(step => step.Sentence) : [no.Reason];
         var headline = $"{no.Headline} ({no.Anomaly})";
-        return string.Join('\n', [headline, .. sentences, .. no.Core.OrderBy(one => one.Line)
+        return string.Join('\n', [headline, .. sentences, .. no.Core.OrderBy(transaction => transaction.Line)
             .Select(transaction => $"line {transaction.Line}: {transaction}")]);
     }
 

@@ -6,7 +6,8 @@ namespace Workbook.Cli.Commands;
 internal sealed class HistoryFile(string path)
 {
     /// <summary>
-    /// Characters. A text in memory takes two bytes for each, and twice that while it is read.
+    /// The size limit in characters. Each takes two bytes in memory, and four while the text is
+    /// read.
     /// </summary>
     private const int Largest = 1 << 29;
 
@@ -43,7 +44,7 @@ internal sealed class HistoryFile(string path)
         var buffer = new char[1 << 16];
         while (await reader.ReadAsync(buffer, cancellation) is var read and > 0)
         {
-            // Some files have no length until they are read, and some no end.
+            // Some files have no known length, and some never end.
             if (text.Length > Largest - read)
                 throw new CheckInputException(
                     $"{Name} has more than half a billion characters; split it, for example by key.");

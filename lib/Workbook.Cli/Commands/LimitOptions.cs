@@ -5,7 +5,9 @@ using Workbook.Site.Running;
 
 namespace Workbook.Cli.Commands;
 
-/// <summary>What a notebook may use, as options of the commands that run notebooks.</summary>
+/// <summary>
+/// The time and memory limits of a notebook, as options of the commands that run notebooks.
+/// </summary>
 internal sealed class LimitOptions
 {
     private const long LeastMemory = 128 << 20;

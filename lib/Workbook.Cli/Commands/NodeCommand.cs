@@ -24,7 +24,7 @@ internal static class NodeCommand
         RpcCommands.CreateClient(),
     };
 
-    /// <summary>Runs a node; what went wrong is one sentence on standard error.</summary>
+    /// <summary>Runs a node, and reports any failure in one sentence on standard error.</summary>
     internal static async Task<int> RunAsync(Func<Task<int>> node, string whenInterrupted)
     {
         try

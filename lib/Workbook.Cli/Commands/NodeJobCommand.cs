@@ -4,8 +4,8 @@ using Workbook.MapReduce.Real;
 namespace Workbook.Cli.Commands;
 
 /// <summary>
-/// <c>workbook node job</c>: a coordinator and its workers at once, each a process of its own; a
-/// worker that dies is followed by another.
+/// <c>workbook node job</c>: starts a coordinator and its workers as separate processes, and
+/// replaces any worker that dies.
 /// </summary>
 internal static class NodeJobCommand
 {
@@ -50,14 +50,14 @@ internal static class NodeJobCommand
         {
             var exitCode = await cluster.Ended.WaitAsync(cancellation);
 
-            // They go home by themselves. One that came too late to hear that the job is over would
-            // wait for it longer than a reader likes to.
+            // Workers exit by themselves. But one that started too late to hear of the job's end
+            // would wait a long time, so limit the wait.
             await Task.WhenAny(cluster.AllEnded(), Task.Delay(TimeToEnd, cancellation));
             return exitCode;
         }
         catch (OperationCanceledException)
         {
-            // The coordinator was interrupted too, if it was by the keyboard, and tidies up.
+            // Ctrl+C also interrupts the coordinator. Give it time to clean up.
             await Task.WhenAny(cluster.Ended, Task.Delay(TimeToEnd, CancellationToken.None));
             throw;
         }

@@ -3,13 +3,13 @@ using System.Text;
 namespace Workbook.Cli.Commands;
 
 /// <summary>
-/// Standard output or error of a command that does its work to the end even when nobody can take
-/// what it prints, such as a full disk: what was lost is said when it has ended.
+/// Wraps standard output or error, so that a command finishes its work even if printing fails, as
+/// on a full disk. The failure is reported at the end.
 /// </summary>
-/// <param name="stream">Where the text goes.</param>
+/// <param name="stream">The underlying writer.</param>
 internal sealed class PrintedText(TextWriter stream) : TextWriter
 {
-    /// <summary>Why something could not be printed; null when all was.</summary>
+    /// <summary>The first reason why printing failed; null if it never did.</summary>
     public string? Failure { get; private set; }
 
     public override Encoding Encoding => stream.Encoding;

@@ -68,8 +68,8 @@ internal static class RenderCommand
 
     private static async Task<int> RenderAsync(ParseResult arguments, CancellationToken cancellationToken)
     {
-        // From here on an interrupt is a cancellation; before the first await it would still end
-        // the program as it stands.
+        // An interrupt is a cancellation only after the first await. Before that, it would end the
+        // program at once.
         await Task.Yield();
         ReportFile? report = null;
         try

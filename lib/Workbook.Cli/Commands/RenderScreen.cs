@@ -6,7 +6,7 @@ using Workbook.Site.Publishing;
 namespace Workbook.Cli.Commands;
 
 /// <summary>
-/// Shows how a render gets on: bars on a terminal, elsewhere one line a notebook when it has ended.
+/// Shows a render's progress: bars on a terminal, and otherwise one line per finished notebook.
 /// </summary>
 internal static class RenderScreen
 {
@@ -27,14 +27,14 @@ internal static class RenderScreen
         elapsed.TotalSeconds.ToString("0.0", CultureInfo.InvariantCulture) + " s";
 
     /// <summary>
-    /// Text from notebooks, on one line and without characters by which it could command the
+    /// Puts text from a notebook on one line, and removes the characters that could control the
     /// terminal.
     /// </summary>
     public static string Harmless(string text) =>
         string.Concat(
             text.Select(letter => letter is '\n' or '\r' or '\t' ? ' ' : char.IsControl(letter) ? '\uFFFD' : letter));
 
-    /// <summary>About how long it still takes, no finer than anyone can know it.</summary>
+    /// <summary>The remaining time, rounded because it is only an estimate.</summary>
     internal static string About(TimeSpan left) => left.TotalSeconds switch
     {
         < 60 => $"about {Math.Max(5, Math.Ceiling(left.TotalSeconds / 5) * 5):0} s left",

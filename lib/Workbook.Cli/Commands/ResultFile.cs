@@ -4,9 +4,8 @@ using Workbook.Site.Publishing;
 namespace Workbook.Cli.Commands;
 
 /// <summary>
-/// A file that <c>workbook check</c> writes. It appears in one step: a file of another name is
-/// opened before the search begins, so that what cannot be written is known early, and takes the
-/// right name when it is whole.
+/// A file that <c>workbook check</c> writes atomically. A temporary file is opened before the
+/// search begins, so that a bad path fails early. It is renamed when it is complete.
 /// </summary>
 internal sealed class ResultFile : IDisposable
 {
@@ -25,8 +24,10 @@ internal sealed class ResultFile : IDisposable
     /// <param name="option">The option.</param>
     /// <param name="path">The file.</param>
     /// <param name="history">The history, which must not be overwritten.</param>
-    /// <param name="opening">What such a file begins with, so that it may be written anew; null
-    /// where it may not.</param>
+    /// <param name="opening">
+    /// An existing file may be overwritten only if it begins with this text. With null, it never
+    /// may.
+    /// </param>
     public static ResultFile At(string option, string path, HistoryFile history, string? opening)
     {
         try
@@ -52,8 +53,8 @@ internal sealed class ResultFile : IDisposable
     }
 
     /// <summary>
-    /// False when the file could not be written after all, which is then said: the verdict stands
-    /// printed already.
+    /// Writes the file. On failure it prints the reason and returns false, because the verdict is
+    /// already printed.
     /// </summary>
     public bool Write(string text)
     {
@@ -72,7 +73,7 @@ internal sealed class ResultFile : IDisposable
         }
     }
 
-    /// <summary>What was not written whole leaves nothing behind.</summary>
+    /// <summary>Deletes the temporary file if it was never completed.</summary>
     public void Dispose()
     {
         Close();

@@ -8,8 +8,8 @@ using Workbook.Sim;
 namespace Workbook.Cli.Commands;
 
 /// <summary>
-/// <c>workbook node rpc-server</c> and <c>rpc-client</c>: lecture 2's key/value store and who calls
-/// it, each a process of its own.
+/// <c>workbook node rpc-server</c> and <c>rpc-client</c>: lecture 2's key/value server and its
+/// client, as separate processes.
 /// </summary>
 internal static class RpcCommands
 {
@@ -74,7 +74,7 @@ internal static class RpcCommands
 
     private static async Task<int> ServeAsync(ParseResult arguments, CancellationToken cancellation)
     {
-        // Nobody listens on port 1: what is sent there is lost.
+        // Nothing listens on port 1, so messages to it are lost.
         var nowhere = new IPEndPoint(IPAddress.Loopback, 1);
         using var node = new LiveNode(new LiveOptions
         {

@@ -105,8 +105,8 @@ internal static class RunCommand
     }
 
     /// <summary>
-    /// Passes news on as they come; <see cref="Progress{T}"/> would post them elsewhere, in any
-    /// order.
+    /// Passes each report on at once. <see cref="Progress{T}"/> would post them to other threads,
+    /// in any order.
     /// </summary>
     private sealed class Reporter(RunTranscript transcript, Action<string> status) : IProgress<CellProgress>
     {

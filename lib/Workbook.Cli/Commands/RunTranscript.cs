@@ -6,7 +6,7 @@ using Workbook.Site.Running;
 namespace Workbook.Cli.Commands;
 
 /// <summary>
-/// A run of a notebook as text on a terminal: a line a cell, and below it what the cell shows.
+/// A notebook's run as text on a terminal: one line per cell, with the cell's output below it.
 /// </summary>
 internal sealed class RunTranscript(IAnsiConsole console, PrivatePaths paths)
 {

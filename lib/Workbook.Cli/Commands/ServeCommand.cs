@@ -7,7 +7,7 @@ using Workbook.Site.Serving;
 namespace Workbook.Cli.Commands;
 
 /// <summary>
-/// <c>workbook serve</c>: shows the site on this machine and keeps it as new as its notebooks.
+/// <c>workbook serve</c>: serves the site on this machine, and updates it when a notebook changes.
 /// </summary>
 internal static class ServeCommand
 {
@@ -80,7 +80,7 @@ internal static class ServeCommand
         }
         catch (OperationCanceledException)
         {
-            // To interrupt it is how a server is ended.
+            // An interrupt is the normal way to stop a server.
             return 0;
         }
     }

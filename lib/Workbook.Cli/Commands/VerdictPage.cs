@@ -5,7 +5,7 @@ namespace Workbook.Cli.Commands;
 /// <summary>The page that <c>workbook check --html</c> writes.</summary>
 internal static class VerdictPage
 {
-    /// <summary>What each such page begins with.</summary>
+    /// <summary>The first lines of every such page.</summary>
     public const string Opening =
         "<!DOCTYPE html>\n<!-- This page is made by `workbook check`, which writes it anew. -->\n";
 
