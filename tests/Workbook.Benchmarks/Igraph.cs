@@ -27,7 +27,7 @@ internal static class Igraph
             print(f"igraph {igraph.__version__} has no power iteration any more; to the end ARPACK took {timed('arpack'):.0f} ms, PRPACK {timed('prpack'):.0f} ms")
         """;
 
-    /// <summary>What igraph took, in a sentence, or why it was not asked.</summary>
+    /// <summary>A sentence with igraph's time, or with the reason why it did not run.</summary>
     public static string Ranks(long[] links, int nodes, int rounds)
     {
         var file = Path.GetTempFileName();

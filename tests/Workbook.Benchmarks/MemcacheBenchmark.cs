@@ -19,14 +19,14 @@ internal static class MemcacheBenchmark
         var operations = 0;
         foreach (var server in site.WebServers)
         {
-            site.Do(server, async one =>
+            site.Do(server, async web =>
             {
                 while (true)
                 {
-                    await one.Pause(one.Dice.NextExponential(60).Seconds());
-                    var key = $"k{one.Dice.Next(10_000)}";
-                    if (one.Dice.Chance(1 / 30.0)) await one.Write(key, $"{operations}");
-                    else await one.Read(key);
+                    await web.Pause(web.Dice.NextExponential(60).Seconds());
+                    var key = $"k{web.Dice.Next(10_000)}";
+                    if (web.Dice.Chance(1 / 30.0)) await web.Write(key, $"{operations}");
+                    else await web.Read(key);
                     operations++;
                 }
             });

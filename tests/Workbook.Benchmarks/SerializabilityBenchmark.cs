@@ -6,7 +6,7 @@ using Workbook.Sim;
 namespace Workbook.Benchmarks;
 
 /// <summary>
-/// How long the serializability checker takes for histories of a good store, made from a seed:
+/// Times the serializability checker on histories of a correct store, generated from a seed:
 /// transactions of 1 to 4 operations by 20 clients, on ten records at a time, each written 128
 /// times. <c>serializability [TRANSACTIONS]</c>; 100,000 when not given.
 /// </summary>

@@ -57,7 +57,7 @@ public sealed class ExportCommandTests : IDisposable
     [Theory]
     [InlineData("nowhere.ipynb", "does not exist.")]
     [InlineData("broken.ipynb", "is not JSON")]
-    public async Task A_notebook_that_cannot_be_read_is_told_in_one_sentence(string name, string sentence)
+    public async Task A_notebook_that_cannot_be_read_is_reported_in_one_sentence(string name, string sentence)
     {
         _folder.Write("broken.ipynb", "{");
 
@@ -70,7 +70,7 @@ public sealed class ExportCommandTests : IDisposable
     [Theory]
     [InlineData(CellKind.Code, "List<", "int")]
     [InlineData(CellKind.Markdown, ">", " x")]
-    public async Task A_notebook_that_is_nested_too_deep_is_told_in_one_sentence(CellKind kind, string open, string end)
+    public async Task Too_deep_nesting_is_reported_in_one_sentence(CellKind kind, string open, string end)
     {
         var deep = new Cell("deep", kind, string.Concat(Enumerable.Repeat(open, 50_000)) + end, []);
         var file = _folder.Write(

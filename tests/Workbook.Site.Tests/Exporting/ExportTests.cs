@@ -6,7 +6,7 @@ using Xunit;
 
 namespace Workbook.Site.Tests.Exporting;
 
-/// <summary>What a cell means in a notebook, it means in the program made of it.</summary>
+/// <summary>A cell means the same in an exported program as in its notebook.</summary>
 public sealed class ExportTests : IDisposable
 {
     private readonly TemporaryFolder _folder = new();
@@ -164,7 +164,7 @@ public sealed class ExportTests : IDisposable
     [InlineData("int P { get; set; }",
         "cell 1 is left out: a program has no place for “int P { get; set; }” outside of a type.")]
     [InlineData("#load \"other.csx\"", "cell 1 is left out: it uses #load")]
-    public async Task What_can_be_no_part_of_a_program_is_a_comment_with_its_reason(string source, string notice)
+    public async Task A_cell_that_cannot_be_exported_becomes_a_comment_with_the_reason(string source, string notice)
     {
         var program = await Exports.ExportAsync(_folder, source, "6 * 7");
 
@@ -175,7 +175,7 @@ public sealed class ExportTests : IDisposable
     }
 
     [Fact]
-    public async Task A_library_without_a_project_is_told_and_what_needs_it_is_left_out()
+    public async Task A_library_without_a_project_is_reported_and_its_cells_are_left_out()
     {
         TestLibrary.Compile(Path.Combine(_folder.Path, "bare.dll"),
             "namespace Bare { public class Thing { public override string ToString() => \"thing\"; } }");
@@ -218,7 +218,7 @@ public sealed class ExportTests : IDisposable
     }
 
     [Fact]
-    public async Task A_library_that_is_not_built_is_told()
+    public async Task A_library_that_is_not_built_is_reported()
     {
         var options = new ExportOptions { Output = Path.Combine(_folder.Path, "n.cs"), Root = _folder.Path };
         var error = await Assert.ThrowsAsync<NotebookException>(

@@ -5,7 +5,7 @@ using Workbook.Site.Pages;
 namespace Workbook.Site.Tests.House;
 
 /// <summary>
-/// What every notebook of the course keeps to, so that it reads, diffs and runs like the others.
+/// The rules for every notebook of the course, so that it reads, diffs and runs like the others.
 /// </summary>
 internal static partial class NotebookRules
 {
@@ -30,7 +30,7 @@ internal static partial class NotebookRules
     public const int LongestReason = 240;
 
     /// <summary>
-    /// What stands on the fold with a prediction's reasons, the same in all notebooks.
+    /// The opening of the fold with a prediction's reasons. It is the same in all notebooks.
     /// </summary>
     public const string Fold = "<details><summary>Choose first, then read why</summary>";
 

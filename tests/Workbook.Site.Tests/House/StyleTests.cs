@@ -19,9 +19,7 @@ public sealed partial class StyleTests
     [GeneratedRegex(@"/\*.*?\*/", RegexOptions.Singleline)]
     private static partial Regex Comments();
 
-    /// <summary>
-    /// What stands before a brace; that of a query about the medium stands before two.
-    /// </summary>
+    /// <summary>Matches the selectors before a brace, but not a media query.</summary>
     [GeneratedRegex(@"(?<=^|[{};])[^{};@]+(?=\{)")]
     private static partial Regex Selectors();
 

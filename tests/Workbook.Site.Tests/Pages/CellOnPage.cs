@@ -30,7 +30,7 @@ internal sealed record CellOnPage(IPage Page, string Id)
     public ILocator Slider(string name) =>
         Page.Locator($"#cell-{Id}").GetByRole(AriaRole.Slider, new() { Name = name, Exact = true });
 
-    /// <summary>What the page offers beside the cell for a number in it.</summary>
+    /// <summary>The control that the page offers beside the cell for one of its numbers.</summary>
     public ILocator Offer(string name, int value) =>
         Page.Locator($"#cell-{Id}").GetByTitle($"Run this cell with {name} {value}", new() { Exact = true });
 

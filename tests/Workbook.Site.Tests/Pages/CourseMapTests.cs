@@ -58,7 +58,7 @@ public sealed class CourseMapTests
     }
 
     /// <summary>
-    /// Whoever adds a notebook says where it belongs: one line of data/course/map.md.
+    /// Each new notebook needs one line in data/course/map.md that says where it belongs.
     /// </summary>
     [Fact]
     public void Every_notebook_of_the_repository_is_on_the_map()

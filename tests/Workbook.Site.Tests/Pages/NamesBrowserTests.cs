@@ -22,7 +22,7 @@ public sealed class NamesBrowserTests(SiteInBrowser site)
     }
 
     [Fact]
-    public async Task The_tab_key_reaches_a_name_and_Escape_takes_away_what_is_said_of_it()
+    public async Task The_tab_key_reaches_a_name_and_Escape_closes_its_tooltip()
     {
         await using var open = await site.OpenAsync(Names.Page + ".html");
         await open.Page.FocusAsync("#cell-load .permalink");

@@ -4,8 +4,8 @@ using Microsoft.Playwright;
 namespace Workbook.Site.Tests.Pages;
 
 /// <summary>
-/// What axe-core, a public collection of rules made from WCAG and good practice, has against a page
-/// as it stands now.
+/// Checks a page in its current state with axe-core, a public collection of rules based on WCAG and
+/// good practice.
 /// </summary>
 internal static class PageAccess
 {

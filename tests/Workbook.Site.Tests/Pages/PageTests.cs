@@ -36,7 +36,7 @@ public sealed partial class PageTests
     }
 
     [Fact]
-    public async Task What_several_outputs_bring_along_stands_on_the_page_once()
+    public async Task Code_that_several_outputs_share_appears_on_the_page_once()
     {
         CellOutput output(string text) => Shown(("text/html",
             $"<style>p {{ color: red }}</style><script data-shared=\"\">define()</script><p>{text}</p><script>act()</script>"));
@@ -150,7 +150,7 @@ public sealed partial class PageTests
     [InlineData("not json")]
     [InlineData("[]")]
     [InlineData("{\"layout\":{}}")]
-    public async Task What_is_not_a_figure_is_shown_in_its_next_form(string json)
+    public async Task An_output_that_is_not_a_figure_falls_back_to_its_next_form(string json)
     {
         var html = await Rendering.HtmlAsync(
             Showing(Shown(("application/vnd.plotly.v1+json", json), ("text/html", "<em>instead</em>"))));

@@ -6,7 +6,7 @@ using static Workbook.Site.Tests.Pages.Samples;
 
 namespace Workbook.Site.Tests.Pages;
 
-/// <summary>What a prediction offers, and what it covers.</summary>
+/// <summary>The choices that a prediction offers, and the output that it covers.</summary>
 public sealed class PredictionTests
 {
     [Fact]

@@ -13,7 +13,7 @@ public sealed class ProgressBrowserTests(SiteInBrowser site)
     private const string Key = "workbook.progress.v1";
 
     [Fact]
-    public async Task What_is_read_predicted_and_done_is_counted()
+    public async Task Reading_predictions_and_exercises_count_as_progress()
     {
         await using var open = await site.OpenAsync(Study);
         Assert.Equal(", not started", await open.Page.TextContentAsync("[data-lecture='05-studying'] .words"));
@@ -31,7 +31,7 @@ public sealed class ProgressBrowserTests(SiteInBrowser site)
     }
 
     [Fact]
-    public async Task What_flies_past_on_the_way_to_the_end_is_not_read()
+    public async Task Jumping_to_the_end_does_not_count_as_reading()
     {
         await using var open = await site.OpenAsync(Study);
         await open.Page.EvaluateAsync("scrollTo({ top: document.body.scrollHeight, behavior: 'instant' })");

@@ -10,9 +10,9 @@ using Xunit;
 namespace Workbook.Site.Tests.Pages;
 
 /// <summary>
-/// What README.md, the first page and the start page promise about the site. These tests do what a
-/// reader would do, from the site's folder and without a network; how a page is built is its own
-/// business.
+/// The promises that README.md, the first page and the start page make about the site. These tests
+/// act as a reader would, from the site's folder and without a network. They do not depend on how a
+/// page is built.
 /// </summary>
 public sealed partial class RenderedSiteTests
 {

@@ -3,7 +3,7 @@ using Xunit;
 
 namespace Workbook.Site.Tests.Pages;
 
-/// <summary>What a reader meets on the way through the lectures.</summary>
+/// <summary>A reader's way through the lectures.</summary>
 public sealed partial class RenderedSiteTests
 {
     [Fact]

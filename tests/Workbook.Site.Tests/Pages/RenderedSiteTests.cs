@@ -97,7 +97,7 @@ public sealed partial class RenderedSiteTests(SiteInBrowser site)
     [GeneratedRegex("<a [^>]*href=\"([^\"#:/]*)(?:#([^\"]*))?\"")]
     private static partial Regex Links();
 
-    /// <summary>What a page says of a cell that was skipped.</summary>
+    /// <summary>Matches a page's reason for skipping a cell.</summary>
     [GeneratedRegex("(?s)class=\"cell skipped.*?</strong>(?<reason>[^<]*)")]
     private static partial Regex Skipped();
 

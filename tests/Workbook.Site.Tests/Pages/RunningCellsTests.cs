@@ -11,8 +11,7 @@ namespace Workbook.Site.Tests.Pages;
 public sealed partial class RunningCellsTests(SiteInBrowser chromium)
 {
     /// <summary>
-    /// How long a run may take on a machine that does much else; the first has all of .NET to
-    /// start.
+    /// The time limit for a run on a busy machine. The first run also has to start .NET.
     /// </summary>
     private static readonly LocatorAssertionsToHaveTextOptions Patience = new() { Timeout = 120_000 };
 

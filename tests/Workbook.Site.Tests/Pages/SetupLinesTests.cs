@@ -3,7 +3,7 @@ using Xunit;
 
 namespace Workbook.Site.Tests.Pages;
 
-/// <summary>Which lines at the top of a cell are folded.</summary>
+/// <summary>The folding of setup lines at the top of a cell.</summary>
 public sealed class SetupLinesTests
 {
     [Theory]

@@ -160,7 +160,9 @@ public sealed class OpenPage : IAsyncDisposable
     private ConcurrentBag<IPage>? _windows;
 
     /// <param name="page">The window that it is shown in.</param>
-    /// <param name="windows">Where the window goes afterwards; without them it is closed.</param>
+    /// <param name="windows">
+    /// The pool that takes the window back afterwards. Without a pool, the window is closed.
+    /// </param>
     public OpenPage(IPage page, ConcurrentBag<IPage>? windows = null)
     {
         (Page, _windows) = (page, windows);

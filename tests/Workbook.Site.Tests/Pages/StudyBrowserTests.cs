@@ -44,7 +44,7 @@ public sealed class StudyBrowserTests(SiteInBrowser site)
     }
 
     [Fact]
-    public async Task What_was_uncovered_before_moves_nothing_when_the_page_is_opened_again()
+    public async Task Uncovered_answers_cause_no_layout_shift_when_the_page_is_reopened()
     {
         await using var open = await site.OpenAsync(Study, height: 3000);
         await open.Page.ClickAsync("#cell-open .reveal");

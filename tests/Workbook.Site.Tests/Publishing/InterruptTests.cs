@@ -56,7 +56,7 @@ public sealed partial class InterruptTests : IDisposable
                 Assert.Empty(Directory.GetFileSystemEntries(_repository.Root, ".site.*"));
         }
 
-        // Whatever was left lying about, the next render puts it right.
+        // The next render cleans up any leftovers.
         Write(++version);
         Assert.Equal(0, (await CommandLine.RunAsync(_repository.Root, "render")).ExitCode);
         Assert.Equal([version, version, version], AssertWhole(upTo: version));
@@ -64,7 +64,7 @@ public sealed partial class InterruptTests : IDisposable
     }
 
     [Fact]
-    public async Task What_a_cell_has_started_and_cut_loose_ends_when_the_program_is_killed()
+    public async Task A_cells_detached_processes_end_when_the_program_is_killed()
     {
         Assert.SkipUnless(OperatingSystem.IsLinux(), "Uses Unix signals and looks into /proc.");
         _repository.Add("01-loose", (Code("loose", """

@@ -49,7 +49,7 @@ public sealed class RenderCommandTests : IDisposable
     }
 
     [Fact]
-    public async Task What_cannot_be_tried_ends_with_one_sentence_and_exit_code_2()
+    public async Task A_command_that_cannot_start_ends_with_one_sentence_and_exit_code_2()
     {
         _repository.Write("notebooks/01-one.ipynb", NotebookFile.Format(Notebook("01-one").Item1));
 

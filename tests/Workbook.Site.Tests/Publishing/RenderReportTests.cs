@@ -6,7 +6,7 @@ using static Workbook.Site.Tests.Pages.Samples;
 namespace Workbook.Site.Tests.Publishing;
 
 /// <summary>
-/// What <c>render</c> tells other programs: its report, its exit code, its refusals.
+/// The results of <c>render</c> for other programs: its report, its exit code and its refusals.
 /// </summary>
 public sealed class RenderReportTests : IDisposable
 {
@@ -132,7 +132,7 @@ public sealed class RenderReportTests : IDisposable
     }
 
     [Fact]
-    public async Task What_was_cut_is_said_in_the_page_and_on_the_terminal_and_nothing_breaks_out_of_its_element()
+    public async Task Truncated_output_is_reported_on_page_and_terminal_and_stays_inside_its_element()
     {
         const string hostile =
             "</script><script>alert(1)</script>]]><!--<img src=x onerror=alert(1)>\u001b[31mred\u001b]0;title\u0007\u0001\u202e";

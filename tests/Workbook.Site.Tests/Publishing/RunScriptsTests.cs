@@ -10,7 +10,7 @@ public sealed class RunScriptsTests : IDisposable
     public void Dispose() => Directory.Delete(_root, recursive: true);
 
     [Fact]
-    public async Task What_notebooks_read_is_packed_once_for_each_state_of_it()
+    public async Task The_files_that_notebooks_read_are_packed_once_per_version()
     {
         Write("data/a.txt", "one");
         Write("program/program-1.js", "the program");

@@ -55,7 +55,7 @@ public sealed partial class SiteFaultsTests
     }
 
     [Fact]
-    public async Task Folders_that_may_not_be_written_are_said_to_be_so()
+    public async Task Folders_that_cannot_be_written_are_reported()
     {
         Assert.SkipUnless(
             OperatingSystem.IsLinux() && Environment.UserName == "root" && Run("setpriv", "--version") == 0,

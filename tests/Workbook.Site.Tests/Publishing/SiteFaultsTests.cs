@@ -39,7 +39,7 @@ public sealed partial class SiteFaultsTests : IDisposable
             _repository.Add(name, (Text($"# Called {Array.IndexOf(names, name)}"), null), (Code("a", "1"), Ran("a")));
         var links = string.Join('\n', names.Select(name => $"[to it](./{Uri.EscapeDataString(name)}.ipynb)"));
         _repository.Add(names[0], (Text($"# Called 0\n\n{links}"), null), (Code("a", "1"), Ran("a")));
-        // What only looks like a notebook is none.
+        // An entry that is only named like a notebook is not one.
         Directory.CreateDirectory(Path.Combine(_repository.Root, "notebooks", "folder.ipynb"));
 
         var result = await _repository.RenderAsync();

@@ -34,7 +34,7 @@ public sealed class SiteFolderTests : IDisposable
     }
 
     [Fact]
-    public void What_a_killed_render_left_is_cleared_away()
+    public void The_leftovers_of_a_killed_render_are_removed()
     {
         Publish(("index.html", "old"));
         CopyMarkerTo(".site.new");

@@ -60,7 +60,7 @@ public sealed class SiteRendererTests : IDisposable
     }
 
     [Fact]
-    public async Task What_has_not_changed_is_not_run_again_and_gives_the_same_pages()
+    public async Task Unchanged_notebooks_do_not_run_again_and_give_the_same_pages()
     {
         AddTwo();
         await _repository.RenderAsync();

@@ -30,10 +30,10 @@ internal sealed class SmallRepository : IDisposable
 
     public string Site => Path.Combine(Root, "site");
 
-    /// <summary>How many notebooks have been run, by all renders together.</summary>
+    /// <summary>The number of notebook runs, over all renders.</summary>
     public int Started => _order.Count;
 
-    /// <summary>Which notebooks have been run, in the order in which they began.</summary>
+    /// <summary>The notebooks that have run, in the order in which they began.</summary>
     public IReadOnlyList<string> Order => _order;
 
     /// <summary>Gives the runs that were added.</summary>

@@ -111,7 +111,7 @@ public sealed class SourcePagesTests : IDisposable
     }
 
     [Fact]
-    public async Task What_a_reader_loads_besides_the_text_is_small()
+    public async Task The_files_that_a_page_loads_besides_its_text_are_small()
     {
         var (notebook, run) = Samples.Lecture();
         _repository.Add("01-mapreduce", notebook, run);

@@ -77,7 +77,7 @@ public sealed class SpoiltPagesTests : IDisposable
     [InlineData("data/course/mistakes.md", "rules.html")]
     [InlineData("data/course/threads.md", "threads.html")]
     [InlineData("data/glossary/glossary.md", "glossary.html")]
-    public async Task A_text_about_the_course_that_cannot_be_read_is_told_on_its_own_page(string file, string page)
+    public async Task A_text_about_the_course_that_cannot_be_read_is_reported_on_its_own_page(string file, string page)
     {
         const string rules = """{"system":"Raft","rules":[{"rule":"PersistVote","prevents":"two leaders"}]}""";
         _repository.Write(file, $"## One\n\n{Repeat(">", 200)} x\n");

@@ -168,7 +168,7 @@ public sealed class BrokenCellsTests : IDisposable
     }
 
     [Fact]
-    public async Task What_cells_have_started_ends_with_the_notebook()
+    public async Task Processes_that_cells_started_end_with_the_notebook()
     {
         Assert.SkipWhen(OperatingSystem.IsWindows(), "Uses the Unix shell.");
 

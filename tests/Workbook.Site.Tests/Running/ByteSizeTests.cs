@@ -22,5 +22,5 @@ public sealed class ByteSizeTests
     [InlineData("4 apples")]
     [InlineData("999999999999999T")]
     [InlineData("٣G")]
-    public void What_is_no_amount_is_none(string text) => Assert.Null(ByteSize.Parse(text));
+    public void An_invalid_size_is_rejected(string text) => Assert.Null(ByteSize.Parse(text));
 }

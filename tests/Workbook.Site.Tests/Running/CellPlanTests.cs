@@ -3,7 +3,7 @@ using Xunit;
 
 namespace Workbook.Site.Tests.Running;
 
-/// <summary>Which cells a reader's cell needs before it can run in a page.</summary>
+/// <summary>The earlier cells that a reader's cell needs before it can run in a page.</summary>
 public sealed class CellPlanTests
 {
     private static readonly string[] Cells =
@@ -22,7 +22,7 @@ public sealed class CellPlanTests
         Assert.Equal([0, 1, 3], new CellPlan(Cells[..4].Append("cluster")).For(4).Before);
 
     [Fact]
-    public void What_a_lambda_declares_is_no_name_that_cells_share()
+    public void Names_declared_in_a_lambda_are_not_shared_between_cells()
     {
         const string cell = "new[] { 1 }.Select(item => { var twice = 2 * item; return twice; })";
 

@@ -48,7 +48,7 @@ public sealed class CheckCommandTests : IDisposable
     }
 
     [Fact]
-    public async Task Transactions_are_told_from_operations_and_judged_at_the_level_asked_for()
+    public async Task Transactions_are_recognised_and_checked_at_the_requested_level()
     {
         var stale = _folder.Write("stale.txt", "T1 0-8: w x 1\nT2 9-10: r x 0\n");
         var skew = _folder.Write(
@@ -105,7 +105,7 @@ public sealed class CheckCommandTests : IDisposable
     }
 
     [Fact]
-    public async Task What_cannot_be_checked_is_an_error_with_one_sentence()
+    public async Task Input_that_cannot_be_checked_is_an_error_with_one_sentence()
     {
         var good = _folder.Write("good.txt", Linearizable);
         var bad = _folder.Write("bad.txt", "|-Wx1-|\n|-Wx2\n");

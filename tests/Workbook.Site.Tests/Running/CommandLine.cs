@@ -61,7 +61,7 @@ internal static class CommandLine
     /// Waits until nothing that bears the mark runs any more; a process that is to end by itself
     /// needs a moment.
     /// </summary>
-    /// <returns>What still runs after ten seconds.</returns>
+    /// <returns>The processes that still run after ten seconds.</returns>
     internal static async Task<string[]> LeftAsync(string mark)
     {
         var patience = Stopwatch.StartNew();

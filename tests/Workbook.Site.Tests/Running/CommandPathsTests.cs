@@ -6,7 +6,7 @@ using static Workbook.Site.Tests.Pages.Samples;
 
 namespace Workbook.Site.Tests.Running;
 
-/// <summary>What holds for every path that is given to any command.</summary>
+/// <summary>The rules for every path that is given to any command.</summary>
 public sealed class CommandPathsTests : IDisposable
 {
     private readonly SmallRepository _repository = new();
@@ -53,7 +53,7 @@ public sealed class CommandPathsTests : IDisposable
         RefusedAsync("check", _history, "--html", ""));
 
     [Fact]
-    public async Task What_cannot_be_printed_is_told_when_all_is_done()
+    public async Task A_failure_to_print_is_reported_at_the_end()
     {
         Assert.SkipUnless(OperatingSystem.IsLinux(), "Prints to a device that is always full.");
 

@@ -4,8 +4,8 @@ using Xunit;
 namespace Workbook.Site.Tests.Running;
 
 /// <summary>
-/// What .NET Interactive's C# kernel does and the runner must do too, so that a cell shows the same
-/// on the page and in an editor. All facts are cells of one notebook, run once.
+/// The runner must behave like .NET Interactive's C# kernel, so that a cell shows the same on the
+/// page and in an editor. All these facts are cells of one notebook, which runs once.
 /// </summary>
 public sealed class HostFactsTests(HostFactsTests.Facts facts) : IClassFixture<HostFactsTests.Facts>
 {
@@ -35,7 +35,7 @@ public sealed class HostFactsTests(HostFactsTests.Facts facts) : IClassFixture<H
     [InlineData("dependency", "[from below]")]
     [InlineData("state after a throw", "[5]")]
     [InlineData("working folder", "[True]")]
-    public void What_a_cell_prints_and_shows_stands_in_order(string name, string text) =>
+    public void A_cells_text_and_values_appear_in_order(string name, string text) =>
         Assert.Equal(text, facts[name].Text());
 
     [Theory]

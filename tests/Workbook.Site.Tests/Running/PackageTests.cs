@@ -101,7 +101,7 @@ public sealed class PackageTests : IDisposable
     }
 
     [Fact]
-    public async Task A_source_that_cannot_be_reached_is_said_to_be_so()
+    public async Task An_unreachable_source_is_reported()
     {
         // Port 9 of this machine: nobody listens there.
         _folder.Write("NuGet.Config", """

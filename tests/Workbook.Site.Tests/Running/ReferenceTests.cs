@@ -2,7 +2,7 @@ using Xunit;
 
 namespace Workbook.Site.Tests.Running;
 
-/// <summary>What <c>#r</c> of a file gives a cell: that file and no other.</summary>
+/// <summary>A <c>#r</c> of a file gives a cell that file and no other.</summary>
 public sealed class ReferenceTests : IDisposable
 {
     private readonly TemporaryFolder _folder = new();

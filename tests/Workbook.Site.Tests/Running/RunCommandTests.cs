@@ -48,7 +48,7 @@ public sealed class RunCommandTests : IDisposable
     }
 
     [Fact]
-    public async Task A_file_that_is_no_notebook_is_said_to_be_none()
+    public async Task A_file_that_is_not_a_notebook_is_reported()
     {
         var (exitCode, output, error) = await RunAsync("run", _folder.Write("half.ipynb", "{ \"cells\": ["));
 

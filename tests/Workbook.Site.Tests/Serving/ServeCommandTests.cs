@@ -13,7 +13,7 @@ public sealed class ServeCommandTests : IDisposable
     public void Dispose() => _repository.Dispose();
 
     [Fact]
-    public async Task It_serves_until_it_is_interrupted()
+    public async Task The_server_runs_until_it_is_interrupted()
     {
         Assert.SkipUnless(OperatingSystem.IsLinux(), "Signals are sent with a program that is on Linux.");
         _repository.Add("01-real", (Text("# Real"), null), (Code("sum", "Enumerable.Range(1, 100).Sum()"), null));
@@ -34,7 +34,7 @@ public sealed class ServeCommandTests : IDisposable
     [Theory]
     [InlineData("--port takes a number from 0 to 65535, not 70000.", "--port", "70000")]
     [InlineData("is not in the workbook's repository", "--port", "0")]
-    public async Task What_cannot_be_served_is_told(string sentence, params string[] arguments)
+    public async Task A_failure_to_serve_is_reported(string sentence, params string[] arguments)
     {
         File.Delete(Path.Combine(_repository.Root, "Workbook.sln"));
         using var program = Start(["serve", .. arguments]);

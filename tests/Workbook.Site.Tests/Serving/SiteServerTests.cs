@@ -53,7 +53,7 @@ public sealed class SiteServerTests(SiteInBrowser chromium) : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_changed_notebook_runs_again_alone_and_its_page_alone_is_told()
+    public async Task Only_a_changed_notebook_runs_again_and_only_its_page_is_notified()
     {
         await StartAsync();
         using var one = await ListenAsync("/01-one.html");
@@ -75,7 +75,7 @@ public sealed class SiteServerTests(SiteInBrowser chromium) : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_notebook_that_is_half_written_keeps_its_page_and_is_told()
+    public async Task A_notebook_that_is_half_written_keeps_its_page_and_is_reported()
     {
         await StartAsync();
         using var page = await ListenAsync("/01-one.html");
@@ -123,7 +123,7 @@ public sealed class SiteServerTests(SiteInBrowser chromium) : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_cell_that_fails_is_told_and_its_page_shows_it()
+    public async Task A_cell_that_fails_is_reported_and_its_page_shows_it()
     {
         await StartAsync();
         _repository.Add(
@@ -207,9 +207,9 @@ public sealed class SiteServerTests(SiteInBrowser chromium) : IAsyncLifetime
             ("evil.example", "403"), ("localhost.evil.example", "403"), ("127.0.0.1.evil.example", "403"),
         ];
         await StartAsync();
-        await Assert.AllAsync(hosts, async one => Assert.StartsWith(
-            $"HTTP/1.1 {one.Status} ",
-            await RawAsync($"GET /01-one.html HTTP/1.1\r\nHost: {one.Host}\r\nConnection: close\r\n\r\n")));
+        await Assert.AllAsync(hosts, async asked => Assert.StartsWith(
+            $"HTTP/1.1 {asked.Status} ",
+            await RawAsync($"GET /01-one.html HTTP/1.1\r\nHost: {asked.Host}\r\nConnection: close\r\n\r\n")));
     }
 
     /// <summary>The search index is a script that holds the notebooks' text.</summary>
@@ -232,7 +232,7 @@ public sealed class SiteServerTests(SiteInBrowser chromium) : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_port_that_is_taken_is_told_in_one_sentence()
+    public async Task A_port_that_is_taken_is_reported_in_one_sentence()
     {
         using var taken = new TcpListener(IPAddress.Loopback, 0);
         taken.Start();

@@ -66,7 +66,7 @@ public sealed class SourceLinksTests
     }
 
     [Fact]
-    public void What_has_no_source_in_the_repository_has_no_place()
+    public void A_name_without_source_in_the_repository_has_no_location()
     {
         var elsewhere = new SourceLinks(AppContext.BaseDirectory);
         var type = Library.GetTypeByMetadataName("Workbook.Raft.RaftCluster")!;

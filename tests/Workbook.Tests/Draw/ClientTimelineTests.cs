@@ -44,7 +44,7 @@ public sealed class ClientTimelineTests
     }
 
     [Fact]
-    public void What_stands_out_what_steps_back_and_what_got_no_reply_have_looks_of_their_own()
+    public void Highlighted_faint_and_unanswered_operations_look_different()
     {
         var svg = XElement.Parse(Story().ToSvg());
         Assert.Equal(3, svg.Descendants().Count(part => Class(part) == "wb-tl-wrong"));
@@ -64,7 +64,7 @@ public sealed class ClientTimelineTests
     }
 
     [Fact]
-    public void What_came_first_stands_further_left_and_what_overlapped_is_seen_to_overlap()
+    public void Earlier_operations_are_further_left_and_concurrent_ones_overlap()
     {
         for (var seed = 0UL; seed < (ulong)Seeds.Count(40); seed++)
         {

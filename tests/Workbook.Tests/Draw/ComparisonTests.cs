@@ -39,7 +39,7 @@ public sealed class ComparisonTests
     }
 
     [Fact]
-    public void It_shows_itself_as_a_table_and_as_facts()
+    public void A_comparison_is_shown_as_a_table_and_as_facts()
     {
         var value = Sort.Row("normal", 891, 927, "s")
             .LeftOut("<grep>", "150 s", "Nobody ran it.")
@@ -61,7 +61,7 @@ public sealed class ComparisonTests
     }
 
     [Fact]
-    public void What_cannot_be_compared_is_refused_with_the_way_out()
+    public void An_invalid_comparison_is_refused_with_advice()
     {
         Assert.Contains("finite", Assert.Throws<ArgumentException>(() => Sort.Row("normal", 891, double.NaN)).Message);
         Assert.Contains(

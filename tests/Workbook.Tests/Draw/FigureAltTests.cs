@@ -44,7 +44,7 @@ public sealed class FigureAltTests
         Assert.Equal("Mine.", new Figure("t").Line([1], [1]).Describe("Mine.").ToMimeBundle().Plain);
 
     [Fact]
-    public void What_is_nothing_beside_the_rest_is_said_as_zero() =>
+    public void A_negligible_value_is_described_as_zero() =>
         Assert.Contains(
             "from 100 to 0.", new Figure("t").Line([0, 1], [100, 3.6e-49]).Alt, StringComparison.OrdinalIgnoreCase);
 }

@@ -77,7 +77,7 @@ public sealed class FigurePanelsTests
     }
 
     [Fact]
-    public void What_an_author_says_of_a_panels_axis_goes_to_that_panels_axis()
+    public void A_panels_axis_settings_apply_to_that_panels_axis()
     {
         var layout = FigureTests.Layout(Figure.Stack("t", Rate("a"), Rate("b").Layout("yaxis.showgrid", false)));
         Assert.Null(layout["yaxis"]!["showgrid"]);

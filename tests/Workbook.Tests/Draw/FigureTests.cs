@@ -17,7 +17,7 @@ public sealed class FigureTests
             """, Trace(new Figure("t").Line([(0, 1), (1, 2)], stepped: true)));
 
     [Fact]
-    public void What_is_not_a_number_leaves_a_gap() => Assert.Equal(
+    public void A_value_that_is_not_a_number_leaves_a_gap() => Assert.Equal(
         """{"line":{"color":"#2b62de"},"mode":"lines","showlegend":false,"type":"scatter","x":[0,1,2],"y":[1,null,null]}""",
         Trace(new Figure("t").Line([0, 1, 2], [1, double.NaN, double.PositiveInfinity])));
 

@@ -3,8 +3,8 @@ using Workbook.Draw;
 namespace Workbook.Tests.Draw;
 
 /// <summary>
-/// What a program on the console shows. That the page is written and found is tested with exported
-/// programs.
+/// The output of a console program. The tests of exported programs check that the page is written
+/// and found.
 /// </summary>
 public sealed class GalleryTests
 {
@@ -19,7 +19,7 @@ public sealed class GalleryTests
         Assert.Equal(text, GalleryForms.Text(value));
 
     [Fact]
-    public void Of_a_long_or_endless_sequence_the_beginning_is_told()
+    public void A_long_or_endless_sequence_prints_only_its_beginning()
     {
         Assert.EndsWith("18, 19, … (10 more) ]", GalleryForms.Text(Enumerable.Range(0, 30).ToArray()));
         Assert.EndsWith("7, 7, … (more) ]", GalleryForms.Text(Endless()));

@@ -57,7 +57,7 @@ public sealed class LineageGraphTests
     }
 
     [Fact]
-    public void What_is_kept_is_filled_and_says_so_and_so_does_what_was_computed_again()
+    public void Stored_datasets_are_filled_and_labelled_and_recomputed_ones_are_labelled()
     {
         var graph = new LineageGraph("t",
             [
@@ -186,7 +186,7 @@ public sealed class LineageGraphTests
     }
 
     [Fact]
-    public void What_is_wrong_is_refused_with_a_sentence()
+    public void Invalid_input_is_refused_with_a_sentence()
     {
         Refused("The dataset 'a' is named twice; name each dataset once.", () => new("t", [new("a"), new("a")], []));
         Refused("A dataset has no name; give each a unique name.", () => new("t", [new(" ")], []));

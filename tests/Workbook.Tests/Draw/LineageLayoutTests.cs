@@ -4,7 +4,7 @@ using Box = Workbook.Draw.LabelSpace.Box;
 
 namespace Workbook.Tests.Draw;
 
-/// <summary>What must hold of every drawing of a lineage, whatever the lineage.</summary>
+/// <summary>The properties that the drawing of every lineage must have.</summary>
 public sealed class LineageLayoutTests
 {
     private static readonly Lazy<List<(LineageGraph Graph, LineageWindow Window, LineageLayout Layout)>> All = new(() =>
@@ -83,8 +83,8 @@ public sealed class LineageLayoutTests
         {
             foreach (var line in layout.Lines)
             {
-                var ends = window.Lines.Where(one => one.From == line.Node && one.Kind == line.Kind)
-                    .Select(one => one.To)
+                var ends = window.Lines.Where(edge => edge.From == line.Node && edge.Kind == line.Kind)
+                    .Select(edge => edge.To)
                     .Append(line.Node)
                     .ToHashSet();
                 var own = ends.Select(node => window.Nodes[node].Group).ToHashSet();
@@ -103,7 +103,7 @@ public sealed class LineageLayoutTests
                 + drawn.Layout.Places[line.From].Height)));
 
     [Fact]
-    public void The_same_lineage_is_drawn_the_same_in_whatever_order_its_edges_are_told()
+    public void The_order_of_edges_does_not_change_the_drawing()
     {
         foreach (var (graph, _, layout) in Drawn().Where(drawn => drawn.Graph.Kept is null))
         {
@@ -118,7 +118,7 @@ public sealed class LineageLayoutTests
     }
 
     [Fact]
-    public void What_can_be_drawn_without_crossings_is()
+    public void Lineages_that_need_no_crossings_are_drawn_without_any()
     {
         List<LineageNode> nodes = [.. "abcdefgh".Select(name => new LineageNode($"{name}"))];
         var graph = new LineageGraph("t", nodes, [new("a", "h"), new("b", "g"), new("c", "f"), new("d", "e")]);
@@ -148,7 +148,7 @@ public sealed class LineageLayoutTests
     }
 
     [Fact]
-    public void What_is_made_from_nothing_stands_right_above_what_needs_it() => Assert.Equal([0, 1, 2, 1, 3],
+    public void A_dataset_without_parents_is_drawn_right_above_its_child() => Assert.Equal([0, 1, 2, 1, 3],
         LineageOrder.Levels(5, [(0, 1), (1, 2), (3, 2), (2, 4)]));
 
     [Theory]

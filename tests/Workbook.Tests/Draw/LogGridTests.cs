@@ -55,7 +55,7 @@ public sealed class LogGridTests
     }
 
     [Fact]
-    public void What_is_in_a_snapshot_is_hatched_from_the_first_index_on()
+    public void A_snapshot_is_hatched_from_the_first_index_on()
     {
         var grid = new LogGrid(
             "t", new LogRow("s1", [new(2)], 6) { Snapshot = 5, Committed = 6 }, LogRow.Of("s2", "1 1"));
@@ -66,7 +66,7 @@ public sealed class LogGridTests
     }
 
     [Fact]
-    public void Of_what_is_in_the_snapshots_of_all_only_the_end_is_drawn()
+    public void Only_the_end_of_a_prefix_in_all_snapshots_is_drawn()
     {
         LogRow[] rows =
         [
@@ -80,7 +80,7 @@ public sealed class LogGridTests
     }
 
     [Fact]
-    public void Of_a_long_log_the_last_entries_are_drawn_and_the_words_say_so()
+    public void A_long_log_shows_its_last_entries_and_the_text_says_so()
     {
         var grid = new LogGrid("t", LogRow.Of("s1", string.Join(' ', Enumerable.Repeat("1", 100))));
         Assert.Equal(LogGrid.MostIndexes, Texts(XElement.Parse(grid.ToSvg()), "wb-lg-term").Count());
@@ -88,7 +88,7 @@ public sealed class LogGridTests
     }
 
     [Fact]
-    public void What_differs_from_another_log_or_is_missing_is_ringed()
+    public void Different_or_missing_entries_are_ringed()
     {
         var leader = LogRow.Of("s1", "1:x 1:y 3 3");
         Assert.Equal([2, 4], LogRow.Of("s2", "1:x 1:z 3").ComparedTo(leader).Ringed);
@@ -156,7 +156,7 @@ public sealed class LogGridTests
     }
 
     [Fact]
-    public void What_is_wrong_is_refused_with_a_sentence()
+    public void Invalid_input_is_refused_with_a_sentence()
     {
         Assert.Contains("at least one log", Assert.Throws<ArgumentException>(() => new LogGrid("t")).Message);
         Assert.Contains(

@@ -32,7 +32,7 @@ public sealed class PaperFigureTests
     }
 
     [Fact]
-    public void What_the_paper_has_is_compared_and_what_it_lacks_is_not()
+    public void Only_numbers_that_the_paper_has_are_compared()
     {
         var facts = JsonNode.Parse(Rates.ToDisplayString(MimeTypes.Comparison))!;
 

@@ -9,7 +9,7 @@ public sealed class ReplayTests
     private const string Evil = "</script><script>alert(1)</script><!--\"'&\u2028\ud800";
 
     [Fact]
-    public void What_the_page_is_told_of_each_step_leads_to_the_same_state_as_the_steps_themselves()
+    public void The_encoded_steps_lead_to_the_same_state_as_the_original_steps()
     {
         for (var seed = 0UL; seed < (ulong)Seeds.Count(20); seed++)
         {
@@ -105,7 +105,7 @@ public sealed class ReplayTests
     }
 
     [Fact]
-    public void Steps_that_have_no_times_are_told_by_their_numbers()
+    public void Steps_without_times_are_shown_by_their_numbers()
     {
         Replay Program(string last) => new("A program", ["m"],
         [
@@ -137,7 +137,7 @@ public sealed class ReplayTests
     }
 
     [Fact]
-    public void Where_no_script_runs_the_words_are_there_and_a_word_about_the_script()
+    public void Without_scripts_the_text_remains_with_a_note_about_JavaScript()
     {
         var html = ReplaySamples.Story().ToMimeBundle().Html;
         Assert.Contains("id=\"replay-a-short-story\"", html);
@@ -173,7 +173,7 @@ public sealed class ReplayTests
     }
 
     [Fact]
-    public void Both_runs_of_a_pair_are_told_with_one_table_of_texts()
+    public void Both_runs_of_a_pair_share_one_table_of_texts()
     {
         var pair = Replay.Beside("t", ("on", ReplaySamples.Random(1, 50)), ("off", ReplaySamples.Random(2, 50)));
         foreach (var (side, run) in new[] { (0, pair.Left.Run), (1, pair.Right.Run) })
@@ -204,7 +204,7 @@ public sealed class ReplayTests
     }
 
     [Fact]
-    public void What_does_not_fit_together_is_refused_with_a_sentence()
+    public void An_inconsistent_replay_is_refused_with_a_sentence()
     {
         Refused("at least one node and one step");
         Refused("named twice", ["a", "a"], new ReplayStep(default, "x"));
@@ -228,7 +228,7 @@ public sealed class ReplayTests
     }
 
     [Fact]
-    public void Of_a_very_long_run_the_last_steps_are_told_and_the_words_say_so()
+    public void A_very_long_run_keeps_its_last_steps_and_the_text_says_so()
     {
         var steps = Enumerable.Range(0, Replay.MostSteps + 7)
             .Select(at => new ReplayStep(ReplaySamples.Ms(at), "tick", "a") { Changes = [new("a", "count", at)] });

@@ -122,7 +122,7 @@ public sealed class SpaceTimeDiagramTests
     }
 
     [Fact]
-    public void What_a_node_holds_stands_beside_its_line_when_it_changes()
+    public void A_nodes_value_appears_beside_its_line_when_it_changes()
     {
         var log = ReplayView.Log([new(1, "x=1"), new(2, "x=2")], committed: 1);
         var diagram = Story() with
@@ -147,7 +147,7 @@ public sealed class SpaceTimeDiagramTests
     }
 
     [Fact]
-    public void Of_a_log_without_room_the_last_terms_are_shown()
+    public void A_log_without_room_shows_its_last_terms()
     {
         var log = ReplayView.Log(Enumerable.Range(1, 60).Select(index => new LogCell(index / 20 + 1, $"c{index}")));
         var tiles = XElement.Parse((Story() with { Holdings = [new("server", Ms(30), log)] }).ToSvg())
@@ -209,7 +209,7 @@ public sealed class SpaceTimeDiagramTests
     }
 
     [Fact]
-    public void Of_very_many_nodes_the_first_are_drawn_and_the_diagram_says_so()
+    public void A_diagram_with_very_many_nodes_draws_the_first_and_says_so()
     {
         var svg = Ring(1746, 2000).ToSvg();
         Assert.Contains("nodes 1–40 of 1,746", svg);
@@ -236,7 +236,7 @@ public sealed class SpaceTimeDiagramTests
     }
 
     [Fact]
-    public void The_same_record_gives_the_same_picture_in_whatever_order_it_is_told()
+    public void The_order_of_the_input_does_not_change_the_picture()
     {
         var story = Story();
         var again = new SpaceTimeDiagram(

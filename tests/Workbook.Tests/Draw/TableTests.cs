@@ -36,7 +36,7 @@ public sealed class TableTests
         Table.Of("Runs", Runs.Take(1), ("run", run => run.Name), ("time", run => (int)run.TimeTaken)).ToHtml());
 
     [Fact]
-    public void What_stands_in_cells_is_escaped()
+    public void Text_in_cells_is_escaped()
     {
         var html = Table.Of("<i>", ["<script>alert(1)</script>"], ("<b>", text => text)).ToHtml();
         Assert.DoesNotContain("<script", html);
@@ -45,7 +45,7 @@ public sealed class TableTests
     }
 
     [Fact]
-    public void Of_many_rows_the_first_are_shown_and_the_table_says_so()
+    public void A_long_table_shows_its_first_rows_and_says_so()
     {
         var table = Table.Of("Seeds", Enumerable.Range(0, 12_000), ("seed", seed => seed)).Rows(3);
         Assert.Equal(
@@ -54,7 +54,7 @@ public sealed class TableTests
     }
 
     [Fact]
-    public void No_rows_are_said() =>
+    public void An_empty_table_says_that_it_has_no_rows() =>
         Assert.StartsWith("Runs (no rows)", Table.Of("Runs", Array.Empty<Run>()).ToText());
 
     [Fact]

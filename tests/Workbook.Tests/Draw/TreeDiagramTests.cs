@@ -32,7 +32,7 @@ public sealed class TreeDiagramTests
     }
 
     [Fact]
-    public void What_cannot_be_drawn_is_said_in_a_sentence()
+    public void Input_that_cannot_be_drawn_is_refused_with_a_sentence()
     {
         Complains("name each box once", [new("a", 0, 0), new("a", 1, 0)]);
         Complains("linked to 'x'", [new("a", 0, 0) { From = ["x"] }]);

@@ -95,7 +95,7 @@ public sealed class RpcTests
     public void Every_rule_stands_in_the_table() => RuleChecks.HasAll(RpcRules.Table);
 
     [Fact]
-    public void A_client_with_anothers_name_is_told_the_others_reply_and_its_put_never_happens()
+    public void A_client_with_a_duplicate_ID_gets_the_other_reply_and_loses_its_put()
     {
         var store = new RpcCluster(2, rules: RpcRules.All with { OwnClientId = false });
 

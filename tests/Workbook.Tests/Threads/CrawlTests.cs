@@ -33,7 +33,7 @@ public sealed class CrawlTests
     }
 
     [Fact]
-    public void A_web_without_pages_is_told_so() =>
+    public void A_web_without_pages_is_refused() =>
         Assert.Contains(
             "no page to begin with",
             Assert.Throws<SimulationException>(() => new WebCrawl([]).Run()).Message,

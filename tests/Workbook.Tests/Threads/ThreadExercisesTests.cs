@@ -28,7 +28,7 @@ public sealed class ThreadExercisesTests
     [Theory]
     [InlineData(0, "keeps a processor busy")]
     [InlineData(50, "Right, but late")]
-    public void Who_looks_again_and_again_is_told_what_it_costs(int pause, string sentence) =>
+    public void A_polling_solution_is_told_what_it_costs(int pause, string sentence) =>
         Says(sentence, ThreadExercises.CheckVotes(Vote, async ballot =>
         {
             while (true)
@@ -42,7 +42,7 @@ public sealed class ThreadExercisesTests
         }));
 
     [Fact]
-    public void Who_does_not_look_again_goes_on_too_early() =>
+    public void A_waiter_that_does_not_check_again_continues_too_early() =>
         Says("The candidate goes on with 1", ThreadExercises.CheckVotes(Vote, async ballot =>
         {
             await ballot.Lock.Lock();
@@ -95,7 +95,7 @@ public sealed class ThreadExercisesTests
     }
 
     [Fact]
-    public void Who_waits_for_nobody_fetches_one_page() =>
+    public void A_crawler_that_waits_for_no_thread_fetches_one_page() =>
         Says("1 pages were fetched", ThreadExercises.CheckLimit(async (tree, page) => await tree.Fetch(page)));
 
     [Fact]

@@ -55,7 +55,7 @@ public sealed class ThreadGroupTests
         Assert.Equal(ThreadScenes.Add(7, 3, 3, Open).Run.Trace.Hash, ThreadScenes.Add(7, 3, 3, Open).Run.Trace.Hash);
 
     [Fact]
-    public void A_race_is_told_where_no_addition_was_lost()
+    public void A_race_is_reported_even_if_no_addition_was_lost()
     {
         var threads = Adding(out var n, withLock: false);
 
@@ -73,7 +73,7 @@ public sealed class ThreadGroupTests
     }
 
     [Fact]
-    public void Whoever_is_started_knows_what_was_written_before_and_whoever_waits_what_was_done()
+    public void Starting_a_thread_and_waiting_for_it_order_the_accesses()
     {
         var threads = new ThreadGroup();
         var (n, work) = (threads.Shared("n", 0), threads.WaitGroup());
@@ -95,7 +95,7 @@ public sealed class ThreadGroupTests
     }
 
     [Fact]
-    public void Whoever_joins_a_thread_knows_what_it_did()
+    public void Joining_a_thread_orders_its_accesses_before_the_callers()
     {
         var threads = new ThreadGroup();
         var n = threads.Shared("n", 0);
@@ -157,7 +157,7 @@ public sealed class ThreadGroupTests
     }
 
     [Fact]
-    public void Whoever_sends_to_himself_waits_in_every_order()
+    public void A_thread_that_sends_to_itself_blocks_in_every_order()
     {
         var explored = Explore.Everything(ThreadScenes.NobodyReceives);
 
@@ -170,7 +170,7 @@ public sealed class ThreadGroupTests
     }
 
     [Fact]
-    public void A_forgotten_await_is_told_as_such()
+    public void A_forgotten_await_is_reported()
     {
         var threads = new ThreadGroup();
         var n = threads.Shared("n", 0);
@@ -200,7 +200,7 @@ public sealed class ThreadGroupTests
     }
 
     [Fact]
-    public void What_no_step_ends_is_not_waited_for()
+    public void Awaiting_a_task_that_is_not_a_step_fails_at_once()
     {
         var failure = Assert.Throws<SimulationException>(
             () => new ThreadGroup().Go("T1", () => new TaskCompletionSource().Task).Run());

@@ -78,7 +78,7 @@ public sealed class CpuTests
     [InlineData("main: set a 1", "Line 1: nothing follows the last instruction; end with a jump or a return.")]
     [InlineData("main: jump main\nend:", "Line 2: nothing follows the label “end”.")]
     [InlineData("", "The program has no instruction; the shortest is “main: jump main”.")]
-    public void A_program_that_cannot_be_read_is_told_with_its_line(string text, string sentence) =>
+    public void An_error_in_a_program_names_its_line(string text, string sentence) =>
         Assert.StartsWith(
             sentence, Assert.Throws<FormatException>(() => GuestProgram.Parse(text)).Message, StringComparison.Ordinal);
 

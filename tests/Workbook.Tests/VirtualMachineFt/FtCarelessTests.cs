@@ -3,7 +3,7 @@ using Workbook.VirtualMachineFt;
 
 namespace Workbook.Tests.VirtualMachineFt;
 
-/// <summary>What readers do first.</summary>
+/// <summary>The mistakes that readers make first.</summary>
 public sealed class FtCarelessTests
 {
     [Fact]
@@ -33,7 +33,7 @@ public sealed class FtCarelessTests
     }
 
     [Fact]
-    public void What_cannot_work_is_refused_at_once()
+    public void Settings_that_cannot_work_are_refused_at_once()
     {
         FtOptions[] useless =
         [

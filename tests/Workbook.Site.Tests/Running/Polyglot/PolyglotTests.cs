@@ -17,7 +17,7 @@ public sealed class PolyglotTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
-    public async Task What_cells_print_and_show_is_kept_in_order()
+    public async Task Printed_text_and_shown_values_keep_their_order()
     {
         var run = await RunAsync("//out one\n//show a text/plain two\n//err three\n//out four\n//return five");
 
@@ -38,7 +38,7 @@ public sealed class PolyglotTests : IDisposable
     }
 
     [Fact]
-    public async Task What_an_earlier_cell_left_running_prints_belongs_to_it() =>
+    public async Task Background_output_belongs_to_the_cell_that_started_it() =>
         Assert.Equal(["t1.1 late\n", ""], (await RunAsync("", "//late t1.1 late")).Cells.Select(cell => cell.Text()));
 
     [Fact]
@@ -167,7 +167,7 @@ public sealed class PolyglotTests : IDisposable
     [Theory]
     [InlineData("deaf", "The kernel of .NET Interactive did not become ready in 1 s.")]
     [InlineData("dies", "The kernel of .NET Interactive ended before it was ready. stand-in: no such kernel")]
-    public async Task A_kernel_that_never_gets_ready_is_told(string start, string message)
+    public async Task A_kernel_that_never_gets_ready_is_reported(string start, string message)
     {
         _folder.Write("stand-in.txt", start);
         var options = Patient with { StartTimeout = TimeSpan.FromSeconds(start == "deaf" ? 1 : 60) };
@@ -179,7 +179,7 @@ public sealed class PolyglotTests : IDisposable
     }
 
     [Fact]
-    public async Task What_a_cell_started_ends_with_the_notebook()
+    public async Task A_process_that_a_cell_started_ends_with_the_notebook()
     {
         Assert.SkipUnless(OperatingSystem.IsLinux(), "Only Linux lets us find it.");
         var run = await RunAsync("//child");
