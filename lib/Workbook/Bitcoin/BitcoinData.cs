@@ -8,17 +8,17 @@ namespace Workbook.Bitcoin;
 public static class BitcoinData
 {
     /// <summary>
-    /// The heights of the blocks that are here: the first ones, 170 with the first payment and 9
-    /// that it spends from, 100,000.
+    /// The heights of the embedded blocks. Block 170 has the first payment, which spends a coin of
+    /// block 9.
     /// </summary>
     public static IReadOnlyList<int> Heights { get; } = [0, 1, 2, 9, 170, 100_000];
 
     /// <summary>The block at a height.</summary>
-    /// <exception cref="ArgumentException">It is none of those that are here.</exception>
+    /// <exception cref="ArgumentException">That block is not embedded.</exception>
     public static Block Block(int height) => Bitcoin.Block.Parse(Hex(height));
 
     /// <summary>The block at a height in hexadecimal.</summary>
-    /// <exception cref="ArgumentException">It is none of those that are here.</exception>
+    /// <exception cref="ArgumentException">That block is not embedded.</exception>
     public static string Hex(int height)
     {
         var name = string.Create(CultureInfo.InvariantCulture, $"block-{height}.hex");

@@ -1,14 +1,12 @@
 namespace Workbook.Bitcoin;
 
-/// <summary>
-/// The name of what is wrong with bytes, a transaction, a block, a key or an address.
-/// </summary>
+/// <summary>The kinds of errors in bytes, transactions, blocks, keys and addresses.</summary>
 public enum BitcoinError
 {
-    /// <summary>The bytes end before what they began.</summary>
+    /// <summary>The bytes end too early.</summary>
     Truncated,
 
-    /// <summary>Bytes are left behind the end.</summary>
+    /// <summary>Extra bytes follow the end.</summary>
     Overlong,
 
     /// <summary>A size is written in more bytes than it needs.</summary>
@@ -77,7 +75,7 @@ public enum BitcoinError
     /// </summary>
     WitnessCommitment,
 
-    /// <summary>A text that is no address or private key.</summary>
+    /// <summary>A text that is not a valid address or private key.</summary>
     BadAddress,
 
     /// <summary>The checksum of an address or private key does not fit.</summary>
@@ -86,7 +84,7 @@ public enum BitcoinError
     /// <summary>An address of another network.</summary>
     WrongNetwork,
 
-    /// <summary>Bytes that are no private or public key.</summary>
+    /// <summary>Bytes that are not a valid private or public key.</summary>
     BadKey,
 
     /// <summary>A script does not let the input spend its output.</summary>
@@ -95,13 +93,15 @@ public enum BitcoinError
     /// <summary>The outputs to be spent hold less than is to be paid.</summary>
     NotEnough,
 
-    /// <summary>The block that a block names as the one before it is not known.</summary>
+    /// <summary>The block's parent is unknown.</summary>
     UnknownParent,
 
-    /// <summary>A block stands on one that is not valid.</summary>
+    /// <summary>The block builds on an invalid block.</summary>
     InvalidParent,
 
-    /// <summary>A header states another target than the chain asks for at its place (§4).</summary>
+    /// <summary>
+    /// A header states a different target than the chain requires at its height (§4).
+    /// </summary>
     WrongTarget,
 
     /// <summary>
@@ -116,17 +116,19 @@ public enum BitcoinError
     TimeTooNew,
 
     /// <summary>
-    /// An input spends what no output on this branch is, or what was spent on it already (§5).
+    /// An input spends an output that does not exist on this branch, or is already spent (§5).
     /// </summary>
     NotUnspent,
 
-    /// <summary>A coinbase's output is spent before enough blocks stand on it.</summary>
+    /// <summary>A coinbase's output is spent before it has enough confirmations.</summary>
     Immature,
 
     /// <summary>A coinbase pays more than the subsidy and the fees (§6).</summary>
     CoinbaseAmount,
 
-    /// <summary>A transaction makes outputs that are there already, unspent (BIP 30).</summary>
+    /// <summary>
+    /// A transaction creates outputs that already exist and are unspent (BIP 30).
+    /// </summary>
     DuplicateTransaction,
 
     /// <summary>A transaction waits for a later height or time (lock time, BIP 68).</summary>
@@ -140,6 +142,6 @@ public enum BitcoinError
     /// <summary>The transaction is in the memory pool already.</summary>
     AlreadyKnown,
 
-    /// <summary>The memory pool holds as much as it may.</summary>
+    /// <summary>The memory pool is full.</summary>
     PoolFull,
 }

@@ -1,10 +1,9 @@
 namespace Workbook.Bitcoin;
 
 /// <summary>
-/// Something is not as Bitcoin has it. The message is one sentence that says what is wrong and
-/// where.
+/// Something breaks Bitcoin's rules. The message is one sentence that says what is wrong and where.
 /// </summary>
-/// <param name="error">The name of what is wrong.</param>
+/// <param name="error">The kind of error.</param>
 /// <param name="message">One sentence.</param>
 public sealed class BitcoinException(BitcoinError error, string message) : Exception(message)
 {
@@ -12,7 +11,7 @@ public sealed class BitcoinException(BitcoinError error, string message) : Excep
     public BitcoinError Error { get; } = error;
 
     /// <summary>
-    /// Where the bytes are wrong, counted from 0; null when no place can be named.
+    /// The offset of the wrong byte, from 0, or null if the error has no position.
     /// </summary>
     public int? Position { get; init; }
 }

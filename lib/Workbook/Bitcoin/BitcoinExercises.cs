@@ -12,9 +12,9 @@ public static class BitcoinExercises
     /// <summary>Exercise 1: a payment that spends a coin, with change and a fee.</summary>
     /// <param name="transaction">The reader's transaction.</param>
     /// <param name="coin">The coin that it should spend.</param>
-    /// <param name="to">Whom it should pay.</param>
-    /// <param name="amount">How much, in satoshis.</param>
-    /// <param name="back">Whose key the change should be for.</param>
+    /// <param name="to">The payee's key.</param>
+    /// <param name="amount">The amount to pay, in satoshis.</param>
+    /// <param name="back">The key that should receive the change.</param>
     /// <param name="mostFee">The most that may be left to the miner, in satoshis.</param>
     public static ExerciseResult CheckPayment(
         Transaction transaction, Coin coin, PublicKey to, long amount, PublicKey back, long mostFee = 10_000)
@@ -56,7 +56,7 @@ public static class BitcoinExercises
     /// exact distribution?
     /// </summary>
     /// <param name="attacker">The attacker's share of the power, between 0 and one half.</param>
-    /// <param name="risk">The chance that the seller will take.</param>
+    /// <param name="risk">The risk that the seller accepts, as a probability.</param>
     /// <param name="answer">The reader's answer.</param>
     public static ExerciseResult CheckConfirmations(double attacker, double risk, int answer)
     {

@@ -26,8 +26,7 @@ public static partial class BitcoinPictures
     /// </summary>
     /// <param name="payments">The payments in their order, each with its payee's name: <c>("X",
     /// t6), ("Y", t7)</c>.</param>
-    /// <exception cref="ArgumentException">There is no payment, or one of them stands there
-    /// twice.</exception>
+    /// <exception cref="ArgumentException">There is no payment, or one is listed twice.</exception>
     public static TreeDiagram Hands(params IReadOnlyList<(string Payee, Transaction Payment)> payments)
     {
         ArgumentNullException.ThrowIfNull(payments);
@@ -59,8 +58,9 @@ public static partial class BitcoinPictures
 
     /// <summary>Draws all blocks of a run, and names the given payments in their blocks.</summary>
     /// <param name="cluster">The run.</param>
-    /// <param name="payments">Payments, each with what its blocks are to say: <c>("to p2",
-    /// payment)</c>.</param>
+    /// <param name="payments">
+    /// Payments, each with the label for its blocks: <c>("to p2", payment)</c>.
+    /// </param>
     public static TreeDiagram BlockTree(
         this BitcoinCluster cluster, params IReadOnlyList<(string Name, Transaction Payment)> payments)
     {
@@ -68,7 +68,7 @@ public static partial class BitcoinPictures
         var tree = cluster.BlockTree(observer: null);
         var names = payments.ToDictionary(payment => payment.Payment.Txid, payment => payment.Name);
         var holders = cluster.Found.Select(found =>
-            (Box: $"{found.Hash}", Held: found.Block.Transactions.FirstOrDefault(one => names.ContainsKey(one.Txid))))
+            (Box: $"{found.Hash}", Held: found.Block.Transactions.FirstOrDefault(held => names.ContainsKey(held.Txid))))
             .Where(found => found.Held is not null).ToDictionary(found => found.Box, found => names[found.Held!.Txid]);
         var boxes = tree.Boxes.Select(box => holders.TryGetValue(box.Name, out var name)
             ? box with { Detail = name, Look = box.Look == TreeLook.Left ? TreeLook.Left : TreeLook.Marked }
@@ -82,7 +82,9 @@ public static partial class BitcoinPictures
 
     /// <summary>Draws all blocks of a run, each with its miner and its time.</summary>
     /// <param name="cluster">The run.</param>
-    /// <param name="observer">Whose chain is the first row; the first peer's when left out.</param>
+    /// <param name="observer">
+    /// The peer whose chain forms the first row. The default is the first peer.
+    /// </param>
     /// <exception cref="ArgumentException">There is no such peer, or no block was found
     /// yet.</exception>
     public static TreeDiagram BlockTree(this BitcoinCluster cluster, NodeId? observer = null)
@@ -183,7 +185,7 @@ public static partial class BitcoinPictures
                 + (int.IsPow2(count) ? "" : " A node without a sibling is paired with itself."),
         };
 
-        // The last node of an odd level stands beside itself.
+        // The last node of an odd level is paired with itself.
         string[] Children(int level, int index) =>
             [.. new[] { 2 * index, Math.Min((2 * index) + 1, tree.Levels[level - 1].Count - 1) }
                 .Distinct()

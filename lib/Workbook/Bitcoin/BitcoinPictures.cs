@@ -6,10 +6,10 @@ namespace Workbook.Bitcoin;
 /// <summary>Pictures of forks, difficulty, stale blocks, rewards and Merkle proofs.</summary>
 public static partial class BitcoinPictures
 {
-    /// <summary>How far apart blocks are averaged over in pictures of long runs.</summary>
+    /// <summary>The maximum number of blocks that pictures of long runs average over.</summary>
     private const int Window = 144;
 
-    /// <summary>Hash rate and difficulty over time, and below how long blocks took.</summary>
+    /// <summary>Plots hash rate and difficulty over time, with the time per block below.</summary>
     /// <param name="history">The run.</param>
     public static Figure Difficulty(this MiningHistory history)
     {
@@ -69,8 +69,10 @@ public static partial class BitcoinPictures
     /// </summary>
     /// <param name="gammas">Shares of the others that work on the miner's block in a race, each 0
     /// to 1.</param>
-    /// <param name="blocks">How many blocks each run has; none is run when 0.</param>
-    /// <exception cref="ArgumentException">There is no γ, or one cannot be.</exception>
+    /// <param name="blocks">
+    /// The number of blocks per run. With 0, only the formula is drawn.
+    /// </param>
+    /// <exception cref="ArgumentException">There is no γ, or one is out of range.</exception>
     public static Figure SelfishRevenue(IReadOnlyList<double> gammas, int blocks = 100_000)
     {
         ArgumentNullException.ThrowIfNull(gammas);

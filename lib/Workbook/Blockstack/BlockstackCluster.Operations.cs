@@ -4,14 +4,15 @@ using Workbook.Sim;
 namespace Workbook.Blockstack;
 
 /// <summary>
-/// People: whoever sits at a peer can ask for a name, and others have machines of their own.
+/// The users: a person at any peer can claim a name, and other users have their own machines.
 /// </summary>
 public sealed partial class BlockstackCluster
 {
     private readonly List<(string Name, Script Owner)> _told = [];
 
     /// <summary>
-    /// In the end all servers give the same answer, and it is the one that owners have been told.
+    /// Ends the faults, and checks that every server agrees with each owner whose claim was
+    /// confirmed.
     /// </summary>
     public override BlockstackCluster EndInPeace()
     {
@@ -25,7 +26,7 @@ public sealed partial class BlockstackCluster
         return this;
     }
 
-    /// <summary>A user's own machine, beside a peer.</summary>
+    /// <summary>Adds a user's own machine, which uses the name server of the given peer.</summary>
     internal BlockstackUser AddUser(NodeId name, NodeId peer)
     {
         var account = new Account();
@@ -33,11 +34,11 @@ public sealed partial class BlockstackCluster
         return Run.Process<BlockstackUser>(name);
     }
 
-    /// <summary>Does something at a user's machine, until it has ended.</summary>
-    internal T Ask<T>(NodeId user, Func<BlockstackUser, Task<T>> what)
+    /// <summary>Runs an action on a user's machine, and waits for its result.</summary>
+    internal T Ask<T>(NodeId user, Func<BlockstackUser, Task<T>> action)
     {
         T? result = default;
-        return Finish<BlockstackUser>(user, async one => result = await what(one), Longest) ? result!
+        return Finish<BlockstackUser>(user, async machine => result = await action(machine), Longest) ? result!
             : throw new TimeoutException($"{user} has got no answer.");
     }
 
@@ -47,7 +48,7 @@ public sealed partial class BlockstackCluster
         new(peer, "who has ann.id?", process => WhoHas((BitcoinPeer)process, "ann.id")) { IsRead = true },
     ];
 
-    /// <summary>Preorders and registers, again if need be, until somebody has the name.</summary>
+    /// <summary>Preorders and registers, and retries until somebody owns the name.</summary>
     private async Task<string> Claim(BitcoinPeer peer, string name)
     {
         while (true)

@@ -32,11 +32,14 @@ public sealed partial class BlockstackCluster : Cluster<BlockstackCluster>
     private int _keys;
 
     /// <summary>Boots everything at virtual time 0.</summary>
-    /// <param name="seed">Decides the run; 1 when left out.</param>
-    /// <param name="rules">The precautions.</param>
-    /// <param name="peers">How many Bitcoin peers, 2 or more; all mine alike.</param>
-    /// <param name="confirmations">How many blocks must confirm an operation before servers look at
-    /// it.</param>
+    /// <param name="seed">The seed or schedule of the run. The default is seed 1.</param>
+    /// <param name="rules">The rules in force. The default is all of them.</param>
+    /// <param name="peers">
+    /// The number of Bitcoin peers, 2 or more. All have the same hash power.
+    /// </param>
+    /// <param name="confirmations">
+    /// The number of confirmations that a block needs before name servers read it, 1 to 23.
+    /// </param>
     public BlockstackCluster(Schedule? seed = null, BlockstackRules? rules = null, int peers = 8, int confirmations = 6)
         : this(
             new BitcoinCluster(seed ?? 1UL, new BitcoinClusterOptions { Peers = peers }),
@@ -81,10 +84,12 @@ public sealed partial class BlockstackCluster : Cluster<BlockstackCluster>
 
     internal BlockstackRules Rules { get; }
 
-    /// <summary>The transactions that pictures name: <c>p1 preorders</c>.</summary>
+    /// <summary>Labels for transactions in pictures, such as <c>p1 preorders</c>.</summary>
     internal Dictionary<Hash256, string> Labels { get; } = [];
 
-    /// <summary>How many blocks confirm what servers look at.</summary>
+    /// <summary>
+    /// The number of confirmations that a block needs before name servers read it.
+    /// </summary>
     public int Confirmations { get; }
 
     /// <summary>The Bitcoin network underneath.</summary>
@@ -101,15 +106,15 @@ public sealed partial class BlockstackCluster : Cluster<BlockstackCluster>
         get
         {
             var (chain, names) = (this["p1"].Chain, Server("p1").Names);
-            var ignored = names.Rejected.ToDictionary(one => one.Txid, one => one.Reason);
+            var ignored = names.Rejected.ToDictionary(rejection => rejection.Txid, rejection => rejection.Reason);
             var sent = names.Blocks.Skip(1).SelectMany(
-                block => BnsServer.OperationsIn(chain, chain[block.Height].Block!).Select(one => (block.Height, one)));
+                block => BnsServer.OperationsIn(chain, chain[block.Height].Block!).Select(operation => (block.Height, Operation: operation)));
             return Table.Of(
                 "Operations in the chain",
                 sent,
-                ("operation", row => TextOf(row.one)),
+                ("operation", row => TextOf(row.Operation)),
                 ("block", row => row.Height),
-                ("result", row => ignored.TryGetValue(row.one.Txid, out var reason) ? $"✗ {reason}" : "✓"));
+                ("result", row => ignored.TryGetValue(row.Operation.Txid, out var reason) ? $"✗ {reason}" : "✓"));
         }
     }
 
@@ -128,9 +133,9 @@ public sealed partial class BlockstackCluster : Cluster<BlockstackCluster>
     }
 
     /// <summary>Burns the price of a name, and publishes a hash that hides the name.</summary>
-    /// <param name="peer">Whose wallet pays.</param>
+    /// <param name="peer">The peer whose wallet pays.</param>
     /// <param name="name">The name, such as <c>rtm.id</c>.</param>
-    /// <exception cref="ArgumentException">That cannot be a name.</exception>
+    /// <exception cref="ArgumentException">The name is not valid.</exception>
     public NameClaim Preorder(NodeId peer, string name) => Preorder(peer, name, Fee);
 
     internal NameClaim Preorder(NodeId peer, string name, long fee)
@@ -154,9 +159,10 @@ public sealed partial class BlockstackCluster : Cluster<BlockstackCluster>
     }
 
     /// <summary>Reveals and claims the name. The preorder must be in an earlier block.</summary>
-    /// <param name="claim">What <see cref="Preorder(NodeId, string)"/> has given.</param>
-    /// <param name="zoneFile">The file that says where the owner's data is; none when left
-    /// out.</param>
+    /// <param name="claim">The result of <see cref="Preorder(NodeId, string)"/>.</param>
+    /// <param name="zoneFile">
+    /// The file that says where the owner's data is. The default is no file.
+    /// </param>
     /// <exception cref="InvalidOperationException">The preorder is in no block yet.</exception>
     public NameClaim Register(NameClaim claim, string zoneFile = "") =>
         this[claim.Peer].Chain.Confirmations(claim.Txid) > 0
@@ -173,7 +179,7 @@ public sealed partial class BlockstackCluster : Cluster<BlockstackCluster>
         return Send(claim, operation, [coin ?? Richest(claim.Peer)], claim.OwnerScript, price, fee);
     }
 
-    /// <summary>Says which zone file belongs to a name from now on.</summary>
+    /// <summary>Sets the name's zone file.</summary>
     public NameClaim Update(NameClaim claim, string zoneFile) => Send(claim, new NameOperation(NameOperationKind.Update)
     {
         NameHash = NameOperation.Short16(claim.Name + Server(claim.Peer).Names.ConsensusHash),
@@ -182,7 +188,7 @@ public sealed partial class BlockstackCluster : Cluster<BlockstackCluster>
 
     /// <summary>Gives a name to somebody else.</summary>
     /// <param name="claim">The name, with its owner's key.</param>
-    /// <param name="to">The peer whose wallet gets it.</param>
+    /// <param name="to">The peer whose wallet receives the name.</param>
     public NameClaim Transfer(NameClaim claim, NodeId to)
     {
         var sent = Send(claim, new NameOperation(NameOperationKind.Transfer)
@@ -200,7 +206,7 @@ public sealed partial class BlockstackCluster : Cluster<BlockstackCluster>
             new NameOperation(NameOperationKind.Register) { Name = claim.Name },
             price: Rules.BurnPrice ? NameOperation.PriceOf(claim.Name) : 0);
 
-    /// <summary>Ends a name.</summary>
+    /// <summary>Revokes a name. Nobody can use it until it expires.</summary>
     public NameClaim Revoke(NameClaim claim) =>
         Send(claim, new NameOperation(NameOperationKind.Revoke) { Name = claim.Name });
 
@@ -208,8 +214,8 @@ public sealed partial class BlockstackCluster : Cluster<BlockstackCluster>
     public Table Owners(string name) => Table.Of(
         $"Who has {name}?",
         _bitcoin.Names.Where(peer => Run[ServerOf(peer)].IsUp).GroupBy(peer => Server(peer).Lookup(name)?.Owner),
-        ("servers", one => one.Select(ServerOf)),
-        ("say", one => one.Key is null ? "nobody" : OwnerOf(one.Key)));
+        ("servers", group => group.Select(ServerOf)),
+        ("say", group => group.Key is null ? "nobody" : OwnerOf(group.Key)));
 
     /// <summary>
     /// One line for each name that is taken, as the first server that is up knows it.
@@ -219,23 +225,24 @@ public sealed partial class BlockstackCluster : Cluster<BlockstackCluster>
         var server = _bitcoin.Names.Select(ServerOf).FirstOrDefault(server => Run[server].IsUp);
         if (server.Name is null) return "All name servers are down.";
         var names = Run.Process<BnsServer>(server).Names.Names;
-        return string.Join('\n', names.Select(one => $"{one.Name}: {OwnerOf(one.Owner)}'s, since block {one.Height}")
+        return string.Join('\n', names.Select(record => $"{record.Name}: {OwnerOf(record.Owner)}'s, since block {record.Height}")
             .DefaultIfEmpty("Nobody has a name yet."));
     }
 
     /// <summary>
-    /// A run of so many blocks cannot be cut off, or robbed of messages, and still show the same.
+    /// Marks the run as one that can't be shrunk: with fewer blocks or messages it would show
+    /// something else.
     /// </summary>
     protected override SceneRun Judged(SceneRun played) => played with { IsSafety = false };
 
-    /// <summary>Lets the run go on until the servers have looked at what was sent.</summary>
+    /// <summary>Runs until the claim's transaction has enough confirmations.</summary>
     internal BlockstackCluster Confirm(NameClaim claim)
     {
         Run.RunUntil(() => this[claim.Peer].Chain.Confirmations(claim.Txid) >= Confirmations, Longest);
         return RunFor(20.Seconds());
     }
 
-    /// <summary>Preorders and registers, again if need be, until the name is taken.</summary>
+    /// <summary>Preorders and registers, and retries until the name is taken.</summary>
     internal NameClaim Own(NodeId peer, string name, Func<NameClaim, string>? zoneFile = null)
     {
         while (true)
@@ -247,7 +254,7 @@ public sealed partial class BlockstackCluster : Cluster<BlockstackCluster>
         }
     }
 
-    /// <summary>One server more at a peer, with rules of its own.</summary>
+    /// <summary>Adds another name server to a peer, with its own rules.</summary>
     internal BnsServer AddServer(NodeId name, NodeId peer, BlockstackRules rules)
     {
         Run.Add(name, () => new BnsServer(
@@ -262,7 +269,7 @@ public sealed partial class BlockstackCluster : Cluster<BlockstackCluster>
     {
         NameOperation.Read(sent.Bytes.Span, out var operation);
         var known =
-            Server("p1").Names.Names.FirstOrDefault(one => NameOperation.Short16(one.Name) == operation.NameHash)?.Name;
+            Server("p1").Names.Names.FirstOrDefault(record => NameOperation.Short16(record.Name) == operation.NameHash)?.Name;
         return $"{OwnerOf(sent.Sender)}: {operation.Kind} {(operation.Name.Length > 0 ? operation.Name : known ?? $"{operation.NameHash[..8]}…")}";
     }
 
@@ -274,7 +281,9 @@ public sealed partial class BlockstackCluster : Cluster<BlockstackCluster>
         ?? throw new InvalidOperationException(
             $"All coins of {peer} wait to be mined; let the run go on: names.RunBlocks(1).");
 
-    /// <summary>The owner's coin is spent first: that shows who sends.</summary>
+    /// <summary>
+    /// Sends an operation whose first input is the owner's coin, which identifies the sender.
+    /// </summary>
     private NameClaim Send(NameClaim claim, NameOperation operation, Script? receiver = null, long price = 0) =>
         Send(
             claim, operation, [Coin.Of(claim.Transaction, 1), Richest(claim.Peer)], receiver ?? claim.OwnerScript,

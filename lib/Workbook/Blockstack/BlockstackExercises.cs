@@ -27,8 +27,8 @@ public static class BlockstackExercises
     }
 
     /// <summary>Exercise 2: the bytes that register a name, without a zone file.</summary>
-    /// <param name="name">The name.</param>
-    /// <param name="bytes">Its bytes.</param>
+    /// <param name="name">The name to register.</param>
+    /// <param name="bytes">The bytes of the register operation.</param>
     public static ExerciseResult CheckRegister(string name, params byte[] bytes)
     {
         if (NameOperation.FaultOf(name) is { } fault) return ExerciseResult.NotYet(fault);

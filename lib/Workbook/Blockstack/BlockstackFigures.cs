@@ -35,7 +35,8 @@ public static class BlockstackFigures
     }
 
     /// <summary>
-    /// Names are taken in the first year, and renewed each year, until the owner loses his key.
+    /// Counts the usable names after ten years. Owners register in the first year, and renew every
+    /// year until they lose their keys.
     /// </summary>
     internal static string LostNames()
     {
@@ -66,13 +67,14 @@ public static class BlockstackFigures
             var names = new BlockstackCluster(1, rules, peers: 2);
             names.AddUser("stranger", "p1");
             for (var file = 0; file < 100; file++)
-                names.Ask("stranger", one => one.Push($"{file:000}".PadRight(4000, '.')));
+                names.Ask("stranger", user => user.Push($"{file:000}".PadRight(4000, '.')));
             return names.Run.Process<AtlasPeer>("a1").Bytes;
         }
     }
 
     /// <summary>
-    /// How likely fewer blocks than that are found in a time in which so many are expected.
+    /// The probability that miners find fewer than this many blocks in a period with the expected
+    /// number (a Poisson distribution).
     /// </summary>
     private static double Fewer(int blocks, double expected)
     {
@@ -92,12 +94,18 @@ public static class PatientMiner
     private const string Name = "rtm.id";
     private static readonly Script User = BitcoinCluster.ScriptOf("user"), Miner = BitcoinCluster.ScriptOf("miner");
 
-    /// <summary>How likely he gets the name: he must find the next blocks, all of them.</summary>
-    /// <param name="share">His share of the hashing, 0 to 1.</param>
-    /// <param name="gap">How many blocks a register must come after its preorder.</param>
+    /// <summary>
+    /// The probability that the miner gets the name. It must find all of the next blocks.
+    /// </summary>
+    /// <param name="share">The miner's share of the hash power, 0 to 1.</param>
+    /// <param name="gap">
+    /// The number of blocks by which a registration must follow its preorder.
+    /// </param>
     public static double Chance(double share, int gap = 1) => Math.Pow(share, gap + 1);
 
-    /// <summary>How often he got it in so many races, under the real rules.</summary>
+    /// <summary>
+    /// Runs races under the real rules, and returns the fraction in which the miner got the name.
+    /// </summary>
     public static double Measure(double share, int races = 2000, ulong seed = 1)
     {
         if (share is not (>= 0 and < 1))
@@ -123,7 +131,7 @@ public static class PatientMiner
         names = names.Next([Preorder(User, names)]);
         for (var hasPreordered = false; ; hasPreordered = true)
         {
-            // Whoever else finds a block takes the user's register into it.
+            // Any other miner includes the user's registration in its block.
             if (random.NextDouble() >= share) return names.Next([Register(User)]).Find(Name)!.Owner.Equals(Miner);
             names = names.Next([hasPreordered ? Register(Miner) : Preorder(Miner, names)]);
             if (names.Find(Name) is { } known) return known.Owner.Equals(Miner);

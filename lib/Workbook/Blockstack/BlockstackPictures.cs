@@ -4,11 +4,11 @@ using Workbook.Sim;
 namespace Workbook.Blockstack;
 
 /// <summary>
-/// How a run is drawn: users and storage; what Bitcoin's peers say to each other is left out.
+/// Draws a run with its users and storage. The messages between Bitcoin peers are left out.
 /// </summary>
 internal static class BlockstackPictures
 {
-    /// <summary>What messages are called.</summary>
+    /// <summary>The labels and colours of messages.</summary>
     public static TraceView View { get; } = new()
     {
         Title = "From a name to a file",

@@ -62,19 +62,20 @@ public sealed record BlockstackRules
     public bool KeyPerApplication { get; init; } = true;
 
     /// <summary>
-    /// A name costs money that nobody gets (§4.4.1). Without it one user takes all the short ones.
+    /// A name costs money, which is burned (§4.4.1). Without this rule, one user takes all the
+    /// short names.
     /// </summary>
     public bool BurnPrice { get; init; } = true;
 
     /// <summary>
-    /// A name that is not renewed is free again (§4.4). Without it those of lost keys are gone for
-    /// good.
+    /// A name expires unless it is renewed (§4.4). Without this rule, a lost key blocks its name
+    /// forever.
     /// </summary>
     public bool ExpireNames { get; init; } = true;
 
     /// <summary>
-    /// Atlas peers keep only what the chain has a hash of (§4.3.3). Without it they store
-    /// everybody's rubbish.
+    /// Atlas peers keep only files whose hashes are in the chain (§4.3.3). Without this rule, they
+    /// store everybody's rubbish.
     /// </summary>
     public bool OnlyAnnouncedZoneFiles { get; init; } = true;
 

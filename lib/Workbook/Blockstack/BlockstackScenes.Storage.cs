@@ -6,40 +6,40 @@ using static Workbook.Blockstack.BlockstackGuarantees;
 namespace Workbook.Blockstack;
 
 /// <summary>
-/// Scenes about those who keep files: Atlas peers and providers of storage, which nobody trusts.
+/// Scenes about Atlas peers and storage providers, which keep files but are not trusted.
 /// </summary>
 public static partial class BlockstackScenes
 {
     private const string List = "todo", Items = "items", Advert = "buy coins";
 
     /// <summary>
-    /// rtm's phone is stolen. He moves to another provider, with new keys, and the chain says so.
-    /// But an Atlas peer still hands out his old zone file, and the thief writes into the old
-    /// locker. Broken when a visitor reads that.
+    /// rtm's phone is stolen. rtm moves to another provider with new keys, and records that in the
+    /// chain. But an Atlas peer still hands out the old zone file, and the thief writes to the old
+    /// locker. The scene fails if a visitor reads the thief's file.
     /// </summary>
-    /// <param name="schedule">Decides the run; a seed is one.</param>
-    /// <param name="rules">The precautions.</param>
+    /// <param name="schedule">The seed or schedule of the run.</param>
+    /// <param name="rules">The rules in force. The default is all of them.</param>
     public static SceneRun LostPhone(Schedule schedule, BlockstackRules? rules = null) =>
         Store(schedule, rules, Trick.OldZoneFile, Authentic);
 
     /// <summary>
-    /// The provider writes something else into rtm's to-do list. Broken when a visitor believes it.
+    /// The provider forges rtm's to-do list. The scene fails if a visitor accepts the forgery.
     /// </summary>
     /// <inheritdoc cref="LostPhone"/>
     public static SceneRun ForgedFile(Schedule schedule, BlockstackRules? rules = null) =>
         Store(schedule, rules, Trick.Forged, Authentic);
 
     /// <summary>
-    /// The provider answers a visitor's third look with an old version, honestly signed. Broken
-    /// when the visitor takes it.
+    /// The provider answers a visitor's third read with an old version that has a valid signature.
+    /// The scene fails if the visitor accepts it.
     /// </summary>
     /// <inheritdoc cref="LostPhone"/>
     public static SceneRun OldFile(Schedule schedule, BlockstackRules? rules = null) =>
         Store(schedule, rules, Trick.OldVersion, Monotonic);
 
     /// <summary>
-    /// rtm plays a game, which has got a key from him. It writes into his to-do list. Broken when a
-    /// visitor reads that.
+    /// rtm gives a key to a game, which tries to overwrite the to-do list. The scene fails if a
+    /// visitor reads the game's text.
     /// </summary>
     /// <inheritdoc cref="LostPhone"/>
     public static SceneRun GreedyGame(Schedule schedule, BlockstackRules? rules = null) =>
@@ -64,14 +64,14 @@ public static partial class BlockstackScenes
             };
             names.FromNow().Explain(record => Explain(record, trick));
             string[] versions = ["milk", "milk, bread"];
-            foreach (var version in versions) names.Ask(rtm.Self, one => one.Save(List, Items, version));
+            foreach (var version in versions) names.Ask(rtm.Self, device => device.Save(List, Items, version));
             if (trick == Trick.OldZoneFile) LosePhone(names, rtm, claim, versions[^1]);
             if (trick == Trick.Game)
-                names.Ask(rtm.Self, one => one.Write(one.KeyOf("game"), Items, Advert, one.KeyOf(List)));
+                names.Ask(rtm.Self, device => device.Write(device.KeyOf("game"), Items, Advert, device.KeyOf(List)));
             for (var look = 1; look <= 3; look++)
             {
                 names.RunFor(10.Minutes());
-                var seen = names.Ask(ann.Self, one => one.Read(Wanted, List, Items));
+                var seen = names.Ask(ann.Self, device => device.Read(Wanted, List, Items));
                 if (seen.Text is null) continue;
                 looks++;
                 names.Run.Judge(property, seen.Text == versions[^1] ? null
@@ -96,7 +96,9 @@ public static partial class BlockstackScenes
             _ => null,
         };
 
-    /// <summary>Gives a user a name, and puts the profile where the name leads.</summary>
+    /// <summary>
+    /// Registers a name for a user, and publishes the user's zone file and profile.
+    /// </summary>
     internal static NameClaim Settle(
         BlockstackCluster names, BlockstackUser user, NodeId peer, string name, params string[] applications)
     {
@@ -106,7 +108,7 @@ public static partial class BlockstackScenes
             user.Account.Owner = preorder.Owner;
             return user.ZoneFile.ToString();
         });
-        names.Ask(user.Self, one => one.Publish(applications));
+        names.Ask(user.Self, device => device.Publish(applications));
         return claim;
     }
 
@@ -116,9 +118,9 @@ public static partial class BlockstackScenes
         names.RunFor(30.Minutes());
         (user.Account.Phone, user.Account.Hub) = (2, "gaia2");
         names.Confirm(names.Update(claim, user.ZoneFile.ToString()));
-        names.Ask(user.Self, one => one.Publish(List));
-        names.Ask(user.Self, one => one.Save(List, Items, list));
+        names.Ask(user.Self, device => device.Publish(List));
+        names.Ask(user.Self, device => device.Save(List, Items, list));
         names.AddUser("thief", claim.Peer).Account.Name = user.Account.Name;
-        while (!names.Ask("thief", one => one.Save(List, Items, "send money"))) names.RunFor(1.Seconds());
+        while (!names.Ask("thief", device => device.Save(List, Items, "send money"))) names.RunFor(1.Seconds());
     }
 }

@@ -6,7 +6,7 @@ using static Workbook.Blockstack.BlockstackGuarantees;
 namespace Workbook.Blockstack;
 
 /// <summary>
-/// Runs that show what each precaution is for. Names are registered in a real chain. A scene is a
+/// Scenes that show why each rule is needed. Names are registered in a real chain. A scene is a
 /// function of its schedule, which can be just a seed.
 /// </summary>
 public static partial class BlockstackScenes
@@ -18,8 +18,8 @@ public static partial class BlockstackScenes
     /// p1 registers a name. A thief at p5 sees the waiting transaction, and claims the same name
     /// with ten times the fee.
     /// </summary>
-    /// <param name="schedule">Decides the run; a seed is one.</param>
-    /// <param name="rules">The precautions.</param>
+    /// <param name="schedule">The seed or schedule of the run.</param>
+    /// <param name="rules">The rules in force. The default is all of them.</param>
     public static SceneRun FrontRunner(Schedule schedule, BlockstackRules? rules = null)
     {
         var names = new BlockstackCluster(schedule, rules);
@@ -29,9 +29,9 @@ public static partial class BlockstackScenes
     }
 
     /// <summary>
-    /// A thief at p5 reads p1's preorder, and hashes a word list with all addresses that the chain
-    /// has seen. If he finds the name he preorders it himself, and registers in the next block,
-    /// while p1 still waits for confirmations. Broken when he gets the name.
+    /// A thief at p5 reads p1's preorder, and hashes a word list with every address in the chain.
+    /// If the thief finds the name, it preorders and registers while p1 still waits for
+    /// confirmations. The scene fails if the thief gets the name.
     /// </summary>
     /// <inheritdoc cref="FrontRunner"/>
     public static SceneRun Dictionary(Schedule schedule, BlockstackRules? rules = null)
@@ -44,7 +44,7 @@ public static partial class BlockstackScenes
             Step(names.RunFor(20.Seconds()), "p1 sends a preorder: a hash of the name and the owner's address.");
             var (chain, sender) = (names["p5"].Chain, names["p1"].Wallet.Script);
             NameOperation.Read(claim.Bytes.Span, out var seen);
-            var known = chain.Blocks.SelectMany(block => block.Block!.Transactions).SelectMany(one => one.Outputs)
+            var known = chain.Blocks.SelectMany(block => block.Block!.Transactions).SelectMany(transaction => transaction.Outputs)
                 .Select(output => output.ScriptPubKey).Distinct().ToList();
             var guessed = words.FirstOrDefault(
                 word => known.Any(owner => NameOperation.Claim(word, sender, owner) == seen.NameHash));
@@ -67,9 +67,9 @@ public static partial class BlockstackScenes
     }
 
     /// <summary>
-    /// p1 and p5 have both preordered a name, and the network falls apart. Each registers on its
-    /// side, for at most four blocks, and asks its own server who has the name. Then the network is
-    /// whole again. Broken when somebody who had the name has lost it.
+    /// p1 and p5 both preorder a name, and then the network splits. Each registers on its own side,
+    /// waits for at most four blocks, and asks its own server who owns the name. Then the network
+    /// heals. The scene fails if an owner loses the name.
     /// </summary>
     /// <inheritdoc cref="FrontRunner"/>
     public static SceneRun Reorganisation(Schedule schedule, BlockstackRules? rules = null)

@@ -9,7 +9,7 @@ public static class BlockstackStories
     /// <summary>
     /// p1 registers rtm.id. A thief at p5 sees the transaction in the pool, and pays more.
     /// </summary>
-    /// <param name="rules">The precautions.</param>
+    /// <param name="rules">The rules in force. The default is all of them.</param>
     public static BlockstackCluster FrontRunner(BlockstackRules? rules = null)
     {
         var names = new BlockstackCluster(7, rules);
@@ -20,7 +20,7 @@ public static class BlockstackStories
     /// <summary>
     /// p1 swaps x.id for p2's y.id, and then the block with p1's transfer is dropped.
     /// </summary>
-    /// <param name="rules">The precautions.</param>
+    /// <param name="rules">The rules in force. The default is all of them.</param>
     public static BlockstackCluster HalfSwap(BlockstackRules? rules = null)
     {
         var names = new BlockstackCluster(7, rules, confirmations: 1);
@@ -76,10 +76,10 @@ public static class BlockstackStories
             ("e-mail address", true, true, false), ("random public key", true, false, true),
             ("your contact list", false, true, true), ("Blockstack", true, true, true),
         ],
-        ("", one => one.Item1),
-        ("unique", one => one.Item2),
-        ("readable", one => one.Item3),
-        ("decentralized", one => one.Item4));
+        ("", kind => kind.Item1),
+        ("unique", kind => kind.Item2),
+        ("readable", kind => kind.Item3),
+        ("decentralized", kind => kind.Item4));
 }
 
 /// <summary>
@@ -95,7 +95,7 @@ public sealed class TodoList
     private readonly Dictionary<(NodeId User, string File), string> _own = [];
 
     /// <summary>Creates two users with names, profiles and empty lists.</summary>
-    /// <param name="seed">Decides the run.</param>
+    /// <param name="seed">The seed of the run.</param>
     public TodoList(ulong seed = 1)
     {
         Names = new BlockstackCluster(seed, peers: 3, confirmations: 2);
@@ -106,7 +106,7 @@ public sealed class TodoList
     /// <summary>The machines underneath.</summary>
     public BlockstackCluster Names { get; }
 
-    /// <summary>Somebody adds an item.</summary>
+    /// <summary>A user adds an item.</summary>
     public TodoList Add(NodeId user, string item) => Append(user, Items, item);
 
     /// <summary>A user ticks an item from either user's file.</summary>
@@ -130,7 +130,7 @@ public sealed class TodoList
     }
 
     /// <summary>Shows how ann's app finds the items that belong to a name.</summary>
-    public Visit Lookup(string name) => Names.Ask(Users[1], one => one.Read(name, Application, Items));
+    public Visit Lookup(string name) => Names.Ask(Users[1], device => device.Read(name, Application, Items));
 
     private TodoList Append(NodeId user, string file, string line)
     {
@@ -138,7 +138,7 @@ public sealed class TodoList
             throw new ArgumentException(
                 $"The list is shared by {string.Join(" and ", Users)}; {user} has no part in it.");
         var text = _own[(user, file)] = $"{_own.GetValueOrDefault((user, file))}{line}\n";
-        Names.Ask(user, one => one.Save(Application, file, text));
+        Names.Ask(user, device => device.Save(Application, file, text));
         return this;
     }
 
@@ -149,6 +149,6 @@ public sealed class TodoList
     }
 
     private List<string> LinesOf(NodeId reader, string file) =>
-        [.. Users.Select(writer => Names.Ask(reader, one => one.Read($"{writer}.id", Application, file)).Text ?? "")
+        [.. Users.Select(writer => Names.Ask(reader, device => device.Read($"{writer}.id", Application, file)).Text ?? "")
             .SelectMany(text => text.Split('\n', StringSplitOptions.RemoveEmptyEntries)).Distinct()];
 }

@@ -6,20 +6,22 @@ using Workbook.Sim;
 
 namespace Workbook.Blockstack;
 
-/// <summary>A step on the way to somebody's file.</summary>
-/// <param name="Asked">Who was asked.</param>
-/// <param name="Answer">What came back.</param>
-/// <param name="Trust">Why it is believed.</param>
+/// <summary>One step in the lookup of a user's file.</summary>
+/// <param name="Asked">The machine or document that was consulted.</param>
+/// <param name="Answer">Its answer.</param>
+/// <param name="Trust">The reason to trust the answer, or to reject it.</param>
 public sealed record VisitStep(string Asked, string Answer, string Trust);
 
-/// <summary>A look at somebody's file: what is in it, and how it was found.</summary>
-/// <param name="Name">Whose.</param>
-/// <param name="Text">What is in it; null when nothing was found that can be believed.</param>
-/// <param name="Path">Who was asked on the way.</param>
+/// <summary>
+/// The result of reading a user's file: its contents, and the steps that found it.
+/// </summary>
+/// <param name="Name">The name that owns the file.</param>
+/// <param name="Text">The contents, or null if no trustworthy file was found.</param>
+/// <param name="Path">The steps of the lookup, in order.</param>
 [TypeFormatterSource]
 public sealed record Visit(string Name, string? Text, IReadOnlyList<VisitStep> Path) : IDisplay
 {
-    /// <summary>Which version it is; 0 for none.</summary>
+    /// <summary>The file's version, or 0 if no file was found.</summary>
     public long Version { get; init; }
 
     /// <summary>Each step of the lookup, with the reason why its answer can be trusted.</summary>
@@ -36,31 +38,32 @@ public sealed record Visit(string Name, string? Text, IReadOnlyList<VisitStep> P
     public override string ToString() => Text ?? $"nothing: {Path[^1].Trust}";
 }
 
-/// <summary>The version of a file that a user's machine has written, or seen.</summary>
+/// <summary>The version of a file that a user's machine has written or read.</summary>
 internal sealed record KnownVersion(string File, long Version);
 
-/// <summary>What a user has written down on paper, and types into each new machine.</summary>
+/// <summary>The details that a user keeps on paper, and types into each new machine.</summary>
 internal sealed class Account
 {
-    /// <summary>The name that he has, if any.</summary>
+    /// <summary>The user's name, or empty if the user has none.</summary>
     public string Name { get; set; } = "";
 
     /// <summary>The key that owns the name.</summary>
     public PrivateKey? Owner { get; set; }
 
-    /// <summary>Where his lockers are.</summary>
+    /// <summary>The storage provider that holds the user's lockers.</summary>
     public NodeId Hub { get; set; } = "gaia1";
 
-    /// <summary>A lost phone is followed by another one, with other keys.</summary>
+    /// <summary>The number of the user's phone, from 1. A new phone has new keys.</summary>
     public int Phone { get; set; } = 1;
 }
 
-/// <summary>Whom a user's machine asks.</summary>
+/// <summary>The servers that a user's machine asks, and the rules that it follows.</summary>
 internal sealed record UserPlace(NodeId Server, IReadOnlyList<NodeId> Atlas, BlockstackRules Rules);
 
 /// <summary>
-/// The program on a user's own machine, which alone has the keys (§4.3, lecture 20): it writes into
-/// the user's lockers, and reads from those of others what it can check.
+/// The program on a user's own machine, which is the only place that has the keys (§4.3, lecture
+/// 20). It writes to the user's lockers, and verifies the files that it reads from other users'
+/// lockers.
 /// </summary>
 public sealed class BlockstackUser : ScriptedProcess<BlockstackUser>
 {
@@ -71,48 +74,46 @@ public sealed class BlockstackUser : ScriptedProcess<BlockstackUser>
     private readonly UserPlace _place;
     internal BlockstackUser(UserPlace place, Account account) => (_place, Account) = (place, account);
 
-    /// <summary>Whose machine it is.</summary>
+    /// <summary>The account of the machine's user.</summary>
     internal Account Account { get; }
 
-    /// <summary>
-    /// The key that an application gets: one that opens its own locker and no other.
-    /// </summary>
+    /// <summary>An application's key, which opens only that application's locker.</summary>
     internal PrivateKey KeyOf(string application) =>
         PrivateKey.FromText($"{Account.Name} {(_place.Rules.KeyPerApplication ? application : "all")} {Account.Phone}");
 
-    /// <summary>The zone file that leads to its profile.</summary>
+    /// <summary>The zone file that points to the user's profile.</summary>
     internal ZoneFile ZoneFile => new(Account.Name, Account.Hub.Name, SignedFile.LockerOf(Account.Owner!.PublicKey));
 
-    // On the disk, or after a crash the storage would refuse what he writes, and could show him
-    // old files.
+    // The versions are persisted. Otherwise, after a crash, the provider would refuse the user's
+    // writes, and could show old files unnoticed.
     private Versions Seen => new(Disk, "seen");
 
     private Versions Written => new(Disk, "written");
 
-    /// <summary>
-    /// Puts the profile into its locker, and the zone file where all can find it.
-    /// </summary>
-    /// <param name="applications">Those that have keys.</param>
+    /// <summary>Writes the profile to its locker, and publishes the zone file.</summary>
+    /// <param name="applications">The applications whose keys the profile lists.</param>
     internal async Task<bool> Publish(params string[] applications)
     {
-        var profile = new Profile(applications.ToDictionary(one => one, one => Hex.Of(KeyOf(one).PublicKey.ToBytes())));
+        var profile = new Profile(applications.ToDictionary(app => app, app => Hex.Of(KeyOf(app).PublicKey.ToBytes())));
         await Write(Account.Owner!, ProfileName, profile.ToString());
 
-        // An Atlas peer takes it only when the chain has its hash, and enough confirmations.
+        // An Atlas peer accepts the file only after its hash is confirmed in the chain.
         while (!(await Insist<PushReply>(_place.Atlas[^1], new PushZoneFile(ZoneFile.ToString()), AskAgain)).IsKept)
             await Sleep(AskAgain);
         return true;
     }
 
-    /// <summary>Hands an Atlas peer a file.</summary>
+    /// <summary>Sends a file to an Atlas peer, and returns whether the peer kept it.</summary>
     internal async Task<bool> Push(string text) =>
         (await Insist<PushReply>(_place.Atlas[0], new PushZoneFile(text), AskAgain)).IsKept;
 
-    /// <summary>Writes a file of an application into its locker.</summary>
-    /// <returns>Whether the storage takes it.</returns>
+    /// <summary>Writes a file to an application's locker.</summary>
+    /// <returns>Whether the provider accepted the write.</returns>
     public Task<bool> Save(string application, string file, string text) => Write(KeyOf(application), file, text);
 
-    /// <summary>Writes with one key into the locker of another one, or tries to.</summary>
+    /// <summary>
+    /// Signs a file with a key, and tries to write it to the locker of this or another key.
+    /// </summary>
     internal async Task<bool> Write(PrivateKey key, string file, string text, PrivateKey? locker = null)
     {
         var place = SignedFile.LockerOf((locker ?? key).PublicKey);
@@ -122,7 +123,9 @@ public sealed class BlockstackUser : ScriptedProcess<BlockstackUser>
             Account.Hub, new PutFile(place, file, SignedFile.Sign(key, place, file, text, version)), AskAgain)).IsKept;
     }
 
-    /// <summary>Reads an application's file of whoever has a name.</summary>
+    /// <summary>
+    /// Reads and verifies a file that the owner of a name wrote with an application.
+    /// </summary>
     public async Task<Visit> Read(string name, string application, string file)
     {
         var (rules, path) = (_place.Rules, new List<VisitStep>());
@@ -173,7 +176,9 @@ public sealed class BlockstackUser : ScriptedProcess<BlockstackUser>
         }
     }
 
-    /// <summary>Asks one Atlas peer after the other: what has another hash is no answer.</summary>
+    /// <summary>
+    /// Asks the Atlas peers in turn until one returns a zone file with the right hash.
+    /// </summary>
     private async Task<(NodeId Atlas, ZoneFile Zone)?> Find(string hash)
     {
         foreach (var atlas in _place.Atlas)
@@ -189,7 +194,7 @@ public sealed class BlockstackUser : ScriptedProcess<BlockstackUser>
         return null;
     }
 
-    /// <summary>The last version of each file; 0 for one that is not known.</summary>
+    /// <summary>The latest version of each file, or 0 for an unknown file.</summary>
     private sealed class Versions(IDisk disk, string name)
     {
         private readonly Journal<KnownVersion> _known = new(disk, name);

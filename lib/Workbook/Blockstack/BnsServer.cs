@@ -4,9 +4,10 @@ using Workbook.Sim;
 namespace Workbook.Blockstack;
 
 /// <summary>
-/// Reads the chain of the Bitcoin peer on its own machine, and works out who has which name (§4.3).
-/// It decides nothing: whoever reads the same chain by the same rules gets the same table. When the
-/// peer leaves blocks for others, the server goes back to the table before them.
+/// A name server, which reads the chain of the Bitcoin peer on its machine, and computes who owns
+/// each name (§4.3). It decides nothing: every server that applies the same rules to the same chain
+/// gets the same table. When the peer switches branches, the server rolls back to the table at the
+/// fork.
 /// </summary>
 public sealed class BnsServer : Process
 {
@@ -20,8 +21,8 @@ public sealed class BnsServer : Process
         (_chain, _first, _confirmations, _rules) = (chain, first, confirmations, rules);
 
     /// <summary>
-    /// All names, up to the last block that has enough confirmations. While its peer is down it
-    /// knows what it knew before.
+    /// All names, up to the last block that has enough confirmations. While the peer is down, the
+    /// server keeps its last table.
     /// </summary>
     public NameTable Names
     {
@@ -32,7 +33,9 @@ public sealed class BnsServer : Process
         }
     }
 
-    /// <summary>Who has a name, and which zone file; null for nobody.</summary>
+    /// <summary>
+    /// Returns a name's owner and zone file hash, or null if the name is free or revoked.
+    /// </summary>
     public NameRecord? Lookup(string name) => Names.Find(name) is { IsRevoked: false } known ? known : null;
 
     /// <inheritdoc/>
@@ -52,7 +55,8 @@ public sealed class BnsServer : Process
     }
 
     /// <summary>
-    /// The transactions of a block whose first output begins with “id”, in their order.
+    /// The operations in a block, in order: the transactions whose first output carries data that
+    /// begins with “id”.
     /// </summary>
     internal static IReadOnlyList<SentOperation> OperationsIn(BlockChain chain, Block block)
     {

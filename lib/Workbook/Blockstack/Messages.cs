@@ -2,38 +2,39 @@ using Workbook.Sim;
 
 namespace Workbook.Blockstack;
 
-/// <summary>Asks a name server who has a name.</summary>
+/// <summary>Asks a name server who owns a name.</summary>
 public sealed record Lookup(string Name) : Message;
 
-/// <summary>What the chain says about it.</summary>
-/// <param name="Owner">The owner's output, in hexadecimal digits; empty when nobody has the
-/// name.</param>
-/// <param name="ZoneFileHash">The hash of its zone file; empty for none.</param>
+/// <summary>The name's record according to the chain.</summary>
+/// <param name="Owner">
+/// The owner's output script in hexadecimal, or empty if nobody owns the name.
+/// </param>
+/// <param name="ZoneFileHash">The hash of the name's zone file, or empty if it has none.</param>
 public sealed record LookupReply(string Owner, string ZoneFileHash) : Message;
 
 /// <summary>Asks an Atlas peer for a zone file.</summary>
 public sealed record GetZoneFile(string Hash) : Message;
 
-/// <summary>A zone file; empty when it is not there.</summary>
+/// <summary>The zone file's text, or empty if the peer does not have it.</summary>
 public sealed record ZoneFileReply(string Text) : Message;
 
 /// <summary>Hands an Atlas peer a zone file.</summary>
 public sealed record PushZoneFile(string Text) : Message;
 
-/// <summary>Whether it has kept it.</summary>
+/// <summary>Says whether the Atlas peer kept the zone file.</summary>
 public sealed record PushReply(bool IsKept) : Message;
 
 /// <summary>Writes into a locker.</summary>
 /// <param name="Locker">The hash of the public key that may write there.</param>
-/// <param name="Name">What the file is called.</param>
-/// <param name="File">What is in it, signed.</param>
+/// <param name="Name">The file's name.</param>
+/// <param name="File">The signed contents.</param>
 public sealed record PutFile(string Locker, string Name, SignedFile File) : Message;
 
-/// <summary>Whether it is written.</summary>
+/// <summary>Says whether the provider accepted the write.</summary>
 public sealed record PutFileReply(bool IsKept) : Message;
 
-/// <summary>Reads from a locker. Everybody may.</summary>
+/// <summary>Reads from a locker. Anybody may read.</summary>
 public sealed record GetFile(string Locker, string Name) : Message;
 
-/// <summary>What is there; null for nothing.</summary>
+/// <summary>The file, or null if it does not exist.</summary>
 public sealed record GetFileReply(SignedFile? File) : Message;

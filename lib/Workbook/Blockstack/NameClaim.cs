@@ -9,19 +9,19 @@ namespace Workbook.Blockstack;
 /// A user's claim to a name: the latest transaction for the name, and the key that owns it.
 /// </summary>
 /// <param name="Name">The name.</param>
-/// <param name="Peer">Whose wallet pays.</param>
+/// <param name="Peer">The peer whose wallet pays.</param>
 /// <param name="Owner">The owner's key.</param>
 /// <param name="Transaction">The last transaction.</param>
 [TypeFormatterSource]
 public sealed record NameClaim(string Name, NodeId Peer, PrivateKey Owner, Transaction Transaction) : IDisplay
 {
-    /// <summary>What names the transaction.</summary>
+    /// <summary>The transaction's id.</summary>
     public Hash256 Txid => Transaction.Txid;
 
     /// <summary>The transaction's bytes in hexadecimal digits.</summary>
     public string Hex => Transaction.ToHex();
 
-    /// <summary>The operation's bytes: the transaction's output to nobody.</summary>
+    /// <summary>The operation's bytes, from the transaction's data output.</summary>
     public ReadOnlyMemory<byte> Bytes => Transaction.Outputs[0].ScriptPubKey.Operations[1].Data;
 
     internal Script OwnerScript => StandardOutput.ToWitnessOf(Owner.PublicKey);

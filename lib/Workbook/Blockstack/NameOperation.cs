@@ -5,61 +5,66 @@ using Workbook.Parts;
 
 namespace Workbook.Blockstack;
 
-/// <summary>What is done with a name. Each kind is the letter that stands after “id”.</summary>
+/// <summary>
+/// The kinds of name operations. Each value is the character that follows “id” in the operation's
+/// bytes.
+/// </summary>
 public enum NameOperationKind
 {
-    /// <summary>Says that somebody wants a name, and not which.</summary>
+    /// <summary>Reserves a name without revealing it.</summary>
     Preorder = '?',
 
-    /// <summary>Takes a name; from its owner it renews it.</summary>
+    /// <summary>Registers a free name, or renews the sender's own name.</summary>
     Register = ':',
 
-    /// <summary>Says which zone file belongs to the name.</summary>
+    /// <summary>Sets the name's zone file.</summary>
     Update = '+',
 
-    /// <summary>Gives it to another owner.</summary>
+    /// <summary>Gives the name to another owner.</summary>
     Transfer = '>',
 
-    /// <summary>Ends it.</summary>
+    /// <summary>Disables the name until it expires.</summary>
     Revoke = '~',
 }
 
 /// <summary>
-/// An operation on a name, as the bytes of an output to nobody: “id”, a letter for the kind, and
-/// what <see cref="ToBytes"/> says. Miners do not know what they mean. Hashes are written in
-/// hexadecimal digits.
+/// An operation on a name. A transaction carries it in a data output: “id”, one character for the
+/// kind, and then the fields (see <see cref="ToBytes"/>). Miners do not interpret these bytes.
+/// Hashes are written in hexadecimal.
 /// </summary>
-/// <param name="Kind">What is done.</param>
+/// <param name="Kind">The kind of operation.</param>
 public sealed record NameOperation(NameOperationKind Kind)
 {
-    /// <summary>A name with its ending has at most so many letters.</summary>
+    /// <summary>The maximum length of a name, including “.id”.</summary>
     public const int LongestName = 37;
 
     private const int Start = 3, Short = 16, Long = Ripemd160.Size;
 
     private static readonly byte[] Magic = "id"u8.ToArray();
 
-    /// <summary>The name; empty where only its hash is told.</summary>
+    /// <summary>The name, or empty if the operation carries only its hash.</summary>
     public string Name { get; init; } = "";
 
     /// <summary>
-    /// What stands for the name in a preorder (<see cref="Claim"/>), an update or a transfer
+    /// The hash that replaces the name in a preorder (<see cref="Claim"/>), an update or a transfer
     /// (<see cref="Short16"/>).
     /// </summary>
     public string NameHash { get; init; } = "";
 
-    /// <summary>The consensus hash that the sender has seen; empty where none is told.</summary>
+    /// <summary>
+    /// The consensus hash that the sender has seen, or empty if the operation has none.
+    /// </summary>
     public string ConsensusHash { get; init; } = "";
 
-    /// <summary>The hash of the zone file; empty for none.</summary>
+    /// <summary>The hash of the zone file, or empty if there is none.</summary>
     public string ZoneFileHash { get; init; } = "";
 
     /// <summary>Whether a transfer leaves the zone file as it is.</summary>
     public bool KeepsZoneFile { get; init; } = true;
 
     /// <summary>
-    /// What a preorder says: nobody can tell the name from it who does not guess name, sender and
-    /// owner.
+    /// The hash in a preorder. To learn the name from it, an attacker must guess the name, the
+    /// sender and the owner.
     /// </summary>
     /// <param name="name">The name.</param>
     /// <param name="sender">The output that the first input spends.</param>
@@ -71,10 +76,10 @@ public sealed record NameOperation(NameOperationKind Kind)
     public static string Short16(string text) =>
         Hex.Of(SHA256.HashData(Encoding.ASCII.GetBytes(text)).AsSpan(0, Short));
 
-    /// <summary>The hash by which a zone file is known.</summary>
+    /// <summary>The hash that identifies a zone file.</summary>
     public static string HashOf(string zoneFile) => Hex.Of(Ripemd160.Hash160(Encoding.UTF8.GetBytes(zoneFile)));
 
-    /// <summary>Why this cannot be a name; null when it can.</summary>
+    /// <summary>The reason why a name is invalid, or null if it is valid.</summary>
     public static string? FaultOf(string name)
     {
         if (name.Length > LongestName)
@@ -88,8 +93,8 @@ public sealed record NameOperation(NameOperationKind Kind)
     }
 
     /// <summary>
-    /// What a name costs, in satoshis: short ones more (§4.4.1), with a digit, a sign or no vowel a
-    /// tenth.
+    /// The price of a name, in satoshis. Short names cost more (§4.4.1). A name with a digit, a
+    /// hyphen, an underscore or no vowel costs a tenth.
     /// </summary>
     public static long PriceOf(string name)
     {
@@ -99,7 +104,9 @@ public sealed record NameOperation(NameOperationKind Kind)
         return word.All(char.IsLetter) && word.AsSpan().ContainsAny("aeiouy") ? price : price / 10;
     }
 
-    /// <summary>Reads an operation; says what is wrong where it is none.</summary>
+    /// <summary>
+    /// Parses an operation. Returns null on success, or else the reason why it is malformed.
+    /// </summary>
     public static string? Read(ReadOnlySpan<byte> bytes, out NameOperation operation)
     {
         operation = new NameOperation(NameOperationKind.Preorder);
@@ -151,6 +158,6 @@ public sealed record NameOperation(NameOperationKind Kind)
         _ => (byte[])[.. Encoding.ASCII.GetBytes(Name)],
     }];
 
-    // Any byte is a letter here, so that a wrong one can be named.
+    // Latin-1 maps every byte to a character, so that an error message can show a wrong one.
     private static string Text(ReadOnlySpan<byte> bytes) => Encoding.Latin1.GetString(bytes);
 }

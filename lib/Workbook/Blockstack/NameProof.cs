@@ -11,12 +11,12 @@ namespace Workbook.Blockstack;
 /// </summary>
 public static class NameProof
 {
-    /// <summary>What somebody tells of a block.</summary>
-    /// <param name="Block">What it has accepted.</param>
+    /// <summary>An untrusted server's report about a block.</summary>
+    /// <param name="Block">The operations that the block accepted.</param>
     /// <param name="Before">The consensus hashes 1, 2, 4, 8… blocks before it.</param>
     public sealed record Told(NameBlock Block, IReadOnlyList<string> Before);
 
-    /// <summary>What an honest server tells of a block.</summary>
+    /// <summary>An honest server's report about a block.</summary>
     public static Told Tell(NameTable names, int height)
     {
         var count = height - names.Blocks[0].Height;
@@ -24,11 +24,11 @@ public static class NameProof
     }
 
     /// <summary>
-    /// The heights of the blocks at which a proof stops: each is the nearest of those 1, 2, 4, 8…
-    /// blocks before that is not too old.
+    /// The heights of the blocks that a proof visits. Each step jumps back by the largest power of
+    /// two that does not pass the target.
     /// </summary>
     /// <param name="from">The block whose hash is trusted.</param>
-    /// <param name="to">The block in question, not after it.</param>
+    /// <param name="to">The block to verify. It must not be later than the trusted block.</param>
     public static IReadOnlyList<int> Stops(int from, int to)
     {
         if (to > from || to < 0)
@@ -40,19 +40,21 @@ public static class NameProof
 
     /// <summary>The jumps of a proof, and how many hashes each needs.</summary>
     /// <param name="from">The block whose hash is trusted.</param>
-    /// <param name="to">The first block that has names; there the proof ends.</param>
+    /// <param name="to">The first block that has names. The proof ends there.</param>
     public static Table Path(int from, int to) => Table.Of(
         $"From block {from} to block {to}", Stops(from, to).Prepend(from).Zip(Stops(from, to)),
         ("jump from", jump => $"{jump.First}"), ("to", jump => $"{jump.Second}"),
         ("blocks passed", jump => jump.First - jump.Second), ("hashes read", jump => HashesAt(jump.First - to)));
 
-    /// <summary>Checks an operation of an old block.</summary>
-    /// <param name="trusted">The consensus hash that is trusted.</param>
-    /// <param name="from">Its height.</param>
+    /// <summary>Verifies that an old block accepted an operation.</summary>
+    /// <param name="trusted">The trusted consensus hash.</param>
+    /// <param name="from">The height of the trusted hash's block.</param>
     /// <param name="to">The height of the old block.</param>
     /// <param name="txid">The operation's transaction.</param>
-    /// <param name="ask">Asks anybody, who may lie, about a block.</param>
-    /// <returns>What is wrong; null when the operation was accepted there.</returns>
+    /// <param name="ask">Asks a server about a block. The server may lie.</param>
+    /// <returns>
+    /// The reason why the proof fails, or null if the block accepted the operation.
+    /// </returns>
     public static string? Fault(string trusted, int from, int to, Hash256 txid, Func<int, Told> ask)
     {
         var at = from;
@@ -76,7 +78,9 @@ public static class NameProof
         return null;
     }
 
-    /// <summary>The consensus hashes 1, 2, 4, 8… blocks before the one after these.</summary>
+    /// <summary>
+    /// The consensus hashes 1, 2, 4, 8… blocks before the block that follows these.
+    /// </summary>
     internal static IReadOnlyList<string> Before(IReadOnlyList<NameBlock> blocks)
     {
         var hashes = new List<string>();

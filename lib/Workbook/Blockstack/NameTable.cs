@@ -6,57 +6,67 @@ namespace Workbook.Blockstack;
 
 /// <summary>A registered name.</summary>
 /// <param name="Name">The name.</param>
-/// <param name="Owner">The output whose key can change it.</param>
-/// <param name="ZoneFileHash">The hash of its zone file; empty for none.</param>
+/// <param name="Owner">The output script whose key controls the name.</param>
+/// <param name="ZoneFileHash">The hash of its zone file, or empty if it has none.</param>
 /// <param name="Height">The block that registered or renewed it.</param>
-/// <param name="IsRevoked">Its owner has ended it; nobody gets it before it expires.</param>
+/// <param name="IsRevoked">
+/// Whether the owner has revoked it. Nobody can register it again before it expires.
+/// </param>
 public sealed record NameRecord(string Name, Script Owner, string ZoneFileHash, int Height, bool IsRevoked = false)
 {
-    /// <summary>After so many blocks, a year, a name that is not renewed is free again.</summary>
+    /// <summary>
+    /// The number of blocks, about a year, after which a name expires unless it is renewed.
+    /// </summary>
     public const int Lasts = 52_595;
 
     /// <summary>Whether it has expired at a height.</summary>
     public bool IsOver(int height, BlockstackRules rules) => rules.ExpireNames && height >= Height + Lasts;
 }
 
-/// <summary>An operation as it stands in the chain.</summary>
+/// <summary>An operation as it appears in the chain.</summary>
 /// <param name="Txid">Its transaction.</param>
-/// <param name="Bytes">What the output to nobody says.</param>
-/// <param name="Sender">The output that the first input spends: whoever can do that has sent
-/// it.</param>
+/// <param name="Bytes">The contents of the data output.</param>
+/// <param name="Sender">
+/// The output that the first input spends. Its key identifies the sender.
+/// </param>
 /// <param name="Receiver">The second output, which owns the name from then on.</param>
-/// <param name="Burned">What it pays to the address that nobody has a key for, in satoshis.</param>
+/// <param name="Burned">The amount paid to the burn address, in satoshis.</param>
 public sealed record SentOperation(
     Hash256 Txid, ReadOnlyMemory<byte> Bytes, Script Sender, Script Receiver, long Burned);
 
 /// <summary>An operation that was ignored.</summary>
-/// <param name="Height">The block in which it stands.</param>
+/// <param name="Height">The height of its block.</param>
 /// <param name="Txid">Its transaction.</param>
-/// <param name="Reason">Why.</param>
+/// <param name="Reason">The reason why it was ignored.</param>
 public sealed record Rejection(int Height, Hash256 Txid, string Reason);
 
-/// <summary>What a block has done to the names.</summary>
+/// <summary>The effect of one block on the names.</summary>
 /// <param name="Height">Its height.</param>
-/// <param name="Accepted">The transactions whose operations were accepted, in their order.</param>
+/// <param name="Accepted">The transactions whose operations were accepted, in order.</param>
 /// <param name="Operations">The Merkle root over them.</param>
-/// <param name="ConsensusHash">Stands for all names there are: two servers with the same one agree
-/// in everything so far.</param>
+/// <param name="ConsensusHash">
+/// A hash over all operations accepted so far. Two servers with the same hash agree on every name.
+/// </param>
 public sealed record NameBlock(int Height, IReadOnlyList<Hash256> Accepted, Hash256 Operations, string ConsensusHash);
 
 /// <summary>
-/// All names after a block, as every server works them out from the chain (§4.4). It never changes:
-/// <see cref="Next"/> gives the one after the next block, so that an earlier one can be taken up
-/// again when the chain leaves its last blocks.
+/// The state of all names after a block, which every server computes from the chain (§4.4). A table
+/// is immutable: <see cref="Next"/> returns a new one. So a server can return to an earlier table
+/// when the chain switches branches.
 /// </summary>
 public sealed class NameTable
 {
-    /// <summary>An operation may name the consensus hash of one of so many last blocks.</summary>
+    /// <summary>
+    /// An operation must name the consensus hash of one of this many latest blocks.
+    /// </summary>
     public const int RecentBlocks = 24;
 
-    /// <summary>After so many blocks a preorder is void, and its price lost.</summary>
+    /// <summary>
+    /// The number of blocks after which a preorder expires. Its price is then lost.
+    /// </summary>
     public const int PreorderLasts = 144;
 
-    /// <summary>Nobody has a key for this output.</summary>
+    /// <summary>The burn address: nobody has a key for this output.</summary>
     public static readonly Script Burn = StandardOutput.ToKeyHash(new byte[Ripemd160.Size]);
 
     private readonly BlockstackRules _rules;
@@ -66,9 +76,9 @@ public sealed class NameTable
     private ImmutableList<NameBlock> _blocks = [];
     private ImmutableList<Rejection> _rejected = [];
 
-    /// <summary>No names yet.</summary>
+    /// <summary>Creates a table without names.</summary>
     /// <param name="height">The block after which names begin.</param>
-    /// <param name="rules">The precautions.</param>
+    /// <param name="rules">The rules in force. The default is all of them.</param>
     public NameTable(int height, BlockstackRules? rules = null)
     {
         (_rules, Height) = (rules ?? BlockstackRules.All, height);
@@ -83,32 +93,33 @@ public sealed class NameTable
 
     private sealed record OpenPreorder(string Hash, Script Sender, long Price, int Height);
 
-    /// <summary>The last block that it knows.</summary>
+    /// <summary>The height of the last block that the table covers.</summary>
     public int Height { get; }
 
-    /// <summary>What each block has done, from the first on.</summary>
+    /// <summary>The effect of each block, oldest first.</summary>
     public IReadOnlyList<NameBlock> Blocks => _blocks;
 
-    /// <summary>Stands for the whole table.</summary>
+    /// <summary>The hash that summarizes the whole table (§4.5).</summary>
     public string ConsensusHash => _blocks[^1].ConsensusHash;
 
-    /// <summary>What was ignored, and why.</summary>
+    /// <summary>The ignored operations, with the reasons.</summary>
     public IReadOnlyList<Rejection> Rejected => _rejected;
 
     /// <summary>All names that are taken.</summary>
-    public IEnumerable<NameRecord> Names => _names.Values.Where(one => !one.IsOver(Height, _rules));
+    public IEnumerable<NameRecord> Names => _names.Values.Where(record => !record.IsOver(Height, _rules));
 
-    /// <summary>Who has a name; null for nobody.</summary>
+    /// <summary>Returns a name's record, or null if the name is free.</summary>
     public NameRecord? Find(string name) =>
         _names.TryGetValue(name, out var known) && !known.IsOver(Height, _rules) ? known : null;
 
-    /// <summary>All names after the next block.</summary>
-    /// <param name="operations">Its operations, in their order. Those that break a rule change
-    /// nothing.</param>
+    /// <summary>Returns the table after the next block.</summary>
+    /// <param name="operations">
+    /// The block's operations, in order. An operation that breaks a rule changes nothing.
+    /// </param>
     public NameTable Next(IReadOnlyList<SentOperation> operations)
     {
         var (next, accepted) = (new NameTable(this), new List<Hash256>());
-        next._preorders = _preorders.RemoveAll(one => next.Height > one.Height + PreorderLasts);
+        next._preorders = _preorders.RemoveAll(preorder => next.Height > preorder.Height + PreorderLasts);
         foreach (var sent in operations)
         {
             if (next.Take(sent) is { } reason)
@@ -121,7 +132,9 @@ public sealed class NameTable
         return next;
     }
 
-    /// <summary>Takes an operation, or says why not; then nothing has changed.</summary>
+    /// <summary>
+    /// Applies an operation and returns null, or changes nothing and returns the reason.
+    /// </summary>
     private string? Take(SentOperation sent)
     {
         if (NameOperation.Read(sent.Bytes.Span, out var operation) is { } unread) return unread;
@@ -155,7 +168,7 @@ public sealed class NameTable
     }
 
     /// <summary>
-    /// The first complete pair of preorder and register in the chain has the name.
+    /// The first complete pair of preorder and registration in the chain wins the name.
     /// </summary>
     private string? Register(NameOperation operation, SentOperation sent)
     {
@@ -165,7 +178,7 @@ public sealed class NameTable
             var claim = NameOperation.Claim(operation.Name, sent.Sender, sent.Receiver);
             var last = _rules.PreorderInEarlierBlock ? Height - 1 : Height;
             var preorder =
-                _preorders.Find(one => one.Hash == claim && one.Sender.Equals(sent.Sender) && one.Height <= last);
+                _preorders.Find(open => open.Hash == claim && open.Sender.Equals(sent.Sender) && open.Height <= last);
             if (preorder is null) return "not preordered in an earlier block";
             paid = preorder.Price;
         }
@@ -187,7 +200,7 @@ public sealed class NameTable
         });
     }
 
-    /// <summary>Nothing but its owner's key changes a name.</summary>
+    /// <summary>Only the owner's key can change a name.</summary>
     private string? Change(NameRecord known, SentOperation sent, NameRecord changed)
     {
         if (!known.Owner.Equals(sent.Sender)) return "not its sender's name";
@@ -197,7 +210,7 @@ public sealed class NameTable
     }
 
     private NameRecord? Owned(SentOperation sent, Func<string, bool> isMeant) =>
-        Names.FirstOrDefault(one => one.Owner.Equals(sent.Sender) && isMeant(one.Name));
+        Names.FirstOrDefault(record => record.Owner.Equals(sent.Sender) && isMeant(record.Name));
 
     private string? Unpaid(string name, long paid) => !_rules.BurnPrice || paid >= NameOperation.PriceOf(name) ? null
         : $"costs {Money.Text(NameOperation.PriceOf(name))}, and {Money.Text(paid)} were burned";
@@ -212,7 +225,8 @@ public sealed class NameTable
         $"the consensus hash {operation.ConsensusHash[..8]}… is not known here";
 
     /// <summary>
-    /// §4.5: the hash of what was accepted, and of the hashes 1, 2, 4, 8… blocks before.
+    /// Computes the consensus hash (§4.5) from the accepted operations and the hashes 1, 2, 4, 8…
+    /// blocks earlier.
     /// </summary>
     private void Close(IReadOnlyList<Hash256> accepted)
     {

@@ -5,37 +5,36 @@ using Workbook.Sim;
 
 namespace Workbook.Blockstack;
 
-/// <summary>What somebody in the middle does who is trusted by nobody.</summary>
+/// <summary>The ways in which an untrusted party cheats.</summary>
 internal enum Trick
 {
     None,
 
     /// <summary>
-    /// An Atlas peer answers with the first zone file of the name, whatever is asked.
+    /// An Atlas peer answers every request with the first zone file that it stored.
     /// </summary>
     OldZoneFile,
 
-    /// <summary>
-    /// A provider answers the second look with something that it has written itself.
-    /// </summary>
+    /// <summary>A provider forges the file from the second read on.</summary>
     Forged,
 
-    /// <summary>A provider answers the third look with the version before the last.</summary>
+    /// <summary>A provider returns the previous version from the third read on.</summary>
     OldVersion,
 
-    /// <summary>One of the user's own applications writes into another one's files.</summary>
+    /// <summary>One of the user's own applications writes to another application's files.</summary>
     Game,
 }
 
 /// <summary>
-/// Keeps all zone files by their hashes (§4.3.3). What it has not been given it fetches from its
-/// neighbours.
+/// Stores all zone files by their hashes (§4.3.3), and fetches missing ones from its neighbours.
 /// </summary>
 /// <param name="neighbours">Other Atlas peers.</param>
-/// <param name="names">What the name server on the same machine knows, while it is up: which zone
-/// files there are.</param>
-/// <param name="rules">The precautions.</param>
-/// <param name="trick">Whether it lies.</param>
+/// <param name="names">
+/// Returns the table of the name server on the same machine, or null while that server is down. The
+/// table lists the valid zone file hashes.
+/// </param>
+/// <param name="rules">The rules in force.</param>
+/// <param name="trick">The way in which the peer cheats, if any.</param>
 internal sealed class AtlasPeer(
     IReadOnlyList<NodeId> neighbours, Func<NameTable?> names, BlockstackRules rules, Trick trick) : Process
 {
@@ -44,7 +43,7 @@ internal sealed class AtlasPeer(
     private readonly Dictionary<string, string> _files = [];
     private string? _first;
 
-    /// <summary>How many bytes it stores.</summary>
+    /// <summary>The number of bytes that the peer stores.</summary>
     public long Bytes => _files.Values.Sum(text => (long)Encoding.UTF8.GetByteCount(text));
 
     protected override void Start()
@@ -106,9 +105,10 @@ internal sealed class AtlasPeer(
 }
 
 /// <summary>
-/// Somebody's storage: each locker is written by who has its key, and read by all (§4.3.4).
+/// A storage provider. Only the holder of a locker's key can write to it, and anybody can read it
+/// (§4.3.4).
 /// </summary>
-/// <param name="trick">Whether it lies.</param>
+/// <param name="trick">The way in which the provider cheats, if any.</param>
 internal sealed class GaiaHub(Trick trick) : Process
 {
     private readonly Dictionary<(string Locker, string Name), List<SignedFile>> _files = [];

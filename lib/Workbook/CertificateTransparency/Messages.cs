@@ -6,11 +6,11 @@ using Workbook.Sim;
 namespace Workbook.CertificateTransparency;
 
 /// <summary>
-/// An authority says that a key belongs to a name. Its signature is always good here: that is not
-/// what goes wrong.
+/// An authority's statement that a key belongs to a name. The signature is always valid here,
+/// because the problem is an authority that signs a false statement.
 /// </summary>
 /// <param name="Name">The site's name.</param>
-/// <param name="Key">Whose key it is, in truth.</param>
+/// <param name="Key">The real owner of the key.</param>
 public sealed record Certificate(string Name, string Key)
 {
     /// <summary><c>shop.example, the key is M's</c></summary>
@@ -27,8 +27,8 @@ public sealed record LogEntry(TimeSpan Promised, Certificate Certificate)
     /// The bytes that a log hashes for a certificate (<c>MerkleTreeLeaf</c>, §3.4): version, type,
     /// time in ms, type of entry, length, certificate, and no extensions.
     /// </summary>
-    /// <param name="promised">When the log has promised to take it in, since 1970.</param>
-    /// <param name="certificate">The certificate as it is sent, in DER; below 16 MB.</param>
+    /// <param name="promised">The time of the log's promise, measured from 1970.</param>
+    /// <param name="certificate">The certificate in DER encoding, smaller than 16 MB.</param>
     public static byte[] Leaf(TimeSpan promised, ReadOnlySpan<byte> certificate)
     {
         if (certificate.Length >= 1 << 24)
@@ -44,39 +44,43 @@ public sealed record LogEntry(TimeSpan Promised, Certificate Certificate)
 }
 
 /// <summary>
-/// A log's signed word on its tree: the paper trail against it, if it says something else elsewhere
-/// (STH, §3.5).
+/// A signed tree head (STH, §3.5). It is evidence against the log if the log shows a conflicting
+/// tree to somebody else.
 /// </summary>
 public sealed record TreeHead(long Count, TreeHash Root, TimeSpan Signed);
 
-/// <summary>Takes a certificate in. The answer is a promise, at once.</summary>
+/// <summary>Submits a certificate. The log replies at once with a promise.</summary>
 public sealed record AddChain(Certificate Certificate) : Message;
 
-/// <summary>A signed promise to have the certificate in the tree within a day (SCT, §3).</summary>
+/// <summary>A signed promise to add the certificate to the tree within a day (SCT, §3).</summary>
 public sealed record Promise(LogEntry Entry) : Message;
 
-/// <summary>What does your tree look like?</summary>
+/// <summary>Asks the log for its current tree head.</summary>
 public sealed record GetTreeHead : Message;
 
-/// <summary>So.</summary>
+/// <summary>The log's signed tree head.</summary>
 public sealed record GetTreeHeadReply(TreeHead Head) : Message;
 
-/// <summary>Prove that one tree goes on from the other.</summary>
+/// <summary>
+/// Asks for a proof that the tree of the second size extends the tree of the first size.
+/// </summary>
 public sealed record GetConsistency(long First, long Second) : Message;
 
-/// <summary>The proof; null when there is none.</summary>
+/// <summary>The consistency proof, or null if the log has none.</summary>
 public sealed record GetConsistencyReply(IReadOnlyList<TreeHash>? Proof) : Message;
 
-/// <summary>Prove that an entry is in the tree.</summary>
+/// <summary>Asks for a proof that an entry is in the tree of the given size.</summary>
 public sealed record GetProofByHash(TreeHash Leaf, long Count) : Message;
 
-/// <summary>The entry's place and its path; null when it is not there.</summary>
+/// <summary>
+/// The entry's index and audit path. The path is null if the entry is not in the tree.
+/// </summary>
 public sealed record GetProofByHashReply(long Index, IReadOnlyList<TreeHash>? Path) : Message;
 
-/// <summary>What stands in the log, from one place to another?</summary>
+/// <summary>Asks for the entries from one index to another, both included.</summary>
 public sealed record GetEntries(long Start, long End) : Message;
 
-/// <summary>This.</summary>
+/// <summary>The requested entries.</summary>
 public sealed record GetEntriesReply(IReadOnlyList<LogEntry> Entries) : Message;
 
 /// <summary>A browser opens a page.</summary>
@@ -86,18 +90,21 @@ public sealed record Hello(string Name) : Message;
 public sealed record ServerHello(Certificate Certificate, Promise? Promise) : Message;
 
 /// <summary>
-/// For the log's own disk: at that time it took in all that it had promised to.
+/// A record on the log's disk: at this time, the log merged all promised entries into its tree.
 /// </summary>
 public sealed record Merged(TimeSpan At) : Message;
 
-/// <summary>For the log's own disk: it hid the forgery from the owner, or from everybody.</summary>
+/// <summary>
+/// A record on the log's disk: it hid the forgery from the owner, or from everybody.
+/// </summary>
 internal sealed record ForgeryHidden(bool IsFromEverybody) : Message;
 
-/// <summary>For a watcher's own disk: what it has found out, in a sentence.</summary>
-/// <param name="What">The sentence.</param>
-/// <param name="IsLie">Whether the log has broken its word; a forgery that it shows is not its
-/// fault.</param>
+/// <summary>A record on a watcher's disk: the problem that the watcher found.</summary>
+/// <param name="What">The problem, in one sentence.</param>
+/// <param name="IsLie">
+/// Whether the log cheated. A forgery that the log shows openly is not the log's fault.
+/// </param>
 public sealed record Complaint(string What, bool IsLie) : Message;
 
-/// <summary>Here is what the log has told me. What has it told you?</summary>
+/// <summary>Passes a tree head to another watcher, which compares it with its own.</summary>
 public sealed record Gossip(TreeHead Head) : Message;

@@ -6,8 +6,8 @@ using Workbook.Sim;
 namespace Workbook.CertificateTransparency;
 
 /// <summary>
-/// A log and those who live with it, in virtual time: a browser, the owner of shop.example, the
-/// thief M who sits between the two, and other sites.
+/// A log and its users, in virtual time: a browser, the owner of shop.example, the thief M, who
+/// intercepts the browser's traffic, and other sites.
 /// </summary>
 /// <example><code>
 /// var net = new TransparencyCluster(seed: 7);
@@ -22,9 +22,9 @@ public sealed class TransparencyCluster : Cluster<TransparencyCluster>
     private readonly List<LogEntry> _promised = [];
 
     /// <summary>Boots everybody at virtual time 0.</summary>
-    /// <param name="seed">Decides every draw of the run; 1 when left out.</param>
-    /// <param name="trick">How the log cheats; not at all when left out.</param>
-    /// <param name="rules">The precautions.</param>
+    /// <param name="seed">The seed or schedule of the run. The default is seed 1.</param>
+    /// <param name="trick">The way in which the log cheats. By default it is honest.</param>
+    /// <param name="rules">The rules in force. The default is all of them.</param>
     public TransparencyCluster(Schedule? seed = null, Trick trick = Trick.None, TransparencyRules? rules = null)
         : base(new Simulation(
             seed ?? 1UL, new NetworkOptions { Delay = Delay.Uniform(20.Milliseconds(), 200.Milliseconds()) }))
@@ -64,7 +64,8 @@ public sealed class TransparencyCluster : Cluster<TransparencyCluster>
     public Owner Owner => Run.Process<Owner>("owner");
 
     /// <summary>
-    /// The log takes entries in every hour; after that all is looked at once more.
+    /// Ends the faults, waits for the log's hourly merge, and checks that an honest log has kept
+    /// its promises.
     /// </summary>
     public override TransparencyCluster EndInPeace()
     {
@@ -77,7 +78,7 @@ public sealed class TransparencyCluster : Cluster<TransparencyCluster>
         return base.EndInPeace();
     }
 
-    /// <summary>What the log has, and what browser and owner think of it.</summary>
+    /// <summary>The log's size, and any problem that the browser or the owner has found.</summary>
     public override string ToString() =>
         string.Join("\n", (string[])[Run[LogWatcher.Log].IsUp ? $"log: {Log.Entries.Count} entries" : "log: down",
             .. Watchers.Select(watcher => $"{watcher.Self}: {watcher.Found?.What ?? "nothing is wrong"}")]);
@@ -103,7 +104,7 @@ public sealed class TransparencyCluster : Cluster<TransparencyCluster>
     /// <inheritdoc/>
     protected override TimeSpan Patience => 10.Minutes();
 
-    /// <summary>An accusation of an honest log comes first.</summary>
+    /// <summary>Reports an accusation against an honest log before any other violation.</summary>
     protected override SceneRun Judged(SceneRun played)
     {
         if (_trick is not (Trick.None or Trick.NotLogged)

@@ -3,51 +3,55 @@ using Workbook.Sim;
 
 namespace Workbook.CertificateTransparency;
 
-/// <summary>How a log cheats, to hide a forged certificate from the owner of its name.</summary>
+/// <summary>
+/// The ways in which a log cheats to hide a forged certificate from the owner of its name.
+/// </summary>
 public enum Trick
 {
-    /// <summary>It does not: the forgery stands there for all to see.</summary>
+    /// <summary>The log is honest, and shows the forgery to everybody.</summary>
     None,
 
-    /// <summary>The authority tells no log of the forgery at all.</summary>
+    /// <summary>The authority does not submit the forgery to any log.</summary>
     NotLogged,
 
-    /// <summary>The log promises, and never takes it in.</summary>
+    /// <summary>The log promises to add the forgery, but never does.</summary>
     NeverMerged,
 
-    /// <summary>It takes the forgery in, and some hours later out again.</summary>
+    /// <summary>The log adds the forgery, and deletes it ten hours later.</summary>
     TakenOut,
 
-    /// <summary>It tells the owner that something else stands there.</summary>
+    /// <summary>The log sends the owner a harmless entry in place of the forgery.</summary>
     OtherEntries,
 
-    /// <summary>It shows one tree to the victim, and another one to everybody else.</summary>
+    /// <summary>The log shows one tree to the victim, and another one to everybody else.</summary>
     TwoTrees,
 
-    /// <summary>It shows the owner for ever the tree that it had before the forgery.</summary>
+    /// <summary>The log keeps showing the owner its tree from before the forgery.</summary>
     Yesterday,
 
-    /// <summary>The same, but it signs that tree anew each time.</summary>
+    /// <summary>
+    /// Like <see cref="Yesterday"/>, but the log signs the old tree with a new date each time.
+    /// </summary>
     SignedAnew,
 }
 
 /// <summary>
-/// A public log of certificates (§3). It need not be honest. Its promises and its tree are on its
-/// disk, or a crash would make a liar of it.
+/// A public log of certificates (§3), which need not be honest. It persists its promises and its
+/// tree, because otherwise it would look like a liar after a crash.
 /// </summary>
-/// <param name="trick">How it cheats.</param>
+/// <param name="trick">The way in which the log cheats.</param>
 public sealed class TransparencyLog(Trick trick) : Process
 {
     /// <summary>
-    /// Within this time after its promise a certificate has to be in the tree: the maximum merge
-    /// delay, MMD.
+    /// The maximum merge delay (MMD): the log must add a certificate to its tree within this time
+    /// after its promise.
     /// </summary>
     public static readonly TimeSpan MergeWithin = 24.Hours();
 
-    /// <summary>How often it takes in what it has promised to.</summary>
+    /// <summary>The time between two merges of promised entries into the tree.</summary>
     public static readonly TimeSpan MergeEvery = 1.Hours();
 
-    /// <summary>The name that is attacked, and who attacks it.</summary>
+    /// <summary>The name under attack, and the attacker.</summary>
     internal const string Victim = "shop.example", Thief = "M";
 
     private static readonly TimeSpan StaysFor = 10.Hours();
@@ -61,13 +65,17 @@ public sealed class TransparencyLog(Trick trick) : Process
     private TreeHead? _frozen;
     private bool _hasTwoTrees;
 
-    /// <summary>What stands in it, for all but the victim of a log with two trees.</summary>
+    /// <summary>
+    /// The entries in the tree. A log with two trees shows other entries to the victim.
+    /// </summary>
     public IReadOnlyList<LogEntry> Entries => _entries;
 
     /// <summary>The entries that it has promised, and not merged yet.</summary>
     internal IReadOnlyList<LogEntry> Waiting => _waiting;
 
-    /// <summary>Takes in all that it has promised to; it does so every hour by itself.</summary>
+    /// <summary>
+    /// Merges all promised entries into the tree. The log also does this by itself every hour.
+    /// </summary>
     public void Merge() => Keep(new Merged(Now.SinceStart));
 
     /// <summary>Merges, and hides the forgery from the owner or from everybody.</summary>
@@ -100,7 +108,7 @@ public sealed class TransparencyLog(Trick trick) : Process
         switch (message)
         {
             case AddChain add:
-                // Whoever asks again, because an answer was lost, is promised the same.
+                // A client that retries after a lost reply gets the same promise.
                 if (!_promised.ContainsKey(add.Certificate))
                     Keep(new Promise(new LogEntry(Now.SinceStart, add.Certificate)));
                 from.Reply(new Promise(_promised[add.Certificate]));
@@ -114,7 +122,7 @@ public sealed class TransparencyLog(Trick trick) : Process
                     : null));
                 break;
             case GetProofByHash get:
-                var index = entries.FindIndex(one => HashTree.Leaf(one.ToBytes()) == get.Leaf);
+                var index = entries.FindIndex(entry => HashTree.Leaf(entry.ToBytes()) == get.Leaf);
                 var isIn = index >= 0 && index < get.Count && get.Count <= entries.Count;
                 from.Reply(new GetProofByHashReply(index, isIn ? TreeOf(entries).Path(index, get.Count) : null));
                 break;

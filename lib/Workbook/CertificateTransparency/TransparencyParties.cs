@@ -4,8 +4,8 @@ using Workbook.Sim;
 namespace Workbook.CertificateTransparency;
 
 /// <summary>
-/// Asks until there is an answer, ever less often: silence proves nothing, because a message may
-/// have been lost.
+/// A party that retries each request, with exponential backoff, until it gets a reply. Silence
+/// proves nothing, because a message may have been lost.
 /// </summary>
 public abstract class Party : Process
 {
@@ -20,32 +20,32 @@ public abstract class Party : Process
 }
 
 /// <summary>
-/// Keeps an eye on a log: asks for its tree again and again, and notes what cannot be. What it has
-/// seen is on its disk, or a log could lie to it after each crash.
+/// Watches a log: it fetches the tree head regularly, and reports contradictions. It persists the
+/// heads that it has seen, because otherwise the log could lie to it after each crash.
 /// </summary>
-/// <param name="friend">With whom it compares what it was told.</param>
-/// <param name="every">How often it looks.</param>
-/// <param name="rules">The precautions.</param>
+/// <param name="friend">The watcher with which it compares tree heads.</param>
+/// <param name="every">The time between two checks.</param>
+/// <param name="rules">The rules in force.</param>
 public abstract class LogWatcher(NodeId friend, TimeSpan every, TransparencyRules rules) : Party
 {
     internal static readonly NodeId Log = "log";
 
     private Task _looking = Task.CompletedTask;
 
-    /// <summary>What it has found out; null as long as it is nothing.</summary>
+    /// <summary>The first problem that the watcher found, or null if there is none.</summary>
     public Complaint? Found { get; private set; }
 
-    /// <summary>The last tree that it was shown.</summary>
+    /// <summary>The last tree head that the log showed to this watcher.</summary>
     protected TreeHead? Head { get; private set; }
 
-    /// <summary>What it must not forget in a crash.</summary>
+    /// <summary>The records that must survive a crash.</summary>
     private protected Journal<Message> Notes => new(Disk);
 
-    /// <summary>Looks at the log now; it does so again and again by itself.</summary>
-    /// <returns>What it has found, in a few words.</returns>
+    /// <summary>Checks the log now. The watcher also does this regularly by itself.</summary>
+    /// <returns>The result, in a few words.</returns>
     public async Task<string> Look()
     {
-        // One look after the other: each is compared with the one before.
+        // Checks run one at a time, because each compares its tree head with the previous one.
         var (before, isOver) = (_looking, new TaskCompletionSource());
         _looking = isOver.Task;
         await before;
@@ -77,12 +77,12 @@ public abstract class LogWatcher(NodeId friend, TimeSpan every, TransparencyRule
         Spawn(() => Compare(gossip.Head, own));
     }
 
-    /// <summary>It has a new tree.</summary>
+    /// <summary>Examines a tree head that the watcher has just fetched.</summary>
     protected abstract Task Examine(TreeHead head);
 
-    /// <summary>Notes that something is wrong.</summary>
-    /// <param name="what">What, in a sentence.</param>
-    /// <param name="isLie">Whether the log has broken its word.</param>
+    /// <summary>Records a problem, unless the watcher has already found one.</summary>
+    /// <param name="what">The problem, in one sentence.</param>
+    /// <param name="isLie">Whether the log cheated.</param>
     protected void Find(string what, bool isLie = true)
     {
         if (Found is not null) return;
@@ -103,12 +103,12 @@ public abstract class LogWatcher(NodeId friend, TimeSpan every, TransparencyRule
     }
 
     /// <summary>
-    /// Two signed trees, of which the later one does not go on from the earlier: that convicts the
-    /// log before everybody.
+    /// Checks that the later of two signed trees extends the earlier one. If it does not, the two
+    /// signatures prove to anybody that the log cheats.
     /// </summary>
-    private async Task Compare(TreeHead one, TreeHead other)
+    private async Task Compare(TreeHead first, TreeHead second)
     {
-        var (small, large) = one.Count <= other.Count ? (one, other) : (other, one);
+        var (small, large) = first.Count <= second.Count ? (first, second) : (second, first);
         if (rules.RefuseSmallerTrees && small.Count < large.Count && small.Signed > large.Signed)
             Find($"The log had {large.Count} entries, but later signed a tree with only {small.Count}.");
         if (small.Count == 0) return;
@@ -126,25 +126,26 @@ public abstract class LogWatcher(NodeId friend, TimeSpan every, TransparencyRule
 }
 
 /// <summary>
-/// A browser (§5.2, §5.4). It opens a page, is shown a forged certificate, and later asks whether
+/// A browser (§5.2, §5.4). It opens a page, receives a forged certificate, and later checks that
 /// the log has kept its promise.
 /// </summary>
-/// <param name="rules">The precautions.</param>
+/// <param name="rules">The rules in force.</param>
 public sealed class Browser(TransparencyRules rules) : LogWatcher("owner", 6.Hours(), rules)
 {
     private readonly TransparencyRules _rules = rules;
     private Promise? _promise;
 
-    /// <summary>Whether it has taken the forged certificate for good.</summary>
+    /// <summary>Whether the browser has accepted the forged certificate.</summary>
     public bool IsFooled { get; private set; }
 
-    /// <summary>Opens a page; M sits in between, and answers.</summary>
-    /// <returns>What its user sees.</returns>
+    /// <summary>Opens a page. M intercepts the request, and answers it.</summary>
+    /// <returns>A description of what the user sees.</returns>
     public async Task<string> Open(string name)
     {
         var hello = await Ask<ServerHello>(TransparencyLog.Thief, new Hello(name));
 
-        // The signature is good and the name is right: that alone has always been checked.
+        // The signature is valid and the name matches. Before Certificate Transparency, browsers
+        // checked nothing else.
         if (_rules.RequirePromise && hello.Promise is null)
         {
             Note("refuses a certificate that no log knows");
@@ -184,13 +185,13 @@ public sealed class Browser(TransparencyRules rules) : LogWatcher("owner", 6.Hou
 /// <summary>
 /// The owner of a name, who searches the log for certificates that it did not request (§5.3).
 /// </summary>
-/// <param name="rules">The precautions.</param>
+/// <param name="rules">The rules in force.</param>
 public sealed class Owner(TransparencyRules rules) : LogWatcher("browser", 24.Hours(), rules)
 {
     private readonly TransparencyRules _rules = rules;
     private readonly HashTree _tree = new();
 
-    /// <summary>Has a certificate for its name taken in.</summary>
+    /// <summary>Submits a genuine certificate for the owner's name to the log.</summary>
     public Task<Promise> Certify() =>
         Ask<Promise>(Log, new AddChain(new Certificate(TransparencyLog.Victim, TransparencyLog.Victim)));
 
@@ -216,8 +217,10 @@ public sealed class Owner(TransparencyRules rules) : LogWatcher("browser", 24.Ho
     }
 }
 
-/// <summary>Can talk an authority into signing that its key is the shop's.</summary>
-/// <param name="trick">Whether it tells a log.</param>
+/// <summary>
+/// A thief who can persuade an authority to certify the thief's key as the shop's.
+/// </summary>
+/// <param name="trick">The trick decides whether the forgery is submitted to a log.</param>
 internal sealed class ThiefServer(Trick trick) : Party
 {
     private Journal<Promise> Promises => new(Disk);
@@ -239,7 +242,7 @@ internal sealed class ThiefServer(Trick trick) : Party
     }
 }
 
-/// <summary>Other sites have certificates, too: without them a tree never changes.</summary>
+/// <summary>Other sites that submit certificates, so that the tree keeps growing.</summary>
 internal sealed class OtherSites : Party
 {
     protected override void Start() => Spawn(async () =>

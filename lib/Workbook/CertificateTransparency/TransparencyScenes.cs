@@ -11,8 +11,8 @@ namespace Workbook.CertificateTransparency;
 public static class TransparencyScenes
 {
     /// <summary>The log is honest.</summary>
-    /// <param name="schedule">Decides the run; a seed is one.</param>
-    /// <param name="rules">The precautions.</param>
+    /// <param name="schedule">The seed or schedule of the run.</param>
+    /// <param name="rules">The rules in force. The default is all of them.</param>
     public static SceneRun Honest(Schedule schedule, TransparencyRules? rules = null) =>
         Play(schedule, rules, Trick.None);
 
@@ -41,13 +41,13 @@ public static class TransparencyScenes
     public static SceneRun TwoTrees(Schedule schedule, TransparencyRules? rules = null) =>
         Play(schedule, rules, Trick.TwoTrees);
 
-    /// <summary>The log shows the owner the tree of yesterday, for ever.</summary>
+    /// <summary>The log keeps showing the owner yesterday's tree.</summary>
     /// <inheritdoc cref="Honest"/>
     public static SceneRun Yesterday(Schedule schedule, TransparencyRules? rules = null) =>
         Play(schedule, rules, Trick.Yesterday);
 
     /// <summary>
-    /// The log shows the owner the tree of yesterday for ever, and signs it again each time.
+    /// The log keeps showing the owner yesterday's tree, with a new signature each time.
     /// </summary>
     /// <inheritdoc cref="Honest"/>
     public static SceneRun SignedAnew(Schedule schedule, TransparencyRules? rules = null) =>

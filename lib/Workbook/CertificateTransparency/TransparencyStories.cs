@@ -15,7 +15,7 @@ public sealed class SmallLog
     private readonly HashTree _tree = new();
 
     /// <summary>Creates a log with these entries.</summary>
-    /// <param name="entries">Up to 16 of them.</param>
+    /// <param name="entries">From 1 to 16 entries.</param>
     public SmallLog(params IReadOnlyList<string> entries)
     {
         if (entries.Count is < 1 or > Most)
@@ -28,7 +28,7 @@ public sealed class SmallLog
     public TreeDiagram Tree() => Draw("The log's Merkle tree", [], null);
 
     /// <summary>Draws the inclusion proof for an entry.</summary>
-    /// <param name="index">Its place, from 0.</param>
+    /// <param name="index">The entry's index, from 0.</param>
     /// <exception cref="ArgumentOutOfRangeException">There is no such entry.</exception>
     public TreeDiagram Path(int index)
     {
@@ -88,7 +88,7 @@ public sealed class SmallLog
         }
     }
 
-    /// <summary>How far apart the entries stand: seven fit the page.</summary>
+    /// <summary>The distance between two entries, chosen so that seven fit the page.</summary>
     private const double Spacing = 0.9;
 
     private static int Height(int count) => BitOperations.Log2((uint)Math.Max(1, count - 1)) + (count > 1 ? 1 : 0);
@@ -104,8 +104,8 @@ public sealed class SmallLog
 /// <summary>Figures that show what proofs cost and how long a forgery goes unnoticed.</summary>
 public static class TransparencyFigures
 {
-    /// <summary>How many hashes prove that an entry is in a log, at the most.</summary>
-    /// <param name="entries">How many entries the log has.</param>
+    /// <summary>The maximum number of hashes in an inclusion proof.</summary>
+    /// <param name="entries">The number of entries in the log.</param>
     public static int LongestPath(long entries) => entries <= 1 ? 0 : BitOperations.Log2((ulong)entries - 1) + 1;
 
     /// <summary>The size of an inclusion proof, for logs of three sizes.</summary>
@@ -117,8 +117,8 @@ public static class TransparencyFigures
         ("bytes", entries => LongestPath(entries) * TreeHash.Length));
 
     /// <summary>
-    /// How long a forgery goes unnoticed: the log must add it, and then the owner must check the
-    /// log.
+    /// The time for which a forgery goes unnoticed: the log must add it, and then the owner must
+    /// check the log.
     /// </summary>
     public static Table UntilNoticed()
     {
@@ -151,7 +151,7 @@ public static class TransparencyExercises
         if (path.SequenceEqual(right))
             return ExerciseResult.Right(
                 "With d4 you get the hash over d4 and d5, with d6 the right half, and with d0 to d3 the root.");
-        if (path.FirstOrDefault(one => one is "d5" or "d4-d5" or "d4-d6" or "d0-d6") is { } own)
+        if (path.FirstOrDefault(hash => hash is "d5" or "d4-d5" or "d4-d6" or "d0-d6") is { } own)
             return ExerciseResult.NotYet(
                 $"{own} has d5 below it: you work that out yourself, or it would prove nothing.");
         return path.Order().SequenceEqual(right.Order())

@@ -5,14 +5,14 @@ using static Workbook.Ethereum.EthereumGuarantees;
 
 namespace Workbook.Ethereum;
 
-/// <summary>Runs on three nodes that show what each precaution is for.</summary>
+/// <summary>Scenes on a few nodes that show why each rule is needed.</summary>
 public static class EthereumScenes
 {
     private const int Nodes = 3;
 
-    /// <summary>alice pays bob an ether. bob sends her signed bytes fifty times more.</summary>
-    /// <param name="schedule">Decides the run; a seed is one.</param>
-    /// <param name="rules">The precautions.</param>
+    /// <summary>alice pays bob one ether. bob sends her signed bytes fifty more times.</summary>
+    /// <param name="schedule">The seed or schedule of the run.</param>
+    /// <param name="rules">The rules in force. The default is all of them.</param>
     public static SceneRun RepeatedPayment(Schedule schedule, EthereumRules? rules = null) =>
         Play(new World(schedule, Nodes, rules), world =>
         {
@@ -26,7 +26,7 @@ public static class EthereumScenes
             world.RunFor(World.Interval * 10);
             ledger.Step("More blocks are mined.");
             var paid = world[world.Nodes[0]].Tree.Head.Chain.Sum(
-                block => block.Block.Transactions.Count(one => one.Hash == payment.Hash));
+                block => block.Block.Transactions.Count(mined => mined.Hash == payment.Hash));
             world.Run.Judge(Once, paid <= 1 ? null : $"alice signed once, but has paid {paid} times.");
         });
 
@@ -70,7 +70,9 @@ public static class EthereumScenes
             world.Run.Judge(Ends, world.Up.Any() ? null : "Every node is stuck in the loop, so no more blocks come.");
         });
 
-    /// <summary>mallory has 1,000 wei left, and lets all nodes work for millions of gas.</summary>
+    /// <summary>
+    /// mallory has only 1,000 wei left, but asks all nodes to do two million gas of work.
+    /// </summary>
     /// <inheritdoc cref="RepeatedPayment"/>
     public static SceneRun EmptyPurse(Schedule schedule, EthereumRules? rules = null) =>
         Play(new World(schedule, Nodes, rules), world =>
@@ -90,7 +92,7 @@ public static class EthereumScenes
         });
 
     /// <summary>
-    /// alice has 1,000 tokens, and sends 10. The gas is enough for one half of the transfer.
+    /// alice has 1,000 tokens, and sends 10. Her gas covers only the first half of the transfer.
     /// </summary>
     /// <inheritdoc cref="RepeatedPayment"/>
     public static SceneRun HalfTransfer(Schedule schedule, EthereumRules? rules = null) =>
@@ -115,8 +117,7 @@ public static class EthereumScenes
         });
 
     /// <summary>
-    /// The last node writes mallory a million ether into the state of its blocks, and signs for it
-    /// with their 32 bytes.
+    /// The last node publishes blocks whose state root gives mallory a million ether.
     /// </summary>
     /// <inheritdoc cref="RepeatedPayment"/>
     public static SceneRun LyingMiner(Schedule schedule, EthereumRules? rules = null)
@@ -151,10 +152,11 @@ public static class EthereumScenes
     }
 
     /// <summary>
-    /// alice has 10 ether in a bank. mallory brings 1, and takes it out while she is taking it out.
+    /// alice has 10 ether in a bank. mallory deposits 1, and withdraws it again while the first
+    /// withdrawal is still running.
     /// </summary>
-    /// <param name="schedule">Decides the run; a seed is one.</param>
-    /// <param name="isSafe">Whether the bank writes the balance down before it pays.</param>
+    /// <param name="schedule">The seed or schedule of the run.</param>
+    /// <param name="isSafe">Whether the bank sets the balance to 0 before it pays.</param>
     public static SceneRun Drain(Schedule schedule, bool isSafe) => Play(new World(schedule, Nodes), world =>
     {
         var bank = world.Alice.Deploy(isSafe ? Contracts.SafeBank : Contracts.Bank);
@@ -174,9 +176,13 @@ public static class EthereumScenes
             Solvent, left >= 10.Ethers() ? null : $"The bank owes alice 10 ether, but has {Ether.Text(left)}.");
     });
 
-    /// <summary>mallory plays for an ether whenever her program lets her.</summary>
-    /// <param name="schedule">Decides the run; a seed is one.</param>
-    /// <param name="isLater">Whether the number is that of a block after the bet.</param>
+    /// <summary>
+    /// mallory bets one ether at a time, and tries to predict the casino's random number.
+    /// </summary>
+    /// <param name="schedule">The seed or schedule of the run.</param>
+    /// <param name="isLater">
+    /// Whether the casino takes its number from a block after the bet.
+    /// </param>
     public static SceneRun Casino(Schedule schedule, bool isLater) => Play(new World(schedule, Nodes), world =>
     {
         var casino = world.Alice.Deploy(isLater ? Contracts.LaterCasino : Contracts.Casino, pay: 0);
@@ -199,10 +205,13 @@ public static class EthereumScenes
     });
 
     /// <summary>
-    /// alice asks for the name "gold". mallory reads what waits, and pays more for gas.
+    /// alice asks for the name "gold". mallory copies the waiting request, and offers a higher gas
+    /// price.
     /// </summary>
-    /// <param name="schedule">Decides the run; a seed is one.</param>
-    /// <param name="isCommitted">Whether a name is asked for by a hash first.</param>
+    /// <param name="schedule">The seed or schedule of the run.</param>
+    /// <param name="isCommitted">
+    /// Whether a user must commit to a hash before asking for a name.
+    /// </param>
     public static SceneRun FrontRunning(Schedule schedule, bool isCommitted) =>
         Play(new World(schedule, Nodes), world =>
         {
@@ -226,7 +235,7 @@ public static class EthereumScenes
 
     private static string Verdict(bool isAccepted) => isAccepted ? "accepts" : "refuses";
 
-    /// <summary>A node may refuse it; that is what the precaution is for.</summary>
+    /// <summary>Submits a transaction, and returns whether the node accepted it.</summary>
     private static bool Try(World world, Transaction transaction, NodeId? node = null)
     {
         try

@@ -25,7 +25,7 @@ public static class EthereumStories
     /// bob bets one ether again and again, while mallory plays through a program that looks at the
     /// number first.
     /// </summary>
-    /// <param name="rounds">How many blocks each of them tries.</param>
+    /// <param name="rounds">The number of rounds that each of them plays.</param>
     public static Figure Casino(int rounds = 60)
     {
         var world = new World(nodes: 1);
@@ -52,7 +52,7 @@ public static class EthereumStories
     }
 
     /// <summary>bob borrows 50 ether from a stranger within a single transaction.</summary>
-    /// <param name="returns">Whether he gives them back.</param>
+    /// <param name="returns">Whether bob repays the loan.</param>
     public static CallTree FlashLoan(bool returns)
     {
         var world = new World(nodes: 1);
@@ -69,7 +69,7 @@ public static class EthereumStories
     /// <summary>
     /// A contract writes 1 to its storage, and then calls a contract that runs out of gas.
     /// </summary>
-    /// <param name="catches">Whether it goes on when the call has failed.</param>
+    /// <param name="catches">Whether the caller continues after the call fails.</param>
     public static CallTree CalleeFails(bool catches)
     {
         var world = new World(nodes: 1);
@@ -156,7 +156,7 @@ public static class EthereumStories
     }
 
     /// <summary>
-    /// mallory's program plays only when it will win; until she has played so many times.
+    /// mallory's contract tries this many rounds, and bets only when it will win.
     /// </summary>
     internal static (int Won, int Lost) Cheat(World world, DeployedContract casino, int rounds)
     {
@@ -173,7 +173,9 @@ public static class EthereumStories
         return (won, lost);
     }
 
-    /// <summary>mallory plays where the number comes later: there is nothing to look at.</summary>
+    /// <summary>
+    /// mallory plays at a casino that draws its number after the bet, so she can't predict it.
+    /// </summary>
     internal static (int Won, int Lost) PlayLater(World world, DeployedContract casino, int rounds)
     {
         var (won, lost) = (0, 0);
@@ -190,7 +192,9 @@ public static class EthereumStories
         return (won, lost);
     }
 
-    /// <summary>The calls of a transaction, and what is so when it is in a block.</summary>
+    /// <summary>
+    /// Sends a transaction, and returns its call tree with a caption that describes the outcome.
+    /// </summary>
     private static CallTree Told(World world, Transaction transaction, Func<string> then)
     {
         var tree = world.Calls(transaction);

@@ -8,13 +8,19 @@ namespace Workbook.Ethereum;
 /// Fast blocks favour big miners, and paying for stale blocks reduces that advantage (white paper,
 /// "Modified GHOST").
 /// </summary>
-/// <param name="Delay">How long a block takes to all others, in seconds.</param>
+/// <param name="Delay">The time for a block to reach all other miners, in seconds.</param>
 /// <param name="Stale">The share of blocks that are not in the chain.</param>
-/// <param name="StaleOfLarge">The same of the large miner's.</param>
-/// <param name="StaleOfSmall">The same of the small ones'.</param>
-/// <param name="Advantage">How much more the large one gets for the same work than the others, when
-/// only the chain's blocks are paid: 0.24 is 24 %.</param>
-/// <param name="AdvantageWithUncles">The same when uncles are paid, too.</param>
+/// <param name="StaleOfLarge">
+/// The share of the large miner's blocks that are not in the chain.
+/// </param>
+/// <param name="StaleOfSmall">
+/// The share of the small miners' blocks that are not in the chain.
+/// </param>
+/// <param name="Advantage">
+/// The large miner's extra reward for the same work, when only blocks in the chain are paid: 0.24
+/// means 24 %.
+/// </param>
+/// <param name="AdvantageWithUncles">The extra reward when uncles are paid, too.</param>
 public sealed record UncleRewards(
     double Delay, double Stale, double StaleOfLarge, double StaleOfSmall, double Advantage, double AdvantageWithUncles)
 {
@@ -22,11 +28,12 @@ public sealed record UncleRewards(
     private const double LargeShare = 0.3;
 
     /// <summary>
-    /// One miner with 30 % of all work, and seven with 10 %, at an interval of 12 s.
+    /// Simulates one miner with 30 % of the hash power and seven with 10 % each, with one block
+    /// every 12 s.
     /// </summary>
-    /// <param name="delay">How long a block takes to all others, in seconds.</param>
-    /// <param name="blocks">How many are found.</param>
-    /// <param name="seed">Decides the run.</param>
+    /// <param name="delay">The time for a block to reach all other miners, in seconds.</param>
+    /// <param name="blocks">The number of blocks to mine.</param>
+    /// <param name="seed">The seed of the run.</param>
     public static UncleRewards Run(double delay, int blocks = 60_000, ulong seed = 1)
     {
         var (dice, found, time) = (new Rng(seed), new List<Found>(blocks) { new(0, -1, null) }, 0.0);
@@ -55,7 +62,7 @@ public sealed record UncleRewards(
     }
 
     /// <summary>Plots a big miner's advantage against the network's delay.</summary>
-    /// <param name="delays">In seconds.</param>
+    /// <param name="delays">The delays, in seconds.</param>
     public static Figure Draw(params IReadOnlyList<double> delays)
     {
         var runs = delays.Select(delay => Run(delay, 20_000)).ToList();
@@ -73,7 +80,9 @@ public sealed record UncleRewards(
             $"At a delay of 6 s, a big miner earns {run.AdvantageWithUncles:P0} extra; without {run.Advantage:P0}.");
     }
 
-    /// <summary>The highest block that a miner knows; of two the one that it knew first.</summary>
+    /// <summary>
+    /// The highest block that a miner knows. In a tie, the one that it saw first.
+    /// </summary>
     private static Found Best(List<Found> found, int miner, double time, double delay)
     {
         var best = found[0];
@@ -84,7 +93,7 @@ public sealed record UncleRewards(
             if (seen <= time && (block.Height > best.Height || (block.Height == best.Height && seen < Seen(best))))
                 best = block;
 
-            // Everybody knows what is so old, and all that came before it is lower.
+            // Every miner knows a block this old, and no earlier block can be higher than the best.
             if (block.Time + delay <= time && block.Height < best.Height - 1) break;
         }
 
@@ -94,8 +103,8 @@ public sealed record UncleRewards(
     }
 
     /// <summary>
-    /// Each block of the chain names up to two stale ones that its miner knows: 1/32 for it, and
-    /// for them the less the older they are.
+    /// Each block of the chain includes up to two stale blocks that its miner knows. The miner gets
+    /// 1/32 per uncle, and the uncle's miner gets less the older the uncle is.
     /// </summary>
     private static void Pay(List<Found> found, HashSet<Found> chain, double delay, double[] rewards)
     {

@@ -4,8 +4,8 @@ using Workbook.Parts.Keys;
 namespace Workbook.Ethereum;
 
 /// <summary>A contract that is on the chain.</summary>
-/// <param name="Contract">What it was made of.</param>
-/// <param name="Address">Where it is.</param>
+/// <param name="Contract">The contract that was deployed.</param>
+/// <param name="Address">Its address on the chain.</param>
 [TypeFormatterSource]
 public sealed record DeployedContract(Contract Contract, Address Address) : IHasAddress, IDisplay
 {
@@ -19,13 +19,13 @@ public sealed record DeployedContract(Contract Contract, Address Address) : IHas
 }
 
 /// <summary>
-/// Somebody with a key, who signs transactions and hands them to a node. Amounts are in wei;
-/// <see cref="Ether"/> helps.
+/// A user with a key, who signs transactions and submits them to a node. Amounts are in wei; see
+/// <see cref="Ether"/>.
 /// </summary>
 [TypeFormatterSource]
 public sealed class Wallet : IHasAddress, IDisplay
 {
-    /// <summary>How much gas a call may use where nothing is said.</summary>
+    /// <summary>The default gas limit of a call.</summary>
     public const ulong UsualGas = 1_000_000;
 
     private readonly World _world;
@@ -33,23 +33,25 @@ public sealed class Wallet : IHasAddress, IDisplay
     internal Wallet(World world, string name, PrivateKey key) =>
         (_world, Name, Key, Address) = (world, name, key, Address.Of(key.PublicKey));
 
-    /// <summary>What the notebook calls them.</summary>
+    /// <summary>The user's name in the notebook.</summary>
     public string Name { get; }
 
     /// <summary>The user's address, which is all that the chain knows about them.</summary>
     public Address Address { get; }
 
-    /// <summary>What they pay for each gas, in wei. Whoever pays more comes first.</summary>
+    /// <summary>
+    /// The price that the user offers per gas, in wei. Miners run higher offers first.
+    /// </summary>
     public UInt256 GasPrice { get; set; } = 10_000_000_000;
 
-    /// <summary>How much they have, in wei.</summary>
+    /// <summary>The user's balance, in wei.</summary>
     public UInt256 Balance => _world.State.BalanceOf(Address);
 
     internal PrivateKey Key { get; }
 
     /// <summary>Puts a contract on the chain, and waits until it is there.</summary>
     /// <param name="contract">The contract.</param>
-    /// <param name="pay">What it has in the beginning.</param>
+    /// <param name="pay">The contract's initial balance, in wei.</param>
     public DeployedContract Deploy(Contract contract, UInt256 pay = default)
     {
         ArgumentNullException.ThrowIfNull(contract);
@@ -66,11 +68,13 @@ public sealed class Wallet : IHasAddress, IDisplay
     /// <param name="function">The function's name.</param>
     /// <param name="first">Its first argument: a text, a number, or somebody with an
     /// address.</param>
-    /// <param name="second">Its second one.</param>
-    /// <param name="third">Its third one.</param>
-    /// <param name="pay">What is sent along, in wei.</param>
-    /// <param name="gasLimit">How much gas it may use.</param>
-    /// <exception cref="EthereumException">No node takes it; the message says why.</exception>
+    /// <param name="second">Its second argument.</param>
+    /// <param name="third">Its third argument.</param>
+    /// <param name="pay">The amount to send with the call, in wei.</param>
+    /// <param name="gasLimit">The maximum gas that the call may use.</param>
+    /// <exception cref="EthereumException">
+    /// The node refuses the transaction. The message says why.
+    /// </exception>
     public Receipt Call(
         DeployedContract contract,
         string function,
@@ -81,10 +85,11 @@ public sealed class Wallet : IHasAddress, IDisplay
         ulong gasLimit = UsualGas) => _world.Send(Prepare(contract, function, first, second, third, pay, gasLimit));
 
     /// <summary>Pays somebody.</summary>
-    /// <param name="to">Who gets it.</param>
-    /// <param name="amount">How much, in wei.</param>
-    /// <param name="gasLimit">How much gas it may use: a contract can have a program for that,
-    /// too.</param>
+    /// <param name="to">The receiver.</param>
+    /// <param name="amount">The amount, in wei.</param>
+    /// <param name="gasLimit">
+    /// The maximum gas. A payment to a contract runs that contract's program.
+    /// </param>
     public Receipt Pay(IHasAddress to, UInt256 amount, ulong gasLimit = UsualGas)
     {
         ArgumentNullException.ThrowIfNull(to);
@@ -107,11 +112,11 @@ public sealed class Wallet : IHasAddress, IDisplay
             contract.Address, contract.Contract.Input(function, [.. arguments.OfType<object>()]), pay, gasLimit);
     }
 
-    /// <summary>Any transaction with the next nonce, signed and not sent yet.</summary>
+    /// <summary>Signs a transaction with the next nonce, but does not send it.</summary>
     public Transaction Sign(Address? to, byte[] data, UInt256 pay = default, ulong gasLimit = UsualGas) =>
         Sign(to, data, pay, null, gasLimit);
 
-    /// <summary>The same with the next nonce that a certain node would take.</summary>
+    /// <summary>Signs a transaction with the next nonce that the given node would accept.</summary>
     internal Transaction Sign(Address? to, byte[] data, UInt256 pay, EthereumNode? node, ulong gasLimit = UsualGas) =>
         new Transaction
         {
@@ -135,7 +140,7 @@ public static class Ether
 {
     private static readonly UInt256 One = 1_000_000_000_000_000_000;
 
-    /// <summary>So many ether in wei, of which one has 10¹⁸.</summary>
+    /// <summary>Converts ether to wei. One ether is 10¹⁸ wei.</summary>
     public static UInt256 Ethers(this int count) => One * count;
 
     /// <inheritdoc cref="Ethers(int)"/>

@@ -3,14 +3,14 @@ using static Workbook.Ethereum.EthereumGuarantees;
 
 namespace Workbook.Ethereum;
 
-/// <summary>What people can ask of their nodes while the network runs.</summary>
+/// <summary>The operations that users can start at their nodes while the network runs.</summary>
 public sealed partial class World
 {
     private readonly List<Transaction> _paid = [];
 
     /// <summary>
-    /// In the end all nodes have the same chain, and no payment is lost that once stood in a block:
-    /// one whose block was left waits for the next. Nor were two requests answered by one payment.
+    /// Ends the faults, and checks that all nodes reach the same chain, that every payment that was
+    /// once mined is in a block or a pool, and that no payment answered two requests.
     /// </summary>
     public override World EndInPeace()
     {
@@ -47,7 +47,9 @@ public sealed partial class World
             Task.FromResult(Ether.Text(((EthereumNode)process).State.BalanceOf(payer.Address)))) { IsRead = true },
     ];
 
-    /// <summary>Signs anew when another transaction of the same wallet was faster.</summary>
+    /// <summary>
+    /// Pays one ether, and signs again if another transaction has used the nonce first.
+    /// </summary>
     private async Task<string> Pay(EthereumNode node, Wallet payer, Wallet payee)
     {
         while (true)

@@ -25,14 +25,17 @@ public sealed partial class World : Cluster<World>
     private readonly List<NodeId> _nodes;
 
     /// <summary>Boots nodes n1, n2…, at virtual time 0.</summary>
-    /// <param name="seed">Decides the run; 1 when left out.</param>
-    /// <param name="nodes">How many nodes there are, 1 or more.</param>
-    /// <param name="rules">The precautions.</param>
-    /// <param name="network">How messages travel; 100 to 500 ms each when left out.</param>
-    /// <param name="chainOf">Which chain a node follows: after a split there are two. All follow 1
-    /// when left out.</param>
-    /// <param name="lie">What the last node does to the state of its own blocks; nothing when left
-    /// out.</param>
+    /// <param name="seed">The seed or schedule of the run. The default is seed 1.</param>
+    /// <param name="nodes">The number of nodes, 1 or more.</param>
+    /// <param name="rules">The rules in force. The default is all of them.</param>
+    /// <param name="network">The network. By default, a message takes 100 to 500 ms.</param>
+    /// <param name="chainOf">
+    /// Maps a node's number to the chain that it follows after a split. By default, all follow
+    /// chain 1.
+    /// </param>
+    /// <param name="lie">
+    /// A change that the last node makes to the state of its own blocks. By default, it is honest.
+    /// </param>
     public World(
         Schedule? seed = null,
         int nodes = 8,
@@ -85,7 +88,7 @@ public sealed partial class World : Cluster<World>
             .SelectMany(place => OperationsOf(place.First, place.Second.Item1, place.Second.Item2))];
     }
 
-    /// <summary>How long a block takes, on average.</summary>
+    /// <summary>The mean time between blocks.</summary>
     public static TimeSpan Interval { get; } = TimeSpan.FromSeconds(12);
 
     /// <summary>A user who starts with 1,000 ether. Her key is 32 bytes of 01.</summary>
@@ -145,7 +148,7 @@ public sealed partial class World : Cluster<World>
         return steps.ToReplay($"{contract.Contract.Name}.{function}");
     }
 
-    /// <summary>Who would call whom: the tree of calls of a transaction. Nothing is sent.</summary>
+    /// <summary>Shows the tree of calls that a transaction would make. Nothing is sent.</summary>
     public CallTree Calls(Transaction transaction)
     {
         var tree = new CallTree(this);
@@ -163,21 +166,21 @@ public sealed partial class World : Cluster<World>
     }
 
     /// <summary>Hands a transaction to a node, as any wallet does.</summary>
-    /// <exception cref="EthereumException">The node does not take it.</exception>
+    /// <exception cref="EthereumException">The node refuses the transaction.</exception>
     public World Submit(Transaction transaction, NodeId? node = null)
     {
         ArgumentNullException.ThrowIfNull(transaction);
         string? refusal = null;
-        Tell<EthereumNode>(node ?? _nodes[0], one => refusal = one.Submit(transaction));
+        Tell<EthereumNode>(node ?? _nodes[0], receiver => refusal = receiver.Submit(transaction));
         return refusal is null ? this : throw new EthereumException($"The node does not take it: {refusal}.");
     }
 
     /// <summary>
-    /// What became of a transaction; null while it is in no block of the first node's chain.
+    /// A transaction's receipt, or null if the transaction is not in the first node's chain.
     /// </summary>
     public Receipt? ReceiptOf(Transaction transaction) => ReceiptOf(transaction.Hash, _nodes[0]);
 
-    /// <summary>Lets the run go on until all nodes have so many blocks more.</summary>
+    /// <summary>Runs until all nodes have this many more blocks.</summary>
     public World Blocks(int count)
     {
         var height = this[_nodes[0]].Height + (ulong)count;
@@ -185,7 +188,7 @@ public sealed partial class World : Cluster<World>
             : throw new TimeoutException("The blocks do not come: is a node down, or the network cut?");
     }
 
-    /// <summary>The nodes, by their last block and its 32 bytes.</summary>
+    /// <summary>The nodes, grouped by their height and state root.</summary>
     public override string ToString() =>
         string.Join("\n", Up.GroupBy(node => (this[node].Height, this[node].State.Root))
             .Select(group => $"{string.Join(", ", group)}: block {group.Key.Height}, state {Hex(group.Key.Root)}"));
@@ -203,12 +206,12 @@ public sealed partial class World : Cluster<World>
     }
 
     /// <summary>
-    /// The first nonce that a node, the first when left out, has not seen of a sender.
+    /// A sender's next unused nonce according to a node, by default the first node.
     /// </summary>
     internal ulong NextNonce(Address address, EthereumNode? node = null) =>
         Math.Max(
             (node ??= this[_nodes[0]]).State.NonceOf(address),
-            node.Pool.Where(one => one.Sender() == address).Select(one => one.Nonce + 1).DefaultIfEmpty().Max());
+            node.Pool.Where(pooled => pooled.Sender() == address).Select(pooled => pooled.Nonce + 1).DefaultIfEmpty().Max());
 
     internal Receipt Send(Transaction transaction)
     {
@@ -216,7 +219,7 @@ public sealed partial class World : Cluster<World>
         return Await(transaction);
     }
 
-    /// <summary>Lets the run go on until a transaction stands in the chain of all nodes.</summary>
+    /// <summary>Runs until a transaction is in the chain of every node that is up.</summary>
     internal Receipt Await(Transaction transaction)
     {
         var hash = transaction.Hash;
@@ -260,15 +263,15 @@ public sealed partial class World : Cluster<World>
 }
 
 /// <summary>
-/// Some nodes of the state's tree, which prove an account to whoever knows the root.
+/// A Merkle proof: the trie nodes that prove an account to anybody who knows the state root.
 /// </summary>
 /// <param name="Address">The account.</param>
-/// <param name="Nodes">The nodes, from the root on.</param>
+/// <param name="Nodes">The nodes, starting with the root.</param>
 public sealed record AccountProof(Address Address, IReadOnlyList<byte[]> Nodes)
 {
     /// <summary>Checks the proof against a state root, and returns the balance as text.</summary>
-    /// <param name="stateRoot">The 32 bytes that all nodes agree on, in hexadecimal.</param>
-    /// <exception cref="FormatException">The proof is not of this state.</exception>
+    /// <param name="stateRoot">The state root that all nodes agree on, in hexadecimal.</param>
+    /// <exception cref="FormatException">The proof does not match this state root.</exception>
     public string Verify(string stateRoot)
     {
         ArgumentNullException.ThrowIfNull(stateRoot);

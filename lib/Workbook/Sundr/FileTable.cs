@@ -1,23 +1,22 @@
 namespace Workbook.Sundr;
 
 /// <summary>
-/// A table of names in blocks that never change, each named by its hash (§3.3.1, Figure 2). One
-/// hash stands for the whole of it. A change makes new blocks only on the way from that name up to
-/// the root; all others are shared with the table as it was.
+/// A table of names, stored as a tree of immutable blocks that are addressed by their hashes
+/// (§3.3.1, Figure 2). The root's hash identifies the whole table. A change creates new blocks only
+/// on the path from the name to the root, and shares all others with the old table.
 /// </summary>
 internal static class FileTable
 {
     /// <summary>
-    /// So many names stand in one block; with more it becomes sixteen, by the first digit of the
-    /// names' hashes, and so on.
+    /// The maximum number of names per block. A fuller block splits into sixteen, by the next
+    /// hexadecimal digit of each name's hash.
     /// </summary>
     private const int Most = 8;
 
     private const string Pages = "pages";
 
     /// <summary>
-    /// What stands beside a name; null when it is not there. The root is null when the table is
-    /// empty.
+    /// Returns a name's value, or null if the name is missing. An empty table has a null root.
     /// </summary>
     public static async Task<string?> Find(Func<string, Task<string>> read, string? root, string name)
     {
@@ -33,15 +32,15 @@ internal static class FileTable
     }
 
     /// <summary>
-    /// The hash of the same table with something else beside that name. New blocks are added to
-    /// those that were made before.
+    /// Sets a name's value, and returns the new root's hash. Adds the new blocks to
+    /// <paramref name="made"/>.
     /// </summary>
     public static async Task<string> Set(
         Func<string, Task<string>> read, List<string> made, string? root, string name, string value, int digit = 0)
     {
         var lines = root is null
             ? []
-            : (made.Find(one => SundrKeys.HashOf(one) == root) ?? await read(root)).Split('\n');
+            : (made.Find(block => SundrKeys.HashOf(block) == root) ?? await read(root)).Split('\n');
         if (lines is not [Pages, ..])
         {
             string[] names = [.. lines.Where(line => line.Split(' ')[0] != name)

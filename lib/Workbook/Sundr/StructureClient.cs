@@ -1,9 +1,9 @@
 namespace Workbook.Sundr;
 
 /// <summary>
-/// A user of the two later designs (§3.3, §3.4): it declares what it will do, is shown what others
-/// have signed and declared, and signs all of that. It goes on working before its signature has
-/// arrived.
+/// The client of the two later designs (§3.3, §3.4). It declares an operation, receives the
+/// structures that others have signed or declared, and signs a summary of them. An operation
+/// returns before its signature has reached the server.
 /// </summary>
 internal sealed class StructureClient(SundrWorld world) : SundrClient(world)
 {
@@ -14,7 +14,8 @@ internal sealed class StructureClient(SundrWorld world) : SundrClient(world)
     /// <inheritdoc/>
     protected override void Start()
     {
-        // Whoever was interrupted ends what it has declared: others wait for it.
+        // After a crash, the client finishes its declared operation, because others may wait for
+        // it.
         base.Start();
         var notes = Notes.Read();
         _last = notes.OfType<Commit>().LastOrDefault()?.Structure;
@@ -48,7 +49,7 @@ internal sealed class StructureClient(SundrWorld world) : SundrClient(world)
         return change is null ? await Find(path, owner, shown) : null;
     }
 
-    /// <summary>Says what it will do, and is shown what others have done.</summary>
+    /// <summary>Declares an operation, and checks the server's reply.</summary>
     private async Task<Shown> Declare(UpdateCertificate certificate)
     {
         var shown = await Ask<Shown>(SundrWorld.Server, new Update(certificate));
@@ -56,7 +57,7 @@ internal sealed class StructureClient(SundrWorld world) : SundrClient(world)
         return shown;
     }
 
-    /// <summary>Only its next operation waits for this.</summary>
+    /// <summary>Signs in the background. Only the client's next operation waits for it.</summary>
     private void BeginToSign(Func<Task> sign)
     {
         _signing = Begin();
@@ -75,7 +76,9 @@ internal sealed class StructureClient(SundrWorld world) : SundrClient(world)
         }
     }
 
-    /// <summary>Puts the change into the tables, signs, and tells the server.</summary>
+    /// <summary>
+    /// Applies the change to the tables, signs the new structure, and commits it.
+    /// </summary>
     private async Task Sign(UpdateCertificate certificate, Shown shown)
     {
         var tables = await Changed(certificate, shown);
@@ -84,7 +87,9 @@ internal sealed class StructureClient(SundrWorld world) : SundrClient(world)
         await Ask<Done>(SundrWorld.Server, new Commit(_last));
     }
 
-    /// <summary>§3.3.2 and §3.4.2: all that must fit before anything is signed.</summary>
+    /// <summary>
+    /// The checks that must pass before the client signs anything (§3.3.2, §3.4.2).
+    /// </summary>
     private void Check(Shown shown, VersionStructure? next)
     {
         var (rules, keys) = (World.Rules, World.Keys);
@@ -95,11 +100,11 @@ internal sealed class StructureClient(SundrWorld world) : SundrClient(world)
             if (who != structure.User) CheckMember(structure.User, who);
         }
 
-        foreach (var one in shown.Pending)
+        foreach (var declared in shown.Pending)
         {
-            if (!keys.IsSigned(one.Certificate))
-                throw new LieException($"{one.Certificate.User} has not declared this");
-            if (one.Certificate.Group is { } group) CheckMember(one.Certificate.User, group);
+            if (!keys.IsSigned(declared.Certificate))
+                throw new LieException($"{declared.Certificate.User} has not declared this");
+            if (declared.Certificate.Group is { } group) CheckMember(declared.Certificate.User, group);
         }
 
         if (rules.RememberOwnLast
@@ -113,7 +118,7 @@ internal sealed class StructureClient(SundrWorld world) : SundrClient(world)
         {
             CheckOrder([
                 .. shown.Latest.Values,
-                .. shown.Pending.Select(one => one.Expected),
+                .. shown.Pending.Select(declared => declared.Expected),
                 .. next is null ? [] : new[] { next },
             ]);
             CheckGroups(shown);
@@ -130,21 +135,21 @@ internal sealed class StructureClient(SundrWorld world) : SundrClient(world)
 
     private static void CheckOrder(IReadOnlyList<VersionStructure> all)
     {
-        for (var one = 0; one < all.Count; one++)
+        for (var later = 0; later < all.Count; later++)
         {
-            for (var other = 0; other < one; other++)
+            for (var earlier = 0; earlier < later; earlier++)
             {
-                if (all[one].Vector.IsComparableTo(all[other].Vector)) continue;
+                if (all[later].Vector.IsComparableTo(all[earlier].Vector)) continue;
                 throw new LieException(
-                    $"{all[other].User}'s {all[other].Vector} and {all[one].User}'s {all[one].Vector} conflict");
+                    $"{all[earlier].User}'s {all[earlier].Vector} and {all[later].User}'s {all[later].Vector} conflict");
             }
         }
     }
 
     /// <summary>
-    /// Ours: each change of a group's directory that somebody has seen is in the newest one, or is
-    /// still to be signed. The paper compares vectors only, and one change can then take another
-    /// one's number.
+    /// Our addition: every change to a group's directory that somebody has seen is either in the
+    /// newest directory or still pending. The paper compares only vectors, which lets one change
+    /// take another change's number.
     /// </summary>
     private void CheckGroups(Shown shown)
     {
@@ -152,31 +157,31 @@ internal sealed class StructureClient(SundrWorld world) : SundrClient(world)
         {
             var signed = shown.Latest.GetValueOrDefault(group)?.Vector[group] ?? 0;
             var open = shown.Pending.Where(
-                one => one.Certificate.Group == group && !SundrState.IsContained(one, shown.Latest)).ToList();
-            foreach (var one in shown.Latest.Values)
+                declared => declared.Certificate.Group == group && !SundrState.IsContained(declared, shown.Latest)).ToList();
+            foreach (var structure in shown.Latest.Values)
             {
                 var known = signed
-                    + open.Count(other => other.Certificate.Number <= one.Vector[other.Certificate.User]);
-                if (one.Vector[group] > known)
-                    throw new LieException($"{one.User} has seen more changes in {group} than there are");
+                    + open.Count(other => other.Certificate.Number <= structure.Vector[other.Certificate.User]);
+                if (structure.Vector[group] > known)
+                    throw new LieException($"{structure.User} has seen more changes in {group} than there are");
             }
         }
     }
 
     /// <summary>
-    /// What somebody had begun when others signed must have been ended in the way that they were
-    /// told.
+    /// Checks that each operation that a structure names as pending has the outcome that the
+    /// structure's signer expected.
     /// </summary>
     private static void CheckNamed(Shown shown)
     {
         foreach (var (structure, named) in shown.Latest.Values.SelectMany(
-            one => one.Pending.Select(named => (one, named))))
+            latest => latest.Pending.Select(named => (latest, named))))
         {
             var signed = shown.Latest.GetValueOrDefault(named.User);
             var ended = signed?.Vector[named.User] ?? 0;
             var expected = ended == named.Number ? signed!.Unsigned
                 : ended == named.Number - 1
-                    ? shown.Pending.FirstOrDefault(one => one.Certificate.User == named.User)?.Expected : null;
+                    ? shown.Pending.FirstOrDefault(declared => declared.Certificate.User == named.User)?.Expected : null;
             if (ended <= named.Number && (expected is null || SundrKeys.HashOf(expected.Text) != named.Hash))
                 throw new LieException($"{structure.User} was told that {named.User} had seen something else");
         }
@@ -184,21 +189,22 @@ internal sealed class StructureClient(SundrWorld world) : SundrClient(world)
 
     private async Task<string?> Find(string path, string owner, Shown shown)
     {
-        var open = shown.Pending.Where(one => one.Certificate.Change?.Path == path).ToList();
+        var open = shown.Pending.Where(declared => declared.Certificate.Change?.Path == path).ToList();
 
-        // Who has written a group's file last? The group's table knows, and what is declared and
-        // not yet in it comes after that.
+        // The group's table names the file's last writer, unless a later write is still pending.
         var last = !World.Members.ContainsKey(owner) ? owner
-            : open.FindLast(one => !SundrState.IsContained(one, shown.Latest))?.Certificate.User
+            : open.FindLast(declared => !SundrState.IsContained(declared, shown.Latest))?.Certificate.User
                 ?? await FileTable.Find(Text, TableOf(shown, owner, owner), path);
         if (last is null) return null;
-        if (open.Find(one => one.Certificate.User == last) is { } pending) return await Text(await Signed(pending));
+        if (open.Find(declared => declared.Certificate.User == last) is { } pending) return await Text(await Signed(pending));
         return await FileTable.Find(Text, TableOf(shown, last, last), path) is { } contents
             ? await Text(contents)
             : null;
     }
 
-    /// <summary>Waits until somebody has signed what it has declared.</summary>
+    /// <summary>
+    /// Waits until a declared write is signed, and returns the hash of its contents.
+    /// </summary>
     private async Task<string> Signed(Declared open)
     {
         if (World.Rules.WaitForPendingWrites)
@@ -224,13 +230,13 @@ internal sealed class StructureClient(SundrWorld world) : SundrClient(world)
         if (own is not null) tables[Self.Name] = own;
         if (certificate.Group is { } group)
         {
-            // Others may be changing the same directory: what they have declared goes in first
-            // (Figure 6).
+            // Others may be changing the same directory. Their declared changes go in first (Figure
+            // 6).
             var table = TableOf(shown, group, group);
-            foreach (var one in shown.Pending.Where(
-                one => one.Certificate.Group == group && !SundrState.IsContained(one, shown.Latest)))
+            foreach (var declared in shown.Pending.Where(
+                declared => declared.Certificate.Group == group && !SundrState.IsContained(declared, shown.Latest)))
             {
-                table = await FileTable.Set(Text, made, table, one.Certificate.Change!.Path, one.Certificate.User);
+                table = await FileTable.Set(Text, made, table, declared.Certificate.Change!.Path, declared.Certificate.User);
             }
 
             tables[group] = await FileTable.Set(Text, made, table, certificate.Change!.Path, Self.Name);
@@ -247,7 +253,8 @@ internal sealed class StructureClient(SundrWorld world) : SundrClient(world)
     }
 
     /// <summary>
-    /// The text with that hash: whoever has the right hash cannot be given another one.
+    /// Fetches the block with this hash. The store can't substitute another block, because the
+    /// client checks the hash.
     /// </summary>
     private async Task<string> Text(string hash)
     {

@@ -5,14 +5,14 @@ using Workbook.Sim;
 
 namespace Workbook.Sundr;
 
-/// <summary>What no honest server would have shown.</summary>
+/// <summary>The server has sent a reply that no honest server would send.</summary>
 internal sealed class LieException(string what) : Exception(what);
 
-/// <summary>Whom users talk to, and what they know of each other.</summary>
+/// <summary>The configuration that all clients share.</summary>
 /// <param name="Keys">Everybody's keys.</param>
-/// <param name="Members">Who may change which group's files.</param>
-/// <param name="Rules">The precautions.</param>
-/// <param name="Recorder">Writes down what users experience.</param>
+/// <param name="Members">The members of each group, who may change its files.</param>
+/// <param name="Rules">The rules in force.</param>
+/// <param name="Recorder">Records the users' operations and their results.</param>
 internal sealed record SundrWorld(
     SundrKeys Keys,
     IReadOnlyDictionary<string, IReadOnlyList<string>> Members,
@@ -25,7 +25,7 @@ internal sealed record SundrWorld(
     /// <summary>The block store.</summary>
     public static readonly NodeId Store = "store";
 
-    /// <summary>When a question is asked again.</summary>
+    /// <summary>The timeout after which a client retries a request.</summary>
     public static readonly TimeSpan AskAgainAfter = 1.Seconds();
 }
 
@@ -42,10 +42,12 @@ public abstract class SundrClient : ScriptedProcess<SundrClient>
 
     private protected SundrClient(SundrWorld world) => World = world;
 
-    /// <summary>The lie that it has found, in a sentence; null as long as there is none.</summary>
+    /// <summary>
+    /// The lie that the client has detected, in one sentence, or null if there is none.
+    /// </summary>
     public string? Found { get; private set; }
 
-    /// <summary>Whether it waits for something.</summary>
+    /// <summary>Whether an operation is in progress.</summary>
     public bool IsBusy { get; private set; }
 
     /// <summary>A text that nobody has written before: <c>A.3</c></summary>
@@ -53,10 +55,13 @@ public abstract class SundrClient : ScriptedProcess<SundrClient>
 
     private protected SundrWorld World { get; }
 
-    /// <summary>What must outlast a crash (§2), or it says what it has said already.</summary>
+    /// <summary>
+    /// The records that must survive a crash (§2). Without them, the client would sign two
+    /// operations with the same number.
+    /// </summary>
     private protected Journal<Message> Notes => new(Disk, "last");
 
-    /// <summary>The number of its last operation.</summary>
+    /// <summary>The number of the client's last operation.</summary>
     private protected int Number { get; set; }
 
     /// <summary>
@@ -66,8 +71,8 @@ public abstract class SundrClient : ScriptedProcess<SundrClient>
     /// <param name="path">The file: <c>A/login.c</c>.</param>
     public Task<string?> Read(string path) => Do(path, null);
 
-    /// <summary>Writes a file of its own, or of a group that it is in.</summary>
-    /// <exception cref="ArgumentException">It is somebody else's.</exception>
+    /// <summary>Writes a file that belongs to the user, or to one of the user's groups.</summary>
+    /// <exception cref="ArgumentException">The file belongs to somebody else.</exception>
     public Task Write(string path, string text) => Do(path, text);
 
     /// <inheritdoc/>
@@ -76,7 +81,7 @@ public abstract class SundrClient : ScriptedProcess<SundrClient>
         if (Disk.Read(LieFile) is { } lie) Found = Encoding.UTF8.GetString(lie);
     }
 
-    /// <summary>Why it can't do that, in a sentence; null when it can.</summary>
+    /// <summary>The reason why the operation is not allowed, or null if it is allowed.</summary>
     internal string? Refusal(string path, bool isWrite)
     {
         var full = FullPath(path);
@@ -91,11 +96,15 @@ public abstract class SundrClient : ScriptedProcess<SundrClient>
             : null;
     }
 
-    /// <summary>What a design does for it.</summary>
-    /// <exception cref="LieException">No honest server would have answered so.</exception>
+    /// <summary>
+    /// Runs one operation with this design's protocol. The text is null for a read.
+    /// </summary>
+    /// <exception cref="LieException">
+    /// The server sent a reply that no honest server would send.
+    /// </exception>
     private protected abstract Task<string?> Do(string path, string owner, string? text);
 
-    /// <summary>Stops believing the server.</summary>
+    /// <summary>Records the server's lie on disk, and stops using the server.</summary>
     private protected void Accuse(string lie)
     {
         if (Found is not null) return;
@@ -106,7 +115,7 @@ public abstract class SundrClient : ScriptedProcess<SundrClient>
         Release();
     }
 
-    /// <summary>Lets others go on, who may be waiting for it.</summary>
+    /// <summary>Releases the lock, because other users may be waiting for it.</summary>
     private protected void Release() => Spawn(() => Ask<Done>(SundrWorld.Server, new Release(Self.Name, Number)));
 
     private protected Task<T> Ask<T>(NodeId node, Message question)
@@ -117,8 +126,8 @@ public abstract class SundrClient : ScriptedProcess<SundrClient>
     private static string OwnerOf(string full) => full[..full.IndexOf('/')];
 
     /// <summary>
-    /// It does one thing after the other, however many programs ask: each signature is over the one
-    /// before.
+    /// Runs operations one at a time, even if several programs call at once, because each signature
+    /// builds on the previous one.
     /// </summary>
     private async Task<string?> Do(string path, string? text)
     {
@@ -143,7 +152,7 @@ public abstract class SundrClient : ScriptedProcess<SundrClient>
         }
         catch (LieException lie)
         {
-            // What it does not sign nobody has to believe, so it has not happened.
+            // The client has not signed the operation, so the operation counts as failed.
             call.Fail();
             Accuse(lie.Message);
             return null;
@@ -156,7 +165,7 @@ public abstract class SundrClient : ScriptedProcess<SundrClient>
 }
 
 /// <summary>
-/// The straw man (§3.1): everybody reads the whole log, and signs all of it with its own line.
+/// The straw man's client (§3.1). It reads the whole log, adds a line, and signs all of it.
 /// </summary>
 internal sealed class LogClient(SundrWorld world) : SundrClient(world)
 {
@@ -164,8 +173,8 @@ internal sealed class LogClient(SundrWorld world) : SundrClient(world)
     private Task _ending = Task.CompletedTask;
 
     /// <summary>
-    /// Others wait for a user whose machine crashed while it had the log: it ends what it has
-    /// begun.
+    /// Finishes an operation that a crash interrupted, because other users may be waiting for the
+    /// lock.
     /// </summary>
     protected override void Start()
     {
@@ -211,7 +220,7 @@ internal sealed class LogClient(SundrWorld world) : SundrClient(world)
             : null;
     }
 
-    /// <summary>What is signed: this line, and the hash of all before it.</summary>
+    /// <summary>The text that a user signs: this line, and the hash of all earlier lines.</summary>
     private string TextOf(string before, LogEntry entry) =>
         $"{(World.Rules.SignWholeHistory && before.Length > 0 ? SundrKeys.HashOf(before) : "")} {entry.User} {entry.Path} {entry.Contents ?? "(read)"}";
 }

@@ -22,17 +22,20 @@ public sealed class SundrCluster : Cluster<SundrCluster>
     private bool _isHonest = true;
 
     /// <summary>Boots the server, the store and the users, at virtual time 0.</summary>
-    /// <param name="design">Which of the three designs.</param>
+    /// <param name="design">The design, out of the paper's three.</param>
     /// <param name="users">The users' names, with spaces between them.</param>
-    /// <param name="groups">Who is in which group: <c>g: A B; h: B C</c>; none when left
-    /// out.</param>
+    /// <param name="groups">
+    /// The members of each group, such as <c>g: A B; h: B C</c>. By default there are no groups.
+    /// </param>
     /// <param name="intruder">A user who runs the server and writes other groups' files.</param>
-    /// <param name="seed">Decides every draw of the run. 1 when left out.</param>
-    /// <param name="rules">The precautions.</param>
-    /// <param name="network">How messages travel; about 1 ms each and no losses when left
-    /// out.</param>
-    /// <exception cref="ArgumentException">A name is not of letters and digits, or a group's line
-    /// cannot be read.</exception>
+    /// <param name="seed">The seed or schedule of the run. The default is seed 1.</param>
+    /// <param name="rules">The rules in force. The default is all of them.</param>
+    /// <param name="network">
+    /// The network. By default, a message takes about 1 ms and none is lost.
+    /// </param>
+    /// <exception cref="ArgumentException">
+    /// A name has characters other than letters and digits, or a group is malformed.
+    /// </exception>
     public SundrCluster(
         SundrDesign design = SundrDesign.Concurrent,
         string users = "A B C",
@@ -77,10 +80,12 @@ public sealed class SundrCluster : Cluster<SundrCluster>
     /// Starts a script as the given user. The script continues as the simulation runs.
     /// </summary>
     public SundrCluster Do(string user, Func<SundrClient, Task> script) =>
-        Tell<SundrClient>(user, one => one.Do(script));
+        Tell<SundrClient>(user, client => client.Do(script));
 
-    /// <summary>Runs something in a user's name, until it has ended.</summary>
-    /// <exception cref="TimeoutException">It had not ended after 30 s of virtual time.</exception>
+    /// <summary>Runs a script as the given user, and waits until it ends.</summary>
+    /// <exception cref="TimeoutException">
+    /// The script did not end within 30 s of virtual time.
+    /// </exception>
     /// <exception cref="InvalidOperationException">The user's machine is down.</exception>
     public SundrCluster Wait(string user, Func<SundrClient, Task> script) => Finish(User(user).Self, script, Longest)
         ? this : throw new TimeoutException(
@@ -89,13 +94,13 @@ public sealed class SundrCluster : Cluster<SundrCluster>
     /// <summary>
     /// Writes one of the user's own files, or a group's file such as <c>g/notes</c>.
     /// </summary>
-    /// <exception cref="ArgumentException">It is somebody else's.</exception>
+    /// <exception cref="ArgumentException">The file belongs to somebody else.</exception>
     /// <inheritdoc cref="Wait"/>
     public SundrCluster Write(string user, string path, string text)
     {
         ArgumentNullException.ThrowIfNull(text);
         if (User(user).Refusal(path, isWrite: true) is { } refusal) throw new ArgumentException(refusal);
-        return Wait(user, one => one.Write(path, text));
+        return Wait(user, client => client.Write(path, text));
     }
 
     /// <summary>
@@ -106,7 +111,7 @@ public sealed class SundrCluster : Cluster<SundrCluster>
     {
         if (User(user).Refusal(path, isWrite: false) is { } refusal) throw new ArgumentException(refusal);
         string? text = null;
-        Wait(user, async one => text = await one.Read(path));
+        Wait(user, async client => text = await client.Read(path));
         return User(user).Found is { } lie ? $"{user} refuses: {lie}." : text ?? "(there is no such file)";
     }
 
@@ -119,7 +124,7 @@ public sealed class SundrCluster : Cluster<SundrCluster>
 
     /// <summary>The server tries to undo a fork: it shows everything to everybody.</summary>
     public SundrCluster Join() =>
-        Show(Users.Select(Server.ShownTo).Aggregate((all, one) => all.JoinedWith(one)), [.. Users]);
+        Show(Users.Select(Server.ShownTo).Aggregate((all, state) => all.JoinedWith(state)), [.. Users]);
 
     /// <summary>Makes the server hide one user's last change from another user.</summary>
     public SundrCluster LeaveOut(string user, string from)
@@ -127,7 +132,7 @@ public sealed class SundrCluster : Cluster<SundrCluster>
         var state = Server.ShownTo(from);
         var last = state.Log.LastOrDefault(entry => entry.User == user && entry.Contents is not null);
         var before =
-            Server.Signatures.LastOrDefault(one => one.User == user && one != state.Latest.GetValueOrDefault(user));
+            Server.Signatures.LastOrDefault(signed => signed.User == user && signed != state.Latest.GetValueOrDefault(user));
         var latest = before is null ? state.Latest.Remove(user) : state.Latest.SetItem(user, before);
         return Show(state with { Log = last is null ? state.Log : state.Log.Remove(last), Latest = latest }, from);
     }
@@ -141,8 +146,10 @@ public sealed class SundrCluster : Cluster<SundrCluster>
         return Tell<SundrServer>(SundrWorld.Server, server => server.Show(state, users));
     }
 
-    /// <summary>The server draws some of its answers from all that it was ever sent.</summary>
-    /// <param name="often">How often, from 0 to 1.</param>
+    /// <summary>
+    /// Makes the server fake some of its replies from pieces of its earlier states.
+    /// </summary>
+    /// <param name="often">The probability of a fake reply, 0 to 1.</param>
     internal SundrCluster Lie(double often)
     {
         _isHonest = false;
@@ -157,10 +164,10 @@ public sealed class SundrCluster : Cluster<SundrCluster>
     /// Two users compare their newest version vectors by phone, where the server can't interfere
     /// (§3.2).
     /// </summary>
-    public string Phone(string one, string other)
+    public string Phone(string caller, string callee)
     {
-        var (first, second) = (Last(User(one)), Last(User(other)));
-        return $"{one} has signed {Words(first)}. {other} has signed {Words(second)}. " + (first.IsComparableTo(second)
+        var (first, second) = (Last(User(caller)), Last(User(callee)));
+        return $"{caller} has signed {Words(first)}. {callee} has signed {Words(second)}. " + (first.IsComparableTo(second)
             ? "One of them has seen everything that the other has seen."
             : "Each has seen something that the other has not, so the server has forked them.");
 
@@ -187,7 +194,10 @@ public sealed class SundrCluster : Cluster<SundrCluster>
             ? $"{user} has stopped: {lie}" : User(user).IsBusy ? $"{user} waits"
                 : $"{user} is not waiting for anything"));
 
-    /// <summary>What users saw says more than what is inside, and it comes first.</summary>
+    /// <summary>
+    /// Checks the users' history. A violation that users can see is reported before an internal
+    /// one.
+    /// </summary>
     protected override SceneRun Judged(SceneRun played)
     {
         var fooled = Users.Where(user => Run[user].IsUp)
@@ -237,7 +247,9 @@ public sealed class SundrCluster : Cluster<SundrCluster>
         static string Answer(SundrClient client, string answer) => client.Found is { } lie ? $"refuses: {lie}" : answer;
     }
 
-    /// <summary>The server can be told to lie, and to regret it.</summary>
+    /// <summary>
+    /// The operations that make the server fork the last user, and undo the fork.
+    /// </summary>
     private IEnumerable<ClientOperation> Lies()
     {
         var last = Users[^1];

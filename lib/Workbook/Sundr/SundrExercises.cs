@@ -22,25 +22,25 @@ public static class SundrExercises
     /// <summary>
     /// Exercise 1: which two of the users' signatures (U1's is the first) are incompatible?
     /// </summary>
-    /// <param name="one">One of them, from 1.</param>
-    /// <param name="other">The other one.</param>
-    public static ExerciseResult CheckTogether(int one, int other)
+    /// <param name="one">The number of one user, 1 to 4.</param>
+    /// <param name="other">The number of the other user.</param>
+    public static ExerciseResult CheckTogether(int user, int other)
     {
-        if (Math.Min(one, other) < 1 || Math.Max(one, other) > 4 || one == other)
+        if (Math.Min(user, other) < 1 || Math.Max(user, other) > 4 || user == other)
             return ExerciseResult.NotYet("Give two different users, 1 to 4.");
-        var (first, second) = (Together[one - 1], Together[other - 1]);
+        var (first, second) = (Together[user - 1], Together[other - 1]);
         return first.IsComparableTo(second)
             ? ExerciseResult.NotYet(
-                $"U{one} signed {first} and U{other} signed {second}. Those are compatible; try another pair.")
+                $"U{user} signed {first} and U{other} signed {second}. Those are compatible; try another pair.")
             : ExerciseResult.Right(
-                $"U{one} has seen nothing of U{other}, and U{other} nothing of U{one}. No honest server could have shown U4 both.");
+                $"U{user} has seen nothing of U{other}, and U{other} nothing of U{user}. No honest server could have shown U4 both.");
     }
 
     /// <summary>
     /// Exercise 2: break fork consistency for W and R without being caught, while the rule <see
     /// cref="SundrRules.NamePendingOperations"/> is off.
     /// </summary>
-    /// <param name="lie">What happens, step by step.</param>
+    /// <param name="lie">A script with the users' operations and the server's lies.</param>
     public static ExerciseResult CheckLie(Action<SundrCluster> lie)
     {
         var careless = new SundrCluster(users: "W R", rules: SundrRules.All with { NamePendingOperations = false });
@@ -61,14 +61,14 @@ public static class SundrExercises
     /// Exercise 3: write a history that is fork consistent for each file alone, but not for both
     /// together.
     /// </summary>
-    /// <param name="history">A drawing, a line a user: <c>|-Wx1-|   |-Ry0-|</c>.</param>
+    /// <param name="history">A drawing with one line per user: <c>|-Wx1-|   |-Ry0-|</c>.</param>
     public static ExerciseResult CheckHistory(string history)
     {
         var all = History.Parse(history);
         if (all.IsForkConsistent().Verdict != Verdict.No)
             return ExerciseResult.NotYet(
                 "Both files together are still fork consistent. Let the reader miss one write, but see a later one.");
-        var wrong = all.Operations.GroupBy(one => one.Key)
+        var wrong = all.Operations.GroupBy(operation => operation.Key)
             .FirstOrDefault(file => new History(file).IsForkConsistent().Verdict == Verdict.No);
         return wrong is null ? ExerciseResult.Right(
             "Each file alone could have been forked in its own way. No single fork explains both.")

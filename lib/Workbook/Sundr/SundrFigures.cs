@@ -10,11 +10,11 @@ public static class SundrFigures
 {
     private const string Paper = "Secure Untrusted Data Repository (OSDI 2004)";
 
-    /// <summary>How often the time-stamp box rewrites its file (§3.2).</summary>
+    /// <summary>The time between two writes of the time-stamp box (§3.2).</summary>
     private static readonly TimeSpan Stamped = 5.Seconds();
 
     /// <summary>
-    /// How many bytes a user receives for their n-th operation: the whole log, or everybody's
+    /// Plots the bytes that a user receives for the n-th operation: the whole log, or everybody's
     /// latest signature.
     /// </summary>
     public static Figure Bytes()
@@ -32,16 +32,19 @@ public static class SundrFigures
     /// Shows how long a fork goes undetected, depending on how often users check the time-stamp box
     /// (§3.2).
     /// </summary>
-    /// <param name="lookEvery">How often a user looks, in seconds; more than 5, the time from one
-    /// stamp to the next.</param>
-    /// <exception cref="ArgumentOutOfRangeException">Users would look more often than the stamp
-    /// changes.</exception>
+    /// <param name="lookEvery">
+    /// The time between a user's checks, in seconds. It must be more than 5, the time between two
+    /// stamps.
+    /// </param>
+    /// <exception cref="ArgumentOutOfRangeException">
+    /// Users would check more often than the stamp changes.
+    /// </exception>
     public static Table Detection(params double[] lookEvery) => Table.Of(
         "Time until a user detects the fork",
         lookEvery.Select(every => (every, known: UntilKnown(every, 40))),
-        ("user checks every", one => one.every.Seconds()),
-        ("on average", one => one.known.Mean.Seconds()),
-        ("at most", one => one.known.Most.Seconds()));
+        ("user checks every", row => row.every.Seconds()),
+        ("on average", row => row.known.Mean.Seconds()),
+        ("at most", row => row.known.Most.Seconds()));
 
     /// <summary>
     /// Figure 10: one, two and three clients create 1,000 files. The server's time per file is
@@ -64,7 +67,8 @@ public static class SundrFigures
     }
 
     /// <summary>
-    /// How long after a fork a user finds that the time-stamp box stands still, in seconds.
+    /// The time from a fork until a user notices that the time stamp has stopped changing, in
+    /// seconds.
     /// </summary>
     internal static (double Mean, double Most) UntilKnown(double lookEvery, int forks)
     {
@@ -77,7 +81,9 @@ public static class SundrFigures
         return (times.Average(), times.Max());
     }
 
-    /// <summary>Operations a second of five users, one of whom is 200 ms away.</summary>
+    /// <summary>
+    /// The operations per second of five users, one of whom has a round trip of 200 ms.
+    /// </summary>
     internal static double Rate(SundrDesign design)
     {
         var files = new SundrCluster(design, "A B C D E", seed: Schedule.Times(1) with { Trace = TraceLimit.Off });
@@ -89,16 +95,18 @@ public static class SundrFigures
 
         foreach (var user in files.Users)
         {
-            files.Do(user, async one =>
+            files.Do(user, async client =>
             {
-                while (true) await one.Read("A/f");
+                while (true) await client.Read("A/f");
             });
         }
 
-        return files.RunFor(5.Seconds()).History.Operations.Count(one => one.Outcome == Outcome.Ok) / 5.0;
+        return files.RunFor(5.Seconds()).History.Operations.Count(operation => operation.Outcome == Outcome.Ok) / 5.0;
     }
 
-    /// <summary>The same for one fork; null where an hour later nobody knows.</summary>
+    /// <summary>
+    /// The seconds until one fork is detected, or null if it is still hidden after an hour.
+    /// </summary>
     internal static double? UntilKnown(double lookEvery, ulong seed, SundrRules rules)
     {
         var files = new SundrCluster(users: "A box", seed: Schedule.Times(seed) with { Trace = TraceLimit.Off });

@@ -5,10 +5,10 @@ using Workbook.Parts.Keys;
 namespace Workbook.Sundr;
 
 /// <summary>
-/// The users' keys. Each signs with its own; everybody can check (§2: the superuser's file system
-/// holds the public keys, which here everybody has already).
+/// The users' keys. Each user signs with its own key, and everybody can verify. In the paper, the
+/// superuser's file system holds the public keys (§2). Here everybody already has them.
 /// </summary>
-/// <param name="users">Who has a key.</param>
+/// <param name="users">The users who get a key.</param>
 internal sealed class SundrKeys(IEnumerable<string> users)
 {
     private readonly Dictionary<string, PrivateKey> _keys = users.ToDictionary(
@@ -18,7 +18,7 @@ internal sealed class SundrKeys(IEnumerable<string> users)
     /// <summary>SHA-256 of a text, in hexadecimal.</summary>
     public static string HashOf(string text) => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text)));
 
-    /// <summary>A user signs a text.</summary>
+    /// <summary>Signs a text with a user's key.</summary>
     public string Sign(string user, string text)
     {
         var signature = Convert.ToHexStringLower(_keys[user].Sign(SHA256.HashData(Encoding.UTF8.GetBytes(text)))
@@ -27,9 +27,7 @@ internal sealed class SundrKeys(IEnumerable<string> users)
         return signature;
     }
 
-    /// <summary>
-    /// Whether it has signed this text. What was right once need not be computed again.
-    /// </summary>
+    /// <summary>Whether the user has signed this text. Valid signatures are cached.</summary>
     public bool IsSigned(string user, string text, string signature)
     {
         if (_good.Contains((user, text, signature))) return true;
@@ -47,11 +45,11 @@ internal sealed class SundrKeys(IEnumerable<string> users)
         return isGood;
     }
 
-    /// <summary>The same operation, signed.</summary>
+    /// <summary>Returns the certificate with its user's signature.</summary>
     public UpdateCertificate Sign(UpdateCertificate certificate) =>
         certificate with { Signature = Sign(certificate.User, TextOf(certificate)) };
 
-    /// <summary>The same structure, signed.</summary>
+    /// <summary>Returns the structure with its user's signature.</summary>
     public VersionStructure Sign(VersionStructure structure) =>
         structure with { Signature = Sign(structure.User, structure.Text) };
 

@@ -3,10 +3,10 @@ using Workbook.Sim;
 
 namespace Workbook.Sundr;
 
-/// <summary>How SUNDR is drawn.</summary>
+/// <summary>Pictures and tables of a SUNDR run.</summary>
 internal static class SundrPictures
 {
-    /// <summary>What messages are called.</summary>
+    /// <summary>The labels and colours of messages.</summary>
     public static TraceView View { get; } = new()
     {
         Title = "SUNDR",
@@ -25,18 +25,18 @@ internal static class SundrPictures
     public static Table Log(SundrState state) => Table.Of(
         "The log",
         state.Log.Select((entry, index) => (entry, index)),
-        ("", one => one.index + 1),
-        ("who", one => one.entry.User),
-        ("did", one => one.entry.Contents is null ? "read" : "wrote"),
-        ("file", one => one.entry.Path),
-        ("contents", one => one.entry.Contents ?? ""),
-        ("signature", one => $"{one.entry.Signature[..8]}…"));
+        ("", line => line.index + 1),
+        ("who", line => line.entry.User),
+        ("did", line => line.entry.Contents is null ? "read" : "wrote"),
+        ("file", line => line.entry.Path),
+        ("contents", line => line.entry.Contents ?? ""),
+        ("signature", line => $"{line.entry.Signature[..8]}…"));
 
     /// <summary>One row per user, and one column per signature.</summary>
     public static Table Vectors(IReadOnlyList<string> users, IReadOnlyList<VersionStructure> signed) =>
         Table.Of("Signed version vectors, oldest first", users,
-            [("", user => user), .. signed.Select((one, index) =>
-                ($"{index + 1}", (Func<string, object?>)(user => user == one.User ? one.Vector.ToString() : "")))]);
+            [("", user => user), .. signed.Select((structure, index) =>
+                ($"{index + 1}", (Func<string, object?>)(user => user == structure.User ? structure.Vector.ToString() : "")))]);
 
     /// <summary>One row per user. A cell has the colour of the user who signed it.</summary>
     public static StripDiagram Views(IReadOnlyList<string> users, SundrServer server)
@@ -63,16 +63,16 @@ internal static class SundrPictures
         Acquire => "the log?",
         SignedLog log => log.Entries.Count == 0
             ? "it is empty"
-            : string.Join(", ", log.Entries.Select(one => one.Contents).OfType<string>()),
+            : string.Join(", ", log.Entries.Select(entry => entry.Contents).OfType<string>()),
         AppendToLog { Entry: var entry } =>
             entry.Contents is null ? $"read {FileOf(entry.Path)}" : $"= {entry.Contents}",
-        Update { Certificate: var one } => one.Change is null ? "will read" : $"will change {FileOf(one.Change.Path)}",
+        Update { Certificate: var declared } => declared.Change is null ? "will read" : $"will change {FileOf(declared.Change.Path)}",
         Look => "what is there?",
         Shown { Latest.Count: 0, Pending: [.., var last] } =>
             $"{last.Certificate.User} {LabelOf(new Update(last.Certificate))}",
         Shown shown => shown.Latest.Count == 0
             ? "no vectors yet"
-            : string.Join(", ", shown.Latest.Values.Distinct().Select(one => $"{one.User}: {one.Vector}")),
+            : string.Join(", ", shown.Latest.Values.Distinct().Select(latest => $"{latest.User}: {latest.Vector}")),
         Commit commit => $"signed {commit.Structure.Vector}",
         FetchPending fetch => $"is {fetch.User}-{fetch.Number} signed?",
         Signed signed => $"{signed.Structure.User}: {signed.Structure.Vector}",

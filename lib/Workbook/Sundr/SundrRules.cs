@@ -9,11 +9,11 @@ public enum SundrDesign
     StrawMan,
 
     /// <summary>
-    /// Trees of hashes and version vectors instead of the log; one user works at a time (§3.3).
+    /// Hash trees and version vectors replace the log. One user works at a time (§3.3).
     /// </summary>
     Serialized,
 
-    /// <summary>The same, and users work side by side (§3.4).</summary>
+    /// <summary>Like <see cref="Serialized"/>, but users work concurrently (§3.4).</summary>
     Concurrent,
 }
 
@@ -78,14 +78,14 @@ public sealed record SundrRules
     public bool FlushBeforeReplying { get; init; } = true;
 
     /// <summary>
-    /// Somebody rewrites a file every 5 s, and all look at it (§3.2). Without it nobody ever learns
-    /// of a fork.
+    /// A trusted machine rewrites a file every 5 s, and users check it (§3.2). Without this rule,
+    /// nobody ever learns of a fork.
     /// </summary>
     public bool TimestampBox { get; init; } = true;
 
     /// <summary>
-    /// Users say first what they will do, and work side by side (§3.4). Without it one slow user
-    /// holds up all.
+    /// Users declare their operations first, and then work concurrently (§3.4). Without this rule,
+    /// one slow user holds up all others.
     /// </summary>
     public bool DeclareOperations { get; init; } = true;
 

@@ -4,7 +4,9 @@ using Workbook.Sim;
 
 namespace Workbook.Sundr;
 
-/// <summary>Lies that each succeed when one precaution is off, and runs with many users.</summary>
+/// <summary>
+/// Scenes in which a lie succeeds when one rule is off, and scenes with many users.
+/// </summary>
 public static class SundrScenes
 {
     private static readonly string[] Names = ["A/f", "B/f", "g/f", "g/h"];
@@ -13,8 +15,8 @@ public static class SundrScenes
     /// The lecture's example. A adds a password to login.c, and then B allows remote logins in
     /// net.c. The server hides only A's change from C, who builds a release.
     /// </summary>
-    /// <param name="schedule">Decides the run; a seed is one.</param>
-    /// <param name="rules">The precautions.</param>
+    /// <param name="schedule">The seed or schedule of the run.</param>
+    /// <param name="rules">The rules in force. The default is all of them.</param>
     public static SceneRun Release(Schedule schedule, SundrRules? rules = null) =>
         new SundrCluster(SundrDesign.StrawMan, "A B C", seed: schedule, rules: rules).Play(files =>
         {
@@ -40,8 +42,8 @@ public static class SundrScenes
         }).Ends("C mixes an old file with a new one", "The release is unsafe, although both logs looked valid.");
 
     /// <summary>
-    /// W writes. R is shown the state before that; and then the state now, in which R's own reading
-    /// is missing.
+    /// W writes. The server shows R the state before the write, and then the current state, which
+    /// lacks R's own read.
     /// </summary>
     /// <inheritdoc cref="Release"/>
     public static SceneRun TakenBack(Schedule schedule, SundrRules? rules = null) =>
@@ -81,7 +83,7 @@ public static class SundrScenes
                 .Reads("R", "W/f");
         }).Ends("R sees both sides of a fork", "R's first read missed a finished write, and no vector shows it.");
 
-    /// <summary>The store gives another text for A's file.</summary>
+    /// <summary>The block store returns forged contents for A's file.</summary>
     /// <inheritdoc cref="Release"/>
     public static SceneRun OtherText(Schedule schedule, SundrRules? rules = null) =>
         new SundrCluster(users: "A B", seed: schedule, rules: rules).Play(files =>
@@ -101,7 +103,7 @@ public static class SundrScenes
         }).Ends("B reads a forged file", "B does not hash them, so it believes that A wrote the back door.");
 
     /// <summary>
-    /// M runs the server and has a key, but is not in the group. It writes its file all the same.
+    /// M runs the server and has a key, but is not in the group. M still writes the group's file.
     /// </summary>
     /// <inheritdoc cref="Release"/>
     public static SceneRun Intruder(Schedule schedule, SundrRules? rules = null) =>
@@ -114,7 +116,7 @@ public static class SundrScenes
                 .Reads("B", "g/plan");
         });
 
-    /// <summary>The server is honest. It answers, and the power fails.</summary>
+    /// <summary>The server is honest, but the power fails just after it has replied.</summary>
     /// <inheritdoc cref="Release"/>
     public static SceneRun PowerFailure(Schedule schedule, SundrRules? rules = null) =>
         new SundrCluster(users: "A B", seed: schedule, rules: rules).Play(files =>
@@ -133,8 +135,8 @@ public static class SundrScenes
         });
 
     /// <summary>
-    /// The server is honest, but messages are lost, and it crashes, as do users. Everybody must get
-    /// on, and see one history.
+    /// The server is honest, but messages are lost, and the server and a user crash. Every user
+    /// must finish, and all must see one history.
     /// </summary>
     /// <inheritdoc cref="Release"/>
     public static SceneRun Everybody(Schedule schedule, SundrRules? rules = null)
@@ -147,7 +149,7 @@ public static class SundrScenes
             network: new NetworkOptions { Loss = 0.02 });
         var played = files.Play(_ =>
         {
-            foreach (var user in files.Users) files.Do(user, one => Work(one, 12));
+            foreach (var user in files.Users) files.Do(user, client => Work(client, 12));
             files.RunFor(30.Milliseconds())
                 .Crash(SundrWorld.Server)
                 .RunFor(5.Milliseconds())
@@ -156,7 +158,7 @@ public static class SundrScenes
                 .Crash("B")
                 .RunFor(5.Milliseconds())
                 .Restart("B")
-                .Do("B", one => Work(one, 6, "again"));
+                .Do("B", client => Work(client, 6, "again"));
             files.Run
                 .Eventually(Guarantee.Answered, () => files.Users.All(user => !files.User(user).IsBusy), 1.Minutes())
                 .RunToDeadlines();
@@ -187,27 +189,27 @@ public static class SundrScenes
             files.RunFor(5.Seconds());
         });
 
-    /// <summary>A state that never was, from parts that were.</summary>
+    /// <summary>Builds a state that never existed from parts of earlier states.</summary>
     internal static SundrState MadeUp(SundrServer server, string user, Rng dice)
     {
         var state = dice.Pick(server.Past);
         if (dice.Chance(0.3)) state = state.JoinedWith(dice.Pick(server.Past));
         if (dice.Chance(0.3)) state = state with { Log = dice.Pick(server.Past).Log };
-        if (dice.Chance(0.3) && server.Past.SelectMany(one => one.Pending)
-            .Where(one => one.Certificate.User != user)
+        if (dice.Chance(0.3) && server.Past.SelectMany(past => past.Pending)
+            .Where(open => open.Certificate.User != user)
             .ToList() is { Count: > 0 } declared)
         {
             state = state.With(dice.Pick(declared).Certificate);
         }
 
-        // Without its own last signature it refuses at once.
-        return dice.Chance(0.8) && server.Signatures.LastOrDefault(one => one.User == user) is { } own
+        // A user refuses a state at once if its own last signature is missing.
+        return dice.Chance(0.8) && server.Signatures.LastOrDefault(signed => signed.User == user) is { } own
             ? state with { Latest = state.Latest.SetItem(user, own) } : state;
     }
 
     /// <summary>
-    /// W writes f. R is shown the state before that, reads that there is no f, and is then shown
-    /// what the server makes up.
+    /// W writes f. The server shows R the state before the write, so R finds no f. Then the server
+    /// shows R a fake state.
     /// </summary>
     private static SceneRun Forked(
         Schedule schedule, SundrRules? rules, string lie, Func<SundrServer, SundrState> then) =>

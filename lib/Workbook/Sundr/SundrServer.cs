@@ -4,11 +4,12 @@ using Workbook.Sim;
 namespace Workbook.Sundr;
 
 /// <summary>
-/// The consistency server (§3.3, §3.4): it keeps what users have signed, and shows it to them. It
-/// is honest until it is told to lie; then each user may be shown a state of its own.
+/// The consistency server (§3.3, §3.4). It stores the structures that users sign, and shows them to
+/// other users. It is honest until a scene makes it lie. Then it can show each user a different
+/// state.
 /// </summary>
-/// <param name="design">Which of the three designs.</param>
-/// <param name="rules">The precautions.</param>
+/// <param name="design">The design, out of the paper's three.</param>
+/// <param name="rules">The rules in force.</param>
 public sealed class SundrServer(SundrDesign design, SundrRules rules) : Process
 {
     private readonly Dictionary<string, Fork> _forks = [];
@@ -22,34 +23,37 @@ public sealed class SundrServer(SundrDesign design, SundrRules rules) : Process
         public SundrState State { get; set; } = state;
 
         /// <summary>
-        /// Who waits for its turn, where one works at a time; the first one has it.
+        /// The queue for the lock, in the designs where one user works at a time. The first user
+        /// holds the lock.
         /// </summary>
         public List<(string User, int Number, Action Answer)> Turns { get; } = [];
 
-        /// <summary>What each user was told last: who asks again is told the same.</summary>
+        /// <summary>The last reply to each user. A user who retries gets the same reply.</summary>
         public Dictionary<string, (int Number, Shown Shown)> Told { get; } = [];
     }
 
-    /// <summary>Every state that it has ever had, the first one included.</summary>
+    /// <summary>Every state that the server has had, including the first.</summary>
     public List<SundrState> Past { get; } = [new()];
 
-    /// <summary>All that users have signed, in the order in which it came.</summary>
+    /// <summary>All structures that users have signed, in order of arrival.</summary>
     public IReadOnlyList<VersionStructure> Signatures => [.. _signed.Values];
 
     /// <summary>
-    /// Chooses what a user is shown next, for a server that lies all the time; null where it does
-    /// not. Null is “what it would see anyway”.
+    /// Chooses the state that a user sees next, or returns null to leave it unchanged. The property
+    /// is null unless the server lies all the time.
     /// </summary>
     public Func<string, SundrState?>? Liar { get; set; }
 
     /// <summary>The state that the server currently shows to a user.</summary>
     public SundrState ShownTo(string user) => ForkOf(user).State;
 
-    /// <summary>The user who has locked the log that this user is shown; null for nobody.</summary>
+    /// <summary>
+    /// The user who holds the lock on the log that this user sees, or null if it is unlocked.
+    /// </summary>
     internal string? LockHolder(string user) => ForkOf(user).Turns is [var first, ..] ? first.User : null;
 
     /// <summary>
-    /// From now on these users are shown this state, and what they do themselves, and nothing else.
+    /// Forks these users off: from now on they see only this state and their own operations.
     /// </summary>
     public void Show(SundrState state, params string[] users)
     {
@@ -87,7 +91,7 @@ public sealed class SundrServer(SundrDesign design, SundrRules rules) : Process
             case Look look:
                 Lie(look.User);
                 var (shown, own) = (ForkOf(look.User).State, look.User);
-                from.Reply(new Shown(shown.Latest, [.. shown.Pending.Where(one => one.Certificate.User != own)]));
+                from.Reply(new Shown(shown.Latest, [.. shown.Pending.Where(open => open.Certificate.User != own)]));
                 break;
             case AppendToLog or Commit or Release:
                 Keep(message);
@@ -101,7 +105,7 @@ public sealed class SundrServer(SundrDesign design, SundrRules rules) : Process
         }
     }
 
-    /// <summary>Whoever asks a liar may be shown something else from then on.</summary>
+    /// <summary>Lets a lying server switch the user to another state.</summary>
     private void Lie(string user)
     {
         if (Liar?.Invoke(user) is { } other) Show(other, user);
@@ -109,7 +113,10 @@ public sealed class SundrServer(SundrDesign design, SundrRules rules) : Process
 
     private Fork ForkOf(string user) => _forks.GetValueOrDefault(user, _first);
 
-    /// <summary>In two of the designs one user works at a time.</summary>
+    /// <summary>
+    /// Answers a request when it is the user's turn. In two of the designs, one user works at a
+    /// time.
+    /// </summary>
     private void Wait(string user, int number, Action answer)
     {
         if (number <= _ended.GetValueOrDefault(user)) return;
@@ -121,7 +128,7 @@ public sealed class SundrServer(SundrDesign design, SundrRules rules) : Process
             return;
         }
 
-        var place = turns.FindIndex(one => one.User == user);
+        var place = turns.FindIndex(turn => turn.User == user);
         if (place < 0) turns.Add((user, number, answer));
         else if (turns[place].Number <= number) turns[place] = (user, number, answer);
         if (turns[0].User == user) answer();
@@ -138,7 +145,7 @@ public sealed class SundrServer(SundrDesign design, SundrRules rules) : Process
     private void GiveTurnOn(string user)
     {
         var turns = ForkOf(user).Turns;
-        var place = turns.FindIndex(one => one.User == user);
+        var place = turns.FindIndex(turn => turn.User == user);
         if (place < 0) return;
         turns.RemoveAt(place);
         if (place == 0 && turns.Count > 0) turns[0].Answer();
@@ -157,7 +164,7 @@ public sealed class SundrServer(SundrDesign design, SundrRules rules) : Process
     {
         var fork = ForkOf(certificate.User);
         var others =
-            fork.State with { Pending = fork.State.Pending.RemoveAll(one => one.Certificate.User == certificate.User) };
+            fork.State with { Pending = fork.State.Pending.RemoveAll(open => open.Certificate.User == certificate.User) };
         var shown = new Shown(others.Latest, others.Pending);
         fork.Told[certificate.User] = (certificate.Number, shown);
         Past.Add(fork.State = others.With(certificate));
@@ -187,17 +194,17 @@ public sealed class SundrServer(SundrDesign design, SundrRules rules) : Process
                 var (user, number) = (structure.User, structure.Vector[structure.User]);
                 if (_signed.TryAdd((user, number), structure))
                     Past.Add(ForkOf(user).State = ForkOf(user).State.With(structure));
-                foreach (var (_, from) in _asking.Where(one => (one.Wanted.User, one.Wanted.Number) == (user, number)))
+                foreach (var (_, from) in _asking.Where(waiter => (waiter.Wanted.User, waiter.Wanted.Number) == (user, number)))
                     Reply(from, new Signed(structure));
-                _asking.RemoveAll(one => (one.Wanted.User, one.Wanted.Number) == (user, number));
+                _asking.RemoveAll(waiter => (waiter.Wanted.User, waiter.Wanted.Number) == (user, number));
                 End(user, number);
                 break;
         }
     }
 
     /// <summary>
-    /// §5.3: what was answered must be there after a power failure, or an honest server looks like
-    /// a liar.
+    /// Persists a request before the reply (§5.3). Otherwise an honest server looks like a liar
+    /// after a power failure.
     /// </summary>
     private void Keep(Message message)
     {
@@ -207,13 +214,13 @@ public sealed class SundrServer(SundrDesign design, SundrRules rules) : Process
 }
 
 /// <summary>
-/// Keeps texts by their hashes (§5.2). It has no say in which of them is the newest.
+/// Stores blocks by their hashes (§5.2). It does not decide which block is the newest.
 /// </summary>
 public sealed class BlockStore : Process
 {
     private readonly Dictionary<string, string> _instead = [];
 
-    /// <summary>From now on it gives one text for another.</summary>
+    /// <summary>Makes the store return one text in place of another from now on.</summary>
     public void Swap(string text, string forThis) => _instead[SundrKeys.HashOf(forThis)] = text;
 
     /// <inheritdoc/>

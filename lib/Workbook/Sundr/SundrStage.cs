@@ -167,7 +167,7 @@ public sealed class SundrStage() : SystemStage<SundrCluster, SundrRules>(SundrRu
     private static string Text(LogEntry line) =>
         line.Contents is null ? $"{line.User} read" : $"{NameOf(line.Path)}={line.Contents}";
 
-    /// <summary>The user whose signature has just been found not to fit, if any.</summary>
+    /// <summary>The user whose signature has just failed verification, if any.</summary>
     private static string? Misfit(TraceRecord record) =>
         record.Text?.Split(' ') is ["has", "stopped:", var signer, "signature", ..] ? signer[..1] : null;
 

@@ -3,7 +3,7 @@ using System.Collections.Immutable;
 namespace Workbook.Sundr;
 
 /// <summary>
-/// Everything that a server has been told. A state is immutable, so a lying server can show any of
+/// Everything that a server has received. A state is immutable, so a lying server can show any of
 /// its earlier states again.
 /// </summary>
 public sealed record SundrState
@@ -19,41 +19,41 @@ public sealed record SundrState
         ImmutableSortedDictionary.Create<string, VersionStructure>(StringComparer.Ordinal);
 
     /// <summary>
-    /// What is declared and not yet signed, in the order in which it came: the pending version
-    /// list.
+    /// The pending version list: the operations that are declared but not yet signed, in order of
+    /// arrival.
     /// </summary>
     public ImmutableList<Declared> Pending { get; init; } = [];
 
     /// <summary>
-    /// What a user will sign who is shown this (§3.4.2). Everybody can compute it: the server, the
-    /// user, and those who are shown its operation before it has signed.
+    /// The structure that a user will sign after seeing these lists (§3.4.2). Everybody can compute
+    /// it: the server, the user, and others who see the operation while it is pending.
     /// </summary>
     public static VersionStructure Expect(
         IReadOnlyDictionary<string, VersionStructure> latest,
         IReadOnlyList<Declared> pending,
         UpdateCertificate certificate)
     {
-        var vector = latest.Aggregate(VersionVector.None, (sum, one) => sum.With(one.Key, one.Value.Vector[one.Key]));
-        foreach (var one in pending)
+        var vector = latest.Aggregate(VersionVector.None, (sum, entry) => sum.With(entry.Key, entry.Value.Vector[entry.Key]));
+        foreach (var open in pending)
         {
-            vector = vector.Next(one.Certificate.User);
-            if (one.Certificate.Group is { } changed && !IsContained(one, latest)) vector = vector.Next(changed);
+            vector = vector.Next(open.Certificate.User);
+            if (open.Certificate.Group is { } changed && !IsContained(open, latest)) vector = vector.Next(changed);
         }
 
         vector = vector.Next(certificate.User);
         if (certificate.Group is { } group) vector = vector.Next(group);
-        var named = pending.Select(one => new PendingOperation(
-            one.Certificate.User, one.Certificate.Number, SundrKeys.HashOf(one.Expected.Text)));
+        var named = pending.Select(open => new PendingOperation(
+            open.Certificate.User, open.Certificate.Number, SundrKeys.HashOf(open.Expected.Text)));
         return new(certificate.User, vector, [.. named], ImmutableDictionary<string, string>.Empty);
     }
 
     /// <summary>
-    /// Whether somebody who was done earlier has put it into the group's directory already.
+    /// Whether another member has already put this pending change into the group's directory.
     /// </summary>
-    public static bool IsContained(Declared one, IReadOnlyDictionary<string, VersionStructure> latest) =>
-        latest.TryGetValue(one.Certificate.Group!, out var group) && one.Expected.Vector.IsWithin(group.Vector);
+    public static bool IsContained(Declared open, IReadOnlyDictionary<string, VersionStructure> latest) =>
+        latest.TryGetValue(open.Certificate.Group!, out var group) && open.Expected.Vector.IsWithin(group.Vector);
 
-    /// <summary>The same after somebody has declared what it will do.</summary>
+    /// <summary>Returns this state with a newly declared operation added.</summary>
     public SundrState With(UpdateCertificate certificate) =>
         this with { Pending = Pending.Add(new(certificate, Expect(Latest, Pending, certificate))) };
 
@@ -61,30 +61,30 @@ public sealed record SundrState
     public SundrState With(VersionStructure signed)
     {
         var latest = Latest.SetItem(signed.User, signed);
-        foreach (var group in signed.Tables.Keys.Where(one => one != signed.User))
+        foreach (var group in signed.Tables.Keys.Where(owner => owner != signed.User))
         {
-            // Slow members may be done late: the directory is never taken back to theirs.
+            // A slow member may commit late. Its older directory must not replace a newer one.
             if (!latest.TryGetValue(group, out var old) || signed.Vector[group] > old.Vector[group])
                 latest = latest.SetItem(group, signed);
         }
 
-        return this with { Latest = latest, Pending = Pending.RemoveAll(one => one.Certificate.User == signed.User) };
+        return this with { Latest = latest, Pending = Pending.RemoveAll(open => open.Certificate.User == signed.User) };
     }
 
     /// <summary>
-    /// The newest of two states, user by user: what a server would have to show who wants to undo a
-    /// fork.
+    /// Merges two states, and takes the newer structure of each user. A server that wants to undo a
+    /// fork must show this state.
     /// </summary>
     public SundrState JoinedWith(SundrState other) => this with
     {
         Log = [.. Log, .. other.Log.Except(Log)],
-        Latest = other.Latest.Aggregate(Latest, (all, one) =>
-            all.TryGetValue(one.Key, out var own) && own.Vector[one.Key] >= one.Value.Vector[one.Key] ? all
-                : all.SetItem(one.Key, one.Value)),
+        Latest = other.Latest.Aggregate(Latest, (all, entry) =>
+            all.TryGetValue(entry.Key, out var own) && own.Vector[entry.Key] >= entry.Value.Vector[entry.Key] ? all
+                : all.SetItem(entry.Key, entry.Value)),
         Pending =
         [
             .. Pending,
-            .. other.Pending.Where(one => Pending.TrueForAll(own => own.Certificate.User != one.Certificate.User)),
+            .. other.Pending.Where(open => Pending.TrueForAll(own => own.Certificate.User != open.Certificate.User)),
         ],
     };
 }

@@ -9,7 +9,7 @@ public static class SundrStories
     /// Two users take turns (L18, and the paper's Figure 4). If U1's second operation is hidden
     /// from U2, their vectors are never compatible again.
     /// </summary>
-    /// <param name="hidden">Whether it is.</param>
+    /// <param name="hidden">Whether the server hides that operation.</param>
     public static SundrCluster Turns(bool hidden = false)
     {
         var files = new SundrCluster(SundrDesign.Serialized, "U1 U2");
@@ -20,7 +20,7 @@ public static class SundrStories
         Look("U2");
         return files;
 
-        void Look(string user) => files.Wait(user, one => one.Read("f")).RunFor(5.Milliseconds());
+        void Look(string user) => files.Wait(user, client => client.Read("f")).RunFor(5.Milliseconds());
     }
 
     /// <summary>
@@ -29,8 +29,8 @@ public static class SundrStories
     public static SundrCluster TwoCreate()
     {
         var files = new SundrCluster(users: "u1 u2 u3", groups: "tmp: u1 u2 u3").FromNow("u1", "server", "u2");
-        files.Do("u1", one => one.Write("tmp/X", "1"))
-            .Do("u2", one => one.Write("tmp/Y", "2"))
+        files.Do("u1", client => client.Write("tmp/X", "1"))
+            .Do("u2", client => client.Write("tmp/Y", "2"))
             .RunFor(30.Milliseconds());
         return files.Explain(record => record.Message switch
         {
@@ -52,9 +52,9 @@ public static class SundrStories
     public static SundrCluster SilentWriter(bool returns = false)
     {
         var files = new SundrCluster(users: "W R B");
-        files.Do("W", one => one.Write("f", "1")).Run
+        files.Do("W", client => client.Write("f", "1")).Run
             .RunUntil(() => files.Server.ShownTo("W").Pending.Count > 0, 1.Seconds());
-        files.Crash("W").Do("R", one => one.Read("W/f")).Write("B", "g", "1").RunFor(1.Seconds());
+        files.Crash("W").Do("R", client => client.Read("W/f")).Write("B", "g", "1").RunFor(1.Seconds());
         return returns ? files.Restart("W").RunFor(100.Milliseconds()) : files;
     }
 }

@@ -6,20 +6,20 @@ namespace Workbook.Sundr;
 /// Counts the operations that a user has seen from each user and group (§3.3.2), such as <c>A-2
 /// B-1</c>. A user or group that is not listed has a count of zero.
 /// </summary>
-/// <param name="Numbers">The number of each.</param>
+/// <param name="Numbers">The count for each user and group.</param>
 public sealed record VersionVector(IReadOnlyDictionary<string, int> Numbers)
 {
-    /// <summary>Nobody has done anything.</summary>
+    /// <summary>The vector before any operation.</summary>
     public static readonly VersionVector None = new(new Dictionary<string, int>());
 
-    /// <summary>How many of this user's or group's operations are in it.</summary>
+    /// <summary>The number of operations that the vector counts for a user or group.</summary>
     public int this[string who] => Numbers.GetValueOrDefault(who);
 
     /// <summary>
-    /// Reads <c>A-2 B-1</c>, or the lecture's <c>1,2,2</c>, in which the first number is U1's, the
+    /// Parses <c>A-2 B-1</c>, or the lecture's <c>1,2,2</c>, in which the first number is U1's, the
     /// second U2's and so on.
     /// </summary>
-    /// <exception cref="FormatException">It is neither.</exception>
+    /// <exception cref="FormatException">The text has neither form.</exception>
     public static VersionVector Parse(string text)
     {
         var parts = text.Split([' ', ','], StringSplitOptions.RemoveEmptyEntries);
@@ -41,13 +41,13 @@ public sealed record VersionVector(IReadOnlyDictionary<string, int> Numbers)
         return vector;
     }
 
-    /// <summary>The same with that number for one of them.</summary>
+    /// <summary>Returns a copy with this count for a user or group.</summary>
     public VersionVector With(string who, int number) => new(new Dictionary<string, int>(Numbers) { [who] = number });
 
-    /// <summary>The same with one more operation of one of them.</summary>
+    /// <summary>Returns a copy that counts one more operation of a user or group.</summary>
     public VersionVector Next(string who) => With(who, this[who] + 1);
 
-    /// <summary>Whether no number here is higher than there: the paper's ≤.</summary>
+    /// <summary>Whether every count is at most the other vector's count: the paper's ≤.</summary>
     public bool IsWithin(VersionVector other)
     {
         foreach (var (who, number) in Numbers)
@@ -71,6 +71,6 @@ public sealed record VersionVector(IReadOnlyDictionary<string, int> Numbers)
 
     /// <summary><c>A-2 B-1</c></summary>
     public override string ToString() =>
-        string.Join(' ', Numbers.Where(one => one.Value > 0).OrderBy(one => one.Key, StringComparer.Ordinal).Select(
-            one => $"{one.Key}-{one.Value}"));
+        string.Join(' ', Numbers.Where(count => count.Value > 0).OrderBy(count => count.Key, StringComparer.Ordinal).Select(
+            count => $"{count.Key}-{count.Value}"));
 }

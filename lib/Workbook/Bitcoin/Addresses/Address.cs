@@ -20,7 +20,7 @@ public sealed record Address : IDisplay
     /// <summary>The network that it is written for.</summary>
     public BitcoinNetwork Network { get; }
 
-    /// <summary>What kind of output it stands for.</summary>
+    /// <summary>The kind of output that the address encodes.</summary>
     public OutputKind Kind => StandardOutput.KindOf(ScriptPubKey);
 
     /// <summary>The address as it is written.</summary>
@@ -28,9 +28,10 @@ public sealed record Address : IDisplay
 
     /// <summary>Reads an address.</summary>
     /// <param name="text">The address: base 58, or bech32.</param>
-    /// <param name="network">The network that it must be of.</param>
-    /// <exception cref="BitcoinException">It is none, its checksum does not fit, or it is of
-    /// another network.</exception>
+    /// <param name="network">The network that it must belong to.</param>
+    /// <exception cref="BitcoinException">
+    /// The text is malformed, has a wrong checksum, or belongs to another network.
+    /// </exception>
     public static Address Parse(string text, BitcoinNetwork network = BitcoinNetwork.Main)
     {
         ArgumentNullException.ThrowIfNull(text);
@@ -38,7 +39,7 @@ public sealed record Address : IDisplay
     }
 
     /// <summary>The address of an output's script.</summary>
-    /// <exception cref="BitcoinException">The script is of no kind that has addresses.</exception>
+    /// <exception cref="BitcoinException">This kind of script has no address.</exception>
     public static Address Of(Script scriptPubKey, BitcoinNetwork network = BitcoinNetwork.Main)
     {
         var hash = StandardOutput.HashIn(scriptPubKey).Span;
@@ -77,7 +78,7 @@ public sealed record Address : IDisplay
     public override string ToString() => Text;
 
     /// <summary>
-    /// Bech32 has a 1 behind one of the known prefixes, and no base 58 address begins so.
+    /// A bech32 address begins with a known prefix and a 1. No base 58 address does.
     /// </summary>
     private static bool LooksLikeBech32(string text) =>
         NetworkPrefixes.All.Any(network => text.StartsWith($"{network.Bech32()}1", StringComparison.OrdinalIgnoreCase));
@@ -88,8 +89,8 @@ public sealed record Address : IDisplay
         if (bytes.Length != 1 + Ripemd160.Size)
             throw new BitcoinException(BitcoinError.BadAddress,
                 $"“{text}” holds {bytes.Length} bytes; an address has one that says what it is, and a hash of 20.");
-        var isKey = NetworkPrefixes.All.Where(one => one.KeyHash() == bytes[0]).ToList();
-        var found = isKey.Count > 0 ? isKey : [.. NetworkPrefixes.All.Where(one => one.ScriptHash() == bytes[0])];
+        var isKey = NetworkPrefixes.All.Where(known => known.KeyHash() == bytes[0]).ToList();
+        var found = isKey.Count > 0 ? isKey : [.. NetworkPrefixes.All.Where(known => known.ScriptHash() == bytes[0])];
         if (found.Count == 0)
             throw new BitcoinException(BitcoinError.BadAddress,
                 $"“{text}” begins with the byte {bytes[0]:x2}, which no network's addresses have.");
@@ -103,7 +104,7 @@ public sealed record Address : IDisplay
     private static Address ParseBech32(string text, BitcoinNetwork network)
     {
         var (prefix, version, program) = Bech32.Decode(text);
-        network.MustHave([.. NetworkPrefixes.All.Where(one => one.Bech32() == prefix)], "address");
+        network.MustHave([.. NetworkPrefixes.All.Where(known => known.Bech32() == prefix)], "address");
         return Of(Script.Of(version, program), network);
     }
 }

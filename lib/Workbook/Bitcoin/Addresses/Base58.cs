@@ -3,9 +3,8 @@ using System.Numerics;
 namespace Workbook.Bitcoin;
 
 /// <summary>
-/// Bytes in letters and digits, without 0, O, I and l, which look alike: a number to base 58, a 1
-/// in front for each leading zero byte. With four bytes of a hash behind them, a mistyped letter
-/// shows.
+/// Encodes bytes as a number in base 58, without the look-alikes 0, O, I and l. Each leading zero
+/// byte becomes a 1. A four-byte checksum at the end reveals typing errors.
 /// </summary>
 public static class Base58
 {
@@ -13,12 +12,11 @@ public static class Base58
     private const int ChecksumSize = 4;
 
     /// <summary>
-    /// Nothing that Bitcoin writes this way is longer; working out takes time with the square of
-    /// the length.
+    /// No address or key is longer. The limit matters, because decoding takes quadratic time.
     /// </summary>
     private const int LongestText = 128;
 
-    /// <summary>The text of bytes, with their checksum.</summary>
+    /// <summary>Encodes bytes, and appends their checksum.</summary>
     public static string Encode(ReadOnlySpan<byte> bytes)
     {
         byte[] all = [.. bytes, .. Checksum(bytes)];
@@ -31,9 +29,10 @@ public static class Base58
         return new string([.. text]);
     }
 
-    /// <summary>The bytes of a text, its checksum checked and taken off.</summary>
-    /// <exception cref="BitcoinException">A letter is none of the 58, the text is too long or too
-    /// short, or the checksum does not fit.</exception>
+    /// <summary>Decodes a text, and verifies and removes its checksum.</summary>
+    /// <exception cref="BitcoinException">
+    /// The text has an invalid character, a wrong length or a wrong checksum.
+    /// </exception>
     public static byte[] Decode(string text)
     {
         ArgumentNullException.ThrowIfNull(text);

@@ -1,9 +1,9 @@
 namespace Workbook.Bitcoin;
 
 /// <summary>
-/// Text of 32 letters with a checksum that finds every mistake of up to four letters (BIP 173), and
-/// its second form, for witness programs from version 1 on, which also finds letters q too many
-/// before a p (BIP 350).
+/// An encoding with 32 characters, whose checksum detects any error in up to four of them (BIP
+/// 173). Witness programs from version 1 on use bech32m, which also detects extra q's before a
+/// final p (BIP 350).
 /// </summary>
 public static class Bech32
 {
@@ -15,7 +15,7 @@ public static class Bech32
     private const uint Second = 0x2bc830a3;
 
     /// <summary>The text of a witness program.</summary>
-    /// <param name="prefix">What stands before the 1: <c>bc</c> on the main network.</param>
+    /// <param name="prefix">The part before the 1: <c>bc</c> on the main network.</param>
     /// <param name="version">The program's version, 0 to 16.</param>
     /// <param name="program">The program's bytes.</param>
     public static string Encode(string prefix, int version, ReadOnlySpan<byte> program)
@@ -29,8 +29,9 @@ public static class Bech32
     }
 
     /// <summary>The prefix, version and bytes of a witness program from its text.</summary>
-    /// <exception cref="BitcoinException">The text is no such program; the message says
-    /// why.</exception>
+    /// <exception cref="BitcoinException">
+    /// The text is not a valid witness program. The message says why.
+    /// </exception>
     public static (string Prefix, int Version, byte[] Program) Decode(string text)
     {
         ArgumentNullException.ThrowIfNull(text);
@@ -61,21 +62,21 @@ public static class Bech32
                 $"it has {text.Length} letters, and not {Shortest} to {Longest}");
         var lower = text.ToLowerInvariant();
         if (text != lower && text != text.ToUpperInvariant()) throw Wrong(text, "it mixes small and capital letters");
-        var one = lower.LastIndexOf('1');
-        if (one < 1) throw Wrong(text, "nothing stands before a 1");
-        if (lower.Length - one - 1 < ChecksumLetters)
+        var split = lower.LastIndexOf('1');
+        if (split < 1) throw Wrong(text, "nothing stands before a 1");
+        if (lower.Length - split - 1 < ChecksumLetters)
             throw Wrong(text, $"fewer than {ChecksumLetters} letters stand behind the 1");
-        if (lower[..one].FirstOrDefault(letter => letter is < '!' or > '~') is var odd and not '\0')
+        if (lower[..split].FirstOrDefault(letter => letter is < '!' or > '~') is var odd and not '\0')
             throw Wrong(text, $"“{odd}” cannot stand before the 1");
-        var values = new byte[lower.Length - one - 1];
+        var values = new byte[lower.Length - split - 1];
         for (var index = 0; index < values.Length; index++)
         {
-            var value = Letters.IndexOf(lower[one + 1 + index], StringComparison.Ordinal);
+            var value = Letters.IndexOf(lower[split + 1 + index], StringComparison.Ordinal);
             values[index] = value >= 0 ? (byte)value : throw Wrong(
-                text, $"letter {one + 2 + index} is “{text[one + 1 + index]}”, which is not among {Letters}");
+                text, $"letter {split + 2 + index} is “{text[split + 1 + index]}”, which is not among {Letters}");
         }
 
-        return (lower[..one], values);
+        return (lower[..split], values);
     }
 
     /// <summary>

@@ -1,8 +1,8 @@
 namespace Workbook.Bitcoin;
 
 /// <summary>
-/// Which chain an address or a private key is written for. The bytes of a payment are the same on
-/// all of them.
+/// The network that an address or a private key is written for. A payment has the same bytes on all
+/// of them.
 /// </summary>
 public enum BitcoinNetwork
 {
@@ -19,7 +19,7 @@ public enum BitcoinNetwork
     Regtest,
 }
 
-/// <summary>What texts of a network begin with.</summary>
+/// <summary>The prefixes of each network's addresses and keys.</summary>
 internal static class NetworkPrefixes
 {
     public static IReadOnlyList<BitcoinNetwork> All { get; } =
@@ -40,7 +40,7 @@ internal static class NetworkPrefixes
         _ => "bcrt",
     };
 
-    /// <summary>A network in a sentence.</summary>
+    /// <summary>The network's name, for use in a sentence.</summary>
     public static string Name(this BitcoinNetwork network) => network switch
     {
         BitcoinNetwork.Main => "the main network",
@@ -48,7 +48,7 @@ internal static class NetworkPrefixes
         _ => "the regression test network",
     };
 
-    /// <summary>Refuses what is of other networks only.</summary>
+    /// <summary>Throws unless the wanted network is among those found.</summary>
     public static void MustHave(this BitcoinNetwork wanted, IReadOnlyList<BitcoinNetwork> found, string what)
     {
         if (!found.Contains(wanted))

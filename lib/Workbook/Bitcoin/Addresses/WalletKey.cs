@@ -4,8 +4,8 @@ using Workbook.Parts.Keys;
 namespace Workbook.Bitcoin;
 
 /// <summary>
-/// A private key as wallets write it down (WIF): base 58, with a byte for the network, and one more
-/// if the public key is to be hashed in its 33 bytes. Whoever sees the text has the coins.
+/// A private key in wallet import format (WIF): base 58, with one byte for the network, and one
+/// more if the public key is compressed. Anybody who sees the text can spend the coins.
 /// </summary>
 /// <param name="Key">The private key.</param>
 /// <param name="Network">The network that it is written for.</param>
@@ -22,13 +22,14 @@ public sealed record WalletKey(PrivateKey Key, BitcoinNetwork Network = BitcoinN
 
     /// <summary>Reads a private key as wallets write it.</summary>
     /// <param name="text">The key in base 58.</param>
-    /// <param name="network">The network that it must be of.</param>
-    /// <exception cref="BitcoinException">It is none, its checksum does not fit, or it is of
-    /// another network.</exception>
+    /// <param name="network">The network that it must belong to.</param>
+    /// <exception cref="BitcoinException">
+    /// The text is malformed, has a wrong checksum, or belongs to another network.
+    /// </exception>
     public static WalletKey Parse(string text, BitcoinNetwork network = BitcoinNetwork.Main)
     {
         var bytes = Base58.Decode(text);
-        var found = bytes.Length == 0 ? [] : NetworkPrefixes.All.Where(one => one.PrivateKey() == bytes[0]).ToList();
+        var found = bytes.Length == 0 ? [] : NetworkPrefixes.All.Where(known => known.PrivateKey() == bytes[0]).ToList();
         var compressed = bytes.Length == KeySize + 2;
         if (found.Count == 0
             || bytes.Length is not (KeySize + 1 or KeySize + 2)
@@ -44,13 +45,13 @@ public sealed record WalletKey(PrivateKey Key, BitcoinNetwork Network = BitcoinN
                 "The number in the text is no private key; it must be from 1 to below the order of the curve.");
     }
 
-    /// <summary>The key as wallets write it; mind who reads it.</summary>
+    /// <summary>The key in wallet import format. Keep this text secret.</summary>
     public string ToText() =>
         Base58.Encode([Network.PrivateKey(), .. Key.ToBytes(), .. Compressed ? [CompressedMark] : Array.Empty<byte>()]);
 
     /// <summary>The text.</summary>
     public MimeBundle ToMimeBundle() => MimeBundle.Text(ToString());
 
-    /// <summary>The address: the key itself is not shown by accident.</summary>
+    /// <summary>Shows only the address, so that the key is never printed by accident.</summary>
     public override string ToString() => $"private key of {Address}";
 }

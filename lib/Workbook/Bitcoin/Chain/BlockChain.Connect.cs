@@ -1,13 +1,13 @@
 namespace Workbook.Bitcoin;
 
 /// <summary>
-/// Going over to the branch that counts: blocks are taken off down to the fork and put on up to its
-/// end, or all is as before.
+/// Switching to the best branch: the chain disconnects blocks down to the fork, and connects the
+/// new ones. If one is invalid, it restores the old branch.
 /// </summary>
 public sealed partial class BlockChain
 {
-    // Only without the precaution SpendOnlyUnspentOnThisBranch: every output that any block has
-    // made, on whichever branch.
+    // Every output that any block on any branch has created. Used only without the rule
+    // SpendOnlyUnspentOnThisBranch.
     private readonly Dictionary<Hash256, (Transaction Transaction, int Height)> _everMade = [];
 
     private void GoToBest()
@@ -19,7 +19,7 @@ public sealed partial class BlockChain
     }
 
     /// <summary>
-    /// Goes over to a branch; if one of its blocks is not valid, back again, and says which.
+    /// Switches to a branch. If one of its blocks is invalid, switches back and returns that block.
     /// </summary>
     private (KnownBlock Block, BitcoinException Fault)? GoTo(KnownBlock end)
     {
@@ -37,8 +37,8 @@ public sealed partial class BlockChain
     }
 
     /// <summary>
-    /// Checks what a block spends, and puts it on the end of the chain; what is wrong with it, if
-    /// anything, and then nothing has changed.
+    /// Checks a block's spending, and appends it to the chain. On an error, it changes nothing and
+    /// returns the error.
     /// </summary>
     private BitcoinException? Connect(KnownBlock known)
     {
@@ -69,7 +69,7 @@ public sealed partial class BlockChain
             {
                 if (check.Fault(transaction, Spendable, out var spent, out var fee) is { } fault) return fault;
                 fees += fee;
-                checks += SignatureCheckCost.Of(transaction, [.. spent.Select(one => one.Output)]);
+                checks += SignatureCheckCost.Of(transaction, [.. spent.Select(coin => coin.Output)]);
             }
 
             if (Precautions.SpendOnlyUnspentOnThisBranch && MakesAgain(transaction) is { } again)
@@ -107,7 +107,7 @@ public sealed partial class BlockChain
         return null;
     }
 
-    /// <summary>Puts a block on again that was there before.</summary>
+    /// <summary>Reconnects a block that was validated before.</summary>
     private void Reconnect(KnownBlock known)
     {
         var changes = new List<UtxoChange>();

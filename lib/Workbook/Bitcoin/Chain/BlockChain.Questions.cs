@@ -1,6 +1,6 @@
 namespace Workbook.Bitcoin;
 
-/// <summary>What wallets, miners and other peers ask a chain.</summary>
+/// <summary>Queries from wallets, miners and other peers.</summary>
 public sealed partial class BlockChain
 {
     /// <summary>The block at a height of the chain.</summary>
@@ -25,7 +25,7 @@ public sealed partial class BlockChain
     }
 
     /// <summary>
-    /// The block of the chain that a transaction stands in; null if it is in none.
+    /// The block of the chain that contains a transaction, or null if there is none.
     /// </summary>
     public KnownBlock? BlockOf(Hash256 txid) => _blockOf.GetValueOrDefault(txid);
 
@@ -36,8 +36,8 @@ public sealed partial class BlockChain
     public int Confirmations(Hash256 txid) => BlockOf(txid) is { } block ? Height - block.Height + 1 : 0;
 
     /// <summary>
-    /// Hashes by which another peer finds the last block that both have: the last ten of the chain,
-    /// then ever wider apart, and the first block.
+    /// Hashes that let another peer find the last common block: the chain's last ten, then at
+    /// doubling distances, and finally the first block.
     /// </summary>
     public IReadOnlyList<Hash256> Locator()
     {
@@ -53,10 +53,10 @@ public sealed partial class BlockChain
     }
 
     /// <summary>
-    /// The blocks of the chain after the first hash of a locator that stands in it, lowest first.
+    /// The chain's blocks after the first locator hash that is in the chain, lowest first.
     /// </summary>
-    /// <param name="locator">What another peer's <see cref="Locator"/> gave.</param>
-    /// <param name="most">How many at most.</param>
+    /// <param name="locator">Another peer's <see cref="Locator"/>.</param>
+    /// <param name="most">The maximum number of blocks.</param>
     public IReadOnlyList<KnownBlock> After(IReadOnlyList<Hash256> locator, int most = 2000)
     {
         ArgumentNullException.ThrowIfNull(locator);

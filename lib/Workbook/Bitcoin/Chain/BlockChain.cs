@@ -12,12 +12,15 @@ public sealed partial class BlockChain
     private readonly Dictionary<Hash256, KnownBlock> _blockOf = [];
 
     /// <summary>Creates a chain that holds only the network's first block.</summary>
-    /// <param name="rules">The network's numbers.</param>
-    /// <param name="precautions">Which precautions are taken; all when left out.</param>
-    /// <param name="known">Transactions whose scripts need not be checked again; a list of its own
-    /// when left out.</param>
-    /// <param name="mostWaiting">How many blocks whose parent is not known are kept, 0 or
-    /// more.</param>
+    /// <param name="rules">The network's constants.</param>
+    /// <param name="precautions">The rules in force. The default is all of them.</param>
+    /// <param name="known">
+    /// A cache of transactions whose scripts are already checked. By default, the chain has its
+    /// own.
+    /// </param>
+    /// <param name="mostWaiting">
+    /// The maximum number of blocks that may wait for an unknown parent, 0 or more.
+    /// </param>
     public BlockChain(
         ChainRules rules, BitcoinRules? precautions = null, CheckedScripts? known = null, int mostWaiting = 1000)
     {
@@ -27,10 +30,10 @@ public sealed partial class BlockChain
         Enter(Tree.First);
     }
 
-    /// <summary>The network's numbers.</summary>
+    /// <summary>The network's constants.</summary>
     public ChainRules Rules => Tree.Rules;
 
-    /// <summary>The precautions that are taken.</summary>
+    /// <summary>The rules in force.</summary>
     public BitcoinRules Precautions => Tree.Precautions;
 
     /// <summary>All known blocks.</summary>
@@ -39,7 +42,7 @@ public sealed partial class BlockChain
     /// <summary>The chain's last block.</summary>
     public KnownBlock Tip => _chain[^1];
 
-    /// <summary>How many blocks stand before the last one.</summary>
+    /// <summary>The number of blocks before the last one.</summary>
     public int Height => _chain.Count - 1;
 
     /// <summary>The chain from its first block to its last.</summary>
@@ -48,7 +51,7 @@ public sealed partial class BlockChain
     /// <summary>The outputs that are unspent at the end of the chain.</summary>
     public UtxoSet Unspent { get; } = new();
 
-    /// <summary>How many blocks wait for their parent.</summary>
+    /// <summary>The number of blocks that wait for their parent.</summary>
     public int WaitingCount => _waiting.Count;
 
     /// <summary>Transactions whose scripts need not be checked again.</summary>
@@ -56,10 +59,12 @@ public sealed partial class BlockChain
 
     /// <summary>Adds a block, followed by any blocks that were waiting for it.</summary>
     /// <param name="block">The block.</param>
-    /// <param name="now">The peer's clock, in seconds since 1970; when left out no block is from
-    /// the future.</param>
-    /// <returns>What became of it. When it is refused the chain, its unspent outputs and its last
-    /// block are as before.</returns>
+    /// <param name="now">
+    /// The peer's clock, in seconds since 1970. Without it, future times are not checked.
+    /// </param>
+    /// <returns>
+    /// The outcome. If the block is refused, the chain and its unspent outputs are unchanged.
+    /// </returns>
     public ChainChange Add(Block block, long? now = null)
     {
         ArgumentNullException.ThrowIfNull(block);
@@ -76,7 +81,8 @@ public sealed partial class BlockChain
         {
             if (fault.Error != BitcoinError.UnknownParent) return Unchanged(hash, BlockOutcome.Refused, fault);
 
-            // Its height is not known yet; that which its coinbase states will do (BIP 34).
+            // The block's height is not known yet, so use the height that its coinbase states (BIP
+            // 34).
             if (block.Fault(Rules.ProofOfWork, HasWitnesses(block.CoinbaseHeight ?? 0)) is { } bad)
                 return Unchanged(hash, BlockOutcome.Refused, bad);
             _waiting.Add(hash, block.Header.Previous, block);
@@ -90,16 +96,16 @@ public sealed partial class BlockChain
     }
 
     /// <summary>
-    /// Checks what can be checked without the unspent outputs, and puts the block in the tree; or
-    /// says why it has no place there.
+    /// Runs the checks that need no unspent outputs, and adds the block to the tree. Returns the
+    /// error if it can't be added.
     /// </summary>
     private BitcoinException? Place(Block block, long? now)
     {
         if (Tree.Fault(block.Header, now) is { } wrong) return wrong;
         var height = Tree.Find(block.Header.Previous)!.Height + 1;
 
-        // Anybody can hang other transactions or witnesses under a good header; the hash stays
-        // unmarked, for the real block may still come.
+        // Anybody can attach wrong transactions or witnesses to a valid header. So the hash is not
+        // marked invalid, because the real block may still arrive.
         if (block.BodyFault(HasWitnesses(height)) is { } changed) return changed;
         var fault = block.ContentFault() ?? (height >= Rules.CoinbaseHeightFrom ? block.HeightFault(height) : null);
         var placed = Tree.Add(block.Header, now);

@@ -1,9 +1,8 @@
 namespace Workbook.Bitcoin;
 
 /// <summary>
-/// Which transactions go into a block: again and again the one that pays most for its weight
-/// together with those that it cannot do without, so that a child can pay for its parent; until
-/// nothing more fits.
+/// Chooses a block's transactions greedily, by fee per weight, until nothing more fits. A
+/// transaction is rated together with its unconfirmed ancestors, so a child can pay for its parent.
 /// </summary>
 internal sealed class BlockPacking
 {
@@ -18,8 +17,8 @@ internal sealed class BlockPacking
     private BlockPacking(int weight) => _weightLeft = weight;
 
     /// <summary>The transactions to take, each after its parents.</summary>
-    /// <param name="pool">All that wait.</param>
-    /// <param name="weight">What they may weigh together.</param>
+    /// <param name="pool">The waiting transactions.</param>
+    /// <param name="weight">Their maximum total weight.</param>
     public static IReadOnlyList<PooledTransaction> Choose(IReadOnlyList<PooledTransaction> pool, int weight)
     {
         var packing = new BlockPacking(weight);
@@ -34,28 +33,28 @@ internal sealed class BlockPacking
         {
             if (_taken.Contains(next.Transaction) || next.Version != _version[next.Transaction]) continue;
             var package = Package(next.Transaction);
-            var (weight, checks) = (package.Sum(one => one.Weight), package.Sum(one => one.SignatureChecks));
+            var (weight, checks) = (package.Sum(member => member.Weight), package.Sum(member => member.SignatureChecks));
             if (weight > _weightLeft || checks > _checksLeft) continue;
             (_weightLeft, _checksLeft) = (_weightLeft - weight, _checksLeft - checks);
             _chosen.AddRange(package);
             _taken.UnionWith(package);
 
-            // Those that had to bring what is now taken weigh less, and are judged anew.
-            var children = package.SelectMany(one => PooledTransaction.Closure(one, pooled => pooled.Children))
+            // The descendants no longer need to bring these ancestors along, so rate them again.
+            var children = package.SelectMany(member => PooledTransaction.Closure(member, pooled => pooled.Children))
                 .Distinct();
-            foreach (var child in children.Where(one => !_taken.Contains(one))) Enqueue(child);
+            foreach (var child in children.Where(member => !_taken.Contains(member))) Enqueue(child);
         }
     }
 
     private void Enqueue(PooledTransaction transaction)
     {
         var package = Package(transaction);
-        var rate = (double)package.Sum(one => one.Fee) / package.Sum(one => one.Weight);
+        var rate = (double)package.Sum(member => member.Fee) / package.Sum(member => member.Weight);
         var version = _version[transaction] = _version.GetValueOrDefault(transaction) + 1;
         _queue.Enqueue((transaction, version), (-rate, transaction.Order));
     }
 
     private IReadOnlyList<PooledTransaction> Package(PooledTransaction transaction) =>
         transaction.Parents.Count == 0 ? [transaction]
-        : [.. PooledTransaction.Closure(transaction, one => one.Parents).Where(one => !_taken.Contains(one))];
+        : [.. PooledTransaction.Closure(transaction, member => member.Parents).Where(member => !_taken.Contains(member))];
 }

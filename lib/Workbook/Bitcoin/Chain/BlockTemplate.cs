@@ -11,7 +11,7 @@ namespace Workbook.Bitcoin;
 public sealed record BlockTemplate : IDisplay
 {
     /// <summary>
-    /// The most letters that a coinbase can say here; its script has at most 100 bytes.
+    /// The maximum length of a coinbase's tag, in bytes. Its whole script may have 100.
     /// </summary>
     public const int LongestTag = 80;
 
@@ -20,7 +20,7 @@ public sealed record BlockTemplate : IDisplay
 
     private MerkleProof? _beside;
 
-    // A copy that differs has another tree.
+    // A copy does not inherit the cached proof, because it may have other transactions.
     private BlockTemplate(BlockTemplate original) =>
         (Previous, Height, Target, Time, Reward, Subsidy, Tag, Transactions, Fees, Version) = (
             original.Previous, original.Height, original.Target, original.Time, original.Reward, original.Subsidy,
@@ -32,19 +32,19 @@ public sealed record BlockTemplate : IDisplay
     /// <summary>The block's height, with which its coinbase begins (BIP 34).</summary>
     public required int Height { get; init; }
 
-    /// <summary>What its hash must not exceed.</summary>
+    /// <summary>The target that the block's hash must not exceed.</summary>
     public required CompactTarget Target { get; init; }
 
     /// <summary>Its time, in seconds since 1970.</summary>
     public required uint Time { get; init; }
 
-    /// <summary>Whom the coinbase pays.</summary>
+    /// <summary>The output script that the coinbase pays.</summary>
     public required Script Reward { get; init; }
 
     /// <summary>The new coins that the block creates, in satoshis.</summary>
     public required long Subsidy { get; init; }
 
-    /// <summary>What the coinbase says, at most 80 letters.</summary>
+    /// <summary>The text in the coinbase, at most 80 bytes.</summary>
     public string Tag
     {
         get;
@@ -57,7 +57,7 @@ public sealed record BlockTemplate : IDisplay
     /// </summary>
     public IReadOnlyList<Transaction> Transactions { get; init; } = [];
 
-    /// <summary>What the transactions leave to the miner, in satoshis.</summary>
+    /// <summary>The total fees of the transactions, in satoshis.</summary>
     public long Fees { get; init; }
 
     /// <summary>The header's version.</summary>
@@ -67,11 +67,13 @@ public sealed record BlockTemplate : IDisplay
     internal int MostOwnWeight =>
         (4 * (BlockHeader.Size + 5)) + Coinbase(0, [.. CommitmentStart, .. new byte[Hash256.Size]]).Weight;
 
-    /// <summary>A network's first block: its coinbase says something, and pays nobody.</summary>
+    /// <summary>
+    /// Mines a network's first block. Its coinbase carries a message, and pays nobody.
+    /// </summary>
     /// <param name="message">At most 80 letters: the main network's is a headline of the
     /// day.</param>
     /// <param name="time">Seconds since 1970.</param>
-    /// <param name="target">What its hash must not exceed; it is mined here and now.</param>
+    /// <param name="target">The target that the block's hash must not exceed.</param>
     public static Block First(string message, uint time, CompactTarget target) => new BlockTemplate
     {
         Previous = Hash256.Zero,
@@ -84,7 +86,7 @@ public sealed record BlockTemplate : IDisplay
     }.Mine(new MiningOptions { Threads = 1 });
 
     /// <summary>
-    /// The coinbase with an extra nonce: for each it has another id, and the block another Merkle
+    /// The coinbase with an extra nonce. Each extra nonce changes its id, and so the block's Merkle
     /// root.
     /// </summary>
     /// <param name="extraNonce">Any number.</param>
@@ -108,8 +110,9 @@ public sealed record BlockTemplate : IDisplay
         new(Header(extraNonce) with { Nonce = nonce }, [Coinbase(extraNonce), .. Transactions]);
 
     /// <summary>The block with its proof of work (§4).</summary>
-    /// <param name="options">Which nonces for each extra nonce, how many cores; all when left
-    /// out.</param>
+    /// <param name="options">
+    /// The nonces to try per extra nonce, and the cores to use. The default is all.
+    /// </param>
     /// <param name="cancellation">Ends the search.</param>
     /// <exception cref="OperationCanceledException">The search was cancelled.</exception>
     public Block Mine(MiningOptions? options = null, CancellationToken cancellation = default)
@@ -143,8 +146,8 @@ public sealed record BlockTemplate : IDisplay
     }
 
     /// <summary>
-    /// Where there are witnesses, the coinbase commits to them (BIP 141); to its own as zero, so
-    /// that the extra nonce does not matter.
+    /// If there are witnesses, the coinbase commits to them (BIP 141). Its own id counts as zero,
+    /// so the commitment does not depend on the extra nonce.
     /// </summary>
     private byte[]? Commitment()
     {

@@ -1,9 +1,9 @@
 namespace Workbook.Bitcoin;
 
-/// <summary>What a header must be to have a place in the tree.</summary>
+/// <summary>The checks that a header must pass to enter the tree.</summary>
 public sealed partial class BlockTree
 {
-    /// <summary>How far a header's time may be ahead of the clock, in seconds.</summary>
+    /// <summary>The maximum time by which a header may be ahead of the clock, in seconds.</summary>
     public const int MostSecondsAhead = 2 * 60 * 60;
 
     /// <summary>The target that a block on this one must state (§4).</summary>
@@ -17,14 +17,14 @@ public sealed partial class BlockTree
     }
 
     /// <summary>
-    /// Why a header has no place in the tree; null when it has one: its proof of work, a parent
-    /// that is known and valid, the target that the chain asks for at its place, a version that is
-    /// not too old for it, a time after the median of the eleven blocks before it and not more than
-    /// two hours after the clock.
+    /// The reason why a header can't enter the tree, or null if it can. It needs a proof of work, a
+    /// known and valid parent, the right target, and a recent enough version. Its time must be
+    /// after the median of the last eleven blocks, and at most two hours ahead of the clock.
     /// </summary>
     /// <param name="header">The header.</param>
-    /// <param name="now">The clock, in seconds since 1970; when left out no header is from the
-    /// future.</param>
+    /// <param name="now">
+    /// The clock, in seconds since 1970. Without it, future times are not checked.
+    /// </param>
     public BitcoinException? Fault(BlockHeader header, long? now = null)
     {
         ArgumentNullException.ThrowIfNull(header);
@@ -52,14 +52,15 @@ public sealed partial class BlockTree
     }
 
     /// <summary>
-    /// A block to be mined on a known one, at the end of a branch or not: with no transactions yet
-    /// but the coinbase.
+    /// A template for a block on top of any known block. It contains only the coinbase.
     /// </summary>
     /// <param name="parent">The block before.</param>
-    /// <param name="reward">Whom the coinbase pays.</param>
-    /// <param name="now">The miner's clock, in seconds since 1970; where the branch is ahead of it,
-    /// its median time and a second.</param>
-    /// <param name="tag">What the coinbase says, at most 80 letters.</param>
+    /// <param name="reward">The output script that the coinbase pays.</param>
+    /// <param name="now">
+    /// The miner's clock, in seconds since 1970. The block's time is at least one second after the
+    /// branch's median time.
+    /// </param>
+    /// <param name="tag">The text in the coinbase, at most 80 bytes.</param>
     public BlockTemplate Template(KnownBlock parent, Script reward, long now, string tag = "")
     {
         ArgumentNullException.ThrowIfNull(parent);

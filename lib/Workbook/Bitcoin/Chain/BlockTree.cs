@@ -1,18 +1,17 @@
 namespace Workbook.Bitcoin;
 
 /// <summary>
-/// The headers of all blocks that are known, each on the one that it names as the block before: a
-/// tree, of which the branch with most work is the chain (§4, §5). Of two with the same work it is
-/// the one that was seen first.
+/// The tree of all known headers, each linked to its parent. The branch with the most work is the
+/// chain (§4, §5). In a tie, the branch seen first wins.
 /// </summary>
 public sealed partial class BlockTree
 {
     private readonly Dictionary<Hash256, KnownBlock> _byHash = [];
     private readonly List<KnownBlock> _blocks = [];
 
-    /// <summary>A tree of the network's first block alone.</summary>
-    /// <param name="rules">The network's numbers.</param>
-    /// <param name="precautions">Which precautions are taken; all when left out.</param>
+    /// <summary>Creates a tree that holds only the network's first block.</summary>
+    /// <param name="rules">The network's constants.</param>
+    /// <param name="precautions">The rules in force. The default is all of them.</param>
     public BlockTree(ChainRules rules, BitcoinRules? precautions = null)
     {
         ArgumentNullException.ThrowIfNull(rules);
@@ -21,16 +20,16 @@ public sealed partial class BlockTree
         First.Block = rules.FirstBlock;
     }
 
-    /// <summary>The network's numbers.</summary>
+    /// <summary>The network's constants.</summary>
     public ChainRules Rules { get; }
 
-    /// <summary>The precautions that are taken.</summary>
+    /// <summary>The rules in force.</summary>
     public BitcoinRules Precautions { get; }
 
     /// <summary>The network's first block.</summary>
     public KnownBlock First { get; }
 
-    /// <summary>The end of the branch that counts.</summary>
+    /// <summary>The last block of the best branch.</summary>
     public KnownBlock Best { get; private set; }
 
     /// <summary>All blocks in the order in which they came.</summary>
@@ -46,9 +45,12 @@ public sealed partial class BlockTree
 
     /// <summary>Adds a header whose parent is known.</summary>
     /// <param name="header">The header.</param>
-    /// <param name="now">The clock, in seconds since 1970; when left out no header is from the
-    /// future.</param>
-    /// <returns>The block at its place; the one that was there if it was known before.</returns>
+    /// <param name="now">
+    /// The clock, in seconds since 1970. Without it, future times are not checked.
+    /// </param>
+    /// <returns>
+    /// The new block in the tree, or the existing one if the header was already known.
+    /// </returns>
     /// <exception cref="BitcoinException">See <see cref="Fault"/>. The tree is as
     /// before.</exception>
     public KnownBlock Add(BlockHeader header, long? now = null)
@@ -62,11 +64,10 @@ public sealed partial class BlockTree
     }
 
     /// <summary>
-    /// Marks a block, and all that stands on it, as not valid: another branch may now be the one
-    /// that counts.
+    /// Marks a block and its descendants as invalid. Another branch may become the best.
     /// </summary>
     /// <param name="block">A block of this tree, not the first.</param>
-    /// <param name="reason">What is wrong with it.</param>
+    /// <param name="reason">The reason why it is invalid.</param>
     /// <exception cref="ArgumentException">It is the first block, or of another tree.</exception>
     public void MarkInvalid(KnownBlock block, BitcoinException reason)
     {
@@ -99,9 +100,9 @@ public sealed partial class BlockTree
         return block;
     }
 
-    private bool IsBetter(KnownBlock one, KnownBlock other)
+    private bool IsBetter(KnownBlock block, KnownBlock other)
     {
-        var more = Precautions.MostWorkWins ? one.Work.CompareTo(other.Work) : one.Height.CompareTo(other.Height);
-        return more > 0 || (more == 0 && one.Order < other.Order);
+        var more = Precautions.MostWorkWins ? block.Work.CompareTo(other.Work) : block.Height.CompareTo(other.Height);
+        return more > 0 || (more == 0 && block.Order < other.Order);
     }
 }

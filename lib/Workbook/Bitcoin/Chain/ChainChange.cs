@@ -2,27 +2,26 @@ using Workbook.Draw;
 
 namespace Workbook.Bitcoin;
 
-/// <summary>What became of a block that was brought to a chain.</summary>
+/// <summary>The outcome of adding a block to a chain.</summary>
 public enum BlockOutcome
 {
     /// <summary>
-    /// It stands at the end of the chain, or behind it others that had waited for it.
+    /// The block extends the chain, possibly followed by blocks that were waiting for it.
     /// </summary>
     Extended,
 
     /// <summary>
-    /// It makes another branch the one that counts, to which the chain went over (§5).
+    /// The block makes another branch the best, and the chain has switched to it (§5).
     /// </summary>
     Reorganised,
 
     /// <summary>
-    /// It stands on a branch that does not count, or not yet. What it spends has not been looked
-    /// at.
+    /// The block is on a branch that is not the best. Its spending has not been checked.
     /// </summary>
     OnAnotherBranch,
 
     /// <summary>
-    /// It waits for its parent, which is not known; whoever brought it should be asked.
+    /// The block waits for its unknown parent. The peer should ask the sender for that parent.
     /// </summary>
     Waiting,
 
@@ -33,9 +32,9 @@ public enum BlockOutcome
     Refused,
 }
 
-/// <summary>What bringing a block did to a chain.</summary>
-/// <param name="Hash">The block that was brought.</param>
-/// <param name="Outcome">What became of it.</param>
+/// <summary>The effect of adding a block to a chain.</summary>
+/// <param name="Hash">The hash of the block that was added.</param>
+/// <param name="Outcome">The outcome for that block.</param>
 /// <param name="Fault">Why it was refused; null when it was not.</param>
 /// <param name="Disconnected">The blocks that are no longer in the chain, the highest
 /// first.</param>

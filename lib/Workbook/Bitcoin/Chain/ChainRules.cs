@@ -3,7 +3,7 @@ namespace Workbook.Bitcoin;
 /// <summary>The constants that all peers of a network must share.</summary>
 public sealed partial record ChainRules
 {
-    /// <summary>Halvings after which nothing is left of the subsidy.</summary>
+    /// <summary>The number of halvings after which the subsidy is zero.</summary>
     private const int MostHalvings = 64;
 
     /// <summary>
@@ -11,12 +11,12 @@ public sealed partial record ChainRules
     /// </summary>
     public required Block FirstBlock { get; init; }
 
-    /// <summary>The easiest target that there may be.</summary>
+    /// <summary>The easiest target allowed.</summary>
     public CompactTarget EasiestTarget { get; init; } = CompactTarget.One;
 
     /// <summary>
-    /// Whether a block's hash must not exceed its target. Simulations that draw the time to a block
-    /// need not hash; work counts all the same.
+    /// Whether a block's hash must meet its target. Simulations that draw the mining time at random
+    /// can skip the hashing; the work still counts.
     /// </summary>
     public bool ProofOfWork { get; init; } = true;
 
@@ -25,18 +25,18 @@ public sealed partial record ChainRules
     /// </summary>
     public int RetargetInterval { get; init; } = 2016;
 
-    /// <summary>How long a block should take, in seconds.</summary>
+    /// <summary>The intended time per block, in seconds.</summary>
     public int BlockSeconds { get; init; } = 600;
 
-    /// <summary>What a block makes at first (§6), in satoshis.</summary>
+    /// <summary>The initial subsidy per block (§6), in satoshis.</summary>
     public long Subsidy { get; init; } = 50 * Money.Coin;
 
     /// <summary>Blocks from one halving of the subsidy to the next.</summary>
     public int HalvingInterval { get; init; } = 210_000;
 
     /// <summary>
-    /// How many blocks further a coinbase's output can be spent: it vanishes with its block, and
-    /// all that came of it.
+    /// The number of blocks after which a coinbase can be spent. The delay is needed because a
+    /// coinbase vanishes with its block, along with every payment that depends on it.
     /// </summary>
     public int CoinbaseMaturity { get; init; } = 100;
 
@@ -44,13 +44,12 @@ public sealed partial record ChainRules
     public int CoinbaseHeightFrom { get; init; } = 1;
 
     /// <summary>
-    /// From which height on which rules for scripts hold, lowest first; each adds to those before
-    /// it.
+    /// The heights at which script rules take effect, lowest first. Each adds to the earlier ones.
     /// </summary>
     public IReadOnlyList<(int Height, ScriptRules Rules)> ScriptRulesFrom { get; init; } = [(0, ScriptRules.Consensus)];
 
     /// <summary>
-    /// What the scripts of a transaction must obey besides to be taken into the memory pool.
+    /// The additional script rules that a transaction must obey to enter the memory pool.
     /// </summary>
     public ScriptRules PoolScripts { get; init; } = ScriptRules.Policy;
 
@@ -61,14 +60,12 @@ public sealed partial record ChainRules
     public bool ChecksScripts { get; init; } = true;
 
     /// <summary>
-    /// The most that a block made here may weigh, 4,000 to 4,000,000; what others make may have the
-    /// 4,000,000.
+    /// The maximum weight of blocks that this peer builds, 4,000 to 4,000,000. Blocks from others
+    /// may always weigh 4,000,000.
     /// </summary>
     public int TemplateWeight { get; init; } = Block.MostWeight;
 
-    /// <summary>
-    /// How long the blocks between two changes of the target should take, in seconds.
-    /// </summary>
+    /// <summary>The intended time between two changes of the target, in seconds.</summary>
     public long RetargetSeconds => (long)RetargetInterval * BlockSeconds;
 
     /// <summary>
@@ -87,9 +84,9 @@ public sealed partial record ChainRules
             .Aggregate(ScriptRules.None, (rules, added) => rules | added.Rules);
 
     /// <summary>
-    /// The lowest version that a header may have at a height. With it miners told that they kept a
-    /// new rule: the height in the coinbase (2, BIP 34), strict signatures (3, BIP 66), lock times
-    /// in scripts (4, BIP 65). Before the first of them any number will do.
+    /// The lowest header version allowed at a height. Miners used the version to signal new rules:
+    /// the height in the coinbase (2, BIP 34), strict signatures (3, BIP 66), and lock times in
+    /// scripts (4, BIP 65). Before those, any version is valid.
     /// </summary>
     public int LowestVersionAt(int height)
     {
@@ -101,13 +98,14 @@ public sealed partial record ChainRules
     }
 
     /// <summary>
-    /// The target after an interval (§4): the last one, times how long the interval took, through
-    /// how long it should take; by a factor of 4 at most at once, and never easier than the
-    /// easiest.
+    /// The next target (§4): the last target × the interval's actual time / its intended time. It
+    /// changes by at most a factor of 4, and is never easier than the easiest target.
     /// </summary>
     /// <param name="last">The target of the interval that ends.</param>
-    /// <param name="seconds">From the time of its first block to that of its last, which is one
-    /// block short: so Bitcoin counts.</param>
+    /// <param name="seconds">
+    /// The time from the interval's first block to its last. This is one block short, as in
+    /// Bitcoin.
+    /// </param>
     public CompactTarget Retargeted(CompactTarget last, long seconds)
     {
         var bounded = Math.Clamp(seconds, RetargetSeconds / 4, RetargetSeconds * 4);
@@ -117,8 +115,10 @@ public sealed partial record ChainRules
             : CompactTarget.Of(System.Numerics.BigInteger.Max(1, target));
     }
 
-    /// <summary>The same rules, if they can be kept.</summary>
-    /// <exception cref="ArgumentException">They cannot; the message says which.</exception>
+    /// <summary>Validates the rules, and returns them.</summary>
+    /// <exception cref="ArgumentException">
+    /// A value is out of range. The message says which.
+    /// </exception>
     internal ChainRules Checked() =>
         RetargetInterval is < 0 or 1 ? throw new ArgumentException(
             $"The target cannot change every {RetargetInterval} blocks; give 2 or more, or 0 for never.")

@@ -7,14 +7,17 @@ namespace Workbook.Bitcoin;
 /// <summary>
 /// One attempt to pass off a changed block, each going further than the one before.
 /// </summary>
-/// <param name="Attempt">What the forger does.</param>
-/// <param name="Expected">How many hashes it takes, on average.</param>
-/// <param name="Tried">How many it took this time.</param>
-/// <param name="AtPeer">What becomes of it at a peer that has the whole chain.</param>
-/// <param name="AtNewPeer">What becomes of it at a peer that has the chain only up to the block
-/// before.</param>
-/// <param name="AtLightClient">Why a light client that has all headers does not take the changed
-/// transaction for made; null if it does.</param>
+/// <param name="Attempt">The forger's action.</param>
+/// <param name="Expected">The expected number of hashes.</param>
+/// <param name="Tried">The number of hashes that it took this time.</param>
+/// <param name="AtPeer">The outcome at a peer that has the whole chain.</param>
+/// <param name="AtNewPeer">
+/// The outcome at a peer that has the chain only up to the previous block.
+/// </param>
+/// <param name="AtLightClient">
+/// The reason why a light client with all headers rejects the changed transaction, or null if it
+/// accepts it.
+/// </param>
 /// <param name="Wins">Whether the peer that has the whole chain gives it up.</param>
 public sealed record ForgeryAttempt(
     string Attempt,
@@ -64,8 +67,8 @@ public sealed class ChangedBlock : IDisplay
     public IReadOnlyList<ForgeryAttempt> Attempts => _attempts;
 
     /// <summary>
-    /// How many hashes it takes, on average, until the changed block is in the chain; while all
-    /// others stand still.
+    /// The expected number of hashes until the changed block is in the chain, if nobody else mines
+    /// meanwhile.
     /// </summary>
     public BigInteger Cost => _expected;
 
@@ -131,8 +134,8 @@ public sealed class ChangedBlock : IDisplay
 
     private static BitcoinException? Proof(LightClient light, Block block)
     {
-        // What the forger shows is the changed transaction with the hashes beside its path in the
-        // block as it was.
+        // The forger presents the changed transaction with the sibling hashes from the original
+        // block.
         var proof = block.MerkleTree.Proof(0);
         return proof.Fault(block.Transactions[0], light.Tree.Find(block.Hash)!.Header);
     }
@@ -165,8 +168,8 @@ public sealed class ChangedBlock : IDisplay
     }
 
     /// <summary>
-    /// One bit in the middle of the script that says whom the coinbase pays; such that the old
-    /// nonce does not happen to fit.
+    /// Flips one bit in the coinbase's output script, chosen so that the old nonce does not fit by
+    /// chance.
     /// </summary>
     private static Block Change(Block block)
     {

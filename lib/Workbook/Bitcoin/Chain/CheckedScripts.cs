@@ -1,20 +1,19 @@
 namespace Workbook.Bitcoin;
 
 /// <summary>
-/// Transactions whose scripts have been found to be good: what came to the memory pool need not be
-/// checked again when a block brings it. The id with witnesses says all that scripts see but the
-/// outputs that are spent, and those are named by their transactions' hashes; so one list may serve
-/// all peers of a simulation.
+/// A cache of transactions whose scripts are valid, so that a pooled transaction is not checked
+/// again when it arrives in a block. The id with witnesses determines everything that the scripts
+/// see, so all peers of a simulation can share one cache.
 /// </summary>
-/// <param name="most">How many it keeps, 0 or more; then it begins anew.</param>
+/// <param name="most">The capacity, 0 or more. A full cache is cleared.</param>
 public sealed class CheckedScripts(int most = 100_000)
 {
     private readonly Dictionary<Hash256, ScriptRules> _checked = [];
 
-    /// <summary>How many transactions have had their scripts run.</summary>
+    /// <summary>The number of cache misses, for which scripts had to run.</summary>
     public long Runs { get; private set; }
 
-    /// <summary>How many were known to be good when they were asked for.</summary>
+    /// <summary>The number of cache hits.</summary>
     public long Hits { get; private set; }
 
     internal bool Has(Transaction transaction, ScriptRules rules)

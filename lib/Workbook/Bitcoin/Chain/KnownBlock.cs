@@ -8,7 +8,7 @@ namespace Workbook.Bitcoin;
 [TypeFormatterSource]
 public sealed class KnownBlock : IDisplay
 {
-    /// <summary>How many blocks' times the median is of.</summary>
+    /// <summary>The number of blocks in the median time.</summary>
     private const int MedianOf = 11;
 
     internal KnownBlock(BlockHeader header, Hash256 hash, KnownBlock? parent, int order)
@@ -28,15 +28,15 @@ public sealed class KnownBlock : IDisplay
     /// <summary>The block before; null for the first one.</summary>
     public KnownBlock? Parent { get; }
 
-    /// <summary>How many blocks stand before it.</summary>
+    /// <summary>The number of blocks before it.</summary>
     public int Height { get; }
 
     /// <summary>The hashes that this block and all before it took, on average (§4).</summary>
     public BigInteger Work { get; }
 
     /// <summary>
-    /// How many blocks were known before this one came: of two branches with the same work the one
-    /// seen first counts.
+    /// The number of blocks that were known before this one. It breaks ties between branches with
+    /// equal work.
     /// </summary>
     public int Order { get; }
 
@@ -50,21 +50,20 @@ public sealed class KnownBlock : IDisplay
     public Block? Block { get; internal set; }
 
     /// <summary>
-    /// Why the block is not valid, or the first one before it that is not; null as long as nothing
-    /// wrong is known.
+    /// The error in this block or its first invalid ancestor, or null if none is known.
     /// </summary>
     public BitcoinException? Fault { get; internal set; }
 
     /// <summary>Whether nothing is known to be wrong with it and those before it.</summary>
     public bool IsValid => Fault is null;
 
-    /// <summary>The blocks that stand on it, in the order in which they came.</summary>
+    /// <summary>The blocks that build on it, in order of arrival.</summary>
     public IReadOnlyList<KnownBlock> Children => ChildList;
 
     internal List<KnownBlock> ChildList { get; } = [];
 
     /// <summary>
-    /// What connecting it changed among the unspent outputs; null when it is not connected.
+    /// The changes that connecting it made to the unspent outputs, or null if it is not connected.
     /// </summary>
     internal UtxoChange[]? Undo { get; set; }
 
@@ -90,7 +89,7 @@ public sealed class KnownBlock : IDisplay
         return a;
     }
 
-    /// <summary>The blocks after one before this, up to this: lowest first.</summary>
+    /// <summary>The blocks after an ancestor, up to and including this one, lowest first.</summary>
     internal IReadOnlyList<KnownBlock> After(KnownBlock ancestor)
     {
         var path = new KnownBlock[Height - ancestor.Height];

@@ -1,12 +1,12 @@
 namespace Workbook.Bitcoin;
 
 /// <summary>
-/// A client that keeps only headers (§8): 80 bytes for each block. It follows the branch with most
-/// work as peers do, and takes a payment for made when a Merkle proof links it to a block there. It
-/// cannot see whether a block's transactions are valid: that others built on it must do.
+/// A client that keeps only headers (§8), 80 bytes per block. It follows the branch with the most
+/// work, and accepts a payment when a Merkle proof links it to a block there. It can't validate
+/// transactions, so it relies on the miners who built on that block.
 /// </summary>
-/// <param name="rules">The network's numbers.</param>
-/// <param name="precautions">Which precautions are taken; all when left out.</param>
+/// <param name="rules">The network's constants.</param>
+/// <param name="precautions">The rules in force. The default is all of them.</param>
 public sealed class LightClient(ChainRules rules, BitcoinRules? precautions = null)
 {
     /// <summary>All headers.</summary>
@@ -15,15 +15,18 @@ public sealed class LightClient(ChainRules rules, BitcoinRules? precautions = nu
     /// <summary>The last header of the branch with most work.</summary>
     public KnownBlock Tip => Tree.Best;
 
-    /// <summary>How many blocks stand before the last one.</summary>
+    /// <summary>The number of blocks before the last one.</summary>
     public int Height => Tip.Height;
 
     /// <summary>Takes a header whose parent is known.</summary>
     /// <param name="header">The header.</param>
-    /// <param name="now">The client's clock, in seconds since 1970; when left out no header is from
-    /// the future.</param>
-    /// <returns>Null when it was taken or known; else why not, and the client is as
-    /// before.</returns>
+    /// <param name="now">
+    /// The client's clock, in seconds since 1970. Without it, future times are not checked.
+    /// </param>
+    /// <returns>
+    /// Null if the header was added or already known. Otherwise the error, and the client is
+    /// unchanged.
+    /// </returns>
     public BitcoinException? Add(BlockHeader header, long? now = null)
     {
         ArgumentNullException.ThrowIfNull(header);
@@ -34,18 +37,20 @@ public sealed class LightClient(ChainRules rules, BitcoinRules? precautions = nu
     }
 
     /// <summary>Takes headers one after the other, up to the first that is wrong.</summary>
-    /// <returns>Null when all were taken or known; else why not the one after those that
-    /// were.</returns>
+    /// <returns>Null if all were added or already known. Otherwise the first error.</returns>
     public BitcoinException? Add(IEnumerable<BlockHeader> headers, long? now = null)
     {
         ArgumentNullException.ThrowIfNull(headers);
         return headers.Select(header => Add(header, now)).FirstOrDefault(fault => fault is not null);
     }
 
-    /// <summary>How many blocks confirm a payment, by what a peer shows of it.</summary>
-    /// <param name="payment">What the peer shows.</param>
-    /// <returns>1 when it stands in the last block; 0 when its block is not on the branch with most
-    /// work.</returns>
+    /// <summary>
+    /// Verifies a peer's proof of a payment, and returns the number of confirmations.
+    /// </summary>
+    /// <param name="payment">The peer's proof.</param>
+    /// <returns>
+    /// 1 if the payment is in the last block, and 0 if its block is not on the best branch.
+    /// </returns>
     /// <exception cref="BitcoinException">The proof does not show that the transaction is in the
     /// block, or the block is not known.</exception>
     public int Confirmations(ProvedPayment payment)
@@ -65,18 +70,18 @@ public sealed class LightClient(ChainRules rules, BitcoinRules? precautions = nu
 }
 
 /// <summary>
-/// What a full peer shows a light client of a transaction (§8); the coinbase with it, so that
-/// nothing of the tree's shape is taken on trust.
+/// A full peer's proof of a transaction for a light client (§8). It includes the coinbase, so that
+/// the client need not trust the tree's claimed depth.
 /// </summary>
 /// <param name="Block">The block's hash.</param>
 /// <param name="Transaction">The transaction.</param>
-/// <param name="Proof">That it is in the block.</param>
+/// <param name="Proof">The transaction's Merkle proof.</param>
 /// <param name="Coinbase">The block's first transaction.</param>
-/// <param name="CoinbaseProof">That it is there.</param>
+/// <param name="CoinbaseProof">The coinbase's Merkle proof.</param>
 public sealed record ProvedPayment(
     Hash256 Block, Transaction Transaction, MerkleProof Proof, Transaction Coinbase, MerkleProof CoinbaseProof)
 {
-    /// <summary>What a peer with the whole block shows of one of its transactions.</summary>
+    /// <summary>Builds the proof for one of a block's transactions.</summary>
     /// <param name="block">The block.</param>
     /// <param name="txid">The transaction's id.</param>
     /// <exception cref="ArgumentException">It is not in the block.</exception>

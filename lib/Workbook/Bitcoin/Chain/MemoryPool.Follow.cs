@@ -1,16 +1,18 @@
 namespace Workbook.Bitcoin;
 
-/// <summary>What becomes of transactions that wait when blocks come and go.</summary>
+/// <summary>Updates the pool when blocks are connected and disconnected.</summary>
 public sealed partial class MemoryPool
 {
     /// <summary>
-    /// Follows the chain: what new blocks hold, or spend, is taken out; what stood only in blocks
-    /// that are gone comes back, each transaction after those that it spends from, unless it is no
-    /// longer valid.
+    /// Follows a change of the chain. Transactions that new blocks contain, or conflict with, leave
+    /// the pool. Transactions of disconnected blocks return to it, parents first, if they are still
+    /// valid.
     /// </summary>
-    /// <param name="change">What bringing a block did to the chain.</param>
-    /// <returns>The transactions that are neither in the chain nor in the pool any more, as others
-    /// spend what they spent, or what they spent is gone.</returns>
+    /// <param name="change">The effect of the last block on the chain.</param>
+    /// <returns>
+    /// The transactions that were dropped, because their inputs are spent by others or no longer
+    /// exist.
+    /// </returns>
     public IReadOnlyList<Transaction> Follow(ChainChange change)
     {
         ArgumentNullException.ThrowIfNull(change);
@@ -28,9 +30,9 @@ public sealed partial class MemoryPool
             foreach (var input in transaction.Inputs)
             {
                 if (SpenderOf(input.Previous) is not { } loser) continue;
-                var lost = PooledTransaction.Closure(loser, one => one.Children);
-                dropped.AddRange(lost.Select(one => one.Transaction));
-                foreach (var one in lost) Remove(one);
+                var lost = PooledTransaction.Closure(loser, pooled => pooled.Children);
+                dropped.AddRange(lost.Select(pooled => pooled.Transaction));
+                foreach (var pooled in lost) Remove(pooled);
             }
         }
 

@@ -15,8 +15,9 @@ public sealed partial class MemoryPool
     /// <summary>Creates an empty pool for transactions that are waiting to enter a chain.</summary>
     /// <param name="chain">The chain; tell the pool of its changes with
     /// <see cref="Follow"/>.</param>
-    /// <param name="most">How many transactions it takes; those that come back from orphaned blocks
-    /// are always taken.</param>
+    /// <param name="most">
+    /// The capacity, in transactions. Those that return from orphaned blocks are always accepted.
+    /// </param>
     public MemoryPool(BlockChain chain, int most = 50_000)
     {
         ArgumentNullException.ThrowIfNull(chain);
@@ -24,11 +25,11 @@ public sealed partial class MemoryPool
         (_chain, _most) = (chain, most);
     }
 
-    /// <summary>How many transactions wait.</summary>
+    /// <summary>The number of waiting transactions.</summary>
     public int Count => _byId.Count;
 
     /// <summary>
-    /// What waits, in the order in which it came: none before those that it spends from.
+    /// The waiting transactions in order of arrival, so parents come before their children.
     /// </summary>
     public IReadOnlyList<PooledTransaction> Transactions => [.. _byId.Values.OrderBy(pooled => pooled.Order)];
 
@@ -39,10 +40,12 @@ public sealed partial class MemoryPool
     public PooledTransaction? SpenderOf(OutPoint output) => _spender.GetValueOrDefault(output);
 
     /// <summary>
-    /// Takes a transaction, if it may stand in the next block with those that are here.
+    /// Adds a transaction, if it is valid in the next block together with those in the pool.
     /// </summary>
-    /// <returns>Null when it was taken; else why not, and the pool is as before.
-    /// <see cref="BitcoinError.NotUnspent"/> may pass when more transactions are known.</returns>
+    /// <returns>
+    /// Null on success. Otherwise the error, and the pool is unchanged.
+    /// <see cref="BitcoinError.NotUnspent"/> may go away when more transactions arrive.
+    /// </returns>
     public BitcoinException? Add(Transaction transaction)
     {
         ArgumentNullException.ThrowIfNull(transaction);
@@ -52,8 +55,8 @@ public sealed partial class MemoryPool
     }
 
     /// <summary>
-    /// The output at a place that is unspent in the chain, or made by a transaction of the pool; it
-    /// may be spent in the pool. Null for none.
+    /// Finds an output that is unspent in the chain or created in the pool, even if the pool spends
+    /// it. Returns null if there is none.
     /// </summary>
     public UnspentOutput? FindOutput(OutPoint place)
     {
@@ -67,10 +70,12 @@ public sealed partial class MemoryPool
     /// <summary>
     /// The next block to mine: a coinbase, and the best-paying transactions, parents first.
     /// </summary>
-    /// <param name="reward">Whom the coinbase pays.</param>
-    /// <param name="now">The miner's clock, in seconds since 1970; where the chain is ahead of it,
-    /// its median time and a second.</param>
-    /// <param name="tag">What the coinbase says, at most 80 letters.</param>
+    /// <param name="reward">The output script that the coinbase pays.</param>
+    /// <param name="now">
+    /// The miner's clock, in seconds since 1970. The block's time is at least one second after the
+    /// chain's median time.
+    /// </param>
+    /// <param name="tag">The text in the coinbase, at most 80 bytes.</param>
     public BlockTemplate Template(Script reward, long now, string tag = "")
     {
         var empty = _chain.Tree.Template(_chain.Tip, reward, now, tag);
@@ -99,12 +104,12 @@ public sealed partial class MemoryPool
         var check = new SpendCheck(
             _chain.Rules, _chain.Tip, _chain.Tip.MedianTime + 1, scripts | _chain.Rules.PoolScripts, _chain.Checked);
         if (check.Fault(transaction, FindOutput, out var spent, out var fee) is { } wrong) return wrong;
-        Enter(transaction, fee, SignatureCheckCost.Of(transaction, [.. spent.Select(one => one.Output)]));
+        Enter(transaction, fee, SignatureCheckCost.Of(transaction, [.. spent.Select(coin => coin.Output)]));
         return null;
     }
 
     /// <summary>
-    /// Whoever spends an output first keeps it (§5: the notes' "accept first they see, ignore
+    /// The first transaction to spend an output wins (§5; the notes: "accept first they see, ignore
     /// second").
     /// </summary>
     private BitcoinException? Conflict(Transaction transaction)

@@ -17,7 +17,7 @@ public sealed class PooledTransaction : IDisplay
     /// <summary>The transaction.</summary>
     public Transaction Transaction { get; }
 
-    /// <summary>What it leaves to the miner, in satoshis.</summary>
+    /// <summary>The miner's fee, in satoshis.</summary>
     public long Fee { get; }
 
     /// <summary>Four for each byte outside of witnesses and one for each byte of them.</summary>
@@ -26,7 +26,7 @@ public sealed class PooledTransaction : IDisplay
     /// <summary>The signature checks that it can ask for, as a block counts them.</summary>
     public long SignatureChecks { get; }
 
-    /// <summary>How many transactions had been taken before it.</summary>
+    /// <summary>The number of transactions that entered the pool before it.</summary>
     public int Order { get; }
 
     /// <summary>
@@ -38,7 +38,7 @@ public sealed class PooledTransaction : IDisplay
     public IReadOnlyList<PooledTransaction> Children => ChildList;
 
     /// <summary>
-    /// Satoshis for each virtual byte, which is four of weight: what miners sort by.
+    /// The fee in satoshis per virtual byte (four units of weight). Miners sort by it.
     /// </summary>
     public double FeeRate => 4.0 * Fee / Weight;
 
@@ -53,22 +53,21 @@ public sealed class PooledTransaction : IDisplay
     public override string ToString() => $"{Transaction.Txid}: fee {Money.Text(Fee)}, weight {Weight}";
 
     /// <summary>
-    /// The transaction and those that it cannot do without, or that cannot do without it, in the
-    /// order in which they came.
+    /// The transaction and all its ancestors, or all its descendants, in order of arrival.
     /// </summary>
     internal static IReadOnlyList<PooledTransaction> Closure(
         PooledTransaction start, Func<PooledTransaction, IReadOnlyList<PooledTransaction>> next)
     {
         var found = new HashSet<PooledTransaction> { start };
         var left = new Stack<PooledTransaction>([start]);
-        while (left.TryPop(out var one))
+        while (left.TryPop(out var pooled))
         {
-            foreach (var other in next(one))
+            foreach (var other in next(pooled))
             {
                 if (found.Add(other)) left.Push(other);
             }
         }
 
-        return [.. found.OrderBy(one => one.Order)];
+        return [.. found.OrderBy(pooled => pooled.Order)];
     }
 }

@@ -1,9 +1,9 @@
 namespace Workbook.Bitcoin;
 
 /// <summary>
-/// Whether a transaction may stand in a block on a given one (the notes' "validation checks"): its
-/// outputs to be spent are there and mature, it pays no more than they hold, it need not wait, its
-/// scripts agree.
+/// Validates a transaction for the block after a given parent (the notes' "validation checks"). Its
+/// inputs must exist and be mature, cover its outputs, be past their lock times, and pass their
+/// scripts.
 /// </summary>
 internal sealed class SpendCheck(
     ChainRules rules, KnownBlock parent, uint time, ScriptRules scripts, CheckedScripts known)
@@ -16,19 +16,18 @@ internal sealed class SpendCheck(
     private const uint SequenceMask = 0xffff;
     private const int SequenceSeconds = 512;
 
-    /// <summary>The height of the block that the transaction is to stand in.</summary>
+    /// <summary>The height of the block that would contain the transaction.</summary>
     public int Height { get; } = parent.Height + 1;
 
     private bool HasWaitingTimes => scripts.HasFlag(ScriptRules.CheckSequence);
 
     /// <summary>
-    /// What is wrong with a transaction other than a coinbase, which by itself is good; null when
-    /// nothing is.
+    /// The error in a well-formed transaction other than a coinbase, or null if it is valid.
     /// </summary>
     /// <param name="transaction">The transaction.</param>
     /// <param name="find">The unspent outputs.</param>
     /// <param name="spent">The outputs that it spends, in the order of its inputs.</param>
-    /// <param name="fee">What it leaves to the miner, in satoshis.</param>
+    /// <param name="fee">The miner's fee, in satoshis.</param>
     public BitcoinException? Fault(
         Transaction transaction, Func<OutPoint, UnspentOutput?> find, out UnspentOutput[] spent, out long fee)
     {

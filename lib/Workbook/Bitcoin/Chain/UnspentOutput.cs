@@ -7,9 +7,7 @@ namespace Workbook.Bitcoin;
 /// <param name="IsCoinbase">Whether a coinbase made it, so that it must mature.</param>
 public readonly record struct UnspentOutput(TxOutput Output, int Height, bool IsCoinbase);
 
-/// <summary>
-/// What stood at a place among the unspent outputs before it was changed: enough to change it back.
-/// </summary>
+/// <summary>An undo record for one change to the unspent outputs.</summary>
 /// <param name="OutPoint">The place.</param>
-/// <param name="Before">What stood there; null for nothing.</param>
+/// <param name="Before">The output before the change, or null if there was none.</param>
 internal readonly record struct UtxoChange(OutPoint OutPoint, UnspentOutput? Before);

@@ -4,8 +4,8 @@ using Workbook.Draw;
 namespace Workbook.Bitcoin;
 
 /// <summary>
-/// All outputs that are not spent on a branch: all the coins there are. A block takes some away and
-/// puts others there, and every change can be taken back, so that a peer can go over to another
+/// The unspent transaction outputs (UTXOs) of a branch, which are all the coins that exist. A block
+/// removes some and adds others. Every change can be undone, so that a peer can switch to another
 /// branch (§5).
 /// </summary>
 [TypeFormatterSource]
@@ -13,10 +13,10 @@ public sealed class UtxoSet : IDisplay
 {
     private readonly Dictionary<OutPoint, UnspentOutput> _outputs = [];
 
-    /// <summary>How many outputs are unspent.</summary>
+    /// <summary>The number of unspent outputs.</summary>
     public int Count => _outputs.Count;
 
-    /// <summary>What they hold together, in satoshis.</summary>
+    /// <summary>Their total amount, in satoshis.</summary>
     public long Total { get; private set; }
 
     /// <summary>The coins in the order of their transactions' hashes.</summary>
@@ -29,7 +29,7 @@ public sealed class UtxoSet : IDisplay
     public UnspentOutput? Find(OutPoint place) => _outputs.TryGetValue(place, out var output) ? output : null;
 
     /// <summary>
-    /// The coins that ask for this script: what a wallet owns by one of its keys.
+    /// The coins that are locked by this script, such as those of one wallet key.
     /// </summary>
     public IReadOnlyList<Coin> CoinsOf(Script scriptPubKey)
     {
@@ -53,11 +53,11 @@ public sealed class UtxoSet : IDisplay
         string.Create(CultureInfo.InvariantCulture, $"{Count:N0} unspent outputs with {Money.Text(Total)}");
 
     /// <summary>
-    /// Takes the outputs that a transaction spends away and puts those that it makes there.
+    /// Removes the outputs that a transaction spends, and adds those that it creates.
     /// </summary>
     /// <param name="transaction">The transaction; a coinbase spends nothing.</param>
     /// <param name="height">The height of its block.</param>
-    /// <param name="changes">Takes note of what was there before.</param>
+    /// <param name="changes">Receives the undo records.</param>
     internal void Apply(Transaction transaction, int height, List<UtxoChange> changes)
     {
         var isCoinbase = transaction.IsCoinbase;
@@ -75,7 +75,7 @@ public sealed class UtxoSet : IDisplay
         }
     }
 
-    /// <summary>Takes changes back, the last one first.</summary>
+    /// <summary>Undoes changes, the last one first.</summary>
     internal void Undo(IReadOnlyList<UtxoChange> changes)
     {
         for (var index = changes.Count - 1; index >= 0; index--)

@@ -1,8 +1,7 @@
 namespace Workbook.Bitcoin;
 
 /// <summary>
-/// Blocks or headers whose parent is not known yet. There is room for so many; then the one that
-/// has waited longest is let go.
+/// Blocks or headers whose parent is not known yet. When the list is full, the oldest is dropped.
 /// </summary>
 internal sealed class WaitingBlocks<T>(int most)
 {
@@ -10,7 +9,7 @@ internal sealed class WaitingBlocks<T>(int most)
     private readonly Dictionary<Hash256, LinkedListNode<(Hash256 Hash, Hash256 Parent, T Block)>> _byHash = [];
     private readonly Dictionary<Hash256, List<Hash256>> _byParent = [];
 
-    /// <summary>How many are waiting.</summary>
+    /// <summary>The number of waiting blocks.</summary>
     public int Count => _byHash.Count;
 
     /// <summary>Whether a block is waiting.</summary>

@@ -1,8 +1,6 @@
 namespace Workbook.Bitcoin;
 
-/// <summary>
-/// What can be seen to be wrong with a block by itself, without the chain that it stands in.
-/// </summary>
+/// <summary>The checks that need only the block itself, and not its chain.</summary>
 public sealed partial record Block
 {
     /// <summary>
@@ -23,7 +21,7 @@ public sealed partial record Block
         && Transactions[0].IsCoinbase
         && Transactions[0].Inputs[0].ScriptSig.FirstNumber() is { } height and >= 0 ? (int)height : null;
 
-    /// <summary>Throws what is wrong with the block by itself.</summary>
+    /// <summary>Checks the block on its own, and throws on an error.</summary>
     /// <param name="proofOfWork">Whether the hash must not exceed the header's own target.</param>
     /// <param name="witnesses">Whether blocks have witnesses at its height.</param>
     /// <exception cref="BitcoinException">See <see cref="Fault"/>.</exception>
@@ -47,21 +45,21 @@ public sealed partial record Block
         (proofOfWork ? ProofOfWorkFault() : null) ?? BodyFault(witnesses) ?? ContentFault();
 
     /// <summary>
-    /// Why these may not be the transactions and witnesses that the miner put under the header;
-    /// null when they must be. Anybody can send others under a good header, so this says nothing
-    /// about the block of that hash.
+    /// The reason why the transactions and witnesses may not be the miner's, or null if they match
+    /// the header. Anybody can attach others to a valid header, so this error says nothing about
+    /// the real block with that hash.
     /// </summary>
     internal BitcoinException? BodyFault(bool witnesses) =>
         MerkleFault() ?? (Transactions[0].IsCoinbase ? WitnessFault(witnesses) : NodeFault());
 
     /// <summary>
-    /// What is wrong with the block of this hash, once <see cref="BodyFault"/> has found nothing.
+    /// The error in the block's contents, once <see cref="BodyFault"/> has found none.
     /// </summary>
     internal BitcoinException? ContentFault() => CoinbaseFault() ?? TransactionFault();
 
     /// <summary>
-    /// What is wrong with the height in the coinbase (BIP 34), which makes every coinbase another;
-    /// null when it is the one given.
+    /// The error in the coinbase's height, or null if it is correct. The height makes every
+    /// coinbase unique (BIP 34).
     /// </summary>
     /// <param name="height">The block's height in its chain.</param>
     public BitcoinException? HeightFault(int height)
@@ -96,8 +94,8 @@ public sealed partial record Block
     }
 
     /// <summary>
-    /// The nodes of a level of the tree have the same root as the transactions below them; nobody
-    /// can make one that is a coinbase too.
+    /// A level of inner nodes has the same root as the transactions below it, so it could pose as a
+    /// block's body. But nobody can make a node that is also a coinbase.
     /// </summary>
     private BitcoinException? NodeFault() =>
         Transactions.All(transaction => transaction.StrippedSize != MerkleProof.NodeSize) ? null

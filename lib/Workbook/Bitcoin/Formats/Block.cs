@@ -22,12 +22,12 @@ public sealed partial record Block(BlockHeader Header, IReadOnlyList<Transaction
     /// <summary>The hash that names the block.</summary>
     public Hash256 Hash => Header.Hash;
 
-    /// <summary>How many bytes it has.</summary>
+    /// <summary>The size in bytes.</summary>
     public int Size => BlockHeader.Size
         + CompactSize.Length((ulong)Transactions.Count)
         + Transactions.Sum(transaction => transaction.Size);
 
-    /// <summary>How many bytes it has without witnesses.</summary>
+    /// <summary>The size in bytes without witnesses.</summary>
     public int StrippedSize => BlockHeader.Size
         + CompactSize.Length((ulong)Transactions.Count)
         + Transactions.Sum(transaction => transaction.StrippedSize);
@@ -40,9 +40,10 @@ public sealed partial record Block(BlockHeader Header, IReadOnlyList<Transaction
     /// <summary>The tree of the transactions.</summary>
     public MerkleTree MerkleTree => MerkleTree.Of(Transactions);
 
-    /// <summary>A block of its bytes.</summary>
-    /// <exception cref="BitcoinException">The bytes are no block; the message says where and what
-    /// was expected.</exception>
+    /// <summary>Parses the bytes of a block.</summary>
+    /// <exception cref="BitcoinException">
+    /// The bytes are malformed. The message says where, and what was expected.
+    /// </exception>
     public static Block Parse(ReadOnlySpan<byte> bytes)
     {
         var reader = new ByteReader(bytes);
@@ -53,8 +54,8 @@ public sealed partial record Block(BlockHeader Header, IReadOnlyList<Transaction
         return new Block(header, transactions);
     }
 
-    /// <summary>A block in hexadecimal.</summary>
-    /// <exception cref="BitcoinException">The digits are no block.</exception>
+    /// <summary>Parses a block in hexadecimal.</summary>
+    /// <exception cref="BitcoinException">The digits are not a valid block.</exception>
     public static Block Parse(string hex) => Parse(Hex.Parse(hex));
 
     /// <summary>The bytes: transactions in the witness form if they have witnesses.</summary>
@@ -88,9 +89,7 @@ public sealed partial record Block(BlockHeader Header, IReadOnlyList<Transaction
     /// <summary>The text.</summary>
     public MimeBundle ToMimeBundle() => MimeBundle.Text(ToString());
 
-    /// <summary>
-    /// The header, how much stands under it, and the first transactions by their ids.
-    /// </summary>
+    /// <summary>The header, the block's size, and the ids of its first transactions.</summary>
     public override string ToString()
     {
         var text = new StringBuilder().Append(CultureInfo.InvariantCulture,

@@ -4,20 +4,20 @@ using Workbook.Draw;
 namespace Workbook.Bitcoin;
 
 /// <summary>
-/// The 80 bytes that stand for a block (§4): they are what miners hash, and all that a light client
-/// keeps (§7, §8).
+/// The 80-byte header of a block (§4). Miners hash it, and a light client keeps nothing else (§7,
+/// §8).
 /// </summary>
 /// <param name="Version">The version, whose bits also signal rules to come (BIP 9).</param>
 /// <param name="Previous">The hash of the block before; zero in the first block.</param>
 /// <param name="MerkleRoot">The root of the tree of the transactions.</param>
 /// <param name="Time">Seconds since 1970, by the miner's clock.</param>
-/// <param name="Bits">What the hash must not exceed.</param>
+/// <param name="Bits">The target that the hash must not exceed.</param>
 /// <param name="Nonce">Any number that makes the hash small enough.</param>
 [TypeFormatterSource]
 public sealed record BlockHeader(
     int Version, Hash256 Previous, Hash256 MerkleRoot, uint Time, CompactTarget Bits, uint Nonce) : IDisplay
 {
-    /// <summary>How many bytes a header has.</summary>
+    /// <summary>The size of a header in bytes.</summary>
     public const int Size = 80;
 
     /// <summary>The hash that names the block: SHA-256 twice over the 80 bytes.</summary>
@@ -32,15 +32,15 @@ public sealed record BlockHeader(
     }
 
     /// <summary>
-    /// Whether the hash does not exceed the target. Whether it is the target that the chain asks
-    /// for here, the chain knows.
+    /// Whether the hash meets the header's own target. Only the chain can tell whether that is the
+    /// right target.
     /// </summary>
     public bool HasProofOfWork => Bits.IsMetBy(Hash);
 
     /// <summary>The time as a date.</summary>
     public DateTimeOffset Date => DateTimeOffset.FromUnixTimeSeconds(Time);
 
-    /// <summary>A header of its 80 bytes.</summary>
+    /// <summary>Parses the 80 bytes of a header.</summary>
     /// <exception cref="BitcoinException">There are fewer bytes or more.</exception>
     public static BlockHeader Parse(ReadOnlySpan<byte> bytes)
     {
@@ -50,8 +50,8 @@ public sealed record BlockHeader(
         return header;
     }
 
-    /// <summary>A header of 160 hexadecimal digits.</summary>
-    /// <exception cref="BitcoinException">The digits are no header.</exception>
+    /// <summary>Parses a header from 160 hexadecimal digits.</summary>
+    /// <exception cref="BitcoinException">The digits are not a valid header.</exception>
     public static BlockHeader Parse(string hex) => Parse(Hex.Parse(hex));
 
     /// <summary>The 80 bytes.</summary>
@@ -77,7 +77,7 @@ public sealed record BlockHeader(
     /// <summary>The text.</summary>
     public MimeBundle ToMimeBundle() => MimeBundle.Text(ToString());
 
-    /// <summary>The hash, and a line for each thing that it is made of.</summary>
+    /// <summary>The hash, and one line per field.</summary>
     public override string ToString() => string.Create(CultureInfo.InvariantCulture,
         $"""
         header {Hash}

@@ -3,20 +3,20 @@ using System.Buffers.Binary;
 namespace Workbook.Bitcoin;
 
 /// <summary>
-/// Reads bytes from front to back. What is not there is refused with its place and with what was
-/// expected, before anything is allocated.
+/// Reads bytes from front to back. If bytes are missing, it reports the position and what was
+/// expected, before it allocates anything.
 /// </summary>
 internal ref struct ByteReader(ReadOnlySpan<byte> bytes)
 {
     private readonly ReadOnlySpan<byte> _bytes = bytes;
 
-    /// <summary>How many bytes have been read.</summary>
+    /// <summary>The number of bytes read.</summary>
     public int Position { get; private set; }
 
-    /// <summary>How many bytes have not been read.</summary>
+    /// <summary>The number of bytes not yet read.</summary>
     public readonly int Left => _bytes.Length - Position;
 
-    /// <summary>The next byte, which stays where it is; -1 at the end.</summary>
+    /// <summary>Returns a coming byte without consuming it, or -1 past the end.</summary>
     public readonly int Peek(int ahead = 0) => Left > ahead ? _bytes[Position + ahead] : -1;
 
     public byte Byte(string what) => Bytes(1, what)[0];
@@ -29,7 +29,7 @@ internal ref struct ByteReader(ReadOnlySpan<byte> bytes)
 
     public Hash256 Hash(string what) => new(Bytes(Hash256.Size, what));
 
-    /// <summary>So many bytes, which are those that are read, not a copy.</summary>
+    /// <summary>Reads this many bytes, without copying them.</summary>
     public ReadOnlySpan<byte> Bytes(int count, string what)
     {
         if (count > Left)
@@ -44,13 +44,12 @@ internal ref struct ByteReader(ReadOnlySpan<byte> bytes)
     /// <summary>Bytes read since a place.</summary>
     public readonly ReadOnlySpan<byte> Since(int start) => _bytes[start..Position];
 
-    /// <summary>A length and so many bytes.</summary>
+    /// <summary>Reads a length, and then that many bytes.</summary>
     public ReadOnlySpan<byte> Sized(string what) => Bytes(Count(1, what), what);
 
     /// <summary>
-    /// A CompactSize: one byte up to 252, else a byte that says how wide the number behind it is.
-    /// It counts things of which each takes at least <paramref name="smallest"/> bytes, so that a
-    /// number that the bytes left cannot hold is refused.
+    /// Reads a <see cref="CompactSize"/> that counts items of at least <paramref name="smallest"/>
+    /// bytes each. Refuses a count that the remaining bytes can't hold.
     /// </summary>
     public int Count(int smallest, string what)
     {
@@ -78,7 +77,7 @@ internal ref struct ByteReader(ReadOnlySpan<byte> bytes)
             $"the size of {what} is {value}, but only {most} byte{(most == 1 ? "" : "s")} follow{(most == 1 ? "s" : "")}");
     }
 
-    /// <summary>Nothing may be left.</summary>
+    /// <summary>Throws if any bytes are left.</summary>
     public readonly void End(string what)
     {
         if (Left > 0)

@@ -2,12 +2,12 @@ using System.Buffers.Binary;
 
 namespace Workbook.Bitcoin;
 
-/// <summary>Writes bytes from front to back into room whose size was worked out before.</summary>
+/// <summary>Writes bytes from front to back into a buffer of the right size.</summary>
 internal ref struct ByteWriter(Span<byte> bytes)
 {
     private readonly Span<byte> _bytes = bytes;
 
-    /// <summary>How many bytes have been written.</summary>
+    /// <summary>The number of bytes written.</summary>
     public int Position { get; private set; }
 
     public void Byte(byte value) => Room(1)[0] = value;

@@ -38,15 +38,12 @@ public readonly record struct CompactTarget(uint Bits) : IDisplay
         }
     }
 
-    /// <summary>
-    /// How many hashes must be tried, on average, to find one that is good enough: 2^256 / (target
-    /// + 1).
-    /// </summary>
-    /// <exception cref="BitcoinException">This is no target.</exception>
+    /// <summary>The expected number of hashes to meet the target: 2^256 / (target + 1).</summary>
+    /// <exception cref="BitcoinException">The target is not valid.</exception>
     public BigInteger Work => AllHashes / (Target + 1);
 
-    /// <summary>How many times harder than the first block (2^32 hashes, nearly).</summary>
-    /// <exception cref="BitcoinException">This is no target.</exception>
+    /// <summary>The work relative to the first block, which took about 2^32 hashes.</summary>
+    /// <exception cref="BitcoinException">The target is not valid.</exception>
     public double Difficulty => (double)One.Target / (double)Target;
 
     private int Length => (int)(Bits >> 24);

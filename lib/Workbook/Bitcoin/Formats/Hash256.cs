@@ -13,7 +13,7 @@ namespace Workbook.Bitcoin;
 [TypeFormatterSource]
 public readonly record struct Hash256 : IComparable<Hash256>, IDisplay
 {
-    /// <summary>How many bytes a hash has.</summary>
+    /// <summary>The size of a hash in bytes.</summary>
     public const int Size = 32;
 
     private readonly ulong _a, _b, _c, _d;
@@ -34,7 +34,8 @@ public readonly record struct Hash256 : IComparable<Hash256>, IDisplay
     public static Hash256 Zero => default;
 
     /// <summary>
-    /// How many zero bits a printed hash begins with, 0 to 256: the notes' "N leading zeros".
+    /// The number of zero bits at the start of the printed hash, 0 to 256: the notes' "N leading
+    /// zeros".
     /// </summary>
     public int LeadingZeroBits =>
         _d != 0 ? BitOperations.LeadingZeroCount(_d)
@@ -42,7 +43,7 @@ public readonly record struct Hash256 : IComparable<Hash256>, IDisplay
         : _b != 0 ? 128 + BitOperations.LeadingZeroCount(_b)
         : 192 + BitOperations.LeadingZeroCount(_a);
 
-    /// <summary>SHA-256 of SHA-256 of the bytes: what names blocks and transactions.</summary>
+    /// <summary>SHA-256 applied twice. This hash identifies blocks and transactions.</summary>
     public static Hash256 Twice(ReadOnlySpan<byte> bytes)
     {
         Span<byte> hash = stackalloc byte[Size];

@@ -1,14 +1,15 @@
 namespace Workbook.Bitcoin;
 
 /// <summary>
-/// Bytes as hexadecimal digits, as blocks and transactions are handed around. Blanks and line ends
-/// between digits do not count.
+/// Converts between bytes and hexadecimal digits. Spaces and line breaks between digits are
+/// ignored.
 /// </summary>
 public static class Hex
 {
     /// <summary>The bytes that the digits stand for.</summary>
-    /// <exception cref="BitcoinException">A letter is no hexadecimal digit, or the last byte has
-    /// only one digit.</exception>
+    /// <exception cref="BitcoinException">
+    /// A character is not a hexadecimal digit, or the number of digits is odd.
+    /// </exception>
     public static byte[] Parse(string text)
     {
         ArgumentNullException.ThrowIfNull(text);
@@ -37,6 +38,6 @@ public static class Hex
                 $"There are {digits} hexadecimal digits; a byte has two of them, so the number must be even.");
     }
 
-    /// <summary>Two small digits for each byte.</summary>
+    /// <summary>Two lower-case digits per byte.</summary>
     public static string Of(ReadOnlySpan<byte> bytes) => Convert.ToHexStringLower(bytes);
 }

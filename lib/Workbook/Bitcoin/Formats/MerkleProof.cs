@@ -8,21 +8,20 @@ namespace Workbook.Bitcoin;
 /// </summary>
 /// <param name="Index">The transaction's number in the block, from 0: each bit says whether the
 /// path comes from the left or the right.</param>
-/// <param name="Count">How many transactions the block has.</param>
+/// <param name="Count">The number of transactions in the block.</param>
 /// <param name="Branch">The hashes beside the path, from the leaf's neighbour up.</param>
 /// <remarks>
-/// An inner node is the hash of 64 bytes, and so is the id of a transaction of 64 bytes: whoever
-/// can make bytes that are both can show what is not in the block (CVE-2017-12842). Two bounds
-/// stand against it. A transaction of 64 bytes is never proved. And the path has just the length
-/// that the count asks for; since the count is the word of whoever gives the proof, a client that
-/// wants to be sure asks for the coinbase's proof too
-/// (<see cref="Fault(Transaction, BlockHeader, Transaction, MerkleProof)"/>): nobody can make 64
-/// bytes that are both a coinbase and two hashes.
+/// An inner node is the hash of 64 bytes, and so is the id of a 64-byte transaction. An attacker
+/// who finds bytes that are both can prove a transaction that is not in the block (CVE-2017-12842).
+/// Two checks prevent this. A 64-byte transaction is never accepted, and the path must have the
+/// length that the count implies. The prover supplies that count, so a careful client also asks for
+/// the coinbase's proof (<see cref="Fault(Transaction, BlockHeader, Transaction, MerkleProof)"/>):
+/// nobody can make 64 bytes that are both a coinbase and two hashes.
 /// </remarks>
 [TypeFormatterSource]
 public sealed record MerkleProof(int Index, int Count, IReadOnlyList<Hash256> Branch) : IDisplay
 {
-    /// <summary>How many bytes an inner node is the hash of.</summary>
+    /// <summary>The number of bytes that an inner node hashes.</summary>
     internal const int NodeSize = 2 * Hash256.Size;
 
     /// <summary>
@@ -93,7 +92,7 @@ public sealed record MerkleProof(int Index, int Count, IReadOnlyList<Hash256> Br
                 $"has {Branch.Count} hashes, and the coinbase's has {coinbaseProof.Branch.Count}; in one tree all leaves are equally deep");
     }
 
-    /// <summary>Which transaction of how many, and the hashes beside its path.</summary>
+    /// <summary>The transaction's index, the count, and the sibling hashes.</summary>
     public override string ToString() =>
         $"proof of transaction {Index} of {Count}{string.Concat(Branch.Select(hash => $"\n  {hash}"))}";
 
@@ -101,7 +100,7 @@ public sealed record MerkleProof(int Index, int Count, IReadOnlyList<Hash256> Br
     public MimeBundle ToMimeBundle() => MimeBundle.Text(ToString());
 
     /// <summary>
-    /// The last node of an odd level stands beside itself; nowhere else are two the same.
+    /// The last node of an odd level is paired with itself. No other siblings may be equal.
     /// </summary>
     private bool HasDuplicates(Hash256 leaf)
     {

@@ -35,13 +35,12 @@ public sealed class MerkleTree
     /// <summary>The levels from the leaves up to the root.</summary>
     public IReadOnlyList<IReadOnlyList<Hash256>> Levels { get; }
 
-    /// <summary>The root, which stands in the block's header.</summary>
+    /// <summary>The root, which the block's header contains.</summary>
     public Hash256 Root => Levels[^1][0];
 
     /// <summary>
-    /// Whether two children of a node are the same and both really there. Then a shorter list,
-    /// without the last leaves, has the same root, and the root does not say which of the two is
-    /// meant (CVE-2012-2459): such a list is never the one of a block.
+    /// Whether two real siblings are equal. Then a shorter list, without the last leaves, has the
+    /// same root (CVE-2012-2459). A valid block never has such a list.
     /// </summary>
     public bool HasDuplicates { get; }
 
@@ -50,8 +49,7 @@ public sealed class MerkleTree
         new([.. transactions.Select(transaction => transaction.Txid)]);
 
     /// <summary>
-    /// How many levels of inner nodes stand over so many leaves, the root among them: 0 for one
-    /// leaf.
+    /// The number of levels above this many leaves, including the root: 0 for one leaf.
     /// </summary>
     internal static int Depth(int leaves)
     {
@@ -60,7 +58,7 @@ public sealed class MerkleTree
         return depth;
     }
 
-    /// <summary>What shows a light client that a leaf is in the tree (§8).</summary>
+    /// <summary>The proof for a light client that a leaf is in the tree (§8).</summary>
     /// <exception cref="ArgumentOutOfRangeException">There is no such leaf.</exception>
     public MerkleProof Proof(int index)
     {

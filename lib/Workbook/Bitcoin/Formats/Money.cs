@@ -9,7 +9,7 @@ public static class Money
     public const long Coin = 100_000_000;
 
     /// <summary>
-    /// An amount that can never be there: 21 million bitcoins, as many as there will be.
+    /// The upper limit for any amount: the 21 million bitcoins that will ever exist.
     /// </summary>
     public const long Most = 21_000_000 * Coin;
 

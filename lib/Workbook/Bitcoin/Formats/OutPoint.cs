@@ -9,7 +9,7 @@ namespace Workbook.Bitcoin;
 [TypeFormatterSource]
 public readonly record struct OutPoint(Hash256 Txid, uint Index) : IDisplay
 {
-    /// <summary>How many bytes it takes.</summary>
+    /// <summary>The size in bytes.</summary>
     public const int Size = Hash256.Size + 4;
 
     /// <summary>A reference to no output, used by the input of a coinbase.</summary>

@@ -8,16 +8,16 @@ public sealed partial record Transaction
     /// <summary>The fewest bytes that a transaction takes.</summary>
     internal const int Smallest = 4 + 1 + 1 + 4;
 
-    // Where the count of inputs would stand: none, which cannot be, and then a flag.
+    // The witness form has an impossible input count of 0, followed by a flag.
     private const byte Marker = 0;
     private const byte WitnessFlag = 1;
 
-    /// <summary>How many bytes it has without witnesses.</summary>
+    /// <summary>The size in bytes without witnesses.</summary>
     public int StrippedSize =>
         8 + CompactSize.Length((ulong)Inputs.Count) + Inputs.Sum(input => input.Size)
         + CompactSize.Length((ulong)Outputs.Count) + Outputs.Sum(output => output.Size);
 
-    /// <summary>How many bytes it has.</summary>
+    /// <summary>The size in bytes.</summary>
     public int Size => StrippedSize + (HasWitness ? 2 + Inputs.Sum(input => input.Witness.Size) : 0);
 
     /// <summary>
@@ -25,12 +25,13 @@ public sealed partial record Transaction
     /// </summary>
     public int Weight => (3 * StrippedSize) + Size;
 
-    /// <summary>A quarter of the weight, rounded up: what fees are counted by.</summary>
+    /// <summary>A quarter of the weight, rounded up. Fee rates refer to this size.</summary>
     public int VirtualSize => (Weight + 3) / 4;
 
-    /// <summary>A transaction of its bytes, in either form.</summary>
-    /// <exception cref="BitcoinException">The bytes are no transaction; the message says where and
-    /// what was expected.</exception>
+    /// <summary>Parses the bytes of a transaction, in either form.</summary>
+    /// <exception cref="BitcoinException">
+    /// The bytes are malformed. The message says where, and what was expected.
+    /// </exception>
     public static Transaction Parse(ReadOnlySpan<byte> bytes)
     {
         var reader = new ByteReader(bytes);
@@ -39,8 +40,8 @@ public sealed partial record Transaction
         return transaction;
     }
 
-    /// <summary>A transaction in hexadecimal.</summary>
-    /// <exception cref="BitcoinException">The digits are no transaction.</exception>
+    /// <summary>Parses a transaction in hexadecimal.</summary>
+    /// <exception cref="BitcoinException">The digits are not a valid transaction.</exception>
     public static Transaction Parse(string hex) => Parse(Hex.Parse(hex));
 
     /// <summary>

@@ -1,14 +1,14 @@
 namespace Workbook.Bitcoin;
 
 /// <summary>
-/// What can be seen to be wrong with a transaction by itself, without the outputs that it spends.
+/// The checks that need only the transaction itself, and not the outputs that it spends.
 /// </summary>
 public sealed partial record Transaction
 {
     private const int ShortestCoinbaseScript = 2;
     private const int LongestCoinbaseScript = 100;
 
-    /// <summary>Throws what is wrong with the transaction by itself.</summary>
+    /// <summary>Checks the transaction on its own, and throws on an error.</summary>
     /// <exception cref="BitcoinException">No inputs or outputs, an impossible amount, the same
     /// input twice, or no output to spend.</exception>
     public void Check()
@@ -16,7 +16,9 @@ public sealed partial record Transaction
         if (Fault() is { } fault) throw fault;
     }
 
-    /// <summary>What is wrong with the transaction by itself; null when nothing is.</summary>
+    /// <summary>
+    /// The error found by checking the transaction on its own, or null if there is none.
+    /// </summary>
     public BitcoinException? Fault()
     {
         if (Inputs.Count == 0) return Wrong(BitcoinError.NoInputs, "has no inputs; it must spend something");

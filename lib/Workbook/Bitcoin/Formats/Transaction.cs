@@ -10,8 +10,7 @@ namespace Workbook.Bitcoin;
 [TypeFormatterSource]
 public sealed partial record Transaction : IDisplay
 {
-    // The names are worked out when they are first asked for; a copy that differs must work out its
-    // own.
+    // The ids are computed on first use. A copy computes its own, because it may differ.
     private Named? _named;
 
     /// <summary>Creates a transaction from its parts.</summary>

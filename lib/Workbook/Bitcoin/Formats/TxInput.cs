@@ -6,8 +6,10 @@ namespace Workbook.Bitcoin;
 /// An input of a transaction: the output that it spends, and the owner's signature (§2).
 /// </summary>
 /// <param name="Previous">The output that is spent.</param>
-/// <param name="ScriptSig">The script that runs before the output's own and leaves it what it asks
-/// for; empty for witness programs.</param>
+/// <param name="ScriptSig">
+/// The script that runs before the output's script, and supplies its inputs. It is empty for
+/// witness programs.
+/// </param>
 /// <param name="Sequence">Final at its highest value; below, it lets the transaction be locked (BIP
 /// 65, BIP 68).</param>
 [TypeFormatterSource]
@@ -19,10 +21,10 @@ public sealed record TxInput(OutPoint Previous, Script ScriptSig, uint Sequence 
     /// <summary>The fewest bytes that an input takes.</summary>
     internal const int Smallest = OutPoint.Size + 1 + 4;
 
-    /// <summary>What unlocks a witness program; empty for other outputs.</summary>
+    /// <summary>The data that unlocks a witness program. It is empty for other outputs.</summary>
     public Witness Witness { get; init; } = Witness.Empty;
 
-    /// <summary>How many bytes it takes, without the witness.</summary>
+    /// <summary>The size in bytes, without the witness.</summary>
     internal int Size => OutPoint.Size + CompactSize.Sized(ScriptSig.Length) + 4;
 
     /// <summary>The text.</summary>

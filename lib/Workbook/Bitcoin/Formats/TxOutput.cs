@@ -13,7 +13,7 @@ public sealed record TxOutput(long Amount, Script ScriptPubKey) : IDisplay
     /// <summary>The fewest bytes that an output takes.</summary>
     internal const int Smallest = 8 + 1;
 
-    /// <summary>How many bytes it takes.</summary>
+    /// <summary>The size in bytes.</summary>
     internal int Size => 8 + CompactSize.Sized(ScriptPubKey.Length);
 
     /// <summary>The text.</summary>

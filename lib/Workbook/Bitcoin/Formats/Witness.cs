@@ -4,8 +4,8 @@ using Workbook.Draw;
 namespace Workbook.Bitcoin;
 
 /// <summary>
-/// What unlocks an output of a witness program (BIP 141): a list of byte strings, the last one on
-/// top of the stack. It stands outside of what the transaction's id is the hash of.
+/// The data that unlocks a witness program (BIP 141): a list of byte strings, with the top of the
+/// stack last. The transaction's id does not cover it.
 /// </summary>
 [TypeFormatterSource]
 public sealed class Witness : IReadOnlyList<ReadOnlyMemory<byte>>, IEquatable<Witness>, IDisplay
@@ -20,10 +20,10 @@ public sealed class Witness : IReadOnlyList<ReadOnlyMemory<byte>>, IEquatable<Wi
     /// <summary>No items: the witness of an input that needs none.</summary>
     public static Witness Empty { get; } = new([]);
 
-    /// <summary>How many items there are.</summary>
+    /// <summary>The number of items.</summary>
     public int Count => _items.Length;
 
-    /// <summary>How many bytes it takes in a transaction.</summary>
+    /// <summary>The size in a transaction, in bytes.</summary>
     internal int Size => CompactSize.Length((ulong)_items.Length) + _items.Sum(item => CompactSize.Sized(item.Length));
 
     /// <summary>The item with a number, from 0 at the bottom.</summary>

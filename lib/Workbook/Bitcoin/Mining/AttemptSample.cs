@@ -32,8 +32,8 @@ public sealed record AttemptSample : IDisplay
     public double Mean => Attempts.Average();
 
     /// <summary>
-    /// Kolmogorov and Smirnov's distance: how far the sample's distribution is from the law where
-    /// it is farthest, 0 to 1.
+    /// The Kolmogorov-Smirnov distance: the largest gap between the sample's distribution and the
+    /// geometric one, 0 to 1.
     /// </summary>
     public double Distance
     {
@@ -42,8 +42,8 @@ public sealed record AttemptSample : IDisplay
             var most = 0.0;
             for (var at = 0; at < Attempts.Count; at++)
             {
-                // Both are steps at whole numbers. Right before a step of the sample, the law
-                // stands as it did one attempt earlier.
+                // Both distributions are step functions. Just before a step of the sample, compare
+                // with the law's value one attempt earlier.
                 if (at == 0 || Attempts[at] > Attempts[at - 1])
                     most = Math.Max(most, Math.Abs(Law(Attempts[at] - 1) - (at / (double)Attempts.Count)));
                 if (at + 1 == Attempts.Count || Attempts[at + 1] > Attempts[at])
@@ -55,9 +55,9 @@ public sealed record AttemptSample : IDisplay
     }
 
     /// <summary>
-    /// How often a sample drawn from the law itself is at least as far from it. Under 0.01 the
-    /// attempts hardly followed the law. Kolmogorov's limit, good for 50 headers or more; for so
-    /// few bits that the law's steps are large it is too high rather than too low.
+    /// The probability that a sample from the geometric distribution is at least this far from it.
+    /// Below 0.01, the attempts hardly follow that distribution. It uses Kolmogorov's limit, which
+    /// is good from 50 headers on, and is too high for very few bits.
     /// </summary>
     public double PValue
     {
@@ -75,9 +75,11 @@ public sealed record AttemptSample : IDisplay
 
     /// <summary>Mines headers that differ in their Merkle roots, and counts the attempts.</summary>
     /// <param name="leadingZeroBits">The difficulty, 1 to 24 bits of zero.</param>
-    /// <param name="headers">How many headers, 1 or more.</param>
+    /// <param name="headers">The number of headers, 1 or more.</param>
     /// <param name="seed">Decides the Merkle roots, and with them everything.</param>
-    /// <exception cref="ArgumentException">So many bits or headers cannot be had.</exception>
+    /// <exception cref="ArgumentException">
+    /// The number of bits or headers is out of range.
+    /// </exception>
     public static AttemptSample Measure(int leadingZeroBits, int headers = 1000, ulong seed = 0)
     {
         if (leadingZeroBits is < 1 or > 24)

@@ -9,9 +9,9 @@ public static class Miner
 {
     /// <summary>Searches for a nonce at the difficulty given in the header.</summary>
     /// <param name="header">The header; its nonce does not matter.</param>
-    /// <param name="options">Which nonces, how many cores; all when left out.</param>
+    /// <param name="options">The nonces to try and the cores to use. The default is all.</param>
     /// <param name="cancellation">Ends the search.</param>
-    /// <exception cref="BitcoinException">The header's bits are no target.</exception>
+    /// <exception cref="BitcoinException">The header's bits are not a valid target.</exception>
     /// <exception cref="OperationCanceledException">The search was cancelled; nothing is running
     /// any more.</exception>
     public static MiningResult Mine(
@@ -28,7 +28,7 @@ public static class Miner
     /// <param name="header">The header; its nonce and bits do not matter.</param>
     /// <param name="leadingZeroBits">0 to 255; each one more doubles the work. The first block has
     /// 43, and its bits asked for 32.</param>
-    /// <param name="options">Which nonces, how many cores; all when left out.</param>
+    /// <param name="options">The nonces to try and the cores to use. The default is all.</param>
     /// <param name="cancellation">Ends the search.</param>
     /// <exception cref="ArgumentException">A hash cannot begin with so many bits of
     /// zero.</exception>
@@ -48,10 +48,11 @@ public static class Miner
     /// <param name="header">The 80 bytes of a header; the last four, its nonce, do not
     /// matter.</param>
     /// <param name="target">The target.</param>
-    /// <param name="options">Which nonces, how many cores; all when left out.</param>
+    /// <param name="options">The nonces to try and the cores to use. The default is all.</param>
     /// <param name="cancellation">Ends the search.</param>
-    /// <exception cref="BitcoinException">There are not 80 bytes, or the target is
-    /// none.</exception>
+    /// <exception cref="BitcoinException">
+    /// There are not 80 bytes, or the target is not valid.
+    /// </exception>
     /// <exception cref="OperationCanceledException">The search was cancelled; nothing is running
     /// any more.</exception>
     public static MiningResult Mine(
@@ -62,19 +63,21 @@ public static class Miner
         Mine(BlockHeader.Parse(header), TargetWords.Of(target.Target), options, cancellation);
 
     /// <summary>
-    /// Looks on when all nonces of a header are used up: the template is asked for another header,
-    /// which differs in what the coinbase's extra nonce changes (the Merkle root) or in its time.
-    /// Each header is mined at the difficulty that it states.
+    /// Mines until it succeeds. When a header's nonces are used up, it asks the template for the
+    /// next header, which has another Merkle root (through the extra nonce) or another time. Each
+    /// header is mined at its own difficulty.
     /// </summary>
     /// <param name="template">The header for extra nonce 0, 1, 2…: a function of the number and of
     /// nothing else.</param>
-    /// <param name="options">Which nonces of each header, how many cores; all when left out.
-    /// Progress is told of each header anew.</param>
+    /// <param name="options">
+    /// The nonces to try per header, and the cores to use. The default is all. Progress restarts
+    /// with each header.
+    /// </param>
     /// <param name="cancellation">Ends the search, which otherwise ends only when a nonce is
     /// found.</param>
     /// <exception cref="ArgumentException">The range of nonces is empty, so that no header could
     /// ever be mined.</exception>
-    /// <exception cref="BitcoinException">A header's bits are no target.</exception>
+    /// <exception cref="BitcoinException">A header's bits are not a valid target.</exception>
     /// <exception cref="OperationCanceledException">The search was cancelled; nothing is running
     /// any more.</exception>
     public static MiningResult Mine(

@@ -9,22 +9,21 @@ public sealed record MiningOptions
     public NonceRange Range { get; init; } = NonceRange.All;
 
     /// <summary>
-    /// How many cores to use, 1 or more; all when left out. The answer does not depend on it.
+    /// The number of cores to use, 1 or more. The default is all. The result does not depend on it.
     /// </summary>
     public int? Threads { get; init; }
 
-    /// <summary>How many headers to hash at a time. The answer does not depend on it.</summary>
+    /// <summary>The vector width for hashing. The result does not depend on it.</summary>
     public MiningPath Path { get; init; } = MiningPath.Widest;
 
     /// <summary>
-    /// Is told, by one thread at a time, how far the search is, and once more at its end; nobody
-    /// when left out.
+    /// Receives progress reports, from one thread at a time, and a last report at the end.
+    /// Optional.
     /// </summary>
     public IProgress<MiningProgress>? Progress { get; init; }
 
     /// <summary>
-    /// How long it is from one telling to the next, at least; with 0 each 65,536 nonces are told
-    /// of.
+    /// The minimum time between two reports. With 0, there is one per 65,536 nonces.
     /// </summary>
     public TimeSpan ProgressInterval { get; init; } = TimeSpan.FromSeconds(0.25);
 
@@ -34,22 +33,22 @@ public sealed record MiningOptions
         : this with { Path = MiningPaths.Resolve(Path) };
 }
 
-/// <summary>How far a search for a nonce is.</summary>
+/// <summary>The progress of a search for a nonce.</summary>
 /// <param name="Hashes">Headers hashed so far, by all cores together.</param>
 /// <param name="Total">Nonces to try if none is found.</param>
 /// <param name="Elapsed">Real time since the search began.</param>
-/// <param name="Chance">How likely it is that one hash meets the target.</param>
+/// <param name="Chance">The probability that one hash meets the target.</param>
 public sealed record MiningProgress(long Hashes, long Total, TimeSpan Elapsed, double Chance)
 {
     /// <summary>Headers hashed in a second.</summary>
     public double Rate => Elapsed > TimeSpan.Zero ? Hashes / Elapsed.TotalSeconds : 0;
 
-    /// <summary>Until all nonces are tried, at this rate.</summary>
+    /// <summary>The time until all nonces are tried, at this rate.</summary>
     public TimeSpan TimeLeft => Seconds(Total - Hashes);
 
     /// <summary>
-    /// Until a nonce is found, on average, at this rate. It does not shrink: what has been tried in
-    /// vain says nothing about what comes.
+    /// The expected time until a nonce is found, at this rate. It does not shrink, because failed
+    /// attempts say nothing about the next ones.
     /// </summary>
     public TimeSpan MeanTimeToFind => Seconds(1 / Chance);
 

@@ -2,7 +2,7 @@ using System.Runtime.Intrinsics;
 
 namespace Workbook.Bitcoin;
 
-/// <summary>How many headers are hashed at a time. All ways give the same answer.</summary>
+/// <summary>The number of headers hashed at once. Every choice gives the same result.</summary>
 public enum MiningPath
 {
     /// <summary>The widest way that this processor has in its hardware.</summary>
@@ -21,7 +21,7 @@ public enum MiningPath
     Vector512,
 }
 
-/// <summary>Which ways to hash there are on this processor.</summary>
+/// <summary>The vector widths that this processor supports.</summary>
 public static class MiningPaths
 {
     /// <summary>Those that the hardware has, the narrowest first.</summary>

@@ -3,7 +3,9 @@ using Workbook.Draw;
 
 namespace Workbook.Bitcoin;
 
-/// <summary>Pictures of mining: how many attempts it takes, beside the law that says so.</summary>
+/// <summary>
+/// Pictures of the attempts that mining takes, compared with the geometric distribution.
+/// </summary>
 public static class MiningPictures
 {
     private const int Points = 200;
@@ -28,7 +30,7 @@ public static class MiningPictures
     /// predicts.
     /// </summary>
     /// <param name="sample">The sample.</param>
-    /// <param name="bins">How many bars, 2 to 200.</param>
+    /// <param name="bins">The number of bars, 2 to 200.</param>
     public static Figure Histogram(this AttemptSample sample, int bins = 30)
     {
         ArgumentNullException.ThrowIfNull(sample);

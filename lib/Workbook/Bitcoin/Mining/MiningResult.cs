@@ -3,7 +3,7 @@ using Workbook.Draw;
 
 namespace Workbook.Bitcoin;
 
-/// <summary>What a search for a nonce came to.</summary>
+/// <summary>The result of a search for a nonce.</summary>
 [TypeFormatterSource]
 public sealed record MiningResult : IDisplay
 {
@@ -16,8 +16,7 @@ public sealed record MiningResult : IDisplay
     public required uint? Nonce { get; init; }
 
     /// <summary>
-    /// How many headers of a template were used up before this one; 0 when a single header was
-    /// mined.
+    /// The number of a template's headers that were used up before this one; 0 for a single header.
     /// </summary>
     public long ExtraNonce { get; init; }
 
@@ -25,20 +24,19 @@ public sealed record MiningResult : IDisplay
     public Hash256? Hash => Nonce is null ? null : Header.Hash;
 
     /// <summary>
-    /// How many nonces, one after the other, it takes to get there: the same on every machine.
+    /// The number of nonces that a sequential search would try. It is the same on every machine.
     /// </summary>
     public required long Attempts { get; init; }
 
     /// <summary>
-    /// How many headers all cores together have hashed; some try nonces after the one that is
-    /// found.
+    /// The number of hashes by all cores together. Some cores try nonces beyond the winning one.
     /// </summary>
     public required long Hashes { get; init; }
 
-    /// <summary>How long it took, in real time.</summary>
+    /// <summary>The duration of the search, in real time.</summary>
     public required TimeSpan Elapsed { get; init; }
 
-    /// <summary>How likely it is that one hash meets the target.</summary>
+    /// <summary>The probability that one hash meets the target.</summary>
     public required double Chance { get; init; }
 
     /// <summary>Headers hashed per second.</summary>

@@ -4,15 +4,15 @@ using System.Runtime.ExceptionServices;
 namespace Workbook.Bitcoin;
 
 /// <summary>
-/// One search over this machine's cores: the one place of mining that knows of real time. Pieces of
-/// the range are handed out in order, and a core that has found a nonce still lets the others end
-/// pieces that come before it; so the smallest nonce wins, however many cores there are.
+/// One search on this machine's cores, and the only mining code that reads real time. Cores take
+/// pieces of the range in order, and earlier pieces are finished even after a nonce is found. So
+/// the smallest nonce wins, with any number of cores.
 /// </summary>
 internal sealed class MiningRun(
     HeaderWork work, TargetWords target, MiningOptions options, CancellationToken cancellation)
 {
     /// <summary>
-    /// Nonces of a piece: some milliseconds of work, so that cancelling is felt at once.
+    /// The nonces per piece: a few milliseconds of work, so that cancelling takes effect quickly.
     /// </summary>
     private const int Piece = 1 << 16;
 
@@ -31,10 +31,10 @@ internal sealed class MiningRun(
     /// <summary>Headers hashed.</summary>
     public long Hashes => Interlocked.Read(ref _hashes);
 
-    /// <summary>How long the search took.</summary>
+    /// <summary>The duration of the search.</summary>
     public TimeSpan Elapsed { get; private set; }
 
-    /// <summary>Searches, and comes back when no core is at work any more.</summary>
+    /// <summary>Searches, and returns when all cores have stopped.</summary>
     /// <exception cref="OperationCanceledException">The search was cancelled before its
     /// end.</exception>
     public MiningRun ToEnd()

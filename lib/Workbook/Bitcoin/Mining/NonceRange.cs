@@ -32,7 +32,7 @@ public readonly record struct NonceRange
     /// <summary>The nonce after the last one.</summary>
     public long End { get; }
 
-    /// <summary>How many nonces there are.</summary>
+    /// <summary>The number of nonces.</summary>
     public long Count => End - Start;
 
     /// <summary><c>0 to 4294967295</c></summary>

@@ -7,8 +7,8 @@ internal sealed record ForkBlock(
     string Name, string? Parent, int Height, bool IsInChain, string Label, string Detail, string Hint);
 
 /// <summary>
-/// Where the blocks of a tree stand: the chain in the first row, each other branch in a row of its
-/// own below. Where nothing forks, all but the first and the last block are one box.
+/// Lays out a tree of blocks: the chain in the first row, and each other branch in its own row
+/// below. A long stretch without forks becomes one box.
 /// </summary>
 internal static class ForkLayout
 {
@@ -76,7 +76,8 @@ internal static class ForkLayout
             });
         }
 
-        // A branch goes on in its row; a new one takes the first that has been free for a column.
+        // A branch continues in its row. A new branch takes the first row that has been free for a
+        // column.
         int RowOf(ForkBlock block)
         {
             if (block.Parent is { } parent

@@ -22,6 +22,6 @@ public sealed record Coin(OutPoint OutPoint, TxOutput Output) : IDisplay
     /// <summary>The text.</summary>
     public MimeBundle ToMimeBundle() => MimeBundle.Text(ToString());
 
-    /// <summary>The amount and where it stands.</summary>
+    /// <summary>The amount and the output's identity.</summary>
     public override string ToString() => $"{Money.Text(Amount)} in {OutPoint}";
 }

@@ -29,14 +29,11 @@ public sealed record Payment : IDisplay
     /// <summary>The height or time that the transaction waits for; 0 for none.</summary>
     public uint LockTime { get; private init; }
 
-    /// <summary>
-    /// What the coins hold and no output takes: the miner's fee, in satoshis. Below zero it is no
-    /// payment yet.
-    /// </summary>
+    /// <summary>The miner's fee, in satoshis: the coins' total minus the outputs' total.</summary>
     public long Fee => Coins.Sum(coin => coin.Amount) - Outputs.Sum(output => output.Amount);
 
     /// <summary>
-    /// The transaction without any signature: its id is not final where signatures count for it.
+    /// The transaction without signatures. Signing changes its id, unless all inputs use witnesses.
     /// </summary>
     public Transaction Unsigned => new(
         [.. Coins.Select(
@@ -57,7 +54,7 @@ public sealed record Payment : IDisplay
     }
 
     /// <summary>Pays somebody.</summary>
-    /// <param name="address">Who is paid.</param>
+    /// <param name="address">The payee's address.</param>
     /// <param name="amount">Satoshis: <c>10.Bitcoins()</c>.</param>
     /// <exception cref="BitcoinException">The amount is not above zero, or more than there
     /// is.</exception>
@@ -68,7 +65,7 @@ public sealed record Payment : IDisplay
     }
 
     /// <summary>Pays to an output script.</summary>
-    /// <param name="scriptPubKey">What it takes to spend it.</param>
+    /// <param name="scriptPubKey">The payee's output script.</param>
     /// <param name="amount">Satoshis; 0 only for data.</param>
     /// <exception cref="BitcoinException">The amount is not above zero, or more than there
     /// is.</exception>
@@ -87,9 +84,9 @@ public sealed record Payment : IDisplay
     /// Returns the amount left after the fee as change. If that is too small to be worth an output
     /// (<see cref="Dust"/>), it also goes to the miner.
     /// </summary>
-    /// <param name="address">Whom the rest is given back to, as a rule the one who pays.</param>
-    /// <param name="fee">What the miner gets, in satoshis.</param>
-    /// <exception cref="BitcoinException">Not as much as the fee is left.</exception>
+    /// <param name="address">The address for the change, usually the payer's own.</param>
+    /// <param name="fee">The miner's fee, in satoshis.</param>
+    /// <exception cref="BitcoinException">Less than the fee is left.</exception>
     public Payment Change(Address address, long fee)
     {
         ArgumentNullException.ThrowIfNull(address);
@@ -110,8 +107,9 @@ public sealed record Payment : IDisplay
     /// </summary>
     /// <param name="keys">The owners' keys, in any order.</param>
     /// <returns>The transaction, ready to be sent.</returns>
-    /// <exception cref="BitcoinException">A coin is of none of the keys, or of a kind that is not
-    /// signed here; or there is no output.</exception>
+    /// <exception cref="BitcoinException">
+    /// No key matches a coin, a coin's kind is not supported, or there is no output.
+    /// </exception>
     public Transaction Sign(params IReadOnlyList<PrivateKey> keys)
     {
         ArgumentNullException.ThrowIfNull(keys);
@@ -124,7 +122,7 @@ public sealed record Payment : IDisplay
     /// <summary>The text.</summary>
     public MimeBundle ToMimeBundle() => MimeBundle.Text(ToString());
 
-    /// <summary>What is spent, who is paid, and the fee.</summary>
+    /// <summary>The coins, the outputs and the fee.</summary>
     public override string ToString() =>
         $"spends {string.Join(" and ", Coins)}; {string.Concat(Outputs.Select(output => $"pays {output}; "))}fee {Money.Text(Fee)}";
 }

@@ -4,8 +4,8 @@ using Workbook.Parts.Keys;
 namespace Workbook.Bitcoin;
 
 /// <summary>
-/// Makes what unlocks the outputs of everyday kinds: a key, its hash, its hash by witness (bare or
-/// in a script hash), some of several keys.
+/// Signs inputs for the common kinds of outputs: a key, a key hash, a witness key hash (bare or
+/// inside a script hash), and multisignature.
 /// </summary>
 internal sealed class PaymentSigner
 {
@@ -23,7 +23,7 @@ internal sealed class PaymentSigner
     /// <summary>The transaction that is signed.</summary>
     public Transaction Transaction { get; }
 
-    /// <summary>The input with what unlocks its coin.</summary>
+    /// <summary>Returns the input with the script or witness that unlocks its coin.</summary>
     public TxInput Sign(int index, Coin coin)
     {
         var (input, script) = (Transaction.Inputs[index], coin.Output.ScriptPubKey);
@@ -74,14 +74,14 @@ internal sealed class PaymentSigner
     private Witness WitnessOf(int index, ReadOnlySpan<byte> hash, Coin coin)
     {
         var wanted = hash.ToArray();
-        var owner = Find(one => one.Compressed && one.Hash.AsSpan().SequenceEqual(wanted), coin);
+        var owner = Find(known => known.Compressed && known.Hash.AsSpan().SequenceEqual(wanted), coin);
         var signed = SignatureHash.Witness(
             Transaction, index, StandardOutput.ToKeyHash(hash).Span, coin.Amount, All, _hashes);
         return new Witness((byte[])[.. owner.Key.Sign(signed.ToBytes()).ToDer(), All], owner.Bytes);
     }
 
     /// <summary>
-    /// As many signatures as are asked for, in the order of the keys, behind the item too many.
+    /// The required signatures in the order of the keys, after OP_CHECKMULTISIG's dummy item.
     /// </summary>
     private Script SomeOf(int index, Script script, Coin coin)
     {

@@ -11,7 +11,7 @@ namespace Workbook.Bitcoin;
 /// </remarks>
 public static class DoubleSpendRace
 {
-    /// <summary>More confirmations than these are not searched for.</summary>
+    /// <summary>The search for confirmations stops at this number.</summary>
     private const int MostConfirmations = 1_000_000;
 
     /// <summary>
@@ -21,7 +21,7 @@ public static class DoubleSpendRace
     /// <param name="attacker">q, the attacker's share of the hashing, from 0 up to but not
     /// 1.</param>
     /// <param name="behind">z, how many blocks behind, 0 or more.</param>
-    /// <exception cref="ArgumentException">The share or the number cannot be.</exception>
+    /// <exception cref="ArgumentException">The share or the number is out of range.</exception>
     public static double CatchUp(double attacker, int behind)
     {
         Check(attacker, behind);
@@ -36,7 +36,7 @@ public static class DoubleSpendRace
     /// <param name="attacker">q, the attacker's share of the hashing, from 0 up to but not
     /// 1.</param>
     /// <param name="confirmations">z, the blocks that the payee waits for, 0 or more.</param>
-    /// <exception cref="ArgumentException">The share or the number cannot be.</exception>
+    /// <exception cref="ArgumentException">The share or the number is out of range.</exception>
     public static double AttackerSuccess(double attacker, int confirmations) =>
         Success(attacker, confirmations, RaceLaw.Poisson);
 
@@ -50,7 +50,7 @@ public static class DoubleSpendRace
         Success(attacker, confirmations, RaceLaw.NegativeBinomial);
 
     /// <summary>
-    /// How likely it is that the attacker has mined exactly so many blocks when the others have
+    /// The probability that the attacker has mined exactly this many blocks when the others have
     /// mined z.
     /// </summary>
     /// <param name="attacker">q, the attacker's share of the hashing, from 0 up to but not
@@ -58,7 +58,7 @@ public static class DoubleSpendRace
     /// <param name="confirmations">z, 0 or more.</param>
     /// <param name="blocks">The attacker's blocks, 0 or more.</param>
     /// <param name="law">The paper's law, or the exact one.</param>
-    /// <exception cref="ArgumentException">The share or a number cannot be.</exception>
+    /// <exception cref="ArgumentException">The share or a number is out of range.</exception>
     public static double AttackerBlocks(double attacker, int confirmations, int blocks, RaceLaw law)
     {
         Check(attacker, confirmations);
@@ -116,9 +116,9 @@ public static class DoubleSpendRace
     /// <summary>Simulates the race many times, block by block, on all cores.</summary>
     /// <param name="attacker">q, the attacker's share of the hashing, from 0 to 0.49.</param>
     /// <param name="confirmations">z, 0 or more.</param>
-    /// <param name="races">How many races, 1 or more.</param>
+    /// <param name="races">The number of races, 1 or more.</param>
     /// <param name="seed">Decides all races.</param>
-    /// <exception cref="ArgumentException">The share or a number cannot be.</exception>
+    /// <exception cref="ArgumentException">The share or a number is out of range.</exception>
     public static RaceSample Run(double attacker, int confirmations, int races = 1_000_000, ulong seed = 0)
     {
         Check(attacker, confirmations);
@@ -151,7 +151,7 @@ public static class DoubleSpendRace
         }
     }
 
-    /// <summary>How much likelier k blocks are than k − 1.</summary>
+    /// <summary>The probability of k blocks divided by that of k − 1.</summary>
     private static double Growth(double attacker, int confirmations, int k, RaceLaw law) => law == RaceLaw.Poisson
         ? confirmations * attacker / (1 - attacker) / k
         : attacker * (confirmations + k - 1) / k;

@@ -6,10 +6,10 @@ namespace Workbook.Bitcoin;
 /// <param name="Paper">The attacker's chance as printed, seven digits after the point.</param>
 public sealed record PublishedChance(double Attacker, int Confirmations, double Paper)
 {
-    /// <summary>By the paper's formula.</summary>
+    /// <summary>The chance according to the paper's formula.</summary>
     public double Formula => DoubleSpendRace.AttackerSuccess(Attacker, Confirmations);
 
-    /// <summary>Of the race itself.</summary>
+    /// <summary>The exact chance.</summary>
     public double Exact => DoubleSpendRace.ExactSuccess(Attacker, Confirmations);
 }
 
@@ -20,14 +20,14 @@ public sealed record PublishedChance(double Attacker, int Confirmations, double 
 /// <param name="Paper">Confirmations as printed.</param>
 public sealed record PublishedWait(double Attacker, int Paper)
 {
-    /// <summary>By the paper's formula.</summary>
+    /// <summary>The confirmations according to the paper's formula.</summary>
     public int Formula => DoubleSpendRace.ConfirmationsFor(Attacker);
 
-    /// <summary>For the race itself.</summary>
+    /// <summary>The confirmations according to the exact distribution.</summary>
     public int Exact => DoubleSpendRace.ConfirmationsFor(Attacker, law: RaceLaw.NegativeBinomial);
 }
 
-/// <summary>What §11 prints.</summary>
+/// <summary>The tables printed in §11.</summary>
 public static class PublishedRace
 {
     /// <summary>The attacker's chances for q = 0.1 and q = 0.3.</summary>

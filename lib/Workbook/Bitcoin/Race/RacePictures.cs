@@ -18,8 +18,10 @@ public static class RacePictures
     /// </summary>
     /// <param name="attackers">Shares of the hashing, each above 0 and below 0.5.</param>
     /// <param name="most">The most confirmations, 1 to 500.</param>
-    /// <param name="races">How many races are run for each point; none when 0.</param>
-    /// <exception cref="ArgumentException">There is no attacker, or a number cannot be.</exception>
+    /// <param name="races">The number of simulated races per point, or 0 for none.</param>
+    /// <exception cref="ArgumentException">
+    /// There is no attacker, or a number is out of range.
+    /// </exception>
     public static Figure Chances(IReadOnlyList<double> attackers, int most = 10, int races = 0)
     {
         ArgumentNullException.ThrowIfNull(attackers);
@@ -36,7 +38,7 @@ public static class RacePictures
         var all = Enumerable.Range(0, most + 1).ToList();
         for (var at = 0; at < attackers.Count; at++)
         {
-            // A colour for each attacker; what dots and dashes mean, the legend says once.
+            // Each attacker gets a colour. The legend explains the dotted lines only once.
             var (q, colour, isFirst) = (attackers[at], Palette.Colour(at), at == 0);
             figure = figure.Line(
                 all,
@@ -59,7 +61,7 @@ public static class RacePictures
     /// <param name="attacker">q, the attacker's share of the hashing, above 0 and below
     /// 0.5.</param>
     /// <param name="confirmations">z, 1 to 500.</param>
-    /// <exception cref="ArgumentException">A number cannot be.</exception>
+    /// <exception cref="ArgumentException">A number is out of range.</exception>
     public static Figure AttackerBlocks(double attacker, int confirmations)
     {
         if (attacker is not (> 0 and < 0.5))

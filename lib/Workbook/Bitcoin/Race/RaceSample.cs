@@ -10,8 +10,8 @@ namespace Workbook.Bitcoin;
 /// </summary>
 /// <param name="Attacker">q, the attacker's share of the hashing.</param>
 /// <param name="Confirmations">z, the blocks that the payee waited for.</param>
-/// <param name="Races">How many races.</param>
-/// <param name="Wins">In how many of them the attacker drew level.</param>
+/// <param name="Races">The number of races.</param>
+/// <param name="Wins">The number of races in which the attacker drew level.</param>
 [TypeFormatterSource]
 public sealed record RaceSample(double Attacker, int Confirmations, int Races, int Wins) : IDisplay
 {
@@ -27,7 +27,8 @@ public sealed record RaceSample(double Attacker, int Confirmations, int Races, i
     private const double Hopeless = 1e-9;
 
     /// <summary>
-    /// Races that draw from one stream; so the answer does not depend on the number of cores.
+    /// The number of races per random stream. Fixed lots make the result independent of the number
+    /// of cores.
     /// </summary>
     private const int Lot = 10_000;
 
@@ -37,7 +38,7 @@ public sealed record RaceSample(double Attacker, int Confirmations, int Races, i
     /// <summary>The share of races that the attacker has won.</summary>
     public double Share => Wins / (double)Races;
 
-    /// <summary>Where the probability lies with a confidence of 99 % (Wilson's interval).</summary>
+    /// <summary>The 99 % confidence interval for the probability (Wilson's interval).</summary>
     public (double Low, double High) Interval
     {
         get

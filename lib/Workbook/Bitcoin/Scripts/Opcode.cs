@@ -21,7 +21,7 @@ public enum Opcode : byte
     /// <summary>Pushes the number -1.</summary>
     OP_1NEGATE = 0x4f,
 
-    /// <summary>Refused where it runs.</summary>
+    /// <summary>Fails if it is executed.</summary>
     OP_RESERVED = 0x50,
 
     /// <summary>Pushes the number 1; those up to 16 have the next bytes.</summary>
@@ -34,7 +34,7 @@ public enum Opcode : byte
     /// <summary>Does nothing.</summary>
     OP_NOP = 0x61,
 
-    /// <summary>Refused where it runs.</summary>
+    /// <summary>Fails if it is executed.</summary>
     OP_VER,
 
     /// <summary>Takes an item; what follows runs if it is true.</summary>
@@ -43,13 +43,13 @@ public enum Opcode : byte
     /// <summary>Takes an item; what follows runs if it is false.</summary>
     OP_NOTIF,
 
-    /// <summary>Refused wherever it stands.</summary>
+    /// <summary>Fails even in a branch that is not executed.</summary>
     OP_VERIF,
 
-    /// <summary>Refused wherever it stands.</summary>
+    /// <summary>Fails even in a branch that is not executed.</summary>
     OP_VERNOTIF,
 
-    /// <summary>What follows runs if what was before did not.</summary>
+    /// <summary>Runs the next branch if the previous branch did not run.</summary>
     OP_ELSE,
 
     /// <summary>Ends what OP_IF or OP_NOTIF began.</summary>
@@ -70,7 +70,7 @@ public enum Opcode : byte
     OP_NIP, OP_OVER, OP_PICK, OP_ROLL, OP_ROT, OP_SWAP, OP_TUCK,
 
     /// <summary>
-    /// Switched off in 2010, as all that are documented so: refused wherever it stands.
+    /// Disabled in 2010. A disabled instruction fails even in a branch that is not executed.
     /// </summary>
     OP_CAT,
 
@@ -104,10 +104,10 @@ public enum Opcode : byte
     /// <summary>Fails if two items are not the same.</summary>
     OP_EQUALVERIFY,
 
-    /// <summary>Refused where it runs.</summary>
+    /// <summary>Fails if it is executed.</summary>
     OP_RESERVED1,
 
-    /// <summary>Refused where it runs.</summary>
+    /// <summary>Fails if it is executed.</summary>
     OP_RESERVED2,
     OP_1ADD, OP_1SUB,
 
@@ -147,7 +147,9 @@ public enum Opcode : byte
     /// <summary>SHA-256 twice.</summary>
     OP_HASH256,
 
-    /// <summary>Signatures from here on sign only what stands behind it.</summary>
+    /// <summary>
+    /// Later signatures cover only the part of the script after this instruction.
+    /// </summary>
     OP_CODESEPARATOR,
 
     /// <summary>

@@ -1,15 +1,15 @@
 namespace Workbook.Bitcoin;
 
-/// <summary>What can be seen of a script without running it.</summary>
+/// <summary>The properties of a script that can be read without running it.</summary>
 public sealed partial class Script
 {
     /// <summary>
-    /// Keys that OP_CHECKMULTISIG counts for where nobody looks how many there are.
+    /// The number of keys that OP_CHECKMULTISIG counts as when the exact number is not used.
     /// </summary>
     private const int MostKeys = 20;
 
     /// <summary>
-    /// Whether it pays to the hash of a script, which whoever spends must bring (BIP 16).
+    /// Whether it pays to the hash of a script, which the spender must supply (BIP 16).
     /// </summary>
     public bool IsPayToScriptHash =>
         _bytes.Length == 23
@@ -36,7 +36,7 @@ public sealed partial class Script
     /// <summary>The bytes of a witness program.</summary>
     internal ReadOnlySpan<byte> WitnessProgram => _bytes.AsSpan(2);
 
-    /// <summary>How many signature checks it can ask for.</summary>
+    /// <summary>The maximum number of signature checks that it can cause.</summary>
     /// <param name="exact">Whether the number of keys before an OP_CHECKMULTISIG counts; else each
     /// counts as 20.</param>
     public int SignatureChecks(bool exact)
@@ -93,9 +93,8 @@ public sealed partial class Script
         opcode <= Opcode.OP_PUSHDATA4 ? data.ToArray() : ScriptNumber.Write((int)opcode - (int)Opcode.OP_1 + 1);
 
     /// <summary>
-    /// The script without a push of these bytes, wherever an instruction begins with them: a
-    /// signature cannot sign itself. Old nodes did so to any signature, and whether a block is
-    /// valid hangs on it (FindAndDelete).
+    /// Removes every push of these bytes from the script, because a signature can't sign itself.
+    /// Old nodes did this to every signature, so a block's validity depends on it (FindAndDelete).
     /// </summary>
     internal static byte[] Without(ReadOnlySpan<byte> script, ReadOnlySpan<byte> push, out int found)
     {

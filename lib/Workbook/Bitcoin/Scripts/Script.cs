@@ -24,7 +24,7 @@ public sealed partial class Script : IEquatable<Script>, IDisplay
     /// <summary>No instructions.</summary>
     public static Script Empty { get; } = new([]);
 
-    /// <summary>How many bytes it has.</summary>
+    /// <summary>The length in bytes.</summary>
     public int Length => _bytes.Length;
 
     /// <summary>The bytes.</summary>
@@ -105,7 +105,7 @@ public sealed partial class Script : IEquatable<Script>, IDisplay
     public override int GetHashCode()
     {
         var hash = _bytes.Length;
-        foreach (var one in _bytes) hash = (hash * 31) + one;
+        foreach (var part in _bytes) hash = (hash * 31) + part;
         return hash;
     }
 
@@ -113,8 +113,8 @@ public sealed partial class Script : IEquatable<Script>, IDisplay
     public MimeBundle ToMimeBundle() => MimeBundle.Text(ToString());
 
     /// <summary>
-    /// The instructions by name, pushed bytes in hexadecimal, a blank between them; what is cut off
-    /// stands in brackets at the end.
+    /// The instructions by name and pushed bytes in hexadecimal, separated by spaces. A truncated
+    /// push appears in brackets at the end.
     /// </summary>
     public override string ToString()
     {

@@ -14,8 +14,8 @@ public sealed class ScriptCheck
     private readonly WitnessHashes _hashes;
 
     /// <summary>
-    /// Checks inputs of a transaction: what all of them sign alike is hashed only once. Inputs may
-    /// be checked on several threads.
+    /// Prepares to check a transaction's inputs. Data that all inputs sign is hashed only once.
+    /// Inputs may be checked on several threads.
     /// </summary>
     /// <param name="transaction">The transaction that spends.</param>
     /// <param name="rules">The rules that hold.</param>
@@ -131,8 +131,8 @@ public sealed class ScriptCheck
     }
 
     /// <summary>
-    /// Version 0: 20 bytes are the hash of a key, 32 the hash of a script, which is the witness's
-    /// last item. Later versions are left out, and taken as good, as old nodes do.
+    /// In version 0, a 20-byte program is a key's hash, and a 32-byte program is the hash of the
+    /// script in the witness's last item. Later versions are accepted unchecked, as old nodes do.
     /// </summary>
     private ScriptError VerifyWitness(
         ScriptMachine machine, Witness witness, Script program, bool isNested, ref string script)
@@ -168,7 +168,7 @@ public sealed class ScriptCheck
         if (machine.Stack.Count != 1) return ScriptError.CleanStack;
         return IsTrue(machine) ? Left(ScriptError.None) : ScriptError.False;
 
-        // What is left is the true that the program itself was.
+        // Leaves one true item on the stack, so that the clean-stack rule is met.
         ScriptError Left(ScriptError found)
         {
             machine.Stack = isTrue;

@@ -1,9 +1,9 @@
 namespace Workbook.Bitcoin;
 
-/// <summary>The name of why a script says no.</summary>
+/// <summary>The reasons why a script fails.</summary>
 public enum ScriptError
 {
-    /// <summary>It says yes.</summary>
+    /// <summary>The script succeeds.</summary>
     None,
 
     /// <summary>It ended with false on top, or with nothing.</summary>
@@ -95,7 +95,7 @@ public enum ScriptError
     /// <summary>A push or number is not in its shortest form.</summary>
     MinimalData,
 
-    /// <summary>What OP_IF takes is neither empty nor 1.</summary>
+    /// <summary>The item for OP_IF is neither empty nor 1.</summary>
     MinimalIf,
 
     /// <summary>An input's script does more than push.</summary>
@@ -116,7 +116,7 @@ public enum ScriptError
     /// <summary>A witness program without a witness.</summary>
     WitnessEmpty,
 
-    /// <summary>The witness is not what the program is the hash of.</summary>
+    /// <summary>The witness does not match the hash in the program.</summary>
     WitnessMismatch,
 
     /// <summary>The input's script of a witness program is not empty.</summary>

@@ -1,15 +1,13 @@
 namespace Workbook.Bitcoin;
 
-/// <summary>
-/// What a script can be made of: an instruction, bytes to be pushed, or a number to be pushed.
-/// </summary>
+/// <summary>A part of a script: an instruction, bytes to push, or a number to push.</summary>
 public readonly struct ScriptItem
 {
     private readonly byte[]? _bytes;
 
     private ScriptItem(byte[] bytes) => _bytes = bytes;
 
-    /// <summary>The item as it stands in a script.</summary>
+    /// <summary>The item's bytes in a script.</summary>
     internal ReadOnlySpan<byte> Bytes => _bytes ?? [(byte)Opcode.OP_0];
 
     /// <summary>An instruction.</summary>

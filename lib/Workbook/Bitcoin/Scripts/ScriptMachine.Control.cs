@@ -3,7 +3,7 @@ using Workbook.Parts;
 
 namespace Workbook.Bitcoin;
 
-/// <summary>Conditionals, times to wait, hashes.</summary>
+/// <summary>Conditionals, lock times and hashes.</summary>
 internal sealed partial class ScriptMachine
 {
     private ScriptError Branch(Opcode opcode)
@@ -69,7 +69,8 @@ internal sealed partial class ScriptMachine
     }
 
     /// <summary>
-    /// A time of up to five bytes, which stays on the stack: old nodes pass over the instruction.
+    /// Checks a lock time of up to five bytes. It stays on the stack, because old nodes skip this
+    /// instruction.
     /// </summary>
     private ScriptError Wait(Func<SpendingInput, long, bool> isKept)
     {

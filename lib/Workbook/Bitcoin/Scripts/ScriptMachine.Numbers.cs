@@ -1,8 +1,8 @@
 namespace Workbook.Bitcoin;
 
 /// <summary>
-/// Arithmetic on numbers of at most four bytes; what comes out may have five, and can then be
-/// compared but not counted with.
+/// Arithmetic on numbers of at most four bytes. A result may have five, and is then too long for
+/// further arithmetic.
 /// </summary>
 internal sealed partial class ScriptMachine
 {

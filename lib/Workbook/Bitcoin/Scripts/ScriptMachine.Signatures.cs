@@ -21,8 +21,8 @@ internal sealed partial class ScriptMachine
     }
 
     /// <summary>
-    /// Keys and signatures are gone through from the top, in one order: a signature that is not by
-    /// a key may be by the next one, and never by one that was passed.
+    /// Matches signatures to keys in one pass from the top. A signature that does not match one key
+    /// may match a later key, but never an earlier one.
     /// </summary>
     private ScriptError CheckSignatures(Opcode opcode)
     {
@@ -72,8 +72,8 @@ internal sealed partial class ScriptMachine
     }
 
     /// <summary>
-    /// What signatures sign of the script: what stands behind the last OP_CODESEPARATOR that ran;
-    /// outside of witnesses without the signatures themselves.
+    /// The part of the script that signatures cover: everything after the last executed
+    /// OP_CODESEPARATOR. Outside witnesses, the signatures themselves are removed.
     /// </summary>
     private byte[] Signed(List<byte[]> signatures, out ScriptError error)
     {

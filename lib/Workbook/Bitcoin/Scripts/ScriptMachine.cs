@@ -1,9 +1,8 @@
 namespace Workbook.Bitcoin;
 
 /// <summary>
-/// Runs scripts one after the other over one stack. Nothing in them can repeat, and script,
-/// instructions, items and their sizes are bounded, so that whoever checks a script knows that it
-/// ends soon.
+/// Runs scripts one after the other on one stack. Scripts have no loops, and all sizes are bounded,
+/// so every check ends quickly.
 /// </summary>
 internal sealed partial class ScriptMachine(SpendingInput? input, ScriptRules rules, List<ScriptStep>? steps)
 {
@@ -27,7 +26,7 @@ internal sealed partial class ScriptMachine(SpendingInput? input, ScriptRules ru
     /// <summary>The stack, the top last.</summary>
     public List<byte[]> Stack { get; set; } = [];
 
-    /// <summary>The instruction that ran last, for a sentence.</summary>
+    /// <summary>The instruction that ran last, for error messages.</summary>
     public string Last { get; private set; } = "";
 
     private static ReadOnlySpan<byte> True => [1];
@@ -35,7 +34,7 @@ internal sealed partial class ScriptMachine(SpendingInput? input, ScriptRules ru
     private bool MinimalNumbers => rules.HasFlag(ScriptRules.MinimalData);
 
     /// <summary>Runs a script on the stack as it is.</summary>
-    /// <param name="name">Which script it is, for the steps.</param>
+    /// <param name="name">The script's name in the recorded steps.</param>
     /// <param name="script">The script.</param>
     /// <param name="isWitness">Whether it is that of a witness program, for which some rules
     /// differ.</param>

@@ -4,8 +4,8 @@ namespace Workbook.Bitcoin;
 
 /// <summary>One instruction of a script, with what it pushes.</summary>
 /// <param name="Opcode">The instruction's byte.</param>
-/// <param name="Data">The bytes that it pushes, where they stand in the script; else none.</param>
-/// <param name="Position">Where it stands in the script, in bytes from 0.</param>
+/// <param name="Data">The bytes that it pushes, or empty if it has no operand.</param>
+/// <param name="Position">Its offset in the script, in bytes.</param>
 public sealed record ScriptOperation(Opcode Opcode, ReadOnlyMemory<byte> Data, int Position)
 {
     /// <summary>Whether it only pushes an item: bytes, or a number from -1 to 16.</summary>

@@ -2,21 +2,21 @@ using System.Buffers.Binary;
 
 namespace Workbook.Bitcoin;
 
-/// <summary>Goes through a script instruction by instruction, without making anything.</summary>
+/// <summary>Reads a script instruction by instruction, without allocating.</summary>
 internal ref struct ScriptReader(ReadOnlySpan<byte> script, int position = 0)
 {
     private readonly ReadOnlySpan<byte> _script = script;
 
-    /// <summary>Where the next instruction stands.</summary>
+    /// <summary>The offset of the next instruction.</summary>
     public int Position { get; private set; } = position;
 
-    /// <summary>Where the instruction read last stands.</summary>
+    /// <summary>The offset of the last instruction read.</summary>
     public int Start { get; private set; }
 
     /// <summary>The instruction read last.</summary>
     public Opcode Opcode { get; private set; }
 
-    /// <summary>What it pushes.</summary>
+    /// <summary>The bytes that it pushes.</summary>
     public ReadOnlySpan<byte> Data { get; private set; }
 
     /// <summary>

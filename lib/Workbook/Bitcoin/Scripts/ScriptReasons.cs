@@ -8,7 +8,7 @@ internal static class ScriptReasons
             ? "The output may be spent."
             : $"The {script} says no{At(error, instruction)}: {What(error)}.";
 
-    /// <summary>The instruction, where it was one that said no.</summary>
+    /// <summary>Names the failed instruction, if a single instruction caused the error.</summary>
     private static string At(ScriptError error, string instruction) => instruction.Length == 0 || error is
         ScriptError.False or ScriptError.ScriptSize or ScriptError.Unbalanced
             or ScriptError.PushOnly or ScriptError.CleanStack

@@ -1,9 +1,9 @@
 namespace Workbook.Bitcoin;
 
 /// <summary>
-/// Rules for scripts that came after the first client. A block obeys those that were in force at
-/// its height; what nodes pass on and miners take obeys more ("policy"), so that nobody can change
-/// others' transactions under way, and so that rules can still be added.
+/// Script rules that were added after the first client. A block obeys those in force at its height.
+/// Nodes apply stricter rules ("policy") to the transactions that they relay and mine. Policy keeps
+/// others from altering a transaction in transit, and leaves room for new rules.
 /// </summary>
 [Flags]
 public enum ScriptRules
@@ -17,7 +17,7 @@ public enum ScriptRules
     /// <summary>Signatures are in strict DER (BIP 66).</summary>
     StrictDer = 1 << 1,
 
-    /// <summary>The item too many that OP_CHECKMULTISIG takes is empty (BIP 147).</summary>
+    /// <summary>The dummy item of OP_CHECKMULTISIG is empty (BIP 147).</summary>
     NullDummy = 1 << 2,
 
     /// <summary>OP_CHECKLOCKTIMEVERIFY means something (BIP 65).</summary>

@@ -16,9 +16,9 @@ internal static class ScriptText
     {
         if (word.StartsWith("OP_UNKNOWN_", StringComparison.Ordinal)
             && word.Length == 13
-            && Data(word[11..]) is { } one)
+            && Data(word[11..]) is { } unknown)
         {
-            return one;
+            return unknown;
         }
 
         if (word.StartsWith("OP_", StringComparison.Ordinal))

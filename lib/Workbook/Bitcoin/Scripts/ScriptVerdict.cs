@@ -5,8 +5,10 @@ namespace Workbook.Bitcoin;
 /// <summary>
 /// One instruction that ran, or was passed over, and what the stack was afterwards.
 /// </summary>
-/// <param name="Script">Which script it stands in: <c>scriptSig</c>, <c>scriptPubKey</c>, <c>redeem
-/// script</c> or <c>witness script</c>.</param>
+/// <param name="Script">
+/// The script that contains it: <c>scriptSig</c>, <c>scriptPubKey</c>, <c>redeem script</c> or
+/// <c>witness script</c>.
+/// </param>
 /// <param name="Operation">The instruction, or the bytes that it pushes.</param>
 /// <param name="Ran">Whether it ran; not between OP_IF and OP_ELSE when the item was false.</param>
 /// <param name="Stack">The stack afterwards, the top last.</param>
@@ -32,8 +34,8 @@ public sealed record ScriptStep(
 }
 
 /// <summary>
-/// What came of running scripts: yes, or a named error and a sentence; and the steps, where they
-/// were asked for.
+/// The result of running scripts: success, or an error with its reason. It includes the steps if
+/// they were requested.
 /// </summary>
 [TypeFormatterSource]
 public sealed record ScriptVerdict : IDisplay
@@ -47,7 +49,7 @@ public sealed record ScriptVerdict : IDisplay
     /// <summary>Whether the output may be spent.</summary>
     public bool IsValid => Error == ScriptError.None;
 
-    /// <summary>Why not; <see cref="ScriptError.None"/> when it may.</summary>
+    /// <summary>The error, or <see cref="ScriptError.None"/> on success.</summary>
     public ScriptError Error { get; }
 
     /// <summary>One sentence.</summary>

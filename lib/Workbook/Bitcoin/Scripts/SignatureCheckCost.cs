@@ -3,8 +3,8 @@ using Workbook.Parts;
 namespace Workbook.Bitcoin;
 
 /// <summary>
-/// How many signature checks a transaction may ask for, as the limit of a block counts them (BIP
-/// 141): one in a witness counts once, one elsewhere four times. It is known before anything runs.
+/// Counts a transaction's signature checks for a block's limit (BIP 141), without running anything.
+/// A check in a witness counts once, and any other check four times.
 /// </summary>
 public static class SignatureCheckCost
 {

@@ -1,6 +1,8 @@
 namespace Workbook.Bitcoin;
 
-/// <summary>What of a transaction a signature signs: the last byte of the signature.</summary>
+/// <summary>
+/// The parts of a transaction that a signature covers. This is the signature's last byte.
+/// </summary>
 [Flags]
 public enum SignatureHashType
 {
@@ -20,23 +22,23 @@ public enum SignatureHashType
 }
 
 /// <summary>
-/// The hash that a signature of an input signs: of the transaction as the type of the signature
-/// leaves it. The first way, which is as the first client did it, mistakes and all, and that of
-/// witness programs (BIP 143), which also signs the amount.
+/// Computes the hash that an input's signature signs. There are two algorithms: the first client's,
+/// including its mistakes, and the one for witness programs (BIP 143), which also signs the amount.
 /// </summary>
 public static class SignatureHash
 {
     private const int TypeMask = 0x1f;
 
-    /// <summary>The hash in the first way.</summary>
+    /// <summary>The hash by the first client's algorithm.</summary>
     /// <param name="transaction">The transaction that spends.</param>
     /// <param name="input">The input's number.</param>
-    /// <param name="script">What stands for the script of the output: from the last
-    /// OP_CODESEPARATOR on.</param>
+    /// <param name="script">The output's script, from the last OP_CODESEPARATOR on.</param>
     /// <param name="type">The type: any number, of which the bits of
     /// <see cref="SignatureHashType"/> count and all are signed.</param>
-    /// <returns>The number 1, for an input without an output of its number where that is what is
-    /// signed: a mistake that is now a rule.</returns>
+    /// <returns>
+    /// The hash. It is the number 1 if the type is Single and the input has no matching output: an
+    /// old bug that is now a rule.
+    /// </returns>
     /// <exception cref="ArgumentOutOfRangeException">There is no such input.</exception>
     public static Hash256 Legacy(Transaction transaction, int input, ReadOnlySpan<byte> script, int type)
     {
@@ -56,10 +58,10 @@ public static class SignatureHash
         for (var index = 0; index < transaction.Inputs.Count; index++)
         {
             if (onlyThis && index != input) continue;
-            var one = transaction.Inputs[index];
-            writer.OutPoint(one.Previous);
+            var spender = transaction.Inputs[index];
+            writer.OutPoint(spender.Previous);
             writer.Sized(index == input ? script : default);
-            writer.UInt32(index != input && (IsNone(type) || IsSingle(type)) ? 0 : one.Sequence);
+            writer.UInt32(index != input && (IsNone(type) || IsSingle(type)) ? 0 : spender.Sequence);
         }
 
         writer.Count(outputs);
@@ -70,13 +72,14 @@ public static class SignatureHash
         return Hash256.Twice(bytes.AsSpan(0, writer.Position));
     }
 
-    /// <summary>The hash in the way of witness programs of version 0 (BIP 143).</summary>
+    /// <summary>The hash for witness programs of version 0 (BIP 143).</summary>
     /// <param name="transaction">The transaction that spends.</param>
     /// <param name="input">The input's number.</param>
-    /// <param name="script">What stands for the script of the output: from the last
-    /// OP_CODESEPARATOR on.</param>
-    /// <param name="amount">What the output that is spent holds, in satoshis: a signer that is lied
-    /// to signs nothing that is of use.</param>
+    /// <param name="script">The output's script, from the last OP_CODESEPARATOR on.</param>
+    /// <param name="amount">
+    /// The amount of the spent output, in satoshis. If a signer is given a wrong amount, its
+    /// signature is useless.
+    /// </param>
     /// <param name="type">The type: any number.</param>
     /// <exception cref="ArgumentOutOfRangeException">There is no such input.</exception>
     public static Hash256 Witness(
@@ -87,17 +90,17 @@ public static class SignatureHash
         Transaction transaction, int input, ReadOnlySpan<byte> script, long amount, int type, WitnessHashes hashes)
     {
         Known(transaction, input);
-        var one = transaction.Inputs[input];
+        var spender = transaction.Inputs[input];
         var isAll = !IsNone(type) && !IsSingle(type);
         var bytes = new byte[156 + CompactSize.Sized(script.Length)];
         var writer = new ByteWriter(bytes);
         writer.Int32(transaction.Version);
         writer.Hash(IsAnyoneCanPay(type) ? Hash256.Zero : hashes.Previous);
         writer.Hash(isAll && !IsAnyoneCanPay(type) ? hashes.Sequences : Hash256.Zero);
-        writer.OutPoint(one.Previous);
+        writer.OutPoint(spender.Previous);
         writer.Sized(script);
         writer.Int64(amount);
-        writer.UInt32(one.Sequence);
+        writer.UInt32(spender.Sequence);
         writer.Hash(isAll ? hashes.Outputs
             : IsSingle(type) && input < transaction.Outputs.Count ? WitnessHashes.Of([transaction.Outputs[input]])
             : Hash256.Zero);
@@ -106,7 +109,7 @@ public static class SignatureHash
         return Hash256.Twice(bytes);
     }
 
-    /// <summary>Stands for an output that is not signed.</summary>
+    /// <summary>The placeholder for an output that is not signed.</summary>
     private static TxOutput Blank { get; } = new(-1, Script.Empty);
 
     private static bool IsNone(int type) => (type & TypeMask) == (int)SignatureHashType.None;

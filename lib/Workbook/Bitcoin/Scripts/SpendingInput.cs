@@ -3,7 +3,7 @@ using Workbook.Parts.Keys;
 namespace Workbook.Bitcoin;
 
 /// <summary>
-/// What instructions may ask about the transaction that runs them: signatures and times to wait.
+/// Answers a script's questions about its transaction: signatures and lock times.
 /// </summary>
 internal sealed class SpendingInput(Transaction transaction, int input, long amount, WitnessHashes hashes)
 {

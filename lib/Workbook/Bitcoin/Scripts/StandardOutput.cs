@@ -77,14 +77,14 @@ public static class StandardOutput
         return Script.Of([.. items, keys.Length, Opcode.OP_CHECKMULTISIG]);
     }
 
-    /// <summary>To nobody: the bytes stand in the chain for all to read.</summary>
+    /// <summary>An unspendable output that stores bytes in the chain.</summary>
     public static Script Data(ReadOnlySpan<byte> data) => Script.Of(Opcode.OP_RETURN, data.ToArray());
 
     /// <summary>To the hash of a public key or script, of 20 bytes.</summary>
     internal static Script ToKeyHash(ReadOnlySpan<byte> hash) =>
         Script.Of(Opcode.OP_DUP, Opcode.OP_HASH160, hash.ToArray(), Opcode.OP_EQUALVERIFY, Opcode.OP_CHECKSIG);
 
-    /// <summary>What kind of output a script makes.</summary>
+    /// <summary>Classifies an output script.</summary>
     public static OutputKind KindOf(Script script)
     {
         ArgumentNullException.ThrowIfNull(script);

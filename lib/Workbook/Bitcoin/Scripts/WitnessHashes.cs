@@ -3,8 +3,8 @@ using System.Buffers.Binary;
 namespace Workbook.Bitcoin;
 
 /// <summary>
-/// The hashes that are the same for all inputs of a transaction (BIP 143): without them, to check a
-/// large one takes time with the square of its size.
+/// The hashes that all inputs of a transaction share (BIP 143). Without them, checking a
+/// transaction takes time quadratic in its size.
 /// </summary>
 internal sealed class WitnessHashes(Transaction transaction)
 {

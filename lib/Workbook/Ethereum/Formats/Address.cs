@@ -4,7 +4,7 @@ using Workbook.Parts.Keys;
 namespace Workbook.Ethereum;
 
 /// <summary>
-/// The name of an account: 20 bytes. Whoever has a key has one, and so has each contract.
+/// The 20-byte address of an account. Every key has one, and so does every contract.
 /// </summary>
 public readonly struct Address : IEquatable<Address>, IComparable<Address>
 {
@@ -16,15 +16,17 @@ public readonly struct Address : IEquatable<Address>, IComparable<Address>
     /// <summary>The address as a word, as the machine sees it.</summary>
     public UInt256 Word => _number;
 
-    /// <summary>A key's address: the end of the Keccak-256 of its point's 64 bytes.</summary>
+    /// <summary>
+    /// A key's address: the last 20 bytes of the Keccak-256 hash of its 64-byte public key.
+    /// </summary>
     public static Address Of(PublicKey key)
     {
         ArgumentNullException.ThrowIfNull(key);
         return new(Keccak256.Hash(key.ToBytes(compressed: false).AsSpan(1)));
     }
 
-    /// <summary>Reads 40 hexadecimal digits, with or without 0x.</summary>
-    /// <exception cref="FormatException">These are not.</exception>
+    /// <summary>Parses 40 hexadecimal digits, with or without 0x.</summary>
+    /// <exception cref="FormatException">The text is not 40 hexadecimal digits.</exception>
     public static Address Parse(string text)
     {
         ArgumentNullException.ThrowIfNull(text);
@@ -34,20 +36,20 @@ public readonly struct Address : IEquatable<Address>, IComparable<Address>
             : throw new FormatException($"An address has 40 hexadecimal digits, and '{text}' is something else.");
     }
 
-    /// <summary>Where a contract goes that CREATE or a transaction makes.</summary>
+    /// <summary>The address of a contract created by CREATE or by a transaction.</summary>
     internal static Address OfCreation(Address creator, ulong nonce) =>
         new(Keccak256.Hash(Rlp.List(creator.ToBytes(), nonce).ToBytes()));
 
-    /// <summary>Where a contract goes that CREATE2 makes.</summary>
+    /// <summary>The address of a contract created by CREATE2.</summary>
     internal static Address OfCreation(Address creator, in UInt256 salt, ReadOnlySpan<byte> initCode) =>
         new(Keccak256.Hash([0xff, .. creator.ToBytes(), .. salt.ToBytes(), .. Keccak256.Hash(initCode).ToBytes()]));
 
     /// <summary>The 20 bytes.</summary>
     public byte[] ToBytes() => _number.ToBytes()[12..];
 
-    public static bool operator ==(Address one, Address other) => one._number == other._number;
+    public static bool operator ==(Address left, Address right) => left._number == right._number;
 
-    public static bool operator !=(Address one, Address other) => !(one == other);
+    public static bool operator !=(Address left, Address right) => !(left == right);
 
     public bool Equals(Address other) => this == other;
 

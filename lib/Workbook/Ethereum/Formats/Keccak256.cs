@@ -5,8 +5,8 @@ using System.Text;
 namespace Workbook.Ethereum;
 
 /// <summary>
-/// Ethereum's hash function. It was fixed before SHA-3 was, so it is not .NET's <c>SHA3_256</c>:
-/// the bytes that fill up the last block begin with 01, not 06.
+/// Ethereum's hash function. Ethereum chose it before SHA-3 was final, so it differs from .NET's
+/// <c>SHA3_256</c>: the padding begins with 01, not 06.
 /// </summary>
 public static class Keccak256
 {
@@ -20,14 +20,17 @@ public static class Keccak256
         0x80000001, 0x8000000080008008,
     ];
 
-    // Where each word goes, following the one that went before it, and how far it turns.
+    // The steps π and ρ: the next position of each word, and the number of bits by which it
+    // rotates.
     private static ReadOnlySpan<byte> Places =>
         [10, 7, 11, 17, 18, 3, 5, 16, 8, 21, 24, 4, 15, 23, 19, 13, 12, 2, 20, 14, 22, 9, 6, 1];
 
     private static ReadOnlySpan<byte> Turns =>
         [1, 3, 6, 10, 15, 21, 28, 36, 45, 55, 2, 14, 27, 41, 56, 8, 25, 43, 62, 18, 39, 61, 20, 44];
 
-    /// <summary>The hash of no bytes: the code's hash of an account that has none.</summary>
+    /// <summary>
+    /// The hash of zero bytes, which is the code hash of an account without code.
+    /// </summary>
     public static UInt256 Empty { get; } = Hash([]);
 
     /// <summary>The hash of some bytes, as a number.</summary>

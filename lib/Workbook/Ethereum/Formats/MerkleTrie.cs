@@ -1,9 +1,9 @@
 namespace Workbook.Ethereum;
 
 /// <summary>
-/// A tree of hashes over keys and values (Merkle-Patricia trie; yellow paper, appendix D). Its root
-/// is the same whatever the order in which they came, and a few of its nodes prove one value to
-/// whoever knows the root.
+/// A Merkle-Patricia trie: a hash tree over keys and values (yellow paper, appendix D). Its root
+/// does not depend on the order of insertion. A few of its nodes prove a value to anybody who knows
+/// the root.
 /// </summary>
 public sealed class MerkleTrie
 {
@@ -12,24 +12,25 @@ public sealed class MerkleTrie
 
     private readonly (byte[] Path, byte[] Value)[] _leaves;
 
-    /// <param name="entries">Keys with their values. An empty value is none.</param>
+    /// <param name="entries">The keys and values. A key with an empty value is left out.</param>
     /// <param name="isSecure">Whether keys are hashed first, so that nobody can choose keys that
     /// make the tree deep.</param>
     public MerkleTrie(IEnumerable<(byte[] Key, byte[] Value)> entries, bool isSecure = false)
     {
         _leaves = [.. entries.Where(entry => entry.Value.Length > 0)
             .Select(entry => (Nibbles(isSecure ? Keccak256.Hash(entry.Key).ToBytes() : entry.Key), entry.Value))];
-        Array.Sort(_leaves, (one, other) => one.Path.AsSpan().SequenceCompareTo(other.Path));
+        Array.Sort(_leaves, (left, right) => left.Path.AsSpan().SequenceCompareTo(right.Path));
         Root = _leaves.Length == 0 ? EmptyRoot : Keccak256.Hash(Node(_leaves, 0, null, null).ToBytes());
     }
 
-    /// <summary>The hash of all of it.</summary>
+    /// <summary>The hash of the whole trie.</summary>
     public UInt256 Root { get; }
 
     /// <summary>
-    /// The nodes from the root towards a key, which prove its value, or that it has none.
+    /// Returns the nodes on the path from the root to a key. They prove the key's value, or its
+    /// absence.
     /// </summary>
-    /// <param name="key">The key, hashed already where the trie does so.</param>
+    /// <param name="key">The key, already hashed if the trie hashes its keys.</param>
     public IReadOnlyList<byte[]> Prove(byte[] key)
     {
         var proof = new List<byte[]>();
@@ -38,11 +39,11 @@ public sealed class MerkleTrie
         return proof;
     }
 
-    /// <summary>What a proof says about a key.</summary>
-    /// <param name="root">The root that is known to be right.</param>
-    /// <param name="key">The key, hashed already where the trie does so.</param>
-    /// <param name="proof">The nodes, from the root on.</param>
-    /// <returns>The value; null when the trie has none.</returns>
+    /// <summary>Verifies a proof, and returns the key's value.</summary>
+    /// <param name="root">The trusted root.</param>
+    /// <param name="key">The key, already hashed if the trie hashes its keys.</param>
+    /// <param name="proof">The nodes, starting with the root.</param>
+    /// <returns>The value, or null if the trie does not contain the key.</returns>
     /// <exception cref="FormatException">The nodes do not belong to that root, or not to that
     /// key.</exception>
     public static byte[]? Verify(in UInt256 root, byte[] key, IReadOnlyList<byte[]> proof)
@@ -87,7 +88,9 @@ public sealed class MerkleTrie
             : throw new FormatException($"Node {next} of the proof has {node.Items.Count} items, and not 2 or 17.");
     }
 
-    /// <summary>The node over some leaves, which agree in their first half-bytes.</summary>
+    /// <summary>
+    /// Builds the node above some leaves whose first <paramref name="depth"/> half-bytes are equal.
+    /// </summary>
     private static Rlp Node(
         ReadOnlySpan<(byte[] Path, byte[] Value)> leaves, int depth, byte[]? proven, List<byte[]>? proof)
     {
@@ -123,7 +126,9 @@ public sealed class MerkleTrie
         return Rlp.List(children);
     }
 
-    /// <summary>A short node stands in its parent itself, a longer one by its hash.</summary>
+    /// <summary>
+    /// A parent embeds a child shorter than 32 bytes, and refers to a longer child by its hash.
+    /// </summary>
     private static Rlp Child(
         ReadOnlySpan<(byte[] Path, byte[] Value)> leaves, int depth, byte[]? proven, List<byte[]>? proof)
     {

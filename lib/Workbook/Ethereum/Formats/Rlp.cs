@@ -1,13 +1,13 @@
 namespace Workbook.Ethereum;
 
 /// <summary>
-/// Bytes, or a list of such items: how Ethereum writes whatever it hashes or sends (RLP; yellow
-/// paper, appendix B). Each item has one encoding only, the shortest.
+/// An item in Ethereum's serialization format: bytes, or a list of items (RLP; yellow paper,
+/// appendix B). Each item has only one valid encoding, the shortest.
 /// </summary>
 public sealed class Rlp
 {
     /// <summary>
-    /// Lists inside lists, at most: more than any real one has, and few enough for a small stack.
+    /// The maximum nesting of lists: more than real data needs, and safe for a small stack.
     /// </summary>
     private const int Deepest = 256;
 
@@ -18,7 +18,7 @@ public sealed class Rlp
     /// <summary>Whether it is a list.</summary>
     public bool IsList => _bytes is null;
 
-    /// <summary>A list's items; none for bytes.</summary>
+    /// <summary>The items of a list, or no items for bytes.</summary>
     public IReadOnlyList<Rlp> Items { get; }
 
     /// <summary>The bytes.</summary>
@@ -37,12 +37,14 @@ public sealed class Rlp
 
     public static implicit operator Rlp(ulong number) => (UInt256)number;
 
-    /// <summary>A list.</summary>
+    /// <summary>Creates a list of items.</summary>
     public static Rlp List(params IReadOnlyList<Rlp> items) => new(null, items);
 
-    /// <summary>Reads one item, and nothing after it.</summary>
-    /// <exception cref="FormatException">It is not the shortest encoding, is cut off, nested more
-    /// than 256 deep, or something follows it.</exception>
+    /// <summary>Parses exactly one item.</summary>
+    /// <exception cref="FormatException">
+    /// The encoding is not the shortest, is truncated, is nested more than 256 deep, or has
+    /// trailing bytes.
+    /// </exception>
     public static Rlp Parse(ReadOnlySpan<byte> bytes)
     {
         var item = Read(ref bytes, 0);

@@ -4,7 +4,8 @@ using Workbook.Parts.Keys;
 namespace Workbook.Ethereum;
 
 /// <summary>
-/// An account and slots that a transaction says it will use: they are cheaper then (EIP-2930).
+/// An account and storage slots that a transaction declares in advance, which makes them cheaper to
+/// use (EIP-2930).
 /// </summary>
 public sealed record AccessEntry(Address Address, IReadOnlyList<UInt256> Slots);
 
@@ -15,72 +16,73 @@ public sealed record AccessEntry(Address Address, IReadOnlyList<UInt256> Slots);
 public sealed record Transaction
 {
     /// <summary>
-    /// What was found out about a transaction once. A changed copy is another object, about which
-    /// nothing is known.
+    /// Caches each transaction's hash and sender. A changed copy is another object, so it gets its
+    /// own entry.
     /// </summary>
     private static readonly ConditionalWeakTable<Transaction, Identity> Identities = [];
 
     /// <summary>
-    /// 0, as in the beginning; 1 with an access list; 2 with a tip (EIP-1559); 3 with blobs
+    /// The format: 0 is the original, 1 adds an access list, 2 a tip (EIP-1559), and 3 blobs
     /// (EIP-4844).
     /// </summary>
     public int Type { get; init; }
 
-    /// <summary>The chain that it is for; null for any, as before EIP-155.</summary>
+    /// <summary>The chain on which it is valid, or null for any chain, as before EIP-155.</summary>
     public ulong? ChainId { get; init; } = 1;
 
     /// <summary>
-    /// How many transactions the sender has sent before: each happens once, and in order.
+    /// The number of the sender's earlier transactions. It makes each transaction run once, and in
+    /// order.
     /// </summary>
     public ulong Nonce { get; init; }
 
     /// <summary>
-    /// What the sender pays for each gas at most; all of it where there is no tip.
+    /// The maximum price per gas. In types 0 and 1, the sender always pays this price.
     /// </summary>
     public UInt256 MaxFee { get; init; }
 
-    /// <summary>What the miner gets of it at most, in types 2 and 3.</summary>
+    /// <summary>The maximum tip per gas for the miner, in types 2 and 3.</summary>
     public UInt256 MaxTip { get; init; }
 
-    /// <summary>How much gas it may use.</summary>
+    /// <summary>The maximum gas that the transaction may use.</summary>
     public ulong GasLimit { get; init; } = 21_000;
 
-    /// <summary>Who is paid or called; null makes a new contract.</summary>
+    /// <summary>The account to pay or call, or null to create a contract.</summary>
     public Address? To { get; init; }
 
-    /// <summary>How much is sent.</summary>
+    /// <summary>The amount to send, in wei.</summary>
     public UInt256 Value { get; init; }
 
-    /// <summary>What a contract is told, or the code that makes one.</summary>
+    /// <summary>The input of the called contract, or the code that creates a new one.</summary>
     public byte[] Data { get; init; } = [];
 
-    /// <summary>What it says that it will use, from type 1 on.</summary>
+    /// <summary>The accounts and slots that it declares in advance, from type 1 on.</summary>
     public IReadOnlyList<AccessEntry> AccessList { get; init; } = [];
 
-    /// <summary>What it pays for blob gas at most, in type 3.</summary>
+    /// <summary>The maximum price per blob gas, in type 3.</summary>
     public UInt256 MaxFeePerBlobGas { get; init; }
 
     /// <summary>The hashes of its blobs, in type 3; the blobs themselves are left out.</summary>
     public IReadOnlyList<UInt256> BlobHashes { get; init; } = [];
 
-    /// <summary>The signature; null while it has none.</summary>
+    /// <summary>The signature, or null if the transaction is not signed yet.</summary>
     public EcdsaSignature? Signature { get; private init; }
 
     /// <summary>
-    /// Whether the nonce's point of the signature has an odd y: it says which key has signed.
+    /// Whether the signature's point R has an odd y. Recovering the signer's key needs this bit.
     /// </summary>
     public bool IsOdd { get; private init; }
 
-    /// <summary>Its name: the hash of its bytes.</summary>
+    /// <summary>The transaction's id: the hash of its bytes.</summary>
     public UInt256 Hash => Identities.GetValue(this, Identify).Hash;
 
-    /// <summary>What is signed.</summary>
+    /// <summary>The hash that the sender signs.</summary>
     private UInt256 SigningHash => Keccak256.Hash(
         Type != 0
             ? Typed(Fields())
             : Rlp.List([.. Fields(), .. ChainId is { } chain ? (Rlp[])[chain, 0UL, 0UL] : []]).ToBytes());
 
-    /// <summary>The same transaction with its sender's signature.</summary>
+    /// <summary>Returns a copy with the sender's signature.</summary>
     public Transaction Sign(PrivateKey key)
     {
         ArgumentNullException.ThrowIfNull(key);
@@ -89,8 +91,8 @@ public sealed record Transaction
     }
 
     /// <summary>
-    /// Who has signed it; null when nobody has, or the signature is none. Of the two s that fit
-    /// only the lower is taken (EIP-2).
+    /// The signer's address, or null if the signature is missing or invalid. Of the two possible
+    /// values of s, only the lower is valid (EIP-2).
     /// </summary>
     public Address? Sender() => Signature is null ? null : Identities.GetValue(this, Identify).Sender;
 
@@ -106,8 +108,8 @@ public sealed record Transaction
         return Type == 0 ? Rlp.List(all).ToBytes() : Typed(all);
     }
 
-    /// <summary>Reads the bytes of a signed transaction.</summary>
-    /// <exception cref="FormatException">They are none; the message says why.</exception>
+    /// <summary>Parses the bytes of a signed transaction.</summary>
+    /// <exception cref="FormatException">The bytes are malformed. The message says why.</exception>
     public static Transaction Parse(ReadOnlySpan<byte> bytes)
     {
         if (bytes is [>= 0xc0, ..]) return Read(0, Rlp.Parse(bytes).Items);
@@ -180,7 +182,7 @@ public sealed record Transaction
 
     private byte[] Typed(Rlp[] fields) => [(byte)Type, .. Rlp.List(fields).ToBytes()];
 
-    /// <summary>All but the signature, in the order of the encoding.</summary>
+    /// <summary>All fields except the signature, in the order of the encoding.</summary>
     private Rlp[] Fields()
     {
         Rlp[] middle = [GasLimit, To?.ToBytes() ?? [], Value, Data];

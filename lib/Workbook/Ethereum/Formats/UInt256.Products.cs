@@ -6,7 +6,7 @@ namespace Workbook.Ethereum;
 /// <summary>Multiplication, division and powers.</summary>
 public readonly partial struct UInt256
 {
-    /// <summary>What gives 1 with 3.</summary>
+    /// <summary>The multiplicative inverse of 3 modulo 2²⁵⁶.</summary>
     private static readonly UInt256 Third = new(
         0xaaaaaaaaaaaaaaab, 0xaaaaaaaaaaaaaaaa, 0xaaaaaaaaaaaaaaaa, 0xaaaaaaaaaaaaaaaa);
 
@@ -43,10 +43,12 @@ public readonly partial struct UInt256
     /// <summary>The quotient rounded down; 0 when <paramref name="b"/> is 0.</summary>
     public static UInt256 operator /(in UInt256 a, in UInt256 b) => DivRem(a, b).Quotient;
 
-    /// <summary>What division leaves; 0 when <paramref name="b"/> is 0.</summary>
+    /// <summary>The remainder; 0 when <paramref name="b"/> is 0.</summary>
     public static UInt256 operator %(in UInt256 a, in UInt256 b) => DivRem(a, b).Remainder;
 
-    /// <summary>Both at once; both are 0 when <paramref name="b"/> is 0.</summary>
+    /// <summary>
+    /// The quotient and the remainder; both are 0 when <paramref name="b"/> is 0.
+    /// </summary>
     public static (UInt256 Quotient, UInt256 Remainder) DivRem(in UInt256 a, in UInt256 b)
     {
         if (a < b || b.IsZero) return (default, b.IsZero ? default : a);
@@ -58,14 +60,16 @@ public readonly partial struct UInt256
         return (new(quotient[0], quotient[1], quotient[2], quotient[3]), remainder);
     }
 
-    /// <summary>Division of two's complements, rounded to 0; −2²⁵⁵ / −1 stays −2²⁵⁵.</summary>
+    /// <summary>
+    /// Signed division in two's complement, rounded towards 0; −2²⁵⁵ / −1 stays −2²⁵⁵.
+    /// </summary>
     internal static UInt256 DivideSigned(in UInt256 a, in UInt256 b)
     {
         var quotient = Absolute(a) / Absolute(b);
         return a.IsNegative != b.IsNegative ? Negate(quotient) : quotient;
     }
 
-    /// <summary>What that leaves, with the sign of <paramref name="a"/>.</summary>
+    /// <summary>The remainder of signed division, with the sign of <paramref name="a"/>.</summary>
     internal static UInt256 RemainderSigned(in UInt256 a, in UInt256 b)
     {
         var remainder = Absolute(a) % Absolute(b);
@@ -123,9 +127,11 @@ public readonly partial struct UInt256
 
     /// <summary>a · b / 2²⁵⁶ modulo an odd m below 2²⁵⁴, for a, b below m (Montgomery).</summary>
     /// <param name="a">A number below m.</param>
-    /// <param name="b">Another.</param>
+    /// <param name="b">Another number below m.</param>
     /// <param name="m">The modulus.</param>
-    /// <param name="factor">−1/m modulo 2⁶⁴: so many m more make the lowest digit 0.</param>
+    /// <param name="factor">
+    /// −1/m modulo 2⁶⁴. It gives the multiple of m that makes the lowest digit 0.
+    /// </param>
     internal static UInt256 MultiplyReduced(in UInt256 a, in UInt256 b, in UInt256 m, ulong factor)
     {
         ulong t0 = 0, t1 = 0, t2 = 0, t3 = 0;
@@ -179,9 +185,13 @@ public readonly partial struct UInt256
     }
 
     /// <summary>Knuth's algorithm D (TAOCP 4.3.1), with digits of 64 bits.</summary>
-    /// <param name="a">The dividend, lowest digit first, and a 0 after it; it is used up.</param>
+    /// <param name="a">
+    /// The dividend, lowest digit first, followed by a 0. It is overwritten.
+    /// </param>
     /// <param name="b">The divisor, not 0.</param>
-    /// <param name="quotient">One digit less than the dividend has here.</param>
+    /// <param name="quotient">
+    /// Receives the quotient. It has one digit less than <paramref name="a"/>.
+    /// </param>
     /// <returns>The remainder.</returns>
     private static UInt256 Divide(Span<ulong> a, in UInt256 b, Span<ulong> quotient)
     {
@@ -232,7 +242,7 @@ public readonly partial struct UInt256
         }
     }
 
-    /// <summary>Subtracts the divisor so many times; true when that was once too often.</summary>
+    /// <summary>Subtracts digit × divisor, and returns true if the result is negative.</summary>
     private static bool Subtract(Span<ulong> part, ReadOnlySpan<ulong> divisor, ulong digit)
     {
         ulong carry = 0;
@@ -272,8 +282,8 @@ public readonly partial struct UInt256
     }
 
     /// <summary>
-    /// A number of 128 bits divided by one of 64, without a division (the same, algorithm 4); the
-    /// upper half is below the divisor.
+    /// Divides 128 bits by 64 without a division instruction (Möller and Granlund, algorithm 4).
+    /// The upper half must be below the divisor.
     /// </summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static ulong Divide(ulong high, ulong low, ulong d, ulong reciprocal, out ulong rest)

@@ -6,8 +6,8 @@ using System.Runtime.CompilerServices;
 namespace Workbook.Ethereum;
 
 /// <summary>
-/// The machine's word: a number from 0 to 2²⁵⁶ − 1, in four parts of 64 bits. What does not fit is
-/// cut off, and division by 0 gives 0.
+/// The EVM's word: a number from 0 to 2²⁵⁶ − 1, stored in four parts of 64 bits. Arithmetic wraps
+/// around on overflow, and division by 0 gives 0.
 /// </summary>
 public readonly partial struct UInt256 : IEquatable<UInt256>, IComparable<UInt256>
 {
@@ -28,12 +28,12 @@ public readonly partial struct UInt256 : IEquatable<UInt256>, IComparable<UInt25
     /// <summary>Whether it is below 0 when it is read as two's complement.</summary>
     internal bool IsNegative => (long)W3 < 0;
 
-    /// <summary>How many bits it has without leading zeros.</summary>
+    /// <summary>The number of bits without leading zeros.</summary>
     internal int BitLength =>
         W3 != 0 ? 256 - BitOperations.LeadingZeroCount(W3) : W2 != 0 ? 192 - BitOperations.LeadingZeroCount(W2)
             : W1 != 0 ? 128 - BitOperations.LeadingZeroCount(W1) : 64 - BitOperations.LeadingZeroCount(W0);
 
-    /// <summary>How many bytes it has without leading zeros.</summary>
+    /// <summary>The number of bytes without leading zeros.</summary>
     internal int ByteLength => (BitLength + 7) / 8;
 
     public static implicit operator UInt256(ulong value) => new(value);
@@ -55,7 +55,7 @@ public readonly partial struct UInt256 : IEquatable<UInt256>, IComparable<UInt25
     public static explicit operator ulong(in UInt256 value) => value.W0;
 
     /// <summary>Reads up to 32 bytes, the highest first.</summary>
-    /// <exception cref="ArgumentException">There are more.</exception>
+    /// <exception cref="ArgumentException">There are more than 32 bytes.</exception>
     public static UInt256 Read(ReadOnlySpan<byte> bytes)
     {
         if (bytes.Length > 32)
@@ -119,7 +119,7 @@ public readonly partial struct UInt256 : IEquatable<UInt256>, IComparable<UInt25
         return new(a.W0 - b.W0, w1 - borrow, w2 - next, a.W3 - b.W3 - last);
     }
 
-    /// <summary>The number that gives 0 with it.</summary>
+    /// <summary>The two's complement.</summary>
     internal static UInt256 Negate(in UInt256 a) => Zero - a;
 
     public static UInt256 operator &(in UInt256 a, in UInt256 b) =>
@@ -161,7 +161,7 @@ public readonly partial struct UInt256 : IEquatable<UInt256>, IComparable<UInt25
             (shifted.W2 >> bits) | (shifted.W3 << (64 - bits)), shifted.W3 >> bits);
     }
 
-    /// <summary>Shifted to the right, with the sign's bit put in at the left (SAR).</summary>
+    /// <summary>Shifts to the right, and fills with the sign bit (SAR).</summary>
     internal static UInt256 ShiftSigned(in UInt256 a, int bits) => a.IsNegative ? ~(~a >> bits) : a >> bits;
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
@@ -189,7 +189,8 @@ public readonly partial struct UInt256 : IEquatable<UInt256>, IComparable<UInt25
     public override bool Equals(object? obj) => obj is UInt256 other && this == other;
 
     /// <summary>
-    /// Mixed well, since contracts choose their keys, and the same in every process.
+    /// A hash that is the same in every process. It mixes well, because contracts choose their own
+    /// keys.
     /// </summary>
     public override int GetHashCode() => Mix(W0 ^ Mix(W1 ^ Mix(W2 ^ Mix(W3)))).GetHashCode();
 

@@ -1,15 +1,13 @@
 namespace Workbook.Ethereum;
 
-/// <summary>
-/// Instructions that read and change other accounts and storage (§4.2, §4.4 of the README's table).
-/// </summary>
+/// <summary>Instructions that read and change storage and other accounts.</summary>
 internal sealed partial class Evm
 {
     private const int Stipend = 2300;
     private const int LargestInitCode = 2 * LargestCode;
 
     /// <summary>
-    /// An address from the stack; the first use in a transaction costs 2,600 in all (EIP-2929).
+    /// Pops an address. Its first use in a transaction costs 2,600 gas in total (EIP-2929).
     /// </summary>
     private Address PopAddress(Frame frame)
     {
@@ -47,7 +45,8 @@ internal sealed partial class Evm
     }
 
     /// <summary>
-    /// What is given up gives gas back; what is taken again takes that back (EIP-2200, EIP-3529).
+    /// Freeing a slot earns a gas refund, and filling it again cancels the refund (EIP-2200,
+    /// EIP-3529).
     /// </summary>
     private void Refund(in UInt256 before, in UInt256 now, in UInt256 value)
     {
@@ -69,7 +68,7 @@ internal sealed partial class Evm
             return Ending.Halted;
         if (frame.Gas < 0) return Ending.Halted;
 
-        // A caller always keeps a 64th, so that it can go on when the callee has used up all it got
+        // The caller keeps 1/64 of its gas, so that it can continue if the callee runs out
         // (EIP-150).
         var gas = Math.Min(frame.Gas - (frame.Gas / 64), asked.BitLength > 62 ? long.MaxValue : (long)asked.W0);
         frame.Pay(gas);
@@ -105,7 +104,7 @@ internal sealed partial class Evm
     }
 
     /// <summary>
-    /// Gives all money to an heir. The contract itself vanishes only if this transaction has made
+    /// Sends the whole balance to an heir. The contract is deleted only if this transaction created
     /// it (EIP-6780).
     /// </summary>
     private Ending Destroy(Frame frame)

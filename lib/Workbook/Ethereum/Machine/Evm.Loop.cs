@@ -5,17 +5,18 @@ using System.Runtime.InteropServices;
 namespace Workbook.Ethereum;
 
 /// <summary>
-/// The loop: what most programs do most of the time stands here, everything else in methods of its
-/// own. Nothing is allocated.
+/// The interpreter loop. It handles the most frequent instructions without allocating, and calls
+/// other methods for the rest.
 /// </summary>
 internal sealed partial class Evm
 {
     /// <summary>Runs a frame until it ends or calls.</summary>
-    /// <typeparam name="TWatch">Compiled twice, so that not being watched costs
-    /// nothing.</typeparam>
+    /// <typeparam name="TWatch">
+    /// Makes .NET compile the loop twice, so that tracing costs nothing when it is off.
+    /// </typeparam>
     /// <remarks>
-    /// The rule's check of the height before each instruction is what makes the unchecked places on
-    /// the stack safe.
+    /// The unchecked stack accesses are safe, because the loop checks the stack's height before
+    /// each instruction.
     /// </remarks>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     private Ending Loop<TWatch>(Frame frame) where TWatch : struct
@@ -105,8 +106,8 @@ internal sealed partial class Evm
     }
 
     /// <summary>
-    /// Writes a word part by part: read at once as 32 bytes it would have to wait for parts that
-    /// are still on their way to memory.
+    /// Writes a word part by part. A single 32-byte copy would stall until the four parts had
+    /// reached memory.
     /// </summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static void Put(ref UInt256 place, in UInt256 word)
@@ -123,8 +124,8 @@ internal sealed partial class Evm
         (at.W1 | at.W2 | at.W3) == 0 && at.W0 < int.MaxValue && (long)at.W0 + 32 <= frame.MemorySize;
 
     /// <summary>
-    /// The number that stands behind a PUSH. Up to 32 bytes are read whatever its size: there are
-    /// zeros behind the code.
+    /// The operand of a PUSH. Reading up to 32 bytes is always safe, because the code is padded
+    /// with zeros.
     /// </summary>
     private static UInt256 Pushed(ref byte first, int size)
     {

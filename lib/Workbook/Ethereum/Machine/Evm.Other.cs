@@ -1,8 +1,7 @@
 namespace Workbook.Ethereum;
 
 /// <summary>
-/// Instructions that take longer or come rarely. Each leaves the frame without gas when it cannot
-/// be paid.
+/// Instructions that are slow or rare. Each leaves the frame out of gas if it can't pay.
 /// </summary>
 internal sealed partial class Evm
 {
@@ -109,8 +108,7 @@ internal sealed partial class Evm
                 frame.Push(Keccak256.Hash(frame.Range(start, size)));
                 break;
             case Opcode.MLOAD or Opcode.MSTORE or Opcode.MSTORE8:
-                // Only to pay for memory that is new: the loop has the instruction itself, and
-                // comes back to it, but for MSTORE8.
+                // The loop handles MLOAD and MSTORE itself, unless the memory has to grow.
                 var place = frame.Pop();
                 if (!frame.Touch(place, opcode == Opcode.MSTORE8 ? 1 : 32)) return Ending.Halted;
                 if (opcode == Opcode.MSTORE8) frame.Memory[(int)place.W0] = (byte)frame.Pop().W0;
@@ -131,7 +129,7 @@ internal sealed partial class Evm
         frame.Push(UInt256.Pow(number, exponent));
     }
 
-    /// <summary>Copies the sign of a number of so many bytes into all bits above it.</summary>
+    /// <summary>Copies the sign bit of a shorter number into all bits above it.</summary>
     private static void ExtendSign(Frame frame)
     {
         var (last, word) = (frame.Pop(), frame.Pop());
@@ -163,7 +161,7 @@ internal sealed partial class Evm
         else frame.Gas = -1;
     }
 
-    /// <summary>Bytes from a place on; zeros beyond the end.</summary>
+    /// <summary>Copies bytes from an offset, with zeros past the end of the source.</summary>
     private static void Fill(Span<byte> target, ReadOnlySpan<byte> source, in UInt256 from)
     {
         var rest = from < source.Length ? source[(int)from.W0..] : [];

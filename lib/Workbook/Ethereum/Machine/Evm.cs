@@ -1,33 +1,36 @@
 namespace Workbook.Ethereum;
 
-/// <summary>What programs may know of the block that they run in.</summary>
+/// <summary>The facts about the current block that programs can read.</summary>
 public sealed record BlockContext
 {
-    /// <summary>How many blocks came before it.</summary>
+    /// <summary>The number of blocks before this one.</summary>
     public ulong Number { get; init; } = 1;
 
     /// <summary>Seconds since 1970.</summary>
     public ulong Time { get; init; }
 
-    /// <summary>Who gets the fees.</summary>
+    /// <summary>The account that receives the fees.</summary>
     public Address Coinbase { get; init; }
 
-    /// <summary>How much gas all its transactions together may use.</summary>
+    /// <summary>The maximum gas for all of the block's transactions together.</summary>
     public long GasLimit { get; init; } = 30_000_000;
 
-    /// <summary>What each gas costs at least, in wei; nobody gets it (EIP-1559).</summary>
+    /// <summary>
+    /// The minimum price per gas, in wei. This part of a fee is burned (EIP-1559).
+    /// </summary>
     public UInt256 BaseFee { get; init; }
 
     /// <summary>
-    /// A number that nobody knew much before the block, and everybody does in it.
+    /// A random number. It is unknown long before the block, but every program in the block can
+    /// read it.
     /// </summary>
     public UInt256 PrevRandao { get; init; }
 
-    /// <summary>Keeps a transaction of one chain from being repeated on another.</summary>
+    /// <summary>The chain's id, which prevents replaying a transaction on another chain.</summary>
     public ulong ChainId { get; init; } = 1;
 
     /// <summary>
-    /// How much blob gas was used beyond what is wanted; it makes the price (EIP-4844).
+    /// The blob gas used above the target, which sets the price of blobs (EIP-4844).
     /// </summary>
     public UInt256 ExcessBlobGas { get; init; }
 
@@ -50,9 +53,11 @@ public sealed record BlockContext
     }
 }
 
-/// <summary>The Ethereum virtual machine: runs a call with all that it calls, on a state.</summary>
+/// <summary>
+/// The Ethereum virtual machine. It runs a call, and all nested calls, on a state.
+/// </summary>
 /// <param name="state">The state that it changes.</param>
-/// <param name="block">What programs may know of the block.</param>
+/// <param name="block">The facts about the block that programs can read.</param>
 /// <param name="fork">The rules.</param>
 internal sealed partial class Evm(WorldState state, BlockContext block, Fork fork)
 {
@@ -62,21 +67,21 @@ internal sealed partial class Evm(WorldState state, BlockContext block, Fork for
     private readonly List<Frame> _frames = [];
     private Call? _next;
 
-    /// <summary>Who has sent the transaction.</summary>
+    /// <summary>The sender of the transaction.</summary>
     public Address Origin { get; init; }
 
     public UInt256 GasPrice { get; init; }
 
     public IReadOnlyList<UInt256> BlobHashes { get; init; } = [];
 
-    /// <summary>Is shown each instruction before it runs.</summary>
+    /// <summary>Called before each instruction.</summary>
     public Action<Frame, int>? Watch { get; init; }
 
-    /// <summary>Is shown each call with its depth when it begins, and when it has ended.</summary>
+    /// <summary>Called when a call begins and when it ends, with the call's depth.</summary>
     public Action<Call, int, CallResult?>? WatchCalls { get; init; }
 
     /// <summary>
-    /// Whether a call that fails leaves nothing behind; without that rule its changes stay.
+    /// Whether a failed call is rolled back. Without this rule, its changes stay.
     /// </summary>
     public bool FallsBack { get; init; } = true;
 
@@ -100,7 +105,9 @@ internal sealed partial class Evm(WorldState state, BlockContext block, Fork for
         }
     }
 
-    /// <summary>Begins a call; the result at once where there is nothing to run.</summary>
+    /// <summary>
+    /// Begins a call. Returns its result if it ends at once, or null if it has a frame to run.
+    /// </summary>
     private CallResult? Begin(Call call)
     {
         if (_frames.Count > DeepestCall || (call.MovesValue && state.BalanceOf(call.Caller) < call.Value))
@@ -117,7 +124,7 @@ internal sealed partial class Evm(WorldState state, BlockContext block, Fork for
     }
 
     /// <summary>
-    /// The creator's number rises, and the address stays warm, even if nothing comes of it.
+    /// The creator's nonce rises and the address stays warm, even if the creation fails.
     /// </summary>
     private CallResult? BeginCreation(Call call)
     {
@@ -164,10 +171,7 @@ internal sealed partial class Evm(WorldState state, BlockContext block, Fork for
         return result;
     }
 
-    /// <summary>
-    /// The caller goes on: it is told whether the call has succeeded, and gets its output and its
-    /// gas.
-    /// </summary>
+    /// <summary>Resumes the caller with the call's status, output and remaining gas.</summary>
     private void Resume(Frame frame, in CallResult result)
     {
         frame.Gas += result.Gas;

@@ -2,17 +2,18 @@ using System.Buffers;
 
 namespace Workbook.Ethereum;
 
-/// <summary>A call that is to be made.</summary>
-/// <param name="Caller">Who makes it, and pays the value.</param>
-/// <param name="Self">Whose storage and balance the code works on; of a new contract its
-/// address.</param>
-/// <param name="Code">What is run; of a new contract what makes it.</param>
-/// <param name="Input">What it is told; copied from the caller.</param>
-/// <param name="Value">What it sees as sent, in wei.</param>
-/// <param name="Gas">What it may use.</param>
+/// <summary>The parameters of a call.</summary>
+/// <param name="Caller">The account that makes the call, and pays the value.</param>
+/// <param name="Self">
+/// The account whose storage and balance the code uses, or the address of a new contract.
+/// </param>
+/// <param name="Code">The code to run. For a new contract, this is its init code.</param>
+/// <param name="Input">The input, copied from the caller.</param>
+/// <param name="Value">The value that the code sees as sent, in wei.</param>
+/// <param name="Gas">The gas that the call may use.</param>
 internal sealed record Call(Address Caller, Address Self, Code Code, byte[] Input, UInt256 Value, long Gas)
 {
-    /// <summary>Where the code is from: of a precompile that says all.</summary>
+    /// <summary>The address that the code comes from. It also identifies a precompile.</summary>
     public Address From { get; init; } = Self;
 
     public bool MovesValue { get; init; } = true;
@@ -22,35 +23,37 @@ internal sealed record Call(Address Caller, Address Self, Code Code, byte[] Inpu
     public bool IsCreation { get; init; }
 }
 
-/// <summary>How a call has ended.</summary>
+/// <summary>The result of a call.</summary>
 /// <param name="Ending">Stopped, reverted, or halted.</param>
-/// <param name="Gas">What is left.</param>
-/// <param name="Output">What it has returned.</param>
+/// <param name="Gas">The remaining gas.</param>
+/// <param name="Output">The bytes that the call returned.</param>
 /// <param name="Created">The new contract.</param>
 internal readonly record struct CallResult(Ending Ending, long Gas, byte[] Output, Address? Created = null);
 
-/// <summary>Why the loop has come back.</summary>
+/// <summary>The reason why the interpreter loop returned.</summary>
 internal enum Ending
 {
-    /// <summary>It goes on: only between methods of the machine.</summary>
+    /// <summary>Execution continues. Only the machine's own methods see this value.</summary>
     None,
 
     /// <summary>STOP or RETURN.</summary>
     Stopped,
 
-    /// <summary>REVERT: changes fall back, the gas that is left stays.</summary>
+    /// <summary>REVERT: the changes are rolled back, and the remaining gas is returned.</summary>
     Reverted,
 
-    /// <summary>An exceptional halt: changes fall back, and all gas is gone.</summary>
+    /// <summary>
+    /// An exceptional halt: the changes are rolled back, and all gas is consumed.
+    /// </summary>
     Halted,
 
-    /// <summary>Not ended: another call comes first.</summary>
+    /// <summary>The frame is suspended until a nested call ends.</summary>
     Calls,
 }
 
 /// <summary>
-/// A call that is under way: its stack, its memory, its gas. Frames are in a list, since 1,024
-/// calls of C# methods would end a small thread's stack, and the process.
+/// A running call, with its stack, memory and gas. The machine keeps frames in a list, because
+/// 1,024 nested C# calls could overflow a small thread's stack and kill the process.
 /// </summary>
 internal sealed class Frame(Call call, int mark)
 {
@@ -59,7 +62,7 @@ internal sealed class Frame(Call call, int mark)
 
     public Call Call => call;
 
-    /// <summary>Where in the journal its changes begin.</summary>
+    /// <summary>The position in the journal where this call's changes begin.</summary>
     public int Mark => mark;
 
     public long Gas { get; set; } = call.Gas;
@@ -68,18 +71,18 @@ internal sealed class Frame(Call call, int mark)
 
     public UInt256[] Stack { get; } = ArrayPool<UInt256>.Shared.Rent(Fork.StackLimit);
 
-    /// <summary>How many words are on the stack.</summary>
+    /// <summary>The number of words on the stack.</summary>
     public int Height { get; set; }
 
     public byte[] Memory { get; private set; } = [];
 
-    /// <summary>How much memory is paid for, in bytes: a multiple of 32.</summary>
+    /// <summary>The size of the memory that is paid for, in bytes: a multiple of 32.</summary>
     public int MemorySize { get; private set; }
 
-    /// <summary>What the last call has returned; in the end what this one returns.</summary>
+    /// <summary>The output of the last nested call. When this call ends, its own output.</summary>
     public byte[] Returned { get; set; } = [];
 
-    /// <summary>Where the output of the call that is under way goes, and how much of it.</summary>
+    /// <summary>The range of memory that receives the output of the nested call.</summary>
     public (int At, int Size) Output { get; set; }
 
     public UInt256 Pop() => Stack[--Height];
@@ -89,8 +92,8 @@ internal sealed class Frame(Call call, int mark)
     public bool Pay(long gas) => (Gas -= gas) >= 0;
 
     /// <summary>
-    /// Pays for memory up to the last byte of a range; false when that cannot be paid. A range of
-    /// no bytes touches nothing, wherever it is.
+    /// Pays to grow the memory to the end of a range, and returns false if the gas runs out. An
+    /// empty range costs nothing, at any offset.
     /// </summary>
     public bool Touch(in UInt256 at, in UInt256 size)
     {
@@ -112,7 +115,7 @@ internal sealed class Frame(Call call, int mark)
         return true;
     }
 
-    /// <summary>A range of memory that was touched.</summary>
+    /// <summary>A range of memory that <see cref="Touch"/> has paid for.</summary>
     public Span<byte> Range(in UInt256 at, in UInt256 size) =>
         size.IsZero ? [] : Memory.AsSpan((int)at.W0, (int)size.W0);
 

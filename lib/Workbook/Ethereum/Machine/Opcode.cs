@@ -1,8 +1,8 @@
 namespace Workbook.Ethereum;
 
 /// <summary>
-/// The machine's instructions, as the fork Cancun (March 2024) has them. DUP, SWAP, PUSH and LOG
-/// are families: of each the first stands here, and the others follow it.
+/// The EVM's instructions as of the Cancun fork (March 2024). DUP, SWAP, PUSH and LOG are families:
+/// only their first members are listed, and the others have the following values.
 /// </summary>
 public enum Opcode : byte
 {
@@ -21,17 +21,19 @@ public enum Opcode : byte
     STATICCALL = 0xfa, REVERT = 0xfd, INVALID, SELFDESTRUCT,
 }
 
-/// <summary>What an instruction takes and gives, and what it costs at least.</summary>
-/// <param name="Gas">The part of its price that is always the same.</param>
-/// <param name="Takes">Words that it takes from the stack; one that does not exist takes more than
-/// there can be.</param>
-/// <param name="Room">How high the stack may be after that, so that what it gives still
-/// fits.</param>
+/// <summary>An instruction's stack use and minimum cost.</summary>
+/// <param name="Gas">The fixed part of its cost.</param>
+/// <param name="Takes">
+/// The number of words that it pops. An invalid instruction pops more than the stack can hold.
+/// </param>
+/// <param name="Room">
+/// The maximum stack height after the pops that leaves room for its results.
+/// </param>
 /// <param name="Family">The first of its family, or itself.</param>
 /// <param name="Number">Its place in the family: 2 for DUP2.</param>
 internal readonly record struct OpcodeRule(ushort Gas, short Takes, short Room, Opcode Family, byte Number);
 
-/// <summary>What instructions cost in a fork: §4.3 of the table in the README.</summary>
+/// <summary>The instructions and their costs in one fork of Ethereum.</summary>
 internal sealed class Fork
 {
     public const int StackLimit = 1024;
@@ -83,14 +85,14 @@ internal sealed class Fork
         Opcode.REVERT,
     ];
 
-    // These come after the tables that they are made of.
+    // These fields must follow the tables above, because static fields are initialized in order.
 
     /// <summary>The rules from March 2024 on.</summary>
     public static readonly Fork Cancun = new(isFrontier: false);
 
     /// <summary>
-    /// The first rules of 2015, by which the oldest published programs are judged. Calls are not
-    /// among them.
+    /// The original rules of 2015, which the oldest published tests use. Calls are not implemented
+    /// for them.
     /// </summary>
     public static readonly Fork Frontier = new(isFrontier: true);
 
@@ -127,10 +129,10 @@ internal sealed class Fork
 
     public bool IsFrontier { get; }
 
-    /// <summary>What each byte of an exponent costs.</summary>
+    /// <summary>The gas per byte of an exponent.</summary>
     public int ExponentByte => IsFrontier ? 10 : 50;
 
-    /// <summary>For each of the 256 instructions.</summary>
+    /// <summary>The rule for each of the 256 opcodes.</summary>
     public OpcodeRule[] Rules { get; } = new OpcodeRule[256];
 
     private void Add(Opcode opcode, Opcode family, int number, int gas, int takes, int gives) =>

@@ -5,9 +5,11 @@ using Workbook.Parts.Keys;
 
 namespace Workbook.Ethereum;
 
-/// <summary>A contract that is part of every node: what would take too long as a program.</summary>
-/// <param name="Price">What an input costs.</param>
-/// <param name="Run">The output; null where the call halts.</param>
+/// <summary>
+/// A contract that is built into every node, because it would be too slow as an EVM program.
+/// </summary>
+/// <param name="Price">Computes the gas for an input.</param>
+/// <param name="Run">Computes the output, or null if the call halts.</param>
 internal sealed record Precompile(Func<byte[], long> Price, Func<byte[], byte[]?> Run);
 
 /// <summary>
@@ -29,7 +31,7 @@ internal static class Precompiles
         new(_ => 50_000, _ => null),
     ];
 
-    /// <summary>How many there are.</summary>
+    /// <summary>The number of precompiles.</summary>
     public static int Count => All.Length;
 
     public static Precompile? Find(Address address) =>
@@ -44,7 +46,10 @@ internal static class Precompiles
 
     private static long Words(byte[] input) => (input.Length + 31L) / 32;
 
-    /// <summary>Whose signature it is: hash, v (27 or 28), r and s, of 32 bytes each.</summary>
+    /// <summary>
+    /// Recovers the address that made a signature. The input is hash, v (27 or 28), r and s, 32
+    /// bytes each.
+    /// </summary>
     private static byte[] Recover(byte[] input)
     {
         var words = Padded(input, 128);
@@ -84,8 +89,8 @@ internal static class ModularPower
         var (b, e, m) = Sizes(input);
         if (m.IsZero) return [];
 
-        // What was paid for bounds all sizes but the exponent's over a base and a modulus of
-        // nothing.
+        // The price bounds all three sizes, except the exponent's when the modulus is empty (see
+        // above).
         var (start, size) = (96 + (long)b, (int)m);
         var modulus = Number(input, start + (long)e, size);
         var result = modulus.IsZero

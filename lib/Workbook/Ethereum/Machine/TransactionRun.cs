@@ -2,11 +2,13 @@ using Workbook.Draw;
 
 namespace Workbook.Ethereum;
 
-/// <summary>What became of a transaction.</summary>
-/// <param name="Succeeded">False when its changes fell back; it is paid for all the same.</param>
-/// <param name="GasUsed">What it has used and paid for.</param>
-/// <param name="Logs">The events that contracts have told of.</param>
-/// <param name="Output">What the call has returned.</param>
+/// <summary>The outcome of a transaction.</summary>
+/// <param name="Succeeded">
+/// False if its changes were rolled back. The sender pays in either case.
+/// </param>
+/// <param name="GasUsed">The gas that it used and paid for.</param>
+/// <param name="Logs">The events that contracts emitted.</param>
+/// <param name="Output">The bytes that the call returned.</param>
 /// <param name="Created">The new contract, if it made one.</param>
 [TypeFormatterSource]
 public sealed record Receipt(bool Succeeded, long GasUsed, IReadOnlyList<Log> Logs, byte[] Output, Address? Created)
@@ -22,24 +24,23 @@ public sealed record Receipt(bool Succeeded, long GasUsed, IReadOnlyList<Log> Lo
         + (Created is { } created ? $", a new contract at {created}" : "");
 }
 
-/// <summary>Runs one transaction after the other on a state (§4.1 of the README's table).</summary>
+/// <summary>Runs a block's transactions on a state, one after the other.</summary>
 /// <param name="state">The state; it is changed.</param>
 /// <param name="block">The block that they are in.</param>
-/// <param name="rules">The precautions.</param>
+/// <param name="rules">The rules in force. The default is all of them.</param>
 public sealed class TransactionRun(WorldState state, BlockContext block, EthereumRules? rules = null)
 {
     private const int BlobGas = 131_072;
     private const int MostBlobs = 6;
 
     /// <summary>
-    /// Where steps cost nothing, a program that takes more of them than this counts as one that
-    /// never ends.
+    /// When gas is not charged, a program that would need more gas than this counts as endless.
     /// </summary>
     private const long Patience = 5_000_000;
 
     private readonly EthereumRules _rules = rules ?? EthereumRules.All;
 
-    /// <summary>How much of the block's gas is used.</summary>
+    /// <summary>The gas that the block's transactions have used so far.</summary>
     public long GasUsed { get; private set; }
 
     internal Action<Frame, int>? Watch { get; init; }
@@ -47,7 +48,8 @@ public sealed class TransactionRun(WorldState state, BlockContext block, Ethereu
     internal Action<Call, int, CallResult?>? WatchCalls { get; init; }
 
     /// <summary>
-    /// Why a transaction cannot be in this block now; null when it can. Nobody pays for asking.
+    /// The reason why a transaction can't be in this block now, or null if it can. The check costs
+    /// no gas.
     /// </summary>
     public string? Refusal(Transaction transaction, Address sender)
     {
@@ -149,7 +151,9 @@ public sealed class TransactionRun(WorldState state, BlockContext block, Ethereu
         : transaction.To is null ? "a transaction with blobs makes no contract"
         : transaction.MaxFeePerBlobGas < block.BlobBaseFee ? "it pays too little for its blobs" : null;
 
-    /// <summary>The call itself, with what it says it will use marked as used already.</summary>
+    /// <summary>
+    /// Builds the transaction's call, and marks its declared accounts and slots as warm.
+    /// </summary>
     private Call Prepare(Transaction transaction, Address sender)
     {
         var gas = _rules.ChargeGas ? (long)transaction.GasLimit - IntrinsicGas(transaction) : Patience;
@@ -164,7 +168,7 @@ public sealed class TransactionRun(WorldState state, BlockContext block, Ethereu
 
         if (transaction.To is not { } to)
         {
-            // The machine itself counts the creator's nonce.
+            // The machine itself increments the creator's nonce.
             var created = Address.OfCreation(sender, state.NonceOf(sender));
             return new Call(sender, created, new Code(transaction.Data), [], transaction.Value, gas)
             {

@@ -1,6 +1,8 @@
 namespace Workbook.Ethereum;
 
-/// <summary>Changes while a transaction runs: each leaves the old value in the journal.</summary>
+/// <summary>
+/// Changes during a transaction. Each records the old value in a journal, so that it can be undone.
+/// </summary>
 public sealed partial class WorldState
 {
     private readonly List<Change> _journal = [];
@@ -17,12 +19,12 @@ public sealed partial class WorldState
         Balance, Nonce, Code, Storage, Transient, Warm, WarmSlot, Created, Doomed, Log, Refund,
     }
 
-    /// <summary>Where the journal stands: what comes after it can fall back.</summary>
+    /// <summary>The current end of the journal. Changes after a mark can be rolled back.</summary>
     internal int Mark => _journal.Count;
 
     internal IReadOnlyList<Log> Logs => _logs;
 
-    /// <summary>Gas that comes back at the end, for storage that was given up.</summary>
+    /// <summary>The gas that is refunded at the end for freed storage.</summary>
     internal long Refund
     {
         get => _refund;
@@ -40,7 +42,7 @@ public sealed partial class WorldState
         account.Balance = balance;
     }
 
-    /// <summary>Moves money that is there.</summary>
+    /// <summary>Moves money. The caller has checked the balance.</summary>
     internal void Move(Address from, Address to, in UInt256 value)
     {
         if (value.IsZero) return;
@@ -76,7 +78,9 @@ public sealed partial class WorldState
         _transient[(address, key)] = value;
     }
 
-    /// <summary>Marks an account as used in this transaction; true when it was not.</summary>
+    /// <summary>
+    /// Marks an account as warm (used in this transaction). Returns true if it was cold.
+    /// </summary>
     internal bool WarmUp(Address address)
     {
         if (!_warm.Add(address)) return false;
@@ -85,8 +89,8 @@ public sealed partial class WorldState
     }
 
     /// <summary>
-    /// Marks a slot as used, and keeps what it held before the transaction; true when it was not
-    /// marked.
+    /// Marks a slot as warm, and remembers its value from before the transaction. Returns true if
+    /// it was cold.
     /// </summary>
     internal bool WarmUp(Address address, in UInt256 key)
     {
@@ -95,7 +99,7 @@ public sealed partial class WorldState
         return true;
     }
 
-    /// <summary>What a slot that is warm held before the transaction.</summary>
+    /// <summary>The value that a warm slot held before the transaction.</summary>
     internal UInt256 Original(Address address, in UInt256 key) => _warmSlots[(address, key)];
 
     internal void AddLog(Log log)
@@ -104,7 +108,7 @@ public sealed partial class WorldState
         _logs.Add(log);
     }
 
-    /// <summary>A contract that this transaction makes.</summary>
+    /// <summary>Records that this transaction creates a contract.</summary>
     internal void Create(Address address)
     {
         if (_created.Add(address)) _journal.Add(new(Field.Created, address, default, default));
@@ -113,13 +117,13 @@ public sealed partial class WorldState
 
     internal bool IsNew(Address address) => _created.Contains(address);
 
-    /// <summary>Is deleted at the end of the transaction.</summary>
+    /// <summary>Marks a contract for deletion at the end of the transaction.</summary>
     internal void Doom(Address address)
     {
         if (_doomed.Add(address)) _journal.Add(new(Field.Doomed, address, default, default));
     }
 
-    /// <summary>Takes back all changes since a mark.</summary>
+    /// <summary>Rolls back all changes since a mark.</summary>
     internal void FallBack(int mark)
     {
         while (_journal.Count > mark)
@@ -130,8 +134,8 @@ public sealed partial class WorldState
     }
 
     /// <summary>
-    /// The transaction is over: what is doomed is deleted, and what lasted as long as it did is
-    /// forgotten.
+    /// Ends the transaction: deletes the marked contracts, and clears the transaction's temporary
+    /// state.
     /// </summary>
     internal void EndTransaction()
     {
@@ -165,9 +169,9 @@ public sealed partial class WorldState
         }
     }
 
-    /// <param name="Field">What was changed.</param>
-    /// <param name="Address">Whose.</param>
-    /// <param name="Key">Under which key.</param>
-    /// <param name="Old">What it was. Code was none: it is set once.</param>
+    /// <param name="Field">The field that changed.</param>
+    /// <param name="Address">The account that changed.</param>
+    /// <param name="Key">The storage key, if any.</param>
+    /// <param name="Old">The old value. Code needs none, because it is set only once.</param>
     private readonly record struct Change(Field Field, Address Address, UInt256 Key, UInt256 Old);
 }

@@ -1,11 +1,11 @@
 namespace Workbook.Ethereum;
 
 /// <summary>
-/// An event that a contract has told the world of; contracts themselves cannot read it.
+/// An event that a contract has emitted. Contracts themselves cannot read events.
 /// </summary>
 /// <param name="Address">The contract.</param>
-/// <param name="Topics">Up to 4 words to look for it by.</param>
-/// <param name="Data">The rest.</param>
+/// <param name="Topics">Up to 4 words by which clients can search for the event.</param>
+/// <param name="Data">The event's other data.</param>
 public sealed record Log(Address Address, IReadOnlyList<UInt256> Topics, byte[] Data)
 {
     internal Rlp ToRlp() =>
@@ -13,8 +13,8 @@ public sealed record Log(Address Address, IReadOnlyList<UInt256> Topics, byte[] 
 }
 
 /// <summary>
-/// What everybody agrees on: all accounts. While a transaction runs, a journal of old values lets
-/// each call fall back.
+/// All accounts: the state that every node agrees on. During a transaction, a journal of old values
+/// lets each call roll back.
 /// </summary>
 public sealed partial class WorldState
 {
@@ -24,32 +24,35 @@ public sealed partial class WorldState
     public IEnumerable<Address> Accounts =>
         _accounts.Where(pair => !pair.Value.IsEmpty).Select(pair => pair.Key).Order();
 
-    /// <summary>32 bytes for all of it: nodes that agree on these agree on everything.</summary>
+    /// <summary>
+    /// The 32-byte hash of the whole state. Nodes with the same root agree on every account.
+    /// </summary>
     public UInt256 Root => Trie().Root;
 
     /// <summary>An account's ether, in wei.</summary>
     public UInt256 BalanceOf(Address address) => Find(address)?.Balance ?? default;
 
     /// <summary>
-    /// How many transactions an account has sent, or contracts a contract has made.
+    /// The number of transactions that an account has sent. For a contract, it counts the contracts
+    /// created, from 1.
     /// </summary>
     public ulong NonceOf(Address address) => Find(address)?.Nonce ?? 0;
 
     /// <summary>A contract's program.</summary>
     public Code CodeOf(Address address) => Find(address)?.Code ?? Code.None;
 
-    /// <summary>What a contract has stored under a key; 0 where nothing is.</summary>
+    /// <summary>The value that a contract has stored under a key, or 0 if there is none.</summary>
     public UInt256 Load(Address address, in UInt256 key) => Find(address)?.Storage.GetValueOrDefault(key) ?? default;
 
     /// <summary>A contract's storage, without the zeros.</summary>
     public IReadOnlyDictionary<UInt256, UInt256> StorageOf(Address address) => Find(address)?.Storage ?? [];
 
     /// <summary>
-    /// Whether there is such an account: one without nonce, balance and code is none.
+    /// Whether an account exists, which means that it has a nonce, a balance or code.
     /// </summary>
     public bool Exists(Address address) => Find(address) is { IsEmpty: false };
 
-    /// <summary>Another state with the same accounts, which then goes its own way.</summary>
+    /// <summary>Returns an independent copy of the state.</summary>
     public WorldState Copy()
     {
         var copy = new WorldState();
@@ -57,7 +60,7 @@ public sealed partial class WorldState
         return copy;
     }
 
-    /// <summary>Puts an account there as it is, as the first block does.</summary>
+    /// <summary>Sets up an account directly, as the genesis block does.</summary>
     internal WorldState With(
         Address address,
         in UInt256 balance,

@@ -3,38 +3,38 @@ using Workbook.Sim;
 namespace Workbook.Ethereum;
 
 /// <summary>
-/// What a block's hash is made of. A node that runs the block must come to the same roots.
+/// The fields that a block's hash covers. A node that runs the block must compute the same roots.
 /// </summary>
 public sealed record BlockHeader(UInt256 Parent, ulong Number)
 {
     /// <summary>Seconds since the run began.</summary>
     public ulong Time { get; init; }
 
-    /// <summary>Who has found the block, and gets reward and fees.</summary>
+    /// <summary>The miner, who gets the reward and the fees.</summary>
     public Address Coinbase { get; init; }
 
-    /// <summary>A number that its miner has drawn.</summary>
+    /// <summary>A random number that the miner has drawn.</summary>
     public UInt256 PrevRandao { get; init; }
 
     /// <summary>The chain it belongs to.</summary>
     public ulong ChainId { get; init; } = 1;
 
-    /// <summary>What its transactions have used.</summary>
+    /// <summary>The gas that the block's transactions used.</summary>
     public long GasUsed { get; init; }
 
-    /// <summary>The state after it.</summary>
+    /// <summary>The root hash of the state after the block.</summary>
     public UInt256 StateRoot { get; init; }
 
-    /// <summary>Its transactions, in their order.</summary>
+    /// <summary>The root hash of the block's transactions.</summary>
     public UInt256 TransactionsRoot { get; init; }
 
-    /// <summary>What became of them.</summary>
+    /// <summary>The root hash of the transactions' receipts.</summary>
     public UInt256 ReceiptsRoot { get; init; }
 
-    /// <summary>The hashes of up to two stale blocks that are paid for as well.</summary>
+    /// <summary>The hashes of up to two stale blocks whose miners also get a reward.</summary>
     public IReadOnlyList<UInt256> Uncles { get; init; } = [];
 
-    /// <summary>The number that was tried until the hash was low enough.</summary>
+    /// <summary>The number that the miner varied until the hash was low enough.</summary>
     public ulong Nonce { get; init; }
 
     internal UInt256 Hash => Keccak256.Hash(ToRlp().ToBytes());
@@ -66,26 +66,27 @@ public sealed record BlockHeader(UInt256 Parent, ulong Number)
 public sealed class Block
 {
     /// <summary>
-    /// One hash of 64 is low enough: real work, and little of it. How long it takes is drawn.
+    /// One hash in 64 is low enough, so the proof of work is real but cheap. The mining time is
+    /// drawn at random.
     /// </summary>
     private const int Zeros = 6;
 
     internal Block(BlockHeader header, IReadOnlyList<Transaction> transactions, IReadOnlyList<BlockHeader> uncles) =>
         (Header, Hash, Transactions, Uncles) = (header, header.Hash, transactions, uncles);
 
-    /// <summary>What is hashed.</summary>
+    /// <summary>The header, which the block's hash covers.</summary>
     public BlockHeader Header { get; }
 
-    /// <summary>Its name.</summary>
+    /// <summary>The block's id: the hash of its header.</summary>
     public UInt256 Hash { get; }
 
-    /// <summary>The calls, in the order in which they are made.</summary>
+    /// <summary>The transactions, in the order in which they run.</summary>
     public IReadOnlyList<Transaction> Transactions { get; }
 
     /// <summary>The headers of the stale blocks that it names.</summary>
     public IReadOnlyList<BlockHeader> Uncles { get; }
 
-    /// <summary>The block as it is on a node's disk.</summary>
+    /// <summary>The block's bytes, as a node stores them on disk.</summary>
     internal byte[] ToBytes() => Rlp.List(
         Header.ToRlp(),
         Rlp.List([.. Transactions.Select(transaction => (Rlp)transaction.ToBytes())]),
@@ -100,12 +101,12 @@ public sealed class Block
             [.. items[2].Items.Select(BlockHeader.Read)]);
     }
 
-    /// <summary>Whether the proof of work is there.</summary>
+    /// <summary>Whether the proof of work is valid.</summary>
     internal bool IsFound => IsLow(Hash);
 
     internal static bool IsLow(in UInt256 hash) => (hash >> (256 - Zeros)).IsZero;
 
-    /// <summary>Tries one number after the other.</summary>
+    /// <summary>Tries nonces until the hash is low enough.</summary>
     internal static Block Find(
         BlockHeader header, IReadOnlyList<Transaction> transactions, IReadOnlyList<BlockHeader> uncles)
     {
@@ -117,7 +118,7 @@ public sealed class Block
         }
     }
 
-    /// <summary>The root over a list, whose keys are the places.</summary>
+    /// <summary>The root of a trie that maps each index of a list to its item.</summary>
     internal static UInt256 RootOf(IEnumerable<byte[]> items) =>
         new MerkleTrie(items.Select((item, at) => (((Rlp)(ulong)at).ToBytes(), item))).Root;
 }
@@ -126,10 +127,12 @@ public sealed class Block
 [InProcess]
 public sealed record NewTransactions(IReadOnlyList<Transaction> Transactions) : Message;
 
-/// <summary>A block, from whoever has found it, or was asked for it.</summary>
+/// <summary>A block, sent by its miner or in reply to a request.</summary>
 [InProcess]
 public sealed record NewBlock(Block Block) : Message;
 
-/// <summary>Asks for a block: that of a hash, or the newest.</summary>
+/// <summary>
+/// Asks for the block with this hash, or for the newest block if the hash is null.
+/// </summary>
 [InProcess]
 public sealed record GetBlock(UInt256? Hash) : Message;

@@ -1,11 +1,11 @@
 namespace Workbook.Ethereum;
 
-/// <summary>A block that was run, with what came of it.</summary>
+/// <summary>A block that the node has run, with the resulting state and receipts.</summary>
 internal sealed record KnownBlock(Block Block, KnownBlock? Parent, WorldState State, IReadOnlyList<Receipt> Receipts)
 {
     public ulong Number => Block.Header.Number;
 
-    /// <summary>Whether another block is this one, or stands before it.</summary>
+    /// <summary>Whether another block is this block or one of its ancestors.</summary>
     public bool Has(KnownBlock other) => Chain.SkipWhile(block => block.Number > other.Number).First() == other;
 
     /// <summary>This block and those before it, the newest first.</summary>
@@ -19,15 +19,15 @@ internal sealed record KnownBlock(Block Block, KnownBlock? Parent, WorldState St
 }
 
 /// <summary>
-/// All blocks that a node knows. The longest chain counts, and the first of two that are as long;
-/// uncles do not count (§4.7 of the README's table).
+/// All blocks that a node knows. The longest chain wins, and in a tie the one seen first. Uncles do
+/// not add to a chain's length.
 /// </summary>
 internal sealed class BlockTree
 {
     private const int MostUncles = 2;
     private const int OldestUncle = 6;
 
-    /// <summary>What a block brings: an ether.</summary>
+    /// <summary>The reward for a block: one ether.</summary>
     private static readonly UInt256 Reward = 1.Ethers();
 
     private readonly Dictionary<UInt256, KnownBlock> _blocks = [];
@@ -41,13 +41,13 @@ internal sealed class BlockTree
         _blocks[block.Hash] = Head = new(block, null, first, []);
     }
 
-    /// <summary>The newest block of the chain that counts.</summary>
+    /// <summary>The newest block of the winning chain.</summary>
     public KnownBlock Head { get; private set; }
 
     public KnownBlock? Find(in UInt256 hash) => _blocks.GetValueOrDefault(hash);
 
     /// <summary>
-    /// What became of a transaction; null while it is in no block of the chain that counts.
+    /// A transaction's receipt, or null if the transaction is not in the winning chain.
     /// </summary>
     public Receipt? ReceiptOf(UInt256 transaction)
     {
@@ -63,7 +63,7 @@ internal sealed class BlockTree
     }
 
     /// <summary>Runs a block whose parent is known.</summary>
-    /// <returns>What is wrong with it; null when it was taken.</returns>
+    /// <returns>The reason why the block is invalid, or null if it was accepted.</returns>
     public string? Add(Block block)
     {
         var (header, parent) = (block.Header, _blocks[block.Header.Parent]);
@@ -95,23 +95,27 @@ internal sealed class BlockTree
         return null;
     }
 
-    /// <summary>Makes the next block: of what waits, whatever pays most goes first.</summary>
-    /// <param name="header">What its miner says.</param>
+    /// <summary>
+    /// Mines the next block from the waiting transactions, highest gas price first.
+    /// </summary>
+    /// <param name="header">The header fields that the miner chooses.</param>
     /// <param name="waiting">The transactions that wait.</param>
-    /// <param name="change">What a liar does to the state before it signs for it.</param>
+    /// <param name="change">
+    /// A cheating miner's change to the state, made before it computes the root.
+    /// </param>
     public Block Mine(BlockHeader header, IEnumerable<Transaction> waiting, Action<WorldState>? change = null)
     {
         var (parent, state) = (Head, Head.State.Copy());
         header = header with { Parent = parent.Block.Hash, Number = parent.Number + 1, ChainId = _chainId };
         var run = new TransactionRun(state, Context(header, parent), _rules);
         var (taken, receipts, left) = (new List<Transaction>(), new List<Receipt>(),
-            waiting.Select(one => (One: one, Sender: one.Sender()!.Value)).ToList());
-        while (left.Where(one => run.Refusal(one.One, one.Sender) is null)
-            .OrderByDescending(one => one.One.MaxFee)
-            .FirstOrDefault() is { One: not null } next)
+            waiting.Select(candidate => (Transaction: candidate, Sender: candidate.Sender()!.Value)).ToList());
+        while (left.Where(candidate => run.Refusal(candidate.Transaction, candidate.Sender) is null)
+            .OrderByDescending(candidate => candidate.Transaction.MaxFee)
+            .FirstOrDefault() is { Transaction: not null } next)
         {
-            receipts.Add(run.Run(next.One, next.Sender));
-            taken.Add(next.One);
+            receipts.Add(run.Run(next.Transaction, next.Sender));
+            taken.Add(next.Transaction);
             left.Remove(next);
         }
 
@@ -139,21 +143,21 @@ internal sealed class BlockTree
     }
 
     /// <summary>
-    /// Whether the next block may name it: a stale block, one to six numbers older, whose parent is
-    /// among the last seven, and that was not named yet.
+    /// Whether the next block may include this uncle: a stale block that is one to six blocks
+    /// older, is not yet included, and whose parent is among the last seven blocks.
     /// </summary>
     private static bool IsUncle(BlockHeader uncle, KnownBlock parent)
     {
         if (uncle.Number + OldestUncle <= parent.Number || uncle.Number > parent.Number || !Block.IsLow(uncle.Hash))
             return false;
         var last = parent.Chain.Take(OldestUncle + 1).ToList();
-        return last.Exists(one => one.Block.Hash == uncle.Parent)
-            && !last.Exists(one => one.Block.Hash == uncle.Hash || one.Block.Header.Uncles.Contains(uncle.Hash));
+        return last.Exists(ancestor => ancestor.Block.Hash == uncle.Parent)
+            && !last.Exists(ancestor => ancestor.Block.Hash == uncle.Hash || ancestor.Block.Header.Uncles.Contains(uncle.Hash));
     }
 
     /// <summary>
-    /// An ether for the block, a 32nd more for each uncle, and for the uncle's miner the less the
-    /// older it is.
+    /// Pays one ether for the block, plus 1/32 per uncle. An uncle's miner gets 7/8 of an ether, or
+    /// less for an older uncle.
     /// </summary>
     private static void Pay(WorldState state, BlockHeader header, IReadOnlyList<BlockHeader> uncles)
     {
@@ -184,6 +188,6 @@ internal sealed class BlockTree
         HashOf = number => parent.Chain.FirstOrDefault(block => block.Number == number)?.Block.Hash ?? default,
     };
 
-    /// <summary>What a call would see now that is not put into a block.</summary>
+    /// <summary>The context for a trial call on top of the current head.</summary>
     public BlockContext Next(BlockHeader header) => Context(header with { Number = Head.Number + 1 }, Head);
 }

@@ -3,16 +3,18 @@ using Workbook.Sim;
 
 namespace Workbook.Ethereum;
 
-/// <summary>How a node is set up.</summary>
+/// <summary>A node's configuration.</summary>
 /// <param name="First">The state before the first block.</param>
 /// <param name="Others">The other nodes.</param>
-/// <param name="Interval">How long it takes this node alone to find a block, on average.</param>
+/// <param name="Interval">The mean time that this node alone needs to find a block.</param>
 /// <param name="ChainId">The chain that it follows.</param>
-/// <param name="Rules">The precautions.</param>
+/// <param name="Rules">The rules in force.</param>
 internal sealed record NodeSettings(
     WorldState First, IReadOnlyList<NodeId> Others, TimeSpan Interval, ulong ChainId, EthereumRules Rules)
 {
-    /// <summary>What it does to the state of its own blocks; null for an honest one.</summary>
+    /// <summary>
+    /// A cheating node's change to the state of its own blocks, or null for an honest node.
+    /// </summary>
     public Action<WorldState>? Lie { get; init; }
 }
 
@@ -20,9 +22,9 @@ internal sealed record NodeSettings(
 internal sealed record KeptBytes(string Hex);
 
 /// <summary>
-/// A node: runs every transaction, and mines. When it finds a block is drawn (lecture 19). Blocks
-/// are on its disk: after a crash it runs them again, asks the others for what it has missed, and
-/// has the same 32 bytes as they.
+/// A node, which runs every transaction and mines. The time to find a block is drawn at random
+/// (lecture 19). The node persists its blocks. After a crash, it runs them again, fetches the
+/// blocks that it missed, and reaches the same state root as the others.
 /// </summary>
 public sealed class EthereumNode : Process
 {
@@ -38,22 +40,24 @@ public sealed class EthereumNode : Process
         Tree = new BlockTree(settings.First, settings.ChainId, settings.Rules);
     }
 
-    /// <summary>How many blocks its chain has after the first.</summary>
+    /// <summary>The number of blocks in its chain after the genesis block.</summary>
     public ulong Height => Tree.Head.Number;
 
-    /// <summary>The state after them: the same at all nodes that have the same blocks.</summary>
+    /// <summary>
+    /// The state after the newest block. It is the same on all nodes that have the same chain.
+    /// </summary>
     public WorldState State => Tree.Head.State;
 
-    /// <summary>What waits for a block. Everybody can read it.</summary>
+    /// <summary>The transactions that wait for a block. Anybody can read them.</summary>
     public IReadOnlyList<Transaction> Pool => _pool;
 
-    /// <summary>Who gets what this node earns.</summary>
+    /// <summary>The account that receives this node's rewards.</summary>
     internal Address Coinbase => new(Keccak256.Hash(Self.Name));
 
     internal BlockTree Tree { get; }
 
-    /// <summary>Takes a transaction from a wallet, and tells the others.</summary>
-    /// <returns>Why not; null when it was taken.</returns>
+    /// <summary>Accepts a transaction from a wallet, and broadcasts it.</summary>
+    /// <returns>The reason for refusing it, or null if it was accepted.</returns>
     internal string? Submit(Transaction transaction)
     {
         if (Take(transaction) is { } refusal) return refusal;
@@ -63,7 +67,8 @@ public sealed class EthereumNode : Process
     }
 
     /// <summary>
-    /// Waits until a block has a transaction, or another one of the same sender has its nonce.
+    /// Waits until a transaction is in the chain. Returns null if another transaction has used its
+    /// nonce.
     /// </summary>
     internal async Task<Receipt?> Await(Transaction transaction)
     {
@@ -80,7 +85,7 @@ public sealed class EthereumNode : Process
     {
         foreach (var kept in new Journal<KeptBytes>(Disk).Read())
         {
-            // A liar does not keep its own lies, so a parent may be missing.
+            // A cheating node does not persist its forged blocks, so a parent may be missing.
             var block = Block.Parse(Convert.FromHexString(kept.Hex));
             if (Tree.Find(block.Header.Parent) is not null) Tree.Add(block);
         }
@@ -112,7 +117,9 @@ public sealed class EthereumNode : Process
         }
     }
 
-    /// <summary>The wait has no memory, so it need not begin anew when others are faster.</summary>
+    /// <summary>
+    /// Mining is memoryless, so the timer need not restart when another node finds a block.
+    /// </summary>
     private void Mine() => After(TimeSpan.FromSeconds(Random.NextExponential(_settings.Interval.TotalSeconds)), () =>
     {
         FindBlock();
@@ -141,11 +148,11 @@ public sealed class EthereumNode : Process
         if (transaction.Sender() is not { } sender) return "its signature is none";
         if (_settings.Rules.AccountNonces && transaction.Nonce < State.NonceOf(sender))
             return $"its nonce is {transaction.Nonce}, which the sender has used";
-        if (_settings.Rules.AccountNonces && _pool.Exists(one => one.Hash == transaction.Hash))
+        if (_settings.Rules.AccountNonces && _pool.Exists(pooled => pooled.Hash == transaction.Hash))
             return "it waits here already";
         var run = new TransactionRun(State.Copy(), Tree.Next(new BlockHeader(default, 0)), _settings.Rules);
 
-        // One that comes too early waits for those before it.
+        // A transaction with a later nonce waits for its predecessors.
         if (transaction.Nonce <= State.NonceOf(sender) && run.Refusal(transaction, sender) is { } refusal)
             return refusal;
         _pool.Add(transaction);
@@ -197,8 +204,8 @@ public sealed class EthereumNode : Process
     }
 
     /// <summary>
-    /// What stands in the chain now does not wait any more; what stood only in blocks that were
-    /// left waits again.
+    /// Updates the pool after the head has moved. Mined transactions leave it, and those of
+    /// abandoned blocks return to it.
     /// </summary>
     private void Follow(KnownBlock before)
     {
@@ -209,11 +216,11 @@ public sealed class EthereumNode : Process
         foreach (var transaction in Tree.Head.Chain.TakeWhile(block => !before.Has(block))
             .SelectMany(block => block.Block.Transactions))
         {
-            var at = _pool.FindIndex(one => one.Hash == transaction.Hash);
+            var at = _pool.FindIndex(pooled => pooled.Hash == transaction.Hash);
             if (at >= 0) _pool.RemoveAt(at);
         }
 
-        if (_settings.Rules.AccountNonces) _pool.RemoveAll(one => one.Nonce < State.NonceOf(one.Sender()!.Value));
+        if (_settings.Rules.AccountNonces) _pool.RemoveAll(pooled => pooled.Nonce < State.NonceOf(pooled.Sender()!.Value));
     }
 
     internal static string Short(in UInt256 root) => Convert.ToHexStringLower(root.ToBytes().AsSpan(0, 4));

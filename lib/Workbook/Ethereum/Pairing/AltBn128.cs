@@ -2,7 +2,7 @@ namespace Workbook.Ethereum;
 
 /// <summary>
 /// The curve alt_bn128 (EIP-196, EIP-197): y² = x³ + 3. Its pairing e(P, Q) turns sums into
-/// products, by which a program can check a proof about numbers it does not see.
+/// products, which lets a program check a proof about numbers that it does not see.
 /// </summary>
 internal static class AltBn128
 {
@@ -19,17 +19,19 @@ internal static class AltBn128
     private static readonly Fp2 TurnX = Powers.Of(Fp2.Xi, (Fp.Prime - 1) / 3), TurnY = Powers.Of(
         Fp2.Xi, (Fp.Prime - 1) / 2);
 
-    /// <summary>The sum of two points, of 64 bytes each; null where one is none.</summary>
+    /// <summary>
+    /// Adds two points of 64 bytes each. Returns null if either is not on the curve.
+    /// </summary>
     public static byte[]? Add(byte[] input) =>
-        ReadPoint(input) is { } one && ReadPoint(input.AsSpan(64)) is { } other ? Write(one + other) : null;
+        ReadPoint(input) is { } first && ReadPoint(input.AsSpan(64)) is { } second ? Write(first + second) : null;
 
-    /// <summary>A point, so many times.</summary>
+    /// <summary>Multiplies a point by a number.</summary>
     public static byte[]? Multiply(byte[] input) =>
         ReadPoint(input) is { } point ? Write(point * UInt256.ReadWord(input.AsSpan(64))) : null;
 
     /// <summary>
-    /// Whether the product of the pairings is 1; each pair has a point of the curve and one over
-    /// the larger field, of 192 bytes.
+    /// Whether the product of the pairings is 1. Each pair has 192 bytes: a point of the curve, and
+    /// a point over the larger field.
     /// </summary>
     public static byte[]? Pair(byte[] input)
     {
@@ -46,7 +48,7 @@ internal static class AltBn128
     }
 
     /// <summary>
-    /// Walks from q to its (6x + 2)-fold, and multiplies the lines on the way, taken at p
+    /// The Miller loop: computes (6x + 2)·q, and multiplies the lines of all steps, evaluated at p
     /// (Vercauteren 2010).
     /// </summary>
     private static Fp12 Miller(in CurvePoint<Fp> p, in CurvePoint<Fp2> q)
@@ -64,7 +66,9 @@ internal static class AltBn128
         return product * Step(ref x, ref y, x1.Conjugate * TurnX, default(Fp2) - (y1.Conjugate * TurnY), p);
     }
 
-    /// <summary>Adds a point, and gives the line through both, or the tangent, at p.</summary>
+    /// <summary>
+    /// Adds a point, and returns the line through both points, or the tangent, evaluated at p.
+    /// </summary>
     private static Fp12 Step(ref Fp2 x, ref Fp2 y, Fp2 otherX, Fp2 otherY, in CurvePoint<Fp> p)
     {
         var isTangent = (x - otherX).IsZero;
@@ -78,8 +82,8 @@ internal static class AltBn128
     }
 
     /// <summary>
-    /// The power (p¹² − 1) / r, after which only the pairing's value is left: first p⁶ − 1 and p² +
-    /// 1, then the rest as a polynomial in the seed (Devegili and others 2007).
+    /// The final exponentiation by (p¹² − 1) / r: first by p⁶ − 1 and p² + 1, then by the rest as a
+    /// polynomial in the seed (Devegili and others 2007).
     /// </summary>
     private static Fp12 LastPower(in Fp12 value)
     {
@@ -128,7 +132,9 @@ internal readonly record struct CurvePoint<T>(T X, T Y, T Z) where T : struct, I
 {
     public bool IsInfinity => Z.IsZero;
 
-    /// <summary>A point; (0, 0) stands for infinity, and null for none.</summary>
+    /// <summary>
+    /// Returns the point, or null if it is not on the curve. (0, 0) means infinity.
+    /// </summary>
     public static CurvePoint<T>? At(in T x, in T y, in T b) => x.IsZero && y.IsZero ? default(CurvePoint<T>)
         : ((y * y) - (x * x * x) - b).IsZero ? new CurvePoint<T>(x, y, T.One) : null;
 

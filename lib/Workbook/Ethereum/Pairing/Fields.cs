@@ -69,8 +69,8 @@ internal readonly struct Fp : IField<Fp>
 internal readonly record struct Fp2(Fp A, Fp B) : IField<Fp2>
 {
     /// <summary>
-    /// 9 + i, of which no square and no cube root is here: the larger fields are made with its
-    /// sixth root.
+    /// 9 + i, which has no square root or cube root in this field. The larger fields are built with
+    /// its sixth root.
     /// </summary>
     public static readonly Fp2 Xi = new(Fp.Of(9), Fp.One);
 
@@ -96,8 +96,8 @@ internal readonly record struct Fp2(Fp A, Fp B) : IField<Fp2>
 }
 
 /// <summary>
-/// Polynomials of degree 5 in w over <see cref="Fp2"/>, with w⁶ = 9 + i: where pairings have their
-/// values.
+/// Polynomials of degree 5 in w over <see cref="Fp2"/>, with w⁶ = 9 + i. The pairing's values lie
+/// in this field.
 /// </summary>
 internal readonly struct Fp12(params Fp2[] parts) : IFactor<Fp12>
 {
@@ -135,7 +135,7 @@ internal readonly struct Fp12(params Fp2[] parts) : IFactor<Fp12>
     }
 
     /// <summary>
-    /// The product of all its other conjugates over the field below, divided by the product of all.
+    /// The product of its other conjugates, divided by the norm (the product of all conjugates).
     /// </summary>
     public Fp12 Inverse()
     {

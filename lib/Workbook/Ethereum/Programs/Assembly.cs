@@ -28,8 +28,8 @@ public sealed class Assembly
     {
         var number = 0;
         _statements = [.. source.ReplaceLineEndings("\n").Split('\n').SelectMany(line => Statements(line, ++number))];
-        var functions = _statements.Where(one => one.Text is ['o', 'n', ' ', ..])
-            .Select(one => one.Text[3..].TrimEnd(':').Replace(" ", ""))
+        var functions = _statements.Where(statement => statement.Text is ['o', 'n', ' ', ..])
+            .Select(statement => statement.Text[3..].TrimEnd(':').Replace(" ", ""))
             .ToList();
         if (functions.Count > 0) Dispatch(functions);
         foreach (var (line, text) in _statements)
@@ -55,19 +55,18 @@ public sealed class Assembly
         Functions = functions;
     }
 
-    /// <summary>What others may call: <c>write(bytes32)</c>.</summary>
+    /// <summary>The signatures of the callable functions, such as <c>write(bytes32)</c>.</summary>
     internal IReadOnlyList<string> Functions { get; }
 
     internal byte[] Bytes => [.. _bytes];
 
     /// <summary>
-    /// The line of the source that an instruction comes from; 0 for what chooses the function.
+    /// The source line of an instruction, or 0 for the code that dispatches to a function.
     /// </summary>
     internal int LineOf(int at) => _lines.LastOrDefault(pair => pair.Key <= at).Value;
 
     /// <summary>Translates a contract.</summary>
-    /// <exception cref="FormatException">A line says nothing that the machine can do; the message
-    /// names it.</exception>
+    /// <exception cref="FormatException">A line is not valid. The message names it.</exception>
     public static Contract Parse(string name, string source)
     {
         ArgumentNullException.ThrowIfNull(source);
@@ -113,7 +112,8 @@ public sealed class Assembly
     internal static UInt256 Selector(string function) => Keccak256.Hash(function) >> 224;
 
     /// <summary>
-    /// Compares the first four bytes of the input with each function's, and goes there.
+    /// Emits code that compares the input's first four bytes with each function's selector, and
+    /// jumps to the match.
     /// </summary>
     private void Dispatch(List<string> functions)
     {
@@ -128,7 +128,7 @@ public sealed class Assembly
             Jump(function, Opcode.JUMPI);
         }
 
-        if (_statements.Any(one => one.Text == "otherwise:")) Jump("otherwise", Opcode.JUMP);
+        if (_statements.Any(statement => statement.Text == "otherwise:")) Jump("otherwise", Opcode.JUMP);
         else Emit(Opcode.PUSH0, Opcode.PUSH0, Opcode.REVERT);
     }
 
@@ -181,7 +181,7 @@ public sealed class Assembly
                 Emit(Opcode.CALLDATALOAD);
                 break;
             case ("at", [var slot, var key]):
-                // A mapping as Solidity keeps it: under the hash of key and slot.
+                // A mapping stores each value under the hash of its key and slot, as in Solidity.
                 Expression(key);
                 Emit(Opcode.PUSH0, Opcode.MSTORE);
                 Expression(slot);
@@ -253,8 +253,8 @@ public sealed class Assembly
             : throw new FormatException($"'{text}' is no number.");
 
     /// <summary>
-    /// A line's statements: what stands between semicolons, and before the colon of a function or a
-    /// label. A comment begins with #.
+    /// Splits a line into statements, at semicolons and after the colon of a function or label. A
+    /// comment begins with #.
     /// </summary>
     private static IEnumerable<(int Line, string Text)> Statements(string line, int number)
     {
@@ -272,7 +272,7 @@ public sealed class Assembly
         }
     }
 
-    /// <summary>What stands between commas that are in no inner brackets.</summary>
+    /// <summary>Splits arguments at the commas outside nested brackets.</summary>
     private static List<string> Arguments(string text)
     {
         var (parts, depth, start) = (new List<string>(), 0, 0);

@@ -2,7 +2,7 @@ using Workbook.Draw;
 
 namespace Workbook.Ethereum;
 
-/// <summary>Who has called whom in a transaction.</summary>
+/// <summary>The tree of nested calls in a transaction.</summary>
 [TypeFormatterSource]
 public sealed class CallTree : IDisplay
 {
@@ -14,16 +14,16 @@ public sealed class CallTree : IDisplay
 
     internal CallTree(World world) => _world = world;
 
-    /// <summary>Stands above the calls.</summary>
+    /// <summary>The caption above the calls.</summary>
     public string Caption { get; internal set; } = "";
 
-    /// <summary>What became of the whole.</summary>
+    /// <summary>The outcome of the whole transaction.</summary>
     public Receipt? Receipt { get; internal set; }
 
-    /// <summary>How many calls there were.</summary>
+    /// <summary>The number of calls.</summary>
     public int Count => _rows.Count;
 
-    /// <summary>How deep they are inside each other; the transaction's own call is at 0.</summary>
+    /// <summary>The greatest nesting depth. The transaction's own call has depth 0.</summary>
     public int Depth => _rows.Max(row => row.Depth);
 
     /// <inheritdoc/>

@@ -5,21 +5,23 @@ using Workbook.Draw;
 
 namespace Workbook.Ethereum;
 
-/// <summary>
-/// A contract that can be put on the chain: its source, and the program that was made of it.
-/// </summary>
+/// <summary>A contract that can be deployed: its source and its compiled program.</summary>
 [TypeFormatterSource]
 public sealed class Contract : IDisplay
 {
     private readonly Func<int, int> _lineOf;
     private readonly byte[]? _initCode;
 
-    /// <param name="name">What it is called in pictures.</param>
-    /// <param name="source">The text that it was made of.</param>
+    /// <param name="name">The contract's name in pictures.</param>
+    /// <param name="source">The source text.</param>
     /// <param name="code">The program.</param>
-    /// <param name="functions">What others may call, with the types: <c>write(bytes32)</c>.</param>
+    /// <param name="functions">
+    /// The signatures of the callable functions, such as <c>write(bytes32)</c>.
+    /// </param>
     /// <param name="lineOf">The line of the source that an instruction comes from.</param>
-    /// <param name="initCode">What deploys it, if a compiler has made that.</param>
+    /// <param name="initCode">
+    /// The code that deploys the contract, if a compiler has produced it.
+    /// </param>
     internal Contract(
         string name,
         string source,
@@ -30,21 +32,21 @@ public sealed class Contract : IDisplay
         (Name, Source, Code, Functions, _lineOf, _initCode) =
             (name, source, new Code(code), functions, lineOf, initCode);
 
-    /// <summary>What it is called.</summary>
+    /// <summary>The contract's name in pictures.</summary>
     public string Name { get; }
 
-    /// <summary>The text that it was made of.</summary>
+    /// <summary>The source text.</summary>
     public string Source { get; }
 
     /// <summary>The program.</summary>
     public Code Code { get; }
 
-    /// <summary>What others may call.</summary>
+    /// <summary>The signatures of the callable functions.</summary>
     public IReadOnlyList<string> Functions { get; }
 
     /// <summary>
-    /// What a transaction carries to put it on the chain: ten bytes of program that return the
-    /// rest.
+    /// The data of the transaction that deploys the contract. By default, this is a ten-byte
+    /// program that returns the code after it.
     /// </summary>
     public byte[] InitCode
     {
@@ -56,12 +58,14 @@ public sealed class Contract : IDisplay
         }
     }
 
-    /// <summary>What a call carries: the function's four bytes, and 32 for each argument.</summary>
+    /// <summary>
+    /// Encodes the input of a call: the function's four-byte selector, and 32 bytes per argument.
+    /// </summary>
     /// <exception cref="ArgumentException">There is no such function, it takes other arguments, or
     /// one is neither text, number nor address.</exception>
     public byte[] Input(string function, params IReadOnlyList<object> arguments)
     {
-        var signature = Functions.FirstOrDefault(one => one.StartsWith($"{function}(", StringComparison.Ordinal))
+        var signature = Functions.FirstOrDefault(known => known.StartsWith($"{function}(", StringComparison.Ordinal))
             ?? throw new ArgumentException(
                 $"{Name} has no function {function}; it has {string.Join(", ", Functions)}.");
         var count = signature.EndsWith("()", StringComparison.Ordinal) ? 0
@@ -80,7 +84,9 @@ public sealed class Contract : IDisplay
         : Functions.FirstOrDefault(
             function => Assembly.Selector(function) == UInt256.Read(input.AsSpan(0, 4)))?.Split('(')[0];
 
-    /// <summary>A text from the left, everything else as a number.</summary>
+    /// <summary>
+    /// Encodes an argument as a word. Text is aligned to the left, and everything else is a number.
+    /// </summary>
     internal static UInt256 Word(object argument) => argument switch
     {
         string text when Encoding.UTF8.GetByteCount(text) <= 32 =>
@@ -116,7 +122,7 @@ public sealed class Contract : IDisplay
         string.Create(CultureInfo.InvariantCulture, $"{Source}\n\n# {Code.Length} bytes");
 }
 
-/// <summary>Somebody or something with an address: a person or a contract on the chain.</summary>
+/// <summary>A person or a contract that has an address on the chain.</summary>
 public interface IHasAddress
 {
     /// <summary>The address.</summary>

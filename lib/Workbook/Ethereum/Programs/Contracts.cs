@@ -19,7 +19,7 @@ public static class Contracts
         """);
 
     /// <summary>
-    /// L21: a currency of one's own, with the functions that all wallets know (ERC-20).
+    /// A custom currency, with the functions that all wallets know (ERC-20, L21).
     /// </summary>
     public static Contract Token { get; } = Assembly.Parse("Token", """
         TRANSFER = event("Transfer(address,address,uint256)")
@@ -34,7 +34,7 @@ public static class Contracts
           sstore(at(0, caller), add(sload(at(0, caller)), arg(0))); stop
         """);
 
-    /// <summary>L21: who asks first for a name owns it.</summary>
+    /// <summary>A name registry: the first user to ask for a name owns it (L21).</summary>
     public static Contract Names { get; } = Assembly.Parse("Names", """
         on register(bytes32,bytes32):
           require(iszero(sload(at(0, arg(0)))))
@@ -60,8 +60,8 @@ public static class Contracts
         """);
 
     /// <summary>
-    /// The same bank: the balance is 0 before the money goes out. The sum waits in storage that
-    /// lasts as long as the transaction.
+    /// The repaired bank, which sets the balance to 0 before it pays. It holds the amount in
+    /// transient storage meanwhile.
     /// </summary>
     public static Contract SafeBank { get; } = Assembly.Parse("SafeBank", """
         on deposit():
@@ -74,7 +74,7 @@ public static class Contracts
         """);
 
     /// <summary>
-    /// Brings money to a bank, takes it back, and when it comes, takes it back again.
+    /// Deposits money in a bank and withdraws it. Whenever the bank pays, it withdraws again.
     /// </summary>
     public static Contract Thief { get; } = Assembly.Parse("Thief", """
         DEPOSIT = function("deposit()"); WITHDRAW = function("withdraw()")
@@ -111,7 +111,7 @@ public static class Contracts
         otherwise: stop
         """);
 
-    /// <summary>The number is that of a block which is not there yet when one plays.</summary>
+    /// <summary>A casino that takes its number from the block after the bet.</summary>
     public static Contract LaterCasino { get; } = Assembly.Parse("LaterCasino", """
         on play():
           require(iszero(sload(at(0, caller))))
@@ -128,8 +128,8 @@ public static class Contracts
         """);
 
     /// <summary>
-    /// Passes every call on to the program whose address is in slot 0, which then works on this
-    /// contract's storage. The first call puts it there.
+    /// Forwards every call to the program whose address is in slot 0. That program works on the
+    /// proxy's storage. The first call sets the address.
     /// </summary>
     public static Contract Proxy { get; } = Assembly.Parse("Proxy", """
         if sload(0) goto pass
@@ -146,7 +146,10 @@ public static class Contracts
         again: goto again
         """);
 
-    /// <summary>Counts in a slot, by a step. Behind a proxy it can name the next program.</summary>
+    /// <summary>
+    /// A counter with the given storage slot and step. Behind a proxy, it can install its
+    /// successor.
+    /// </summary>
     public static Contract Counter(int slot = 1, int step = 1) => Assembly.Parse($"Counter by {step}, slot {slot}", $"""
         on count():
           sstore({slot}, add(sload({slot}), {step}))
@@ -154,7 +157,7 @@ public static class Contracts
         on upgrade(address): sstore(0, arg(0)); stop
         """);
 
-    /// <summary>Lends all that it has to anybody, for the length of one call.</summary>
+    /// <summary>Lends any of its money to anybody, for the duration of one call.</summary>
     public static Contract Lender { get; } = Assembly.Parse("Lender", """
         on lend(uint256):
           tstore(0, selfbalance)
@@ -163,7 +166,7 @@ public static class Contracts
         otherwise: stop
         """);
 
-    /// <summary>Borrows, and gives back so much of it.</summary>
+    /// <summary>Borrows an amount, and repays the amount in its third argument.</summary>
     public static Contract Borrower { get; } = Assembly.Parse("Borrower", """
         on borrow(address,uint256,uint256):
           tstore(0, arg(2))
@@ -175,8 +178,8 @@ public static class Contracts
         """);
 
     /// <summary>
-    /// Writes 1 into slot 0, and calls a function that uses up its gas. <c>careless()</c> fails
-    /// with it, <c>careful()</c> goes on.
+    /// Writes 1 to slot 0, and calls a function that runs out of gas. Then <c>careless()</c> fails
+    /// too, but <c>careful()</c> continues.
     /// </summary>
     public static Contract Caller { get; } = Assembly.Parse("Caller", """
         on careless(address):
@@ -189,8 +192,8 @@ public static class Contracts
         """);
 
     /// <summary>
-    /// Nobody can take a name that somebody asks for: first comes a hash of name, secret and owner,
-    /// and the name a block later.
+    /// A registry that resists front-running. A user first commits to a hash of name, secret and
+    /// owner, and reveals the name in a later block.
     /// </summary>
     public static Contract CommittedNames { get; } = Assembly.Parse("CommittedNames", """
         on commit(bytes32):

@@ -3,7 +3,7 @@ using Workbook.Draw;
 namespace Workbook.Ethereum;
 
 /// <summary>
-/// Keeps what the machine does, instruction by instruction, for stepping through it.
+/// Records each instruction that the machine runs, so that a reader can step through them.
 /// </summary>
 internal sealed class StepRecorder(World world)
 {
@@ -15,7 +15,7 @@ internal sealed class StepRecorder(World world)
     private readonly List<long> _gas = [];
     private readonly Dictionary<string, Dictionary<string, string>> _storage = [];
 
-    /// <summary>An instruction that is about to run.</summary>
+    /// <summary>Records an instruction that is about to run.</summary>
     public void Add(Frame frame, int depth)
     {
         if (_steps.Count >= MostSteps) return;
@@ -51,13 +51,15 @@ internal sealed class StepRecorder(World world)
     }
 
     /// <summary>
-    /// With what each instruction has cost, which is known when the next one comes.
+    /// Builds the replay. An instruction's cost is the drop in gas until the next instruction.
     /// </summary>
     public Replay ToReplay(string title) => new(title, _nodes, _steps.Select((step, at) =>
         at + 1 == _steps.Count || _steps[at + 1].Node != step.Node ? step
             : step with { Text = $"{step.Text} costs {_gas[at] - _gas[at + 1]:N0}" }));
 
-    /// <summary>What this call has read or written, as it will be after this instruction.</summary>
+    /// <summary>
+    /// The slots that this call has written, as they will be after this instruction.
+    /// </summary>
     private IEnumerable<string> Stored(string node, Frame frame, string opcode)
     {
         if (!_storage.TryGetValue(node, out var known)) _storage[node] = known = [];

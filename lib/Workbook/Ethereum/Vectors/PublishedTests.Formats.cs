@@ -3,10 +3,10 @@ using System.Text.Json;
 
 namespace Workbook.Ethereum;
 
-/// <summary>Reading the files: all numbers are hexadecimal texts.</summary>
+/// <summary>Parses the test files, in which all numbers are hexadecimal strings.</summary>
 public static partial class PublishedTests
 {
-    /// <summary>An encoding, or one that must be refused.</summary>
+    /// <summary>Checks an RLP test: a valid encoding, or one that must be refused.</summary>
     internal static bool IsEncodingRight(string line)
     {
         using var parsed = JsonDocument.Parse(line);
@@ -24,7 +24,7 @@ public static partial class PublishedTests
         }
     }
 
-    /// <summary>Keys and values with the root of their trie.</summary>
+    /// <summary>Checks a trie test: keys and values, with the expected root.</summary>
     internal static bool IsTrieRight(string line)
     {
         using var parsed = JsonDocument.Parse(line);

@@ -4,19 +4,17 @@ using Workbook.Parts.Keys;
 
 namespace Workbook.Ethereum;
 
-/// <summary>What came of one published test.</summary>
-/// <param name="Group">The part of the machine that it is about.</param>
-/// <param name="Name">Its name there.</param>
-/// <param name="Results">How many results it has.</param>
-/// <param name="Right">How many of them we have as well.</param>
+/// <summary>The outcome of one published test.</summary>
+/// <param name="Group">The part of the machine that it tests.</param>
+/// <param name="Name">The test's published name.</param>
+/// <param name="Results">The number of expected results.</param>
+/// <param name="Right">The number of results that our machine reproduces.</param>
 public sealed record PublishedTest(string Group, string Name, int Results, int Right);
 
 /// <summary>A sample of Ethereum's official tests for the EVM, from <c>data/ethereum</c>.</summary>
 public static partial class PublishedTests
 {
-    /// <summary>
-    /// What groups are about, by a word in their names; the first that fits counts.
-    /// </summary>
+    /// <summary>Maps a word in a group's name to its topic. The first match wins.</summary>
     private static readonly (string Word, string About)[] Themes =
     [
         ("vm", "single instructions, at the prices of 2015"), ("PreCompiled", "built-in contracts"),
@@ -53,8 +51,8 @@ public static partial class PublishedTests
     }
 
     /// <summary>
-    /// One transaction in some variants, each with the root of the state after it, by the rules of
-    /// the fork Cancun.
+    /// Runs the variants of one transaction under the Cancun rules, and compares each resulting
+    /// state root.
     /// </summary>
     internal static PublishedTest RunTransactions(string line)
     {
@@ -67,8 +65,8 @@ public static partial class PublishedTests
     }
 
     /// <summary>
-    /// One program by the rules of 2015, with the gas that is left, its output, and the accounts
-    /// after it.
+    /// Runs one program under the rules of 2015, and compares its remaining gas, output and
+    /// accounts.
     /// </summary>
     internal static PublishedTest RunProgram(string line)
     {
@@ -93,10 +91,8 @@ public static partial class PublishedTests
         return new(Text(test, "group"), Text(test, "name"), 1, isRight ? 1 : 0);
     }
 
-    /// <summary>
-    /// A program of the published ones, ready to run: for measuring how fast it is.
-    /// </summary>
-    /// <returns>Its name, and what runs it and says how much gas it has used.</returns>
+    /// <summary>Prepares a published program, to measure the machine's speed.</summary>
+    /// <returns>Its name, and a function that runs it and returns the gas used.</returns>
     public static (string Name, Func<long> Run) Program(string line)
     {
         using var parsed = JsonDocument.Parse(line);

@@ -1,12 +1,10 @@
 namespace Workbook.Bitcoin;
 
-/// <summary>
-/// What SHA-256 does with words, done with several at once: one in each lane of a vector.
-/// </summary>
+/// <summary>SHA-256's operations on several words at once, one per lane of a vector.</summary>
 /// <typeparam name="TVector">A vector of 32-bit words.</typeparam>
 internal interface ILanes<TVector> where TVector : unmanaged
 {
-    /// <summary>How many words a vector holds.</summary>
+    /// <summary>The number of words in a vector.</summary>
     static abstract int Count { get; }
 
     /// <summary>The same word in all lanes.</summary>

@@ -82,8 +82,7 @@ internal readonly unsafe ref partial struct LaneKernel<TLanes, TVector>
     }
 
     /// <summary>
-    /// Eight rounds (FIPS 180-4 §6.2.2, step 3). The variables stay where they are, and change
-    /// their parts instead.
+    /// Eight rounds (FIPS 180-4 §6.2.2, step 3). The variables swap roles instead of moving.
     /// </summary>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     private static void EightRounds(TVector* s, TVector* k, TVector* w)
@@ -117,8 +116,8 @@ internal readonly unsafe ref partial struct LaneKernel<TLanes, TVector>
     }
 
     /// <summary>
-    /// Rounds 56 to 60. What the hash's last word comes from is made by round 60, and of what
-    /// rounds 57 to 60 make only <c>e</c> comes into it.
+    /// Rounds 56 to 60. Round 60 yields the hash's last word, which depends only on <c>e</c> from
+    /// rounds 57 to 60.
     /// </summary>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     private static TVector LastRounds(TVector* s, TVector* k, TVector* w)

@@ -3,18 +3,17 @@ using System.Runtime.CompilerServices;
 namespace Workbook.Bitcoin;
 
 /// <summary>
-/// Double SHA-256 of as many headers at a time as a vector has lanes, which differ in their nonces
-/// only. What is the same for all nonces is laid out once (<see cref="Begin"/>): the midstate, the
-/// first three rounds of the second block, the words of both schedules that are constant. The
-/// second hash is cut short: its last word, the highest of the number that is compared with the
-/// target, is known after round 60 of 0 to 63.
+/// Computes the double SHA-256 of one header per vector lane, with different nonces.
+/// <see cref="Begin"/> precomputes everything that does not depend on the nonce: the midstate, the
+/// first three rounds of the second block, and the constant words of both schedules. The second
+/// hash stops after round 60 of 0 to 63, which yields the highest word to compare with the target.
 /// </summary>
 /// <param name="memory">Room for <see cref="Vectors"/> vectors, on a boundary of their
 /// size.</param>
 internal readonly unsafe ref partial struct LaneKernel<TLanes, TVector>(TVector* memory)
     where TLanes : struct, ILanes<TVector> where TVector : unmanaged
 {
-    /// <summary>How many vectors of memory the kernel works in.</summary>
+    /// <summary>The size of the kernel's working memory, in vectors.</summary>
     public const int Vectors = (3 * Sha256.Rounds) + (4 * 8);
 
     // Constant for all nonces: each round's constant, with the word added where it is constant too.
@@ -28,7 +27,7 @@ internal readonly unsafe ref partial struct LaneKernel<TLanes, TVector>(TVector*
     private readonly TVector* _state = memory + (2 * Sha256.Rounds) + 24;
     private readonly TVector* _words = memory + (2 * Sha256.Rounds) + 32;
 
-    /// <summary>Lays out what is the same for all nonces.</summary>
+    /// <summary>Precomputes everything that does not depend on the nonce.</summary>
     public void Begin(HeaderWork work)
     {
         var tail = work.Tail;

@@ -12,7 +12,7 @@ internal static class Sha256
     /// <summary>Rounds of one compression, and words of the message schedule.</summary>
     public const int Rounds = 64;
 
-    /// <summary>FIPS 180-4 §5.3.3: what hashing starts from.</summary>
+    /// <summary>FIPS 180-4 §5.3.3: the initial hash value.</summary>
     public static ReadOnlySpan<uint> Initial =>
     [
         0x6a09e667, 0xbb67ae85, 0x3c6ef372, 0xa54ff53a, 0x510e527f, 0x9b05688c, 0x1f83d9ab, 0x5be0cd19,

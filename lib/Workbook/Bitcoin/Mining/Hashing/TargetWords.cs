@@ -21,7 +21,7 @@ internal sealed class TargetWords
     /// </summary>
     public uint Highest => _words[0];
 
-    /// <summary>How likely it is that one hash meets the target.</summary>
+    /// <summary>The probability that one hash meets the target.</summary>
     public double Chance { get; private init; }
 
     /// <summary>The target whose number is given.</summary>

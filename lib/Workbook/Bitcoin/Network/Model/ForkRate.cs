@@ -5,29 +5,32 @@ using Workbook.Draw;
 namespace Workbook.Bitcoin;
 
 /// <summary>The measured and expected amount of work lost at a given block interval.</summary>
-/// <param name="Interval">How long a block took on average.</param>
-/// <param name="Lateness">How long those who hash did not know of a block, on average
-/// (<see cref="MiningHistory.Lateness"/>).</param>
-/// <param name="Blocks">How many blocks were sent.</param>
-/// <param name="Stale">How many of them are not in the chain.</param>
+/// <param name="Interval">The mean time per block.</param>
+/// <param name="Lateness">
+/// The mean time until miners hear of a block (<see cref="MiningHistory.Lateness"/>).
+/// </param>
+/// <param name="Blocks">The number of published blocks.</param>
+/// <param name="Stale">The number of those blocks that are not in the chain.</param>
 public sealed record ForkRate(TimeSpan Interval, TimeSpan Lateness, int Blocks, int Stale)
 {
     /// <summary>The share of blocks whose work is lost, 0 to 1.</summary>
     public double StaleShare => Stale / (double)Blocks;
 
-    /// <summary>How many stale blocks there are for one of the chain.</summary>
+    /// <summary>The number of stale blocks per block in the chain.</summary>
     public double StalePerBlock => Stale / (double)(Blocks - Stale);
 
-    /// <summary>How many the approximation expects: 1 - exp(-lateness / interval).</summary>
+    /// <summary>
+    /// The predicted number of stale blocks per block: 1 - exp(-lateness / interval).
+    /// </summary>
     public double Approximation => Approximate(Lateness, Interval);
 
     /// <summary>
-    /// The chance that another block is found while one is on its way: 1 - exp(-delay / interval)
-    /// (Decker and Wattenhofer 2013). It forgets that who has just heard of a block may have been
-    /// working on the same height, and that forks may go on.
+    /// The chance that another block is found while one is spreading: 1 - exp(-delay / interval)
+    /// (Decker and Wattenhofer 2013). It ignores that a miner may already be working at the same
+    /// height, and that forks may continue.
     /// </summary>
-    /// <param name="delay">How long those who hash do not know of a block, on average.</param>
-    /// <param name="interval">How long a block takes on average.</param>
+    /// <param name="delay">The mean time until miners hear of a block.</param>
+    /// <param name="interval">The mean time per block.</param>
     /// <exception cref="ArgumentOutOfRangeException">The interval is not above 0, or the delay
     /// below it.</exception>
     public static double Approximate(TimeSpan delay, TimeSpan interval)
@@ -39,9 +42,9 @@ public sealed record ForkRate(TimeSpan Interval, TimeSpan Lateness, int Blocks, 
 
     /// <summary>Runs a network once for each block interval.</summary>
     /// <param name="network">The network; its own interval does not count.</param>
-    /// <param name="intervals">How long a block is to take.</param>
-    /// <param name="blocks">How long each chain gets.</param>
-    /// <param name="seed">Decides everything that is drawn.</param>
+    /// <param name="intervals">The block intervals to try.</param>
+    /// <param name="blocks">The length of each chain.</param>
+    /// <param name="seed">The seed of the runs.</param>
     public static IReadOnlyList<ForkRate> Against(
         MiningNetwork network, IReadOnlyList<TimeSpan> intervals, int blocks = 5_000, ulong seed = 1)
     {
@@ -51,7 +54,7 @@ public sealed record ForkRate(TimeSpan Interval, TimeSpan Lateness, int Blocks, 
             intervals.Count, number => Of((network with { Interval = intervals[number] }).Run(blocks, seed)));
     }
 
-    /// <summary>What a run came to.</summary>
+    /// <summary>The fork rate of a run.</summary>
     public static ForkRate Of(MiningHistory history)
     {
         ArgumentNullException.ThrowIfNull(history);

@@ -18,7 +18,7 @@ public abstract record HashPower
     public static HashPower Constant(double power = 1) => new ConstantPower(Checked(power));
 
     /// <summary>Begins at 1 and doubles again and again.</summary>
-    /// <param name="every">How long it takes to double.</param>
+    /// <param name="every">The doubling time.</param>
     public static HashPower Doubling(TimeSpan every) => every > TimeSpan.Zero
         ? new DoublingPower(every)
         : throw new ArgumentOutOfRangeException(

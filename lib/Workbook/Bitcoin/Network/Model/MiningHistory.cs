@@ -3,18 +3,18 @@ using Workbook.Draw;
 
 namespace Workbook.Bitcoin;
 
-/// <summary>A peer has left some of its blocks for a better chain.</summary>
+/// <summary>A peer has abandoned some of its blocks for a better chain.</summary>
 /// <param name="Time">When, since the start.</param>
-/// <param name="Depth">How many blocks it has left.</param>
+/// <param name="Depth">The number of abandoned blocks.</param>
 /// <param name="From">The number of the last of them.</param>
-/// <param name="To">The number of the block that it went over to.</param>
+/// <param name="To">The number of the block that it switched to.</param>
 public readonly record struct Reorganisation(TimeSpan Time, int Depth, int From, int To);
 
 /// <summary>The result of running a <see cref="MiningNetwork"/>.</summary>
 [TypeFormatterSource]
 public sealed class MiningHistory : IDisplay
 {
-    /// <summary>No block is easier than by this factor than the first.</summary>
+    /// <summary>The lowest difficulty, relative to the first block.</summary>
     internal const double LeastDifficulty = 1.0 / 64;
 
     /// <summary>Deeper reorganisations are counted as this deep.</summary>
@@ -26,7 +26,7 @@ public sealed class MiningHistory : IDisplay
         Chain = [.. blocks.Where(block => block.IsInChain).OrderBy(block => block.Height)];
     }
 
-    /// <summary>What was run.</summary>
+    /// <summary>The network that was run.</summary>
     public MiningNetwork Network { get; }
 
     /// <summary>The seed of the run.</summary>
@@ -41,12 +41,12 @@ public sealed class MiningHistory : IDisplay
     /// <summary>The blocks that the peers agree on in the end, ordered by height.</summary>
     public IReadOnlyList<ModelBlock> Chain { get; }
 
-    /// <summary>How long the run took in virtual time.</summary>
+    /// <summary>The duration of the run, in virtual time.</summary>
     public TimeSpan Elapsed { get; internal init; }
 
     /// <summary>
-    /// How long after a block was sent those who hash know of it, on average over all hashing, its
-    /// miner's own included: so long they work against it without knowing.
+    /// The mean time from a block's publication until miners hear of it, weighted by hash power and
+    /// including its own miner. During this time they work on a competing block.
     /// </summary>
     public TimeSpan Lateness { get; internal init; }
 
@@ -54,8 +54,8 @@ public sealed class MiningHistory : IDisplay
     public IReadOnlyList<Reorganisation> Reorganisations { get; internal init; } = [];
 
     /// <summary>
-    /// How many reorganisations all peers together have seen, by depth: at place 1 those of one
-    /// block. The last place counts all deeper ones too.
+    /// The number of reorganisations at all peers, indexed by depth. The last entry also counts all
+    /// deeper ones.
     /// </summary>
     public IReadOnlyList<int> Depths { get; internal init; } = [];
 
@@ -67,12 +67,13 @@ public sealed class MiningHistory : IDisplay
     /// </summary>
     public double StaleShare => 1 - (Chain.Count / (double)Blocks.Count);
 
-    /// <summary>How long a block of the chain took on average.</summary>
+    /// <summary>The mean time per block of the chain.</summary>
     public TimeSpan MeanInterval => Chain[^1].Time / Chain.Count;
 
     /// <summary>
-    /// What the stale share is expected to be when all are honest: the chance that another block is
-    /// found while one is on its way, 1 - exp(-lateness / interval) (Decker and Wattenhofer 2013).
+    /// The expected stale share if all miners are honest. It follows from the chance that another
+    /// block is found while one is spreading, 1 - exp(-lateness / interval) (Decker and Wattenhofer
+    /// 2013).
     /// </summary>
     public double ExpectedStaleShare
     {
@@ -99,7 +100,7 @@ public sealed class MiningHistory : IDisplay
     }
 
     /// <summary>
-    /// Who has which share of the hashing, of the blocks that were sent, and of the chain.
+    /// Each miner's share of the hash power, of the published blocks, and of the chain.
     /// </summary>
     public Table Shares() => Table.Of(
         "Shares by miner", Network.Miners, ("miner", miner => miner.Name), ("does", miner => miner.Strategy),
@@ -110,8 +111,7 @@ public sealed class MiningHistory : IDisplay
     public MimeBundle ToMimeBundle() => MimeBundle.Text(ToString());
 
     /// <summary>
-    /// How many blocks in how long, how many of them stale, and how deep the deepest reorganisation
-    /// was.
+    /// The number of blocks, the duration, the stale blocks, and the deepest reorganisation.
     /// </summary>
     public override string ToString() => string.Create(
         CultureInfo.InvariantCulture,
@@ -121,7 +121,7 @@ public sealed class MiningHistory : IDisplay
 
     private double Share(IReadOnlyList<ModelBlock> blocks, string miner)
     {
-        var place = Network.Miners.ToList().FindIndex(one => one.Name == miner);
+        var place = Network.Miners.ToList().FindIndex(known => known.Name == miner);
         if (place < 0)
             throw new ArgumentException(
                 $"There is no miner {miner}; there are {string.Join(", ", Network.Miners.Select(one => one.Name))}.",

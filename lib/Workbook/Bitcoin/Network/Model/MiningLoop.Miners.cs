@@ -1,9 +1,11 @@
 namespace Workbook.Bitcoin;
 
-/// <summary>What miners do with their blocks.</summary>
+/// <summary>The miners' strategies.</summary>
 internal sealed partial class MiningLoop
 {
-    /// <summary>How far a claimed time may lie ahead: two hours, as peers allow.</summary>
+    /// <summary>
+    /// The maximum lead of a claimed time over the clock: two hours, as peers allow.
+    /// </summary>
     private static readonly long Ahead = TimeSpan.TicksPerHour * 2;
 
     private ModelBlock MinesOn(LoopMiner miner) =>
@@ -43,8 +45,7 @@ internal sealed partial class MiningLoop
     }
 
     /// <summary>
-    /// "Others found a block": a block of others has come to a miner that keeps its own. Whether it
-    /// now mines elsewhere.
+    /// Algorithm 1, "others found a block". Returns whether the selfish miner has reacted.
     /// </summary>
     private bool React(LoopMiner miner, ModelBlock block)
     {
@@ -60,8 +61,8 @@ internal sealed partial class MiningLoop
                 miner.Length = 0;
                 break;
             default:
-                // With a lead of one: the same length, and a race; with more: as far as the others
-                // have come.
+                // Publish as many blocks as the others have. With a lead of one, this starts a
+                // race.
                 while (miner.Kept.Count > 0 && miner.Kept.Peek().Height <= block.Height)
                     Publish(miner, miner.Kept.Dequeue());
                 break;
@@ -107,14 +108,14 @@ internal sealed partial class MiningLoop
 
         public double Rate { get; set; }
 
-        /// <summary>What a miner that keeps its blocks mines on.</summary>
+        /// <summary>The private block on which a miner with secret blocks builds.</summary>
         public ModelBlock Tip { get; private set; } = first;
 
         /// <summary>Its blocks that nobody else knows, oldest first.</summary>
         public Queue<ModelBlock> Kept { get; } = new();
 
         /// <summary>
-        /// How many blocks its branch has, sent or kept, since it last agreed with the others.
+        /// The length of its branch, published or not, since it last agreed with the others.
         /// </summary>
         public int Length { get; set; }
 

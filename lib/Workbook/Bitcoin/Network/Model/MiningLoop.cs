@@ -97,7 +97,7 @@ internal sealed partial class MiningLoop
         };
     }
 
-    /// <summary>When the next block is found, by anybody.</summary>
+    /// <summary>Draws the time at which any miner finds the next block.</summary>
     private long Draw()
     {
         var rate = 0.0;
@@ -106,7 +106,7 @@ internal sealed partial class MiningLoop
         return _now + 1 + (long)_clock.NextExponential(mean);
     }
 
-    /// <summary>By whom: in proportion to power over difficulty.</summary>
+    /// <summary>Draws the miner, in proportion to its power divided by its difficulty.</summary>
     private LoopMiner Chosen()
     {
         var at = _clock.NextDouble() * _miners.Sum(miner => miner.Rate);
@@ -137,7 +137,7 @@ internal sealed partial class MiningLoop
     }
 
     /// <summary>
-    /// A block has come to a peer. Whether what somebody mines on, or how hard that is, may have
+    /// Delivers a block to a peer. Returns whether a miner's parent block or difficulty may have
     /// changed.
     /// </summary>
     private bool Arrive(int peer, ModelBlock block)
@@ -185,7 +185,7 @@ internal sealed partial class MiningLoop
     }
 
     /// <summary>
-    /// The peer goes over to the block if its chain is better; of equal ones the first stays.
+    /// Switches the peer to the block if its chain is better. In a tie, the first chain stays.
     /// </summary>
     private bool Adopt(int peer, ModelBlock block)
     {

@@ -10,28 +10,27 @@ namespace Workbook.Bitcoin;
 /// <example><code>new MiningNetwork { Interval = TimeSpan.FromSeconds(12) }.Run(blocks: 50_000, seed: 1)</code></example>
 public sealed record MiningNetwork
 {
-    /// <summary>How many blocks are found in a year of 365 days, one each ten minutes.</summary>
+    /// <summary>The number of blocks in 365 days, at one per ten minutes.</summary>
     public const int BlocksOfAYear = 52_560;
 
     private readonly IReadOnlyList<ModelMiner>? _miners;
 
-    /// <summary>How many peers pass blocks on, 2 or more.</summary>
+    /// <summary>The number of peers that relay blocks, 2 or more.</summary>
     public int Peers { get; init; } = 100;
 
     /// <summary>
-    /// How many connections each peer opens, 1 or more; about as many are opened to it.
+    /// The number of connections that each peer opens, 1 or more. It accepts about as many.
     /// </summary>
     public int Links { get; init; } = 8;
 
     /// <summary>
-    /// How long a block takes from a peer to its neighbour, with all that is checked before it is
-    /// passed on.
+    /// The time for a block to go from a peer to its neighbour, including validation.
     /// </summary>
     public Delay Delay { get; init; } = Delay.Exponential(TimeSpan.FromSeconds(0.2), TimeSpan.FromSeconds(1.8));
 
     /// <summary>
-    /// Who mines; shares add up to 1. Each is at a peer of its own. Twenty with equal shares, or
-    /// one at each peer where there are fewer, when left out.
+    /// The miners, each at its own peer. Their shares add up to 1. The default is twenty equal
+    /// miners, or one per peer if there are fewer peers.
     /// </summary>
     public IReadOnlyList<ModelMiner> Miners
     {
@@ -39,12 +38,12 @@ public sealed record MiningNetwork
         init => _miners = value;
     }
 
-    /// <summary>How long a block is to take on average.</summary>
+    /// <summary>The intended mean time per block.</summary>
     public TimeSpan Interval { get; init; } = TimeSpan.FromMinutes(10);
 
     /// <summary>
-    /// After how many blocks the difficulty follows the time that they took (§4), 2 or more; 0
-    /// never lets it. One step changes it by a factor of 4 at most.
+    /// The number of blocks between difficulty adjustments (§4): 2 or more, or 0 for never. One
+    /// adjustment changes it by at most a factor of 4.
     /// </summary>
     public int RetargetEvery { get; init; } = 2016;
 
@@ -60,9 +59,9 @@ public sealed record MiningNetwork
     /// <summary>
     /// Runs until the chain has this many blocks, and all peers have heard of them.
     /// </summary>
-    /// <param name="blocks">How long the chain gets, 1 to 10 million.</param>
-    /// <param name="seed">Decides everything that is drawn.</param>
-    /// <exception cref="ArgumentException">A number cannot be.</exception>
+    /// <param name="blocks">The length of the chain, 1 to 10 million.</param>
+    /// <param name="seed">The seed of the run.</param>
+    /// <exception cref="ArgumentException">A number is out of range.</exception>
     public MiningHistory Run(int blocks, ulong seed = 1)
     {
         if (blocks is < 1 or > 10_000_000)

@@ -1,8 +1,7 @@
 namespace Workbook.Bitcoin;
 
 /// <summary>
-/// A block of the model: what it stands on, who found it and when, and how much work it took; no
-/// transactions.
+/// A block of the model. It has a parent, a miner, a time and its work, but no transactions.
 /// </summary>
 public sealed class ModelBlock
 {
@@ -27,7 +26,7 @@ public sealed class ModelBlock
     /// </summary>
     public int Miner { get; }
 
-    /// <summary>How many blocks stand before it.</summary>
+    /// <summary>The number of blocks before it.</summary>
     public int Height { get; }
 
     /// <summary>The time at which the block was found, measured from the start.</summary>
@@ -39,7 +38,7 @@ public sealed class ModelBlock
     public TimeSpan ClaimedTime => new(ClaimedTicks);
 
     /// <summary>
-    /// How much harder than the first block it was; as much work it took, on average.
+    /// Its difficulty, which is also its expected work, relative to the first block.
     /// </summary>
     public double Difficulty { get; }
 
@@ -61,7 +60,7 @@ public sealed class ModelBlock
     /// <summary>The difficulty of a block on top of this one; 0 while nobody has asked.</summary>
     internal double NextDifficulty { get; set; }
 
-    /// <summary>Who has it, while it is under way.</summary>
+    /// <summary>The peers that have it, while it spreads.</summary>
     internal Flood? Flood { get; set; }
 
     /// <summary>Whether all peers have it.</summary>
@@ -75,7 +74,7 @@ public sealed class ModelBlock
 }
 
 /// <summary>
-/// Where a block has got to, and when it gets to the others, as far as that is known.
+/// The spread of a block: the peers that have it, and the earliest known arrival at the others.
 /// </summary>
 internal sealed class Flood(int peers)
 {

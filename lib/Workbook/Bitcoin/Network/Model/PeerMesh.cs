@@ -3,14 +3,14 @@ using Workbook.Sim;
 namespace Workbook.Bitcoin;
 
 /// <summary>
-/// Who is connected to whom: each peer opens some connections, and messages go both ways (§5, "best
+/// Draws the connections between peers. Each peer opens a few, and messages go both ways (§5, "best
 /// effort").
 /// </summary>
 internal static class PeerMesh
 {
     /// <summary>Each peer's neighbours, ascending; all peers can be reached from any.</summary>
-    /// <param name="links">How many connections each peer opens, 1 or more.</param>
-    /// <param name="random">Decides to whom.</param>
+    /// <param name="links">The number of connections that each peer opens, 1 or more.</param>
+    /// <param name="random">Chooses the neighbours.</param>
     public static int[][] Draw(IReadOnlyList<int> links, Rng random)
     {
         var count = links.Count;
@@ -18,7 +18,7 @@ internal static class PeerMesh
         int[] order = [.. Enumerable.Range(0, count)];
         random.Shuffle(order.AsSpan());
 
-        // One way through all peers, so that nobody is left out; the rest at random.
+        // One path through all peers keeps the network connected. The other links are random.
         for (var place = 1; place < count; place++) Connect(order[place - 1], order[place]);
         for (var peer = 0; peer < count; peer++)
         {
@@ -34,10 +34,10 @@ internal static class PeerMesh
 
         return [.. neighbours.Select(set => set.ToArray())];
 
-        void Connect(int one, int other)
+        void Connect(int opener, int other)
         {
-            neighbours[one].Add(other);
-            neighbours[other].Add(one);
+            neighbours[opener].Add(other);
+            neighbours[other].Add(opener);
         }
     }
 }

@@ -3,16 +3,16 @@ using Workbook.Sim;
 namespace Workbook.Bitcoin;
 
 /// <summary>
-/// A miner that keeps its blocks (Eyal and Sirer, <em>Majority is not Enough</em>, 2014): its share
-/// of the chain against its share of the hashing α, and the share γ of the others' hashing that
-/// works on its block when two of the same height are under way.
+/// Selfish mining (Eyal and Sirer, <em>Majority is not Enough</em>, 2014): a miner keeps its blocks
+/// secret. Its share of the chain depends on its share α of the hash power, and on the share γ of
+/// the other miners that build on its block in a tie.
 /// </summary>
 public static class SelfishMining
 {
     /// <summary>Its share of the chain in the long run (equation 8).</summary>
     /// <param name="power">α, its share of the hashing, 0 to below 0.5.</param>
     /// <param name="gamma">γ, 0 to 1.</param>
-    /// <exception cref="ArgumentException">A number cannot be.</exception>
+    /// <exception cref="ArgumentException">A number is out of range.</exception>
     public static double Revenue(double power, double gamma)
     {
         Check(power, gamma);
@@ -26,7 +26,7 @@ public static class SelfishMining
     /// 1/4 for 1/2, 0 for 1.
     /// </summary>
     /// <param name="gamma">γ, 0 to 1.</param>
-    /// <exception cref="ArgumentException">The number cannot be.</exception>
+    /// <exception cref="ArgumentException">The number is out of range.</exception>
     public static double Threshold(double gamma)
     {
         Check(0, gamma);
@@ -34,14 +34,14 @@ public static class SelfishMining
     }
 
     /// <summary>
-    /// Runs the algorithm block by block, with blocks that take no time to be heard of: the share
-    /// of the chain that the miner gets.
+    /// Runs the algorithm block by block, without network delays, and returns the miner's share of
+    /// the chain.
     /// </summary>
     /// <param name="power">α, 0 to below 0.5.</param>
     /// <param name="gamma">γ, 0 to 1.</param>
-    /// <param name="blocks">How many blocks everybody together finds, 1 or more.</param>
+    /// <param name="blocks">The number of blocks that all miners find together, 1 or more.</param>
     /// <param name="seed">Decides who finds them.</param>
-    /// <exception cref="ArgumentException">A number cannot be.</exception>
+    /// <exception cref="ArgumentException">A number is out of range.</exception>
     public static double Run(double power, double gamma, int blocks = 1_000_000, ulong seed = 1)
     {
         Check(power, gamma);
@@ -88,16 +88,17 @@ public static class SelfishMining
     }
 
     /// <summary>
-    /// Runs it in a network of peers, where γ is what connections and delays make it.
+    /// Runs the algorithm in a network of peers, where γ results from connections and delays.
     /// </summary>
     /// <param name="power">α, above 0 and below 0.5.</param>
     /// <param name="network">The network; its own miners do not count. The usual one when left
     /// out.</param>
-    /// <param name="links">How many connections the miner opens; as many as everybody when
-    /// null.</param>
-    /// <param name="blocks">How long the chain gets.</param>
-    /// <param name="seed">Decides everything that is drawn.</param>
-    /// <exception cref="ArgumentException">A number cannot be.</exception>
+    /// <param name="links">
+    /// The number of connections that the miner opens, or null for the network's default.
+    /// </param>
+    /// <param name="blocks">The length of the chain.</param>
+    /// <param name="seed">The seed of the run.</param>
+    /// <exception cref="ArgumentException">A number is out of range.</exception>
     public static MiningHistory RunInNetwork(
         double power, MiningNetwork? network = null, int? links = null, int blocks = 20_000, ulong seed = 1)
     {

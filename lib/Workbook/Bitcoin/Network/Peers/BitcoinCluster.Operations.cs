@@ -3,7 +3,7 @@ using static Workbook.Bitcoin.BitcoinGuarantees;
 
 namespace Workbook.Bitcoin;
 
-/// <summary>What a peer's user can ask of it while the network runs.</summary>
+/// <summary>The operations that users can start at their peers while the network runs.</summary>
 public sealed partial class BitcoinCluster
 {
     internal const string FindBlock = "find a block";
@@ -11,8 +11,8 @@ public sealed partial class BitcoinCluster
     private readonly List<Hash256> _paid = [];
 
     /// <summary>
-    /// In the end all peers have the same chain, and no payment is lost that once stood in a block:
-    /// one whose block was left waits for the next. Nor were two requests answered by one payment.
+    /// Ends the faults, and checks that all peers reach the same chain, that every payment that was
+    /// once mined is in a block or a pool, and that no payment answered two requests.
     /// </summary>
     public override BitcoinCluster EndInPeace()
     {
@@ -26,7 +26,7 @@ public sealed partial class BitcoinCluster
         return this;
     }
 
-    /// <summary>Blocks come when they come, and some requests need more than one.</summary>
+    /// <summary>Blocks arrive at random, and some requests need more than one.</summary>
     protected override TimeSpan Patience => Interval * 100;
 
     private IEnumerable<ClientOperation> OperationsOf(NodeId name, NodeId other) =>

@@ -5,31 +5,37 @@ using Workbook.Sim;
 
 namespace Workbook.Bitcoin;
 
-/// <summary>How a <see cref="BitcoinCluster"/> is set up.</summary>
+/// <summary>The configuration of a <see cref="BitcoinCluster"/>.</summary>
 public sealed record BitcoinClusterOptions
 {
-    /// <summary>How many honest peers, <c>p1</c>, <c>p2</c>…, 2 or more; all mine alike.</summary>
+    /// <summary>
+    /// The number of honest peers, <c>p1</c>, <c>p2</c>…, 2 or more. All have the same hash power.
+    /// </summary>
     public int Peers { get; init; } = 8;
 
-    /// <summary>How many connections each peer opens.</summary>
+    /// <summary>The number of connections that each peer opens.</summary>
     public int Links { get; init; } = 2;
 
-    /// <summary>The network's numbers: easy proof of work, no change of the target.</summary>
+    /// <summary>
+    /// The network's constants. By default, the target is easy and never changes.
+    /// </summary>
     public ChainRules Chain { get; init; } = ChainRules.Small;
 
-    /// <summary>The precautions.</summary>
+    /// <summary>The rules in force.</summary>
     public BitcoinRules Rules { get; init; } = BitcoinRules.All;
 
-    /// <summary>How messages travel; three of them bring a block to a neighbour.</summary>
+    /// <summary>The network. Passing a block to a neighbour takes three messages.</summary>
     public NetworkOptions Network { get; init; } = new() { Delay = Delay.Uniform(0.1.Seconds(), 1.Seconds()) };
 
     /// <summary>
-    /// How many confirmations wallets wait for; with the precaution off they take a payment that
-    /// they have only heard of.
+    /// The number of confirmations that wallets wait for. With that rule off, they accept
+    /// unconfirmed payments.
     /// </summary>
     public int Confirmations { get; init; } = 6;
 
-    /// <summary>What one peer more, <c>attacker</c>, does; it is there only with a share.</summary>
+    /// <summary>
+    /// The strategy of an extra peer, <c>attacker</c>, which exists only if its share is above 0.
+    /// </summary>
     public PeerStrategy Attacker { get; init; }
 
     /// <summary>The attacker's share of all hashing, 0 to below 1; with 0 there is none.</summary>
@@ -67,9 +73,9 @@ public sealed partial class BitcoinCluster : Cluster<BitcoinCluster>
     private readonly NodeId _attacker;
 
     /// <summary>Creates peers that run under a seed or another schedule.</summary>
-    /// <param name="seed">Decides the run; 1 when left out.</param>
-    /// <param name="options">How it is set up; eight honest peers when left out.</param>
-    /// <exception cref="ArgumentException">A number cannot be.</exception>
+    /// <param name="seed">The seed or schedule of the run. The default is seed 1.</param>
+    /// <param name="options">The configuration. The default is eight honest peers.</param>
+    /// <exception cref="ArgumentException">A number is out of range.</exception>
     public BitcoinCluster(Schedule? seed = null, BitcoinClusterOptions? options = null)
         : base(new Simulation(seed ?? 1UL, (options ?? new BitcoinClusterOptions()).Network))
     {
@@ -111,7 +117,9 @@ public sealed partial class BitcoinCluster : Cluster<BitcoinCluster>
     /// </summary>
     public IReadOnlyList<FoundBlock> Found => _found;
 
-    /// <summary>How many blocks all had at the start, the first one included.</summary>
+    /// <summary>
+    /// The number of blocks that all peers have at the start, including the first.
+    /// </summary>
     public int HistoryLength => _history.Count + 1;
 
     /// <summary>The peer of a name.</summary>
@@ -124,10 +132,10 @@ public sealed partial class BitcoinCluster : Cluster<BitcoinCluster>
     public static Script ScriptOf(NodeId name) => BitcoinWallet.ScriptOf(name.Name);
 
     /// <summary>
-    /// Lets the run go on until a peer's chain has so many blocks more than at the start; false
-    /// when it took too long.
+    /// Runs until a peer's chain has this many more blocks than at the start. Returns false on a
+    /// timeout.
     /// </summary>
-    /// <param name="blocks">How many blocks, 1 or more.</param>
+    /// <param name="blocks">The number of blocks, 1 or more.</param>
     /// <param name="peer">The peer; the first when left out.</param>
     public bool RunUntilBlocks(int blocks, NodeId? peer = null)
     {
@@ -135,10 +143,10 @@ public sealed partial class BitcoinCluster : Cluster<BitcoinCluster>
         return Run.RunUntil(() => observed.Chain.Height >= _history.Count + blocks, Interval * (20 + (10 * blocks)));
     }
 
-    /// <summary>How long a block should take.</summary>
+    /// <summary>The intended time per block.</summary>
     public TimeSpan Interval => TimeSpan.FromSeconds(_options.Chain.BlockSeconds);
 
-    /// <summary>From now on all peers hash so many times as fast as before.</summary>
+    /// <summary>Multiplies every peer's hash rate by a factor.</summary>
     /// <param name="factor">Above 0.</param>
     public BitcoinCluster Speed(double factor)
     {
@@ -148,11 +156,9 @@ public sealed partial class BitcoinCluster : Cluster<BitcoinCluster>
         return this;
     }
 
-    /// <summary>
-    /// A peer more, that does not mine and knows the first block only, connected to those named.
-    /// </summary>
+    /// <summary>Adds a peer that does not mine, and knows only the first block.</summary>
     /// <param name="name">Its name, new to the run.</param>
-    /// <param name="neighbours">To whom it is connected.</param>
+    /// <param name="neighbours">The peers that it connects to.</param>
     public BitcoinPeer AddNewcomer(NodeId name, params NodeId[] neighbours)
     {
         Add(name, 0, neighbours, PeerStrategy.Honest, isNew: true);
@@ -162,7 +168,7 @@ public sealed partial class BitcoinCluster : Cluster<BitcoinCluster>
 
     /// <summary>Takes a peer's connections away and gives it others.</summary>
     /// <param name="name">The peer.</param>
-    /// <param name="neighbours">Whom it is connected to from now on.</param>
+    /// <param name="neighbours">Its new neighbours.</param>
     public BitcoinCluster Rewire(NodeId name, params NodeId[] neighbours)
     {
         foreach (var other in this[name].Neighbours.ToList())
@@ -187,7 +193,7 @@ public sealed partial class BitcoinCluster : Cluster<BitcoinCluster>
     public double StaleShare(NodeId observer)
     {
         var chain = this[observer].Chain;
-        return _found.Count == 0 ? 0 : _found.Count(one => !IsIn(chain, one)) / (double)_found.Count;
+        return _found.Count == 0 ? 0 : _found.Count(found => !IsIn(chain, found)) / (double)_found.Count;
     }
 
     /// <summary>
@@ -196,16 +202,17 @@ public sealed partial class BitcoinCluster : Cluster<BitcoinCluster>
     public double ShareOfChain(NodeId miner, NodeId observer)
     {
         var chain = this[observer].Chain;
-        List<FoundBlock> kept = [.. _found.Where(one => IsIn(chain, one))];
-        return kept.Count == 0 ? 0 : kept.Count(one => one.Miner == miner) / (double)kept.Count;
+        List<FoundBlock> kept = [.. _found.Where(found => IsIn(chain, found))];
+        return kept.Count == 0 ? 0 : kept.Count(found => found.Miner == miner) / (double)kept.Count;
     }
 
-    /// <summary>One line a peer: how many blocks its chain has, and the last of them.</summary>
+    /// <summary>One line per peer, with its chain's height and last block.</summary>
     public override string ToString() => string.Join(
         "\n", Peers.Select(peer => $"{peer.Self}: height {peer.Chain.Height}, last block {peer.Chain.Tip.Hash}"));
 
     /// <summary>
-    /// A run of so many blocks cannot be cut off, or robbed of messages, and still show the same.
+    /// Keeps the shrinker from cutting the run short or dropping messages, which would change what
+    /// it shows.
     /// </summary>
     protected override SceneRun Judged(SceneRun played) => played with { IsSafety = false };
 

@@ -15,9 +15,7 @@ public partial class BitcoinPeer
     private double _hashRate;
     private Alarm? _clock;
 
-    /// <summary>
-    /// How many hashes a second it tries, in virtual time; 0 when it does not mine.
-    /// </summary>
+    /// <summary>The hashes per second of virtual time, or 0 if the peer does not mine.</summary>
     public double HashRate
     {
         get => _hashRate;
@@ -29,26 +27,26 @@ public partial class BitcoinPeer
         }
     }
 
-    /// <summary>Whether a block is known to this peer alone, by its own will.</summary>
+    /// <summary>Whether this peer keeps a block secret.</summary>
     private protected virtual bool IsSecret(Hash256 hash) => false;
 
-    /// <summary>What it mines on.</summary>
+    /// <summary>The target of the block that it mines.</summary>
     private protected virtual CompactTarget MiningTarget => Chain.Tree.NextTarget(Chain.Tip);
 
-    /// <summary>What it mines.</summary>
+    /// <summary>The block that it mines.</summary>
     private protected virtual BlockTemplate MiningTemplate() => Pool.Template(Wallet.Script, Clock, Self.Name);
 
-    /// <summary>It has found a block.</summary>
+    /// <summary>Handles a block that this peer has found.</summary>
     private protected virtual void Found(Block block) => Take(block, null);
 
-    /// <summary>It has heard of a block of others that is good.</summary>
+    /// <summary>Handles a valid block from another peer.</summary>
     private protected virtual void Heard(KnownBlock block)
     {
     }
 
     /// <summary>
-    /// Draws when the next block is found. The wait has no memory, so it goes on when there is
-    /// another block to mine on, and begins anew only when the target or the hash rate is another.
+    /// Draws the time until the next block is found. Mining is memoryless, so the timer keeps
+    /// running when the tip changes. It restarts only when the target or the hash rate changes.
     /// </summary>
     private protected void StartClock()
     {

@@ -2,17 +2,15 @@ using Workbook.Parts;
 
 namespace Workbook.Bitcoin;
 
-/// <summary>
-/// What a peer does for its own user: it pays. And what it must not forget in a crash.
-/// </summary>
+/// <summary>The payments of the peer's own user, and recovery after a crash.</summary>
 public partial class BitcoinPeer
 {
     private const string PaymentsFile = "payments";
 
     /// <summary>Pays somebody from the peer's own wallet, and tells the neighbours.</summary>
-    /// <param name="to">What an output for the payee says.</param>
+    /// <param name="to">The payee's output script.</param>
     /// <param name="amount">Satoshis.</param>
-    /// <exception cref="BitcoinException">The wallet has not as much.</exception>
+    /// <exception cref="BitcoinException">The wallet does not have enough money.</exception>
     public Transaction Pay(Script to, long amount)
     {
         var transaction = Wallet.Pay(to, amount);
@@ -20,8 +18,8 @@ public partial class BitcoinPeer
     }
 
     /// <summary>
-    /// Pays somebody as soon as the wallet has a coin for it (change comes back with a block), and
-    /// waits until a block has the payment. One that is lost is made again.
+    /// Pays as soon as the wallet has enough coins, and waits until the payment is mined. Repeats a
+    /// payment that is lost.
     /// </summary>
     internal async Task<Transaction> PayAndWait(Script to, long amount)
     {
@@ -35,12 +33,12 @@ public partial class BitcoinPeer
     }
 
     /// <summary>
-    /// Whether a transaction is in no block and waits for none: the chain has left the block with
-    /// the coin that it spends.
+    /// Whether a transaction is in neither the chain nor the pool, as when the block with its input
+    /// was abandoned.
     /// </summary>
     internal bool IsLost(Hash256 txid) => Chain.Confirmations(txid) == 0 && Pool.Find(txid) is null;
 
-    /// <summary>Looks again and again until something has happened.</summary>
+    /// <summary>Polls until a condition holds.</summary>
     internal async Task Until(Func<bool> hasHappened)
     {
         while (!hasHappened()) await Sleep(AskAgain);
@@ -58,7 +56,7 @@ public partial class BitcoinPeer
 
     private void Keep(Block block) => new Journal<KeptBytes>(Disk).Append([new(block.ToHex())]);
 
-    /// <summary>After a crash: all blocks that it had, and its payments that are in none.</summary>
+    /// <summary>Recovers the peer's blocks and its unconfirmed payments from disk.</summary>
     private void Remember()
     {
         foreach (var block in new Journal<KeptBytes>(Disk).Read()) Chain.Add(Block.Parse(block.Hex), Clock);

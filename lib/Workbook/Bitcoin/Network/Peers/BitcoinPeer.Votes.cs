@@ -3,8 +3,8 @@ using Workbook.Sim;
 namespace Workbook.Bitcoin;
 
 /// <summary>
-/// What would be without proof of work: which of two payments of a coin came first is put to the
-/// vote, one vote an identity (§4, "one-IP-address-one-vote").
+/// The alternative to proof of work: peers vote on which of two payments came first, with one vote
+/// per identity (§4, "one-IP-address-one-vote").
 /// </summary>
 public partial class BitcoinPeer
 {

@@ -3,22 +3,22 @@ using Workbook.Sim;
 namespace Workbook.Bitcoin;
 
 /// <summary>
-/// A peer (§5): it keeps the chain and the memory pool, checks all that it hears and passes on what
-/// is good, asks for what it lacks, and mines. When the work will be done is drawn (each hash is a
-/// try of its own, so the wait is exponential); the block that is found then has its proof of work
-/// for real, at the difficulty that the chain asks for.
+/// A peer (§5). It keeps the chain and the memory pool, validates and relays what it receives,
+/// requests what it lacks, and mines. The time to find a block is drawn from an exponential
+/// distribution, because each hash is an independent attempt. The block then gets a real proof of
+/// work.
 /// </summary>
 /// <remarks>
-/// Blocks and its own payments are on its disk. What others have paid, and not seen in a block, a
-/// peer that crashes hears of again.
+/// The peer persists its blocks and its own payments. After a crash, it hears of other users'
+/// unconfirmed payments again.
 /// </remarks>
 public partial class BitcoinPeer : Process
 {
-    /// <summary>What was asked for and has not come for so long is asked for again.</summary>
+    /// <summary>The timeout after which a request is repeated.</summary>
     private static readonly TimeSpan AskAgain = TimeSpan.FromSeconds(30);
 
     /// <summary>
-    /// So often a block is asked for again before it is forgotten until somebody names it.
+    /// The number of retries for a block. After that, the peer waits for a new announcement.
     /// </summary>
     private const int MostTries = 30;
 
@@ -48,7 +48,7 @@ public partial class BitcoinPeer : Process
     /// <summary>The peer's own coins, and payments to it.</summary>
     public BitcoinWallet Wallet { get; }
 
-    /// <summary>To whom it is connected.</summary>
+    /// <summary>The peers that it is connected to.</summary>
     public IReadOnlyList<NodeId> Neighbours => _neighbours;
 
     /// <summary>
@@ -57,7 +57,7 @@ public partial class BitcoinPeer : Process
     /// </summary>
     public IReadOnlyList<ChainSwitch> Switches => _switches;
 
-    /// <summary>What the peer's clock shows, in seconds since 1970.</summary>
+    /// <summary>The peer's clock, in seconds since 1970.</summary>
     internal long Clock => _settings.Epoch + (long)Now.SinceStart.TotalSeconds;
 
     private protected PeerSettings Settings => _settings;
@@ -137,14 +137,14 @@ public partial class BitcoinPeer : Process
 
     private bool IsToAsk(Hash256 hash) => !_asked.TryGetValue(hash, out var at) || Now - at > AskAgain;
 
-    /// <summary>A block has come, or has been found here.</summary>
+    /// <summary>Handles a block that has arrived, or that this peer has found.</summary>
     private protected void Take(Block block, NodeId? from)
     {
         var (before, target) = (Chain.Tip, Chain.Tree.NextTarget(Chain.Tip));
         var change = Chain.Add(block, Clock);
 
-        // What came under a good header may not be what its miner put there: then the block is
-        // still to come.
+        // A valid header may arrive with a forged body. Then the peer keeps waiting for the real
+        // block.
         if (Chain.Has(change.Hash)) _asked.Remove(change.Hash);
         switch (change.Outcome)
         {
@@ -161,7 +161,7 @@ public partial class BitcoinPeer : Process
 
         Keep(block);
         if (change.IsChanged) Follow(change, before);
-        Announce([change.Hash, .. change.Connected.Select(one => one.Hash)], from);
+        Announce([change.Hash, .. change.Connected.Select(known => known.Hash)], from);
         if (Chain.Tree.NextTarget(Chain.Tip) != target) StartClock();
         if (from is null) return;
         foreach (var heard in change.Connected.Prepend(Chain.Find(change.Hash)!).Distinct()) Heard(heard);
@@ -176,8 +176,7 @@ public partial class BitcoinPeer : Process
     }
 
     /// <summary>
-    /// A block that was asked for and does not come is asked for again: of the same peer first,
-    /// then of any neighbour.
+    /// Retries a request for a block, alternating between the first peer and a random neighbour.
     /// </summary>
     private void Expect(Hash256 hash, NodeId from, int tries = 0)
     {
@@ -201,7 +200,8 @@ public partial class BitcoinPeer : Process
             _switches.Add(new ChainSwitch(Now.SinceStart, Self, before, Chain.Tip, change.Disconnected.Count));
             Note($"leaves {change.Disconnected.Count} blocks");
 
-            // What has come back to the pool, others may never have heard of.
+            // Announce the transactions that returned to the pool, because others may not know
+            // them.
             Hash256[] back = [.. change.Disconnected.SelectMany(block => block.Block!.Transactions)
                 .Select(transaction => transaction.Txid)
                 .Where(txid => Pool.Find(txid) is not null)];
@@ -218,8 +218,8 @@ public partial class BitcoinPeer : Process
         _asked.Remove(transaction.Txid);
         if (Pool.Add(transaction) is { } fault)
         {
-            // Its id does not say what its witnesses are: somebody may have changed them on the
-            // way.
+            // The id does not cover the witnesses, so a script error may mean that a relay changed
+            // them.
             if (fault.Error != BitcoinError.Script) _refused.Add(transaction.Txid);
             Note($"refuses a transaction: {fault.Message}");
             return fault;
@@ -258,8 +258,8 @@ public partial class BitcoinPeer : Process
     }
 
     /// <summary>
-    /// Whoever has missed something hears of it in the end: the last block and what waits are told
-    /// of again each interval.
+    /// Announces the tip and the pool about once per block interval, so that peers catch up after
+    /// lost messages.
     /// </summary>
     private void Remind()
     {

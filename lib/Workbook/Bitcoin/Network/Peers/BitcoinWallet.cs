@@ -2,10 +2,10 @@ using Workbook.Parts.Keys;
 
 namespace Workbook.Bitcoin;
 
-/// <summary>A payment that a wallet has taken for final.</summary>
+/// <summary>A payment that a wallet has accepted as final.</summary>
 /// <param name="Txid">The transaction.</param>
-/// <param name="Amount">What it pays to the wallet, in satoshis.</param>
-/// <param name="Confirmations">How many blocks confirmed it at that time.</param>
+/// <param name="Amount">The amount paid to the wallet, in satoshis.</param>
+/// <param name="Confirmations">The number of confirmations at that time.</param>
 /// <param name="Time">When, since the start of the run.</param>
 public sealed record Acceptance(Hash256 Txid, long Amount, int Confirmations, TimeSpan Time);
 
@@ -16,7 +16,7 @@ public sealed record Acceptance(Hash256 Txid, long Amount, int Confirmations, Ti
 /// </summary>
 public sealed class BitcoinWallet
 {
-    /// <summary>What the miner of a payment gets where nothing is said, in satoshis.</summary>
+    /// <summary>The default fee, in satoshis.</summary>
     internal const long UsualFee = 1000;
 
     private readonly Dictionary<Hash256, long> _pending = [];
@@ -34,11 +34,11 @@ public sealed class BitcoinWallet
     /// <summary>The key that signs.</summary>
     public PrivateKey Key { get; }
 
-    /// <summary>What an output says that is for this wallet.</summary>
+    /// <summary>The output script that pays this wallet.</summary>
     public Script Script { get; }
 
     /// <summary>
-    /// How many blocks must confirm a payment; with 0 it is enough to have heard of it.
+    /// The number of confirmations that a payment needs. With 0, an unconfirmed payment is enough.
     /// </summary>
     public int Confirmations { get; }
 
@@ -51,20 +51,20 @@ public sealed class BitcoinWallet
     public IReadOnlyList<Coin> Coins =>
         [.. _chain.Unspent.CoinsOf(Script).Where(coin => _pool.SpenderOf(coin.OutPoint) is null && IsMature(coin))];
 
-    /// <summary>What an output says that is for the wallet of a peer's name.</summary>
+    /// <summary>The output script that pays the wallet of the named peer.</summary>
     internal static Script ScriptOf(string name) => StandardOutput.ToWitnessOf(PrivateKey.FromText(name).PublicKey);
 
     /// <summary>Makes and signs a payment.</summary>
-    /// <param name="to">Whom it pays.</param>
+    /// <param name="to">The payee's output script.</param>
     /// <param name="amount">Satoshis.</param>
-    /// <param name="fee">What the miner gets, in satoshis.</param>
-    /// <exception cref="BitcoinException">The wallet has not as much.</exception>
+    /// <param name="fee">The miner's fee, in satoshis.</param>
+    /// <exception cref="BitcoinException">The wallet does not have enough money.</exception>
     public Transaction Pay(Script to, long amount, long fee = UsualFee)
     {
         var coins = new List<Coin>();
         foreach (var coin in Coins)
         {
-            if (coins.Sum(one => one.Amount) >= amount + fee) break;
+            if (coins.Sum(chosen => chosen.Amount) >= amount + fee) break;
             coins.Add(coin);
         }
 
@@ -79,16 +79,16 @@ public sealed class BitcoinWallet
     internal Transaction Pay(IReadOnlyList<Coin> coins, Script to, long amount, long fee) =>
         Payment.Spend(coins).Pay(to, amount).Change(Address.Of(Script, BitcoinNetwork.Regtest), fee).Sign(Key);
 
-    /// <summary>A transaction that the peer has heard of, or that stands in a new block.</summary>
+    /// <summary>Notes a transaction that the peer has received, alone or in a new block.</summary>
     internal void Hear(Transaction transaction)
     {
-        if (transaction.IsCoinbase || _accepted.Exists(one => one.Txid == transaction.Txid)) return;
+        if (transaction.IsCoinbase || _accepted.Exists(accepted => accepted.Txid == transaction.Txid)) return;
         var amount = transaction.Outputs.Where(output => output.ScriptPubKey.Equals(Script))
             .Sum(output => output.Amount);
         if (amount > 0 && !transaction.Inputs.Any(IsOwn)) _pending[transaction.Txid] = amount;
     }
 
-    /// <summary>Accepts what is confirmed often enough.</summary>
+    /// <summary>Accepts the payments that have enough confirmations.</summary>
     internal void Look(TimeSpan now)
     {
         foreach (var txid in _pending.Keys.ToList())
@@ -98,7 +98,7 @@ public sealed class BitcoinWallet
         }
     }
 
-    /// <summary>Takes a payment for final, for whatever reason.</summary>
+    /// <summary>Accepts a payment as final.</summary>
     internal void Accept(Hash256 txid, TimeSpan now)
     {
         if (_pending.Remove(txid, out var amount))
@@ -108,7 +108,9 @@ public sealed class BitcoinWallet
     private bool IsMature(Coin coin) => _chain.Unspent.Find(coin.OutPoint) is not { IsCoinbase: true } output
         || _chain.Height + 1 - output.Height >= _chain.Rules.CoinbaseMaturity;
 
-    /// <summary>Change of a payment of its own.</summary>
+    /// <summary>
+    /// Whether this wallet signed the input, so that an output to the wallet is only change.
+    /// </summary>
     private bool IsOwn(TxInput input) =>
         input.Witness.Count == 2 && input.Witness[1].Span.SequenceEqual(Key.PublicKey.ToBytes());
 }

@@ -2,11 +2,11 @@ using Workbook.Sim;
 
 namespace Workbook.Bitcoin;
 
-// Simulated peers hand over blocks and transactions as they are; what real nodes write around them
-// on the wire is left out.
+// Simulated peers pass blocks and transactions as objects, without the real wire protocol.
 
 /// <summary>
-/// What a peer has to give (§5): names alone, so that nobody is sent what it has.
+/// Announces blocks and transactions by their hashes (§5), so that a peer downloads only those that
+/// it lacks.
 /// </summary>
 /// <param name="Blocks">Hashes of blocks.</param>
 /// <param name="Transactions">Ids of transactions.</param>
@@ -33,7 +33,7 @@ public sealed record BlockMessage : Message
         (Hash, Block) = (block.Hash, block);
     }
 
-    /// <summary>Its name.</summary>
+    /// <summary>The block's hash.</summary>
     public Hash256 Hash { get; }
 
     internal Block Block { get; }
@@ -53,7 +53,7 @@ public sealed record TransactionMessage : Message
         (Txid, Transaction) = (transaction.Txid, transaction);
     }
 
-    /// <summary>Its name.</summary>
+    /// <summary>The transaction's id.</summary>
     public Hash256 Txid { get; }
 
     internal Transaction Transaction { get; }
@@ -74,7 +74,7 @@ public sealed record GetBlocks(IReadOnlyList<Hash256> Locator) : Message;
 [InProcess]
 public sealed record WhichFirst(OutPoint Coin) : Message;
 
-/// <summary>Without proof of work: one identity's word.</summary>
+/// <summary>Without proof of work: one identity's vote.</summary>
 /// <param name="Coin">The coin.</param>
 /// <param name="Transaction">The payment that the identity says was first; null when it knows of
 /// none.</param>

@@ -2,35 +2,35 @@ using Workbook.Sim;
 
 namespace Workbook.Bitcoin;
 
-/// <summary>What a peer is started with.</summary>
+/// <summary>A peer's configuration.</summary>
 internal sealed record PeerSettings(NodeId Name, ChainRules Chain, BitcoinRules Rules, CheckedScripts Checked)
 {
-    /// <summary>To whom it is connected at first.</summary>
+    /// <summary>Its initial neighbours.</summary>
     public IReadOnlyList<NodeId> Neighbours { get; init; } = [];
 
-    /// <summary>Hashes a second; 0 for a peer that does not mine.</summary>
+    /// <summary>Hashes per second, or 0 for a peer that does not mine.</summary>
     public double HashRate { get; init; }
 
-    /// <summary>How many confirmations its wallet waits for.</summary>
+    /// <summary>The number of confirmations that its wallet waits for.</summary>
     public int Confirmations { get; init; }
 
     /// <summary>Blocks that it has from the start.</summary>
     public IReadOnlyList<Block> History { get; init; } = [];
 
-    /// <summary>What the clock of the chain shows at the start of the run.</summary>
+    /// <summary>The clock at the start of the run, in seconds since 1970.</summary>
     public long Epoch { get; init; } = ChainRules.FirstTime;
 
-    /// <summary>Is told of each block that the peer finds.</summary>
+    /// <summary>Called for each block that the peer finds.</summary>
     public Action<NodeId, Block>? OnFound { get; init; }
 }
 
 /// <summary>A block or a transaction on a peer's disk, in hexadecimal digits.</summary>
 internal sealed record KeptBytes(string Hex);
 
-/// <summary>What a peer does with its hashing.</summary>
+/// <summary>A peer's mining strategy.</summary>
 public enum PeerStrategy
 {
-    /// <summary>As §5 says.</summary>
+    /// <summary>Follows the protocol of §5.</summary>
     Honest,
 
     /// <summary>
@@ -48,12 +48,12 @@ public enum PeerStrategy
     TimeWarp,
 }
 
-/// <summary>A peer has left blocks of its chain for others.</summary>
+/// <summary>A peer has abandoned blocks of its chain for a better branch.</summary>
 /// <param name="Time">When, since the start of the run.</param>
-/// <param name="Peer">Which peer.</param>
+/// <param name="Peer">The peer that switched.</param>
 /// <param name="From">The last block of the chain that it left.</param>
-/// <param name="To">The last block of the one that it went over to.</param>
-/// <param name="Depth">How many blocks it left.</param>
+/// <param name="To">The last block of the new chain.</param>
+/// <param name="Depth">The number of abandoned blocks.</param>
 public sealed record ChainSwitch(TimeSpan Time, NodeId Peer, KnownBlock From, KnownBlock To, int Depth)
 {
     /// <summary>Says which peer switched, when, and how many blocks it dropped.</summary>
@@ -64,7 +64,7 @@ public sealed record ChainSwitch(TimeSpan Time, NodeId Peer, KnownBlock From, Kn
 
 /// <summary>A block, who found it, and when.</summary>
 /// <param name="Block">The block.</param>
-/// <param name="Miner">Who found it.</param>
+/// <param name="Miner">The peer that found it.</param>
 /// <param name="Time">When, since the start of the run.</param>
 public sealed record FoundBlock(Block Block, NodeId Miner, TimeSpan Time)
 {

@@ -1,15 +1,15 @@
 namespace Workbook.Bitcoin;
 
-/// <summary>A peer that mines a chain of its own in private beside the one that all know.</summary>
+/// <summary>A peer that mines a private chain beside the public one.</summary>
 internal abstract class PrivateBranchPeer(PeerSettings settings) : BitcoinPeer(settings)
 {
     /// <summary>The private chain; null while it mines with the others.</summary>
     public BlockChain? Branch { get; private set; }
 
-    /// <summary>What waits to be mined on it.</summary>
+    /// <summary>The transactions that wait to be mined on the private chain.</summary>
     public MemoryPool? BranchPool { get; private set; }
 
-    /// <summary>Whether the private chain would win among the others, as they count.</summary>
+    /// <summary>Whether the other peers would prefer the private chain.</summary>
     protected bool IsAhead => Branch is not null
         && (Settings.Rules.MostWorkWins ? Branch.Tip.Work > Chain.Tip.Work : Branch.Height > Chain.Height);
 
@@ -73,18 +73,18 @@ internal abstract class PrivateBranchPeer(PeerSettings settings) : BitcoinPeer(s
 }
 
 /// <summary>
-/// §11's attacker: it pays a seller and mines, from the block before, a chain in which the coin
-/// goes back to itself; once the seller has accepted and its chain is better, it shows it.
+/// The attacker of §11. It pays a seller, and secretly mines a branch in which it pays the coin to
+/// itself. It publishes the branch once the seller has delivered and the branch is ahead.
 /// </summary>
 internal sealed class DoubleSpender(PeerSettings settings) : PrivateBranchPeer(settings)
 {
-    /// <summary>It gives up when it is so many blocks behind.</summary>
+    /// <summary>The attacker gives up when it is more than this many blocks behind.</summary>
     private const int Hopeless = 10;
 
     private Func<bool> _isDelivered = () => false;
 
     /// <summary>Pays, and begins to mine in private.</summary>
-    /// <param name="seller">What an output for the seller says.</param>
+    /// <param name="seller">The seller's output script.</param>
     /// <param name="amount">Satoshis.</param>
     /// <param name="isDelivered">Whether the seller has accepted.</param>
     /// <returns>The payment, and the one that is to take its place.</returns>

@@ -1,8 +1,8 @@
 namespace Workbook.Bitcoin;
 
 /// <summary>
-/// Eyal and Sirer's Algorithm 1 (2014) on a whole peer: its own blocks are on its chain at once,
-/// and told to others only when they have to be.
+/// Eyal and Sirer's Algorithm 1 (2014) on a full peer. It adds its own blocks to its chain at once,
+/// but announces them only when it must.
 /// </summary>
 internal sealed class SelfishPeer(PeerSettings settings) : BitcoinPeer(settings)
 {
@@ -50,8 +50,8 @@ internal sealed class SelfishPeer(PeerSettings settings) : BitcoinPeer(settings)
                 PublishAll();
                 break;
             default:
-                // With a lead of one: the same length, and a race; with more: as far as the others
-                // have come.
+                // Publish as many blocks as the others have. With a lead of one, this starts a
+                // race.
                 Publish(block.Height);
                 break;
         }

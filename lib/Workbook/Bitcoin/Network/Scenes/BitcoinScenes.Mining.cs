@@ -5,15 +5,15 @@ using static Workbook.Bitcoin.BitcoinGuarantees;
 
 namespace Workbook.Bitcoin;
 
-/// <summary>Scenes about work, targets and those who mine.</summary>
+/// <summary>Scenes about work, targets and miners.</summary>
 public static partial class BitcoinScenes
 {
     private static readonly ChainRules Retargeting = ChainRules.OfTarget(CompactTarget.Easiest, retargetInterval: 10);
 
     /// <summary>
-    /// A network that has grown a lot since its first block, and an attacker with a tenth of its
-    /// power that mines, from the first block on, a chain of easy blocks. It has many of them, and
-    /// little work. Broken when a peer leaves its chain for one with less work.
+    /// The network has grown a lot since its first block. An attacker with a tenth of the power
+    /// mines many easy blocks on top of that first block. The scene fails if a peer switches to a
+    /// chain with less work.
     /// </summary>
     public static SceneRun EasyBranch(Schedule schedule, BitcoinRules? rules = null)
     {
@@ -52,8 +52,8 @@ public static partial class BitcoinScenes
     }
 
     /// <summary>
-    /// The power grows eightfold. Broken when, long after that, blocks still come much faster than
-    /// they should.
+    /// The hash power grows eightfold. The scene fails if blocks still come much too fast long
+    /// afterwards.
     /// </summary>
     public static SceneRun GrowingPower(Schedule schedule, BitcoinRules? rules = null)
     {
@@ -88,9 +88,8 @@ public static partial class BitcoinScenes
     }
 
     /// <summary>
-    /// A network that is told to find a block each two seconds, while messages take up to one; with
-    /// the precaution, each ten minutes. Broken when more than a tenth of all blocks come to
-    /// nothing.
+    /// Messages take up to one second. Blocks come every ten minutes with the rule, and every two
+    /// seconds without it. The scene fails if more than a tenth of the blocks are stale.
     /// </summary>
     public static SceneRun ShortInterval(Schedule schedule, BitcoinRules? rules = null)
     {
@@ -118,12 +117,12 @@ public static partial class BitcoinScenes
     }
 
     /// <summary>
-    /// A miner with two fifths of the power; without the precaution it keeps its blocks back (Eyal
-    /// and Sirer 2014). Broken when its share of the chain is larger than its share of all blocks
-    /// that were found.
+    /// A miner has two fifths of the power. Without the rule, it keeps its blocks secret (Eyal and
+    /// Sirer 2014). The scene fails if its share of the chain exceeds its share of all blocks
+    /// found.
     /// </summary>
-    /// <param name="schedule">Decides the run; a seed is one.</param>
-    /// <param name="rules">The precautions.</param>
+    /// <param name="schedule">The seed or schedule of the run.</param>
+    /// <param name="rules">The rules in force. The default is all of them.</param>
     /// <param name="attacker">Its share of all hashing, above 0 and below 1.</param>
     public static SceneRun SelfishMiner(Schedule schedule, BitcoinRules? rules = null, double attacker = 0.4)
     {
@@ -150,7 +149,7 @@ public static partial class BitcoinScenes
 
             cluster.RunUntilBlocks(150);
             var (gained, found) = (cluster.ShareOfChain(name, "p1"),
-                cluster.Found.Count(one => one.Miner == name) / (double)cluster.Found.Count);
+                cluster.Found.Count(block => block.Miner == name) / (double)cluster.Found.Count);
             cluster.Frame("The miner keeps this up for 150 blocks.", ChainStrips.Bars(
                 "The miner's share, in %", ("of all blocks", 100 * found), ("of the chain", 100 * gained)));
             cluster.Run.Judge(Fair, gained <= found + 0.02 ? null
@@ -162,7 +161,7 @@ public static partial class BitcoinScenes
     /// A miner with most of the power pays a seller, waits for the goods, and then undoes the
     /// payment with a secret branch. No rule prevents this (§11).
     /// </summary>
-    /// <param name="schedule">Decides the run; a seed is one.</param>
+    /// <param name="schedule">The seed or schedule of the run.</param>
     /// <param name="attacker">Its share of all hashing, above 0 and below 1.</param>
     public static SceneRun Majority(Schedule schedule, double attacker = 0.65) => PrivateFork(schedule, null, attacker);
 

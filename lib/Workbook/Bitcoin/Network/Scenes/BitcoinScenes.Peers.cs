@@ -5,7 +5,9 @@ using static Workbook.Bitcoin.BitcoinGuarantees;
 
 namespace Workbook.Bitcoin;
 
-/// <summary>Scenes about who is connected to whom, and what is seen to be wrong.</summary>
+/// <summary>
+/// Scenes about the connections between peers, and the checks that all scenes share.
+/// </summary>
 public static partial class BitcoinScenes
 {
     /// <summary>
@@ -13,9 +15,9 @@ public static partial class BitcoinScenes
     /// accepts a payment that only the attacker's blocks confirm. One honest connection would
     /// reveal the longer chain.
     /// </summary>
-    /// <param name="schedule">Decides the run; a seed is one.</param>
+    /// <param name="schedule">The seed or schedule of the run.</param>
     /// <param name="isEclipsed">Whether the seller has no honest connection.</param>
-    /// <param name="confirmations">How many confirmations the seller waits for.</param>
+    /// <param name="confirmations">The number of confirmations that the seller waits for.</param>
     public static SceneRun Eclipse(Schedule schedule, bool isEclipsed = true, int confirmations = 3)
     {
         var cluster = new BitcoinCluster(
@@ -23,8 +25,8 @@ public static partial class BitcoinScenes
         NodeId seller = "p8", attacker = BitcoinCluster.AttackerName;
         return cluster.Play(_ =>
         {
-            // The attacker's peer is cut off from the others, so that it mines on its own blocks
-            // alone: what it shows is real work, only not most.
+            // The attacker is cut off from the others, so it builds only on its own blocks. Its
+            // chain has real work, but not the most.
             cluster["p8"].HashRate = 0;
             cluster.Rewire(seller, isEclipsed ? [attacker] : [attacker, "p1", "p2"]);
             foreach (var other in cluster[attacker].Neighbours.Where(name => name != seller).ToList())
@@ -128,6 +130,6 @@ public static partial class BitcoinScenes
         return apart is null ? null : $"{apart.Self} and p1 have different chains.";
     }
 
-    private static KnownBlock Shared(BlockChain one, BlockChain other) =>
-        other.Blocks.Last(block => one.Find(block.Hash) is { } known && one.IsInChain(known));
+    private static KnownBlock Shared(BlockChain chain, BlockChain other) =>
+        other.Blocks.Last(block => chain.Find(block.Hash) is { } known && chain.IsInChain(known));
 }

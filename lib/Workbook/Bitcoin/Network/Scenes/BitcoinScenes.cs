@@ -6,17 +6,16 @@ using static Workbook.Bitcoin.BitcoinGuarantees;
 namespace Workbook.Bitcoin;
 
 /// <summary>
-/// Runs that show what each of Bitcoin's precautions is for, using full peers with real blocks and
+/// Scenes that show why each of Bitcoin's rules is needed, using full peers with real blocks and
 /// signatures. A scene is a function of its schedule, which can be just a seed:
 /// <c>BitcoinScenes.TwoSellers(172)</c>.
 /// </summary>
 public static partial class BitcoinScenes
 {
     /// <summary>
-    /// Two peers are cut off from the other six, and make payments that only they know. Both sides
-    /// mine; when they are together again the side with more work wins, and the blocks of the two
-    /// are left. Broken when a payment that stood in a block is neither in the chain nor waiting
-    /// any more.
+    /// Two peers are cut off from the other six, and make payments. Both sides mine. When the
+    /// network heals, the side with more work wins. The scene fails if a payment that was mined is
+    /// in neither a chain nor a pool.
     /// </summary>
     public static SceneRun Fork(Schedule schedule, BitcoinRules? rules = null)
     {
@@ -47,8 +46,8 @@ public static partial class BitcoinScenes
     }
 
     /// <summary>
-    /// A buyer pays two sellers, far from each other, with the same coin at the same time. Broken
-    /// when both hand out the goods, or when the coin is spent twice in one chain.
+    /// A buyer pays two distant sellers with the same coin at the same time. The scene fails if
+    /// both deliver, or if one chain spends the coin twice.
     /// </summary>
     public static SceneRun TwoSellers(Schedule schedule, BitcoinRules? rules = null)
     {
@@ -78,15 +77,16 @@ public static partial class BitcoinScenes
     }
 
     /// <summary>
-    /// §11: an attacker pays a seller, mines in private a chain in which it keeps its coin, and
-    /// shows it when the seller has handed out the goods and its chain is the better one. Broken
-    /// when a payment that the seller has accepted is undone.
+    /// The attack of §11. An attacker pays a seller, and secretly mines a branch in which it keeps
+    /// the coin. It publishes the branch once the seller has delivered and the branch is ahead. The
+    /// scene fails if an accepted payment is undone.
     /// </summary>
-    /// <param name="schedule">Decides the run; a seed is one.</param>
-    /// <param name="rules">The precautions.</param>
+    /// <param name="schedule">The seed or schedule of the run.</param>
+    /// <param name="rules">The rules in force. The default is all of them.</param>
     /// <param name="attacker">Its share of all hashing, above 0 and below 1.</param>
-    /// <param name="confirmations">How many confirmations the seller waits for, if it
-    /// waits.</param>
+    /// <param name="confirmations">
+    /// The number of confirmations that the seller waits for, if that rule is on.
+    /// </param>
     public static SceneRun PrivateFork(
         Schedule schedule, BitcoinRules? rules = null, double attacker = 0.1, int confirmations = 6)
     {
@@ -101,8 +101,7 @@ public static partial class BitcoinScenes
         cluster.Run.Sometimes("the seller accepted a payment", () => cluster["p1"].Wallet.Accepted.Count > 0);
         return cluster.Play(_ =>
         {
-            // Whoever finds a block first can begin from behind it; so the attack begins once a
-            // block has come.
+            // The attack starts right after a new block, so that both branches begin level.
             cluster.RunUntilBlocks(1, BitcoinCluster.AttackerName);
             var seller = cluster["p1"];
             cluster.Attacker<DoubleSpender>()
@@ -122,9 +121,9 @@ public static partial class BitcoinScenes
     }
 
     /// <summary>
-    /// An attacker of one machine has made up forty identities, and tells Z of one payment of its
-    /// coin and Q of another. Where identities vote, it has the majority; where work counts, it has
-    /// one machine's. Broken when Z and Q accept different payments of one coin.
+    /// An attacker with one machine invents forty identities, and pays two sellers with the same
+    /// coin. It has the majority of votes, but only one machine's work. The scene fails if both
+    /// sellers accept.
     /// </summary>
     public static SceneRun Sybil(Schedule schedule, BitcoinRules? rules = null)
     {
