@@ -22,7 +22,7 @@ public static class BitcoinExercises
         ArgumentNullException.ThrowIfNull(transaction);
         ArgumentNullException.ThrowIfNull(coin);
         if (transaction.Fault() is { } fault) return ExerciseResult.NotYet(fault.Message);
-        var input = transaction.Inputs.ToList().FindIndex(each => each.Previous == coin.OutPoint);
+        var input = transaction.Inputs.ToList().FindIndex(spending => spending.Previous == coin.OutPoint);
         if (input < 0 || transaction.Inputs.Count > 1)
             return ExerciseResult.NotYet($"It should spend {coin.OutPoint}, and nothing else.");
         if (ScriptCheck.Of(transaction, input, coin.Output) is { IsValid: false } refused)

@@ -1,4 +1,5 @@
 using Workbook.Bitcoin;
+using Workbook.Draw;
 using Workbook.Sim;
 
 namespace Workbook.Blockstack;
@@ -9,6 +10,27 @@ namespace Workbook.Blockstack;
 public sealed partial class BlockstackCluster
 {
     private readonly List<(string Name, Script Owner)> _told = [];
+
+    /// <summary>
+    /// All name operations in p1's chain, and whether its name server accepted them.
+    /// </summary>
+    public Table Operations
+    {
+        get
+        {
+            var (chain, names) = (this["p1"].Chain, Server("p1").Names);
+            var ignored = names.Rejected.ToDictionary(rejection => rejection.Txid, rejection => rejection.Reason);
+            var sent = names.Blocks.Skip(1).SelectMany(
+                block => BnsServer.OperationsIn(chain, chain[block.Height].Block!)
+                    .Select(operation => (block.Height, Operation: operation)));
+            return Table.Of(
+                "Operations in the chain",
+                sent,
+                ("operation", row => TextOf(row.Operation)),
+                ("block", row => row.Height),
+                ("result", row => ignored.TryGetValue(row.Operation.Txid, out var reason) ? $"✗ {reason}" : "✓"));
+        }
+    }
 
     /// <summary>
     /// Ends the faults, and checks that every server agrees with each owner whose claim was
@@ -40,6 +62,15 @@ public sealed partial class BlockstackCluster
         T? result = default;
         return Finish<BlockstackUser>(user, async machine => result = await action(machine), Longest) ? result!
             : throw new TimeoutException($"{user} has got no answer.");
+    }
+
+    private string TextOf(SentOperation sent)
+    {
+        NameOperation.Read(sent.Bytes.Span, out var operation);
+        var known =
+            Server("p1").Names.Names
+                .FirstOrDefault(record => NameOperation.Short16(record.Name) == operation.NameHash)?.Name;
+        return $"{OwnerOf(sent.Sender)}: {operation.Kind} {(operation.Name.Length > 0 ? operation.Name : known ?? $"{operation.NameHash[..8]}…")}";
     }
 
     private IEnumerable<ClientOperation> OperationsOf(NodeId peer) =>

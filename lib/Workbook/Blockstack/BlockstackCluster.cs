@@ -98,26 +98,6 @@ public sealed partial class BlockstackCluster : Cluster<BlockstackCluster>
     /// <summary>A Bitcoin peer.</summary>
     public BitcoinPeer this[NodeId peer] => _bitcoin[peer];
 
-    /// <summary>
-    /// All name operations in p1's chain, and whether its name server accepted them.
-    /// </summary>
-    public Table Operations
-    {
-        get
-        {
-            var (chain, names) = (this["p1"].Chain, Server("p1").Names);
-            var ignored = names.Rejected.ToDictionary(rejection => rejection.Txid, rejection => rejection.Reason);
-            var sent = names.Blocks.Skip(1).SelectMany(
-                block => BnsServer.OperationsIn(chain, chain[block.Height].Block!).Select(operation => (block.Height, Operation: operation)));
-            return Table.Of(
-                "Operations in the chain",
-                sent,
-                ("operation", row => TextOf(row.Operation)),
-                ("block", row => row.Height),
-                ("result", row => ignored.TryGetValue(row.Operation.Txid, out var reason) ? $"✗ {reason}" : "✓"));
-        }
-    }
-
     /// <summary>The name server that reads a peer's chain.</summary>
     public BnsServer Server(NodeId peer) => Run.Process<BnsServer>(ServerOf(peer));
 
@@ -225,13 +205,14 @@ public sealed partial class BlockstackCluster : Cluster<BlockstackCluster>
         var server = _bitcoin.Names.Select(ServerOf).FirstOrDefault(server => Run[server].IsUp);
         if (server.Name is null) return "All name servers are down.";
         var names = Run.Process<BnsServer>(server).Names.Names;
-        return string.Join('\n', names.Select(record => $"{record.Name}: {OwnerOf(record.Owner)}'s, since block {record.Height}")
+        return string.Join('\n', names
+            .Select(record => $"{record.Name}: {OwnerOf(record.Owner)}'s, since block {record.Height}")
             .DefaultIfEmpty("Nobody has a name yet."));
     }
 
     /// <summary>
-    /// Marks the run as one that can't be shrunk: with fewer blocks or messages it would show
-    /// something else.
+    /// Keeps the shrinker from cutting the run short or dropping messages, which would change what
+    /// it shows.
     /// </summary>
     protected override SceneRun Judged(SceneRun played) => played with { IsSafety = false };
 
@@ -264,14 +245,6 @@ public sealed partial class BlockstackCluster : Cluster<BlockstackCluster>
 
     internal string OwnerOf(Script owner) =>
         _owners.TryGetValue(owner.ToHex(), out var peer) ? peer.Name : owner.ToHex();
-
-    private string TextOf(SentOperation sent)
-    {
-        NameOperation.Read(sent.Bytes.Span, out var operation);
-        var known =
-            Server("p1").Names.Names.FirstOrDefault(record => NameOperation.Short16(record.Name) == operation.NameHash)?.Name;
-        return $"{OwnerOf(sent.Sender)}: {operation.Kind} {(operation.Name.Length > 0 ? operation.Name : known ?? $"{operation.NameHash[..8]}…")}";
-    }
 
     private static NodeId ServerOf(NodeId peer) => peer.Name is ['p', .. var number] ? $"s{number}" : $"{peer}-names";
 

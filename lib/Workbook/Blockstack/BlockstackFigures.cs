@@ -20,8 +20,10 @@ public static class BlockstackFigures
 
     /// <summary>The time from a preorder to a confirmed registration.</summary>
     public static Table Waiting() => Table.Of("From the preorder to the name", [6, 10],
-        ("confirmations", each => each), ("blocks", each => 2 * each), ("minutes on average", each => 20 * each),
-        ("over 4 hours", each => Percent(Fewer(2 * each, 24))));
+        ("confirmations", depth => depth),
+        ("blocks", depth => 2 * depth),
+        ("minutes on average", depth => 20 * depth),
+        ("over 4 hours", depth => Percent(Fewer(2 * depth, 24))));
 
     /// <summary>The prices of some names (§4.4.1).</summary>
     public static Table Prices(params string[] names) =>

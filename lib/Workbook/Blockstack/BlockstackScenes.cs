@@ -44,7 +44,8 @@ public static partial class BlockstackScenes
             Step(names.RunFor(20.Seconds()), "p1 sends a preorder: a hash of the name and the owner's address.");
             var (chain, sender) = (names["p5"].Chain, names["p1"].Wallet.Script);
             NameOperation.Read(claim.Bytes.Span, out var seen);
-            var known = chain.Blocks.SelectMany(block => block.Block!.Transactions).SelectMany(transaction => transaction.Outputs)
+            var known = chain.Blocks.SelectMany(block => block.Block!.Transactions)
+                .SelectMany(transaction => transaction.Outputs)
                 .Select(output => output.ScriptPubKey).Distinct().ToList();
             var guessed = words.FirstOrDefault(
                 word => known.Any(owner => NameOperation.Claim(word, sender, owner) == seen.NameHash));

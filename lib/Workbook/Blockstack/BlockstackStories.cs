@@ -149,6 +149,7 @@ public sealed class TodoList
     }
 
     private List<string> LinesOf(NodeId reader, string file) =>
-        [.. Users.Select(writer => Names.Ask(reader, device => device.Read($"{writer}.id", Application, file)).Text ?? "")
+        [.. Users
+            .Select(writer => Names.Ask(reader, device => device.Read($"{writer}.id", Application, file)).Text ?? "")
             .SelectMany(text => text.Split('\n', StringSplitOptions.RemoveEmptyEntries)).Distinct()];
 }

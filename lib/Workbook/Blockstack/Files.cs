@@ -81,5 +81,6 @@ public sealed record Profile(IReadOnlyDictionary<string, string> Keys)
 
     /// <summary>The text of the profile.</summary>
     public override string ToString() =>
-        string.Join('\n', Keys.OrderBy(entry => entry.Key, StringComparer.Ordinal).Select(entry => $"{entry.Key} {entry.Value}"));
+        string.Join('\n', Keys.OrderBy(entry => entry.Key, StringComparer.Ordinal)
+            .Select(entry => $"{entry.Key} {entry.Value}"));
 }

@@ -211,7 +211,8 @@ public sealed partial class World : Cluster<World>
     internal ulong NextNonce(Address address, EthereumNode? node = null) =>
         Math.Max(
             (node ??= this[_nodes[0]]).State.NonceOf(address),
-            node.Pool.Where(pooled => pooled.Sender() == address).Select(pooled => pooled.Nonce + 1).DefaultIfEmpty().Max());
+            node.Pool.Where(pooled => pooled.Sender() == address)
+                .Select(pooled => pooled.Nonce + 1).DefaultIfEmpty().Max());
 
     internal Receipt Send(Transaction transaction)
     {

@@ -157,7 +157,8 @@ internal sealed class StructureClient(SundrWorld world) : SundrClient(world)
         {
             var signed = shown.Latest.GetValueOrDefault(group)?.Vector[group] ?? 0;
             var open = shown.Pending.Where(
-                declared => declared.Certificate.Group == group && !SundrState.IsContained(declared, shown.Latest)).ToList();
+                declared => declared.Certificate.Group == group && !SundrState.IsContained(declared, shown.Latest))
+                .ToList();
             foreach (var structure in shown.Latest.Values)
             {
                 var known = signed
@@ -181,7 +182,8 @@ internal sealed class StructureClient(SundrWorld world) : SundrClient(world)
             var ended = signed?.Vector[named.User] ?? 0;
             var expected = ended == named.Number ? signed!.Unsigned
                 : ended == named.Number - 1
-                    ? shown.Pending.FirstOrDefault(declared => declared.Certificate.User == named.User)?.Expected : null;
+                    ? shown.Pending.FirstOrDefault(declared => declared.Certificate.User == named.User)?.Expected
+                    : null;
             if (ended <= named.Number && (expected is null || SundrKeys.HashOf(expected.Text) != named.Hash))
                 throw new LieException($"{structure.User} was told that {named.User} had seen something else");
         }
@@ -196,7 +198,8 @@ internal sealed class StructureClient(SundrWorld world) : SundrClient(world)
             : open.FindLast(declared => !SundrState.IsContained(declared, shown.Latest))?.Certificate.User
                 ?? await FileTable.Find(Text, TableOf(shown, owner, owner), path);
         if (last is null) return null;
-        if (open.Find(declared => declared.Certificate.User == last) is { } pending) return await Text(await Signed(pending));
+        if (open.Find(declared => declared.Certificate.User == last) is { } pending)
+            return await Text(await Signed(pending));
         return await FileTable.Find(Text, TableOf(shown, last, last), path) is { } contents
             ? await Text(contents)
             : null;
@@ -236,7 +239,8 @@ internal sealed class StructureClient(SundrWorld world) : SundrClient(world)
             foreach (var declared in shown.Pending.Where(
                 declared => declared.Certificate.Group == group && !SundrState.IsContained(declared, shown.Latest)))
             {
-                table = await FileTable.Set(Text, made, table, declared.Certificate.Change!.Path, declared.Certificate.User);
+                table = await FileTable.Set(
+                    Text, made, table, declared.Certificate.Change!.Path, declared.Certificate.User);
             }
 
             tables[group] = await FileTable.Set(Text, made, table, certificate.Change!.Path, Self.Name);

@@ -132,7 +132,8 @@ public sealed class SundrCluster : Cluster<SundrCluster>
         var state = Server.ShownTo(from);
         var last = state.Log.LastOrDefault(entry => entry.User == user && entry.Contents is not null);
         var before =
-            Server.Signatures.LastOrDefault(signed => signed.User == user && signed != state.Latest.GetValueOrDefault(user));
+            Server.Signatures.LastOrDefault(
+                signed => signed.User == user && signed != state.Latest.GetValueOrDefault(user));
         var latest = before is null ? state.Latest.Remove(user) : state.Latest.SetItem(user, before);
         return Show(state with { Log = last is null ? state.Log : state.Log.Remove(last), Latest = latest }, from);
     }
@@ -167,7 +168,8 @@ public sealed class SundrCluster : Cluster<SundrCluster>
     public string Phone(string caller, string callee)
     {
         var (first, second) = (Last(User(caller)), Last(User(callee)));
-        return $"{caller} has signed {Words(first)}. {callee} has signed {Words(second)}. " + (first.IsComparableTo(second)
+        return $"{caller} has signed {Words(first)}. {callee} has signed {Words(second)}. "
+            + (first.IsComparableTo(second)
             ? "One of them has seen everything that the other has seen."
             : "Each has seen something that the other has not, so the server has forked them.");
 

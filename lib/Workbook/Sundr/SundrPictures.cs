@@ -36,7 +36,8 @@ internal static class SundrPictures
     public static Table Vectors(IReadOnlyList<string> users, IReadOnlyList<VersionStructure> signed) =>
         Table.Of("Signed version vectors, oldest first", users,
             [("", user => user), .. signed.Select((structure, index) =>
-                ($"{index + 1}", (Func<string, object?>)(user => user == structure.User ? structure.Vector.ToString() : "")))]);
+                ($"{index + 1}", (Func<string, object?>)(user =>
+                    user == structure.User ? structure.Vector.ToString() : "")))]);
 
     /// <summary>One row per user. A cell has the colour of the user who signed it.</summary>
     public static StripDiagram Views(IReadOnlyList<string> users, SundrServer server)
@@ -66,7 +67,8 @@ internal static class SundrPictures
             : string.Join(", ", log.Entries.Select(entry => entry.Contents).OfType<string>()),
         AppendToLog { Entry: var entry } =>
             entry.Contents is null ? $"read {FileOf(entry.Path)}" : $"= {entry.Contents}",
-        Update { Certificate: var declared } => declared.Change is null ? "will read" : $"will change {FileOf(declared.Change.Path)}",
+        Update { Certificate: var declared } =>
+            declared.Change is null ? "will read" : $"will change {FileOf(declared.Change.Path)}",
         Look => "what is there?",
         Shown { Latest.Count: 0, Pending: [.., var last] } =>
             $"{last.Certificate.User} {LabelOf(new Update(last.Certificate))}",

@@ -185,7 +185,7 @@ public static class SundrScenes
             files.Run.SometimesInTheEnd("all are content, and live in different worlds", () =>
                 files.Users.All(user => files.User(user).Found is null) && files.History.IsForkConsistent().Forks > 0);
             files.Lie(0.3);
-            foreach (var user in files.Users) files.Do(user, one => Work(one, 5));
+            foreach (var user in files.Users) files.Do(user, client => Work(client, 5));
             files.RunFor(5.Seconds());
         });
 

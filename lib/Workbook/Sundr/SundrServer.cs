@@ -164,7 +164,8 @@ public sealed class SundrServer(SundrDesign design, SundrRules rules) : Process
     {
         var fork = ForkOf(certificate.User);
         var others =
-            fork.State with { Pending = fork.State.Pending.RemoveAll(open => open.Certificate.User == certificate.User) };
+            fork.State with { Pending = fork.State.Pending.RemoveAll(
+                open => open.Certificate.User == certificate.User) };
         var shown = new Shown(others.Latest, others.Pending);
         fork.Told[certificate.User] = (certificate.Number, shown);
         Past.Add(fork.State = others.With(certificate));
@@ -194,9 +195,9 @@ public sealed class SundrServer(SundrDesign design, SundrRules rules) : Process
                 var (user, number) = (structure.User, structure.Vector[structure.User]);
                 if (_signed.TryAdd((user, number), structure))
                     Past.Add(ForkOf(user).State = ForkOf(user).State.With(structure));
-                foreach (var (_, from) in _asking.Where(waiter => (waiter.Wanted.User, waiter.Wanted.Number) == (user, number)))
+                foreach (var (_, from) in _asking.Where(waiter => waiter.Wanted == new FetchPending(user, number)))
                     Reply(from, new Signed(structure));
-                _asking.RemoveAll(waiter => (waiter.Wanted.User, waiter.Wanted.Number) == (user, number));
+                _asking.RemoveAll(waiter => waiter.Wanted == new FetchPending(user, number));
                 End(user, number);
                 break;
         }

@@ -33,7 +33,8 @@ public sealed record SundrState
         IReadOnlyList<Declared> pending,
         UpdateCertificate certificate)
     {
-        var vector = latest.Aggregate(VersionVector.None, (sum, entry) => sum.With(entry.Key, entry.Value.Vector[entry.Key]));
+        var vector = latest.Aggregate(
+            VersionVector.None, (sum, entry) => sum.With(entry.Key, entry.Value.Vector[entry.Key]));
         foreach (var open in pending)
         {
             vector = vector.Next(open.Certificate.User);

@@ -71,6 +71,7 @@ public sealed record VersionVector(IReadOnlyDictionary<string, int> Numbers)
 
     /// <summary><c>A-2 B-1</c></summary>
     public override string ToString() =>
-        string.Join(' ', Numbers.Where(count => count.Value > 0).OrderBy(count => count.Key, StringComparer.Ordinal).Select(
-            count => $"{count.Key}-{count.Value}"));
+        string.Join(' ', Numbers.Where(count => count.Value > 0)
+            .OrderBy(count => count.Key, StringComparer.Ordinal)
+            .Select(count => $"{count.Key}-{count.Value}"));
 }

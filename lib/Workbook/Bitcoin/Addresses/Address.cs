@@ -71,7 +71,7 @@ public sealed record Address : IDisplay
     public static Address OfWitness(PublicKey key, BitcoinNetwork network = BitcoinNetwork.Main) =>
         Of(StandardOutput.ToWitnessOf(key), network);
 
-    /// <summary>The text.</summary>
+    /// <inheritdoc/>
     public MimeBundle ToMimeBundle() => MimeBundle.Text(ToString());
 
     /// <summary>The address.</summary>

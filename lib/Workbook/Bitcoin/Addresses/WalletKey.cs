@@ -29,7 +29,8 @@ public sealed record WalletKey(PrivateKey Key, BitcoinNetwork Network = BitcoinN
     public static WalletKey Parse(string text, BitcoinNetwork network = BitcoinNetwork.Main)
     {
         var bytes = Base58.Decode(text);
-        var found = bytes.Length == 0 ? [] : NetworkPrefixes.All.Where(known => known.PrivateKey() == bytes[0]).ToList();
+        var found =
+            bytes.Length == 0 ? [] : NetworkPrefixes.All.Where(known => known.PrivateKey() == bytes[0]).ToList();
         var compressed = bytes.Length == KeySize + 2;
         if (found.Count == 0
             || bytes.Length is not (KeySize + 1 or KeySize + 2)
@@ -49,7 +50,7 @@ public sealed record WalletKey(PrivateKey Key, BitcoinNetwork Network = BitcoinN
     public string ToText() =>
         Base58.Encode([Network.PrivateKey(), .. Key.ToBytes(), .. Compressed ? [CompressedMark] : Array.Empty<byte>()]);
 
-    /// <summary>The text.</summary>
+    /// <inheritdoc/>
     public MimeBundle ToMimeBundle() => MimeBundle.Text(ToString());
 
     /// <summary>Shows only the address, so that the key is never printed by accident.</summary>

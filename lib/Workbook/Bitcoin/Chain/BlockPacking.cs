@@ -33,7 +33,8 @@ internal sealed class BlockPacking
         {
             if (_taken.Contains(next.Transaction) || next.Version != _version[next.Transaction]) continue;
             var package = Package(next.Transaction);
-            var (weight, checks) = (package.Sum(member => member.Weight), package.Sum(member => member.SignatureChecks));
+            var (weight, checks) =
+                (package.Sum(member => member.Weight), package.Sum(member => member.SignatureChecks));
             if (weight > _weightLeft || checks > _checksLeft) continue;
             (_weightLeft, _checksLeft) = (_weightLeft - weight, _checksLeft - checks);
             _chosen.AddRange(package);
@@ -56,5 +57,6 @@ internal sealed class BlockPacking
 
     private IReadOnlyList<PooledTransaction> Package(PooledTransaction transaction) =>
         transaction.Parents.Count == 0 ? [transaction]
-        : [.. PooledTransaction.Closure(transaction, member => member.Parents).Where(member => !_taken.Contains(member))];
+        : [.. PooledTransaction.Closure(transaction, member => member.Parents)
+            .Where(member => !_taken.Contains(member))];
 }

@@ -86,7 +86,7 @@ public sealed partial record Block(BlockHeader Header, IReadOnlyList<Transaction
     /// <inheritdoc/>
     public override int GetHashCode() => Header.GetHashCode();
 
-    /// <summary>The text.</summary>
+    /// <inheritdoc/>
     public MimeBundle ToMimeBundle() => MimeBundle.Text(ToString());
 
     /// <summary>The header, the block's size, and the ids of its first transactions.</summary>

@@ -74,7 +74,7 @@ public sealed record BlockHeader(
         writer.UInt32(Nonce);
     }
 
-    /// <summary>The text.</summary>
+    /// <inheritdoc/>
     public MimeBundle ToMimeBundle() => MimeBundle.Text(ToString());
 
     /// <summary>The hash, and one line per field.</summary>

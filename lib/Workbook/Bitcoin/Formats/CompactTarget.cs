@@ -86,7 +86,7 @@ public readonly record struct CompactTarget(uint Bits) : IDisplay
     /// </summary>
     public bool IsMetBy(Hash256 hash) => IsValid && hash.ToNumber() <= Target;
 
-    /// <summary>The text.</summary>
+    /// <inheritdoc/>
     public MimeBundle ToMimeBundle() => MimeBundle.Text(ToString());
 
     /// <summary>The four bytes in hexadecimal: <c>1d00ffff</c>.</summary>

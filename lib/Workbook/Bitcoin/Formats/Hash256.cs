@@ -105,7 +105,7 @@ public readonly record struct Hash256 : IComparable<Hash256>, IDisplay
     /// </summary>
     public override int GetHashCode() => (int)_a ^ (int)(_a >> 32);
 
-    /// <summary>The text.</summary>
+    /// <inheritdoc/>
     public MimeBundle ToMimeBundle() => MimeBundle.Text(ToString());
 
     /// <summary>64 hexadecimal digits, highest byte first.</summary>

@@ -96,7 +96,7 @@ public sealed record MerkleProof(int Index, int Count, IReadOnlyList<Hash256> Br
     public override string ToString() =>
         $"proof of transaction {Index} of {Count}{string.Concat(Branch.Select(hash => $"\n  {hash}"))}";
 
-    /// <summary>The text.</summary>
+    /// <inheritdoc/>
     public MimeBundle ToMimeBundle() => MimeBundle.Text(ToString());
 
     /// <summary>

@@ -21,7 +21,7 @@ public readonly record struct OutPoint(Hash256 Txid, uint Index) : IDisplay
     /// <inheritdoc/>
     public override int GetHashCode() => Txid.GetHashCode() ^ (int)(Index * 0x9E3779B1);
 
-    /// <summary>The text.</summary>
+    /// <inheritdoc/>
     public MimeBundle ToMimeBundle() => MimeBundle.Text(ToString());
 
     /// <summary>Transaction and number: <c>f4184fc5…:0</c> in full.</summary>

@@ -93,7 +93,7 @@ public sealed partial record Transaction : IDisplay
     /// <inheritdoc/>
     public override int GetHashCode() => Wtxid.GetHashCode();
 
-    /// <summary>The text.</summary>
+    /// <inheritdoc/>
     public MimeBundle ToMimeBundle() => MimeBundle.Text(ToString());
 
     /// <summary>The id, and a line for each input and output.</summary>

@@ -27,7 +27,7 @@ public sealed record TxInput(OutPoint Previous, Script ScriptSig, uint Sequence 
     /// <summary>The size in bytes, without the witness.</summary>
     internal int Size => OutPoint.Size + CompactSize.Sized(ScriptSig.Length) + 4;
 
-    /// <summary>The text.</summary>
+    /// <inheritdoc/>
     public MimeBundle ToMimeBundle() => MimeBundle.Text(ToString());
 
     /// <summary>The output that is spent and the script.</summary>

@@ -16,7 +16,7 @@ public sealed record TxOutput(long Amount, Script ScriptPubKey) : IDisplay
     /// <summary>The size in bytes.</summary>
     internal int Size => 8 + CompactSize.Sized(ScriptPubKey.Length);
 
-    /// <summary>The text.</summary>
+    /// <inheritdoc/>
     public MimeBundle ToMimeBundle() => MimeBundle.Text(ToString());
 
     /// <summary>The amount and the script.</summary>

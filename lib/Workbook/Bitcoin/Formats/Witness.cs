@@ -46,7 +46,7 @@ public sealed class Witness : IReadOnlyList<ReadOnlyMemory<byte>>, IEquatable<Wi
     /// <inheritdoc/>
     public override int GetHashCode() => _items.Aggregate(_items.Length, (hash, item) => (hash * 31) + item.Length);
 
-    /// <summary>The text.</summary>
+    /// <inheritdoc/>
     public MimeBundle ToMimeBundle() => MimeBundle.Text(ToString());
 
     /// <summary>Items in hexadecimal, a blank between them; an empty one is <c>0</c>.</summary>

@@ -19,7 +19,7 @@ public sealed record Coin(OutPoint OutPoint, TxOutput Output) : IDisplay
     /// <summary>The amount in satoshis.</summary>
     public long Amount => Output.Amount;
 
-    /// <summary>The text.</summary>
+    /// <inheritdoc/>
     public MimeBundle ToMimeBundle() => MimeBundle.Text(ToString());
 
     /// <summary>The amount and the output's identity.</summary>

@@ -8,7 +8,10 @@ namespace Workbook.Bitcoin;
 /// finally the owners' signatures. Each step returns a new payment and leaves the old one
 /// unchanged.
 /// </summary>
-/// <example><code>Payment.Spend(Coin.Of(t6, 0)).Pay(addressOfZ, 10.Bitcoins()).Change(addressOfY, fee: 1000).Sign(keyOfY)</code></example>
+/// <example><code>
+/// Payment.Spend(Coin.Of(t6, 0)).Pay(addressOfZ, 10.Bitcoins())
+///     .Change(addressOfY, fee: 1000).Sign(keyOfY)
+/// </code></example>
 [TypeFormatterSource]
 public sealed record Payment : IDisplay
 {
@@ -119,7 +122,7 @@ public sealed record Payment : IDisplay
         return signer.Transaction with { Inputs = [.. Coins.Select((coin, index) => signer.Sign(index, coin))] };
     }
 
-    /// <summary>The text.</summary>
+    /// <inheritdoc/>
     public MimeBundle ToMimeBundle() => MimeBundle.Text(ToString());
 
     /// <summary>The coins, the outputs and the fee.</summary>

@@ -109,7 +109,7 @@ public sealed partial class Script : IEquatable<Script>, IDisplay
         return hash;
     }
 
-    /// <summary>The text.</summary>
+    /// <inheritdoc/>
     public MimeBundle ToMimeBundle() => MimeBundle.Text(ToString());
 
     /// <summary>

@@ -138,7 +138,7 @@ public sealed class TransactionRun(WorldState state, BlockContext block, Ethereu
 
     private static long IntrinsicGas(Transaction transaction)
     {
-        var zeros = transaction.Data.Count(each => each == 0);
+        var zeros = transaction.Data.Count(value => value == 0);
         var creation = transaction.To is null ? 32_000 + (2 * ((transaction.Data.Length + 31) / 32)) : 0;
         return 21_000 + (4 * zeros) + (16 * (transaction.Data.Length - zeros)) + creation
             + (2400 * transaction.AccessList.Count) + (1900L * transaction.AccessList.Sum(entry => entry.Slots.Count));

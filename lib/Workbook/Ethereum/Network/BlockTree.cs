@@ -152,7 +152,8 @@ internal sealed class BlockTree
             return false;
         var last = parent.Chain.Take(OldestUncle + 1).ToList();
         return last.Exists(ancestor => ancestor.Block.Hash == uncle.Parent)
-            && !last.Exists(ancestor => ancestor.Block.Hash == uncle.Hash || ancestor.Block.Header.Uncles.Contains(uncle.Hash));
+            && !last.Exists(
+                ancestor => ancestor.Block.Hash == uncle.Hash || ancestor.Block.Header.Uncles.Contains(uncle.Hash));
     }
 
     /// <summary>

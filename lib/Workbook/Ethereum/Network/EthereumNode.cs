@@ -220,7 +220,8 @@ public sealed class EthereumNode : Process
             if (at >= 0) _pool.RemoveAt(at);
         }
 
-        if (_settings.Rules.AccountNonces) _pool.RemoveAll(pooled => pooled.Nonce < State.NonceOf(pooled.Sender()!.Value));
+        if (_settings.Rules.AccountNonces)
+            _pool.RemoveAll(pooled => pooled.Nonce < State.NonceOf(pooled.Sender()!.Value));
     }
 
     internal static string Short(in UInt256 root) => Convert.ToHexStringLower(root.ToBytes().AsSpan(0, 4));

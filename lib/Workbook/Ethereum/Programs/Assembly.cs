@@ -11,7 +11,8 @@ namespace Workbook.Ethereum;
 /// </summary>
 /// <example><code>
 /// message = 0; price = 1
-/// on write(bytes32): require(gt(callvalue, sload(price))); sstore(price, callvalue); sstore(message, arg(0)); stop
+/// on write(bytes32): require(gt(callvalue, sload(price)))
+///     sstore(price, callvalue); sstore(message, arg(0)); stop
 /// on read(): answer(sload(message))
 /// </code></example>
 public sealed class Assembly

@@ -7,7 +7,9 @@ namespace Workbook.Bitcoin;
 /// a time, a parent and its work. Blocks appear at random and spread from peer to peer. <see
 /// cref="BitcoinCluster"/> has complete peers with real blocks.
 /// </summary>
-/// <example><code>new MiningNetwork { Interval = TimeSpan.FromSeconds(12) }.Run(blocks: 50_000, seed: 1)</code></example>
+/// <example><code>
+/// new MiningNetwork { Interval = TimeSpan.FromSeconds(12) }.Run(blocks: 50_000, seed: 1)
+/// </code></example>
 public sealed record MiningNetwork
 {
     /// <summary>The number of blocks in 365 days, at one per ten minutes.</summary>

@@ -31,9 +31,9 @@ public partial class BitcoinPeer
             case Vote vote when _polls.TryGetValue(vote.Coin, out var poll) && poll.Asked.Contains(from.Node):
                 poll.Votes[from.Node] = vote.Transaction;
                 var winner = poll.Votes.Values.OfType<Hash256>()
-                    .CountBy(each => each)
-                    .Where(each => 2 * each.Value > poll.Asked.Count)
-                    .Select(each => (Hash256?)each.Key)
+                    .CountBy(choice => choice)
+                    .Where(tally => 2 * tally.Value > poll.Asked.Count)
+                    .Select(tally => (Hash256?)tally.Key)
                     .FirstOrDefault();
                 if (winner is { } accepted && !_settings.Rules.CountWorkNotIdentities)
                     Wallet.Accept(accepted, Now.SinceStart);

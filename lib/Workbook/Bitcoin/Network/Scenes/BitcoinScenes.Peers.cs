@@ -37,9 +37,9 @@ public static partial class BitcoinScenes
 
             var wallet = cluster[attacker].Wallet;
             Coin[] coin = [wallet.Coins[0]];
-            var (shown, true_) = (wallet.Pay(coin, BitcoinCluster.ScriptOf(seller), 40.Bitcoins(), 1000),
+            var (shown, hidden) = (wallet.Pay(coin, BitcoinCluster.ScriptOf(seller), 40.Bitcoins(), 1000),
                 wallet.Pay(coin, wallet.Script, 40.Bitcoins(), 1000));
-            cluster["p3"].Submit(true_);
+            cluster["p3"].Submit(hidden);
             cluster.RunFor(20.Seconds());
             cluster[attacker].Submit(shown);
             cluster.RunFor(cluster.Interval * 40);
