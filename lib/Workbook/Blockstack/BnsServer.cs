@@ -63,24 +63,28 @@ public sealed class BnsServer : Process
         var found = new List<SentOperation>();
         foreach (var transaction in block.Transactions.Skip(1))
         {
-            var first = transaction.Outputs[0].ScriptPubKey;
-            if (transaction.Outputs.Count < 2
-                || StandardOutput.KindOf(first) != OutputKind.Data
-                || first.Operations.Count < 2)
-            {
-                continue;
-            }
-
-            var bytes = first.Operations[1].Data;
-            if (!bytes.Span.StartsWith("id"u8)) continue;
-            var spent = transaction.Inputs[0].Previous;
-            var sender = chain.BlockOf(spent.Txid)!.Block!.Transactions
-                .First(one => one.Txid == spent.Txid).Outputs[(int)spent.Index].ScriptPubKey;
+            if (DataIn(transaction) is not { } bytes || !bytes.Span.StartsWith("id"u8)) continue;
+            var sender = OutputSpentBy(transaction.Inputs[0], chain).ScriptPubKey;
             var burned = transaction.Outputs.Where(output => output.ScriptPubKey.Equals(NameTable.Burn))
                 .Sum(output => output.Amount);
             found.Add(new SentOperation(transaction.Txid, bytes, sender, transaction.Outputs[1].ScriptPubKey, burned));
         }
 
         return found;
+    }
+
+    /// <summary>The data in the first output, or null if there is none or no receiver.</summary>
+    private static ReadOnlyMemory<byte>? DataIn(Transaction transaction)
+    {
+        if (transaction.Outputs is not [{ ScriptPubKey: var script }, _, ..]) return null;
+        if (StandardOutput.KindOf(script) != OutputKind.Data) return null;
+        if (script.Operations is not [_, var push, ..]) return null;
+        return push.Data;
+    }
+
+    private static TxOutput OutputSpentBy(TxInput input, BlockChain chain)
+    {
+        var (txid, index) = input.Previous;
+        return chain.BlockOf(txid)!.Block!.Transactions.First(earlier => earlier.Txid == txid).Outputs[(int)index];
     }
 }
