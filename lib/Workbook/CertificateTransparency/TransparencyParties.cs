@@ -153,7 +153,7 @@ public sealed class Browser(TransparencyRules rules) : LogWatcher("owner", 6.Hou
         }
 
         Notes.Append([hello]);
-        Believe(hello);
+        Trust(hello);
         Note("sees a green lock");
         return $"a green lock, and the page is {hello.Certificate.Key}'s";
     }
@@ -161,7 +161,7 @@ public sealed class Browser(TransparencyRules rules) : LogWatcher("owner", 6.Hou
     /// <inheritdoc/>
     protected override void Start()
     {
-        if (Notes.Read().OfType<ServerHello>().LastOrDefault() is { } hello) Believe(hello);
+        if (Notes.Read().OfType<ServerHello>().LastOrDefault() is { } hello) Trust(hello);
         base.Start();
     }
 
@@ -179,7 +179,7 @@ public sealed class Browser(TransparencyRules rules) : LogWatcher("owner", 6.Hou
             Find("The log promised to add a certificate within a day, but did not.");
     }
 
-    private void Believe(ServerHello hello) => (IsFooled, _promise) = (true, hello.Promise);
+    private void Trust(ServerHello hello) => (IsFooled, _promise) = (true, hello.Promise);
 }
 
 /// <summary>
