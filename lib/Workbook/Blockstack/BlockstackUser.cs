@@ -162,6 +162,7 @@ public sealed class BlockstackUser : ScriptedProcess<BlockstackUser>
         var seen = Seen[$"{name} {locker} {file}"];
         if (rules.RememberVersions && found.Version < seen)
             return Nothing(zone.Hub, $"this is version {found.Version}, but version {seen} exists");
+        if (rules == BlockstackRules.All) Believe(found.Version >= seen);
         Seen[$"{name} {locker} {file}"] = Math.Max(seen, found.Version);
         Step(zone.Hub, $"the file, version {found.Version}", "signed with that key; is it the newest?");
         return new Visit(name, found.Text, path) { Version = found.Version };

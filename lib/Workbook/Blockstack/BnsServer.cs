@@ -16,9 +16,11 @@ public sealed class BnsServer : Process
     private readonly List<(KnownBlock Block, NameTable Names)> _done = [];
     private readonly int _first;
     private readonly BlockstackRules _rules;
+    private readonly bool _hasAllRules;
 
     internal BnsServer(Func<BlockChain?> chain, int first, int confirmations, BlockstackRules rules) =>
-        (_chain, _first, _confirmations, _rules) = (chain, first, confirmations, rules);
+        (_chain, _first, _confirmations, _rules, _hasAllRules) =
+            (chain, first, confirmations, rules, rules == BlockstackRules.All);
 
     /// <summary>
     /// All names, up to the last block that has enough confirmations. While the peer is down, the
@@ -51,7 +53,21 @@ public sealed class BnsServer : Process
         while (_done.Count > 0 && !chain.IsInChain(_done[^1].Block)) _done.RemoveAt(_done.Count - 1);
         if (_done.Count == 0) _done.Add((chain[_first], new NameTable(_first, _rules)));
         for (var height = _done[^1].Block.Height + 1; chain.Height - height + 1 >= _confirmations; height++)
-            _done.Add((chain[height], _done[^1].Names.Next(OperationsIn(chain, chain[height].Block!))));
+            Apply(chain[height], OperationsIn(chain, chain[height].Block!));
+    }
+
+    private void Apply(KnownBlock block, IReadOnlyList<SentOperation> operations)
+    {
+        var (lastApplied, before) = _done[^1];
+        var after = before.Next(operations);
+        _done.Add((block, after));
+        if (!_hasAllRules) return;
+
+        // §4.3: the table reflects one branch, with no block or operation skipped or repeated.
+        var (accepted, rejected) = (after.Blocks[^1].Accepted.Count, after.Rejected.Count - before.Rejected.Count);
+        Believe(block.Parent == lastApplied);
+        Believe(after.Height == block.Height);
+        Believe(accepted + rejected == operations.Count);
     }
 
     /// <summary>

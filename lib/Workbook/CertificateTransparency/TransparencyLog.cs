@@ -64,6 +64,7 @@ public sealed class TransparencyLog(Trick trick) : Process
     private readonly List<LogEntry> _forVictim = [];
     private TreeHead? _frozen;
     private bool _hasTwoTrees;
+    private bool _isHonest;
 
     /// <summary>
     /// The entries in the tree. A log with two trees shows other entries to the victim.
@@ -96,7 +97,7 @@ public sealed class TransparencyLog(Trick trick) : Process
     /// <inheritdoc/>
     protected override void Start()
     {
-        _hasTwoTrees = trick == Trick.TwoTrees;
+        (_hasTwoTrees, _isHonest) = (trick == Trick.TwoTrees, trick is Trick.None or Trick.NotLogged);
         foreach (var message in new Journal<Message>(Disk).Read()) Apply(message);
         After(MergeEvery, MergeAgain);
     }
@@ -180,7 +181,7 @@ public sealed class TransparencyLog(Trick trick) : Process
     {
         _entries.RemoveAll(IsForged);
         if (forEverybody) _forVictim.RemoveAll(IsForged);
-        _hasTwoTrees = !forEverybody;
+        (_hasTwoTrees, _isHonest) = (!forEverybody, false);
     }
 
     private void TakeIn(TimeSpan now)
@@ -195,5 +196,8 @@ public sealed class TransparencyLog(Trick trick) : Process
         }
 
         _waiting.Clear();
+
+        // §3: after a merge, an honest log's tree has one entry for each promise ever made.
+        if (_isHonest) Believe(_entries.Count == _promised.Count);
     }
 }

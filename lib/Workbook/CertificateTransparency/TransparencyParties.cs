@@ -179,7 +179,12 @@ public sealed class Browser(TransparencyRules rules) : LogWatcher("owner", 6.Hou
             Find("The log promised to add a certificate within a day, but did not.");
     }
 
-    private void Trust(ServerHello hello) => (IsFooled, _promise) = (true, hello.Promise);
+    private void Trust(ServerHello hello)
+    {
+        // §5.2: the browser trusts only certificates that a log has promised to publish.
+        if (_rules == TransparencyRules.All) Believe(hello.Promise is not null);
+        (IsFooled, _promise) = (true, hello.Promise);
+    }
 }
 
 /// <summary>
@@ -214,6 +219,9 @@ public sealed class Owner(TransparencyRules rules) : LogWatcher("browser", 24.Ho
 
         if (_rules.RebuildRoot && _tree.Root != head.Root)
             Find("The log's entries do not hash to its signed root.");
+
+        // §5.3: the owner has read every entry under the signed root, or has raised the alarm.
+        if (_rules == TransparencyRules.All) Believe(Found is not null || _tree.Count == head.Count);
     }
 }
 

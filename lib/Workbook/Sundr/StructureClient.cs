@@ -82,7 +82,15 @@ internal sealed class StructureClient(SundrWorld world) : SundrClient(world)
     private async Task Sign(UpdateCertificate certificate, Shown shown)
     {
         var tables = await Changed(certificate, shown);
-        _last = World.Keys.Sign(SundrState.Expect(shown.Latest, shown.Pending, certificate) with { Tables = tables });
+        var next = SundrState.Expect(shown.Latest, shown.Pending, certificate) with { Tables = tables };
+        if (World.HasAllRules && _last is not null)
+        {
+            // §3.3.2: a user's own vectors only grow, even if the server lies.
+            Believe(_last.Vector.IsWithin(next.Vector));
+            Believe(next.Vector[Self.Name] > _last.Vector[Self.Name]);
+        }
+
+        _last = World.Keys.Sign(next);
         Notes.Append([new Commit(_last)]);
         await Ask<Done>(SundrWorld.Server, new Commit(_last));
     }

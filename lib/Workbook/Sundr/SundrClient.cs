@@ -27,6 +27,9 @@ internal sealed record SundrWorld(
 
     /// <summary>The timeout after which a client retries a request.</summary>
     public static readonly TimeSpan AskAgainAfter = 1.Seconds();
+
+    /// <summary>Whether every rule is on. Otherwise the clients assert nothing.</summary>
+    public bool HasAllRules => Rules == SundrRules.All;
 }
 
 /// <summary>
@@ -142,6 +145,7 @@ public abstract class SundrClient : ScriptedProcess<SundrClient>
 
     private async Task<string?> DoNow(string full, string? text)
     {
+        if (World.HasAllRules) Believe(!IsBusy);
         IsBusy = true;
         var call = World.Recorder.Invoke(Self.Name, text is null ? "read" : "write", full, text);
         try

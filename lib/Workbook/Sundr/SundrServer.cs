@@ -81,6 +81,7 @@ public sealed class SundrServer(SundrDesign design, SundrRules rules) : Process
             case Acquire acquire:
                 Wait(acquire.User, acquire.Number, () =>
                 {
+                    BelieveTurn(acquire.User);
                     Keep(acquire);
                     from.Reply(new SignedLog(ForkOf(acquire.User).State.Log));
                 });
@@ -134,6 +135,12 @@ public sealed class SundrServer(SundrDesign design, SundrRules rules) : Process
         if (turns[0].User == user) answer();
     }
 
+    /// <summary>In the designs with a lock, only its holder gets an answer (§3.1, §3.3).</summary>
+    private void BelieveTurn(string user)
+    {
+        if (rules == SundrRules.All && design != SundrDesign.Concurrent) Believe(LockHolder(user) == user);
+    }
+
     private void End(string user, int number)
     {
         _ended[user] = Math.Max(number, _ended.GetValueOrDefault(user));
@@ -153,6 +160,7 @@ public sealed class SundrServer(SundrDesign design, SundrRules rules) : Process
 
     private Shown Tell(UpdateCertificate certificate)
     {
+        BelieveTurn(certificate.User);
         var fork = ForkOf(certificate.User);
         if (fork.Told.TryGetValue(certificate.User, out var told) && told.Number == certificate.Number)
             return told.Shown;

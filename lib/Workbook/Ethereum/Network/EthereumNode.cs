@@ -31,12 +31,13 @@ public sealed class EthereumNode : Process
     private const string TransactionsFile = "transactions";
 
     private readonly NodeSettings _settings;
+    private readonly bool _hasAllRules;
     private readonly List<Transaction> _pool = [];
     private readonly Dictionary<UInt256, Block> _waiting = [];
 
     internal EthereumNode(NodeSettings settings)
     {
-        _settings = settings;
+        (_settings, _hasAllRules) = (settings, settings.Rules == EthereumRules.All);
         Tree = new BlockTree(settings.First, settings.ChainId, settings.Rules);
     }
 
@@ -135,7 +136,11 @@ public sealed class EthereumNode : Process
             var (time, drawn) =
                 ((ulong)Now.SinceStart.TotalSeconds, new UInt256(Random.NextUInt64(), Random.NextUInt64()));
             var header = new BlockHeader(default, 0) { Time = time, Coinbase = Coinbase, PrevRandao = drawn };
-            Take(Tree.Mine(header, _pool, lie ?? _settings.Lie), null);
+            var mined = Tree.Mine(header, _pool, lie ?? _settings.Lie);
+            Take(mined, null);
+
+            // Execution is deterministic, so a miner's own block passes the miner's own checks.
+            if (_hasAllRules) Believe(Tree.Head.Block == mined);
         }
         catch (EndlessProgramException)
         {
@@ -210,12 +215,21 @@ public sealed class EthereumNode : Process
     private void Follow(KnownBlock before)
     {
         if (Tree.Head == before) return;
-        Became($"block {Tree.Head.Number}: {Short(Tree.Head.State.Root)}");
+        var computedRoot = State.Root;
+        if (_hasAllRules)
+        {
+            Believe(Tree.Head.Number > before.Number);
+            Believe(computedRoot == Tree.Head.Block.Header.StateRoot);
+        }
+
+        Became($"block {Tree.Head.Number}: {Short(computedRoot)}");
         var old = before.Chain.TakeWhile(block => !Tree.Head.Has(block)).ToList();
         _pool.AddRange(old.SelectMany(block => block.Block.Transactions));
         foreach (var transaction in Tree.Head.Chain.TakeWhile(block => !before.Has(block))
             .SelectMany(block => block.Block.Transactions))
         {
+            // Even a failed transaction uses up its nonce, so nobody can replay it.
+            if (_hasAllRules) Believe(State.NonceOf(transaction.Sender()!.Value) > transaction.Nonce);
             var at = _pool.FindIndex(pooled => pooled.Hash == transaction.Hash);
             if (at >= 0) _pool.RemoveAt(at);
         }

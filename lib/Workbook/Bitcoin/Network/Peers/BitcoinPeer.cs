@@ -23,6 +23,7 @@ public partial class BitcoinPeer : Process
     private const int MostTries = 30;
 
     private readonly PeerSettings _settings;
+    private readonly bool _hasAllRules;
     private readonly List<NodeId> _neighbours;
     private readonly Dictionary<Hash256, Instant> _asked = [];
     private readonly HashSet<Hash256> _announced = [];
@@ -31,7 +32,7 @@ public partial class BitcoinPeer : Process
 
     internal BitcoinPeer(PeerSettings settings)
     {
-        _settings = settings;
+        (_settings, _hasAllRules) = (settings, settings.Rules == BitcoinRules.All);
         _neighbours = [.. settings.Neighbours];
         _hashRate = settings.HashRate;
         Chain = new BlockChain(settings.Chain, settings.Rules, settings.Checked);
@@ -142,6 +143,7 @@ public partial class BitcoinPeer : Process
     {
         var (before, target) = (Chain.Tip, Chain.Tree.NextTarget(Chain.Tip));
         var change = Chain.Add(block, Clock);
+        if (_hasAllRules) BelieveChain(change, before);
 
         // A valid header may arrive with a forged body. Then the peer keeps waiting for the real
         // block.
@@ -165,6 +167,17 @@ public partial class BitcoinPeer : Process
         if (Chain.Tree.NextTarget(Chain.Tip) != target) StartClock();
         if (from is null) return;
         foreach (var heard in change.Connected.Prepend(Chain.Find(change.Hash)!).Distinct()) Heard(heard);
+    }
+
+    private void BelieveChain(ChainChange change, KnownBlock before)
+    {
+        // §5: a peer follows the valid branch with the most work, and does not switch on a tie.
+        Believe(Chain.Tip == Chain.Tree.Best && Chain.Tip.IsValid);
+        Believe(Chain.Tip == before || Chain.Tip.Work > before.Work);
+        Believe(Chain.Tip == before || change.Outcome is BlockOutcome.Extended or BlockOutcome.Reorganised);
+
+        // §6: only subsidies create money.
+        Believe(Chain.Unspent.Total <= Chain.Height * Chain.Rules.Subsidy);
     }
 
     private void AskForParent(Hash256 parent, NodeId? from)
@@ -209,7 +222,11 @@ public partial class BitcoinPeer : Process
         }
 
         foreach (var transaction in change.Connected.SelectMany(block => block.Block!.Transactions))
+        {
+            if (_hasAllRules) Believe(Pool.Find(transaction.Txid) is null);
             Wallet.Hear(transaction);
+        }
+
         Look();
     }
 
