@@ -16,7 +16,7 @@ public sealed class BitcoinExerciseTests
         Assert.StartsWith("✓", Check(Paid(3.Bitcoins())), StringComparison.Ordinal);
 
     [Fact]
-    public void What_is_wrong_with_a_payment_is_said()
+    public void The_exercise_explains_a_wrong_payment()
     {
         Assert.Contains(
             "the miner gets them", Check(Payment.Spend(Coin).Pay(Address.OfWitness(Z), 3.Bitcoins()).Sign(Y)));

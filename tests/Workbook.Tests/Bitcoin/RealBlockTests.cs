@@ -51,7 +51,7 @@ public sealed class RealBlockTests
     }
 
     [Fact]
-    public void A_block_that_is_not_here_is_asked_for_in_vain() => Assert.Equal(
+    public void Asking_for_a_block_that_is_not_embedded_is_refused() => Assert.Equal(
         "Block 3 is not among the blocks here; there are 0, 1, 2, 9, 170, 100000. (Parameter 'height')",
         Assert.Throws<ArgumentException>(() => BitcoinData.Block(3)).Message);
 

@@ -30,7 +30,7 @@ public sealed class BlockstackTests
     public void Every_rule_stands_in_the_table() => RuleChecks.HasAll(BlockstackRules.Table);
 
     [Fact]
-    public void What_the_other_rules_save_is_measured()
+    public void The_rules_without_a_scene_show_a_measured_cost()
     {
         Assert.Contains("cost 664 bitcoins", BlockstackFigures.AllShortNames(), StringComparison.Ordinal);
         Assert.Contains("It stores 0 bytes; without 400,000", BlockstackFigures.Rubbish(), StringComparison.Ordinal);
@@ -77,7 +77,7 @@ public sealed class BlockstackTests
     }
 
     [Fact]
-    public void What_is_no_signature_fits_nothing()
+    public void A_malformed_signature_is_invalid()
     {
         var file = SignedFile.Sign(PrivateKey.FromText("rtm"), "locker", "items", "milk", 1);
         Assert.True(file.IsSigned("locker", "items"));

@@ -82,7 +82,7 @@ public sealed class NameOperationTests
         };
         Assert.Empty(names.Next([Sent(operation)]).Rejected);
         foreach (var (bit, changed) in Flipped(operation.ToBytes()).Index()
-            .Where(one => one.Index < 24 || (one.Index >= 8 * from && one.Index < 8 * to)))
+            .Where(flip => flip.Index < 24 || (flip.Index >= 8 * from && flip.Index < 8 * to)))
         {
             var after = names.Next([Sent(operation) with { Bytes = changed }]);
             Assert.True(after.Rejected is [{ Reason.Length: > 0 }], $"Bit {bit} of {kind} was taken.");
@@ -98,7 +98,7 @@ public sealed class NameOperationTests
     [InlineData(".id", "with something before it")]
     [InlineData("a-name-that-goes-on-and-on-and-on-an.id", "has 39 letters; a name has at most 37")]
     [InlineData("rtm\u00e9.id", "has the letter “é”")]
-    public void What_cannot_be_a_name_is_refused_before_it_costs_anything(string name, string why)
+    public void An_invalid_name_is_refused_before_it_costs_anything(string name, string why)
     {
         var names = new BlockstackCluster(seed: 7, peers: 2);
         Assert.Contains(
@@ -131,7 +131,7 @@ public sealed class NameOperationTests
     }
 
     [Fact]
-    public void What_the_stories_tell_is_what_happens()
+    public void The_stories_end_as_the_notebook_says()
     {
         var hasty = BlockstackStories.FrontRunner(BlockstackRules.All with { PreorderFirst = false });
         Assert.Matches(@"p1: Register rtm.id +\d+ +✗ taken", hasty.Operations.ToText());
@@ -156,7 +156,7 @@ public sealed class NameOperationTests
     }
 
     [Fact]
-    public void Whoever_crashes_reads_the_chain_again()
+    public void A_name_server_reads_the_chain_again_after_a_crash()
     {
         var names = BlockstackStories.Taken();
         var before = names.Owners("rtm.id").ToText();

@@ -38,7 +38,7 @@ public sealed class TransparencyTests
     }
 
     [Fact]
-    public void Who_is_asked_in_a_live_cluster_says_what_it_sees()
+    public void Each_party_in_a_live_cluster_reports_what_it_sees()
     {
         var net = new TransparencyCluster();
         Ask("browser", "open shop.example").Ask("M", "forge a certificate").RunFor(1.Minutes());
@@ -55,7 +55,7 @@ public sealed class TransparencyTests
     }
 
     [Fact]
-    public void Seven_entries()
+    public void A_log_of_seven_entries_draws_the_right_proofs()
     {
         var log = new SmallLog("d0", "d1", "d2", "d3", "d4", "d5", "d6");
         Assert.Equal([3, 3, 2], new[] { 3, 4, 6 }

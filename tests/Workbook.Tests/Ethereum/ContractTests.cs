@@ -3,7 +3,7 @@ using Workbook.Parts.Keys;
 
 namespace Workbook.Tests.Ethereum;
 
-/// <summary>What the contracts of the notebook do, to the gas.</summary>
+/// <summary>The notebook's contracts give the expected results, and use the expected gas.</summary>
 public sealed class ContractTests
 {
     private readonly WorldState state = new();

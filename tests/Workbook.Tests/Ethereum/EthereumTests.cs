@@ -31,7 +31,7 @@ public sealed class EthereumTests
     public void Every_rule_stands_in_the_table() => RuleChecks.HasAll(EthereumRules.Table);
 
     [Fact]
-    public void All_nodes_come_to_the_same_32_bytes_whatever_breaks()
+    public void All_nodes_reach_the_same_state_root_despite_faults()
     {
         var world = new World(seed: 3, nodes: 5);
         var board = world.Alice.Deploy(Contracts.Billboard);

@@ -3,7 +3,7 @@ using Workbook.Ethereum;
 namespace Workbook.Tests.Ethereum;
 
 /// <summary>
-/// What hostile programs come to: an end, in bounded time and memory, as the rules say.
+/// Hostile programs end in bounded time and memory, as the rules require.
 /// </summary>
 public sealed class MachineTests
 {
@@ -43,7 +43,7 @@ public sealed class MachineTests
     }
 
     [Fact]
-    public void A_contract_is_not_made_where_one_is()
+    public void A_contract_cannot_be_created_at_a_used_address()
     {
         // The same CREATE2 twice; then the second one's address is stored.
         var (state, result) = Run("5f5f5f5ff550" + "5f5f5f5ff55f55", 1_000_000);

@@ -9,7 +9,7 @@ namespace Workbook.Tests.Ethereum;
 /// </summary>
 public sealed class PublishedTestsTests
 {
-    /// <summary>What needs the tenth precompile, which is left out.</summary>
+    /// <summary>These tests need the tenth precompile, which is left out.</summary>
     private const string LeftOut = "test_point_evaluation_precompile";
 
     private static readonly string? Folder = Environment.GetEnvironmentVariable("WORKBOOK_VECTORS");

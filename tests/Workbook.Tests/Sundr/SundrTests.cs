@@ -6,7 +6,7 @@ using Workbook.Sundr;
 namespace Workbook.Tests.Sundr;
 
 /// <summary>
-/// Whatever a server shows its users, what they accept is fork consistent; without each precaution
+/// Users accept only fork-consistent histories, however the server lies. Without any one rule,
 /// there is a lie that works.
 /// </summary>
 public sealed class SundrTests
@@ -58,10 +58,10 @@ public sealed class SundrTests
     {
         Assert.Equal(
             ["U1-1", "U1-1 U2-1", "U1-1 U2-2", "U1-2 U2-2", "U1-2 U2-3"],
-            SundrStories.Turns().Server.Signatures.Select(one => $"{one.Vector}"));
+            SundrStories.Turns().Server.Signatures.Select(signed => $"{signed.Vector}"));
         Assert.Equal(
             ["U1-1", "U1-1 U2-1", "U1-2 U2-1", "U1-1 U2-2"],
-            SundrStories.Turns(hidden: true).Server.Signatures.Select(one => $"{one.Vector}"));
+            SundrStories.Turns(hidden: true).Server.Signatures.Select(signed => $"{signed.Vector}"));
     }
 
     [Fact]
@@ -91,7 +91,7 @@ public sealed class SundrTests
         for (var wait = 1; wait <= 12; wait++)
         {
             var files = new SundrCluster(design, "A B").Write("A", "f", "1");
-            files.Do("A", one => one.Write("f", "2"))
+            files.Do("A", client => client.Write("f", "2"))
                 .RunFor((0.5 * wait).Milliseconds())
                 .Crash("A")
                 .Crash("server")
@@ -103,7 +103,7 @@ public sealed class SundrTests
     }
 
     [Fact]
-    public void Who_has_found_a_lie_remembers_it_after_a_crash()
+    public void A_client_remembers_a_detected_lie_after_a_crash()
     {
         var files = new SundrCluster(users: "A B").Write("A", "f", "1");
         files.Read("B", "A/f");

@@ -157,7 +157,7 @@ public sealed class AddressTests
         Assert.Equal(error, Assert.Throws<BitcoinException>(() => Address.Parse(text)).Error);
 
     [Fact]
-    public void A_text_without_end_is_refused_at_once() =>
+    public void A_very_long_text_is_refused_at_once() =>
         Assert.Equal(
             BitcoinError.BadAddress,
             Assert.Throws<BitcoinException>(() => Address.Parse(new string('2', 10_000_000))).Error);

@@ -2,7 +2,7 @@ using Workbook.Bitcoin;
 
 namespace Workbook.Tests.Bitcoin.Chain;
 
-/// <summary>What a miner puts in a block, and how it is mined (§4, §6).</summary>
+/// <summary>A miner fills a block with transactions, and mines it (§4, §6).</summary>
 public sealed class BlockTemplateTests
 {
     private readonly BlockChain _chain = new BlockChain(Chains.Cheap with { TemplateWeight = 4000 }).Grow(12);
@@ -34,7 +34,7 @@ public sealed class BlockTemplateTests
     }
 
     [Fact]
-    public void What_has_brought_its_parent_in_makes_its_siblings_cheaper()
+    public void Siblings_are_rated_again_once_their_parent_is_in_the_block()
     {
         var pool = new MemoryPool(_chain);
         var parent = Chains.Spend(1, 2, _chain.CoinOf(1));
@@ -75,7 +75,7 @@ public sealed class BlockTemplateTests
     }
 
     [Fact]
-    public void What_a_coinbase_cannot_say_is_refused()
+    public void A_coinbase_tag_that_is_too_long_is_refused()
     {
         var refused = Assert.Throws<ArgumentException>(
             () => _chain.Tree.Template(_chain.Tip, Chains.Anybody, 0, new string('x', 81)));

@@ -3,7 +3,7 @@ using Workbook.Bitcoin;
 namespace Workbook.Tests.Bitcoin.Chain;
 
 /// <summary>
-/// What a block must be to be connected: each rule broken by itself, and nothing changed by it (§5
+/// A block that breaks any one rule is not connected, and leaves the chain unchanged (§5
 /// step 5, the notes' "validation checks").
 /// </summary>
 public sealed class BlockTests
@@ -24,7 +24,7 @@ public sealed class BlockTests
     }
 
     /// <summary>
-    /// Whoever could have a hash marked by sending the block with other witnesses would cut a peer
+    /// If forged witnesses could get a hash marked as invalid, an attacker could cut a peer
     /// off (BIP 141).
     /// </summary>
     [Fact]
@@ -186,7 +186,7 @@ public sealed class BlockTests
     }
 
     [Fact]
-    public void Nobody_pays_more_than_he_has()
+    public void A_transaction_cannot_pay_more_than_its_inputs_hold()
     {
         Refused(BitcoinError.NotEnough, _chain.BlockOn(_chain.Tip, Chains.Spend(-1, 1, _chain.CoinOf(1))));
         Refused(BitcoinError.Amount, _chain.BlockOn(_chain.Tip, Chains.Spend(50.Bitcoins() + 1, 1, _chain.CoinOf(1))));

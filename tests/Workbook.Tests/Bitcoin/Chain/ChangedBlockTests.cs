@@ -48,7 +48,7 @@ public sealed class ChangedBlockTests
     }
 
     [Fact]
-    public void What_cannot_be_tried_is_refused()
+    public void An_impossible_forgery_attempt_is_refused()
     {
         var chain = new BlockChain(Rules).Grow(2);
         Assert.Contains(

@@ -3,7 +3,7 @@ using Workbook.Bitcoin;
 namespace Workbook.Tests.Bitcoin.Chain;
 
 /// <summary>
-/// What a header must be to have a place in the tree, and which branch counts (§4, §5).
+/// The tree accepts only valid headers, and picks the branch with the most work (§4, §5).
 /// </summary>
 public sealed class HeaderTests
 {

@@ -31,7 +31,7 @@ public sealed class LightClientTests
     }
 
     [Fact]
-    public void What_is_not_in_the_block_is_not_shown_to_be()
+    public void A_transaction_outside_the_block_cannot_be_proved()
     {
         var shown = ProvedPayment.Of(_block, _payment.Txid);
         Refused(BitcoinError.MerkleProof, shown with { Transaction = Chains.Spend(2, 1, _chain.CoinOf(1)) });
@@ -43,7 +43,7 @@ public sealed class LightClientTests
     }
 
     [Fact]
-    public void Nothing_but_more_work_fools_it()
+    public void Only_more_work_fools_a_light_client()
     {
         // A forger forks off before the payment. His headers must have their work, and there must
         // be more of it.
@@ -65,7 +65,7 @@ public sealed class LightClientTests
     }
 
     [Fact]
-    public void It_cannot_see_that_a_block_with_its_work_is_not_valid()
+    public void A_light_client_cannot_detect_an_invalid_block_with_valid_work()
     {
         var bad = _chain.BlockOn(_chain.Tip, Chains.Spend(-100, 1, _chain.CoinOf(3)));
         Assert.Equal(BlockOutcome.Refused, _chain.Add(bad).Outcome);

@@ -2,7 +2,7 @@ using Workbook.Bitcoin;
 
 namespace Workbook.Tests.Bitcoin.Chain;
 
-/// <summary>What waits to be put in a block (§5 steps 1 to 3).</summary>
+/// <summary>The pool holds the transactions that wait for a block (§5 steps 1 to 3).</summary>
 public sealed class MemoryPoolTests
 {
     private readonly BlockChain _chain = new BlockChain(Chains.Cheap).Grow(8);
@@ -46,7 +46,7 @@ public sealed class MemoryPoolTests
     }
 
     [Fact]
-    public void What_cannot_stand_in_the_next_block_is_refused()
+    public void The_pool_refuses_a_transaction_that_is_invalid_in_the_next_block()
     {
         Refused(BitcoinError.Immature, Chains.Spend(0, 1, _chain.CoinOf(8)));
         Refused(BitcoinError.NotEnough, Chains.Spend(-1, 1, _chain.CoinOf(1)));

@@ -16,7 +16,7 @@ internal sealed class RandomForest
     private readonly Dictionary<Hash256, ImmutableDictionary<OutPoint, UnspentOutput>> _unspent = [];
     private readonly List<Transaction> _sent = [];
 
-    // What has been in the pool or the chain, and not lost since.
+    // The transactions that have been in the pool or the chain, and were not dropped since.
     private readonly HashSet<Transaction> _expected = [];
     private int _number;
 
@@ -87,7 +87,8 @@ internal sealed class RandomForest
     private void Send()
     {
         var pooled =
-            _pool.Transactions.SelectMany(one => one.Transaction.Outputs.Select((_, i) => Coin.Of(one.Transaction, i)));
+            _pool.Transactions.SelectMany(
+                held => held.Transaction.Outputs.Select((_, i) => Coin.Of(held.Transaction, i)));
         if (Payment([.. Coins(_unspent[Chain.Tip.Hash]), .. pooled]) is not { } payment
             || _pool.Add(payment) is not null)
         {

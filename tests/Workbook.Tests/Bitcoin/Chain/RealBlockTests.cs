@@ -31,7 +31,7 @@ public sealed class RealBlockTests
     }
 
     [Fact]
-    public void The_first_block_s_coin_is_not_to_be_had() => Assert.Equal(0, _chain.Unspent.Count);
+    public void The_first_block_s_coin_cannot_be_spent() => Assert.Equal(0, _chain.Unspent.Count);
 
     [Fact]
     public void A_real_block_with_a_byte_changed_is_refused()

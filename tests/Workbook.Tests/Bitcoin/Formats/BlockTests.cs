@@ -9,7 +9,7 @@ public sealed class BlockTests
     private static readonly PrivateKey X = PrivateKey.FromText("X");
 
     [Fact]
-    public void What_is_wrong_with_a_block_by_itself_is_named()
+    public void An_invalid_block_gets_the_right_error()
     {
         var block = BitcoinData.Block(170);
         var (coinbase, payment) = (block.Transactions[0], block.Transactions[1]);
@@ -27,7 +27,7 @@ public sealed class BlockTests
         ];
 
         Assert.Null(Rooted(coinbase, payment).Fault(proofOfWork: false));
-        Assert.All(wrong, one => Assert.Equal(one.Error, one.Block.Fault(proofOfWork: false)?.Error));
+        Assert.All(wrong, bad => Assert.Equal(bad.Error, bad.Block.Fault(proofOfWork: false)?.Error));
         Assert.Equal(
             BitcoinError.ProofOfWork, (block with { Header = block.Header with { Nonce = 1 } }).Fault()?.Error);
         Assert.Equal(

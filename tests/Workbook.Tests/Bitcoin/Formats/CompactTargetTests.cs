@@ -33,7 +33,7 @@ public sealed class CompactTargetTests
     [InlineData(0x22010000, "a number beyond 256 bits")]
     [InlineData(0x21010000, "a number beyond 256 bits")]
     [InlineData(0xff123456, "a number beyond 256 bits")]
-    public void What_is_no_target_is_refused(uint bits, string why)
+    public void Bits_that_encode_no_valid_target_are_refused(uint bits, string why)
     {
         var refused = Assert.Throws<BitcoinException>(() => new CompactTarget(bits).Target);
 

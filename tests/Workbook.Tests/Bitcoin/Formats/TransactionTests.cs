@@ -85,7 +85,7 @@ public sealed class TransactionTests
         "Byte 10: expected the end of the transaction; 2 more bytes follow.")]
     [InlineData("01000000fd", BitcoinError.Truncated,
         "Byte 5: expected the size of the transaction's inputs, 2 bytes; the bytes end here.")]
-    public void What_is_no_transaction_is_refused_with_its_place(string hex, BitcoinError error, string why)
+    public void A_malformed_transaction_is_refused_with_the_position(string hex, BitcoinError error, string why)
     {
         var refused = Assert.Throws<BitcoinException>(() => Transaction.Parse(hex));
 
@@ -93,7 +93,7 @@ public sealed class TransactionTests
     }
 
     [Fact]
-    public void A_promise_of_gigabytes_allocates_nothing()
+    public void A_huge_length_field_allocates_nothing()
     {
         foreach (var hex in (string[])[
             "01000000feffffff7f",
@@ -160,7 +160,7 @@ public sealed class TransactionTests
     }
 
     [Fact]
-    public void What_is_wrong_by_itself_is_named()
+    public void An_invalid_transaction_gets_the_right_error()
     {
         var good = Transaction.Parse(Witnessed);
         var (input, output) = (good.Inputs[0], good.Outputs[0]);
@@ -182,7 +182,7 @@ public sealed class TransactionTests
         ];
 
         Assert.Null(good.Fault());
-        Assert.All(wrong, one => Assert.Equal(one.Error, one.Transaction.Fault()?.Error));
+        Assert.All(wrong, bad => Assert.Equal(bad.Error, bad.Transaction.Fault()?.Error));
         Assert.Equal(
             $"Transaction {wrong[4].Transaction.Txid} pays -0.00000001 BTC in output 0; an amount is from 0 to 21,000,000 BTC.",
             wrong[4].Transaction.Fault()?.Message);

@@ -2,7 +2,7 @@ using Workbook.Bitcoin;
 
 namespace Workbook.Tests.Bitcoin.Mining;
 
-/// <summary>How many attempts mining takes follows the geometric law.</summary>
+/// <summary>The number of mining attempts follows the geometric law.</summary>
 public sealed class AttemptSampleTests
 {
     [Theory]

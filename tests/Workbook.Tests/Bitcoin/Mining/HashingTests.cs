@@ -12,7 +12,7 @@ public sealed class HashingTests
     public static TheoryData<MiningPath> Paths => [.. MiningPaths.Supported];
 
     [Fact]
-    public void Compressing_hashes_what_NET_hashes()
+    public void Our_SHA256_agrees_with_that_of_NET()
     {
         var state = Sha256.Initial.ToArray();
         Sha256.Compress(state, [0x61626380, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 24]);
@@ -102,7 +102,7 @@ public sealed class HashingTests
     }
 
     [Fact]
-    public void A_target_is_met_by_itself_and_by_less()
+    public void A_hash_at_or_below_the_target_meets_it()
     {
         var target = TargetWords.Of(BigInteger.Parse("100000002", System.Globalization.NumberStyles.HexNumber));
         Assert.True(target.IsMetBy([0x02000000, 0x01000000, 0, 0, 0, 0, 0, 0]));

@@ -32,7 +32,7 @@ public sealed class MiningBadInputTests
     [InlineData(0u)]
     [InlineData(0x1d800001u)]
     [InlineData(0xff123456u)]
-    public void A_target_that_is_none_is_refused(uint bits) =>
+    public void An_invalid_target_is_refused(uint bits) =>
         Assert.StartsWith($"{bits:x8} is no target", Assert.Throws<BitcoinException>(
             () => Miner.Mine(MiningHeaders.FirstBlock with { Bits = new(bits) })).Message);
 
@@ -50,7 +50,7 @@ public sealed class MiningBadInputTests
         Says($"begin with {bits} bits", () => Miner.Mine(MiningHeaders.FirstBlock, bits));
 
     [Fact]
-    public void A_miner_needs_a_core() => Says(
+    public void Mining_on_fewer_than_one_core_is_refused() => Says(
         "cannot work on 0 cores", () => Miner.Mine(MiningHeaders.FirstBlock, 1, new MiningOptions { Threads = 0 }));
 
     [Fact]

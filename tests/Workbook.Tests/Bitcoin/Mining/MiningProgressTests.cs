@@ -3,7 +3,7 @@ using Workbook.Bitcoin;
 
 namespace Workbook.Tests.Bitcoin.Mining;
 
-/// <summary>What a miner tells while it works, and how it is stopped.</summary>
+/// <summary>A miner reports its progress, and stops when it is cancelled.</summary>
 public sealed class MiningProgressTests
 {
     [Theory]
@@ -78,7 +78,7 @@ public sealed class MiningProgressTests
     [Theory]
     [InlineData(1)]
     [InlineData(4)]
-    public void What_the_listener_throws_ends_the_search(int threads)
+    public void An_exception_from_the_progress_listener_ends_the_search(int threads)
     {
         var told = new Told { Then = () => throw new FormatException("heard enough") };
         var options = new MiningOptions { Threads = threads, Progress = told, ProgressInterval = TimeSpan.Zero };

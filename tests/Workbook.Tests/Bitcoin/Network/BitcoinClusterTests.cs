@@ -25,7 +25,7 @@ public sealed class BitcoinClusterTests
     }
 
     [Fact]
-    public void Two_blocks_at_once()
+    public void Peers_agree_again_after_two_blocks_are_found_at_once()
     {
         // Fork and its resolution, orphaned transactions return.
         var cluster = new BitcoinCluster(seed: 4);
@@ -124,7 +124,7 @@ public sealed class BitcoinClusterTests
     public void A_block_and_a_payment_are_taken_although_somebody_sent_them_with_other_witnesses_first()
     {
         var cluster = new BitcoinCluster(seed: 3, new BitcoinClusterOptions { Peers = 2 });
-        foreach (var one in cluster.Peers) one.HashRate = 0;
+        foreach (var miner in cluster.Peers) miner.HashRate = 0;
         var (peer, payer) = (cluster["p1"], cluster["p2"]);
         var payment = payer.Wallet.Pay(BitcoinCluster.ScriptOf("p1"), 1.Bitcoins());
         var empty = peer.Chain.Tree.Template(peer.Chain.Tip, BitcoinCluster.ScriptOf("p2"), peer.Clock);
@@ -155,7 +155,7 @@ public sealed class BitcoinClusterTests
     }
 
     [Fact]
-    public void What_cannot_be_run_is_said_in_a_sentence()
+    public void Invalid_settings_are_refused_in_a_sentence()
     {
         Complains("give 2 to 500", () => new BitcoinCluster(1, new BitcoinClusterOptions { Peers = 1 }));
         Complains("below 1", () => new BitcoinCluster(1, new BitcoinClusterOptions { AttackerShare = 1 }));

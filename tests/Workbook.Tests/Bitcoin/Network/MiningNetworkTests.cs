@@ -93,7 +93,7 @@ public sealed class MiningNetworkTests
     }
 
     [Fact]
-    public void What_cannot_be_run_is_said_in_a_sentence()
+    public void Invalid_settings_are_refused_in_a_sentence()
     {
         Complains("give 2 to 10,000", () => new MiningNetwork { Peers = 1 }.Run(10));
         Complains("make it 1", () => new MiningNetwork { Miners = [new("m", 0.5)] }.Run(10));

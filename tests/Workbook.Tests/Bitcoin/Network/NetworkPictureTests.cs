@@ -17,7 +17,7 @@ public sealed class NetworkPictureTests
         var left = picture.Boxes.Where(box => box.Look == TreeLook.Left).ToList();
         Assert.Equal(
             cluster.Found.Count
-                - cluster.Found.Count(one => cluster["p1"].Chain.IsInChain(cluster["p1"].Chain.Find(one.Hash)!)),
+                - cluster.Found.Count(found => cluster["p1"].Chain.IsInChain(cluster["p1"].Chain.Find(found.Hash)!)),
             left.Count);
         Assert.Contains(left, box => box.Hint.Contains("left by p1, p2", StringComparison.Ordinal));
         Assert.All(left, box => Assert.True(box.Row > 0));

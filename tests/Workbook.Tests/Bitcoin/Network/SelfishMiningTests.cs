@@ -41,7 +41,7 @@ public sealed class SelfishMiningTests
     }
 
     [Fact]
-    public void What_cannot_be_is_said_in_a_sentence()
+    public void Invalid_settings_are_refused_in_a_sentence()
     {
         Assert.Contains("below 0.5", Assert.Throws<ArgumentException>(() => SelfishMining.Revenue(0.5, 0)).Message);
         Assert.Contains("γ is a share", Assert.Throws<ArgumentException>(() => SelfishMining.Run(0.3, 1.5)).Message);

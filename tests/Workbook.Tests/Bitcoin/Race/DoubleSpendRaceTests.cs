@@ -129,7 +129,7 @@ public sealed class DoubleSpendRaceTests
     }
 
     [Fact]
-    public void The_ends_of_the_scale_are_certain()
+    public void The_chance_is_0_or_1_at_the_extremes()
     {
         Assert.Equal(1, DoubleSpendRace.AttackerSuccess(0.1, 0));
         Assert.Equal(0, DoubleSpendRace.ExactSuccess(0, 1));

@@ -5,7 +5,7 @@ using Workbook.Tests.House;
 
 namespace Workbook.Tests.Bitcoin.Scripts;
 
-/// <summary>What the reference client says of a thousand scripts, each error by its name.</summary>
+/// <summary>A thousand scripts get the same verdicts as in the reference client.</summary>
 public sealed class PublishedScriptTests
 {
     private const string File = "tests/Workbook.Tests/Bitcoin/Scripts/PublishedScripts.txt";

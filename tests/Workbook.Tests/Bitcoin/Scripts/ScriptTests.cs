@@ -5,7 +5,7 @@ namespace Workbook.Tests.Bitcoin.Scripts;
 
 public sealed class ScriptTests
 {
-    /// <summary>What runs, and what the stack must be afterwards, the top last.</summary>
+    /// <summary>Each case is a script and the expected stack, with the top last.</summary>
     [Theory]
     [InlineData("OP_0 OP_1 OP_16 OP_1NEGATE aabb", "0 01 10 81 aabb")]
     [InlineData("OP_1 OP_2 OP_2DUP", "01 02 01 02")]
@@ -102,7 +102,7 @@ public sealed class ScriptTests
         Assert.Equal(error, ScriptCheck.Run(Script.Parse(script), rules).Error);
 
     [Fact]
-    public void What_grows_without_end_is_stopped()
+    public void A_script_that_exceeds_a_limit_fails()
     {
         Assert.Equal(ScriptError.ScriptSize, Run([.. Enumerable.Repeat((byte)Opcode.OP_NOP, 10_001)]));
         Assert.Equal(ScriptError.OperationCount, Run([0x51, .. Enumerable.Repeat((byte)Opcode.OP_NOP, 202)]));

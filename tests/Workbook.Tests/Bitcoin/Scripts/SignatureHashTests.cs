@@ -74,7 +74,7 @@ public sealed class SignatureHashTests
 
     [Theory]
     [MemberData(nameof(Published))]
-    public void The_hash_of_the_first_way_is_the_published_one(
+    public void The_legacy_signature_hash_is_the_published_one(
         string transaction, string script, int input, int type, string hash)
     {
         var read = Transaction.Parse(transaction);
@@ -128,7 +128,7 @@ public sealed class SignatureHashTests
     [InlineData(SignatureHashType.All | SignatureHashType.AnyoneCanPay, true, false, false)]
     [InlineData(SignatureHashType.None | SignatureHashType.AnyoneCanPay, true, true, true)]
     [InlineData(SignatureHashType.Single | SignatureHashType.AnyoneCanPay, true, false, true)]
-    public void A_type_says_what_may_be_changed(SignatureHashType type, bool others, bool own, bool rest)
+    public void A_signature_type_decides_which_parts_may_change(SignatureHashType type, bool others, bool own, bool rest)
     {
         var old = BitcoinData.Block(100_000).Transactions;
         var signed = new Transaction(
