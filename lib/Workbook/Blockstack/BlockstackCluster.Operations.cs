@@ -67,9 +67,8 @@ public sealed partial class BlockstackCluster
     private string TextOf(SentOperation sent)
     {
         NameOperation.Read(sent.Bytes.Span, out var operation);
-        var known =
-            Server("p1").Names.Names
-                .FirstOrDefault(record => NameOperation.Short16(record.Name) == operation.NameHash)?.Name;
+        var known = Server("p1").Names.Names
+            .FirstOrDefault(record => NameOperation.Short16(record.Name) == operation.NameHash)?.Name;
         return $"{OwnerOf(sent.Sender)}: {operation.Kind} {(operation.Name.Length > 0 ? operation.Name : known ?? $"{operation.NameHash[..8]}…")}";
     }
 

@@ -85,9 +85,11 @@ public sealed record VersionStructure(
 
     /// <summary>The text that the user signs: every field except the signature.</summary>
     public string Text =>
-        $"{User}: {Vector}; {string.Join(", ", Pending.Select(one => $"{operation.User}-{operation.Number} {operation.Hash}"))}; "
-            + string.Join(
-                ", ", Tables.OrderBy(table => table.Key, StringComparer.Ordinal).Select(table => $"{table.Key} {table.Value}"));
+        $"{User}: {Vector}; "
+        + string.Join(", ", Pending.Select(open => $"{open.User}-{open.Number} {open.Hash}"))
+        + "; "
+        + string.Join(", ", Tables.OrderBy(table => table.Key, StringComparer.Ordinal)
+            .Select(table => $"{table.Key} {table.Value}"));
 
     /// <summary><c>A signs A-2 B-1</c></summary>
     public override string ToString() => $"{User} signs {Vector}";

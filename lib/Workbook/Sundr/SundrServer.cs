@@ -171,9 +171,8 @@ public sealed class SundrServer(SundrDesign design, SundrRules rules) : Process
     private Shown Declare(UpdateCertificate certificate)
     {
         var fork = ForkOf(certificate.User);
-        var others =
-            fork.State with { Pending = fork.State.Pending.RemoveAll(
-                open => open.Certificate.User == certificate.User) };
+        var pending = fork.State.Pending.RemoveAll(open => open.Certificate.User == certificate.User);
+        var others = fork.State with { Pending = pending };
         var shown = new Shown(others.Latest, others.Pending);
         fork.Told[certificate.User] = (certificate.Number, shown);
         Past.Add(fork.State = others.With(certificate));

@@ -25,7 +25,7 @@ public sealed class BitcoinClusterTests
     }
 
     [Fact]
-    public void Peers_agree_again_after_two_blocks_are_found_at_once()
+    public void A_fork_is_resolved_and_orphaned_payments_return()
     {
         // Fork and its resolution, orphaned transactions return.
         var cluster = new BitcoinCluster(seed: 4);

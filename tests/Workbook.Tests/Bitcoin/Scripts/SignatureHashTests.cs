@@ -128,7 +128,7 @@ public sealed class SignatureHashTests
     [InlineData(SignatureHashType.All | SignatureHashType.AnyoneCanPay, true, false, false)]
     [InlineData(SignatureHashType.None | SignatureHashType.AnyoneCanPay, true, true, true)]
     [InlineData(SignatureHashType.Single | SignatureHashType.AnyoneCanPay, true, false, true)]
-    public void A_signature_type_decides_which_parts_may_change(SignatureHashType type, bool others, bool own, bool rest)
+    public void The_signature_type_decides_what_may_change(SignatureHashType type, bool others, bool own, bool rest)
     {
         var old = BitcoinData.Block(100_000).Transactions;
         var signed = new Transaction(

@@ -124,7 +124,7 @@ public sealed class MiningHistory : IDisplay
         var place = Network.Miners.ToList().FindIndex(known => known.Name == miner);
         if (place < 0)
             throw new ArgumentException(
-                $"There is no miner {miner}; there are {string.Join(", ", Network.Miners.Select(one => one.Name))}.",
+                $"There is no miner {miner}; there are {string.Join(", ", Network.Miners.Select(known => known.Name))}.",
                 nameof(miner));
         return blocks.Count == 0 ? 0 : blocks.Count(block => block.Miner == place) / (double)blocks.Count;
     }
