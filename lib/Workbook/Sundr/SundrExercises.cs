@@ -22,7 +22,7 @@ public static class SundrExercises
     /// <summary>
     /// Exercise 1: which two of the users' signatures (U1's is the first) are incompatible?
     /// </summary>
-    /// <param name="one">The number of one user, 1 to 4.</param>
+    /// <param name="user">The number of one user, 1 to 4.</param>
     /// <param name="other">The number of the other user.</param>
     public static ExerciseResult CheckTogether(int user, int other)
     {
