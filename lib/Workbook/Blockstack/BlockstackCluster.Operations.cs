@@ -1,17 +1,40 @@
 using Workbook.Bitcoin;
+using Workbook.Draw;
 using Workbook.Sim;
 
 namespace Workbook.Blockstack;
 
 /// <summary>
-/// People: whoever sits at a peer can ask for a name, and others have machines of their own.
+/// The users: a person at any peer can claim a name, and other users have their own machines.
 /// </summary>
 public sealed partial class BlockstackCluster
 {
     private readonly List<(string Name, Script Owner)> _told = [];
 
     /// <summary>
-    /// In the end all servers give the same answer, and it is the one that owners have been told.
+    /// All name operations in p1's chain, and whether its name server accepted them.
+    /// </summary>
+    public Table Operations
+    {
+        get
+        {
+            var (chain, names) = (this["p1"].Chain, Server("p1").Names);
+            var ignored = names.Rejected.ToDictionary(rejection => rejection.Txid, rejection => rejection.Reason);
+            var sent = names.Blocks.Skip(1).SelectMany(
+                block => BnsServer.OperationsIn(chain, chain[block.Height].Block!)
+                    .Select(operation => (block.Height, Operation: operation)));
+            return Table.Of(
+                "Operations in the chain",
+                sent,
+                ("operation", row => TextOf(row.Operation)),
+                ("block", row => row.Height),
+                ("result", row => ignored.TryGetValue(row.Operation.Txid, out var reason) ? $"✗ {reason}" : "✓"));
+        }
+    }
+
+    /// <summary>
+    /// Ends the faults, and checks that every server agrees with each owner whose claim was
+    /// confirmed.
     /// </summary>
     public override BlockstackCluster EndInPeace()
     {
@@ -25,7 +48,7 @@ public sealed partial class BlockstackCluster
         return this;
     }
 
-    /// <summary>A user's own machine, beside a peer.</summary>
+    /// <summary>Adds a user's own machine, which uses the name server of the given peer.</summary>
     internal BlockstackUser AddUser(NodeId name, NodeId peer)
     {
         var account = new Account();
@@ -33,12 +56,20 @@ public sealed partial class BlockstackCluster
         return Run.Process<BlockstackUser>(name);
     }
 
-    /// <summary>Does something at a user's machine, until it has ended.</summary>
-    internal T Ask<T>(NodeId user, Func<BlockstackUser, Task<T>> what)
+    /// <summary>Runs an action on a user's machine, and waits for its result.</summary>
+    internal T Ask<T>(NodeId user, Func<BlockstackUser, Task<T>> action)
     {
         T? result = default;
-        return Finish<BlockstackUser>(user, async one => result = await what(one), Longest) ? result!
+        return Finish<BlockstackUser>(user, async machine => result = await action(machine), Longest) ? result!
             : throw new TimeoutException($"{user} has got no answer.");
+    }
+
+    private string TextOf(SentOperation sent)
+    {
+        NameOperation.Read(sent.Bytes.Span, out var operation);
+        var known = Server("p1").Names.Names
+            .FirstOrDefault(record => NameOperation.Short16(record.Name) == operation.NameHash)?.Name;
+        return $"{OwnerOf(sent.Sender)}: {operation.Kind} {(operation.Name.Length > 0 ? operation.Name : known ?? $"{operation.NameHash[..8]}…")}";
     }
 
     private IEnumerable<ClientOperation> OperationsOf(NodeId peer) =>
@@ -47,7 +78,7 @@ public sealed partial class BlockstackCluster
         new(peer, "who has ann.id?", process => WhoHas((BitcoinPeer)process, "ann.id")) { IsRead = true },
     ];
 
-    /// <summary>Preorders and registers, again if need be, until somebody has the name.</summary>
+    /// <summary>Preorders and registers, and retries until somebody owns the name.</summary>
     private async Task<string> Claim(BitcoinPeer peer, string name)
     {
         while (true)

@@ -19,9 +19,9 @@ public sealed record Coin(OutPoint OutPoint, TxOutput Output) : IDisplay
     /// <summary>The amount in satoshis.</summary>
     public long Amount => Output.Amount;
 
-    /// <summary>The text.</summary>
+    /// <inheritdoc/>
     public MimeBundle ToMimeBundle() => MimeBundle.Text(ToString());
 
-    /// <summary>The amount and where it stands.</summary>
+    /// <summary>The amount and the output's identity.</summary>
     public override string ToString() => $"{Money.Text(Amount)} in {OutPoint}";
 }
