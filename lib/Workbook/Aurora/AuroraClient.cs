@@ -5,11 +5,11 @@ using Workbook.Sim;
 namespace Workbook.Aurora;
 
 /// <summary>
-/// A client: it asks the database that writes, and the control plane when that does not answer.
+/// A client. It sends requests to the writer, and asks the control plane after a timeout.
 /// </summary>
 /// <param name="control">The control plane.</param>
-/// <param name="first">Who writes first.</param>
-/// <param name="options">How long things take.</param>
+/// <param name="first">The first writer.</param>
+/// <param name="options">The timeouts and intervals.</param>
 public sealed class AuroraClient(NodeId control, NodeId first, AuroraOptions options)
     : StoreClient(new StoreClientOptions { RetryAfter = options.RetryAfter })
 {
@@ -26,11 +26,12 @@ public sealed class AuroraClient(NodeId control, NodeId first, AuroraOptions opt
 }
 
 /// <summary>
-/// Moves money between two accounts, and looks at replicas whether it is all there.
+/// Moves money between two accounts, and checks at replicas that the total stays the same.
 /// </summary>
-/// <param name="databases">All databases: the one that writes moves the money, the others are
-/// asked.</param>
-/// <param name="keys">Keys that are written to meanwhile; none is ever deleted.</param>
+/// <param name="databases">
+/// All databases. The writer moves the money, and the replicas answer the checks.
+/// </param>
+/// <param name="keys">Keys that clients write meanwhile. No key is ever deleted.</param>
 internal sealed class AuroraAuditor(IReadOnlyList<NodeId> databases, IReadOnlyList<string> keys) : Process
 {
     internal static readonly Guarantee Money = new(
@@ -43,7 +44,7 @@ internal sealed class AuroraAuditor(IReadOnlyList<NodeId> databases, IReadOnlyLi
 
     private readonly Dictionary<(NodeId, string), long> _known = [];
 
-    /// <summary>What a replica has shown that cannot be.</summary>
+    /// <summary>The violation that a replica has shown, or null.</summary>
     public Violation? Wrong { get; private set; }
 
     protected override void Start()

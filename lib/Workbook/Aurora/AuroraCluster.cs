@@ -31,17 +31,20 @@ public sealed class AuroraCluster : StoreCluster<AuroraCluster>
     private long _shown;
 
     /// <summary>
-    /// Boots storage nodes A1, A2, B1, B2, C1 and C2, databases db1, db2… of which the first
-    /// writes, and clients c1, c2…, at virtual time 0.
+    /// Boots storage nodes A1, A2, B1, B2, C1 and C2, databases db1, db2… and clients c1, c2…, at
+    /// virtual time 0. The first writer is db1.
     /// </summary>
-    /// <param name="databases">How many databases.</param>
-    /// <param name="clients">How many clients.</param>
-    /// <param name="seed">Decides every draw of the run; a schedule may decide the order of its
-    /// events, too. 1 when left out.</param>
+    /// <param name="databases">The number of databases.</param>
+    /// <param name="clients">The number of clients.</param>
+    /// <param name="seed">
+    /// Decides every random choice. A schedule may also decide the order of events. The default is
+    /// 1.
+    /// </param>
     /// <param name="rules">The precautions.</param>
-    /// <param name="options">How long things take.</param>
-    /// <param name="network">How messages travel; about 1 ms each and no losses when left
-    /// out.</param>
+    /// <param name="options">The timeouts and intervals.</param>
+    /// <param name="network">
+    /// The network. By default, a message takes about 1 ms and is never lost.
+    /// </param>
     public AuroraCluster(
         int databases = 2,
         int clients = 2,
@@ -85,7 +88,7 @@ public sealed class AuroraCluster : StoreCluster<AuroraCluster>
         return this;
     }
 
-    /// <summary>One line a node.</summary>
+    /// <summary>One line per node.</summary>
     public override string ToString() =>
         string.Join("\n", Servers.Select(server => Run[server].Process is { } up ? $"{up}" : $"{server}, down"));
 
@@ -94,7 +97,7 @@ public sealed class AuroraCluster : StoreCluster<AuroraCluster>
         Run.Trace.Records.Select(record => record.Message).OfType<WriteRecords>().SelectMany(write => write.Records)
             .DistinctBy(record => record.Lsn).OrderBy(record => record.Lsn);
 
-    /// <summary>Lets somebody move money and look whether it is all there.</summary>
+    /// <summary>Adds an auditor, which moves money and checks the total.</summary>
     internal AuroraCluster Audit(IReadOnlyList<string> keys)
     {
         Run.Add("auditor", () => new AuroraAuditor(Databases, keys));

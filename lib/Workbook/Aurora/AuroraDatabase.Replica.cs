@@ -2,7 +2,7 @@ using Workbook.Sim;
 
 namespace Workbook.Aurora;
 
-/// <summary>Following the writer, and answering reads (§4.2.4).</summary>
+/// <summary>A replica follows the writer and answers reads (§4.2.4).</summary>
 public sealed partial class AuroraDatabase
 {
     private readonly List<LogRecord> _coming = [];
@@ -10,7 +10,7 @@ public sealed partial class AuroraDatabase
     private long _received;
     private long _missed;
 
-    /// <summary>The newest record that a read was answered with.</summary>
+    /// <summary>The newest record that any answer to a read has included.</summary>
     public long Shown { get; private set; }
 
     private void Stream(long after, IReadOnlyList<LogRecord> records)
@@ -18,16 +18,14 @@ public sealed partial class AuroraDatabase
         foreach (var other in others) Send(other, new LogStream(Epoch, after, records, _marks.Complete, Point));
     }
 
-    /// <summary>
-    /// Applies records to the pages that it has in memory, and only up to what is durable.
-    /// </summary>
+    /// <summary>Applies records to the cached pages, but only up to the durable point.</summary>
     private void Follow(LogStream stream, NodeId writer)
     {
         Epoch = stream.Epoch;
         if (stream.After != _received)
         {
-            // It has missed something: pages are old now, and stay so until all that it has not
-            // heard of is durable, and so on the disks.
+            // The replica has missed records, so its pages are stale. It caches no page until the
+            // missed records are durable, and therefore on the disks.
             _missed = Math.Max(_missed, Math.Max(stream.After, _received));
             Forget();
         }
@@ -48,7 +46,9 @@ public sealed partial class AuroraDatabase
         Send(writer, new OldestRead(_reads.Append(Point.Lsn).Min()));
     }
 
-    /// <summary>A long read: all of it is as of one moment, however long it takes.</summary>
+    /// <summary>
+    /// Answers a long read. All values are from one moment, however long the read takes.
+    /// </summary>
     private async Task Answer(Look look, Caller client)
     {
         var point = Point;

@@ -5,7 +5,7 @@ using Workbook.Sim;
 namespace Workbook.Aurora;
 
 /// <summary>
-/// Writing, committing, and taking over from a writer that is gone (§4.1 to §4.3).
+/// The writer writes, commits, and takes over from a failed writer (§4.1 to §4.3).
 /// </summary>
 public sealed partial class AuroraDatabase
 {
@@ -29,9 +29,7 @@ public sealed partial class AuroraDatabase
         return Task.CompletedTask;
     });
 
-    /// <summary>
-    /// One statement at a time; what waits for storage to make it durable is no longer one.
-    /// </summary>
+    /// <summary>Runs one statement at a time. A statement's turn ends before its commit.</summary>
     private async Task InTurn(Func<Task> statement)
     {
         var (before, mine) = (_turn, new TaskCompletionSource());
@@ -57,7 +55,7 @@ public sealed partial class AuroraDatabase
         var (value, reply) = request.On(leaf.Keys.GetValueOrDefault(request.Key));
         if (request is Get)
         {
-            // What it has read may still be taken back.
+            // A crash may still undo the value that was read.
             AnswerWhenDurable(number, leaf.Lsn, client, reply, isRead: true);
             return;
         }
@@ -70,13 +68,13 @@ public sealed partial class AuroraDatabase
     }
 
     /// <summary>
-    /// Three records, between which keys are in two leaves, or in one that nobody finds. Says where
-    /// the key belongs now.
+    /// Splits a leaf with three records, and returns the leaf for the key. Between the records,
+    /// some keys are in two leaves, or in a leaf that the root does not know.
     /// </summary>
     private static int Split(Page root, int old, Page leaf, string key, List<(int, PageChange)> changes)
     {
         var (next, from) = (root.Leaves.Values.Max() + 1, leaf.Keys.Keys.ElementAt(Page.MostKeys / 2));
-        var upper = leaf.Keys.Where(one => string.CompareOrdinal(one.Key, from) >= 0).ToDictionary();
+        var upper = leaf.Keys.Where(entry => string.CompareOrdinal(entry.Key, from) >= 0).ToDictionary();
         changes.Add((next, new FillLeaf(upper, [.. leaf.Clients.Values])));
         changes.Add((old, new CutLeaf(from)));
         changes.Add((Page.Root, new AddLeaf(from, next)));
@@ -99,8 +97,8 @@ public sealed partial class AuroraDatabase
     }
 
     /// <summary>
-    /// A mini-transaction: numbers its records, changes the pages in memory, and sends each group
-    /// what is its own.
+    /// Writes a mini-transaction: numbers its records, changes the cached pages, and sends each
+    /// protection group its records.
     /// </summary>
     private async Task<LogRecord?> Write(List<(int Page, PageChange Change)> changes)
     {
@@ -112,6 +110,7 @@ public sealed partial class AuroraDatabase
         foreach (var (page, change) in changes)
         {
             var group = LogRecord.GroupOf(page);
+            Believe(_isRuleOff || _tails[group] <= _lsn);
             var record = new LogRecord(
                 ++_lsn, _tails[group], page, change, IsCpl: records.Count == changes.Count - 1, Epoch);
             _tails[group] = record.Lsn;
@@ -141,13 +140,14 @@ public sealed partial class AuroraDatabase
         var marks = _marks;
         if (await Call<WriteRecordsReply>(node, write, atMost, tries) is not { } reply || marks != _marks) return false;
         var hasMoved = marks.Hear(node, write.Group, reply.Complete);
+        Believe(_isRuleOff || !IsWriter || marks.Durable.Lsn >= Point.Lsn);
         Point = marks.Durable;
         if (hasMoved) Stream(_lsn, []);
         AnswerThoseWhoWait();
         return true;
     }
 
-    /// <summary>What lacks copies for long was lost on the way.</summary>
+    /// <summary>Resends the records that still lack a quorum.</summary>
     private void SendAgain()
     {
         if (Now - _sentAgain < options.RetryAfter) return;
@@ -157,11 +157,11 @@ public sealed partial class AuroraDatabase
     }
 
     /// <summary>
-    /// No thread waits for a commit (§4.2.2): the answer is put aside until the marks have moved
-    /// far enough.
+    /// No thread waits for a commit (§4.2.2). The reply is queued until its record is durable.
     /// </summary>
     private void AnswerWhenDurable(int page, long lsn, Caller client, KeyValueReply reply, bool isRead)
     {
+        Believe(_isRuleOff || IsWriter);
         _waiting.Add((LogRecord.GroupOf(page), lsn, isRead, () => Reply(client, reply)));
         AnswerThoseWhoWait();
     }
@@ -169,22 +169,21 @@ public sealed partial class AuroraDatabase
     private void AnswerThoseWhoWait()
     {
         var mayRead = !rules.LeaseForReads || Now < _leaseUntil;
-        foreach (var one in _waiting.ToList())
+        foreach (var reply in _waiting.ToList())
         {
-            var isDurable = one.Lsn <= Point.Lsn || (!rules.WaitForVdl && _marks.HasCopies(one.Group, one.Lsn));
-            if (!isDurable || (one.IsRead && !mayRead)) continue;
-            if (one.Lsn > Point.Lsn) Note($"confirms record {one.Lsn}, although {_marks.Complete + 1} is missing");
-            if (one.IsRead && Now >= _leaseUntil) Note("answers from its cache, although its lease has expired");
-            if (!one.IsRead && rules.Quorum < 4) Note($"settles for {rules.Quorum} copies of record {one.Lsn}");
-            _waiting.Remove(one);
-            one.Answer();
+            var isDurable = reply.Lsn <= Point.Lsn || (!rules.WaitForVdl && _marks.HasCopies(reply.Group, reply.Lsn));
+            if (!isDurable || (reply.IsRead && !mayRead)) continue;
+            if (reply.Lsn > Point.Lsn) Note($"confirms record {reply.Lsn}, although {_marks.Complete + 1} is missing");
+            if (reply.IsRead && Now >= _leaseUntil) Note("answers from its cache, although its lease has expired");
+            if (!reply.IsRead && rules.Quorum < 4) Note($"settles for {rules.Quorum} copies of record {reply.Lsn}");
+            _waiting.Remove(reply);
+            reply.Answer();
         }
     }
 
     /// <summary>
-    /// Finds out what there is, from three copies of each group, for every record that counts is on
-    /// one of them. Where the log has its first gap it ends, and the numbers behind that are
-    /// crossed out (§4.3).
+    /// Recovers the log from a read quorum of three, which has every committed record. The log ends
+    /// at its first gap, and the numbers after the gap are annulled (§4.3).
     /// </summary>
     private async Task Recover()
     {
@@ -223,8 +222,7 @@ public sealed partial class AuroraDatabase
     }
 
     /// <summary>
-    /// The last moment at which nothing is missing and the database is whole, and the records up to
-    /// then.
+    /// Finds the last consistency point before the first gap, and the records up to that point.
     /// </summary>
     private (ReadPoint End, List<LogRecord> Records) FindEnd(List<LogState> states, List<LsnRange> crossed)
     {
@@ -256,8 +254,8 @@ public sealed partial class AuroraDatabase
     }
 
     /// <summary>
-    /// Brings the end of the log to four copies, and with it the news of what is crossed out. The
-    /// paper speaks of the second only.
+    /// Writes the end of the log and the annulled ranges to four copies. The paper mentions only
+    /// the ranges.
     /// </summary>
     private async Task<bool> Settle(int epoch, List<LogRecord> records)
     {

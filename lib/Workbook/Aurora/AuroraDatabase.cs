@@ -4,14 +4,14 @@ using Workbook.Sim;
 namespace Workbook.Aurora;
 
 /// <summary>
-/// A database on shared storage: one of them writes, the others answer reads (§4.2). All that it
-/// has is in memory. It changes pages there, and sends storage nothing but log records.
+/// A database on shared storage. One database writes, and the others answer reads (§4.2). A
+/// database has no disk: it changes pages in memory, and sends only log records to storage.
 /// </summary>
-/// <param name="control">Who says which database writes.</param>
+/// <param name="control">The control plane, which appoints the writer.</param>
 /// <param name="storage">The six storage nodes.</param>
 /// <param name="others">The other databases.</param>
 /// <param name="rules">The precautions.</param>
-/// <param name="options">How long things take.</param>
+/// <param name="options">The timeouts and intervals.</param>
 public sealed partial class AuroraDatabase(
     NodeId control,
     IReadOnlyList<NodeId> storage,
@@ -21,16 +21,17 @@ public sealed partial class AuroraDatabase(
 {
     private readonly Dictionary<int, Page> _cache = [];
     private readonly List<int> _used = [];
+    private readonly bool _isRuleOff = rules != AuroraRules.All;
     private Instant _leaseUntil;
     private int _forgotten;
 
-    /// <summary>Which writer of the volume it follows, or is.</summary>
+    /// <summary>The epoch of the newest writer that this database knows.</summary>
     public int Epoch { get; private set; }
 
-    /// <summary>Whether it is the one that writes, and has finished its recovery.</summary>
+    /// <summary>Whether this database is the writer, and has finished its recovery.</summary>
     public bool IsWriter { get; private set; }
 
-    /// <summary>Up to where it reads.</summary>
+    /// <summary>The point in the log at which this database reads.</summary>
     public ReadPoint Point { get; private set; } = new(0, new long[LogRecord.Groups]);
 
     /// <summary>The pages that it has in memory.</summary>
@@ -87,9 +88,12 @@ public sealed partial class AuroraDatabase(
         if (IsWriter) SendAgain();
     }
 
-    /// <summary>What an old writer has in memory may never have happened.</summary>
+    /// <summary>
+    /// An old writer drops its cache, because the cache may hold uncommitted changes.
+    /// </summary>
     private void StepDown(int epoch)
     {
+        Believe(epoch > Epoch);
         Epoch = epoch;
         if (!IsWriter) return;
         IsWriter = false;
@@ -98,9 +102,7 @@ public sealed partial class AuroraDatabase(
         Forget();
     }
 
-    /// <summary>
-    /// Begins with no page in memory; those that are on their way do not get there any more.
-    /// </summary>
+    /// <summary>Empties the cache. Pages that are still in flight will be ignored.</summary>
     private void Forget()
     {
         _cache.Clear();
@@ -109,30 +111,33 @@ public sealed partial class AuroraDatabase(
         _forgotten++;
     }
 
-    /// <summary>The page as it is now, for whoever writes; null when that is over.</summary>
+    /// <summary>
+    /// Gets the current page for the writer. Returns null if the read fails or the writer steps
+    /// down.
+    /// </summary>
     private async Task<Page?> Fetch(int number) =>
         _cache.TryGetValue(number, out var cached) ? Keep(number, cached) : await Ask(number, Point) is { } found
             ? Keep(number, found) : null;
 
     /// <summary>
-    /// The page as it was at that point, for whoever reads; null when nobody has that version.
+    /// Gets the page as of that point, for a replica. Returns null if no node has that version.
     /// </summary>
     private async Task<Page?> Fetch(int number, ReadPoint point)
     {
         if (_cache.TryGetValue(number, out var cached) && cached.Lsn <= point.Lsn) return Keep(number, cached);
         var found = await Ask(number, point);
 
-        // When this database has gone on since, or has missed what comes next, the page would soon
-        // be old.
+        // The page is not cached if this replica has moved on or has missed later records, because
+        // the page would become stale.
         return found is not null && !IsWriter && point.Lsn == Point.Lsn && point.Lsn >= _missed
             ? Keep(number, found)
             : found;
     }
 
     /// <summary>
-    /// Asks one copy after the other, until one has all that belongs to the page (§4.2.3). No
-    /// quorum is needed: whoever writes knows how far each group has come. What was asked for
-    /// before the memory was emptied comes to nothing.
+    /// Asks one copy after another, until a copy has all records for the page (§4.2.3). No quorum
+    /// is needed, because the read point names the last record of each group. Returns null if the
+    /// cache is emptied meanwhile.
     /// </summary>
     private async Task<Page?> Ask(int number, ReadPoint point)
     {
@@ -157,8 +162,8 @@ public sealed partial class AuroraDatabase(
     }
 
     /// <summary>
-    /// Drops the pages that were not used for longest. None is ever written out: storage makes it
-    /// again.
+    /// Drops the least recently used pages. No page is written back, because storage rebuilds it
+    /// from the log.
     /// </summary>
     private void Evict()
     {

@@ -11,8 +11,8 @@ public static class AuroraExercises
     /// Exercise 1: with five copies, how large must the write and read quorums be so that a read
     /// finds every write and two dead copies block nothing?
     /// </summary>
-    /// <param name="write">How many copies must have a write.</param>
-    /// <param name="read">How many copies a read asks.</param>
+    /// <param name="write">The write quorum: the number of copies that must have a write.</param>
+    /// <param name="read">The read quorum: the number of copies that a read asks.</param>
     public static ExerciseResult CheckQuorum(int write, int read)
     {
         const int copies = 5;

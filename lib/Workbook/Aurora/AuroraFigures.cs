@@ -41,7 +41,7 @@ public static class AuroraFigures
     /// Compares the bytes that small updates send to storage, counted in a run, with the size of
     /// the pages they change.
     /// </summary>
-    /// <param name="updates">How many updates, 1 or more.</param>
+    /// <param name="updates">The number of updates, 1 or more.</param>
     public static Table Traffic(int updates = 200)
     {
         var db = new AuroraCluster(1, 1, options: new AuroraOptions { CachedPages = 100 });
@@ -78,9 +78,9 @@ public static class AuroraFigures
         return Table.Of(
             "How long a commit takes",
             times,
-            ("waits for", one => one.Name),
-            ("median, ms", one => Math.Round(one.Sorted[Draws / 2], 1)),
-            ("99 % within, ms", one => Math.Round(one.Sorted[Draws * 99 / 100], 1)));
+            ("waits for", design => design.Name),
+            ("median, ms", design => Math.Round(design.Sorted[Draws / 2], 1)),
+            ("99 % within, ms", design => Math.Round(design.Sorted[Draws * 99 / 100], 1)));
 
         List<double> Answers(int disks) =>
             [.. Enumerable.Range(0, disks)
@@ -111,8 +111,8 @@ public static class AuroraFigures
         "99 of 100 commits take at most 1.8 ms; when all six copies must answer it is 42 ms.";
 
     /// <summary>
-    /// From when the writer knows that a change is durable until its replica does, in milliseconds:
-    /// the mean of 50.
+    /// The time from when the writer knows that a change is durable until its replica knows, in
+    /// milliseconds. It is the mean of 50 updates.
     /// </summary>
     private static double Lag()
     {

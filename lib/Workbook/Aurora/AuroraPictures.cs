@@ -5,12 +5,11 @@ using Workbook.Sim;
 
 namespace Workbook.Aurora;
 
-/// <summary>How Aurora is drawn.</summary>
+/// <summary>The pictures of Aurora.</summary>
 internal static class AuroraPictures
 {
     /// <summary>
-    /// What messages are called; heartbeats, gossip without news and streams to replicas are left
-    /// out.
+    /// The labels of messages. Heartbeats, gossip without news and streams to replicas are hidden.
     /// </summary>
     public static TraceView View { get; } = new()
     {
@@ -68,7 +67,7 @@ internal static class AuroraPictures
     };
 
     /// <summary>
-    /// Which records each storage node has, with a hole for each that it lacks. The nodes must keep
+    /// Draws each storage node's records, with a hole for each missing one. The nodes must keep
     /// their whole logs.
     /// </summary>
     public static StripDiagram Copies(AuroraCluster db)

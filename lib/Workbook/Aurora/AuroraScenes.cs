@@ -5,8 +5,8 @@ using Workbook.Sim;
 namespace Workbook.Aurora;
 
 /// <summary>
-/// Runs that show what each precaution is for: half a second of two databases under clients that
-/// read and write, while money is moved and counted, and faults of one kind, drawn from the seed.
+/// Runs that show what each precaution is for. For half a second, clients read and write on two
+/// databases while an auditor moves and counts money. The seed draws faults of one kind.
 /// </summary>
 public static class AuroraScenes
 {
@@ -22,7 +22,7 @@ public static class AuroraScenes
     };
 
     /// <summary>Nobody crashes, but messages are lost and late.</summary>
-    /// <param name="schedule">Decides the run; a seed is one.</param>
+    /// <param name="schedule">Decides the run. A plain seed works, too.</param>
     /// <param name="rules">The precautions.</param>
     public static SceneRun Losses(Schedule schedule, AuroraRules? rules = null) =>
         Play(schedule, rules, Slow(schedule.Seed));
@@ -35,8 +35,9 @@ public static class AuroraScenes
         [.. Slow(schedule.Seed), .. Crashes(schedule.Seed, 120, ["db1", "db2"]), .. Partitions(schedule.Seed)]);
 
     /// <summary>
-    /// A write reaches no storage node, and a later one, to the other protection group, reaches all
-    /// of them. Then the database crashes. Here and below only the moments are drawn.
+    /// A write reaches no storage node, and a later write to the other protection group reaches all
+    /// of them. Then the database crashes. In this scene and the next five, the seed draws only the
+    /// timing.
     /// </summary>
     /// <inheritdoc cref="Losses"/>
     public static SceneRun Gap(Schedule schedule, AuroraRules? rules = null) => Tell(schedule, rules, (db, wait) =>
@@ -50,7 +51,8 @@ public static class AuroraScenes
     });
 
     /// <summary>
-    /// A write reaches three copies. The database crashes, and the next one hears the other three.
+    /// A write reaches three copies. The database crashes, and the next writer recovers from the
+    /// other three.
     /// </summary>
     /// <inheritdoc cref="Losses"/>
     public static SceneRun ThreeCopies(Schedule schedule, AuroraRules? rules = null) =>
@@ -81,8 +83,8 @@ public static class AuroraScenes
         });
 
     /// <summary>
-    /// Money is moved from one protection group to the other, which is not reached. Then the
-    /// database crashes.
+    /// A transfer changes two protection groups, but its record reaches only one. Then the database
+    /// crashes.
     /// </summary>
     /// <inheritdoc cref="Losses"/>
     public static SceneRun HalfATransfer(Schedule schedule, AuroraRules? rules = null) =>
@@ -137,7 +139,7 @@ public static class AuroraScenes
         });
 
     /// <summary>
-    /// All at once; storage nodes crash, too, and databases lose the control plane.
+    /// All faults at once. Storage nodes crash, too, and databases lose the control plane.
     /// </summary>
     /// <inheritdoc cref="Losses"/>
     public static SceneRun Chaos(Schedule schedule, AuroraRules? rules = null)

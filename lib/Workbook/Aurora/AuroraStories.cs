@@ -11,8 +11,8 @@ public static class AuroraStories
     /// <summary>
     /// Computes how far a log is complete, and how much of it recovery keeps (§4.1).
     /// </summary>
-    /// <param name="complete">Up to which record four copies are complete.</param>
-    /// <param name="ends">Where mini-transactions end.</param>
+    /// <param name="complete">The last record up to which four copies have no gap.</param>
+    /// <param name="ends">The records that end a mini-transaction.</param>
     public static Table Marks(long complete, params IReadOnlyList<long> ends)
     {
         var marks = new LogMarks(4, new ReadPoint(0, [0, 0]));

@@ -3,40 +3,42 @@ using Workbook.Sim;
 
 namespace Workbook.Aurora;
 
-/// <summary>How long things take.</summary>
+/// <summary>Aurora's timeouts, intervals and limits.</summary>
 public sealed record AuroraOptions
 {
-    /// <summary>How often a database tells the control plane that it is there.</summary>
+    /// <summary>The time between a database's heartbeats to the control plane.</summary>
     public TimeSpan Beat { get; init; } = 10.Milliseconds();
 
-    /// <summary>
-    /// For how long a writer may trust the control plane's word, from when it asked.
-    /// </summary>
+    /// <summary>The length of a writer's lease, counted from when it sent the heartbeat.</summary>
     public TimeSpan Lease { get; init; } = 30.Milliseconds();
 
-    /// <summary>After how much silence another database writes.</summary>
+    /// <summary>
+    /// The time without heartbeats after which the control plane appoints another writer.
+    /// </summary>
     public TimeSpan Silence { get; init; } = 50.Milliseconds();
 
-    /// <summary>After how long a client or a writer asks again.</summary>
+    /// <summary>The timeout after which a client or a writer retries.</summary>
     public TimeSpan RetryAfter { get; init; } = 100.Milliseconds();
 
-    /// <summary>How often copies compare what they have.</summary>
+    /// <summary>The time between two rounds of gossip among the storage nodes.</summary>
     public TimeSpan GossipEvery { get; init; } = 100.Milliseconds();
 
     /// <summary>
-    /// How many pages a database keeps in memory; few, so that pages have to be read again.
+    /// The number of pages that a database caches. It is small, so that pages have to be read
+    /// again.
     /// </summary>
     public int CachedPages { get; init; } = 3;
 
     /// <summary>
-    /// How far the writer may number ahead of what is durable (the paper's LAL: 10,000,000).
+    /// The number of records that the writer may issue beyond the durable point (the paper's LAL,
+    /// which is 10,000,000).
     /// </summary>
     public long Allocation { get; init; } = 1000;
 
     /// <summary>Whether storage keeps all records, and never folds old ones into pages.</summary>
     internal bool KeepsWholeLog { get; init; }
 
-    /// <summary>Refuses what would let the database wait for ever.</summary>
+    /// <summary>Rejects options with which the database would wait forever.</summary>
     internal void Check()
     {
         if (Allocation < Page.MostChanges)
@@ -53,10 +55,10 @@ public sealed record AuroraOptions
 }
 
 /// <summary>
-/// Says which database writes (AWS has its own machinery for that). It remembers that on its disk.
+/// Appoints the writer, and persists that choice. AWS has its own service for this.
 /// </summary>
 /// <param name="databases">The databases; the first one writes first.</param>
-/// <param name="options">How long things take.</param>
+/// <param name="options">The timeouts and intervals.</param>
 public sealed class ControlPlane(IReadOnlyList<NodeId> databases, AuroraOptions options) : Process
 {
     private readonly Dictionary<NodeId, (Instant Last, long Incarnation)> _heard = [];
@@ -77,7 +79,7 @@ public sealed class ControlPlane(IReadOnlyList<NodeId> databases, AuroraOptions 
         {
             _heard[from] = (Now, incarnation);
 
-            // A writer that has booted again must not be taken for the one that it was.
+            // A writer that has rebooted has lost its memory, so it needs a new epoch.
             if (from == _writer.Node && incarnation > _writer.Incarnation) Appoint(from);
         }
 

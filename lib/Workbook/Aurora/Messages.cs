@@ -10,10 +10,10 @@ public sealed record Transfer(int Amount) : Message;
 /// <summary>
 /// The writer sends a group's new records to its six copies, all at the same time.
 /// </summary>
-/// <param name="Epoch">Counts the writers that the volume has had.</param>
+/// <param name="Epoch">The writer's epoch. Each new writer gets a higher one.</param>
 /// <param name="Group">The protection group.</param>
 /// <param name="Records">The records.</param>
-/// <param name="Annulled">The numbers that recoveries have crossed out.</param>
+/// <param name="Annulled">The record numbers that recoveries have annulled.</param>
 /// <param name="MinReadPoint">Nobody reads older versions any more (the paper's PGMRPL).</param>
 public sealed record WriteRecords(
     int Epoch, int Group, IReadOnlyList<LogRecord> Records, IReadOnlyList<LsnRange> Annulled, ReadPoint MinReadPoint)
@@ -24,7 +24,9 @@ public sealed record WriteRecords(
 }
 
 /// <summary>The records are on the disk.</summary>
-/// <param name="Complete">The copy lacks nothing of its group up to here (the paper's SCL).</param>
+/// <param name="Complete">
+/// The copy has all records of its group up to here (the paper's SCL).
+/// </param>
 public sealed record WriteRecordsReply(long Complete) : Message;
 
 /// <summary>A moment in the log at which a database is read.</summary>
@@ -36,7 +38,7 @@ public sealed record ReadPoint(long Lsn, IReadOnlyList<long> Tails);
 /// <summary>A database asks one storage node for a page, as it was at that point.</summary>
 public sealed record ReadPage(int Page, ReadPoint Point) : Message;
 
-/// <summary>The page; null when this copy cannot say.</summary>
+/// <summary>The page, or null if this copy does not have that version.</summary>
 public sealed record ReadPageReply(Page? Page) : Message
 {
     /// <inheritdoc/>
@@ -47,58 +49,60 @@ public sealed record ReadPageReply(Page? Page) : Message
 /// The writer keeps replicas up to date (§4.2.4). They answer with the oldest point at which they
 /// still read.
 /// </summary>
-/// <param name="Epoch">The writer's.</param>
-/// <param name="After">The last record sent before these: who lacks that one has missed
-/// something.</param>
+/// <param name="Epoch">The writer's epoch.</param>
+/// <param name="After">
+/// The last record sent before these. A replica that lacks it has missed a message.
+/// </param>
 /// <param name="Records">New records.</param>
 /// <param name="Complete">The log has no gap up to here (VCL).</param>
-/// <param name="Durable">Up to here replicas may show it (VDL).</param>
+/// <param name="Durable">Replicas may show the log up to here (VDL).</param>
 public sealed record LogStream(
     int Epoch, long After, IReadOnlyList<LogRecord> Records, long Complete, ReadPoint Durable) : Message;
 
 /// <summary>The oldest point at which a replica still reads.</summary>
 public sealed record OldestRead(long Lsn) : Message;
 
-/// <summary>
-/// Copies of a group tell each other how far they have come, and send what the other lacks.
-/// </summary>
+/// <summary>A storage node tells another how far its copy of a group is complete.</summary>
 public sealed record Gossip(int Group, long Complete) : Message;
 
-/// <summary>What the other lacks.</summary>
+/// <summary>The records that the sender of the gossip lacks.</summary>
 public sealed record GossipReply(int Group, IReadOnlyList<LogRecord> Records, IReadOnlyList<LsnRange> Annulled)
     : Message;
 
-/// <summary>A new writer asks what there is, and nobody listens to the old one any more.</summary>
+/// <summary>
+/// A new writer asks for a node's log. From then on, the node ignores older writers.
+/// </summary>
 public sealed record ReadLogState(int Epoch) : Message;
 
-/// <summary>What a storage node has of both groups.</summary>
+/// <summary>A storage node's copies of both groups.</summary>
 /// <param name="Copies">One for each protection group.</param>
-/// <param name="Annulled">The numbers that recoveries have crossed out.</param>
+/// <param name="Annulled">The record numbers that recoveries have annulled.</param>
 public sealed record LogState(IReadOnlyList<CopyState> Copies, IReadOnlyList<LsnRange> Annulled) : Message;
 
-/// <summary>What a copy of a protection group has.</summary>
-/// <param name="Folded">The point up to which records have become pages: all before it counts for
-/// ever.</param>
+/// <summary>The state of one copy of a protection group.</summary>
+/// <param name="Folded">
+/// The point up to which records are folded into pages. Those records are final.
+/// </param>
 /// <param name="Tail">The group's last record up to then.</param>
 /// <param name="Records">The records since.</param>
 public sealed record CopyState(long Folded, long Tail, IReadOnlyList<LogRecord> Records);
 
-/// <summary>A client asks who writes; a database says that it is there, too.</summary>
-/// <param name="Incarnation">Which of its machine's lives this is: a database that has booted again
-/// has forgotten all that it wrote. Null for a client.</param>
+/// <summary>A client asks which database writes. A database sends this as its heartbeat.</summary>
+/// <param name="Incarnation">
+/// The sender's boot count, because a rebooted database has lost its memory. Null for a client.
+/// </param>
 public sealed record WhoWrites(long? Incarnation = null) : Message;
 
 /// <summary>The control plane's answer.</summary>
-/// <param name="Epoch">Counts the writers that the volume has had.</param>
+/// <param name="Epoch">The writer's epoch. Each new writer gets a higher one.</param>
 /// <param name="Node">The database that writes.</param>
-/// <param name="Incarnation">Which of that machine's lives it is.</param>
+/// <param name="Incarnation">The writer's boot count when it was appointed.</param>
 public sealed record WriterIs(int Epoch, NodeId Node, long Incarnation) : Message;
 
 /// <summary>
-/// Asks a replica for all accounts, and for some keys, as they were at one moment; it takes its
-/// time.
+/// Asks a replica for the values of some keys, all as of one moment. The read is slow on purpose.
 /// </summary>
 public sealed record Look(IReadOnlyList<string> Keys) : Message;
 
-/// <summary>What a replica has found.</summary>
+/// <summary>The values that a replica has read, and their point in the log.</summary>
 public sealed record Seen(long At, IReadOnlyDictionary<string, string?> Values) : Message;

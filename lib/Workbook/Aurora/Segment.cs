@@ -1,8 +1,8 @@
 namespace Workbook.Aurora;
 
 /// <summary>
-/// One of the six copies of a protection group (§2.2): records as they came, and the pages made of
-/// them.
+/// One of the six copies of a protection group (§2.2). It holds log records, and the pages built
+/// from them.
 /// </summary>
 /// <param name="group">The protection group.</param>
 /// <param name="rules">The precautions.</param>
@@ -14,20 +14,20 @@ public sealed class Segment(int group, AuroraRules rules)
     private long _tail;
 
     /// <summary>
-    /// It lacks nothing of its group up to here: the paper's segment complete LSN, SCL.
+    /// The segment complete LSN (SCL). This copy has all of its group's records up to here.
     /// </summary>
     public long Complete { get; private set; }
 
-    /// <summary>Older versions than this are gone.</summary>
+    /// <summary>Versions older than this point are gone.</summary>
     public long Folded { get; private set; }
 
     /// <summary>The records that are not yet folded into pages.</summary>
     public IEnumerable<LogRecord> Records => _records.Values;
 
-    /// <summary>What a new writer wants to know.</summary>
+    /// <summary>The state that a new writer needs for recovery.</summary>
     public CopyState State => new(Folded, _tail, [.. Records]);
 
-    /// <summary>Takes records that it does not have yet, and says which.</summary>
+    /// <summary>Adds the records that this copy does not have yet, and returns them.</summary>
     public IReadOnlyList<LogRecord> Add(IEnumerable<LogRecord> records)
     {
         List<LogRecord> added = [.. records.Where(IsNew)];
@@ -37,7 +37,8 @@ public sealed class Segment(int group, AuroraRules rules)
     }
 
     /// <summary>
-    /// The records after a number, folded ones included: a copy that was away for long needs them.
+    /// The records after a number. Folded ones are included, because a copy that was down for long
+    /// needs them.
     /// </summary>
     internal List<LogRecord> After(long lsn) =>
     [
@@ -49,7 +50,7 @@ public sealed class Segment(int group, AuroraRules rules)
         record.Lsn > Folded
         && (!_records.TryGetValue(record.Lsn, out var known) || (rules.AnnulLateRecords && known.Epoch < record.Epoch));
 
-    /// <summary>Drops what bears numbers that are crossed out.</summary>
+    /// <summary>Drops the annulled records.</summary>
     public void Annul(IReadOnlyList<LsnRange> annulled)
     {
         List<long> gone = [.. Records.Where(record => annulled.Any(range => range.Annuls(record)))
@@ -59,7 +60,8 @@ public sealed class Segment(int group, AuroraRules rules)
     }
 
     /// <summary>
-    /// The page as it was; null when this copy lacks something, or has no longer what it was then.
+    /// Builds the page as of a point. Returns null if this copy lacks a record, or no longer has
+    /// that version.
     /// </summary>
     public Page? Read(int page, ReadPoint point)
     {
@@ -73,7 +75,9 @@ public sealed class Segment(int group, AuroraRules rules)
             .Aggregate(Base(page), (read, record) => read.On(record));
     }
 
-    /// <summary>Makes pages of all records up to a point, if it has them all.</summary>
+    /// <summary>
+    /// Applies all records up to a point to their pages, unless a record is missing.
+    /// </summary>
     public void Fold(ReadPoint point)
     {
         if (point.Lsn <= Folded || Complete < point.Tails[group]) return;
@@ -90,10 +94,7 @@ public sealed class Segment(int group, AuroraRules rules)
 
     private Page Base(int page) => _pages.GetValueOrDefault(page) ?? Page.First(page);
 
-    /// <summary>
-    /// Follows the links from each record to the one before it in the group, as far as there is no
-    /// gap.
-    /// </summary>
+    /// <summary>Follows the links between the group's records up to the first gap.</summary>
     private void FindComplete()
     {
         Complete = _tail;

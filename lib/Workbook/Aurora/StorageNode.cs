@@ -3,7 +3,7 @@ using Workbook.Sim;
 
 namespace Workbook.Aurora;
 
-/// <summary>What a storage node writes down.</summary>
+/// <summary>An entry in a storage node's journal.</summary>
 internal abstract record StorageEntry;
 
 internal sealed record Stored(LogRecord Record) : StorageEntry;
@@ -13,26 +13,27 @@ internal sealed record Crossed(LsnRange Range) : StorageEntry;
 internal sealed record Promised(int Epoch) : StorageEntry;
 
 /// <summary>
-/// A storage node (§3.3): it writes records to its disk and says so; all else it does later. It
-/// holds one copy of each protection group. Copies fill their gaps from each other.
+/// A storage node (§3.3). It persists records, acknowledges them, and does all other work later. It
+/// holds one copy of each protection group, and fills its gaps by gossip.
 /// </summary>
 /// <param name="others">The other storage nodes.</param>
 /// <param name="rules">The precautions.</param>
-/// <param name="options">How long things take.</param>
+/// <param name="options">The timeouts and intervals.</param>
 public sealed class StorageNode(IReadOnlyList<NodeId> others, AuroraRules rules, AuroraOptions options) : Process
 {
     private readonly Segment[] _copies = [.. Enumerable.Range(0, LogRecord.Groups)
         .Select(group => new Segment(group, rules))];
     private readonly List<LsnRange> _annulled = [];
+    private readonly bool _isRuleOff = rules != AuroraRules.All;
     private Journal<StorageEntry>? _journal;
 
     /// <summary>Its copy of each protection group.</summary>
     public IReadOnlyList<Segment> Copies => _copies;
 
-    /// <summary>The newest writer that it has heard of.</summary>
+    /// <summary>The newest epoch that this node has seen.</summary>
     public int Epoch { get; private set; }
 
-    /// <summary>The records that it took in last.</summary>
+    /// <summary>The records that this node added last.</summary>
     internal IReadOnlyList<LogRecord> News { get; private set; } = [];
 
     /// <inheritdoc/>
@@ -59,6 +60,7 @@ public sealed class StorageNode(IReadOnlyList<NodeId> others, AuroraRules rules,
                 if (write.Epoch < Epoch) Note($"accepts epoch {write.Epoch} after epoch {Epoch}");
                 Keep(write.Group, write.Records, write.Annulled, write.Epoch);
                 if (!options.KeepsWholeLog) _copies[write.Group].Fold(write.MinReadPoint);
+                Believe(_isRuleOff || write.Epoch == Epoch);
                 from.Reply(new WriteRecordsReply(_copies[write.Group].Complete));
                 break;
             case ReadPage read:
@@ -79,7 +81,9 @@ public sealed class StorageNode(IReadOnlyList<NodeId> others, AuroraRules rules,
         }
     }
 
-    /// <summary>Nothing counts before it is on the disk.</summary>
+    /// <summary>
+    /// Persists new records, ranges and epochs, before the node acknowledges them.
+    /// </summary>
     private void Keep(int group, IReadOnlyList<LogRecord> records, IReadOnlyList<LsnRange> annulled, int epoch)
     {
         var entries = new List<StorageEntry>();
@@ -93,7 +97,7 @@ public sealed class StorageNode(IReadOnlyList<NodeId> others, AuroraRules rules,
         if (entries.Count > 0) _journal!.Append(entries);
     }
 
-    /// <summary>Crosses out numbers, and says which of them are news.</summary>
+    /// <summary>Annuls ranges of record numbers, and returns the ranges that are new.</summary>
     private List<LsnRange> CrossOut(IReadOnlyList<LsnRange> annulled)
     {
         List<LsnRange> news = [.. annulled.Except(_annulled)];
@@ -118,6 +122,9 @@ public sealed class StorageNode(IReadOnlyList<NodeId> others, AuroraRules rules,
         var group = LogRecord.GroupOf(read.Page);
         var (copy, needed) = (_copies[group], read.Point.Tails[group]);
         if (copy.Read(read.Page, read.Point) is not { } page) return null;
+
+        // A page has all changes up to the read point, and no later one (§4.2.3).
+        Believe(_isRuleOff || (copy.Complete >= needed && page.Lsn <= read.Point.Lsn));
         if (copy.Complete < needed) Note($"serves page {read.Page}, although it lacks records up to {needed}");
         if (page.Lsn > read.Point.Lsn) Note($"serves page {read.Page} as of {page.Lsn} instead of {read.Point.Lsn}");
         return page;

@@ -3,16 +3,18 @@ using Workbook.Parts;
 
 namespace Workbook.Aurora;
 
-/// <summary>What a log record does to a page: to the page as it was, and to nothing else.</summary>
+/// <summary>
+/// The change that a log record makes to a page. The result depends only on the old page.
+/// </summary>
 public abstract record PageChange
 {
-    /// <summary>The page afterwards.</summary>
+    /// <summary>Returns the changed page.</summary>
     internal abstract Page On(Page page);
 }
 
 /// <summary>
-/// A key of a leaf has another value. Who wanted it, and what the answer was, is kept beside it, so
-/// that a request that comes again is known.
+/// Sets a key in a leaf. The leaf also keeps the client's request number and the reply, to detect a
+/// duplicate request.
 /// </summary>
 public sealed record SetKey(
     string Key, string? Value, string ClientId = "", long Sequence = 0, KeyValueReply? Reply = null) : PageChange
@@ -24,24 +26,26 @@ public sealed record SetKey(
     };
 }
 
-/// <summary>The first step of a split: the upper half of a leaf's keys is in a new leaf.</summary>
+/// <summary>
+/// The first step of a split: copies the upper half of a leaf's keys to a new leaf.
+/// </summary>
 public sealed record FillLeaf(IReadOnlyDictionary<string, string> Keys, IReadOnlyList<SetKey> Clients) : PageChange
 {
     internal override Page On(Page page) => page with
     {
         Keys = page.Keys.AddRange(Keys),
-        Clients = page.Clients.AddRange(Clients.Select(one => KeyValuePair.Create(one.ClientId, one))),
+        Clients = page.Clients.AddRange(Clients.Select(update => KeyValuePair.Create(update.ClientId, update))),
     };
 }
 
-/// <summary>The second step: they leave the old one.</summary>
+/// <summary>The second step: removes those keys from the old leaf.</summary>
 public sealed record CutLeaf(string From) : PageChange
 {
     internal override Page On(Page page) =>
         page with { Keys = page.Keys.RemoveRange(page.Keys.Keys.Where(key => string.CompareOrdinal(key, From) >= 0)) };
 }
 
-/// <summary>The third step: the root learns of the new leaf.</summary>
+/// <summary>The third step: adds the new leaf to the root.</summary>
 public sealed record AddLeaf(string From, int Leaf) : PageChange
 {
     internal override Page On(Page page) => page with { Leaves = page.Leaves.SetItem(From, Leaf) };
@@ -54,11 +58,11 @@ public sealed record AddLeaf(string From, int Leaf) : PageChange
 /// <param name="Lsn">The last record that changed it.</param>
 public sealed record Page(long Lsn)
 {
-    /// <summary>How many keys a leaf holds before it is split.</summary>
+    /// <summary>The number of keys that a leaf holds before it is split.</summary>
     public const int MostKeys = 4;
 
     /// <summary>
-    /// How many records one statement writes at the most: three that split a leaf, and its own.
+    /// The most records that one statement writes: three that split a leaf, and its own.
     /// </summary>
     internal const int MostChanges = 4;
 
@@ -86,8 +90,8 @@ public sealed record Page(long Lsn)
     public int LeafOf(string key) => Leaves.Last(leaf => string.CompareOrdinal(leaf.Key, key) <= 0).Value;
 
     /// <summary>
-    /// A new volume: a root over four leaves. Two hold an account each, in different protection
-    /// groups, with <see cref="Total"/> together.
+    /// A page of a new volume, which is a root over four leaves. Two leaves in different protection
+    /// groups hold one account each. The balances add up to <see cref="Total"/>.
     /// </summary>
     internal static Page First(int number) => number switch
     {
@@ -103,20 +107,26 @@ public sealed record Page(long Lsn)
     internal const int Total = 100;
 }
 
-/// <summary>A change as the writer sends it to storage; nothing else is sent (§3).</summary>
+/// <summary>
+/// A change as the writer sends it to storage. The writer never sends pages (§3).
+/// </summary>
 /// <param name="Lsn">Its place in the log of the whole volume.</param>
-/// <param name="Previous">The record before it in the same protection group (§4.2.1): whoever has
-/// an unbroken chain of these lacks nothing.</param>
+/// <param name="Previous">
+/// The previous record in the same protection group (§4.2.1). A node with an unbroken chain of
+/// these links has no gap.
+/// </param>
 /// <param name="Page">The page.</param>
-/// <param name="Change">What becomes of it.</param>
-/// <param name="IsCpl">Whether the database is whole after it: the last record of a
-/// mini-transaction (§4.1).</param>
-/// <param name="Epoch">The writer that stands for it: whoever wrote it, or a later one that found
-/// it and kept it.</param>
+/// <param name="Change">The change to the page.</param>
+/// <param name="IsCpl">
+/// Whether this is a consistency point: the last record of a mini-transaction (§4.1).
+/// </param>
+/// <param name="Epoch">
+/// The epoch of the writer that wrote it, or of a later writer that recovered it.
+/// </param>
 public sealed record LogRecord(long Lsn, long Previous, int Page, PageChange Change, bool IsCpl, int Epoch = 1)
 {
     /// <summary>
-    /// How many protection groups the volume has; each has six copies of its pages.
+    /// The number of protection groups in the volume. Each has six copies of its pages.
     /// </summary>
     public const int Groups = 2;
 
@@ -128,13 +138,13 @@ public sealed record LogRecord(long Lsn, long Previous, int Page, PageChange Cha
 }
 
 /// <summary>
-/// Numbers that a recovery has crossed out (§4.3): what bears them never happened. A recovery that
-/// breaks off may have told some of the copies only; so the next one may keep what this one has
-/// crossed out, and stands for it itself.
+/// Record numbers that a recovery has annulled (§4.3). Their records never happened. An interrupted
+/// recovery may have told only some copies, so the next recovery may keep such a record, under its
+/// own epoch.
 /// </summary>
 /// <param name="From">The first number.</param>
-/// <param name="To">The last one.</param>
-/// <param name="Epoch">The writer that crossed them out.</param>
+/// <param name="To">The last number.</param>
+/// <param name="Epoch">The epoch of the writer that annulled them.</param>
 public sealed record LsnRange(long From, long To, int Epoch)
 {
     /// <summary>Whether the record is crossed out.</summary>

@@ -37,7 +37,7 @@ public sealed class AuroraTests
         RuleChecks.FindsNothing(AuroraRules.Table[name], Seeds.Count(40));
 
     [Fact]
-    public void Every_rule_stands_in_the_table() => RuleChecks.HasAll(AuroraRules.Table);
+    public void Every_rule_is_in_the_table() => RuleChecks.HasAll(AuroraRules.Table);
 
     [Fact]
     public void Failover_and_chaos_break_nothing()
@@ -66,7 +66,7 @@ public sealed class AuroraTests
     /// written, and all can be read.
     /// </summary>
     [Fact]
-    public void Survival()
+    public void Writes_survive_the_loss_of_a_zone_and_reads_one_more_node()
     {
         var db = new AuroraCluster(options: new AuroraOptions { CachedPages = 0 }).Put("a", "1").CrashZone("C");
         Assert.Equal("2", db.Put("a", "2").Get("a"));
@@ -99,7 +99,7 @@ public sealed class AuroraTests
     }
 
     [Fact]
-    public void A_slow_network_costs_time_and_not_the_answer() =>
+    public void A_slow_network_only_delays_the_answer() =>
         Assert.Equal(
             "1",
             new AuroraCluster(network: new() { Delay = Delay.Constant(12.Milliseconds()) }).Put("a", "1").Get("a"));
@@ -120,7 +120,7 @@ public sealed class AuroraTests
     }
 
     [Fact]
-    public void The_marks_stand_where_the_paper_has_them()
+    public void The_log_marks_match_the_papers_example()
     {
         var marks = new LogMarks(4, new ReadPoint(899, [899, 0]));
         for (var lsn = 900; lsn <= 1100; lsn++)
