@@ -4,12 +4,12 @@ using Workbook.Sim;
 namespace Workbook.ChainReplication;
 
 /// <summary>
-/// A client of servers under a master: it asks whoever is to answer, as far as it knows, and the
-/// master when nobody does.
+/// A client of servers under a master. It sends each request to the server that its configuration
+/// names, and asks the master after a timeout.
 /// </summary>
 /// <param name="master">The master.</param>
 /// <param name="first">The configuration that the service begins with.</param>
-/// <param name="options">How long things take.</param>
+/// <param name="options">The timeouts and intervals.</param>
 public abstract class ConfiguredClient(NodeId master, Configuration first, ChainOptions options)
     : StoreClient(new StoreClientOptions { RetryAfter = options.RetryAfter })
 {
@@ -24,10 +24,10 @@ public abstract class ConfiguredClient(NodeId master, Configuration first, Chain
     private protected NodeId AnyServer() =>
         Nearest is { } near && Configuration.Has(near) ? near : Random.Pick(Configuration.Servers);
 
-    /// <summary>Who is to answer such a request.</summary>
+    /// <summary>Picks the server for a request.</summary>
     protected abstract NodeId Server(KeyValueRequest request);
 
-    /// <summary>Whom it asks who serves.</summary>
+    /// <summary>Picks the node that the client asks for the current configuration.</summary>
     protected virtual NodeId Informant() => master;
 
     /// <inheritdoc/>
@@ -40,7 +40,9 @@ public abstract class ConfiguredClient(NodeId master, Configuration first, Chain
         heard.SetResult();
     }
 
-    /// <summary>It waits no longer for a server that it hears to be out.</summary>
+    /// <summary>
+    /// Sends the request once. The client stops waiting if it hears that the server was removed.
+    /// </summary>
     protected override async Task<KeyValueReply?> Try(KeyValueRequest request, TimeSpan atMost)
     {
         var asked = Server(request);

@@ -20,14 +20,19 @@ public sealed class ChainCluster : ConfiguredCluster<ChainCluster, ChainServer>
     /// Boots the master, servers s1, s2… with the head first, and clients c1, c2…, at virtual time
     /// 0.
     /// </summary>
-    /// <param name="servers">How many servers; any one of them is enough to go on.</param>
-    /// <param name="clients">How many clients.</param>
-    /// <param name="seed">Decides every draw of the run; a schedule may decide the order of its
-    /// events, too. 1 when left out.</param>
+    /// <param name="servers">
+    /// The number of servers. The chain works as long as one of them is left.
+    /// </param>
+    /// <param name="clients">The number of clients.</param>
+    /// <param name="seed">
+    /// Decides every random choice. A schedule may also decide the order of events. The default is
+    /// 1.
+    /// </param>
     /// <param name="rules">The precautions.</param>
-    /// <param name="options">How long things take.</param>
-    /// <param name="network">How messages travel; about 1 ms each and no losses when left
-    /// out.</param>
+    /// <param name="options">The timeouts and intervals.</param>
+    /// <param name="network">
+    /// The network. By default, a message takes about 1 ms and is never lost.
+    /// </param>
     public ChainCluster(
         int servers = 3,
         int clients = 2,

@@ -12,8 +12,10 @@ public static class ChainExercises
     /// Exercise 1: if a clock can run a fifth too slow, how long may a tail's lease last, and how
     /// long must the master wait in silence before it names a new tail? You choose both durations.
     /// </summary>
-    /// <param name="lease">For how long the tail goes on answering, by its own clock.</param>
-    /// <param name="silence">After how much silence the master names another tail.</param>
+    /// <param name="lease">The time for which the tail keeps answering, by its own clock.</param>
+    /// <param name="silence">
+    /// The time without heartbeats after which the master names another tail.
+    /// </param>
     public static ExerciseResult CheckLease(TimeSpan lease, TimeSpan silence)
     {
         var longest = lease / 0.8;

@@ -3,10 +3,10 @@ using Workbook.Sim;
 namespace Workbook.ChainReplication;
 
 /// <summary>
-/// What §3 proves by: watched from outside, after every event. <em>Update Propagation</em>: a
-/// server has applied the first of the updates that the one before it has, in the same order.
-/// <em>Inprocess Requests</em>: the others are on their way, in <c>Sent</c>. And our own: at most
-/// one server answers queries.
+/// The invariants of the proof in §3, checked from outside after every event. <em>Update
+/// Propagation</em>: a server's updates are a prefix of its predecessor's. <em>Inprocess
+/// Requests</em>: the predecessor keeps the rest in <c>Sent</c>. We add a third: at most one server
+/// answers queries.
 /// </summary>
 internal static class ChainInvariants
 {
@@ -24,8 +24,8 @@ internal static class ChainInvariants
         new("No split brain", "At most one server answers queries.", "The chain has two tails");
 
     /// <summary>
-    /// What is broken after the last event; null while nothing is. An event changes one server, so
-    /// that one and its neighbours are looked at.
+    /// Returns the violation after the last event, or null. An event changes one server, so this
+    /// checks only that server and its neighbours.
     /// </summary>
     internal static Violation? Look(Simulation run)
     {
@@ -34,7 +34,7 @@ internal static class ChainInvariants
         return Look(run, configuration.Before(server.Self), server) ?? Look(run, server.Self, next);
     }
 
-    /// <summary>Whether two servers would both answer a query now.</summary>
+    /// <summary>Returns a violation if two servers would both answer a query now.</summary>
     internal static Violation? TwoTails(ChainCluster chain)
     {
         ChainServer[] tails = [.. chain.Up.Where(server => server.AnswersQueries)];
@@ -57,7 +57,7 @@ internal static class ChainInvariants
             };
         }
 
-        // Where a chain is about to change, the two may not know of each other yet.
+        // While the chain changes, the two servers may not know of each other yet.
         if (before is not { } name || Up(run, name) is not { } other) return null;
         if (other.Configuration?.After(name) != server.Self || server.Configuration?.Before(server.Self) != name)
             return null;

@@ -4,15 +4,16 @@ namespace Workbook.ChainReplication;
 
 /// <summary>The master of a chain.</summary>
 /// <param name="first">The chain that the service begins with.</param>
-/// <param name="clients">Who is told of changes besides servers.</param>
-/// <param name="options">How long things take.</param>
+/// <param name="clients">The clients, which also hear of each change.</param>
+/// <param name="options">The timeouts and intervals.</param>
 public sealed class ChainMaster(Configuration first, IReadOnlyList<NodeId> clients, ChainOptions options)
     : ConfigurationMaster(first, clients, options)
 {
     /// <summary>
-    /// Figure 3: where a gap has closed, the server behind it is told first and says how far it has
-    /// come; then the one before it, which sends on the rest. The other way round the first would
-    /// throw away what comes from a stranger.
+    /// Closes each gap as in Figure 3. The master first tells the server after the gap, which
+    /// reports its last update. Then it tells the server before the gap, which resends the rest. In
+    /// the other order, the updates would be dropped, because they come from an unknown
+    /// predecessor.
     /// </summary>
     protected override async Task<Configuration?> Arrange(Configuration next)
     {

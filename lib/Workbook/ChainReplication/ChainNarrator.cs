@@ -55,7 +55,9 @@ internal sealed class ChainNarrator
         _ => RisingValue.Label(message) ?? "",
     };
 
-    /// <summary>Whether the master has taken a server out, and that server does not know.</summary>
+    /// <summary>
+    /// Whether the master has removed a server, and that server does not know yet.
+    /// </summary>
     public bool IsDeposed(ChainServer server) => server.IsMember && !_chain.Contains(server.Self);
 
     /// <summary>Whether a server gets this request for the first time. Ask only once.</summary>

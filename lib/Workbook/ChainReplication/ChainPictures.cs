@@ -4,10 +4,10 @@ using Workbook.Sim;
 
 namespace Workbook.ChainReplication;
 
-/// <summary>How chains are drawn, and primary/backup beside them.</summary>
+/// <summary>The pictures of chains and of primary/backup.</summary>
 public static class ChainPictures
 {
-    /// <summary>What messages are called; heartbeats are left out.</summary>
+    /// <summary>The labels of messages. Heartbeats are hidden.</summary>
     internal static TraceView View { get; } = new()
     {
         Title = "A chain",
@@ -26,7 +26,7 @@ public static class ChainPictures
     };
 
     /// <summary>
-    /// Records a chain for stepping through; null where less than the whole run is kept.
+    /// Records a chain for stepping through. Returns null if the run keeps only part of its trace.
     /// </summary>
     internal static ReplayRecorder? Record(Simulation run)
     {
@@ -41,7 +41,7 @@ public static class ChainPictures
         if (process is ChainMaster master) yield return ("chain", $"{master.Configuration}");
         if (process is not ChainServer server) yield break;
         yield return ("chain", server.Configuration is { } chain ? $"{chain}" : "none");
-        yield return ("objects", ReplayView.List(server.Objects.Select(one => $"{one.Key}={one.Value}")));
+        yield return ("objects", ReplayView.List(server.Objects.Select(entry => $"{entry.Key}={entry.Value}")));
         yield return ("last update", server.LastSequence);
         yield return ("sent", ReplayView.List(server.Sent.Select(change => $"{change.Sequence}")));
         yield return ("copied up to", server.CopiedUpTo);

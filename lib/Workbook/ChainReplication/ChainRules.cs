@@ -24,8 +24,8 @@ public sealed record ChainRules
     public bool QueryAtTail { get; init; } = true;
 
     /// <summary>
-    /// A server answers queries only while it is the tail (§3). Without it a former tail shows what
-    /// its successor does not have yet.
+    /// A server answers queries only while it is the tail (§3). Without this rule, a former tail
+    /// shows a value that its successor does not have yet.
     /// </summary>
     public bool OnlyTailAnswers { get; init; } = true;
 
@@ -48,8 +48,8 @@ public sealed record ChainRules
     public bool TailLease { get; init; } = true;
 
     /// <summary>
-    /// A server takes updates from the server before it and from nobody else (L10). Without it a
-    /// deposed head's value, made from an old state, wipes out an acknowledged update.
+    /// A server accepts updates only from its predecessor (L10). Without this rule, a deposed
+    /// head's stale value overwrites an acknowledged update.
     /// </summary>
     public bool IgnoreOldHead { get; init; } = true;
 
@@ -60,19 +60,20 @@ public sealed record ChainRules
     public bool MasterDecides { get; init; } = true;
 
     /// <summary>
-    /// Updates are applied in the order of their numbers (§3 has links that keep order). Without it
-    /// replicas differ.
+    /// A server applies updates in the order of their numbers (§3 assumes FIFO links). Without this
+    /// rule, replicas differ.
     /// </summary>
     public bool KeepOrder { get; init; } = true;
 
     /// <summary>
-    /// The head knows a request that comes again (§2, L10). Without it an append is done twice.
+    /// The head detects duplicate requests (§2, L10). Without this rule, an append is applied
+    /// twice.
     /// </summary>
     public bool RememberRequests { get; init; } = true;
 
     /// <summary>
-    /// What the tail has acknowledged is forgotten (§3). Without it every server keeps all of
-    /// history, and sends it after each failure.
+    /// A server forgets the updates that the tail has acknowledged (§3). Without this rule, every
+    /// server keeps all updates, and resends them after each failure.
     /// </summary>
     public bool ForgetAcknowledged { get; init; } = true;
 

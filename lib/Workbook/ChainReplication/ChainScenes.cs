@@ -12,7 +12,7 @@ namespace Workbook.ChainReplication;
 public static class ChainScenes
 {
     /// <summary>Nothing fails, but links between servers are slow for a while.</summary>
-    /// <param name="schedule">Decides the run; a seed is one.</param>
+    /// <param name="schedule">Decides the run. A plain seed works, too.</param>
     /// <param name="rules">The precautions.</param>
     public static SceneRun SlowLinks(Schedule schedule, ChainRules? rules = null) =>
         Play(schedule, rules, ChainTroubles.SlowLinks(schedule.Seed));
@@ -33,13 +33,16 @@ public static class ChainScenes
     public static SceneRun Partitions(Schedule schedule, ChainRules? rules = null) =>
         Play(schedule, rules, ChainTroubles.Partitions(schedule.Seed));
 
-    /// <summary>Servers and clients lose the master again and again, and nobody else.</summary>
+    /// <summary>
+    /// Servers and clients repeatedly lose their link to the master. All other links work.
+    /// </summary>
     /// <inheritdoc cref="SlowLinks"/>
     public static SceneRun WithoutMaster(Schedule schedule, ChainRules? rules = null) =>
         Play(schedule, rules, ChainTroubles.WithoutMaster(schedule.Seed));
 
     /// <summary>
-    /// All at once, and a server that joins. No two servers may answer queries at the same time.
+    /// All faults at once, and a server that joins. No two servers may answer queries at the same
+    /// time.
     /// </summary>
     /// <inheritdoc cref="SlowLinks"/>
     public static SceneRun Chaos(Schedule schedule, ChainRules? rules = null)
@@ -55,8 +58,8 @@ public static class ChainScenes
     }
 
     /// <summary>
-    /// What it costs to keep what is acknowledged: after a thousand updates, how many the head
-    /// would send again.
+    /// Counts the updates that the head would resend after a thousand updates, if it kept the
+    /// acknowledged ones.
     /// </summary>
     internal static string CostOfKeepingAll()
     {
@@ -87,8 +90,7 @@ public static class ChainScenes
 }
 
 /// <summary>
-/// What clients do and what goes wrong in the scenes of chains and of primaries, drawn from the
-/// seed.
+/// The workload and the faults for the scenes of chains and of primary/backup, drawn from the seed.
 /// </summary>
 internal static class ChainTroubles
 {
@@ -97,8 +99,8 @@ internal static class ChainTroubles
     private static readonly NodeId[] Clients = ["c1", "c2", "c3"];
 
     /// <summary>
-    /// The third never crashes and always reaches the master: with all of them gone a service stops
-    /// for ever.
+    /// The third server never crashes and always reaches the master, because the service stops
+    /// forever if all servers fail.
     /// </summary>
     private static readonly NodeId[] Failing = ["s1", "s2"];
 
@@ -122,7 +124,7 @@ internal static class ChainTroubles
             .Draw(seed, Servers);
 
     /// <summary>
-    /// The head loses sight of the next server and dies soon after; then the next one dies.
+    /// The head loses its link to the next server, and dies soon after. Then the next server dies.
     /// </summary>
     public static IReadOnlyList<PlannedFault> Heirs(ulong seed)
     {

@@ -3,8 +3,8 @@ using Workbook.Sim;
 namespace Workbook.ChainReplication;
 
 /// <summary>
-/// What a server does when the chain changes: one before or behind it has failed, or a new one
-/// joins at the end (§3).
+/// A server reacts to changes of the chain: a neighbour has failed, or a new server joins at the
+/// end (§3).
 /// </summary>
 public partial class ChainServer
 {
@@ -12,7 +12,7 @@ public partial class ChainServer
     private long _successorHas;
     private Instant _reminded;
 
-    /// <summary>The configuration from which on it has had its successor.</summary>
+    /// <summary>The number of the configuration in which this server got its successor.</summary>
     internal long SuccessorSince { get; private set; }
 
     private void ReceiveFromMaster(Message message, Sender from)
@@ -36,12 +36,12 @@ public partial class ChainServer
             case Extend extend when IsTail && extend.Next.Before(extend.Next.Tail) == Self:
                 Spawn(() => CopyTo(extend.Next));
                 break;
-            // One that comes late, from a tail of long ago, would take it back in time.
+            // A late copy from an earlier tail would roll this server back.
             case Copy copy when !IsMember && !(copy.Next.Number < Configuration?.Number):
                 Receive(copy);
                 break;
             case TakeOver take when take.Next.Number == Configuration?.Number:
-                // Without the rule it has to go on from there all the same.
+                // Without the rule, the server skips the updates that it missed.
                 if (!rules.CatchUpBeforeServing) LastSequence = CopiedUpTo = take.Sequence;
                 if (LastSequence >= take.Sequence) Send(Master, new CaughtUp(take.Next.Number));
                 break;
@@ -51,6 +51,7 @@ public partial class ChainServer
     /// <inheritdoc/>
     protected override void Moved(Configuration? before)
     {
+        Believe(before is null || Configuration!.Number > before.Number);
         if (before?.Before(Self) != Predecessor) _since = Configuration!.Number;
         if (before?.After(Self) != Successor) SuccessorSince = Configuration!.Number;
         if (Successor is null) BecomeTail();
@@ -59,9 +60,9 @@ public partial class ChainServer
     }
 
     /// <summary>
-    /// All that this server has is on every server now, so it is done: the clients who still wait
-    /// are told, and so are the servers before it, which otherwise kept it for ever. (The paper
-    /// does not speak of this.)
+    /// Commits all updates of this server, because every server has them now. Waiting clients get
+    /// their replies. The predecessors get an acknowledgement, or else they would keep the updates
+    /// forever. (The paper does not mention this.)
     /// </summary>
     protected virtual void BecomeTail() => Acknowledge(LastSequence);
 
@@ -75,7 +76,8 @@ public partial class ChainServer
     }
 
     /// <summary>
-    /// What has no acknowledgement for long was lost, or stands before something that was.
+    /// Resends unacknowledged updates after a timeout, because an update or an acknowledgement was
+    /// lost.
     /// </summary>
     protected override void Remind()
     {
@@ -83,8 +85,8 @@ public partial class ChainServer
     }
 
     /// <summary>
-    /// Copies all objects to a new server, and goes on as the tail meanwhile. Then it stops to
-    /// answer, sends what was done since, and hands over.
+    /// Copies all objects to a new server, and keeps serving as the tail meanwhile. Then this
+    /// server stops answering, sends the updates since the copy, and hands over.
     /// </summary>
     private async Task CopyTo(Configuration next)
     {
@@ -97,13 +99,13 @@ public partial class ChainServer
             LastSequence);
         await Sleep(Options.CopyTime);
 
-        // The master has given up meanwhile, and maybe begun anew.
+        // The master has given up meanwhile, and may have started again.
         if (_missed != missed || !IsTail || Configuration!.Number >= next.Number) return;
         _missed = null;
         Send(next.Tail, copy);
         if (rules.CatchUpBeforeServing)
         {
-            // The new one does not have these yet.
+            // The new server does not have these updates yet.
             _sent.AddRange(missed);
             Acknowledged = copy.Sequence;
         }
@@ -135,7 +137,8 @@ public partial class ChainServer
     }
 
     /// <summary>
-    /// Without <see cref="ChainRules.MasterDecides"/> a server goes by whom it reaches itself.
+    /// Without <see cref="ChainRules.MasterDecides"/>, a server removes any peer that it cannot
+    /// reach.
     /// </summary>
     protected override async Task Listen()
     {

@@ -4,15 +4,16 @@ using Workbook.Sim;
 namespace Workbook.ChainReplication;
 
 /// <summary>
-/// A server of a chain (§3). Updates enter at the head and pass from server to server; the tail
-/// answers them, and answers queries from what it has. So whatever a client was told is on every
-/// server.
+/// A server of a chain (§3). Updates enter at the head and pass from server to server. The tail
+/// replies to updates, and answers queries from its own copy. So every value that a client sees is
+/// on every server.
 /// </summary>
-/// <param name="master">Whom it listens to.</param>
-/// <param name="first">The chain that the service begins with; null for a server that comes later,
-/// or again.</param>
+/// <param name="master">The master.</param>
+/// <param name="first">
+/// The chain that the service begins with. Null for a server that joins later or reboots.
+/// </param>
 /// <param name="rules">The precautions.</param>
-/// <param name="options">How long things take.</param>
+/// <param name="options">The timeouts and intervals.</param>
 public partial class ChainServer(NodeId master, Configuration? first, ChainRules rules, ChainOptions options)
     : ConfiguredServer(master, first, options)
 {
@@ -21,20 +22,21 @@ public partial class ChainServer(NodeId master, Configuration? first, ChainRules
     private readonly List<StateChange> _sent = [];
     private readonly List<StateChange> _hist = [];
     private readonly List<(Get Query, Caller Client)> _held = [];
+    private readonly bool _isRuleOff = rules != ChainRules.All;
     private long _since;
 
-    /// <summary>What stands under each key.</summary>
+    /// <summary>The value of each key.</summary>
     public IReadOnlyDictionary<string, string> Objects => _objects;
 
     /// <summary>
-    /// The updates it has applied since it booted or caught up, in order (the paper's <c>Hist</c>,
-    /// for whoever watches).
+    /// The updates that this server has applied since it booted or caught up, in order. This is the
+    /// paper's <c>Hist</c>, and only observers need it.
     /// </summary>
     public IReadOnlyList<StateChange> Hist => _hist;
 
     /// <summary>
-    /// The last update that was in what it was given when it joined; 0 when it was there from the
-    /// beginning.
+    /// The last update in the copy that this server got when it joined. It is 0 for a server of the
+    /// first chain.
     /// </summary>
     public long CopiedUpTo { get; private set; }
 
@@ -49,7 +51,7 @@ public partial class ChainServer(NodeId master, Configuration? first, ChainRules
     /// <summary>The number of the last update that is known to be on all servers.</summary>
     public long Acknowledged { get; private set; }
 
-    /// <summary>Whether it is the last of its newest chain.</summary>
+    /// <summary>Whether this server is the last in the newest chain that it knows.</summary>
     public bool IsTail => IsMember && Successor is null;
 
     /// <summary>Whether it answers queries now.</summary>
@@ -90,11 +92,12 @@ public partial class ChainServer(NodeId master, Configuration? first, ChainRules
         }
     }
 
-    /// <summary>Answers a query, or hands it on to whoever may.</summary>
+    /// <summary>Answers a query, or forwards it to the tail.</summary>
     /// <param name="query">The query.</param>
-    /// <param name="client">Whom to answer.</param>
-    /// <param name="isPassedOn">Whether another server has handed it on already: once is
-    /// enough.</param>
+    /// <param name="client">The client that waits for the reply.</param>
+    /// <param name="isPassedOn">
+    /// Whether another server has forwarded it already. A query is forwarded only once.
+    /// </param>
     protected virtual void Receive(Get query, Caller client, bool isPassedOn)
     {
         if (AnswersQueries) Reply(client, query.On(_objects.GetValueOrDefault(query.Key)).Reply);
@@ -103,7 +106,7 @@ public partial class ChainServer(NodeId master, Configuration? first, ChainRules
     }
 
     /// <summary>
-    /// The head works out what comes of an update, once; the others only copy that.
+    /// The head computes the result of an update once. The other servers only copy that result.
     /// </summary>
     private void Receive(KeyValueRequest update, Caller client, bool isPassedOn)
     {
@@ -116,8 +119,8 @@ public partial class ChainServer(NodeId master, Configuration? first, ChainRules
             && _requests.TryGetValue(update.ClientId, out var known)
             && known.Number >= update.Sequence)
         {
-            // What is still on its way the tail will answer; of a client that has gone on since,
-            // nobody waits.
+            // A duplicate. If its update is still in flight, the tail will reply. If the client has
+            // moved on, nobody waits for a reply.
             if (known.Number == update.Sequence && known.Sequence <= Acknowledged) Reply(client, known.Reply);
         }
         else if (Outcome(update) is var (value, reply))
@@ -127,7 +130,9 @@ public partial class ChainServer(NodeId master, Configuration? first, ChainRules
         }
     }
 
-    /// <summary>What comes of an update at the head; null where it has to come again.</summary>
+    /// <summary>
+    /// Computes the result of an update at the head. Returns null if the client has to retry.
+    /// </summary>
     protected virtual (string? Value, KeyValueReply Reply)? Outcome(KeyValueRequest update) =>
         update.On(_objects.GetValueOrDefault(update.Key));
 
@@ -136,18 +141,20 @@ public partial class ChainServer(NodeId master, Configuration? first, ChainRules
         if (rules.IgnoreOldHead && (from != Predecessor || change.Configuration < _since)) return;
         if (rules.KeepOrder && change.Sequence <= LastSequence)
         {
-            // It comes again because an acknowledgement was lost.
+            // The update is a duplicate, because an acknowledgement was lost.
             Send(from, new Ack(change.Configuration, Acknowledged));
             return;
         }
 
-        // Without what is missing before it, it has to wait until that comes again.
+        // An earlier update is missing. The predecessor will resend both.
         if (rules is { KeepOrder: true, ResendSent: true } && change.Sequence > LastSequence + 1) return;
         Apply(change);
     }
 
     private void Apply(StateChange change)
     {
+        // Updates are applied in order and without gaps (§3, Update Propagation).
+        Believe(_isRuleOff || change.Sequence == LastSequence + 1);
         LastSequence = change.Sequence;
         Store(change);
         _requests[change.ClientId] = change;
@@ -157,6 +164,7 @@ public partial class ChainServer(NodeId master, Configuration? first, ChainRules
         if (IsTail)
         {
             Acknowledge(change.Sequence);
+            Believe(_isRuleOff || _sent.Count == 0);
             return;
         }
 
@@ -165,7 +173,7 @@ public partial class ChainServer(NodeId master, Configuration? first, ChainRules
         SendOn(change);
     }
 
-    /// <summary>Writes down what stands under the key from now on.</summary>
+    /// <summary>Stores the key's new value.</summary>
     protected virtual void Store(StateChange change)
     {
         if (change.Value is { } value) _objects[change.Key] = value;
@@ -176,7 +184,9 @@ public partial class ChainServer(NodeId master, Configuration? first, ChainRules
         if (Successor is { } next) Send(next, change with { Configuration = Configuration!.Number });
     }
 
-    /// <summary>Queries that came when it was the tail and not yet sure of it.</summary>
+    /// <summary>
+    /// Answers the queries that arrived before this server had its lease as the tail.
+    /// </summary>
     protected override void Trust()
     {
         (Get Query, Caller Client)[] held = [.. _held];
@@ -184,7 +194,9 @@ public partial class ChainServer(NodeId master, Configuration? first, ChainRules
         foreach (var (query, client) in held) Receive(query, client, isPassedOn: true);
     }
 
-    /// <summary>All servers behind this one have the updates up to there.</summary>
+    /// <summary>
+    /// Notes that all later servers in the chain have the updates up to this number.
+    /// </summary>
     private void Acknowledge(long sequence)
     {
         if (sequence <= Acknowledged) return;
@@ -201,5 +213,5 @@ public partial class ChainServer(NodeId master, Configuration? first, ChainRules
 
     /// <summary><c>s2, 3 updates, 1 on its way: x=1 y=2</c></summary>
     public override string ToString() =>
-        $"{Self}, {LastSequence} updates, {_sent.Count} on their way: {string.Join(' ', _objects.Select(one => $"{one.Key}={one.Value}"))}";
+        $"{Self}, {LastSequence} updates, {_sent.Count} on their way: {string.Join(' ', _objects.Select(pair => $"{pair.Key}={pair.Value}"))}";
 }

@@ -55,7 +55,7 @@ public static class ChainStories
     /// <summary>The tail and c2 are cut off from all others. c1 writes, and c2 reads.</summary>
     public static SceneRun OldTail(ChainRules? rules = null) => Chain(rules).Play(chain => chain.ReadCutOff("s3"));
 
-    /// <summary>The story of a rule, where one is staged; null for the others.</summary>
+    /// <summary>The story of a rule, or null if the rule has no staged story.</summary>
     internal static Story? OfChain(string rule) =>
         ChainScene(rule) is { } scene ? ChainRules.Table.Tell(rule, scene) : null;
 
@@ -70,7 +70,7 @@ public static class ChainStories
         _ => null,
     };
 
-    /// <summary>The story of a rule, where one is staged; null for the others.</summary>
+    /// <summary>The story of a rule, or null if the rule has no staged story.</summary>
     internal static Story? OfPrimary(string rule) =>
         PrimaryScene(rule) is { } scene ? PrimaryBackupRules.Table.Tell(rule, scene) : null;
 

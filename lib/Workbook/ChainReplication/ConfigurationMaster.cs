@@ -3,22 +3,26 @@ using Workbook.Sim;
 
 namespace Workbook.ChainReplication;
 
-/// <summary>The master's disk: who serves, and the highest number that it has given out.</summary>
+/// <summary>
+/// The master's persistent state: the configuration, and the highest number that it has used.
+/// </summary>
 internal sealed record MasterDecision(Configuration Configuration, long Highest);
 
 /// <summary>
-/// The master (the lecture's configuration manager): it alone decides who serves. It goes by whom
-/// it hears, and names no new tail, or primary, while the old one may still trust its lease. It
-/// is one machine here, which keeps its decisions on its disk; the authors' prototype replicates
-/// it, and notebook 05 shows how.
+/// The master (the lecture's configuration manager) alone decides which servers serve. It relies on
+/// heartbeats, and names no new tail or primary while the old one may still have a lease. Here it
+/// is one machine, which persists its decisions. The authors' prototype replicates it, and notebook
+/// 05 shows how.
 /// </summary>
 /// <param name="first">The configuration that the service begins with.</param>
-/// <param name="clients">Who is told of changes besides servers.</param>
-/// <param name="options">How long things take.</param>
+/// <param name="clients">The clients, which also hear of each change.</param>
+/// <param name="options">The timeouts and intervals.</param>
 public abstract class ConfigurationMaster(Configuration first, IReadOnlyList<NodeId> clients, ChainOptions options)
     : Process
 {
-    /// <summary>Clocks may be slow by a tenth: so much longer a lease is taken to last.</summary>
+    /// <summary>
+    /// A clock may be 10 % slow, so the master assumes that a lease lasts 10 % longer.
+    /// </summary>
     private const double SlowClocks = 1.1;
 
     private readonly SortedDictionary<string, Instant> _heard = new(StringComparer.Ordinal);
@@ -26,13 +30,13 @@ public abstract class ConfigurationMaster(Configuration first, IReadOnlyList<Nod
     private Configuration? _next;
     private long _number = first.Number;
 
-    /// <summary>Who serves.</summary>
+    /// <summary>The current configuration.</summary>
     public Configuration Configuration { get; private set; } = first;
 
-    /// <summary>How long things take.</summary>
+    /// <summary>The timeouts and intervals.</summary>
     protected ChainOptions Options => options;
 
-    /// <summary>Whether servers that are not in the configuration are taken in.</summary>
+    /// <summary>Whether the master adds servers that are not in the configuration.</summary>
     protected virtual bool Grows => true;
 
     /// <inheritdoc/>
@@ -61,17 +65,17 @@ public abstract class ConfigurationMaster(Configuration first, IReadOnlyList<Nod
     }
 
     /// <summary>
-    /// Tells the servers of a configuration what has to be told in order; null when one of them did
-    /// not answer.
+    /// Prepares the servers for a new configuration, in the right order. Returns null if a server
+    /// did not answer.
     /// </summary>
-    /// <param name="next">The configuration without those that are silent.</param>
+    /// <param name="next">The configuration without the silent servers.</param>
     protected abstract Task<Configuration?> Arrange(Configuration next);
 
-    /// <summary>Says whether the server may trust the configuration for a while.</summary>
+    /// <summary>Notes a heartbeat, and returns whether the server gets a lease.</summary>
     private bool Hear(Heartbeat beat, NodeId from)
     {
-        // One that is in the configuration and has nothing has crashed and come back: its old self
-        // is as dead as if it had stayed away.
+        // A member that reports no configuration has rebooted and lost its data, so it counts as
+        // dead.
         var isMember = Configuration.Has(from);
         if (isMember && beat.Configuration == 0) _heard.Remove(from.Name);
         else _heard[from.Name] = Now;
@@ -90,7 +94,8 @@ public abstract class ConfigurationMaster(Configuration first, IReadOnlyList<Nod
             await Sleep(options.Beat / 2);
             NodeId[] heard = [.. Configuration.Servers.Where(server => !IsSilent(server))];
 
-            // With all of them gone all is lost; to begin with an empty server would hide that.
+            // If all servers are gone, the data is lost. Starting again with an empty server would
+            // hide that.
             if (heard.Length == 0) continue;
             if (heard.Length < Configuration.Servers.Count)
                 await TakeOut(Propose(heard));
@@ -108,15 +113,15 @@ public abstract class ConfigurationMaster(Configuration first, IReadOnlyList<Nod
             if (_leases.TryGetValue(server, out var end) && end > Now) await Sleep(end - Now);
         }
 
-        // Where it came to nothing some have heard of it all the same, and need something newer to
-        // go by.
+        // If the change failed, some servers may still have heard of it. They need a configuration
+        // with a higher number.
         Publish(await Arrange(next) ?? Propose(Configuration.Servers));
         _next = null;
     }
 
     /// <summary>
-    /// Lets the tail bring a new server up to where it is; gives up when that takes too long, or
-    /// somebody falls silent.
+    /// Lets the tail copy its data to a new server. The master gives up after a timeout, or if a
+    /// server falls silent.
     /// </summary>
     private async Task TakeIn(Configuration next)
     {
@@ -160,6 +165,7 @@ public abstract class ConfigurationMaster(Configuration first, IReadOnlyList<Nod
 
     private void Publish(Configuration next)
     {
+        Believe(next.Number >= Configuration.Number);
         Configuration = next;
         Save();
         Became($"configuration {next}");

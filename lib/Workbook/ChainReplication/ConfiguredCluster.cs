@@ -4,14 +4,17 @@ using Workbook.Sim;
 namespace Workbook.ChainReplication;
 
 /// <summary>
-/// Servers under a master with their clients, in virtual time: what chains and primaries have in
-/// common.
+/// Servers under a master, with their clients, in virtual time. Chains and primary/backup share
+/// this class.
 /// </summary>
 /// <typeparam name="TSelf">The class that derives from it.</typeparam>
 /// <typeparam name="TServer">Its servers.</typeparam>
-/// <param name="seed">Decides every draw of the run; a schedule may decide the order of its events,
-/// too. 1 when left out.</param>
-/// <param name="network">How messages travel; about 1 ms each and no losses when left out.</param>
+/// <param name="seed">
+/// Decides every random choice. A schedule may also decide the order of events. The default is 1.
+/// </param>
+/// <param name="network">
+/// The network. By default, a message takes about 1 ms and is never lost.
+/// </param>
 /// <param name="inOrder">Whether links keep the order of messages (§3).</param>
 public abstract class ConfiguredCluster<TSelf, TServer>(Schedule? seed, NetworkOptions? network, bool inOrder = true)
     : StoreCluster<TSelf>(new Simulation(seed ?? 1UL, (network ?? new NetworkOptions()) with { InOrder = inOrder }))
@@ -27,7 +30,7 @@ public abstract class ConfiguredCluster<TSelf, TServer>(Schedule? seed, NetworkO
     /// <inheritdoc/>
     public override IReadOnlyList<NodeId> Servers => _servers;
 
-    /// <summary>Who serves, as the master has it.</summary>
+    /// <summary>The master's current configuration.</summary>
     public Configuration Configuration => Run.Process<ConfigurationMaster>(Master).Configuration;
 
     /// <summary>The servers that are up.</summary>
@@ -42,16 +45,19 @@ public abstract class ConfiguredCluster<TSelf, TServer>(Schedule? seed, NetworkO
     /// <param name="server">Its name, new to the run.</param>
     public TSelf Add(NodeId server) => Add(server, null);
 
-    /// <summary>One line a server.</summary>
+    /// <summary>One line per server.</summary>
     public override string ToString() => string.Join("\n", _servers.Select(server => Run[server].Process is TServer up
         ? $"{up}{(up.IsMember ? "" : " (does not serve)")}"
         : $"{server}, down"));
 
     /// <summary>Boots the master, servers s1, s2… and clients c1, c2…</summary>
-    /// <param name="servers">How many servers; any one of them is enough to go on.</param>
-    /// <param name="clients">How many clients.</param>
-    /// <param name="master">Makes the master, given the first configuration and whom it tells of
-    /// others.</param>
+    /// <param name="servers">
+    /// The number of servers. The service works as long as one of them is left.
+    /// </param>
+    /// <param name="clients">The number of clients.</param>
+    /// <param name="master">
+    /// Makes the master, given the first configuration and the clients.
+    /// </param>
     /// <param name="server">Makes a server, given the first configuration if it begins in
     /// it.</param>
     /// <param name="client">Makes a client, given the first configuration.</param>
@@ -73,7 +79,7 @@ public abstract class ConfiguredCluster<TSelf, TServer>(Schedule? seed, NetworkO
     }
 
     /// <summary>
-    /// Whoever boots again has nothing: only the first boot of the first servers begins in the
+    /// A rebooted server has no data, so only the first boot of the first servers gets the
     /// configuration.
     /// </summary>
     private TSelf Add(NodeId server, Configuration? first)

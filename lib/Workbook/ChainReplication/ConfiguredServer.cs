@@ -2,57 +2,62 @@ using Workbook.Sim;
 
 namespace Workbook.ChainReplication;
 
-/// <summary>How long things take, the same for servers and master.</summary>
+/// <summary>The timeouts and intervals, which the servers and the master share.</summary>
 public sealed record ChainOptions
 {
-    /// <summary>How often a server tells the master that it is there.</summary>
+    /// <summary>The time between a server's heartbeats to the master.</summary>
     public TimeSpan Beat { get; init; } = 10.Milliseconds();
 
-    /// <summary>After how much silence the master takes a server out.</summary>
+    /// <summary>The time without heartbeats after which the master removes a server.</summary>
     public TimeSpan Silence { get; init; } = 50.Milliseconds();
 
     /// <summary>
-    /// For how long a server may trust what the master last told it, from when it asked. It has to
-    /// end before the master names another tail.
+    /// The length of a server's lease, counted from when it sent the heartbeat. The lease must end
+    /// before the master names another tail.
     /// </summary>
     public TimeSpan Lease { get; init; } = 30.Milliseconds();
 
-    /// <summary>How long it takes to copy all objects to a new server.</summary>
+    /// <summary>The time that it takes to copy all objects to a new server.</summary>
     public TimeSpan CopyTime { get; init; } = 5.Milliseconds();
 
-    /// <summary>After how long a client, or a server before a silent one, sends again.</summary>
+    /// <summary>
+    /// The timeout after which a client resends a request, or a server an update.
+    /// </summary>
     public TimeSpan RetryAfter { get; init; } = 100.Milliseconds();
 }
 
 /// <summary>
-/// What servers under a master have in common: they say that they are there, hear who serves, and
-/// trust that for the time of a lease. They keep nothing on a disk (fail-stop, §2): whoever boots
-/// again has nothing, whatever its name.
+/// A server under a master. It sends heartbeats, learns the configuration, and trusts that while
+/// its lease lasts. It has no disk (fail-stop, §2), so a rebooted server is empty, even under its
+/// old name.
 /// </summary>
-/// <param name="master">Whom it listens to.</param>
-/// <param name="first">The configuration that the service begins with; null for a server that comes
-/// later, or again.</param>
-/// <param name="options">How long things take.</param>
+/// <param name="master">The master.</param>
+/// <param name="first">
+/// The configuration that the service begins with. Null for a server that joins later or reboots.
+/// </param>
+/// <param name="options">The timeouts and intervals.</param>
 public abstract class ConfiguredServer(NodeId master, Configuration? first, ChainOptions options) : Process
 {
     /// <summary>
-    /// The newest configuration that it knows and is in; null while it has nothing.
+    /// The newest known configuration that includes this server. Null while the server is empty.
     /// </summary>
     public Configuration? Configuration { get; private set; } = first;
 
-    /// <summary>Whether the master counts on it; not yet while it catches up.</summary>
+    /// <summary>
+    /// Whether this server is a full member. It is false while the server catches up.
+    /// </summary>
     public bool IsMember { get; private set; } = first is not null;
 
     /// <summary>Whether it may still trust its configuration.</summary>
     public bool HasLease => Now < LeaseUntil;
 
-    /// <summary>Until when it may.</summary>
+    /// <summary>The end of the lease.</summary>
     protected Instant LeaseUntil { get; private set; }
 
-    /// <summary>How long things take.</summary>
+    /// <summary>The timeouts and intervals.</summary>
     protected ChainOptions Options => options;
 
-    /// <summary>Whom it listens to.</summary>
+    /// <summary>The master.</summary>
     protected NodeId Master => master;
 
     /// <summary>The server before it; null for the first.</summary>
@@ -72,30 +77,36 @@ public abstract class ConfiguredServer(NodeId master, Configuration? first, Chai
     }
 
     /// <summary>
-    /// Its place has changed; <paramref name="before"/> is the configuration that it was a member
-    /// of, null if of none.
+    /// Runs after the configuration has changed. <paramref name="before"/> is the old one, or null
+    /// if this server was not a member.
     /// </summary>
     protected abstract void Moved(Configuration? before);
 
     /// <summary>
-    /// It is out: what it has may be wrong by now, and it begins anew with nothing.
+    /// Drops all data after this server was removed, because the data may be stale.
     /// </summary>
     protected abstract void Forget();
 
-    /// <summary>It may trust its configuration, again or still.</summary>
+    /// <summary>Runs when the server gets or renews its lease.</summary>
     protected virtual void Trust()
     {
     }
 
-    /// <summary>Now and then: whatever has no answer may be sent again.</summary>
+    /// <summary>
+    /// Runs with every heartbeat, so that the server can resend unanswered messages.
+    /// </summary>
     protected virtual void Remind()
     {
     }
 
-    /// <summary>It is to be in that configuration as soon as it has what the others have.</summary>
+    /// <summary>
+    /// Prepares to join a configuration. The server becomes a member after it has caught up.
+    /// </summary>
     protected void Prepare(Configuration next) => (Configuration, IsMember) = (next, false);
 
-    /// <summary>Takes the master's word, unless it is older than what was heard before.</summary>
+    /// <summary>
+    /// Adopts a configuration from the master, unless this server knows a newer one.
+    /// </summary>
     protected void Hear(Configuration news)
     {
         if (!news.Has(Self))
@@ -114,7 +125,9 @@ public abstract class ConfiguredServer(NodeId master, Configuration? first, Chai
         }
     }
 
-    /// <summary>Asks the master who serves.</summary>
+    /// <summary>
+    /// Sends a heartbeat, and learns the configuration and the lease from the reply.
+    /// </summary>
     protected virtual async Task Listen()
     {
         var asked = Now;

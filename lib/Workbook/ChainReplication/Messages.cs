@@ -4,8 +4,8 @@ using Workbook.Sim;
 namespace Workbook.ChainReplication;
 
 /// <summary>
-/// Who makes up the service, in order: of a chain the head first and the tail last, of
-/// primary/backup the primary first.
+/// The servers of the service, in order. A chain has its head first and its tail last.
+/// Primary/backup has the primary first.
 /// </summary>
 /// <param name="Number">Later configurations have higher numbers.</param>
 /// <param name="Servers">At least one.</param>
@@ -17,10 +17,14 @@ public sealed record Configuration(long Number, IReadOnlyList<NodeId> Servers)
     /// <summary>The last server.</summary>
     public NodeId Tail => Servers[^1];
 
-    /// <summary>The next server; null behind the tail, and for one that is not in it.</summary>
+    /// <summary>
+    /// The next server. Null for the tail, and for a server outside the configuration.
+    /// </summary>
     public NodeId? After(NodeId server) => Has(server) && server != Tail ? Servers[PlaceOf(server) + 1] : (NodeId?)null;
 
-    /// <summary>The server before; null before the head, and for one that is not in it.</summary>
+    /// <summary>
+    /// The previous server. Null for the head, and for a server outside the configuration.
+    /// </summary>
     public NodeId? Before(NodeId server) =>
         Has(server) && server != Head ? Servers[PlaceOf(server) - 1] : (NodeId?)null;
 
@@ -44,24 +48,21 @@ public sealed record Configuration(long Number, IReadOnlyList<NodeId> Servers)
 // Clients send updates and queries as they are: Put, Append, CompareAndSet to the head, Get to the
 // tail. The tail answers both.
 
-/// <summary>
-/// A request that came to the wrong server, on its way to the right one, with whom to answer.
-/// </summary>
+/// <summary>A request that reached the wrong server, forwarded with its client's address.</summary>
 public sealed record PassedOn(KeyValueRequest Request, Caller Client) : Message;
 
 /// <summary>
-/// An update as the servers hand it on (§3): not what to do but what came of it, so that an
+/// An update as the servers pass it on (§3). It carries the result and not the operation, so an
 /// operation may be random or read the clock.
 /// </summary>
 /// <param name="Configuration">The sender's configuration.</param>
 /// <param name="Sequence">Its place in the order of all updates, from 1.</param>
 /// <param name="Key">The object.</param>
-/// <param name="Value">What stands there from now on; null where it stays as it was,
-/// nothing.</param>
-/// <param name="Reply">What the client is told.</param>
-/// <param name="ClientId">Whose request it was.</param>
+/// <param name="Value">The new value, or null if the key still has no value.</param>
+/// <param name="Reply">The reply for the client.</param>
+/// <param name="ClientId">The client that sent the request.</param>
 /// <param name="Number">The client's number for it.</param>
-/// <param name="Client">Whom to answer.</param>
+/// <param name="Client">The address for the reply.</param>
 public sealed record StateChange(
     long Configuration,
     long Sequence,
@@ -76,31 +77,32 @@ public sealed record StateChange(
     public override long WireBytes() => 48 + Key.Length + (Value?.Length ?? 0);
 }
 
-/// <summary>All updates up to this one are on every server behind the sender (§3).</summary>
+/// <summary>The sender and all servers after it have the updates up to this one (§3).</summary>
 public sealed record Ack(long Configuration, long Sequence) : Message;
 
-/// <summary>A server tells the master that it is there.</summary>
-/// <param name="Configuration">The number of the configuration that it is in; 0 when it has
-/// nothing, and is in none.</param>
+/// <summary>A server tells the master that it is alive.</summary>
+/// <param name="Configuration">
+/// The number of the server's configuration, or 0 if it is not a member of any.
+/// </param>
 public sealed record Heartbeat(long Configuration) : Message;
 
 /// <summary>The answer.</summary>
 /// <param name="Configuration">The newest configuration.</param>
-/// <param name="HasLease">Whether the server may trust it for a while: no other tail, or primary,
-/// is named before that is over (L10).</param>
+/// <param name="HasLease">
+/// Whether the server gets a lease. The master names no other tail or primary until the lease ends
+/// (L10).
+/// </param>
 public sealed record HeartbeatReply(Configuration Configuration, bool HasLease) : Message;
 
-/// <summary>
-/// Figure 3, message 1: the master tells a server that another one comes before it now.
-/// </summary>
+/// <summary>Figure 3, message 1: the master tells a server about its new predecessor.</summary>
 public sealed record NewPredecessor(Configuration Configuration) : Message;
 
-/// <summary>Figure 3, message 2: how far that server has come.</summary>
+/// <summary>Figure 3, message 2: that server reports its last update.</summary>
 public sealed record LastReceived(long Sequence) : Message;
 
 /// <summary>
-/// Figure 3, message 3: the master tells the server before it, which sends on what is missing
-/// (message 4) before anything new.
+/// Figure 3, message 3: the master tells the predecessor, which sends the missing updates (message
+/// 4) before any new ones.
 /// </summary>
 public sealed record NewSuccessor(Configuration Configuration, long Sequence) : Message;
 
@@ -110,12 +112,12 @@ public sealed record NewConfiguration(Configuration Configuration) : Message;
 /// <summary>A client asks who serves; the answer is a <see cref="NewConfiguration"/>.</summary>
 public sealed record WhoServes : Message;
 
-/// <summary>The master asks the tail to bring one more server up to where it is.</summary>
+/// <summary>The master asks the tail to copy its data to a new server.</summary>
 /// <param name="Next">The configuration with the new server as its tail, when it has caught
 /// up.</param>
 public sealed record Extend(Configuration Next) : Message;
 
-/// <summary>All that the tail has, for the new one.</summary>
+/// <summary>All of the tail's data, for the new tail.</summary>
 public sealed record Copy(
     Configuration Next,
     IReadOnlyDictionary<string, string> Objects,
@@ -123,12 +125,10 @@ public sealed record Copy(
     long Sequence) : Message
 {
     /// <inheritdoc/>
-    public override long WireBytes() => 48 + Objects.Sum(one => one.Key.Length + one.Value.Length);
+    public override long WireBytes() => 48 + Objects.Sum(entry => entry.Key.Length + entry.Value.Length);
 }
 
-/// <summary>
-/// Nothing is missing any more up to that update: the old tail has stopped to answer.
-/// </summary>
+/// <summary>The old tail has stopped answering, and has sent all updates up to this one.</summary>
 public sealed record TakeOver(Configuration Next, long Sequence) : Message;
 
 /// <summary>The new tail tells the master that it has everything.</summary>

@@ -5,8 +5,8 @@ using Workbook.Sim;
 namespace Workbook.ChainReplication;
 
 /// <summary>
-/// How long a service is unavailable after a server crashes (§4), counted in message delays from
-/// when the master learns of the crash.
+/// The time that a service is unavailable after a server crashes (§4). It is counted in message
+/// delays, from when the master learns of the crash.
 /// </summary>
 public static class Outage
 {
@@ -28,7 +28,7 @@ public static class Outage
                 + "brings its backups up to where it is while clients already ask, which saves a delay.");
 
     /// <summary>
-    /// From the master's decision until a server that is left gets such a message.
+    /// Measures the time from the master's decision until a surviving server gets such a message.
     /// </summary>
     private static double Of<T>(StoreCluster<T> store, NodeId failed, Func<Message, bool> goesOn)
         where T : StoreCluster<T>
@@ -52,8 +52,8 @@ public static class Outage
     }
 
     /// <summary>
-    /// An update is to be lost with the server in the middle: nothing gets through behind it
-    /// shortly before it crashes.
+    /// An update should be lost with the middle server, so its link to the tail is cut shortly
+    /// before it crashes.
     /// </summary>
     private static ChainCluster Chain(bool cutAfterHead = false)
     {

@@ -35,14 +35,16 @@ public sealed class PrimaryBackupCluster : ConfiguredCluster<PrimaryBackupCluste
 /// <summary>The scenes of <see cref="ChainScenes"/> for a primary with backups.</summary>
 public static class PrimaryBackupScenes
 {
-    /// <summary>Servers lose sight of each other, so that backups differ, and crash.</summary>
-    /// <param name="schedule">Decides the run; a seed is one.</param>
+    /// <summary>
+    /// Links between servers fail, so that the backups differ. Servers also crash.
+    /// </summary>
+    /// <param name="schedule">Decides the run. A plain seed works, too.</param>
     /// <param name="rules">The precautions.</param>
     public static SceneRun Crashes(Schedule schedule, PrimaryBackupRules? rules = null) =>
         Play(schedule, rules, [.. ChainTroubles.Crashes(schedule.Seed), .. ChainTroubles.Cuts(schedule.Seed)]);
 
     /// <summary>
-    /// A primary dies whose last updates one backup has and the other has not; then its heir dies.
+    /// The primary dies when only one backup has its last updates. Then the next primary dies.
     /// </summary>
     /// <inheritdoc cref="Crashes"/>
     public static SceneRun Heirs(Schedule schedule, PrimaryBackupRules? rules = null) =>
@@ -55,7 +57,9 @@ public static class PrimaryBackupScenes
     public static SceneRun Partitions(Schedule schedule, PrimaryBackupRules? rules = null) =>
         Play(schedule, rules, ChainTroubles.Partitions(schedule.Seed));
 
-    /// <summary>Servers and clients lose the master again and again, and nobody else.</summary>
+    /// <summary>
+    /// Servers and clients repeatedly lose their link to the master. All other links work.
+    /// </summary>
     /// <inheritdoc cref="Crashes"/>
     public static SceneRun WithoutMaster(Schedule schedule, PrimaryBackupRules? rules = null) =>
         Play(schedule, rules, ChainTroubles.WithoutMaster(schedule.Seed));

@@ -12,8 +12,8 @@ public sealed record PrimaryBackupRules
     public static readonly PrimaryBackupRules All = new();
 
     /// <summary>
-    /// The primary answers when every backup has the update. Without it what was acknowledged is
-    /// lost with the primary.
+    /// The primary replies only when every backup has the update. Without this rule, an
+    /// acknowledged write is lost with the primary.
     /// </summary>
     public bool WaitForAllBackups { get; init; } = true;
 
@@ -24,26 +24,26 @@ public sealed record PrimaryBackupRules
     public bool HideUncommitted { get; init; } = true;
 
     /// <summary>
-    /// A new primary first brings the others to where it is. Without it a value that was read
-    /// vanishes with the next crash.
+    /// A new primary first sends the backups the updates that they lack. Without this rule, a value
+    /// that was read vanishes with the next crash.
     /// </summary>
     public bool BringBackupsLevel { get; init; } = true;
 
     /// <summary>
-    /// The backup leads that has most. Without it the others take a new update for one that they
-    /// have already, and it is lost.
+    /// The backup with the most updates becomes the primary. Without this rule, the others mistake
+    /// a new update for one that they already have, and it is lost.
     /// </summary>
     public bool MostUpToDateLeads { get; init; } = true;
 
     /// <summary>
-    /// Backups listen to the newest primary alone. Without it a deposed one says “done” for what
-    /// the others threw away.
+    /// Backups accept updates only from the newest primary. Without this rule, a deposed primary
+    /// confirms a write that the others have dropped.
     /// </summary>
     public bool IgnoreOldPrimary { get; init; } = true;
 
     /// <summary>
-    /// A primary answers queries only while the master's word holds. Without it one that was cut
-    /// off answers with what is out of date.
+    /// A primary answers queries only while its lease lasts. Without this rule, a primary that was
+    /// cut off answers with stale values.
     /// </summary>
     public bool PrimaryLease { get; init; } = true;
 

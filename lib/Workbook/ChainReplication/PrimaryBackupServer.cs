@@ -5,14 +5,16 @@ namespace Workbook.ChainReplication;
 
 /// <summary>
 /// A server of plain primary/backup (§4, lecture 10). The primary numbers an update, sends it to
-/// all backups at once, and answers when all of them have it; queries it answers alone. Nobody
-/// joins later: where a chain needs a copy from one server, this would need one from the busiest.
+/// all backups at once, and replies when all of them have it. It answers queries alone. No server
+/// joins later: it would need a copy from the primary, which is the busiest server.
 /// </summary>
-/// <param name="master">Whom it listens to.</param>
-/// <param name="first">The configuration that the service begins with; null for a server that boots
-/// again, which has nothing and stays out.</param>
+/// <param name="master">The master.</param>
+/// <param name="first">
+/// The configuration that the service begins with. Null for a rebooted server, which is empty and
+/// stays out.
+/// </param>
 /// <param name="rules">The precautions.</param>
-/// <param name="options">How long things take.</param>
+/// <param name="options">The timeouts and intervals.</param>
 public sealed class PrimaryBackupServer(
     NodeId master, Configuration? first, PrimaryBackupRules rules, ChainOptions options)
     : ConfiguredServer(master, first, options)
@@ -25,15 +27,13 @@ public sealed class PrimaryBackupServer(
     private long _stopped;
     private Instant _reminded;
 
-    /// <summary>What stands under each key.</summary>
+    /// <summary>The value of each key.</summary>
     public IReadOnlyDictionary<string, string> Objects => _objects;
 
     /// <summary>The number of the last update it has applied.</summary>
     public long LastSequence => _hist.Count;
 
-    /// <summary>
-    /// Up to which update every backup has everything, as far as the primary knows.
-    /// </summary>
+    /// <summary>The last update that every backup has, as far as the primary knows.</summary>
     public long Committed { get; private set; }
 
     /// <summary>Whether it leads, as far as it knows.</summary>
@@ -110,14 +110,16 @@ public sealed class PrimaryBackupServer(
 
     private void Apply(StateChange change)
     {
+        Believe(change.Sequence == LastSequence + 1);
         if (change.Value is { } value) _objects[change.Key] = value;
         _requests[change.ClientId] = change;
         _hist.Add(change);
     }
 
-    /// <summary>Answers whatever every backup has.</summary>
+    /// <summary>Commits the updates that every backup has, and replies to their clients.</summary>
     private void Commit()
     {
+        Believe(IsPrimary);
         var committed = Configuration!.Servers.Skip(1)
             .Select(backup => _backupHas.GetValueOrDefault(backup.Name))
             .Append(LastSequence)
@@ -133,8 +135,8 @@ public sealed class PrimaryBackupServer(
     }
 
     /// <summary>
-    /// Queries are answered while the primary may trust that it is one, and not from updates that
-    /// may still vanish.
+    /// Answers waiting queries, but only while the primary has a lease, and only with committed
+    /// values.
     /// </summary>
     protected override void Trust()
     {
@@ -144,18 +146,18 @@ public sealed class PrimaryBackupServer(
             if (IsSettled(query.Key)) Reply(client, query.On(_objects.GetValueOrDefault(query.Key)).Reply);
         }
 
-        _held.RemoveAll(one => IsSettled(one.Query.Key));
+        _held.RemoveAll(held => IsSettled(held.Query.Key));
     }
 
     /// <summary>
-    /// Whether every backup has what stands under the key now: what stood there when the query came
-    /// is not enough.
+    /// Whether every backup has the key's current value. Its value when the query arrived is not
+    /// enough.
     /// </summary>
     private bool IsSettled(string key) =>
         !rules.HideUncommitted || _hist.FindLastIndex(change => change.Key == key) < Committed;
 
     /// <summary>
-    /// A new primary first brings the others to where it is; an old one no longer waits for backups
+    /// A new primary first brings the backups up to date. An old primary stops waiting for backups
     /// that are gone.
     /// </summary>
     protected override void Moved(Configuration? before)
@@ -198,12 +200,12 @@ public sealed class PrimaryBackupServer(
 
     /// <summary><c>s2, 3 updates, 2 of them on all: x=1 y=2</c></summary>
     public override string ToString() =>
-        $"{Self}{(IsPrimary ? ", primary" : "")}, {LastSequence} updates: {string.Join(' ', _objects.Select(one => $"{one.Key}={one.Value}"))}";
+        $"{Self}{(IsPrimary ? ", primary" : "")}, {LastSequence} updates: {string.Join(' ', _objects.Select(pair => $"{pair.Key}={pair.Value}"))}";
 }
 
 /// <summary>
-/// The master takes no more updates to be sent around, and asks how far a backup is, before it
-/// names a new primary.
+/// Before it names a new primary, the master tells a backup to stop accepting updates, and to
+/// report its last one.
 /// </summary>
 /// <param name="Configuration">The number of the configuration that will come.</param>
 public sealed record Stop(long Configuration) : Message;
@@ -216,7 +218,7 @@ public sealed class PrimaryBackupMaster(
     /// <inheritdoc/>
     protected override bool Grows => false;
 
-    /// <summary>When the primary is gone, the backup leads that has most.</summary>
+    /// <summary>When the primary is gone, the backup with the most updates takes over.</summary>
     protected override async Task<Configuration?> Arrange(Configuration next)
     {
         if (next.Head == Configuration.Head || !rules.MostUpToDateLeads) return next;
@@ -231,7 +233,7 @@ public sealed class PrimaryBackupMaster(
     }
 }
 
-/// <summary>A client of a primary: it asks nobody else.</summary>
+/// <summary>A client that sends all requests to the primary.</summary>
 public sealed class PrimaryBackupClient(NodeId master, Configuration first, ChainOptions options)
     : ConfiguredClient(master, first, options)
 {

@@ -47,7 +47,7 @@ public sealed class ChainRulesTests
         RuleChecks.FindsNothing(PrimaryBackupRules.Table[name], Seeds.Count(80));
 
     [Fact]
-    public void Every_rule_stands_in_its_table()
+    public void Every_rule_is_in_its_table()
     {
         RuleChecks.HasAll(ChainRules.Table);
         RuleChecks.HasAll(PrimaryBackupRules.Table);

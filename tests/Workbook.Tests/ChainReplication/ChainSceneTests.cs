@@ -37,7 +37,7 @@ public sealed class ChainSceneTests
 
     [Theory]
     [MemberData(nameof(Survivors))]
-    public void Last_one_standing_goes_on_with_all_that_was_promised(string survivor)
+    public void The_last_server_keeps_every_acknowledged_write(string survivor)
     {
         var chain = new ChainCluster(3, 1);
         chain.Put("x", "1");

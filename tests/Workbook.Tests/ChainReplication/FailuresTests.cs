@@ -60,7 +60,7 @@ public sealed class FailuresTests
     [InlineData(Spread.Groups, 0.00395, 400)]
     [InlineData(Spread.Ring, 0.01186, 133)]
     [InlineData(Spread.Random, 0.915, 36)]
-    public void What_is_quickly_repaired_is_easily_lost(Spread spread, double lost, int minutes)
+    public void Random_placement_repairs_faster_but_loses_chains_more_often(Spread spread, double lost, int minutes)
     {
         var placement = new Placement(spread, servers: 24, chains: 5000);
 
@@ -70,7 +70,7 @@ public sealed class FailuresTests
     }
 
     [Fact]
-    public void The_three_placements_stand_beside_each_other()
+    public void The_table_compares_all_three_placements()
     {
         var table = Placement.Compare(servers: 24, chains: 5000).ToText();
 
@@ -79,7 +79,7 @@ public sealed class FailuresTests
     }
 
     [Fact]
-    public void What_cannot_be_is_refused_with_the_way_out()
+    public void Bad_arguments_are_refused_with_advice()
     {
         Assert.Contains(
             "at least as many servers",

@@ -33,9 +33,9 @@ public sealed class ThroughputTests
     public void A_query_takes_7_ms() => Assert.Equal(7.Milliseconds(), Cost.Query());
 
     /// <summary>
-    /// Where queries go to any replica, the last number is by hand (the other model had 38, by the
-    /// chance of its seed). By hand the chain is ahead from 30u = 5(1−u)(1−1/t) on, which is 10 %;
-    /// the paper says 15, for two, three and ten replicas alike.
+    /// For queries to any replica, the last number is computed by hand (the other model had 38, by
+    /// the chance of its seed). By hand the chain is ahead from 30u = 5(1−u)(1−1/t) on, which is
+    /// 10 %; the paper says 15, for two, three and ten replicas alike.
     /// </summary>
     [Fact]
     public void Figure_4_is_that_of_the_paper()

@@ -17,12 +17,13 @@ public static class Failures
     private static readonly TimeSpan Noticed = Part + 10.Seconds();
 
     /// <summary>
-    /// Ten clients who query and one who updates, on 24 servers, for six minutes. After two some
-    /// servers fail; 10 s later they are out of all chains. What was on its way to a server when
-    /// that failed is still answered: at most eleven requests.
+    /// Runs ten clients that query and one that updates, on 24 servers, for six minutes. After two
+    /// minutes some servers fail, and 10 s later they are out of all chains. Requests in flight to
+    /// a failing server are still answered, but there are at most eleven.
     /// </summary>
-    /// <param name="failed">How many fail together, 0 to 2; the third could take a volume with
-    /// it.</param>
+    /// <param name="failed">
+    /// The number of servers that fail together, 0 to 2. A third failure could lose a volume.
+    /// </param>
     /// <param name="seed">Decides where the volumes are, and which are asked for.</param>
     public static LoadReport Run(int failed = 1, ulong seed = 1)
     {
@@ -44,7 +45,7 @@ public static class Failures
     /// Figure 6: requests per second before, during and after the failure of one or two of 24
     /// servers.
     /// </summary>
-    /// <param name="failed">How many fail together, 1 or 2.</param>
+    /// <param name="failed">The number of servers that fail together, 1 or 2.</param>
     /// <param name="seed">Decides where the volumes are, and which are asked for.</param>
     public static PaperFigure Figure6(int failed = 1, ulong seed = 1)
     {
@@ -82,7 +83,7 @@ public static class Failures
     /// store.
     /// </summary>
     /// <param name="replicas">Copies of each volume, 1 to 3.</param>
-    /// <param name="seed">Decides who fails when.</param>
+    /// <param name="seed">Decides which server fails when.</param>
     public static PaperFigure Figure7(int replicas = 3, ulong seed = 1)
     {
         if (replicas is < 1 or > 3)

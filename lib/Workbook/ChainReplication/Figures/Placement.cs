@@ -4,13 +4,15 @@ using Workbook.Sim;
 
 namespace Workbook.ChainReplication;
 
-/// <summary>Which servers form a chain, when there are many chains.</summary>
+/// <summary>The way to choose each chain's servers, when there are many chains.</summary>
 public enum Spread
 {
-    /// <summary>Servers stand in fixed groups, and each chain is one group.</summary>
+    /// <summary>Servers form fixed groups, and each chain is one group.</summary>
     Groups,
 
-    /// <summary>A chain is neighbours on a ring, as consistent hashing has it (§5.4).</summary>
+    /// <summary>
+    /// A chain consists of neighbours on a ring, as in consistent hashing (§5.4).
+    /// </summary>
     Ring,
 
     /// <summary>Each chain is drawn at random.</summary>
@@ -23,18 +25,18 @@ public enum Spread
 /// </summary>
 public sealed class Placement
 {
-    /// <summary>What a server holds, 150 GB, over one link of 6.25 MB/s (§5.3).</summary>
+    /// <summary>The time to copy a server's 150 GB over one link of 6.25 MB/s (§5.3).</summary>
     private static readonly TimeSpan CopyOverOneLink = (150e9 / 6.25e6).Seconds();
 
     private readonly int _servers;
     private readonly int _replicas;
 
     /// <summary>Places the chains.</summary>
-    /// <param name="spread">How.</param>
-    /// <param name="servers">On how many servers, at least as many as replicas.</param>
-    /// <param name="chains">How many chains, 1 or more.</param>
-    /// <param name="replicas">The length of each.</param>
-    /// <param name="seed">Decides what is drawn.</param>
+    /// <param name="spread">The way to choose each chain's servers.</param>
+    /// <param name="servers">The number of servers, at least as many as replicas.</param>
+    /// <param name="chains">The number of chains, 1 or more.</param>
+    /// <param name="replicas">The length of each chain.</param>
+    /// <param name="seed">Decides the random placement.</param>
     public Placement(Spread spread, int servers, int chains, int replicas = 3, ulong seed = 1)
     {
         if (replicas < 1 || servers < replicas)
@@ -65,15 +67,15 @@ public sealed class Placement
         }
     }
 
-    /// <summary>How the chains are spread.</summary>
+    /// <summary>The way in which the chains are spread.</summary>
     public Spread Spread { get; }
 
     /// <summary>The servers of each chain, from 0, the head first.</summary>
     public IReadOnlyList<IReadOnlyList<int>> Chains { get; }
 
     /// <summary>
-    /// The chance that some chain is lost when as many servers fail together as a chain has, 0 to
-    /// 1.
+    /// The chance, 0 to 1, that some chain is lost when as many servers fail together as a chain
+    /// has.
     /// </summary>
     public double LossWhenAsManyFail
     {
@@ -86,9 +88,8 @@ public sealed class Placement
     }
 
     /// <summary>
-    /// How long it takes to copy what a failed server held: over one link to one new server for a
-    /// group, over as many as a chain is long on a ring (§5.4), and over one for each pair of
-    /// servers when the chains are spread over all.
+    /// The time to copy a failed server's data. A group uses one link, a ring uses one link per
+    /// replica (§5.4), and random chains use one link per pair of servers.
     /// </summary>
     public TimeSpan RepairTime => CopyOverOneLink / Spread switch
     {

@@ -3,16 +3,16 @@ using Workbook.Sim;
 namespace Workbook.ChainReplication;
 
 /// <summary>
-/// One life of a store (§5.4): servers fail and come back empty at once, what they held is copied
-/// again, and it ends when a volume has no copy left. The paper does not say what becomes of a
-/// failed server, nor where copies go; here to the same server on a ring, and else to any that has
-/// none.
+/// One life of a store (§5.4). Servers fail and come back empty at once, and their data is copied
+/// again. The life ends when a volume has no copy left. The paper does not say what happens to a
+/// failed server, or where copies go. Here they go to the same server on a ring, and otherwise to
+/// any server without a copy.
 /// </summary>
-/// <param name="spread">How volumes are placed.</param>
-/// <param name="servers">How many servers, each with 100 copies.</param>
+/// <param name="spread">The way to place volumes.</param>
+/// <param name="servers">The number of servers, each with 100 copies.</param>
 /// <param name="replicas">Copies of each volume.</param>
-/// <param name="links">How many copies can be made at the same time.</param>
-/// <param name="random">Decides who fails when.</param>
+/// <param name="links">The number of copies that can be made at the same time.</param>
+/// <param name="random">Decides which server fails when.</param>
 internal sealed class StoreLife(Spread spread, int servers, int replicas, int links, Rng random)
 {
     private const int OnEach = 100;
@@ -30,7 +30,7 @@ internal sealed class StoreLife(Spread spread, int servers, int replicas, int li
     private readonly ServiceQueue[] _links = [.. Enumerable.Range(0, links).Select(_ => new ServiceQueue())];
     private int _begun;
 
-    /// <summary>Lives it, once, and says how long it was.</summary>
+    /// <summary>Simulates the life, and returns its length. Call it only once.</summary>
     public TimeSpan Live()
     {
         for (var volume = 0; volume < _holders.Length; volume++)
@@ -48,7 +48,7 @@ internal sealed class StoreLife(Spread spread, int servers, int replicas, int li
         return now.SinceStart;
     }
 
-    /// <summary>A server fails; false when that was the last copy of something.</summary>
+    /// <summary>Fails a server. Returns false if it had the last copy of a volume.</summary>
     private bool Survives(int failed, Instant now)
     {
         _failures[failed]++;
@@ -86,7 +86,8 @@ internal sealed class StoreLife(Spread spread, int servers, int replicas, int li
             _copies.Dequeue();
             if (_failures[copy.Server] != copy.Failures || _holders[copy.Volume].Contains(copy.Server))
             {
-                // The server has failed since, or has got another copy of the same: once more.
+                // The target has failed meanwhile, or already has this volume, so the copy starts
+                // again.
                 BeginCopy(copy.Volume, copy.Server, copy.Done);
                 continue;
             }

@@ -4,7 +4,7 @@ using Workbook.Sim;
 
 namespace Workbook.ChainReplication;
 
-/// <summary>How an object's replicas work together.</summary>
+/// <summary>The replication scheme of an object.</summary>
 public enum Scheme
 {
     /// <summary>Updates go along the chain, queries to its tail.</summary>
@@ -14,13 +14,13 @@ public enum Scheme
     PrimaryBackup,
 
     /// <summary>
-    /// A chain of which any replica answers queries, with what it has: not consistent.
+    /// A chain in which any replica answers queries from its own copy. It is not consistent.
     /// </summary>
     Weak,
 }
 
 /// <summary>
-/// What requests cost in the paper's simulations (§5.1). Acknowledgements cost nothing.
+/// The costs of requests in the paper's simulations (§5.1). Acknowledgements cost nothing.
 /// </summary>
 public static class Cost
 {
@@ -33,14 +33,13 @@ public static class Cost
     /// <summary>An update, at each other replica.</summary>
     public static readonly TimeSpan OfCopy = 20.Milliseconds();
 
-    /// <summary>How long a client waits for an update when there are no other requests.</summary>
-    /// <param name="scheme">How the replicas work together.</param>
-    /// <param name="replicas">How many, 1 or more.</param>
+    /// <summary>The latency of an update when there are no other requests.</summary>
+    /// <param name="scheme">The replication scheme.</param>
+    /// <param name="replicas">The number of replicas, 1 or more.</param>
     public static TimeSpan Update(Scheme scheme, int replicas) => Alone(UpdateOn(Replicas(replicas), scheme));
 
     /// <summary>
-    /// How long a client waits for a query when nobody else wants anything; no scheme asks more
-    /// than one server.
+    /// The latency of a query when there are no other requests. Every scheme asks only one server.
     /// </summary>
     public static TimeSpan Query() => Alone(QueryAt("s1"));
 
@@ -75,11 +74,11 @@ public static class Throughput
     public static IReadOnlyList<double> Updates { get; } = [0, 3, 6, 9, 12, 15, 18, 21, 30, 50];
 
     /// <summary>Lets clients make requests for 300 s of virtual time.</summary>
-    /// <param name="scheme">How the replicas work together.</param>
-    /// <param name="replicas">How many, 1 or more.</param>
+    /// <param name="scheme">The replication scheme.</param>
+    /// <param name="replicas">The number of replicas, 1 or more.</param>
     /// <param name="updates">The share of updates among the requests, 0 to 1.</param>
     /// <param name="seed">Decides which requests are updates.</param>
-    /// <param name="clients">How many clients, 1 or more; the paper has 25.</param>
+    /// <param name="clients">The number of clients, 1 or more. The paper has 25.</param>
     public static LoadReport Measure(Scheme scheme, int replicas, double updates, ulong seed = 1, int clients = 25)
     {
         if (updates is not (>= 0 and <= 1))
@@ -100,7 +99,7 @@ public static class Throughput
     /// <summary>
     /// Figure 4 (§5.1): requests per second for the three schemes, as the share of updates grows.
     /// </summary>
-    /// <param name="replicas">How many, 2 or more; the paper has 2, 3 and 10.</param>
+    /// <param name="replicas">The number of replicas, 2 or more. The paper has 2, 3 and 10.</param>
     /// <param name="seed">Decides which requests are updates.</param>
     public static PaperFigure Figure4(int replicas = 3, ulong seed = 1)
     {
@@ -132,7 +131,7 @@ public static class Throughput
     }
 
     /// <summary>
-    /// Figure 5 (§5.2): what each client gets done on 5,000 volumes, on more and more servers.
+    /// Figure 5 (§5.2): each client's throughput on 5,000 volumes, as the number of servers grows.
     /// </summary>
     /// <param name="seed">Decides where the volumes are, and which are asked for.</param>
     public static PaperFigure Figure5(ulong seed = 1)

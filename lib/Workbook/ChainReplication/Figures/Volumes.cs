@@ -18,8 +18,8 @@ internal sealed class Volumes
         (_servers, _chains) = (Cost.Replicas(servers), new Placement(Spread.Random, servers, 5000, seed: seed).Chains);
 
     /// <summary>
-    /// A query and an update of each volume, when servers have been taken out of all chains: the
-    /// first ones, as many as <paramref name="gone"/>.
+    /// A query and an update for each volume, after the first <paramref name="gone"/> servers were
+    /// removed from all chains.
     /// </summary>
     public IReadOnlyList<(Route Query, Route Update)> Requests(int gone = 0) =>
         [.. _chains.Select(chain => chain.Where(server => server >= gone).Select(server => _servers[server]).ToList())
@@ -27,8 +27,8 @@ internal sealed class Volumes
             .Select(chain => (Cost.QueryAt(chain[^1], Dispatch), Cost.UpdateOn(chain, before: Dispatch)))];
 
     /// <summary>
-    /// The same before anybody has noticed that the first servers are dead: a request that needs
-    /// one of them is given up after 3 s.
+    /// The same requests, before anybody has noticed that the first servers are dead. A request
+    /// that needs a dead server times out after 3 s.
     /// </summary>
     public IReadOnlyList<(Route Query, Route Update)> RequestsToDead(int dead)
     {
