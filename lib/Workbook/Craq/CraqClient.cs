@@ -5,16 +5,16 @@ using Workbook.Sim;
 namespace Workbook.Craq;
 
 /// <summary>A client of a chain whose servers all answer queries.</summary>
-/// <param name="master">The master, whom it asks who serves.</param>
+/// <param name="master">The master, which knows the current chain.</param>
 /// <param name="first">The chain that the service begins with.</param>
 /// <param name="rules">The precautions.</param>
-/// <param name="options">How long things take.</param>
+/// <param name="options">The timeouts and intervals.</param>
 public sealed class CraqClient(NodeId master, Configuration first, CraqRules rules, ChainOptions options)
     : ConfiguredClient(master, first, options)
 {
     /// <summary>
-    /// Asks one server, once, and is content with less than the truth. It is no part of the
-    /// history, for it promises less.
+    /// Asks one server once, and accepts a weaker consistency. The history leaves this read out,
+    /// because it need not be linearizable.
     /// </summary>
     /// <returns>Null when no answer came in time.</returns>
     public Task<KeyValueReply?> WeakGet(string key, NodeId server, Consistency consistency, TimeSpan atMost) =>

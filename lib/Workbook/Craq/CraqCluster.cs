@@ -10,7 +10,8 @@ namespace Workbook.Craq;
 /// </summary>
 /// <example><code>
 /// var craq = new CraqCluster(servers: 3, clients: 2, seed: 7).Put("x", "1");
-/// craq.Do("c1", client => client.Put("x", "2")).RunFor(2.5.Milliseconds()).Versions("x")      // two of them on s1 and s2
+/// craq.Do("c1", client => client.Put("x", "2")).RunFor(2.5.Milliseconds());
+/// craq.Versions("x")      // s1 and s2 have two versions
 /// </code></example>
 [TypeFormatterSource]
 public sealed class CraqCluster : ConfiguredCluster<CraqCluster, CraqServer>
@@ -57,19 +58,21 @@ public sealed class CraqCluster : ConfiguredCluster<CraqCluster, CraqServer>
     /// Queries one server on behalf of a client (c1 by default), and runs until the answer arrives.
     /// </summary>
     /// <param name="key">The object.</param>
-    /// <param name="server">Whom to ask.</param>
-    /// <param name="consistency">How much the answer may differ from the truth; not at all when
-    /// left out.</param>
-    /// <param name="client">Who asks.</param>
-    /// <returns>The value, or <c>nothing</c>; <c>no answer</c> when there was none in a
-    /// second.</returns>
+    /// <param name="server">The server to ask.</param>
+    /// <param name="consistency">
+    /// The consistency that the answer must have. The default is strong.
+    /// </param>
+    /// <param name="client">The client that asks.</param>
+    /// <returns>
+    /// The value, or <c>nothing</c>. It is <c>no answer</c> after a timeout of one second.
+    /// </returns>
     public string GetAt(string key, NodeId server, Consistency? consistency = null, NodeId? client = null)
     {
         KeyValueReply? reply = null;
         Finish<StoreClient>(
             client ?? Clients[0],
-            async one =>
-                reply = await ((CraqClient)one).WeakGet(key, server, consistency ?? Consistency.Strong, Longest),
+            async asker =>
+                reply = await ((CraqClient)asker).WeakGet(key, server, consistency ?? Consistency.Strong, Longest),
             2 * Longest);
         return reply is null ? "no answer" : reply.Value ?? "nothing";
     }

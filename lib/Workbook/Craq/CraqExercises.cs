@@ -27,7 +27,7 @@ public static class CraqExercises
     };
 
     /// <summary>Exercise 2: two clients use your code to add 1 to x, five times each.</summary>
-    /// <param name="increment">Adds 1 to x, where a number stands.</param>
+    /// <param name="increment">Adds 1 to x, which holds a number.</param>
     public static ExerciseResult CheckCounter(Func<StoreClient, Task> increment)
     {
         const int most = 100;

@@ -60,11 +60,11 @@ public static class CraqFigures
             Reason =
                 "The paper's are read off its plot. Ours come at random times; evenly spaced ones would keep the object dirty for longer, and the plot lies between.",
         }
-        .Curve("all", writes, measured.Select(one => one.Rate), [59_900, 53_000, 48_000, 45_000, 40_000])
+        .Curve("all", writes, measured.Select(load => load.Rate), [59_900, 53_000, 48_000, 45_000, 40_000])
         .Curve(
             "with a question to the tail",
             writes,
-            measured.Select(one => one.Asked),
+            measured.Select(load => load.Asked),
             [null, 12_000, 20_000, 24_000, 25_000]);
     }
 
@@ -92,7 +92,9 @@ public static class CraqFigures
     internal static string CostOfTheTailAlone() => string.Create(CultureInfo.InvariantCulture,
         $"Three servers answer {Measure(3, isPlain: true).Rate:N0} queries a second instead of {Measure(3).Rate:N0}.");
 
-    /// <summary>Queries a second, and how many of them needed a question to the tail.</summary>
+    /// <summary>
+    /// Measures the queries per second, and how many of them had to ask the tail.
+    /// </summary>
     private static (double Rate, double Asked) Measure(int servers, double writes = 0, bool isPlain = false)
     {
         var chain = Cost.Replicas(servers);
@@ -127,7 +129,7 @@ public static class CraqFigures
     }
 
     /// <summary>
-    /// The mean time of queries to one server, in milliseconds, every 20 ms for five seconds.
+    /// The mean latency at one server, in milliseconds, of one query every 20 ms for five seconds.
     /// </summary>
     private static double FarAway(double writes, NodeId server)
     {

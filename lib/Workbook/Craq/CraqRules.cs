@@ -24,14 +24,14 @@ public sealed record CraqRules
     public bool AskTailWhenDirty { get; init; } = true;
 
     /// <summary>
-    /// The old version stays until the new one is on all servers (§2.3). Without it a server cannot
-    /// show what the tail says.
+    /// A server keeps the old version until the new one is on all servers (§2.3). Without this
+    /// rule, it cannot return the version that the tail names.
     /// </summary>
     public bool KeepOldVersions { get; init; } = true;
 
     /// <summary>
-    /// When the version that counted is gone the next one is shown (ours). Without it a query fails
-    /// because an acknowledgement was quicker.
+    /// If the version that the tail names is deleted, the server returns the newer clean one
+    /// (ours). Without this rule, a query fails because an acknowledgement was quicker.
     /// </summary>
     public bool TakeNewerIfGone { get; init; } = true;
 
@@ -48,7 +48,8 @@ public sealed record CraqRules
     public bool CommitOnTakeover { get; init; } = true;
 
     /// <summary>
-    /// A server that comes back forgets what it had (§5.3). Without it it shows its old copy.
+    /// A server that rejoins drops its old data (§5.3). Without this rule, it returns its stale
+    /// copy.
     /// </summary>
     public bool CatchUpBeforeServing { get; init; } = true;
 
@@ -59,7 +60,8 @@ public sealed record CraqRules
     public bool TestAndSetOnlyWhenClean { get; init; } = true;
 
     /// <summary>
-    /// Any server is asked (§2.3). Without it the tail answers alone, as in a plain chain.
+    /// Clients query any server (§2.3). Without this rule, the tail answers alone, as in a plain
+    /// chain.
     /// </summary>
     public bool ReadAnywhere { get; init; } = true;
 

@@ -14,12 +14,12 @@ public static class CraqScenes
     private static readonly StoreWorkload Load = ChainTroubles.Load with { Appends = 0.1, Puts = 0.2 };
 
     /// <summary>Nothing fails, but links between servers are slow for a while.</summary>
-    /// <param name="schedule">Decides the run; a seed is one.</param>
+    /// <param name="schedule">Decides the run. A plain seed works, too.</param>
     /// <param name="rules">The precautions.</param>
     public static SceneRun SlowLinks(Schedule schedule, CraqRules? rules = null) =>
         Play(schedule, rules, ChainTroubles.SlowLinks(schedule.Seed));
 
-    /// <summary>Servers crash, and come back with nothing, while links are slow.</summary>
+    /// <summary>Servers crash and restart empty, while links are slow.</summary>
     /// <inheritdoc cref="SlowLinks"/>
     public static SceneRun Crashes(Schedule schedule, CraqRules? rules = null) =>
         Play(schedule, rules, [.. ChainTroubles.Crashes(schedule.Seed), .. ChainTroubles.SlowLinks(schedule.Seed)]);
@@ -31,7 +31,7 @@ public static class CraqScenes
     public static SceneRun Partitions(Schedule schedule, CraqRules? rules = null) =>
         Play(schedule, rules, ChainTroubles.Partitions(schedule.Seed));
 
-    /// <summary>All at once, and a server that joins.</summary>
+    /// <summary>All faults at once, and a server that joins.</summary>
     /// <inheritdoc cref="SlowLinks"/>
     public static SceneRun Chaos(Schedule schedule, CraqRules? rules = null)
     {

@@ -5,23 +5,25 @@ using Workbook.Sim;
 namespace Workbook.Craq;
 
 /// <summary>
-/// A server of a chain that answers queries itself (§2.3). What is on all servers is
-/// <em>clean</em>, and it may show that. Of what is newer it does not know whether the tail has
-/// shown it already, so it asks the tail which version counts.
+/// A server of a chain that answers queries itself (§2.3). A version that is on all servers is
+/// <em>clean</em>, and the server may return it. If the server has a newer, <em>dirty</em> version,
+/// it asks the tail which version is committed.
 /// </summary>
-/// <param name="master">Whom it listens to.</param>
-/// <param name="first">The chain that the service begins with; null for a server that comes later,
-/// or again.</param>
+/// <param name="master">The master.</param>
+/// <param name="first">
+/// The chain that the service begins with. Null for a server that joins later or reboots.
+/// </param>
 /// <param name="rules">The precautions.</param>
-/// <param name="options">How long things take.</param>
+/// <param name="options">The timeouts and intervals.</param>
 public sealed class CraqServer(NodeId master, Configuration? first, CraqRules rules, ChainOptions options)
     : ChainServer(master, first, ChainRules.All, options)
 {
     private readonly SortedDictionary<string, List<ObjectVersion>> _versions = new(StringComparer.Ordinal);
+    private readonly bool _isRuleOff = rules != CraqRules.All;
 
     /// <summary>
-    /// The version that it was to show and does not have, in a sentence; null as long as that has
-    /// not happened.
+    /// A sentence about a version that this server needed and did not have. Null until that
+    /// happens.
     /// </summary>
     public string? Missing { get; private set; }
 
@@ -31,8 +33,7 @@ public sealed class CraqServer(NodeId master, Configuration? first, CraqRules ru
     protected override bool AnswersUpdates => IsMember && Predecessor is null;
 
     /// <summary>
-    /// The versions of an object, the oldest first: at most one that is clean, and those that are
-    /// not.
+    /// The versions of an object, oldest first: at most one clean version, and then the dirty ones.
     /// </summary>
     public IReadOnlyList<ObjectVersion> Versions(string key)
     {
@@ -62,12 +63,17 @@ public sealed class CraqServer(NodeId master, Configuration? first, CraqRules ru
     protected override void Receive(Get query, Caller client, bool isPassedOn) =>
         Spawn(() => Answer(query.Key, Consistency.Strong, client));
 
-    /// <summary>Whoever is not answered asks again, and maybe another server.</summary>
+    /// <summary>
+    /// Answers a query if it may. A client without an answer retries, perhaps at another server.
+    /// </summary>
     private async Task Answer(string key, Consistency consistency, Caller client)
     {
         if (!IsMember || (rules.LeaseForEveryServer && Now - LeaseUntil >= consistency.Age)) return;
         var versions = Versions(key);
         var newest = versions[^1];
+
+        // The tail commits each update at once, so it has no dirty version.
+        Believe(_isRuleOff || !IsTail || IsClean(newest));
         if (!rules.HideDirtyVersions || versions.Count(version => !IsClean(version)) <= consistency.Versions)
             Reply(client, Found(newest));
         else if (!rules.AskTailWhenDirty)
@@ -81,9 +87,9 @@ public sealed class CraqServer(NodeId master, Configuration? first, CraqRules ru
             : (await Call<VersionReply>(Configuration!.Tail, new VersionQuery(key), Options.RetryAfter))?.Committed;
 
     /// <summary>
-    /// The version that the tail means. While its answer was under way a newer one may have become
-    /// clean, and the old one was deleted: that one counts then, for it did so before the client
-    /// has its answer. (The paper says that the old one is always there.)
+    /// Finds the version that the tail names. While the tail's answer was in flight, a newer
+    /// version may have become clean and replaced it. The server then returns the newer one, which
+    /// was committed before the read ends. (The paper says that the old version is always there.)
     /// </summary>
     private ObjectVersion? Shown(string key, long committed)
     {
@@ -100,6 +106,7 @@ public sealed class CraqServer(NodeId master, Configuration? first, CraqRules ru
     {
         if (change.Value is { } value)
         {
+            Believe(_isRuleOff || Versions(change.Key)[^1].Number < change.Sequence);
             ObjectVersion version = new(change.Sequence, value);
             _versions[change.Key] = rules.KeepOldVersions ? [.. Versions(change.Key), version] : [version];
         }
@@ -108,19 +115,22 @@ public sealed class CraqServer(NodeId master, Configuration? first, CraqRules ru
     }
 
     /// <summary>
-    /// A test-and-set is refused while its object is written to (§4.1.1), and the client comes
-    /// again. All other updates the head works out from its newest version, clean or not.
+    /// The head refuses a test-and-set while its object is dirty (§4.1.1), and the client retries.
+    /// All other updates use the head's newest version, clean or not.
     /// </summary>
     protected override (string? Value, KeyValueReply Reply)? Outcome(KeyValueRequest update)
     {
         if (update is not CompareAndSet) return base.Outcome(update);
         var versions = Versions(update.Key);
+
+        // A clean version replaces all older ones (§2.3).
+        Believe(_isRuleOff || !IsClean(versions[^1]) || versions.Count == 1);
         return rules.TestAndSetOnlyWhenClean && !IsClean(versions[^1]) ? null : update.On(versions[0].Value);
     }
 
     /// <summary>
-    /// All that it has is on every server now. Clients may have read it at the old tail, so it
-    /// counts (§2.5).
+    /// Commits all versions. Every server has them now, and clients may have read them at the old
+    /// tail (§2.5).
     /// </summary>
     protected override void BecomeTail()
     {

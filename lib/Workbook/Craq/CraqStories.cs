@@ -46,7 +46,7 @@ public static class CraqStories
     /// <summary>s2 and c2 are cut off from all others. c1 writes, and c2 reads at s2.</summary>
     public static SceneRun OldMiddle(CraqRules? rules = null) => Craq(rules).Play(craq => craq.ReadCutOff("s2"));
 
-    /// <summary>The story of a rule, where one is staged; null for the others.</summary>
+    /// <summary>The story of a rule, or null if the rule has no staged story.</summary>
     internal static Story? Of(string rule) =>
         Scene(rule) is { } scene ? CraqRules.Table.Tell(rule, scene) : null;
 

@@ -6,8 +6,9 @@ namespace Workbook.Craq;
 // along the chain as StateChange and Ack.
 
 /// <summary>A value of an object, and the update that wrote it.</summary>
-/// <param name="Number">The update's place in the order of all updates; 0 for what was there
-/// before.</param>
+/// <param name="Number">
+/// The update's sequence number, or 0 for the value before the server's first update.
+/// </param>
 /// <param name="Value">The value; null for nothing.</param>
 public sealed record ObjectVersion(long Number, string? Value)
 {
@@ -15,30 +16,28 @@ public sealed record ObjectVersion(long Number, string? Value)
     public override string ToString() => $"{Number} “{Value}”";
 }
 
-/// <summary>How much an answer may differ from the truth (§2.4).</summary>
-/// <param name="Versions">How many versions that are not yet on all servers an answer may be
-/// ahead.</param>
-/// <param name="Age">For how long a server that lost the master may go on answering, beyond its
-/// lease.</param>
+/// <summary>A bound on the inconsistency of an answer (§2.4).</summary>
+/// <param name="Versions">The number of dirty versions by which an answer may be ahead.</param>
+/// <param name="Age">The time after its lease ends for which a server may keep answering.</param>
 public sealed record Consistency(int Versions, TimeSpan Age)
 {
-    /// <summary>
-    /// Nothing but the truth: what a query is answered with that does not ask for less.
-    /// </summary>
+    /// <summary>Strong consistency, which is the default for a query.</summary>
     public static Consistency Strong { get; } = new(0, TimeSpan.Zero);
 
-    /// <summary>The newest that the server has, whatever became of it and of the others.</summary>
+    /// <summary>
+    /// Eventual consistency: the server returns its newest version, committed or not.
+    /// </summary>
     public static Consistency Eventual { get; } = new(int.MaxValue, TimeSpan.MaxValue);
 }
 
-/// <summary>A query that may be answered with less than the truth.</summary>
+/// <summary>A query that accepts a weaker consistency.</summary>
 public sealed record WeakGet(string Key, Consistency Consistency) : Message;
 
-/// <summary>A server asks the tail how far it has come.</summary>
+/// <summary>A server asks the tail for its last committed update.</summary>
 public sealed record VersionQuery(string Key) : Message;
 
 /// <summary>
-/// The answer: the last update that is on all servers. Which version of an object that means,
-/// whoever asked can see for itself.
+/// The last update that is on all servers. The asking server finds the matching version of the
+/// object itself.
 /// </summary>
 public sealed record VersionReply(long Committed) : Message;

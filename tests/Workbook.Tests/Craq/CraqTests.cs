@@ -34,7 +34,7 @@ public sealed class CraqTests
         RuleChecks.FindsNothing(CraqRules.Table[name], Seeds.Count(80));
 
     [Fact]
-    public void Every_rule_stands_in_the_table() => RuleChecks.HasAll(CraqRules.Table);
+    public void Every_rule_is_in_the_table() => RuleChecks.HasAll(CraqRules.Table);
 
     [Fact]
     public void Chaos_breaks_nothing()
@@ -47,7 +47,7 @@ public sealed class CraqTests
     /// Figures 2 and 3: the way of a query while nothing is written, and while something is.
     /// </summary>
     [Fact]
-    public void Clean_and_dirty()
+    public void A_version_is_dirty_until_the_tail_acknowledges_it()
     {
         var craq = new CraqCluster(network: new NetworkOptions { Delay = Delay.Constant(1.Milliseconds()) })
             .Put("x", "old")
@@ -62,7 +62,7 @@ public sealed class CraqTests
     }
 
     [Fact]
-    public void Less_than_the_truth_is_answered_by_whoever_is_asked()
+    public void Any_server_answers_a_weak_read_by_itself()
     {
         Assert.Equal(["strong old old old", "eventual new new old"], Lines(CraqScenes.Levels().ToText()));
         Assert.Equal(
