@@ -5,8 +5,8 @@ using Workbook.Sim;
 namespace Workbook.Cops;
 
 /// <summary>
-/// One user's session (§4.3): it remembers what it has seen, so that what it writes can say what it
-/// depends on. It does one thing after the other.
+/// One user's session (§4.3). It remembers the versions that it has seen, so that each put can name
+/// its dependencies. It runs one operation at a time.
 /// </summary>
 public sealed class CopsClient : ScriptedProcess<CopsClient>
 {
@@ -29,10 +29,10 @@ public sealed class CopsClient : ScriptedProcess<CopsClient>
         (_history, _acknowledged) = (history, acknowledged);
     }
 
-    /// <summary>Where it is.</summary>
+    /// <summary>The datacenter that this client uses.</summary>
     public string Datacenter { get; private set; }
 
-    /// <summary>Whether something of its own is under way.</summary>
+    /// <summary>Whether one of its operations is still running.</summary>
     public bool IsBusy => !_last.IsCompleted;
 
     /// <summary>
@@ -45,12 +45,13 @@ public sealed class CopsClient : ScriptedProcess<CopsClient>
     public string NewValue() => $"{UniqueName}.{++_values}";
 
     /// <summary>
-    /// Writes a value. From now on that is all that matters: it depends on everything before.
+    /// Writes a value. The put depends on everything before it, so it becomes the only nearest
+    /// dependency.
     /// </summary>
     public Task Put(string key, string value) => InTurn(async () =>
     {
         _history.Add(new(UniqueName, true, [(key, value)]));
-        var needs = _all.Select(one => new Needed(one.Key, one.Value)).ToList();
+        var needs = _all.Select(seen => new Needed(seen.Key, seen.Value)).ToList();
         var written = await Ask<Written>(key, new PutAfter(key, value, [.. _nearest], needs, UniqueName, ++_count));
         var before = _acknowledged.GetValueOrDefault(key, Stamp.None);
         if (before.CompareTo(written.Version) < 0) _acknowledged[key] = written.Version;
@@ -60,7 +61,7 @@ public sealed class CopsClient : ScriptedProcess<CopsClient>
     });
 
     /// <summary>Reads a key.</summary>
-    /// <returns>Null when there is nothing yet.</returns>
+    /// <returns>The value, or null if the key has none yet.</returns>
     public async Task<string?> Get(string key) => (await InTurn(() => Read([key], false)))[0];
 
     /// <summary>Reads several keys as they were at one moment (<c>get_trans</c>, §4.6).</summary>
@@ -68,7 +69,8 @@ public sealed class CopsClient : ScriptedProcess<CopsClient>
         InTurn(() => Read(keys, true));
 
     /// <summary>
-    /// Goes to another datacenter, and waits until all that it has seen is there, too.
+    /// Moves to another datacenter, and waits until that has every version that this client has
+    /// seen.
     /// </summary>
     /// <exception cref="ArgumentException">There is no such datacenter.</exception>
     public Task MoveTo(string datacenter) => InTurn(async () =>
@@ -85,7 +87,8 @@ public sealed class CopsClient : ScriptedProcess<CopsClient>
     });
 
     /// <summary>
-    /// What a session writes depends on all that it has done before, so that must have ended.
+    /// Runs one operation at a time, because a put depends on all earlier operations of its
+    /// session.
     /// </summary>
     private async Task<T> InTurn<T>(Func<Task<T>> next)
     {
@@ -106,19 +109,20 @@ public sealed class CopsClient : ScriptedProcess<CopsClient>
     {
         Stored[]? found = null;
         while (found is null) found = await Find(keys, isTogether);
-        _history.Add(new(UniqueName, false, [.. keys.Zip(found, (key, one) => (key, one.Value))]));
-        foreach (var (key, one) in keys.Zip(found).Where(one => one.Second.Value is not null && _rules.DependOnGets))
+        _history.Add(new(UniqueName, false, [.. keys.Zip(found, (key, stored) => (key, stored.Value))]));
+        foreach (var (key, stored) in keys.Zip(found)
+            .Where(read => read.Second.Value is not null && _rules.DependOnGets))
         {
-            foreach (var needed in one.Needs) Remember(needed);
-            See(key, one.Version);
+            foreach (var needed in stored.Needs) Remember(needed);
+            See(key, stored.Version);
         }
 
-        return [.. found.Select(one => one.Value)];
+        return [.. found.Select(stored => stored.Value)];
     }
 
     /// <summary>
-    /// What stands under the keys; null when that took so long that an old version may be gone
-    /// which the second round needs. Then it begins again (§5.1).
+    /// Reads the keys. Returns null if the second round takes so long that the version it needs may
+    /// be gone. The caller then starts again (§5.1).
     /// </summary>
     private async Task<Stored[]?> Find(IReadOnlyList<string> keys, bool isTogether)
     {
@@ -127,8 +131,8 @@ public sealed class CopsClient : ScriptedProcess<CopsClient>
         var found = newest.Select(reply => reply.Stored).ToArray();
         for (var at = 0; isTogether && at < keys.Count; at++)
         {
-            // What was read of the other keys may depend on a newer version of this one. That is
-            // here already, or the others would not be seen.
+            // The other results may depend on a newer version of this key. That version is already
+            // in this datacenter, or else they would not be visible.
             var versions = found.SelectMany(stored => stored.Needs).Where(needed => needed.Key == keys[at]);
             var latest = versions.Select(needed => needed.Version).Append(found[at].Version).Max()!;
             if (latest == found[at].Version) continue;
@@ -163,7 +167,7 @@ public sealed class CopsClient : ScriptedProcess<CopsClient>
             _all[needed.Key] = needed.Version;
     }
 
-    /// <summary>The server next door; if it does not answer, again.</summary>
+    /// <summary>Asks the key's server in this datacenter, and retries until it answers.</summary>
     private Task<TReply> Ask<TReply>(string key, Message request) where TReply : Message =>
         Insist<TReply>(_places.ServerOf(key, Datacenter), request, _options.RetryAfter);
 }

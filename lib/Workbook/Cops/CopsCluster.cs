@@ -5,30 +5,32 @@ using Workbook.Sim;
 
 namespace Workbook.Cops;
 
-/// <summary>How long things take.</summary>
+/// <summary>The timeouts and delays of COPS.</summary>
 public sealed record CopsOptions
 {
-    /// <summary>After how long a client asks its server again.</summary>
+    /// <summary>The timeout after which a client asks its server again.</summary>
     public TimeSpan RetryAfter { get; init; } = 20.Milliseconds();
 
-    /// <summary>After how long a server repeats what another one has not answered.</summary>
+    /// <summary>The timeout after which a server resends a message to another server.</summary>
     public TimeSpan RepeatAfter { get; init; } = 300.Milliseconds();
 
-    /// <summary>How long an old version is kept (§5.1).</summary>
+    /// <summary>The time for which a server keeps an old version (§5.1).</summary>
     public TimeSpan KeepOldFor { get; init; } = 5.Seconds();
 
-    /// <summary>How long a message takes from one datacenter to another one.</summary>
+    /// <summary>The delay of a message between two datacenters.</summary>
     public Delay Far { get; init; } = Delay.Uniform(45.Milliseconds(), 55.Milliseconds());
 }
 
-/// <summary>Who has which key: server 1 or 2 or so, the same number in each datacenter.</summary>
-/// <param name="Datacenters">A, B…</param>
-/// <param name="Servers">How many servers each has.</param>
+/// <summary>
+/// The placement of keys on servers. A key has the same server number in every datacenter.
+/// </summary>
+/// <param name="Datacenters">The names of the datacenters: A, B…</param>
+/// <param name="Servers">The number of servers per datacenter.</param>
 public sealed record CopsPlaces(IReadOnlyList<string> Datacenters, int Servers)
 {
     /// <summary>All servers.</summary>
     public IEnumerable<NodeId> All =>
-        Datacenters.SelectMany(one => Enumerable.Range(1, Servers).Select(number => (NodeId)$"{one}{number}"));
+        Datacenters.SelectMany(name => Enumerable.Range(1, Servers).Select(number => (NodeId)$"{name}{number}"));
 
     /// <summary>The server that has a key in a datacenter.</summary>
     public NodeId ServerOf(string key, string datacenter) => $"{datacenter}{1 + (key.Sum(letter => letter) % Servers)}";
@@ -39,19 +41,19 @@ public sealed record CopsPlaces(IReadOnlyList<string> Datacenters, int Servers)
         ? datacenter
         : throw new ArgumentException($"There is no datacenter {datacenter}; there are {Words.List(Datacenters)}.");
 
-    /// <summary>Where a server is.</summary>
+    /// <summary>The datacenter of a server.</summary>
     public string DatacenterOf(NodeId server) => server.Name[..1];
 
     /// <summary>The servers that have the same keys elsewhere.</summary>
     public IEnumerable<NodeId> Elsewhere(NodeId server) =>
-        Datacenters.Where(one => one != DatacenterOf(server)).Select(one => (NodeId)$"{one}{server.Name[1..]}");
+        Datacenters.Where(name => name != DatacenterOf(server)).Select(name => (NodeId)$"{name}{server.Name[1..]}");
 }
 
 /// <summary>
 /// Simulated data centers that each store all keys, with clients that use the nearest one.
 /// </summary>
 /// <example><code>
-/// var cops = new CopsCluster(datacenters: 3, servers: 2, seed: 7);    // c1 is in A, c2 in B, c3 in C
+/// var cops = new CopsCluster(datacenters: 3, servers: 2, seed: 7);  // c1 in A, c2 in B, c3 in C
 /// cops.Put("x", "1", by: "c1").RunFor(200.Milliseconds()).SpaceTime()
 /// </code></example>
 [TypeFormatterSource]
@@ -65,15 +67,18 @@ public sealed class CopsCluster : Cluster<CopsCluster>
     /// <summary>
     /// Boots servers A1, A2, B1… and clients c1 in A, c2 in B and so on, at virtual time 0.
     /// </summary>
-    /// <param name="datacenters">How many datacenters, 1 to 26.</param>
-    /// <param name="servers">How many servers each has, 1 to 9.</param>
-    /// <param name="clients">How many clients; one in each datacenter when left out.</param>
-    /// <param name="seed">Decides every draw of the run; a schedule may decide the order of its
-    /// events, too. 1 when left out.</param>
+    /// <param name="datacenters">The number of datacenters, 1 to 26.</param>
+    /// <param name="servers">The number of servers per datacenter, 1 to 9.</param>
+    /// <param name="clients">The number of clients. The default is one per datacenter.</param>
+    /// <param name="seed">
+    /// Decides every random choice. A schedule may also decide the order of events. The default is
+    /// 1.
+    /// </param>
     /// <param name="rules">The precautions.</param>
-    /// <param name="options">How long things take.</param>
-    /// <param name="network">How messages travel inside a datacenter; about 1 ms each and no losses
-    /// when left out.</param>
+    /// <param name="options">The timeouts and delays.</param>
+    /// <param name="network">
+    /// The network inside a datacenter. By default, a message takes about 1 ms and is never lost.
+    /// </param>
     public CopsCluster(
         int datacenters = 3,
         int servers = 2,
@@ -108,23 +113,23 @@ public sealed class CopsCluster : Cluster<CopsCluster>
         Run.Operations = [.. Clients.SelectMany(OperationsOf)];
     }
 
-    /// <summary>Who has which key.</summary>
+    /// <summary>The placement of keys on servers.</summary>
     public CopsPlaces Places { get; }
 
     /// <summary>The clients.</summary>
     public IReadOnlyList<NodeId> Clients { get; }
 
-    /// <summary>What the clients did and saw so far.</summary>
+    /// <summary>The clients' operations and their results so far.</summary>
     public CausalHistory History => new(_history);
 
     /// <summary>The client with this name.</summary>
     public CopsClient Client(NodeId name) => Run.Process<CopsClient>(name);
 
-    /// <summary>Begins something in a client's name; it goes on while the run goes on.</summary>
+    /// <summary>Starts a script on a client. The script continues as the run advances.</summary>
     public CopsCluster Do(NodeId client, Func<CopsClient, Task> script) =>
-        Tell<CopsClient>(client, one => one.Do(script));
+        Tell<CopsClient>(client, session => session.Do(script));
 
-    /// <summary>Runs something in a client's name, until it has ended.</summary>
+    /// <summary>Runs a script on a client until it ends.</summary>
     /// <exception cref="TimeoutException">It had not ended after 20 s of virtual time.</exception>
     public CopsCluster Wait(NodeId client, Func<CopsClient, Task> script) => Finish(client, script, Longest)
         ? this
@@ -146,8 +151,8 @@ public sealed class CopsCluster : Cluster<CopsCluster>
     }
 
     /// <summary>
-    /// Cuts a datacenter off from all others, until <see cref="Cluster{TSelf}.Heal"/>; its clients
-    /// are with it.
+    /// Cuts a datacenter off from all others, until <see cref="Cluster{TSelf}.Heal"/>. Its own
+    /// clients still reach it.
     /// </summary>
     public CopsCluster CutOff(string datacenter)
     {
@@ -163,13 +168,14 @@ public sealed class CopsCluster : Cluster<CopsCluster>
         return this;
     }
 
-    /// <summary>One line a datacenter: what readers see there.</summary>
+    /// <summary>One line per datacenter, with the values that readers see there.</summary>
     public override string ToString() =>
-        string.Join("\n", Places.Datacenters.Select(one => $"{one}: {string.Join(", ", ValuesIn(one).Select(Text))}"));
+        string.Join(
+            "\n", Places.Datacenters.Select(name => $"{name}: {string.Join(", ", ValuesIn(name).Select(Text))}"));
 
     /// <summary>
-    /// The network is whole, and nobody writes any more. All clients must finish, and all
-    /// datacenters have the same values in the end, none older than what was acknowledged.
+    /// Repairs the network and waits. All clients must finish, and all datacenters must end with
+    /// the same values, none older than an acknowledged write.
     /// </summary>
     public override CopsCluster EndInPeace()
     {
@@ -177,11 +183,13 @@ public sealed class CopsCluster : Cluster<CopsCluster>
         Run.Eventually(Guarantee.Answered, Waiting, 3.Seconds());
         Run.Eventually(CopsGuarantees.Convergence, Unfinished, 3.Seconds()).RunToDeadlines();
 
-        // The clients of a scene look by themselves.
+        // The clients of a scene do their own final reads.
         return Run.Requests.Count > 0 ? base.EndInPeace() : this;
     }
 
-    /// <summary>What clients saw says more than what is inside, and it comes first.</summary>
+    /// <summary>
+    /// An anomaly that clients saw is reported before a violation inside the servers.
+    /// </summary>
     protected override SceneRun Judged(SceneRun played) => CopsGuarantees.Judge(played, History.IsCausal());
 
     private static IEnumerable<ClientOperation> OperationsOf(NodeId client) =>
@@ -190,7 +198,7 @@ public sealed class CopsCluster : Cluster<CopsCluster>
         new(client, "look at the album", process => Look((CopsClient)process)) { IsRead = true },
     ];
 
-    /// <summary>First the photo, and then its name into the album.</summary>
+    /// <summary>Stores the photo first, and then adds its name to the album.</summary>
     private static async Task<string> AddPhoto(CopsClient client)
     {
         var photo = client.NewValue();
@@ -199,17 +207,17 @@ public sealed class CopsCluster : Cluster<CopsCluster>
         return $"{photo} is there";
     }
 
-    /// <summary>First the album, and then the photo.</summary>
+    /// <summary>Reads the album first, and then the photo.</summary>
     private static async Task<string> Look(CopsClient client) => await client.Get("album") is { } album
         ? $"album: {album}, photo: {await client.Get("photo") ?? "missing"}"
         : "the album is empty";
 
-    private static string Text((string Key, string? Value) one) => $"{one.Key} = {one.Value}";
+    private static string Text((string Key, string? Value) entry) => $"{entry.Key} = {entry.Value}";
 
     private IEnumerable<(string Key, string? Value)> ValuesIn(string datacenter) =>
         Places.All.Where(server => Places.DatacenterOf(server) == datacenter)
             .SelectMany(server => Run.Process<CopsServer>(server).Values)
-            .OrderBy(one => one.Key, StringComparer.Ordinal);
+            .OrderBy(entry => entry.Key, StringComparer.Ordinal);
 
     private string? Waiting() =>
         Clients.Where(client => Client(client).IsBusy).Select(client => $"{client} is still waiting").FirstOrDefault();
@@ -228,7 +236,7 @@ public sealed class CopsCluster : Cluster<CopsCluster>
         }
 
         var (first, differing) = (ValuesIn("A").ToList(),
-            Places.Datacenters.FirstOrDefault(one => !ValuesIn(one).SequenceEqual(ValuesIn("A"))));
+            Places.Datacenters.FirstOrDefault(name => !ValuesIn(name).SequenceEqual(ValuesIn("A"))));
         if (differing is null) return null;
         var other = ValuesIn(differing).Except(first).Concat(first.Except(ValuesIn(differing))).First();
         return $"A and {differing} differ in {other.Key}";

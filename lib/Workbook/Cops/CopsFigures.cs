@@ -14,7 +14,7 @@ public static class CopsFigures
     /// client. With get transactions, this includes every version that may not be everywhere yet:
     /// those from the last 6 s, one per key.
     /// </summary>
-    /// <param name="keys">How many keys there are.</param>
+    /// <param name="keys">The number of keys.</param>
     public static PaperFigure Figure9(int keys = 512)
     {
         double[] rates = [1, 10, 50, 100];
@@ -36,8 +36,7 @@ public static class CopsFigures
     /// </summary>
     public static PaperFigure Figure12()
     {
-        // What an operation takes, in ms, and what it takes more when a dependency is on another
-        // server.
+        // The cost of an operation in ms, and the extra cost if a dependency is on another server.
         var (work, check) = (1 / 34.0, 0.0091);
         double[] servers = [1, 2, 4, 8, 16];
         return new PaperFigure(Paper, "Figure 12", "with more servers in each datacenter")
@@ -55,8 +54,6 @@ public static class CopsFigures
             [34, 57, 108, 214, 422]);
     }
 
-    /// <summary>
-    /// How many different keys so many writes have, when each writes any of them.
-    /// </summary>
+    /// <summary>The expected number of distinct keys among so many writes to random keys.</summary>
     internal static double Distinct(double writes, int keys) => keys * (1 - Math.Pow(1 - (1.0 / keys), writes));
 }

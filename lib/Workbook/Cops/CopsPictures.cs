@@ -2,10 +2,10 @@ using Workbook.Sim;
 
 namespace Workbook.Cops;
 
-/// <summary>How COPS is drawn.</summary>
+/// <summary>The pictures of COPS.</summary>
 internal static class CopsPictures
 {
-    /// <summary>What messages are called.</summary>
+    /// <summary>The labels and colours of messages.</summary>
     public static TraceView View { get; } = new()
     {
         Title = "COPS",

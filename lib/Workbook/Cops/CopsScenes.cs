@@ -13,7 +13,7 @@ public static class CopsScenes
     /// Six users in three datacenters read and write as they like, and sometimes travel. Some
     /// messages are lost, others are very late; clocks are wrong by up to 0.2 s.
     /// </summary>
-    /// <param name="schedule">Decides the run; a seed is one.</param>
+    /// <param name="schedule">Decides the run. A plain seed works, too.</param>
     /// <param name="rules">The precautions.</param>
     public static SceneRun Users(Schedule schedule, CopsRules? rules = null)
     {
@@ -24,14 +24,14 @@ public static class CopsScenes
             cops.Run[server].Clock.SetOffset(random.Next(TimeSpan.Zero, 200.Milliseconds()));
         return cops.Play(_ =>
         {
-            foreach (var client in cops.Clients) cops.Do(client, one => Work(one, cops));
+            foreach (var client in cops.Clients) cops.Do(client, user => Work(user, cops));
             cops.RunFor(Length).EndInPeace();
         });
     }
 
     /// <summary>
-    /// Three users change their albums as fast as they can, and three look at several things at
-    /// once. All are in one datacenter, whose network is uneven.
+    /// Three users change their albums as fast as they can, and three others read several keys at
+    /// once. All are in one datacenter, whose message delays vary widely.
     /// </summary>
     /// <inheritdoc cref="Users"/>
     public static SceneRun Albums(Schedule schedule, CopsRules? rules = null)
@@ -41,7 +41,7 @@ public static class CopsScenes
         return cops.Play(_ =>
         {
             foreach (var (client, number) in cops.Clients.Select((client, number) => (client, number)))
-                cops.Do(client, one => number < 3 ? Change(one, cops) : LookAtAll(one, cops));
+                cops.Do(client, user => number < 3 ? Change(user, cops) : LookAtAll(user, cops));
             cops.RunFor(Length / 2).EndInPeace();
         });
     }
@@ -76,7 +76,7 @@ public static class CopsScenes
                     await client.Get(key);
                     break;
                 case < 9:
-                    await client.GetTogether([.. Keys.Where(one => one != key)]);
+                    await client.GetTogether([.. Keys.Where(other => other != key)]);
                     break;
                 default:
                     if (dice.Chance(0.3)) await client.MoveTo(dice.Pick(cops.Places.Datacenters));

@@ -3,33 +3,36 @@ using Workbook.Sim;
 
 namespace Workbook.Cops;
 
-/// <summary>What a server writes down: a version that readers see.</summary>
-/// <param name="Put">The version, as other datacenters are told.</param>
-/// <param name="Client">Who has put it here; null when it came from another datacenter.</param>
+/// <summary>An entry in a server's journal: a version that is visible to readers.</summary>
+/// <param name="Put">The version, in the form in which other datacenters get it.</param>
+/// <param name="Client">
+/// The client that put it here, or null if it came from another datacenter.
+/// </param>
 /// <param name="Number">The number of the client's put.</param>
 internal sealed record Shown(PutThere Put, string? Client = null, int Number = 0);
 
 /// <summary>
-/// Has some of the keys in one datacenter; the same keys are on a server in each other one. It
-/// answers at once, passes writes on behind its clients' backs, and shows a write from elsewhere
-/// only when all that this depends on is here as well (§4.4).
+/// A server that stores some of a datacenter's keys. Every other datacenter has a server with the
+/// same keys. It replies at once, and replicates writes in the background. It shows a remote write
+/// only after the write's dependencies have arrived (§4.4).
 /// </summary>
-/// <param name="places">Who has which key.</param>
+/// <param name="places">The placement of keys on servers.</param>
 /// <param name="rules">The precautions.</param>
-/// <param name="options">How long things take.</param>
+/// <param name="options">The timeouts and delays.</param>
 public sealed class CopsServer(CopsPlaces places, CopsRules rules, CopsOptions options) : Process
 {
     private readonly SortedDictionary<string, List<Stored>> _versions = new(StringComparer.Ordinal);
     private readonly HashSet<Needed> _written = [];
     private readonly Dictionary<(string Client, int Number), Stamp> _done = [];
     private readonly List<(Needed Needed, Sender Asker)> _asking = [];
+    private readonly bool _isRuleOff = rules != CopsRules.All;
     private Journal<Shown>? _journal;
     private long _clock;
 
-    /// <summary>How many writes the other datacenters have not acknowledged.</summary>
+    /// <summary>The number of replicated writes that are not yet acknowledged.</summary>
     public int Unsent { get; private set; }
 
-    /// <summary>What readers see.</summary>
+    /// <summary>The values that readers see.</summary>
     public IEnumerable<(string Key, string? Value)> Values => _versions.Keys.Select(key => (key, Latest(key).Value));
 
     /// <summary>The version of a key that readers see.</summary>
@@ -39,8 +42,8 @@ public sealed class CopsServer(CopsPlaces places, CopsRules rules, CopsOptions o
     internal bool HasStored(Needed version) => _written.Contains(version);
 
     /// <summary>
-    /// What readers saw before a crash they see again. Which of its writes the other datacenters
-    /// have it does not know, so it sends them all.
+    /// Restores the versions that were visible before a crash. The server resends all its own
+    /// writes, because it does not know which of them arrived.
     /// </summary>
     protected override void Start()
     {
@@ -85,7 +88,7 @@ public sealed class CopsServer(CopsPlaces places, CopsRules rules, CopsOptions o
     {
         if (_done.TryGetValue((put.Client, put.Number), out var known)) return known;
         var seen = rules.ClockFromDependencies
-            ? put.Nearest.Select(one => one.Version.Time).Append(_clock).Max()
+            ? put.Nearest.Select(needed => needed.Version.Time).Append(_clock).Max()
             : _clock;
         _clock = rules.LamportTime ? seen + 1 : Now.SinceStart.Ticks;
         var needs = rules.AllDependencies ? put.Needs : put.Nearest;
@@ -93,11 +96,14 @@ public sealed class CopsServer(CopsPlaces places, CopsRules rules, CopsOptions o
             Note($"gives {put.Key} = {put.Value} a version that is not above its causes");
         if (!rules.AllDependencies) Note($"stores {put.Key} = {put.Value} with only its nearest dependencies");
         var stored = new Stored(put.Value, new Stamp(_clock, Self.Name), needs);
+
+        // A new write wins over every version that this server has seen (§4.4).
+        Believe(_isRuleOff || stored.Version.CompareTo(VersionOf(put.Key)) > 0);
         Keep(new Shown(new PutThere(put.Key, stored, put.Nearest), put.Client, put.Number));
         return stored.Version;
     }
 
-    /// <summary>Again and again, until it is acknowledged.</summary>
+    /// <summary>Replicates a write, and resends it until it is acknowledged.</summary>
     private async Task Send(NodeId other, PutThere put)
     {
         Unsent++;
@@ -120,8 +126,8 @@ public sealed class CopsServer(CopsPlaces places, CopsRules rules, CopsOptions o
         Insist<There>(places.ServerOf(needed.Key, places.DatacenterOf(Self)), new IsThere(needed), options.RepeatAfter);
 
     /// <summary>
-    /// Exactly that version: a later one may be by somebody who knew nothing of it, and says
-    /// nothing of what that one depends on.
+    /// Checks for exactly that version. A later version may be concurrent, so it says nothing about
+    /// this version's dependencies.
     /// </summary>
     private bool Has(Needed needed) =>
         rules.CheckExactVersion ? _written.Contains(needed) : Latest(needed.Key).Version.CompareTo(needed.Version) >= 0;
@@ -129,12 +135,14 @@ public sealed class CopsServer(CopsPlaces places, CopsRules rules, CopsOptions o
     private void Confirm(Needed needed, Sender asker)
     {
         if (!_written.Contains(needed)) Note($"confirms {needed}, but has only a later version");
+        Believe(_isRuleOff || HasStored(needed));
         asker.Reply(new There());
     }
 
-    /// <summary>Nobody is told of a version before it is on the disk.</summary>
+    /// <summary>Persists a version before anybody can see it.</summary>
     private void Keep(Shown shown)
     {
+        Believe(_isRuleOff || !HasStored(new Needed(shown.Put.Key, shown.Put.Stored.Version)));
         _journal!.Append([shown]);
         Show(shown);
     }
@@ -151,14 +159,14 @@ public sealed class CopsServer(CopsPlaces places, CopsRules rules, CopsOptions o
         all.Insert(isNewer ? 0 : 1, stored);
         if (old is not null)
         {
-            // Somebody who reads several keys at once may still ask for it.
+            // The second round of a get transaction may still ask for the old version.
             if (rules.KeepOldVersions) After(options.KeepOldFor, () => all.Remove(old));
             else all.Remove(old);
         }
 
         _written.Add(new Needed(key, stored.Version));
-        foreach (var (needed, asker) in _asking.FindAll(one => Has(one.Needed))) Confirm(needed, asker);
-        _asking.RemoveAll(one => Has(one.Needed));
+        foreach (var (needed, asker) in _asking.FindAll(check => Has(check.Needed))) Confirm(needed, asker);
+        _asking.RemoveAll(check => Has(check.Needed));
         if (shown.Client is not { } client) return;
         _done[(client, shown.Number)] = stored.Version;
         foreach (var other in places.Elsewhere(Self)) Spawn(() => Send(other, shown.Put));

@@ -117,7 +117,7 @@ public static class CopsStories
     }
 
     /// <summary>
-    /// How long a client waits for a write while its datacenter is cut off from all others.
+    /// The latency of a write while the client's datacenter is cut off from all others.
     /// </summary>
     public static TimeSpan PutWhileCutOff()
     {

@@ -3,12 +3,12 @@ using Workbook.Sim;
 namespace Workbook.Cops;
 
 /// <summary>
-/// The version of a value (§4.4): a number that grows, and the server that gave it, so that no two
-/// are the same.
+/// The version of a value (§4.4): a Lamport time, and the name of the server that assigned it. The
+/// name makes it unique.
 /// </summary>
 public sealed record Stamp(long Time, string Server) : IComparable<Stamp>
 {
-    /// <summary>Before all others: what is there when nobody has put anything.</summary>
+    /// <summary>The lowest version, for a key that nobody has written.</summary>
     public static readonly Stamp None = new(0, "");
 
     /// <inheritdoc/>
@@ -19,7 +19,7 @@ public sealed record Stamp(long Time, string Server) : IComparable<Stamp>
     public override string ToString() => $"{Time} by {Server}";
 }
 
-/// <summary>A version of a key that must be there first.</summary>
+/// <summary>A dependency: a version of a key that must be visible first.</summary>
 public sealed record Needed(string Key, Stamp Version)
 {
     /// <summary><c>x (3 by A1)</c></summary>
@@ -27,13 +27,14 @@ public sealed record Needed(string Key, Stamp Version)
 }
 
 /// <summary>
-/// A value with its version, and all that it depends on: of each key the latest version.
+/// A value with its version and all its dependencies. The list has only the latest needed version
+/// of each key.
 /// </summary>
 public sealed record Stored(string? Value, Stamp Version, IReadOnlyList<Needed> Needs);
 
 /// <summary>
-/// A client reads a key (<c>get_by_version</c>, §4.2); the newest version when none is named. The
-/// answer is <see cref="Found"/>.
+/// A client reads a version of a key, or the newest if it names none (<c>get_by_version</c>, §4.2).
+/// The reply is <see cref="Found"/>.
 /// </summary>
 public sealed record GetByVersion(string Key, Stamp? Version) : Message;
 
@@ -43,28 +44,30 @@ public sealed record Found(Stored Stored, string Key) : Message;
 /// <summary>A client writes (<c>put_after</c>, §4.4).</summary>
 /// <param name="Key">The key.</param>
 /// <param name="Value">The value.</param>
-/// <param name="Nearest">What it depends on, but for what those depend on themselves.</param>
-/// <param name="Needs">All that it depends on.</param>
-/// <param name="Client">Who puts it.</param>
-/// <param name="Number">Numbers the client's puts: one that comes twice is done once.</param>
+/// <param name="Nearest">The nearest dependencies, without those that they already imply.</param>
+/// <param name="Needs">All dependencies, including the indirect ones.</param>
+/// <param name="Client">The client that writes.</param>
+/// <param name="Number">
+/// The number of the client's put, so that the server can detect a duplicate.
+/// </param>
 public sealed record PutAfter(
     string Key, string Value, IReadOnlyList<Needed> Nearest, IReadOnlyList<Needed> Needs, string Client, int Number)
     : Message;
 
-/// <summary>It is written, with this version.</summary>
+/// <summary>The server has stored the write under this version.</summary>
 public sealed record Written(Stamp Version) : Message;
 
 /// <summary>
-/// A server passes a write on to the other datacenters. It is answered when readers can see it
-/// there.
+/// A server replicates a write to another datacenter. The reply comes when readers can see the
+/// write there.
 /// </summary>
 public sealed record PutThere(string Key, Stored Stored, IReadOnlyList<Needed> Nearest) : Message;
 
 /// <summary>
-/// A server asks another one of its datacenter whether a version is there (<c>dep_check</c>). It is
-/// answered when it is.
+/// A server asks another in its datacenter whether a version has arrived (<c>dep_check</c>). The
+/// reply comes when it has.
 /// </summary>
 public sealed record IsThere(Needed Needed) : Message;
 
-/// <summary>It is.</summary>
+/// <summary>The version has arrived.</summary>
 public sealed record There : Message;

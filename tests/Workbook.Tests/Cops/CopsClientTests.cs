@@ -4,7 +4,7 @@ using Workbook.Sim;
 
 namespace Workbook.Tests.Cops;
 
-/// <summary>What was written stays, whoever boots again and however slow things are.</summary>
+/// <summary>Writes survive reboots and slow networks.</summary>
 public sealed class CopsClientTests
 {
     [Fact]
@@ -61,7 +61,7 @@ public sealed class CopsClientTests
     }
 
     [Fact]
-    public void What_would_hang_later_is_refused_at_once()
+    public void Arguments_that_would_hang_a_run_are_refused_at_once()
     {
         Assert.Throws<ArgumentException>(() => new CopsCluster(clients: 0));
         Assert.Throws<ArgumentException>(() => new CopsCluster(options: new() { RetryAfter = TimeSpan.Zero }));

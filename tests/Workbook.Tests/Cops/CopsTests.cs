@@ -28,10 +28,10 @@ public sealed class CopsTests
         RuleChecks.FindsNothing(CopsRules.Table[name], Seeds.Count(40));
 
     [Fact]
-    public void Every_rule_stands_in_the_table() => RuleChecks.HasAll(CopsRules.Table);
+    public void Every_rule_is_in_the_table() => RuleChecks.HasAll(CopsRules.Table);
 
     [Fact]
-    public void Who_reads_together_gets_a_list_that_goes_with_the_album()
+    public void A_get_transaction_returns_the_access_list_that_matches_the_album()
     {
         Assert.EndsWith(
             "get(list)=all get(album)=\"private photo\"",
@@ -58,7 +58,8 @@ public sealed class CopsTests
         Assert.InRange(CopsStories.PutWhileCutOff().TotalMilliseconds, 1, 3);
 
     [Fact]
-    public void Six_hundred_writes_have_fewer_keys() => Assert.Equal(353.6, CopsFigures.Distinct(600, 512), 0.5);
+    public void Repeated_keys_reduce_the_dependencies_of_600_writes() =>
+        Assert.Equal(353.6, CopsFigures.Distinct(600, 512), 0.5);
 
     [Fact]
     public void Exercises_say_why_an_answer_is_not_right_yet()
