@@ -5,25 +5,27 @@ using Workbook.Sim;
 
 namespace Workbook.Frangipani;
 
-/// <summary>How long things take.</summary>
+/// <summary>Frangipani's timeouts and intervals.</summary>
 public sealed record FrangipaniOptions
 {
-    /// <summary>How long a lease lasts (§6).</summary>
+    /// <summary>The length of a lease (§6).</summary>
     public TimeSpan Lease { get; init; } = 30.Seconds();
 
-    /// <summary>How often it is renewed; the paper gives no number.</summary>
+    /// <summary>The time between two renewals of a lease. The paper gives no number.</summary>
     public TimeSpan Renew { get; init; } = 10.Seconds();
 
-    /// <summary>For how long a lease must still last when something is written (§6).</summary>
+    /// <summary>
+    /// The time that must be left on a lease when a workstation sends a write (§6).
+    /// </summary>
     public TimeSpan Margin { get; init; } = 15.Seconds();
 
-    /// <summary>After how long without an answer a message is sent again.</summary>
+    /// <summary>The timeout after which a message is sent again.</summary>
     public TimeSpan Retry { get; init; } = 1.Seconds();
 
-    /// <summary>How often somebody who waits looks again.</summary>
+    /// <summary>The polling interval of a waiting operation.</summary>
     public TimeSpan Often { get; init; } = 1.Milliseconds();
 
-    /// <summary>Refuses what would let workstations wait for ever.</summary>
+    /// <summary>Rejects options with which workstations would wait forever.</summary>
     internal void Check()
     {
         if (new[] { Renew, Retry, Often }.Min() <= TimeSpan.Zero)
@@ -56,13 +58,16 @@ public sealed class FrangipaniCluster : Cluster<FrangipaniCluster>
     /// <summary>
     /// Boots the lock server, the shared disk, and workstations ws1, ws2…, at virtual time 0.
     /// </summary>
-    /// <param name="workstations">How many workstations.</param>
-    /// <param name="seed">Decides every draw of the run; a schedule may decide the order of its
-    /// events, too. 1 when left out.</param>
+    /// <param name="workstations">The number of workstations.</param>
+    /// <param name="seed">
+    /// Decides every random choice. A schedule may also decide the order of events. The default is
+    /// 1.
+    /// </param>
     /// <param name="rules">The precautions.</param>
-    /// <param name="options">How long things take.</param>
-    /// <param name="network">How messages travel; about 1 ms each and no losses when left
-    /// out.</param>
+    /// <param name="options">The timeouts and intervals.</param>
+    /// <param name="network">
+    /// The network. By default, a message takes about 1 ms and is never lost.
+    /// </param>
     public FrangipaniCluster(
         int workstations = 3,
         Schedule? seed = null,
@@ -92,8 +97,8 @@ public sealed class FrangipaniCluster : Cluster<FrangipaniCluster>
     public Petal Disk => Run.Process<Petal>("petal");
 
     /// <summary>
-    /// What programs wrote and read so far. What a workstation had not saved when it crashed is
-    /// unknown.
+    /// The programs' reads and writes so far. An operation that a crashed workstation had not saved
+    /// has an unknown outcome.
     /// </summary>
     public History History => _programs.History;
 
@@ -107,7 +112,7 @@ public sealed class FrangipaniCluster : Cluster<FrangipaniCluster>
     public FrangipaniCluster Create(string path, NodeId on)
     {
         var directory = DirectoryOf(path);
-        return Wait(on, one => one.Create(directory, NameOf(path)));
+        return Wait(on, workstation => workstation.Create(directory, NameOf(path)));
     }
 
     /// <summary>Deletes a file.</summary>
@@ -115,7 +120,7 @@ public sealed class FrangipaniCluster : Cluster<FrangipaniCluster>
     public FrangipaniCluster Remove(string path, NodeId on)
     {
         var directory = DirectoryOf(path);
-        return Wait(on, one => one.Remove(directory, NameOf(path)));
+        return Wait(on, workstation => workstation.Remove(directory, NameOf(path)));
     }
 
     /// <summary>Writes a file.</summary>
@@ -126,7 +131,7 @@ public sealed class FrangipaniCluster : Cluster<FrangipaniCluster>
     public FrangipaniCluster Write(string path, string text, NodeId on)
     {
         var isThere = true;
-        Wait(on, async one => isThere = await Write(one, path, text));
+        Wait(on, async workstation => isThere = await Write(workstation, path, text));
         return isThere ? this : throw new ArgumentException($"There is no file {path}: create it first.");
     }
 
@@ -138,7 +143,7 @@ public sealed class FrangipaniCluster : Cluster<FrangipaniCluster>
     public string? Read(string path, NodeId on)
     {
         string? text = null;
-        Wait(on, async one => text = await Read(one, path));
+        Wait(on, async workstation => text = await Read(workstation, path));
         return text;
     }
 
@@ -149,11 +154,11 @@ public sealed class FrangipaniCluster : Cluster<FrangipaniCluster>
     {
         var (names, number) = ("", directory is "photos" or "trash" ? DirectoryOf($"{directory}/-")
             : throw new ArgumentException($"There is no directory {directory}; there are photos and trash."));
-        Wait(on, async one => names = string.Join(" ", await one.List(number)));
+        Wait(on, async workstation => names = string.Join(" ", await workstation.List(number)));
         return names;
     }
 
-    /// <summary>How many messages are sent while something is done.</summary>
+    /// <summary>Counts the messages that are sent during an action.</summary>
     public long MessagesDuring(Action<FrangipaniCluster> what)
     {
         var before = Run.Network.Sent;
@@ -161,14 +166,16 @@ public sealed class FrangipaniCluster : Cluster<FrangipaniCluster>
         return Run.Network.Sent - before;
     }
 
-    /// <summary>Begins something on a workstation; it goes on while the run goes on.</summary>
+    /// <summary>
+    /// Starts a script on a workstation. The script continues as the run advances.
+    /// </summary>
     public FrangipaniCluster Do(NodeId workstation, Func<Workstation, Task> script) =>
-        Tell<Workstation>(workstation, one => one.Do(script));
+        Tell<Workstation>(workstation, process => process.Do(script));
 
     /// <summary>The contents of the shared disk.</summary>
     public override string ToString() =>
         string.Join("\n", new[] { (Name: "photos", Number: A), (Name: "trash", Number: B) }.Select(directory =>
-            $"{directory.Name}: {string.Join(", ", Disk[directory.Number]!.Names!.Select(one => $"{one.Key} = “{Disk[one.Value]?.Text}”"))}"));
+            $"{directory.Name}: {string.Join(", ", Disk[directory.Number]!.Names!.Select(entry => $"{entry.Key} = “{Disk[entry.Value]?.Text}”"))}"));
 
     /// <summary>
     /// The end of a scene. A workstation that has lost its lease has to mount the disk again (§6).
@@ -184,36 +191,38 @@ public sealed class FrangipaniCluster : Cluster<FrangipaniCluster>
 
     internal Task<string?> Read(Workstation on, string path) => _programs.Read(on, DirectoryOf(path), NameOf(path));
 
-    /// <summary>What programs saw says more than what is on the disk, and it comes first.</summary>
+    /// <summary>An anomaly that programs saw is reported before a violation on the disk.</summary>
     protected override SceneRun Judged(SceneRun played) =>
         _programs.Wrong is { } seen ? FrangipaniGuarantees.Stale(played, seen) : played;
 
-    /// <summary>What programs on a workstation can be asked to do.</summary>
+    /// <summary>The operations that a reader can start on a workstation.</summary>
     private IEnumerable<ClientOperation> Operations(NodeId workstation) =>
     [
-        new(workstation, "write photos/z", process => Answer(process, async on =>
+        new(workstation, "write photos/z", process => Answer(process, async machine =>
         {
-            await on.Create(A, "z");
-            var text = $"{on.Self}, {Run.Requests.Count}";
-            await _programs.Write(on, A, "z", text);
+            await machine.Create(A, "z");
+            var text = $"{machine.Self}, {Run.Requests.Count}";
+            await _programs.Write(machine, A, "z", text);
             return $"z = {text}, not saved yet";
         })),
         new(workstation, "read photos/z", process => Answer(
-            process, async on => await _programs.Read(on, A, "z") is { } text ? $"z = {text}" : "there is no z"))
+            process,
+            async machine => await _programs.Read(machine, A, "z") is { } text ? $"z = {text}" : "there is no z"))
         {
             IsRead = true,
         },
         new(workstation, "make a file in photos", process => Answer(
-            process, async on => $"made {await _programs.Make(on, A)}, not saved yet")),
+            process, async machine => $"made {await _programs.Make(machine, A)}, not saved yet")),
         new(workstation, "list photos", process => Answer(
             process,
-            async on => await _programs.List(on, A) is { Count: > 0 } names ? string.Join(' ', names) : "empty"))
+            async machine =>
+                await _programs.List(machine, A) is { Count: > 0 } names ? string.Join(' ', names) : "empty"))
         {
             IsRead = true,
         },
-        new(workstation, "save", process => Answer(process, async on =>
+        new(workstation, "save", process => Answer(process, async machine =>
         {
-            await _programs.Sync(on);
+            await _programs.Sync(machine);
             return "saved";
         })),
     ];

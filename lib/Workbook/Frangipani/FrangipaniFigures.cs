@@ -22,7 +22,7 @@ public static class FrangipaniFigures
             Unit = "MB/s",
             Reason = "We read the paper's numbers off its plot.",
         }
-        .Curve("writing", count, count.Select(one => Math.Min(15.3 * one, 43)), [16, 28, 37, 43, 43, 43]);
+        .Curve("writing", count, count.Select(writers => Math.Min(15.3 * writers, 43)), [16, 28, 37, 43, 43, 43]);
     }
 
     /// <summary>
@@ -75,12 +75,12 @@ public static class FrangipaniFigures
         fs.Run.RunUntil(() => busy == 0, 10.Seconds());
         return (fs.Run.Now - began).TotalMilliseconds;
 
-        async Task Edit(Workstation on)
+        async Task Edit(Workstation workstation)
         {
             for (var edit = 0; edit < 20; edit++)
             {
-                await on.Write(FrangipaniCluster.A, isShared ? "ws1" : on.Self.Name, $"{edit}");
-                await on.Pause(10.Milliseconds());
+                await workstation.Write(FrangipaniCluster.A, isShared ? "ws1" : workstation.Self.Name, $"{edit}");
+                await workstation.Pause(10.Milliseconds());
             }
 
             busy--;

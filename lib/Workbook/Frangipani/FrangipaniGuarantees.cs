@@ -57,7 +57,10 @@ internal static class FrangipaniGuarantees
         });
     }
 
-    /// <summary>How a name came and went on the disk, and the recovery around that.</summary>
+    /// <summary>
+    /// Picks the writes that added and removed a name on the disk, and the events of the recovery
+    /// around them.
+    /// </summary>
     public static IEnumerable<TraceRecord> FateOf(string name, List<TraceRecord> trace)
     {
         var writes = trace.Arrivals(message => message is WriteBlock { Inode.Number: FrangipaniCluster.A }).ToList();

@@ -3,10 +3,10 @@ using Workbook.Sim;
 
 namespace Workbook.Frangipani;
 
-/// <summary>How Frangipani is drawn.</summary>
+/// <summary>The pictures of Frangipani.</summary>
 internal static class FrangipaniPictures
 {
-    /// <summary>What messages are called; the routine of leases is left out.</summary>
+    /// <summary>The labels of messages. Lease renewals are hidden.</summary>
     public static TraceView View { get; } = new()
     {
         Title = "Frangipani",
@@ -69,7 +69,9 @@ internal static class FrangipaniPictures
         var names => Words.List(names.Keys),
     };
 
-    /// <summary>Who has the lock and a copy of the directory photos right now.</summary>
+    /// <summary>
+    /// Draws the current lock holders and the cached copies of the directory photos.
+    /// </summary>
     public static BoxDiagram Copies(FrangipaniCluster fs)
     {
         const int Photos = FrangipaniCluster.A;

@@ -4,8 +4,9 @@ using Workbook.Sim;
 namespace Workbook.Frangipani;
 
 /// <summary>
-/// What programs on workstations did and saw, for judging. As on any computer, a crash may take
-/// back what was not saved: what a dead workstation did since it last saved is known to nobody.
+/// Records the operations of programs on workstations, for the checker. As on any computer, a crash
+/// may undo unsaved changes. So a dead workstation's operations since its last save have an unknown
+/// outcome.
 /// </summary>
 internal sealed class FrangipaniPrograms(Simulation run)
 {
@@ -13,7 +14,7 @@ internal sealed class FrangipaniPrograms(Simulation run)
     private readonly List<(int Operation, Workstation On)> _unsaved = [];
     private readonly HashSet<string> _made = [];
 
-    /// <summary>All of it: texts of files, and names in directories.</summary>
+    /// <summary>All operations, on the contents of files and on the names in directories.</summary>
     public History History
     {
         get
@@ -26,60 +27,62 @@ internal sealed class FrangipaniPrograms(Simulation run)
         }
     }
 
-    /// <summary>What cannot be if there were one disk and no caches; null when all can.</summary>
+    /// <summary>An anomaly that a single disk without caches could not produce, or null.</summary>
     public Linearizability? Wrong => History.Operations.GroupBy(
         operation => operation.Function is FunctionNames.Add or FunctionNames.Read ? Model.Set : Model.KeyValue)
         .Select(alike => new History(alike).IsLinearizable(alike.Key))
         .FirstOrDefault(seen => seen.Verdict == Verdict.No);
 
-    /// <summary>Writes a file that is there.</summary>
-    public async Task<bool> Write(Workstation on, int directory, string name, string text)
+    /// <summary>Writes an existing file.</summary>
+    public async Task<bool> Write(Workstation workstation, int directory, string name, string text)
     {
-        var (number, call) = Invoke(on, FunctionNames.Put, Path(directory, name), text);
-        if (!await on.Write(directory, name, text))
+        var (number, call) = Invoke(workstation, FunctionNames.Put, Path(directory, name), text);
+        if (!await workstation.Write(directory, name, text))
         {
             call.Fail();
             return false;
         }
 
-        End(on, number, call);
+        End(workstation, number, call);
         return true;
     }
 
     /// <summary>Reads a file; null when there is none.</summary>
-    public async Task<string?> Read(Workstation on, int directory, string name)
+    public async Task<string?> Read(Workstation workstation, int directory, string name)
     {
-        var (number, call) = Invoke(on, FunctionNames.Get, Path(directory, name));
-        var text = await on.Read(directory, name);
-        End(on, number, call, text);
+        var (number, call) = Invoke(workstation, FunctionNames.Get, Path(directory, name));
+        var text = await workstation.Read(directory, name);
+        End(workstation, number, call, text);
         return text;
     }
 
-    /// <summary>Makes a file that nobody else makes.</summary>
-    public async Task<string> Make(Workstation on, int directory)
+    /// <summary>Creates a file with a unique name.</summary>
+    public async Task<string> Make(Workstation workstation, int directory)
     {
-        var name = $"{on.Self}-{_made.Count + 1}";
+        var name = $"{workstation.Self}-{_made.Count + 1}";
         _made.Add(name);
-        var (number, call) = Invoke(on, FunctionNames.Add, Path(directory, ""), name);
-        await on.Create(directory, name);
-        End(on, number, call);
+        var (number, call) = Invoke(workstation, FunctionNames.Add, Path(directory, ""), name);
+        await workstation.Create(directory, name);
+        End(workstation, number, call);
         return name;
     }
 
-    /// <summary>The names in a directory. Those of files made here are judged.</summary>
-    public async Task<IReadOnlyList<string>> List(Workstation on, int directory)
+    /// <summary>
+    /// Lists a directory. The history includes only the files that <see cref="Make"/> created.
+    /// </summary>
+    public async Task<IReadOnlyList<string>> List(Workstation workstation, int directory)
     {
-        var (number, call) = Invoke(on, FunctionNames.Read, Path(directory, ""));
-        var names = await on.List(directory);
-        End(on, number, call, string.Join(' ', names.Where(_made.Contains)));
+        var (number, call) = Invoke(workstation, FunctionNames.Read, Path(directory, ""));
+        var names = await workstation.List(directory);
+        End(workstation, number, call, string.Join(' ', names.Where(_made.Contains)));
         return names;
     }
 
-    /// <summary>Saves all that was done before.</summary>
-    public async Task Sync(Workstation on)
+    /// <summary>Saves all earlier operations of a workstation.</summary>
+    public async Task Sync(Workstation workstation)
     {
-        var done = _unsaved.Where(done => done.On == on).ToHashSet();
-        await on.Sync();
+        var done = _unsaved.Where(done => done.On == workstation).ToHashSet();
+        await workstation.Sync();
         _unsaved.RemoveAll(done.Contains);
     }
 
@@ -87,12 +90,12 @@ internal sealed class FrangipaniPrograms(Simulation run)
         $"{FrangipaniPictures.NameOf(directory)}/{name}";
 
     private (int Number, HistoryRecorder.Call Call) Invoke(
-        Workstation on, string function, string key, string? argument = null) =>
-        (_recorder.Count, _recorder.Invoke(_recorder.FreeName(on.Self.Name), function, key, argument));
+        Workstation workstation, string function, string key, string? argument = null) =>
+        (_recorder.Count, _recorder.Invoke(_recorder.FreeName(workstation.Self.Name), function, key, argument));
 
-    private void End(Workstation on, int number, HistoryRecorder.Call call, string? result = null)
+    private void End(Workstation workstation, int number, HistoryRecorder.Call call, string? result = null)
     {
         call.Return(result);
-        _unsaved.Add((number, on));
+        _unsaved.Add((number, workstation));
     }
 }

@@ -7,7 +7,7 @@ namespace Workbook.Frangipani;
 public static class FrangipaniScenes
 {
     /// <summary>Three workstations read and write two files.</summary>
-    /// <param name="schedule">Decides the run; a seed is one.</param>
+    /// <param name="schedule">Decides the run. A plain seed works, too.</param>
     /// <param name="rules">The precautions.</param>
     public static SceneRun Sharing(Schedule schedule, FrangipaniRules? rules = null)
     {
@@ -17,7 +17,7 @@ public static class FrangipaniScenes
             fs.Create("photos/x", "ws1").Create("photos/y", "ws1");
             fs.Write("photos/x", "0", "ws1").Write("photos/y", "0", "ws1").Sync("ws1");
             var until = fs.Run.Now + 150.Milliseconds();
-            foreach (var workstation in fs.Workstations) fs.Do(workstation, one => Share(one, fs, until));
+            foreach (var workstation in fs.Workstations) fs.Do(workstation, machine => Share(machine, fs, until));
             fs.RunFor(400.Milliseconds());
         });
     }
@@ -38,14 +38,15 @@ public static class FrangipaniScenes
             foreach (var name in back) fs.Create($"trash/{name}", "ws2");
             var left = 2;
             fs.Run.Always(() => missing.Length == 0 ? null : FrangipaniGuarantees.Nowhere(missing));
-            fs.Do("ws1", one => MoveAll(one, FrangipaniCluster.A, FrangipaniCluster.B, there));
-            fs.Do("ws2", one => MoveAll(one, FrangipaniCluster.B, FrangipaniCluster.A, back));
-            fs.Do("ws3", async one =>
+            fs.Do("ws1", machine => MoveAll(machine, FrangipaniCluster.A, FrangipaniCluster.B, there));
+            fs.Do("ws2", machine => MoveAll(machine, FrangipaniCluster.B, FrangipaniCluster.A, back));
+            fs.Do("ws3", async machine =>
             {
                 while (left > 0)
                 {
-                    var (first, second) = (await one.List(FrangipaniCluster.A), await one.List(FrangipaniCluster.B));
-                    await one.Pause(1.Milliseconds());
+                    var (first, second) =
+                        (await machine.List(FrangipaniCluster.A), await machine.List(FrangipaniCluster.B));
+                    await machine.Pause(1.Milliseconds());
                     missing = there.Except(first).Except(second).FirstOrDefault() ?? missing;
                 }
             });
@@ -53,12 +54,12 @@ public static class FrangipaniScenes
             fs.Run.Eventually(FrangipaniGuarantees.Progress, () => left > 0 ? Stuck : null, 5.Seconds())
                 .RunToDeadlines();
 
-            async Task MoveAll(Workstation one, int from, int to, IEnumerable<string> names)
+            async Task MoveAll(Workstation machine, int from, int to, IEnumerable<string> names)
             {
                 foreach (var name in names)
                 {
-                    await one.Move(from, to, name);
-                    await one.Pause(one.Dice.Next(TimeSpan.Zero, 10.Milliseconds()));
+                    await machine.Move(from, to, name);
+                    await machine.Pause(machine.Dice.Next(TimeSpan.Zero, 10.Milliseconds()));
                 }
 
                 left--;
@@ -70,8 +71,8 @@ public static class FrangipaniScenes
     }
 
     /// <summary>
-    /// Four workstations make and delete files in one directory. Some of them crash, and others
-    /// finish what is in their logs.
+    /// Four workstations create and delete files in one directory. Two of them crash, and the
+    /// others replay their logs.
     /// </summary>
     /// <inheritdoc cref="Sharing"/>
     public static SceneRun Crashes(Schedule schedule, FrangipaniRules? rules = null) =>
@@ -79,8 +80,8 @@ public static class FrangipaniScenes
             [.. new[] { "ws1", "ws2" }.Select(name => new CrashFault(random.Next(5.Seconds(), 40.Seconds()), name))]);
 
     /// <summary>
-    /// The same, but nobody crashes: two are cut off from the lock server for a while, and go on
-    /// writing. What they write is up to 14 seconds on its way.
+    /// The same workload without crashes. Two workstations are cut off from the lock server for a
+    /// while, and keep writing. Their writes take up to 14 seconds to arrive.
     /// </summary>
     /// <inheritdoc cref="Sharing"/>
     public static SceneRun CutOff(Schedule schedule, FrangipaniRules? rules = null) =>
@@ -95,20 +96,21 @@ public static class FrangipaniScenes
                 };
             }));
 
-    private static async Task Share(Workstation one, FrangipaniCluster fs, Instant until)
+    private static async Task Share(Workstation workstation, FrangipaniCluster fs, Instant until)
     {
         for (var count = 1; fs.Run.Now < until; count++)
         {
-            var file = one.Dice.Pick(["photos/x", "photos/y"]);
-            if (one.Dice.Chance(0.5)) await fs.Write(one, file, $"{one.Self.Name[2..]}{count:00}");
-            else await fs.Read(one, file);
-            await one.Pause(one.Dice.Next(TimeSpan.Zero, 15.Milliseconds()));
+            var file = workstation.Dice.Pick(["photos/x", "photos/y"]);
+            if (workstation.Dice.Chance(0.5))
+                await fs.Write(workstation, file, $"{workstation.Self.Name[2..]}{count:00}");
+            else await fs.Read(workstation, file);
+            await workstation.Pause(workstation.Dice.Next(TimeSpan.Zero, 15.Milliseconds()));
         }
     }
 
     /// <summary>
-    /// Each has names of its own, so that it is known which of them must be there in the end: what
-    /// was saved, or what came after it.
+    /// Each workstation uses its own file names. So the final state of each name is known: the last
+    /// saved state, or a later one.
     /// </summary>
     private static SceneRun Keep(
         Schedule schedule, FrangipaniRules? rules, TimeSpan late, Func<Rng, IEnumerable<PlannedFault>> faults)
@@ -119,8 +121,8 @@ public static class FrangipaniScenes
             fs.Run.Network.SetDelay(name, "petal", Delay.Uniform(TimeSpan.Zero, late));
         var possible = new SortedDictionary<string, HashSet<bool>>(StringComparer.Ordinal);
 
-        // Some stop before anybody is taken for dead, others go on: either may bring to light what
-        // a replay does.
+        // Some runs stop before any lease ends, and others go on. Either kind may reveal a wrong
+        // replay.
         var until = new Rng(schedule.Seed).Fork("until").Next(30.Seconds(), 75.Seconds());
         fs.Run.Plan(faults(new Rng(schedule.Seed).Fork("faults")));
         (string Name, Violation Violation)? wrong = null;
@@ -128,11 +130,11 @@ public static class FrangipaniScenes
         return fs.Play(_ =>
         {
             foreach (var workstation in fs.Workstations)
-                fs.Do(workstation, one => Work(one, possible, fs, until, Dangles));
+                fs.Do(workstation, machine => Work(machine, possible, fs, until, Dangles));
             fs.RunFor(200.Seconds());
             if (fs.Run.IsCutOff) return;
-            foreach (var one in fs.Workstations.Where(one => fs.Run[one].Process is Workstation { IsLost: false }))
-                fs.Sync(one);
+            foreach (var survivor in fs.Workstations.Where(HasLease))
+                fs.Sync(survivor);
             var names = fs.Disk[FrangipaniCluster.A]!.Names!;
             foreach (var name in possible.Keys.Where(name => !possible[name].Contains(names.ContainsKey(name))))
                 wrong ??= (name, FrangipaniGuarantees.Undone(name, names.ContainsKey(name)));
@@ -140,36 +142,39 @@ public static class FrangipaniScenes
             fs.RunFor(10.Seconds());
         }).ShownBy(trace => FrangipaniGuarantees.FateOf(wrong?.Name ?? "", trace));
 
+        bool HasLease(NodeId name) => fs.Run[name].Process is Workstation { IsLost: false };
+
         void Dangles(string name) => wrong ??= (name, FrangipaniGuarantees.Dangling(name));
     }
 
     private static async Task Work(
-        Workstation one,
+        Workstation workstation,
         SortedDictionary<string, HashSet<bool>> possible,
         FrangipaniCluster fs,
         TimeSpan until,
         Action<string> found)
     {
-        var (own, now) = (one.Self.Name[2..], new SortedDictionary<string, bool>(StringComparer.Ordinal));
+        var (own, now) = (workstation.Self.Name[2..], new SortedDictionary<string, bool>(StringComparer.Ordinal));
         try
         {
             while (fs.Run.Now.SinceStart < until)
             {
-                await one.Pause(one.Dice.Next(TimeSpan.Zero, 4.Seconds()));
-                if (one.Dice.Chance(0.3))
+                await workstation.Pause(workstation.Dice.Next(TimeSpan.Zero, 4.Seconds()));
+                if (workstation.Dice.Chance(0.3))
                 {
-                    foreach (var seen in await one.List(FrangipaniCluster.A)) await one.Read(FrangipaniCluster.A, seen);
+                    foreach (var seen in await workstation.List(FrangipaniCluster.A))
+                        await workstation.Read(FrangipaniCluster.A, seen);
                 }
 
-                var name = $"{one.Dice.Pick(["x", "y", "z"])}{own}";
+                var name = $"{workstation.Dice.Pick(["x", "y", "z"])}{own}";
                 var isThere = !now.GetValueOrDefault(name);
                 if (!possible.TryGetValue(name, out var states)) states = possible[name] = [false];
                 states.Add(isThere);
-                if (isThere) await one.Create(FrangipaniCluster.A, name);
-                else await one.Remove(FrangipaniCluster.A, name);
+                if (isThere) await workstation.Create(FrangipaniCluster.A, name);
+                else await workstation.Remove(FrangipaniCluster.A, name);
                 now[name] = isThere;
-                if (!one.Dice.Chance(0.6)) continue;
-                await one.Sync();
+                if (!workstation.Dice.Chance(0.6)) continue;
+                await workstation.Sync();
                 foreach (var (saved, state) in now) possible[saved] = [state];
             }
         }
@@ -179,7 +184,7 @@ public static class FrangipaniScenes
         }
         catch (IOException)
         {
-            // It has lost its lease. What it had saved must still be there.
+            // The workstation has lost its lease. Its saved changes must still be there.
         }
     }
 }

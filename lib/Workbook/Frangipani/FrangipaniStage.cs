@@ -50,9 +50,12 @@ public sealed class FrangipaniStage() : SystemStage<FrangipaniCluster, Frangipan
 
     protected internal override IEnumerable<ClientOperation> Buttons => Cluster.Workstations.SelectMany(name => new[]
     {
-        Button(name, "create f", async on => await on.Create(Shared, "f") ? Changed(on, true) : Saw(on, true)),
-        Button(name, "delete f", async on => await on.Remove(Shared, "f") ? Changed(on, false) : Saw(on, false)),
-        Button(name, "list", async on => Saw(on, (await on.List(Shared)).Count > 0)) with { IsRead = true },
+        Button(name, "create f", async machine =>
+            await machine.Create(Shared, "f") ? Changed(machine, true) : Saw(machine, true)),
+        Button(name, "delete f", async machine =>
+            await machine.Remove(Shared, "f") ? Changed(machine, false) : Saw(machine, false)),
+        Button(name, "list", async machine =>
+            Saw(machine, (await machine.List(Shared)).Count > 0)) with { IsRead = true },
     });
 
     protected internal override IEnumerable<Challenge> Challenges =>
@@ -78,7 +81,7 @@ public sealed class FrangipaniStage() : SystemStage<FrangipaniCluster, Frangipan
                 seed 1 until 40s
                 0ms ws1 create f
                 1000ms ws2 list — Make ws1 save its change.
-                1035ms crash ws1 — The log is on the disk, but the new directory is not.
+                1035ms crash ws1 — The log is machine the disk, but the new directory is not.
                 """,
         },
         new("make ws2 miss a file that ws1 has created", () => Broken?.Guarantee == Coherence)
@@ -93,9 +96,9 @@ public sealed class FrangipaniStage() : SystemStage<FrangipaniCluster, Frangipan
                 2000ms ws2 list — Does ws2 notice?
                 """,
             Stopped = record => record is { Kind: TraceKind.Sent, Message: BlockRead { Inode.Number: Shared } }
-                && Run[record.Peer].Process is Workstation on && !_replays.ContainsKey(on)
-                && _sawFile.TryGetValue(on, out var sawFile) && sawFile != HasFile(_newestSaved)
-                    ? $"{on.Self} dropped its old copy when it gave the lock back, so it has to read the disk again."
+                && Run[record.Peer].Process is Workstation machine && !_replays.ContainsKey(machine)
+                && _sawFile.TryGetValue(machine, out var sawFile) && sawFile != HasFile(_newestSaved)
+                    ? $"{machine.Self} dropped its old copy when it gave the lock back, so it has to read the disk again."
                     : null,
         },
         new("make a dead workstation's log delete a new file", () => Broken?.Guarantee == Recovery)
@@ -167,7 +170,8 @@ public sealed class FrangipaniStage() : SystemStage<FrangipaniCluster, Frangipan
             (TraceKind.Sent, WriteLog, _) when IsNew(record) =>
                 $"{name} must save its changes before it gives up the lock. First it writes them to its log on petal.",
             (TraceKind.Delivered, DiskWrite write, _) when IsNew(record) => Written(record.Peer, write),
-            (TraceKind.Sent, Released, Workstation on) when on.Peek(Shared) is (null, var copy, var isDirty) =>
+            (TraceKind.Sent, Released, Workstation machine)
+                when machine.Peek(Shared) is (null, var copy, var isDirty) =>
                 $"{name} gives the lock back, " + (copy is not null ? "but keeps its cached copy."
                     : isDirty ? "without having saved its changes." : "and drops its copy, which could become stale."),
             (TraceKind.Fault, _, null) when record.Text == "crash" && Cluster.Workstations.Contains(name) =>
@@ -177,8 +181,8 @@ public sealed class FrangipaniStage() : SystemStage<FrangipaniCluster, Frangipan
                 + "so its lease is over. The lock server looks for a live workstation to replay its log.",
             (TraceKind.Note, _, Workstation) when record.Text == "has lost its lease" =>
                 $"{name} could not renew its lease, so it throws away its locks and its cache. Crash and restart it.",
-            (TraceKind.Delivered, LogRead log, Workstation on) => BeginReplay(on, log),
-            (TraceKind.Sent, Recovered, Workstation on) when _replays.Remove(on) => EndReplay(),
+            (TraceKind.Delivered, LogRead log, Workstation machine) => BeginReplay(machine, log),
+            (TraceKind.Sent, Recovered, Workstation machine) when _replays.Remove(machine) => EndReplay(),
             _ => null,
         };
     }
@@ -229,21 +233,23 @@ public sealed class FrangipaniStage() : SystemStage<FrangipaniCluster, Frangipan
 
     private bool IsNew(TraceRecord record) => _explained.Add((record.Node, record.Message!));
 
-    private string Changed(Workstation on, bool hasFile)
+    private string Changed(Workstation machine, bool hasFile)
     {
-        (_lastChange, _sawFile[on]) = ((on, hasFile), hasFile);
+        (_lastChange, _sawFile[machine]) = ((machine, hasFile), hasFile);
         return "done";
     }
 
     /// <summary>A change may vanish only with the workstation that made it, or its lease.</summary>
-    private string Saw(Workstation on, bool hasFile)
+    private string Saw(Workstation machine, bool hasFile)
     {
-        _sawFile[on] = hasFile;
+        _sawFile[machine] = hasFile;
         if (_lastChange is var (by, expected) && expected != hasFile)
         {
             var how = hasFile ? $"still sees f, although {by.Self} deleted" : $"sees no f, although {by.Self} created";
-            if (Run[by.Self].Process == by && by.LeaseEnds() > Run.Now) _stale = new(Coherence, $"{on.Self} {how} it.");
-            else _isChangeLost |= expected;
+            if (Run[by.Self].Process == by && by.LeaseEnds() > Run.Now)
+                _stale = new(Coherence, $"{machine.Self} {how} it.");
+            else
+                _isChangeLost |= expected;
         }
 
         return hasFile ? "f is there" : "there is no f";
@@ -253,7 +259,7 @@ public sealed class FrangipaniStage() : SystemStage<FrangipaniCluster, Frangipan
     {
         if (write is WriteLog) _logs[writer.Name] = write.Lease;
         if (write is not WriteBlock { Inode: { Number: Shared } directory }) return null;
-        var isReplay = Run[writer].Process is Workstation on && _replays.ContainsKey(on);
+        var isReplay = Run[writer].Process is Workstation machine && _replays.ContainsKey(machine);
         _isChangeRescued |= isReplay && directory.Version > _newestSaved.Version;
         if (directory.Version >= _newestSaved.Version)
         {
@@ -265,10 +271,10 @@ public sealed class FrangipaniStage() : SystemStage<FrangipaniCluster, Frangipan
         return $"The disk takes any write, so the directory goes back to version {directory.Version}.";
     }
 
-    private string BeginReplay(Workstation on, LogRead log) =>
-        (_replays[on] = Versions(log.Records).LastOrDefault()) is null
-            ? $"The log is empty, so {on.Self} has nothing to repair."
-            : $"{on.Self} goes through the log, because its owner may have stopped in the middle of saving.";
+    private string BeginReplay(Workstation machine, LogRead log) =>
+        (_replays[machine] = Versions(log.Records).LastOrDefault()) is null
+            ? $"The log is empty, so {machine.Self} has nothing to repair."
+            : $"{machine.Self} goes through the log, because its owner may have stopped in the middle of saving.";
 
     private string EndReplay()
     {

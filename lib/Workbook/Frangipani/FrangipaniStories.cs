@@ -124,7 +124,7 @@ public static class FrangipaniStories
     /// ws1 creates photos/f and crashes. Returns what ws2 then finds in photos, and how long it had
     /// to wait.
     /// </summary>
-    /// <param name="saves">Whether it has saved.</param>
+    /// <param name="saves">Whether ws1 saves before it crashes.</param>
     public static (string Names, TimeSpan Waited) Crash(bool saves)
     {
         var fs = new FrangipaniCluster(3, network: Even).Create("photos/f", "ws1");

@@ -3,7 +3,9 @@ using Workbook.Sim;
 
 namespace Workbook.Frangipani;
 
-/// <summary>What the lock server writes down: who uses the file system (§6).</summary>
+/// <summary>
+/// An entry in the lock server's journal, which lists the workstations with leases (§6).
+/// </summary>
 internal abstract record TableEntry;
 
 internal sealed record Opened(int Lease, NodeId Owner, long Incarnation) : TableEntry;
@@ -11,20 +13,21 @@ internal sealed record Opened(int Lease, NodeId Owner, long Incarnation) : Table
 internal sealed record Closed(int Lease) : TableEntry;
 
 /// <summary>
-/// Knows who has which lock, and nothing of files (§6). First come, first served. When a
-/// workstation's lease ends, another one finishes what the dead one's log says, and only then are
-/// its locks free.
+/// The lock server knows who holds each lock, and nothing about files (§6). It serves requests in
+/// order of arrival. When a workstation's lease ends, another workstation replays its log, and only
+/// then are its locks free.
 /// </summary>
 /// <param name="rules">The precautions.</param>
-/// <param name="options">How long things take.</param>
+/// <param name="options">The timeouts and intervals.</param>
 public sealed class LockServer(FrangipaniRules rules, FrangipaniOptions options) : Process
 {
-    // More than one life of the server grants.
+    // Each boot of the server gets this many grant numbers, which is more than it will use.
     private const long Grants = 1_000_000_000;
 
     private readonly SortedDictionary<int, Lock> _locks = [];
     private readonly SortedDictionary<int, Lease> _leases = [];
     private readonly HashSet<int> _unheard = [];
+    private readonly bool _isRuleOff = rules != FrangipaniRules.All;
     private Journal<TableEntry>? _journal;
     private int _count;
     private long _grant;
@@ -94,7 +97,7 @@ public sealed class LockServer(FrangipaniRules rules, FrangipaniOptions options)
             case Acquire acquire when Lasting(acquire.Lease) is not null:
                 var wanted = Find(acquire.Lock);
 
-                // Asked again, because the answer is late or lost: it keeps its place in the queue.
+                // A retried request keeps its place in the queue.
                 var place = wanted.Queue.FindIndex(wish => wish.Wish.Lease == acquire.Lease);
                 if (place < 0) wanted.Queue.Add((acquire, from));
                 else wanted.Queue[place] = (acquire, from);
@@ -108,8 +111,7 @@ public sealed class LockServer(FrangipaniRules rules, FrangipaniOptions options)
     private Lock Find(int number) => _locks.TryGetValue(number, out var known) ? known : _locks[number] = new Lock();
 
     /// <summary>
-    /// A machine that boots again gets another lease, and another log: what is in the old one is
-    /// still needed.
+    /// A rebooted machine gets a new lease and a new log, because recovery still needs the old log.
     /// </summary>
     private int LeaseOf(NodeId owner, long incarnation)
     {
@@ -139,11 +141,12 @@ public sealed class LockServer(FrangipaniRules rules, FrangipaniOptions options)
             if (others.Count > 0) return;
             wanted.Queue.RemoveAt(0);
 
-            // A late copy of an old wish must not make less of what it has by now.
+            // A late duplicate of an old request must not downgrade the lock.
             var mode = wanted.Holders.TryGetValue(wish.Lease, out var has) && has.Mode > wish.Mode
                 ? has.Mode
                 : wish.Mode;
             wanted.Holders[wish.Lease] = new Holder(mode, ++_grant);
+            Believe(_isRuleOff || mode == LockMode.Read || wanted.Holders.Count == 1);
             from.Reply(new Granted(_grant));
         }
     }
@@ -160,7 +163,7 @@ public sealed class LockServer(FrangipaniRules rules, FrangipaniOptions options)
             else if (await Call<Released>(
                 known.Owner, new Revoke(number, holder.Grant, lease), options.Retry, tries) is not null)
             {
-                // It may have asked for more meanwhile, and got it.
+                // The holder may have got a newer grant meanwhile.
                 if (wanted.Holders.GetValueOrDefault(lease) == holder) wanted.Holders.Remove(lease);
             }
         }
@@ -169,8 +172,8 @@ public sealed class LockServer(FrangipaniRules rules, FrangipaniOptions options)
     }
 
     /// <summary>
-    /// After a reboot: who has which lock is known to those who have them. Nobody gets one before
-    /// all have answered, or were recovered (§6).
+    /// After a reboot, the server asks the workstations which locks they hold. It grants no lock
+    /// until each has answered or was recovered (§6).
     /// </summary>
     private async Task AskForLocks(int number, Lease lease)
     {
@@ -183,12 +186,13 @@ public sealed class LockServer(FrangipaniRules rules, FrangipaniOptions options)
                 continue;
             }
 
-            foreach (var one in held.Locks) Find(one.Lock).Holders[number] = new Holder(one.Mode, one.Grant);
+            foreach (var reported in held.Locks)
+                Find(reported.Lock).Holders[number] = new Holder(reported.Mode, reported.Grant);
             break;
         }
 
         _unheard.Remove(number);
-        foreach (var (wanted, one) in _locks.ToList()) Serve(wanted, one);
+        foreach (var (wanted, state) in _locks.ToList()) Serve(wanted, state);
     }
 
     private void Look()
@@ -218,8 +222,8 @@ public sealed class LockServer(FrangipaniRules rules, FrangipaniOptions options)
     }
 
     /// <summary>
-    /// One workstation replays the log, for as long as its own lease lasts: a second one beside it
-    /// would overwrite what was done since.
+    /// Lets one workstation replay the log, for as long as its own lease lasts. A second replay at
+    /// the same time could overwrite newer changes.
     /// </summary>
     private async Task<bool> Recover(int dead)
     {

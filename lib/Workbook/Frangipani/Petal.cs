@@ -4,8 +4,8 @@ using Workbook.Sim;
 namespace Workbook.Frangipani;
 
 /// <summary>
-/// The shared disk (§3). It does as it is told, by anybody. The paper's is made of many servers;
-/// here it is one, which loses nothing when it boots again.
+/// The shared disk (§3). It accepts every read and write, and checks no locks. The paper's Petal
+/// has many servers. Here it is one server, which loses nothing in a reboot.
 /// </summary>
 /// <param name="directories">The initial directories.</param>
 public sealed class Petal(params IEnumerable<Inode> directories) : Process

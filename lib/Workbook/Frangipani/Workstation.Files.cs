@@ -2,7 +2,7 @@ using static Workbook.Frangipani.FrangipaniPictures;
 
 namespace Workbook.Frangipani;
 
-/// <summary>What programs can do: all in the cache, under locks.</summary>
+/// <summary>The file operations. Each works in the cache, under locks.</summary>
 public sealed partial class Workstation
 {
     /// <summary>The names in a directory.</summary>
@@ -16,17 +16,17 @@ public sealed partial class Workstation
     }
 
     /// <summary>Makes an empty file.</summary>
-    /// <returns>False when there is one of that name.</returns>
+    /// <returns>False if the name already exists.</returns>
     /// <inheritdoc cref="List"/>
     public async Task<bool> Create(int directory, string name)
     {
         await Take(directory, LockMode.Write);
 
-        // Each lease has numbers of its own, so nobody else can want this lock.
+        // Each lease has its own block numbers, so no other workstation can want this lock.
         var file = (10_000 * _lease) + ++_created;
         await Take(file, LockMode.Write);
 
-        // The directory as it is now: another program on this machine may have changed it.
+        // Another program on this machine may have changed the directory meanwhile.
         var isNew = !_cache[directory].Names!.ContainsKey(name);
         if (isNew) Change(With(_cache[directory], name, file), new Inode(file, 1, null));
         if (isNew) Note($"creates {name} in its cache");
@@ -36,7 +36,7 @@ public sealed partial class Workstation
     }
 
     /// <summary>Deletes a file.</summary>
-    /// <returns>False when there is none of that name.</returns>
+    /// <returns>False if there is no such file.</returns>
     /// <inheritdoc cref="List"/>
     public async Task<bool> Remove(int directory, string name)
     {
@@ -49,7 +49,7 @@ public sealed partial class Workstation
     }
 
     /// <summary>Moves a file to another directory.</summary>
-    /// <returns>False when there is none of that name.</returns>
+    /// <returns>False if there is no such file.</returns>
     /// <inheritdoc cref="List"/>
     public async Task<bool> Move(int from, int to, string name)
     {
@@ -66,7 +66,7 @@ public sealed partial class Workstation
             return true;
         }
 
-        // All in one order, or two who move files in opposite directions wait for each other.
+        // Locks are taken in one order, or else two moves in opposite directions deadlock.
         var (first, second) = rules.LockInOrder && to < from ? (to, from) : (from, to);
         await Take(first, LockMode.Write);
         Note($"has locked {NameOf(first)}, and needs {NameOf(second)}");
@@ -79,8 +79,10 @@ public sealed partial class Workstation
     }
 
     /// <summary>Reads a file.</summary>
-    /// <returns>Null when there is none of that name.</returns>
-    /// <exception cref="InvalidDataException">The name is there, and the file is not.</exception>
+    /// <returns>The text, or null if there is no such file.</returns>
+    /// <exception cref="InvalidDataException">
+    /// The directory lists the name, but the file is missing.
+    /// </exception>
     /// <inheritdoc cref="List"/>
     public async Task<string?> Read(int directory, string name)
     {
@@ -90,14 +92,15 @@ public sealed partial class Workstation
         return found.Text;
     }
 
-    /// <summary>Writes a file that is there.</summary>
-    /// <returns>False when there is none of that name.</returns>
+    /// <summary>Writes an existing file.</summary>
+    /// <returns>False if there is no such file.</returns>
     /// <inheritdoc cref="List"/>
     public async Task<bool> Write(int directory, string name, string text)
     {
         if (await Open(directory, name, LockMode.Write) is not { } found) return false;
 
         // File contents are not logged. A program that needs them on the disk calls Sync.
+        Believe(_isRuleOff || Peek(found.Number).Lock == LockMode.Write);
         _cache[found.Number] = found with { Text = text };
         _dirty.Add(found.Number);
         Note($"writes “{text}” to its cached {name}");
@@ -105,7 +108,7 @@ public sealed partial class Workstation
         return true;
     }
 
-    /// <summary>Writes all that it has changed to the shared disk.</summary>
+    /// <summary>Writes all of this workstation's changes to the shared disk.</summary>
     /// <inheritdoc cref="List"/>
     public async Task Sync()
     {
@@ -113,8 +116,7 @@ public sealed partial class Workstation
         if (IsLost) throw new IOException($"{Self} has lost its lease before all was saved.");
     }
 
-    /// <summary>Looks a file up, and has its lock then; null when there is none of that
-    /// name.</summary>
+    /// <summary>Looks a file up and locks it. Returns null if there is no such file.</summary>
     private async Task<Inode?> Open(int directory, string name, LockMode mode)
     {
         var parent = (await Take(directory, LockMode.Read))!;
@@ -139,6 +141,7 @@ public sealed partial class Workstation
         _unlogged.Add(new MetadataRecord(changed));
         foreach (var inode in changed)
         {
+            Believe(_isRuleOff || Peek(inode.Number).Lock == LockMode.Write);
             _cache[inode.Number] = inode;
             _dirty.Add(inode.Number);
         }

@@ -4,11 +4,11 @@ using Workbook.Sim;
 namespace Workbook.Frangipani;
 
 /// <summary>
-/// Runs the whole file system (§2): it reads and changes files in its own memory, and writes them
-/// to the shared disk when somebody else wants them.
+/// A workstation runs the whole file system (§2). It reads and changes files in its cache, and
+/// writes them to the shared disk when another workstation needs them.
 /// </summary>
 /// <param name="rules">The precautions.</param>
-/// <param name="options">How long things take.</param>
+/// <param name="options">The timeouts and intervals.</param>
 public sealed partial class Workstation(FrangipaniRules rules, FrangipaniOptions options) : ScriptedProcess<Workstation>
 {
     private static readonly NodeId Petal = "petal", LockServer = "locks";
@@ -20,6 +20,7 @@ public sealed partial class Workstation(FrangipaniRules rules, FrangipaniOptions
     private readonly SortedDictionary<int, Inode> _cache = [];
     private readonly HashSet<int> _dirty = [];
     private readonly List<MetadataRecord> _unlogged = [];
+    private readonly bool _isRuleOff = rules != FrangipaniRules.All;
     private Task _writing = Task.CompletedTask;
     private int _lease;
     private Instant _leaseEnds;
@@ -44,10 +45,10 @@ public sealed partial class Workstation(FrangipaniRules rules, FrangipaniOptions
     /// </summary>
     public bool IsLost { get; private set; }
 
-    /// <summary>When its lease ends; null before it has one.</summary>
+    /// <summary>The end of the lease, or null before the first lease.</summary>
     internal Instant? LeaseEnds() => _lease == 0 ? null : _leaseEnds;
 
-    /// <summary>How many log records are still only in this machine's memory.</summary>
+    /// <summary>The number of log records that are still only in this machine's memory.</summary>
     internal int Unlogged() => _unlogged.Count;
 
     /// <summary>Its lock on a block, its cached copy, and whether that copy is unsaved.</summary>
@@ -62,7 +63,7 @@ public sealed partial class Workstation(FrangipaniRules rules, FrangipaniOptions
             var sent = Now;
             var leased = await Insist<Leased>(LockServer, new OpenTable(Incarnation), options.Retry);
 
-            // The lease counts from when it was asked for: one that took too long is nearly over.
+            // A lease counts from the request, so a reply that took too long is of little use.
             if (Now - sent < options.Renew) (_lease, _leaseEnds) = (leased.Lease, sent + options.Lease);
         }
 
@@ -88,7 +89,8 @@ public sealed partial class Workstation(FrangipaniRules rules, FrangipaniOptions
                 {
                     await GiveBack(revoke);
 
-                    // A lost lease is no release: somebody has to look into the log first.
+                    // A lost lease does not release the lock, because the log must be replayed
+                    // first.
                     if (HasLease()) from.Reply(new Released());
                 });
                 break;
@@ -100,7 +102,7 @@ public sealed partial class Workstation(FrangipaniRules rules, FrangipaniOptions
             case Recover recover when recover.By == _lease:
                 Spawn(async () =>
                 {
-                    // Asked again, it goes on with what it has begun.
+                    // A retried request joins the replay that is already running.
                     if (!_replays.TryGetValue(recover.Lease, out var replay))
                         _replays[recover.Lease] = replay = Replay(recover.Lease);
                     await replay;
@@ -128,8 +130,8 @@ public sealed partial class Workstation(FrangipaniRules rules, FrangipaniOptions
     }
 
     /// <summary>
-    /// Has a lock, or waits for it; and the block that it stands for is in the cache then (§5). It
-    /// may change there whenever this program waits, since others run beside it.
+    /// Waits for a block's lock, and loads the block into the cache (§5). Other programs on this
+    /// machine may change the cached block whenever this program waits.
     /// </summary>
     private async Task<Inode?> Take(int block, LockMode mode)
     {
@@ -138,7 +140,7 @@ public sealed partial class Workstation(FrangipaniRules rules, FrangipaniOptions
             ThrowIfLost();
             var held = _locks.GetValueOrDefault(block);
 
-            // Somebody waits for it: no new operation begins, or it would never be free.
+            // No new operation starts on a revoked lock, or else the lock would never become free.
             if (held is { IsWanted: true } || _lease == 0)
             {
                 await Sleep(options.Often);
@@ -172,30 +174,37 @@ public sealed partial class Workstation(FrangipaniRules rules, FrangipaniOptions
             granted = await Call<Granted>(LockServer, new Acquire(block, mode, _lease), options.Retry, tries);
         _asking.Remove(block);
 
-        // The message that takes it back may have overtaken this one.
+        // The revoke may have overtaken this grant.
         if (granted is null || !HasLease() || granted.Grant <= Math.Max(_oldGrants, _revoked.GetValueOrDefault(block)))
             return;
         if (!_locks.TryGetValue(block, out var held)) _locks[block] = held = new Held();
         (held.Mode, held.Grant) = (mode, granted.Grant);
     }
 
-    /// <summary>The operation is over; the lock stays until somebody else wants it.</summary>
+    /// <summary>
+    /// Ends an operation's use of a lock. The workstation keeps the lock until it is revoked.
+    /// </summary>
     private void Leave(int block)
     {
-        if (_locks.TryGetValue(block, out var held)) held.Busy--;
+        if (!_locks.TryGetValue(block, out var held)) return;
+        Believe(_isRuleOff || held.Busy > 0);
+        held.Busy--;
     }
 
     private async Task GiveBack(Revoke revoke)
     {
         _revoked[revoke.Lock] = Math.Max(_revoked.GetValueOrDefault(revoke.Lock), revoke.Grant);
 
-        // A workstation that asked for more may hear that it is taken back before it hears that it
-        // has it: then what it had before goes, too.
+        // The revoke of an upgraded lock may overtake its grant. Then the older lock is released,
+        // too.
         if (!_locks.TryGetValue(revoke.Lock, out var held) || held.Grant > revoke.Grant) return;
         held.IsWanted = true;
         while (held.Busy > 0) await Sleep(options.Often);
         if (rules.FlushBeforeRelease) await Save(revoke.Lock);
         if (_locks.GetValueOrDefault(revoke.Lock) != held) return;
+
+        // A lock is released only when no operation uses it, and its block is on the disk (§5).
+        Believe(_isRuleOff || (held.Busy == 0 && !_dirty.Contains(revoke.Lock)));
         if (_cache.GetValueOrDefault(revoke.Lock) is { Names: null } file)
         {
             if (_dirty.Contains(file.Number)) Note($"releases the lock without saving “{file.Text}”");
@@ -207,17 +216,17 @@ public sealed partial class Workstation(FrangipaniRules rules, FrangipaniOptions
     }
 
     /// <summary>
-    /// First the log, then the block, and only then may anybody else have it (§4).
+    /// Writes the log first, and then the blocks. Only after that may the lock be released (§4).
     /// </summary>
-    /// <param name="only">The block; all that have changed when left out.</param>
+    /// <param name="only">The block to save. The default is all dirty blocks.</param>
     private async Task Save(int? only = null)
     {
-        // One at a time, so that the log is in order.
+        // Only one save runs at a time, so that the log stays in order.
         var (before, mine) = (_writing, new TaskCompletionSource());
         _writing = mine.Task;
         await before;
 
-        // All as it is now: what is changed while this is written is in no log yet.
+        // A snapshot is saved, because changes made during the save are not in the log yet.
         var blocks = _dirty.Where(block => only is null || block == only)
             .Select(_cache.GetValueOrDefault)
             .OfType<Inode>()
@@ -241,8 +250,8 @@ public sealed partial class Workstation(FrangipaniRules rules, FrangipaniOptions
     }
 
     /// <summary>
-    /// Writes only while the lease lasts for as long as a message can be under way (§6), and until
-    /// the disk has it.
+    /// Retries a write until the disk acknowledges it. It is sent only while the lease will outlast
+    /// any message in flight (§6).
     /// </summary>
     private async Task Write(DiskWrite write)
     {
@@ -258,7 +267,7 @@ public sealed partial class Workstation(FrangipaniRules rules, FrangipaniOptions
     }
 
     /// <summary>
-    /// Does again what a dead one's log says, where the disk has not got it yet (§4).
+    /// Replays a dead workstation's log, but only the changes that the disk lacks (§4).
     /// </summary>
     private async Task Replay(int lease)
     {

@@ -32,7 +32,7 @@ public sealed class FrangipaniTests
         RuleChecks.FindsNothing(FrangipaniRules.Table[name], Seeds.Count(80));
 
     [Fact]
-    public void Every_rule_stands_in_the_table() => RuleChecks.HasAll(FrangipaniRules.Table);
+    public void Every_rule_is_in_the_table() => RuleChecks.HasAll(FrangipaniRules.Table);
 
     [Fact]
     public void A_replay_leaves_the_new_file_alone()
@@ -76,7 +76,7 @@ public sealed class FrangipaniTests
     /// that a block was written before the log.
     /// </summary>
     [Fact]
-    public void What_changes_while_it_is_saved_is_saved_next_time()
+    public void A_change_during_a_save_is_saved_next_time()
     {
         for (var seed = 1UL; seed <= (ulong)Seeds.Count(40); seed++)
         {
@@ -161,7 +161,7 @@ public sealed class FrangipaniTests
     }
 
     [Fact]
-    public void Who_works_alone_hardly_sends_anything() =>
+    public void Workstations_that_share_nothing_send_few_messages() =>
         Assert.True(3 * FrangipaniFigures.Count(isShared: false) < FrangipaniFigures.Count(isShared: true));
 
     [Fact]
