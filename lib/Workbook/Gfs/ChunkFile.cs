@@ -5,13 +5,14 @@ using Workbook.Sim;
 namespace Workbook.Gfs;
 
 /// <summary>
-/// A chunk on a server's disk, in blocks with a checksum each (§5.2). Blocks are added to the
-/// file's end, and the newest of each counts: so a crash in the middle of a write can tear only
-/// what nobody was told of.
+/// A chunk on a server's disk, in blocks with one checksum each (§5.2). A changed block is appended
+/// to the file, and its newest copy counts. So a crash during a write can tear only data that was
+/// never acknowledged.
 /// </summary>
 internal sealed class ChunkFile
 {
-    // A block's number, its length, the checksum of its bytes, and that of the three before.
+    // A block's header: its number, its length, the checksum of its bytes, and the checksum of
+    // these three fields.
     private const int Heading = 16;
     private const int VersionBlock = -1;
 
@@ -30,7 +31,7 @@ internal sealed class ChunkFile
     /// <summary>The newest version that the master has told this server of.</summary>
     public long Version { get; private set; }
 
-    /// <summary>How long the chunk is.</summary>
+    /// <summary>The chunk's length in bytes.</summary>
     public int Length => _blocks.Count == 0 ? 0 : ((_blocks.Count - 1) * _blockSize) + _blocks[^1].Length;
 
     /// <summary>The chunks on a disk.</summary>
@@ -39,7 +40,7 @@ internal sealed class ChunkFile
             .Where(file => file.StartsWith("chunk-", StringComparison.Ordinal))
             .Select(file => long.Parse(file.AsSpan(6), provider: null));
 
-    /// <summary>Begins a chunk, in place of whatever the disk has under its handle.</summary>
+    /// <summary>Creates a chunk, and replaces any old file with its handle.</summary>
     public static ChunkFile Create(IDisk disk, long handle, long version, byte[] bytes, int blockSize, bool isVerified)
     {
         disk.Delete(NameOf(handle));
@@ -48,16 +49,16 @@ internal sealed class ChunkFile
         for (var at = 0; at < bytes.Length; at += blockSize)
             file.Add(blocks, at / blockSize, bytes.AsSpan(at, Math.Min(blockSize, bytes.Length - at)));
 
-        // The version comes last: a chunk that was torn while it was made has none, and is no
-        // chunk.
+        // The version comes last, so a chunk that a crash tore during creation has none, and is
+        // discarded.
         file.AddVersion(blocks, version);
         disk.Append(file._name, blocks.ToArray());
         return file;
     }
 
     /// <summary>
-    /// Reads what the disk has after a boot; null, and the file is gone, where that is no whole
-    /// chunk.
+    /// Reads a chunk after a boot. If the file is not a valid chunk, this deletes it and returns
+    /// null.
     /// </summary>
     public static ChunkFile? Open(IDisk disk, long handle, int blockSize, bool isVerified)
     {
@@ -76,8 +77,8 @@ internal sealed class ChunkFile
     }
 
     /// <summary>
-    /// Writes at a place, with zeros before it where the chunk is shorter. False where that would
-    /// cover up damaged bytes.
+    /// Writes at an offset, and fills any gap before it with zeros. Returns false if the write
+    /// would hide damaged bytes.
     /// </summary>
     public bool Write(int offset, ReadOnlySpan<byte> bytes)
     {
@@ -101,7 +102,7 @@ internal sealed class ChunkFile
     }
 
     /// <summary>
-    /// Reads a part, as far as the chunk goes; null where a block of it does not have its checksum.
+    /// Reads a range, up to the chunk's end. Returns null if a block fails its checksum.
     /// </summary>
     public byte[]? Read(int offset, int length)
     {
@@ -121,7 +122,7 @@ internal sealed class ChunkFile
         return bytes;
     }
 
-    /// <summary>Takes the chunk off the disk.</summary>
+    /// <summary>Deletes the chunk from the disk.</summary>
     public void Delete() => _disk.Delete(_name);
 
     private static string NameOf(long handle) => $"chunk-{handle}";
@@ -152,7 +153,8 @@ internal sealed class ChunkFile
     }
 
     /// <summary>
-    /// What a crash has torn nobody was told of; what is added later must not stand behind it.
+    /// Cuts off the end that a crash has torn, so that new blocks do not follow junk. That data was
+    /// never acknowledged.
     /// </summary>
     private void CutTornEnd(byte[] bytes)
     {

@@ -2,16 +2,16 @@ using Workbook.Sim;
 
 namespace Workbook.Gfs;
 
-// Changes to chunks (§3.1 to §3.3): data comes first, along all replicas; then the primary says
-// where it belongs.
+// Mutations (§3.1 to §3.3). The data first flows to all replicas, and then the primary decides
+// where it goes.
 public sealed partial class GfsChunkserver
 {
     private const int MostMisses = 3;
     private static readonly TimeSpan ShortWait = 20.Milliseconds();
 
     /// <summary>
-    /// How many orders it has refused since it booted, because they came from a primary of another
-    /// time.
+    /// The number of orders that this server has refused since it booted, because their version was
+    /// wrong or the chunk was gone.
     /// </summary>
     public int OrdersRefused { get; private set; }
 
@@ -25,8 +25,8 @@ public sealed partial class GfsChunkserver
     }
 
     /// <summary>
-    /// The primary puts a change after those before it, does it itself, and tells the others; the
-    /// client hears “done” when all have it.
+    /// The primary gives a mutation the next serial number, applies it, and forwards it to the
+    /// secondaries. The client hears “done” when all have it.
     /// </summary>
     private async Task Lead(Mutate change, Caller client)
     {
@@ -39,7 +39,7 @@ public sealed partial class GfsChunkserver
             return;
         }
 
-        // Taken away, so that a message that comes twice is done once.
+        // The data is removed, so that a duplicate message has no effect.
         if (!_pushed.Remove(change.Data, out var bytes))
         {
             Reply(client, new Refused(Obstacle.NotNow, $"{Self} does not have the data."));
@@ -61,6 +61,7 @@ public sealed partial class GfsChunkserver
             return;
         }
 
+        Believe(_isRuleOff || chunk.File.Length <= options.ChunkSize);
         (chunk.IsInUse, chunk.Last) = (true, (chunk.Last.Serial + 1, change.Data));
         var order = new Apply(change.Handle, change.Version, chunk.Last.Serial, offset, fits ? change.Data : null);
         Message done = fits ? new Written(offset) : new NextChunk();
@@ -69,15 +70,15 @@ public sealed partial class GfsChunkserver
         var followed = await Task.WhenAll(chunk.Secondaries.Select(secondary => Tell(secondary, order, chunk)));
         chunk.UnderWay--;
 
-        // Padding that is missing somewhere does no harm: a short chunk that has a successor has
-        // ended.
-        Reply(client, !fits || Array.TrueForAll(followed, one => one) ? done : new Refused(
+        // Missing padding does no harm, because readers treat a short chunk with a successor as
+        // padded.
+        Reply(client, !fits || Array.TrueForAll(followed, hasFollowed => hasFollowed) ? done : new Refused(
             Obstacle.NotNow, "Not all replicas have it."));
     }
 
     /// <summary>
-    /// A lease is over when the primary takes no more changes, and those that it has ordered are
-    /// done or given up.
+    /// Returns a lease. The primary accepts no more mutations, and waits until the pending ones
+    /// have finished or failed.
     /// </summary>
     private async Task GiveBack(RevokeLease revoke, Caller master)
     {
@@ -97,12 +98,12 @@ public sealed partial class GfsChunkserver
     }
 
     /// <summary>
-    /// A secondary writes what it is told where it is told, with a hole where it has missed
-    /// something, in the primary's order.
+    /// A secondary applies mutations in the primary's order, at the primary's offsets. A missed
+    /// mutation leaves a hole.
     /// </summary>
     private async Task Follow(Apply order, Caller primary)
     {
-        // What comes early waits for what is before it, but not for ever: that may be lost.
+        // An early order waits for its predecessors, but not forever, because they may be lost.
         for (var waits = 0;
             waits < 5 && rules.FollowSerialOrder && Find(order)?.Last.Serial < order.Serial - 1;
             waits++)
@@ -126,12 +127,13 @@ public sealed partial class GfsChunkserver
         byte[]? bytes = null;
         if (order.Data is { } data && !_pushed.Remove(data, out bytes)) return;
         if (!Write(order.Handle, chunk, order.Offset, bytes ?? Padding(order.Offset))) return;
+        Believe(_isRuleOff || (order.Version == chunk.File.Version && order.Serial > last.Serial));
         chunk.Last = (order.Serial, order.Data);
         Reply(primary, new Done());
     }
 
     /// <summary>
-    /// The chunk that an order is about; null where it is that of a primary of another time.
+    /// Finds an order's chunk. Returns null if the chunk is gone or has another version.
     /// </summary>
     private Replica? Find(Apply order) =>
         _chunks.TryGetValue(order.Handle, out var chunk)

@@ -3,8 +3,8 @@ using Workbook.Sim;
 namespace Workbook.Gfs;
 
 /// <summary>
-/// A server that keeps chunks (§2.3). It follows the master and the primaries that the master has
-/// chosen, and leads where it has a lease (<c>GfsChunkserver.Changes.cs</c>).
+/// A server that stores chunks (§2.3). It obeys the master and the primaries, and is itself the
+/// primary of each chunk for which it has a lease (<c>GfsChunkserver.Changes.cs</c>).
 /// </summary>
 /// <param name="master">The master.</param>
 /// <param name="rules">The precautions.</param>
@@ -17,42 +17,46 @@ public sealed partial class GfsChunkserver(NodeId master, GfsRules rules, GfsOpt
     private readonly Dictionary<DataId, byte[]> _pushed = [];
     private readonly Queue<DataId> _oldest = [];
     private readonly HashSet<Failing> _failures = [];
+    private readonly bool _isRuleOff = rules != GfsRules.All;
 
-    /// <summary>A chunk on this server, and what it knows of who leads.</summary>
+    /// <summary>A chunk on this server, with the state of its lease.</summary>
     /// <param name="File">The chunk on the disk.</param>
     private sealed record Replica(ChunkFile File)
     {
-        /// <summary>Until when this server leads, by its own clock.</summary>
+        /// <summary>The end of this server's lease, by its own clock.</summary>
         public Instant LeaseEnds { get; set; }
 
         /// <summary>Whether anything was changed since the lease began, or was extended.</summary>
         public bool IsInUse { get; set; }
 
-        /// <summary>Who has to follow.</summary>
+        /// <summary>The secondaries, while this server is the primary.</summary>
         public IReadOnlyList<NodeId> Secondaries { get; set; } = [];
 
         /// <summary>
-        /// How many changes this server has ordered as the primary, and not all have answered.
+        /// The number of mutations that this primary has ordered, and that still wait for a
+        /// secondary.
         /// </summary>
         public int UnderWay { get; set; }
 
-        /// <summary>The last change in the primary's order that was done here.</summary>
+        /// <summary>The last mutation that was applied here.</summary>
         public (long Serial, DataId? Data) Last { get; set; }
 
-        /// <summary>How many times in a row each secondary has not followed.</summary>
+        /// <summary>
+        /// The number of consecutive orders that each secondary has not acknowledged.
+        /// </summary>
         public Dictionary<NodeId, int> Misses { get; } = [];
     }
 
     /// <summary>The chunks it has.</summary>
     public IEnumerable<HeldChunk> Chunks => _chunks.Select(chunk => new HeldChunk(chunk.Key, chunk.Value.File.Version));
 
-    /// <summary>Whether it leads on a chunk now.</summary>
+    /// <summary>Whether this server is the chunk's primary now.</summary>
     public bool Leads(long handle) => _chunks.TryGetValue(handle, out var chunk) && Now < chunk.LeaseEnds;
 
     /// <summary>When its lease on a chunk ends, by its own clock.</summary>
     internal Instant LeaseEnds(long handle) => _chunks[handle].LeaseEnds;
 
-    /// <summary>What a chunk holds here; null where it has none, or damaged bytes.</summary>
+    /// <summary>A chunk's bytes, or null if the chunk is missing or damaged.</summary>
     internal byte[]? Content(long handle) =>
         _chunks.TryGetValue(handle, out var chunk) ? chunk.File.Read(0, chunk.File.Length) : null;
 
@@ -99,8 +103,8 @@ public sealed partial class GfsChunkserver(NodeId master, GfsRules rules, GfsOpt
     }
 
     /// <summary>
-    /// What the master says about versions and leases: whether it is done now. What is older than
-    /// what this server has counts for nothing.
+    /// Obeys the master's orders about versions and leases, and returns whether the order is done.
+    /// It ignores orders for an older version.
     /// </summary>
     private bool Obey(Message message)
     {
@@ -152,7 +156,10 @@ public sealed partial class GfsChunkserver(NodeId master, GfsRules rules, GfsOpt
         _chunks[handle] =
             new Replica(ChunkFile.Create(Disk, handle, version, content, options.BlockSize, rules.VerifyChecksums)));
 
-    /// <summary>Tells the master what is here, again and again, and hears what may go.</summary>
+    /// <summary>
+    /// Sends heartbeats that list this server's chunks, and deletes the garbage that the master
+    /// names.
+    /// </summary>
     private async Task Report()
     {
         while (true)
@@ -191,8 +198,7 @@ public sealed partial class GfsChunkserver(NodeId master, GfsRules rules, GfsOpt
     }
 
     /// <summary>
-    /// Changes something on the disk, for good. A server whose disk is full or fails is of no use:
-    /// it stops, and others take its place.
+    /// Persists a change. A server whose disk is full or fails halts, and others take its place.
     /// </summary>
     private void OnDisk(Action change)
     {

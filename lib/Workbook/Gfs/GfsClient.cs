@@ -27,17 +27,17 @@ public sealed class GfsClient(NodeId master, GfsRules rules, GfsOptions options)
     /// </summary>
     public NodeId? Nearest { get; set; }
 
-    /// <summary>How often it has found a record that it had found before.</summary>
+    /// <summary>The number of duplicate records that this client has found.</summary>
     public int Duplicates { get; private set; }
 
     /// <summary>
     /// Appends a record, at least once: <see cref="Written"/> with its place in the file.
     /// </summary>
     /// <param name="file">The file.</param>
-    /// <param name="text">What the record says; its own id when left out.</param>
+    /// <param name="text">The record's text. The default is the record's id.</param>
     public async Task<Message> Append(string file, string? text = null)
     {
-        // It does not remember its numbers: after a reboot it has another name for them.
+        // A client forgets its counter in a crash, so each boot has a new unique name.
         var id = $"{UniqueName}.{++_records}";
         var (record, acknowledged) = (new GfsRecord(id, text ?? id), _guarantee?.Acknowledged(file));
         var reply = await Append(file, record.ToBytes());
@@ -53,8 +53,8 @@ public sealed class GfsClient(NodeId master, GfsRules rules, GfsOptions options)
                 + $"and checksum; this one has {bytes.Length}. Make several of it, or write it at an offset."));
 
     /// <summary>
-    /// Writes at a place in a file. What is long, or crosses the end of a chunk, is written in
-    /// several operations, and others may come between them.
+    /// Writes at an offset in a file. A write that is long, or crosses the end of a chunk, becomes
+    /// several operations, and other writes may come between them.
     /// </summary>
     public async Task<Message> Write(string file, long offset, byte[] bytes)
     {
@@ -70,7 +70,9 @@ public sealed class GfsClient(NodeId master, GfsRules rules, GfsOptions options)
         return new Written(offset);
     }
 
-    /// <summary>Forgets where the file's chunks are, and so asks the master again.</summary>
+    /// <summary>
+    /// Forgets the cached locations of the file's chunks, so that the next access asks the master.
+    /// </summary>
     public void Open(string file)
     {
         if (!rules.ForgetLocations) return;
@@ -103,13 +105,13 @@ public sealed class GfsClient(NodeId master, GfsRules rules, GfsOptions options)
         return new ChunkData([.. bytes], 0);
     }
 
-    /// <summary>Reads a file through.</summary>
+    /// <summary>Reads all records of a file.</summary>
     /// <param name="file">The file.</param>
-    /// <param name="filter">Whether a record that is there several times is given once
-    /// (§2.7.2).</param>
-    /// <param name="open">Whether it opens the file first, and so asks the master where the chunks
-    /// are.</param>
-    /// <returns>The records; null with a reason when a part cannot be read.</returns>
+    /// <param name="filter">Whether to drop duplicate records (§2.7.2).</param>
+    /// <param name="open">
+    /// Whether to open the file first, and so ask the master where the chunks are.
+    /// </param>
+    /// <returns>The records, or null and a reason if a part cannot be read.</returns>
     public async Task<(IReadOnlyList<GfsRecord>? Records, Refused? Why)> Records(
         string file, bool filter = true, bool open = true)
     {
@@ -136,8 +138,8 @@ public sealed class GfsClient(NodeId master, GfsRules rules, GfsOptions options)
     }
 
     /// <summary>
-    /// Asks the master for something that it does alone: <see cref="Snapshot"/>,
-    /// <see cref="Delete"/>, <see cref="Undelete"/>.
+    /// Asks the master for an operation on metadata: <see cref="Snapshot"/>, <see cref="Delete"/>
+    /// or <see cref="Undelete"/>.
     /// </summary>
     public async Task<Message> Ask(FileOrder order)
     {
@@ -148,7 +150,7 @@ public sealed class GfsClient(NodeId master, GfsRules rules, GfsOptions options)
         return reply;
     }
 
-    /// <summary>Who watches what it is told and finds.</summary>
+    /// <summary>Attaches the checker that watches this client's appends and reads.</summary>
     internal GfsClient With(GfsGuarantee guarantee)
     {
         _guarantee = guarantee;
@@ -156,13 +158,14 @@ public sealed class GfsClient(NodeId master, GfsRules rules, GfsOptions options)
     }
 
     /// <summary>
-    /// “Not now” and “not here” are no last words: somebody may have said yes before, and is still
-    /// to be heard.
+    /// “Not now” and “not here” are not final, because an earlier try may still succeed.
     /// </summary>
     private static bool Settles(Message answer) =>
         answer is not Refused { Obstacle: Obstacle.NotNow or Obstacle.NotHere };
 
-    /// <summary>Asks the master until it is done, or for so long.</summary>
+    /// <summary>
+    /// Retries a request at the master until it gets a final answer or times out.
+    /// </summary>
     private async Task<Message> AskMaster(Message request, TimeSpan atMost)
     {
         var (why, tries) = (new Refused(Obstacle.NotNow, "The master does not answer."), new Tries(Settles));
@@ -177,8 +180,8 @@ public sealed class GfsClient(NodeId master, GfsRules rules, GfsOptions options)
     }
 
     /// <summary>
-    /// Asks whoever leads on a chunk, the last one where none is named, until it is done; and the
-    /// master, when nobody is found to lead.
+    /// Retries a mutation at the chunk's primary until it succeeds. Without an index, it uses the
+    /// last chunk. The client asks the master whenever it knows no working primary.
     /// </summary>
     private async Task<Message> Change(string file, int? index, int? offset, byte[] bytes)
     {
@@ -192,7 +195,7 @@ public sealed class GfsClient(NodeId master, GfsRules rules, GfsOptions options)
             if (found is not ChunkLocation leader) return found;
             _leaders[file] = leader;
 
-            // What was said of another chunk says nothing of this one.
+            // Replies about another chunk do not apply to this one.
             if (leader.Handle != asked) (asked, tries) = (leader.Handle, new Tries(Settles));
             reply = await Try(leader, offset, bytes, tries);
             if (reply is Written written) return new Written(((long)leader.Index * options.ChunkSize) + written.Offset);
@@ -212,8 +215,8 @@ public sealed class GfsClient(NodeId master, GfsRules rules, GfsOptions options)
     }
 
     /// <summary>
-    /// Data first, to all replicas; then the primary hears what to do with it. Each try is new to
-    /// the servers: so a record may be there twice.
+    /// Pushes the data to all replicas, and then asks the primary to write it. The servers treat
+    /// each try as new, so a record may be stored twice.
     /// </summary>
     private async Task<Message?> Try(ChunkLocation place, int? offset, byte[] bytes, Tries tries)
     {
@@ -230,8 +233,8 @@ public sealed class GfsClient(NodeId master, GfsRules rules, GfsOptions options)
     }
 
     /// <summary>
-    /// Along the chain of replicas; where that is broken, to each of them. The primary will find
-    /// out who does not follow.
+    /// Pushes data along the chain of replicas, or to each one if the chain is broken. The primary
+    /// will notice any replica that lacks the data.
     /// </summary>
     private async Task Push(DataId data, byte[] bytes, IReadOnlyList<NodeId> replicas)
     {
@@ -246,8 +249,7 @@ public sealed class GfsClient(NodeId master, GfsRules rules, GfsOptions options)
     }
 
     /// <summary>
-    /// Asks one server after the other that has the chunk, the nearest first, and then the master
-    /// again.
+    /// Tries each replica of a chunk, the nearest first. If all fail, it asks the master again.
     /// </summary>
     private async Task<Message> ReadChunk(string file, int index, int offset, int length)
     {

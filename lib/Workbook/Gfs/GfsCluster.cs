@@ -6,13 +6,16 @@ using Workbook.Sim;
 namespace Workbook.Gfs;
 
 /// <summary>One copy of a chunk.</summary>
-/// <param name="Chunk">Which chunk of its file, from 0.</param>
-/// <param name="Server">Who has it.</param>
+/// <param name="Chunk">The chunk's index in its file, from 0.</param>
+/// <param name="Server">The server that has this copy.</param>
 /// <param name="Version">Its version there.</param>
-/// <param name="Role">Whether the server leads, follows, has an old version, or is down.</param>
-/// <param name="Length">Bytes.</param>
-/// <param name="Content">What is in it: records, plain text, and <c>·</c> for holes and
-/// junk.</param>
+/// <param name="Role">
+/// The copy's role: “primary”, “secondary”, or “old” if its version is stale.
+/// </param>
+/// <param name="Length">The length in bytes.</param>
+/// <param name="Content">
+/// The contents: records, plain text, and <c>·</c> for holes and junk.
+/// </param>
 public sealed record ChunkCopy(int Chunk, NodeId Server, long Version, string Role, int Length, string Content);
 
 /// <summary>
@@ -37,13 +40,14 @@ public sealed class GfsCluster : Cluster<GfsCluster>
     /// Boots the master, chunkservers s1, s2… and clients c1, c2…, and has the servers report their
     /// chunks.
     /// </summary>
-    /// <param name="chunkservers">How many servers, 1 or more.</param>
-    /// <param name="clients">How many clients, 1 or more.</param>
-    /// <param name="seed">Decides every draw of the run; 1 when left out.</param>
+    /// <param name="chunkservers">The number of chunkservers, 1 or more.</param>
+    /// <param name="clients">The number of clients, 1 or more.</param>
+    /// <param name="seed">Decides every random choice. The default is 1.</param>
     /// <param name="rules">The precautions.</param>
     /// <param name="options">Sizes and times.</param>
-    /// <param name="network">How messages travel; about 1 ms each and no losses when left
-    /// out.</param>
+    /// <param name="network">
+    /// The network. By default, a message takes about 1 ms and is never lost.
+    /// </param>
     public GfsCluster(
         int chunkservers = 4,
         int clients = 2,
@@ -76,8 +80,8 @@ public sealed class GfsCluster : Cluster<GfsCluster>
     internal GfsGuarantee Guarantee { get; }
 
     /// <summary>
-    /// A client gives up on a change after a while, and reads until it can: a lease that nobody can
-    /// take back has to end first.
+    /// A client gives up on a mutation after a while, but retries a read until it succeeds. Both
+    /// may have to wait for an old lease to end.
     /// </summary>
     protected override TimeSpan Patience => 2 * (_options.KeepTrying + _options.LongestLease);
 
@@ -86,60 +90,57 @@ public sealed class GfsCluster : Cluster<GfsCluster>
     /// Creates the file if it is missing.
     /// </summary>
     /// <returns>Its offset in the file.</returns>
-    /// <exception cref="IOException">It cannot be done; the reason is in the message.</exception>
-    /// <exception cref="TimeoutException">It could not be done so far, however often the client
-    /// tried; the reason is in the message.</exception>
+    /// <exception cref="IOException">The operation is impossible. The message says why.</exception>
+    /// <exception cref="TimeoutException">All retries failed. The message says why.</exception>
     public long Append(string file, string text, NodeId? client = null) =>
-        ((Written)Await(client, one => one.Append(file, text))).Offset;
+        ((Written)Await(client, caller => caller.Append(file, text))).Offset;
 
-    /// <summary>Appends so many bytes that mean nothing.</summary>
+    /// <summary>Appends a number of filler bytes.</summary>
     /// <inheritdoc cref="Append(string, string, NodeId?)"/>
     public long Append(string file, int bytes, NodeId? client = null) =>
-        ((Written)Await(client, one => one.Append(file, Filled(bytes)))).Offset;
+        ((Written)Await(client, caller => caller.Append(file, Filled(bytes)))).Offset;
 
     /// <summary>
-    /// Writes text at a place in a file, in a client's name (c1 when left out), and runs until it
-    /// is there.
+    /// Writes text at an offset from a client (c1 by default), and runs until the write is
+    /// acknowledged.
     /// </summary>
-    /// <exception cref="IOException">It cannot be done; the reason is in the message.</exception>
-    /// <exception cref="TimeoutException">It could not be done so far, however often the client
-    /// tried; the reason is in the message.</exception>
+    /// <exception cref="IOException">The operation is impossible. The message says why.</exception>
+    /// <exception cref="TimeoutException">All retries failed. The message says why.</exception>
     public GfsCluster Write(string file, long offset, string text, NodeId? client = null)
     {
         if (offset < 0) throw new ArgumentOutOfRangeException(nameof(offset), offset, "A file begins at offset 0.");
-        Await(client, one => one.Write(file, offset, Encoding.UTF8.GetBytes(text)));
+        Await(client, caller => caller.Write(file, offset, Encoding.UTF8.GetBytes(text)));
         return this;
     }
 
     /// <summary>
-    /// Reads a part of a file as text, in a client's name (c1 when left out): fewer bytes where the
-    /// file ends before.
+    /// Reads a range of a file as text from a client (c1 by default). The result is shorter if the
+    /// file ends first.
     /// </summary>
-    /// <exception cref="IOException">It cannot be done; the reason is in the message.</exception>
-    /// <exception cref="TimeoutException">It could not be done so far, however often the client
-    /// tried; the reason is in the message.</exception>
+    /// <exception cref="IOException">The operation is impossible. The message says why.</exception>
+    /// <exception cref="TimeoutException">All retries failed. The message says why.</exception>
     public string Read(string file, long offset, int length, NodeId? client = null)
     {
         if (offset < 0 || length < 0)
             throw new ArgumentOutOfRangeException(nameof(offset), "Read from offset 0 on, and no fewer than 0 bytes.");
-        return Encoding.UTF8.GetString(((ChunkData)Await(client, one => one.Read(file, offset, length))).Bytes);
+        return Encoding.UTF8.GetString(((ChunkData)Await(client, caller => caller.Read(file, offset, length))).Bytes);
     }
 
     /// <summary>Reads all of a file's records through a client (c1 by default).</summary>
     /// <param name="file">The file.</param>
     /// <param name="client">The client.</param>
-    /// <param name="filter">Whether a record that is there several times is given once.</param>
-    /// <param name="open">Whether the client opens it first; otherwise it may still know where the
-    /// chunks were.</param>
-    /// <exception cref="IOException">It cannot be done; the reason is in the message.</exception>
-    /// <exception cref="TimeoutException">It could not be done so far, however often the client
-    /// tried; the reason is in the message.</exception>
+    /// <param name="filter">Whether to drop duplicate records.</param>
+    /// <param name="open">
+    /// Whether the client opens the file first. Otherwise it may use cached chunk locations.
+    /// </param>
+    /// <exception cref="IOException">The operation is impossible. The message says why.</exception>
+    /// <exception cref="TimeoutException">All retries failed. The message says why.</exception>
     public IReadOnlyList<string> Records(string file, NodeId? client = null, bool filter = true, bool open = true)
     {
         IReadOnlyList<GfsRecord> records = [];
-        Await(client, async one =>
+        Await(client, async caller =>
         {
-            (var found, var why) = await one.Records(file, filter, open);
+            (var found, var why) = await caller.Records(file, filter, open);
             records = found ?? [];
             return why is null ? new Done() : why;
         });
@@ -147,23 +148,21 @@ public sealed class GfsCluster : Cluster<GfsCluster>
     }
 
     /// <summary>
-    /// Makes a new file with the content of another one, without copying anything yet.
+    /// Makes a new file with the contents of another. No data is copied until a write
+    /// (copy-on-write).
     /// </summary>
-    /// <exception cref="IOException">It cannot be done; the reason is in the message.</exception>
-    /// <exception cref="TimeoutException">It could not be done so far, however often the client
-    /// tried; the reason is in the message.</exception>
+    /// <exception cref="IOException">The operation is impossible. The message says why.</exception>
+    /// <exception cref="TimeoutException">All retries failed. The message says why.</exception>
     public GfsCluster Snapshot(string from, string to) => Ask(new Snapshot(from, to));
 
-    /// <summary>Deletes a file; for three days it can be had back.</summary>
-    /// <exception cref="IOException">It cannot be done; the reason is in the message.</exception>
-    /// <exception cref="TimeoutException">It could not be done so far, however often the client
-    /// tried; the reason is in the message.</exception>
+    /// <summary>Deletes a file. It can be restored for three days.</summary>
+    /// <exception cref="IOException">The operation is impossible. The message says why.</exception>
+    /// <exception cref="TimeoutException">All retries failed. The message says why.</exception>
     public GfsCluster Delete(string file) => Ask(new Delete(file));
 
     /// <summary>Brings a deleted file back.</summary>
-    /// <exception cref="IOException">It cannot be done; the reason is in the message.</exception>
-    /// <exception cref="TimeoutException">It could not be done so far, however often the client
-    /// tried; the reason is in the message.</exception>
+    /// <exception cref="IOException">The operation is impossible. The message says why.</exception>
+    /// <exception cref="TimeoutException">All retries failed. The message says why.</exception>
     public GfsCluster Undelete(string file) => Ask(new Undelete(file));
 
     /// <summary>Draws every replica of a file's chunks, including stale ones.</summary>
@@ -207,10 +206,11 @@ public sealed class GfsCluster : Cluster<GfsCluster>
             .FirstOrDefault();
     }
 
-    /// <summary>Begins something in a client's name; it goes on while the run goes on.</summary>
-    public GfsCluster Do(NodeId client, Func<GfsClient, Task> script) => Tell<GfsClient>(client, one => one.Do(script));
+    /// <summary>Starts a script on a client. The script continues as the run advances.</summary>
+    public GfsCluster Do(NodeId client, Func<GfsClient, Task> script) =>
+        Tell<GfsClient>(client, caller => caller.Do(script));
 
-    /// <summary>One line a server.</summary>
+    /// <summary>One line per server.</summary>
     public override string ToString() =>
         string.Join("\n", Servers.Select(server => Run[server].Process is { } up ? $"{up}" : $"{server}, down"));
 
@@ -222,7 +222,7 @@ public sealed class GfsCluster : Cluster<GfsCluster>
             new(client, $"append to {log}", async process => Answer(await ((GfsClient)process).Append(log))),
             new(client, $"snapshot {log} as {copy}", async process =>
             {
-                // There may be an older one.
+                // An older snapshot may exist.
                 await ((GfsClient)process).Ask(new Delete(copy));
                 return Answer(await ((GfsClient)process).Ask(new Snapshot(log, copy)));
             }),
@@ -238,7 +238,7 @@ public sealed class GfsCluster : Cluster<GfsCluster>
         };
     }
 
-    /// <summary>Reads until somebody is up who has all of it.</summary>
+    /// <summary>Retries until every chunk of the file has a replica that is up.</summary>
     private static async Task<string> ReadThrough(GfsClient client, string file)
     {
         while (true)
@@ -269,7 +269,7 @@ public sealed class GfsCluster : Cluster<GfsCluster>
 
     private GfsCluster Ask(FileOrder order)
     {
-        Await(null, one => one.Ask(order));
+        Await(null, caller => caller.Ask(order));
         return this;
     }
 
@@ -278,7 +278,7 @@ public sealed class GfsCluster : Cluster<GfsCluster>
         Message? reply = null;
         var name = client ?? Clients[0];
         if (!Run[name].IsUp) throw new IOException($"{name} is down; restart it, or let another client ask.");
-        Do(name, async one => reply = await request(one));
+        Do(name, async caller => reply = await request(caller));
         Run.RunUntil(() => reply is not null, 3 * _options.KeepTrying);
         return reply switch
         {

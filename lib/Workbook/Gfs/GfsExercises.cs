@@ -13,10 +13,10 @@ public static class GfsExercises
     /// c1 has read <c>/log</c> from s3, and c2 has not appended anything yet. After your steps, c1
     /// continues reading.
     /// </summary>
-    /// <param name="steps">What happens in between.</param>
+    /// <param name="steps">Your steps, which run between c1's two reads.</param>
     public static ExerciseResult CheckStale(Action<GfsCluster> steps)
     {
-        // The seed is one in which s3 does not lead.
+        // The exercise needs a seed in which s3 is not the primary.
         var gfs = new GfsCluster(chunkservers: 3, seed: 1);
         gfs.Append("/log", "a");
         for (var more = 0; gfs.Primary("/log") == "s3"; more++)
@@ -46,7 +46,7 @@ public static class GfsExercises
     /// Exercise 2: how many pages were viewed? Two visitors saw the same page, and one of the
     /// records was appended twice because a reply was lost.
     /// </summary>
-    /// <param name="count">Counts them.</param>
+    /// <param name="count">Your function, which counts the page views.</param>
     public static ExerciseResult CheckReader(Func<IReadOnlyList<GfsRecord>, int> count)
     {
         GfsRecord[] records = [new("c1.1", "/home"), new("c1.1", "/home"), new("c2.1", "/home")];
@@ -65,8 +65,8 @@ public static class GfsExercises
     /// Exercise 3: re-replicate 600 GB within 15 minutes, while leaving half of each 12.5 MB/s link
     /// for clients.
     /// </summary>
-    /// <param name="clones">How many clones are made at once, 1 or more.</param>
-    /// <param name="rate">MB/s for each, above 0.</param>
+    /// <param name="clones">The number of clones that run at once, 1 or more.</param>
+    /// <param name="rate">The rate of each clone in MB/s, above 0.</param>
     public static ExerciseResult CheckRepair(int clones, double rate)
     {
         if (clones < 1 || rate <= 0) return ExerciseResult.NotYet("Then nothing is ever repaired.");

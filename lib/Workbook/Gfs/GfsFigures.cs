@@ -11,21 +11,20 @@ namespace Workbook.Gfs;
 /// </summary>
 public static class GfsFigures
 {
-    /// <summary>MB/s through the card of a machine, each way.</summary>
+    /// <summary>The bandwidth of a machine's network card in MB/s, in each direction.</summary>
     internal const double Card = 12.5;
 
     private const string Paper = "GFS (SOSP 2003)";
     private const int Machines = 16;
     private const int Switches = 0;
 
-    // How long a client does something else after each 4 MB that it has read, and after each 1 MB
-    // that it has written.
+    // A client's pause after each 4 MB that it reads, and after each 1 MB that it writes.
     private static readonly TimeSpan AfterRead = 80.Milliseconds();
     private static readonly TimeSpan AfterWrite = 79.Milliseconds();
 
     private static readonly double[] Clients = [1, 2, 4, 8, 12, 16];
 
-    // A clone's own time besides moving its bytes.
+    // The overhead of a clone, besides moving its bytes.
     private static readonly TimeSpan AfterClone = 1.9.Seconds();
 
     /// <summary>Figure 3a: every client reads 4 MB regions, each from a random server.</summary>
@@ -66,7 +65,7 @@ public static class GfsFigures
                 + "23.2 minutes. We place replicas at random. The paper's master also weighs free space and racks, "
                 + "which may be why more of its chunks shared two servers.");
 
-    /// <summary>How long it takes to copy so many chunks, which are 600 GB / 15,000 each.</summary>
+    /// <summary>The time to copy a number of chunks, each of 600 GB / 15,000.</summary>
     internal static TimeSpan RepairTime(int chunks, int clones, double megabytesPerSecond)
     {
         const double megabytes = 600.0 * 1024 / 15_000;
@@ -136,8 +135,8 @@ public static class GfsFigures
     }
 
     /// <summary>
-    /// Shares links fairly: who is held up by the fullest one gets an equal part of it, and the
-    /// others share what that leaves them.
+    /// Shares the links fairly (max-min fairness). The clients on the fullest link get equal parts
+    /// of it, and the others share what is left.
     /// </summary>
     private static void Share(Sharer[] all)
     {
@@ -159,7 +158,7 @@ public static class GfsFigures
         }
     }
 
-    /// <summary>A client that moves bytes over links, or does something else.</summary>
+    /// <summary>A client that alternates between transfers and pauses.</summary>
     private sealed class Sharer(int number, Rng random)
     {
         public int Number => number;

@@ -3,9 +3,9 @@ using Workbook.Sim;
 namespace Workbook.Gfs;
 
 /// <summary>
-/// What GFS promises (lecture 3), watched from outside: if a record append was acknowledged,
-/// whoever opens the file afterwards and reads it through finds the record. And what programs make
-/// of it: they count it once.
+/// Checks GFS's promise from outside (lecture 3). If a record append was acknowledged, a client
+/// that opens the file later and reads all of it finds the record. It also checks that programs
+/// count each record once.
 /// </summary>
 internal sealed class GfsGuarantee(Simulation run, GfsRules rules)
 {
@@ -23,12 +23,12 @@ internal sealed class GfsGuarantee(Simulation run, GfsRules rules)
     private readonly Dictionary<string, List<GfsRecord>> _files = [];
     private readonly List<string> _beingDeleted = [];
 
-    /// <summary>What was broken; null while nothing was.</summary>
+    /// <summary>The first violation, or null.</summary>
     public Violation? Broken { get; private set; }
 
     /// <summary>
-    /// The acknowledged records of a file. Whoever appends takes the list before, and adds to it
-    /// afterwards: if the file was deleted meanwhile, that is another file's list by then.
+    /// The acknowledged records of a file. A client gets this list before an append, and adds to it
+    /// afterwards. If the file was deleted meanwhile, the list no longer counts.
     /// </summary>
     public List<GfsRecord> Acknowledged(string file)
     {
@@ -45,15 +45,15 @@ internal sealed class GfsGuarantee(Simulation run, GfsRules rules)
         _beingDeleted.Add(file);
     }
 
-    /// <summary>The client has its answer. Without one the file may go at any time.</summary>
+    /// <summary>The client has its answer. Until then, the file may vanish at any time.</summary>
     public void EndDelete(string file) => _beingDeleted.Remove(file);
 
-    /// <summary>A client has read a file through.</summary>
+    /// <summary>Checks the records that a client found when it read a whole file.</summary>
     /// <param name="reader">The client.</param>
     /// <param name="file">The file.</param>
     /// <param name="acknowledged">The file's list when the client opened it.</param>
-    /// <param name="count">How many records were on the list then.</param>
-    /// <param name="records">What it found.</param>
+    /// <param name="count">The number of records on the list at that time.</param>
+    /// <param name="records">The records that the client found.</param>
     public void Read(
         NodeId reader, string file, List<GfsRecord> acknowledged, int count, IReadOnlyList<GfsRecord> records)
     {

@@ -2,11 +2,13 @@ using Workbook.Sim;
 
 namespace Workbook.Gfs;
 
-// Who leads on a chunk (§3.1). Whatever needs a chunk that nobody changes begins with Quieten: a
-// new lease, a snapshot, a clone.
+// Leases (§3.1). A new lease, a snapshot and a clone all need a chunk that nobody is changing, so
+// each begins with Quieten.
 public sealed partial class GfsMaster
 {
-    /// <summary>How often it has waited for a lease to run out since it booted.</summary>
+    /// <summary>
+    /// The number of times that the master has waited for a lease to expire since it booted.
+    /// </summary>
     public int LeasesOutwaited { get; private set; }
 
     /// <summary>When the latest lease on a chunk is certainly over.</summary>
@@ -39,8 +41,8 @@ public sealed partial class GfsMaster
     }
 
     /// <summary>
-    /// A new chunk at the end of a file, or in place of one that a snapshot has too: the servers
-    /// that have that one copy it, each on its own disk.
+    /// Creates a chunk at the end of a file, or replaces a chunk that a snapshot shares. In that
+    /// case, each server copies the old chunk on its own disk.
     /// </summary>
     private async Task<Message> Create(string path, GfsFile file, int index, long? copyOf)
     {
@@ -52,7 +54,7 @@ public sealed partial class GfsMaster
                 : new Refused(Obstacle.NotNow, "Not enough servers have said yet that they are up.");
         }
 
-        // Noted before anybody hears of it, so that no other chunk ever gets this handle.
+        // The handle is logged before any server hears of it, so that it is never reused.
         var handle = _log.Versions.Count + 1L;
         _log.Set(handle, 0, 0);
         _chunks[handle] = new ChunkState();
@@ -68,8 +70,8 @@ public sealed partial class GfsMaster
     }
 
     /// <summary>
-    /// Nobody changes any chunk of the file any more. False, and nothing is done, where something
-    /// is done to one of them already.
+    /// Stops all mutations of a file's chunks. Returns false, and does nothing, if one of them is
+    /// busy.
     /// </summary>
     private async Task<bool> Quieten(GfsFile file)
     {
@@ -81,8 +83,8 @@ public sealed partial class GfsMaster
     }
 
     /// <summary>
-    /// Nobody changes the chunk any more, and who does not answer now has an old version from here
-    /// on. Gives those that have all of it.
+    /// Stops all mutations of a chunk, and raises its version, so that a replica that does not
+    /// answer becomes stale. Returns the up-to-date replicas.
     /// </summary>
     private async Task<IReadOnlyList<NodeId>> Quieten(long handle, NodeId? without = null)
     {
@@ -103,13 +105,15 @@ public sealed partial class GfsMaster
     }
 
     /// <summary>
-    /// Gives a chunk a new version (§4.5). It counts when all who were told have it: if one does
-    /// not answer, the others get the next, so that a late message cannot make it one of them. And
-    /// it is noted before anybody hears of it, so that no number is ever given twice.
+    /// Gives a chunk a new version (§4.5). The version counts only when all servers that were told
+    /// have acknowledged it. If one is silent, the others get the next number, so that a late
+    /// message cannot make it look current. Each number is logged first, so that it is never
+    /// reused.
     /// </summary>
     private async Task<IReadOnlyList<NodeId>> Raise(
         long handle, IReadOnlyList<NodeId> servers, Func<long, Message> order)
     {
+        Believe(_isRuleOff || _busyChunks.Contains(handle));
         var (version, number) = _log.Versions[handle];
         while (servers.Count > 0)
         {
@@ -121,6 +125,7 @@ public sealed partial class GfsMaster
             foreach (var server in have) _chunks[handle].Has[server.Name] = number;
             if (have.Length == servers.Count || (have.Length > 0 && !rules.CompleteVersionRound))
             {
+                Believe(_isRuleOff || number > VersionOf(handle));
                 _log.Set(handle, number, number);
                 return have;
             }
@@ -135,11 +140,15 @@ public sealed partial class GfsMaster
     private async Task<Message> Grant(int index, long handle, IReadOnlyList<NodeId> replicas)
     {
         var (chunk, primary) = (_chunks[handle], Random.Pick(replicas));
+
+        // A chunk has at most one primary, so the old lease must have ended (§3.1).
+        Believe(_isRuleOff || chunk.Primary is null);
         var lease = new GrantLease(
             handle, VersionOf(handle), [.. replicas.Where(server => server != primary)], options.Lease);
         var isGranted = await Call<Done>(primary, lease, options.Patience) is not null;
 
-        // Counted from the answer, or from giving up: the primary began to count before that.
+        // The master counts the lease from the reply or the timeout. The primary started counting
+        // earlier.
         (chunk.Replicas, chunk.Primary) = (replicas, primary);
         (chunk.LeaseLasts, chunk.LeaseIsOver) = (isGranted ? Now + options.Lease : default, Now + options.LongestLease);
         return isGranted
@@ -148,8 +157,8 @@ public sealed partial class GfsMaster
     }
 
     /// <summary>
-    /// A primary that is in use goes on without a new version; it counts from when it asked, which
-    /// was earlier.
+    /// Extends a busy primary's lease without a new version. The primary counts from its request,
+    /// so its lease ends first.
     /// </summary>
     private bool Extend(HeldChunk lease, NodeId server)
     {

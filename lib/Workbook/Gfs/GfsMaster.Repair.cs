@@ -2,18 +2,18 @@ using Workbook.Sim;
 
 namespace Workbook.Gfs;
 
-// Lost copies are made again (§4.3), and what nobody needs goes (§4.4).
+// The master re-replicates lost copies (§4.3), and collects garbage (§4.4).
 public sealed partial class GfsMaster
 {
     /// <summary>
-    /// At once so many clones as two fifths of the servers (§6.2.5), so that repair leaves
-    /// something of the network to clients.
+    /// The master runs at most two clones per five servers (§6.2.5), so that repair leaves
+    /// bandwidth for clients.
     /// </summary>
     private const double ClonesPerServer = 0.4;
 
     private int _clones;
 
-    /// <summary>How many copies it has had made since it booted.</summary>
+    /// <summary>The number of clones that have finished since the master booted.</summary>
     public int Clones { get; private set; }
 
     private async Task Care()
@@ -28,12 +28,15 @@ public sealed partial class GfsMaster
                 _log.Remove(file);
             }
 
-            // Who has not reported yet is not lost.
+            // Just after a boot, a server that has not reported yet may still be alive.
             if (Now - _booted >= options.Silence) Repair();
         }
     }
 
-    /// <summary>First what has the fewest copies left, then what is not deleted.</summary>
+    /// <summary>
+    /// Clones the chunks with the fewest copies first. Among equals, live files come before deleted
+    /// ones.
+    /// </summary>
     private void Repair()
     {
         var lacking = from file in _log.Files
@@ -52,8 +55,7 @@ public sealed partial class GfsMaster
     }
 
     /// <summary>
-    /// While a server copies, nobody changes the chunk: it would lack what came meanwhile, and all
-    /// after it.
+    /// Copies a chunk to a server. Mutations stop meanwhile, or else the new copy would miss them.
     /// </summary>
     private async Task Clone(long handle, NodeId target)
     {
@@ -77,8 +79,7 @@ public sealed partial class GfsMaster
     }
 
     /// <summary>
-    /// The chunk goes on without a server that does not follow, or has damaged bytes, as long as
-    /// there is another one.
+    /// Drops a replica that ignores its primary or has damaged bytes, unless it is the last one.
     /// </summary>
     private async Task Exclude(Failing failing)
     {
@@ -94,7 +95,10 @@ public sealed partial class GfsMaster
         _busyChunks.Remove(failing.Handle);
     }
 
-    /// <summary>What no file names, and old copies where there are enough new ones.</summary>
+    /// <summary>
+    /// A replica is garbage if no file names its chunk, or if it is stale and there are enough
+    /// current ones.
+    /// </summary>
     private bool IsGarbage(HeldChunk chunk)
     {
         if (!_chunks.ContainsKey(chunk.Handle) || _busyChunks.Contains(chunk.Handle)) return false;

@@ -3,10 +3,10 @@ using Workbook.Sim;
 namespace Workbook.Gfs;
 
 /// <summary>
-/// The master, which lecture 3 calls the coordinator: it knows which chunks make up a file and
-/// which servers have them, and never touches the data (§2.4). Where chunks are it asks the
-/// servers, who know best. Here is what clients and servers tell it; <c>GfsMaster.Leases.cs</c> has
-/// who leads, <c>GfsMaster.Repair.cs</c> clones.
+/// The master, which lecture 3 calls the coordinator. It knows which chunks make up a file, and
+/// never touches the data (§2.4). It learns from the servers' heartbeats where the chunks are. This
+/// file handles requests, <c>GfsMaster.Leases.cs</c> grants leases, and <c>GfsMaster.Repair.cs</c>
+/// makes clones.
 /// </summary>
 /// <param name="rules">The precautions.</param>
 /// <param name="options">Sizes and times.</param>
@@ -16,25 +16,28 @@ public sealed partial class GfsMaster(GfsRules rules, GfsOptions options) : Proc
     private readonly Dictionary<long, ChunkState> _chunks = [];
     private readonly HashSet<string> _busyFiles = [];
     private readonly HashSet<long> _busyChunks = [];
+    private readonly bool _isRuleOff = rules != GfsRules.All;
     private MasterLog _log = null!;
     private Instant _booted;
 
-    /// <summary>What a master knows of a chunk, and forgets with a crash.</summary>
+    /// <summary>
+    /// The master's state of a chunk that is only in memory, and lost in a crash.
+    /// </summary>
     private sealed class ChunkState
     {
-        /// <summary>Which server has which version.</summary>
+        /// <summary>The version that each server has.</summary>
         public SortedDictionary<string, long> Has { get; } = new(StringComparer.Ordinal);
 
-        /// <summary>Who leads, or led last.</summary>
+        /// <summary>The current or last primary.</summary>
         public NodeId? Primary { get; set; }
 
-        /// <summary>Who led or followed then.</summary>
+        /// <summary>The replicas at the time of that lease.</summary>
         public IReadOnlyList<NodeId> Replicas { get; set; } = [];
 
-        /// <summary>Until when clients are sent to the primary.</summary>
+        /// <summary>The time until which the master sends clients to the primary.</summary>
         public Instant LeaseLasts { get; set; }
 
-        /// <summary>When the lease is over whatever the primary's clock says.</summary>
+        /// <summary>The time by which the lease has ended, even on a slow clock.</summary>
         public Instant LeaseIsOver { get; set; }
     }
 
@@ -44,7 +47,7 @@ public sealed partial class GfsMaster(GfsRules rules, GfsOptions options) : Proc
     /// <summary>The handles of a file's chunks; none where there is no such file.</summary>
     public IReadOnlyList<long> ChunksOf(string file) => _log.Files.GetValueOrDefault(file)?.Chunks ?? [];
 
-    /// <summary>The version of a chunk that counts.</summary>
+    /// <summary>The current version of a chunk.</summary>
     public long VersionOf(long handle) => _log.Versions[handle].Version;
 
     /// <inheritdoc/>
@@ -52,7 +55,7 @@ public sealed partial class GfsMaster(GfsRules rules, GfsOptions options) : Proc
     {
         (_log, _booted) = (new MasterLog(Disk), Now);
 
-        // It has forgotten who leads: nobody else may before those leases are over.
+        // The master has forgotten its leases, so it grants no new one until they must have ended.
         foreach (var handle in _log.Versions.Keys)
             _chunks[handle] = new ChunkState { LeaseIsOver = Now + options.LongestLease };
         Spawn(Care);
@@ -89,19 +92,22 @@ public sealed partial class GfsMaster(GfsRules rules, GfsOptions options) : Proc
             : Unavailable(file, index, handle);
     }
 
-    /// <summary>An old copy is no answer: a reader would take it for all there is.</summary>
+    /// <summary>
+    /// Refuses instead of naming a stale replica, because a reader would assume that it is
+    /// complete.
+    /// </summary>
     private Refused Unavailable(string file, int index, long handle)
     {
-        var old = from one in _chunks[handle].Has
-                  where one.Value < VersionOf(handle) && IsUp(one.Key)
-                  select $"; {one.Key} has an old copy";
+        var old = from copy in _chunks[handle].Has
+                  where copy.Value < VersionOf(handle) && IsUp(copy.Key)
+                  select $"; {copy.Key} has an old copy";
         return new Refused(Obstacle.NotNow,
             $"Chunk {index} of {file} is unavailable: no up-to-date replica is running{string.Concat(old)}.");
     }
 
     /// <summary>
-    /// What clients order. The master remembers what it has done: an order that comes again,
-    /// because the answer was lost, may find another file under that name.
+    /// Executes a client's order at most once. A retry after a lost reply might otherwise hit
+    /// another file with the same name.
     /// </summary>
     private async Task<Message> Do(FileOrder order) => order switch
     {
@@ -112,9 +118,8 @@ public sealed partial class GfsMaster(GfsRules rules, GfsOptions options) : Proc
     };
 
     /// <summary>
-    /// Deleting gives a file a hidden name, which nobody can have chosen (§4.4). The leases are
-    /// taken back first, as for a snapshot: or clients that know who leads would append to the
-    /// hidden file.
+    /// Deletes a file by giving it a hidden name that no client can choose (§4.4). The leases are
+    /// revoked first, or else clients that know the primary would append to the hidden file.
     /// </summary>
     private async Task<Message> Hide(FileOrder order)
     {
@@ -136,7 +141,7 @@ public sealed partial class GfsMaster(GfsRules rules, GfsOptions options) : Proc
     }
 
     /// <summary>
-    /// A snapshot takes the leases back, and then only notes that two files have the same chunks
+    /// A snapshot revokes the leases, and then only logs that two files have the same chunks
     /// (§3.4).
     /// </summary>
     private async Task<Message> Copy(Snapshot order)
@@ -150,7 +155,9 @@ public sealed partial class GfsMaster(GfsRules rules, GfsOptions options) : Proc
         return new Done();
     }
 
-    /// <summary>Takes in what a server has, and says what it may remove.</summary>
+    /// <summary>
+    /// Notes a server's chunks from its heartbeat, and replies with extended leases and garbage.
+    /// </summary>
     private HeartBeatReply Listen(HeartBeat beat, NodeId server)
     {
         _heard[server.Name] = Now;
@@ -166,10 +173,10 @@ public sealed partial class GfsMaster(GfsRules rules, GfsOptions options) : Proc
             [.. beat.LeasesToExtend.Where(lease => Extend(lease, server))], [.. beat.Chunks.Where(IsGarbage)]);
     }
 
-    /// <summary>The servers that are up and have all of a chunk.</summary>
+    /// <summary>The servers that are up and have the current version of a chunk.</summary>
     internal List<NodeId> Current(long handle) =>
-        [.. _chunks[handle].Has.Where(one => one.Value >= VersionOf(handle) && IsUp(one.Key))
-            .Select(one => new NodeId(one.Key))];
+        [.. _chunks[handle].Has.Where(copy => copy.Value >= VersionOf(handle) && IsUp(copy.Key))
+            .Select(copy => new NodeId(copy.Key))];
 
     private bool IsUp(string server) => _heard.TryGetValue(server, out var heard) && Now - heard < options.Silence;
 
@@ -179,7 +186,9 @@ public sealed partial class GfsMaster(GfsRules rules, GfsOptions options) : Proc
                                               orderby _chunks.Values.Count(chunk => chunk.Has.ContainsKey(server))
                                               select new NodeId(server);
 
-    /// <summary>One change to a file at a time; who comes meanwhile may ask again.</summary>
+    /// <summary>
+    /// Runs one change to a file at a time. Other requests are refused, and their clients retry.
+    /// </summary>
     private async Task<Message> Alone(string file, Func<Task<Message>> change)
     {
         if (!_busyFiles.Add(file)) return Busy(file);

@@ -3,8 +3,8 @@ using Workbook.Sim;
 namespace Workbook.Gfs;
 
 /// <summary>
-/// Sizes and times. Where the paper gives one it is named; its chunks are of 64 MB, in blocks of 64
-/// KB, and ours are a thousand times smaller.
+/// Sizes and times, with the paper's section where it gives a value. The paper has chunks of 64 MB
+/// and blocks of 64 KB. Ours are a thousand times smaller.
 /// </summary>
 public sealed record GfsOptions
 {
@@ -14,26 +14,26 @@ public sealed record GfsOptions
     /// <summary>Bytes under one checksum, above 0 (§5.2).</summary>
     public int BlockSize { get; init; } = 64;
 
-    /// <summary>How many servers keep each chunk, 1 or more.</summary>
+    /// <summary>The number of replicas per chunk, 1 or more.</summary>
     public int Replicas { get; init; } = 3;
 
-    /// <summary>For how long a primary leads (§3.1).</summary>
+    /// <summary>The length of a primary's lease (§3.1).</summary>
     public TimeSpan Lease { get; init; } = 60.Seconds();
 
-    /// <summary>For how long a deleted file can be had back (§4.4).</summary>
+    /// <summary>The time for which a deleted file can be restored (§4.4).</summary>
     public TimeSpan KeepDeleted { get; init; } = 72.Hours();
 
-    /// <summary>How often servers tell the master what they have.</summary>
+    /// <summary>The time between a server's heartbeats.</summary>
     public TimeSpan HeartBeatEvery { get; init; } = 1.Seconds();
 
-    /// <summary>For how long clients believe what the master told them (§2.7.1).</summary>
+    /// <summary>The time for which clients cache chunk locations (§2.7.1).</summary>
     public TimeSpan CacheFor { get; init; } = 60.Seconds();
 
-    /// <summary>How long anybody waits for an answer.</summary>
+    /// <summary>The timeout for a reply.</summary>
     public TimeSpan Patience { get; init; } = 1.Seconds();
 
     /// <summary>
-    /// For how long a client goes on trying to change something: longer than a lease.
+    /// The time for which a client retries a mutation. It is longer than a lease.
     /// </summary>
     public TimeSpan KeepTrying { get; init; } = 2.Minutes();
 
@@ -48,15 +48,15 @@ public sealed record GfsOptions
     /// </summary>
     public int LargestRecord => ChunkSize / 4;
 
-    /// <summary>After how much silence a server counts as down.</summary>
+    /// <summary>The time without heartbeats after which a server counts as down.</summary>
     internal TimeSpan Silence => 3 * HeartBeatEvery;
 
     /// <summary>
-    /// For how long the master waits for a lease to end: a clock may be a tenth slow.
+    /// The time that the master waits for a lease to end, because a clock may be 10 % slow.
     /// </summary>
     internal TimeSpan LongestLease => 1.1 * Lease;
 
-    /// <summary>Refuses what cannot work, before anything waits for it.</summary>
+    /// <summary>Rejects options that cannot work.</summary>
     internal GfsOptions Checked()
     {
         AtLeast(4, ChunkSize, nameof(ChunkSize));

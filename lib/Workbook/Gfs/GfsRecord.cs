@@ -9,15 +9,16 @@ namespace Workbook.Gfs;
 /// written twice is counted once, and a checksum, so that junk between records is not mistaken for
 /// a record.
 /// </summary>
-/// <param name="Id">No other record has it.</param>
-/// <param name="Text">What was appended.</param>
+/// <param name="Id">The record's unique id.</param>
+/// <param name="Text">The appended text.</param>
 public sealed record GfsRecord(string Id, string Text)
 {
-    // A mark, the length of the id, that of the text, the checksum of the rest.
+    // The header: a mark, the length of the id, the length of the text, and the checksum of the
+    // rest.
     private const int Heading = 10;
     private const byte Mark = 0xA5;
 
-    /// <summary>The record as it stands in a file.</summary>
+    /// <summary>The record's bytes in a file.</summary>
     /// <exception cref="ArgumentException">The id has more than 255 bytes.</exception>
     public byte[] ToBytes()
     {
@@ -30,7 +31,7 @@ public sealed record GfsRecord(string Id, string Text)
         return bytes;
     }
 
-    /// <summary>The records in a chunk, whatever stands between them.</summary>
+    /// <summary>Finds the records in a chunk, and skips any junk between them.</summary>
     public static IEnumerable<GfsRecord> In(byte[] chunk)
     {
         for (var at = 0; at < chunk.Length;)

@@ -21,8 +21,8 @@ public sealed record GfsRules
     };
 
     /// <summary>
-    /// The primary says “done” when all replicas have the change (§3.1). Without it a reader at one
-    /// of the others misses it.
+    /// The primary says “done” only when all replicas have the change (§3.1). Without this rule, a
+    /// reader at another replica misses it.
     /// </summary>
     public bool WaitForAllReplicas { get; init; } = true;
 
@@ -33,62 +33,62 @@ public sealed record GfsRules
     public bool FollowSerialOrder { get; init; } = true;
 
     /// <summary>
-    /// Each lease begins with a new version of the chunk (§4.5). Without it a server that was away
-    /// is taken for one that has everything.
+    /// Each lease begins with a new version of the chunk (§4.5). Without this rule, a replica that
+    /// missed appends passes for up to date.
     /// </summary>
     public bool NewVersionPerLease { get; init; } = true;
 
     /// <summary>
-    /// A version counts when all who were told of it have it (ours). Without it a server hears its
-    /// number late, and passes for one of a set that it is not in.
+    /// A version counts only when all servers that were told have acknowledged it (ours). Without
+    /// this rule, a server that was left out gets the version late, and passes for up to date.
     /// </summary>
     public bool CompleteVersionRound { get; init; } = true;
 
     /// <summary>
-    /// The master notes a version before it tells anybody (lecture 3). Without it the same number
-    /// is given twice, to different servers.
+    /// The master logs a version before it tells any server (lecture 3). Without this rule, it
+    /// gives the same number twice, to different servers.
     /// </summary>
     public bool LogVersionFirst { get; init; } = true;
 
     /// <summary>
-    /// Secondaries follow only the primary of their own version (ours). Without it a late order of
-    /// the last primary overwrites a record of the next.
+    /// Secondaries obey only the primary of their own version (ours). Without this rule, a late
+    /// order from the old primary overwrites a newer record.
     /// </summary>
     public bool OrdersCarryVersion { get; init; } = true;
 
     /// <summary>
-    /// The master names no new primary before the old one's lease is over (§3.1). Without it, and
-    /// without versions in orders, two use the same place.
+    /// The master names no new primary before the old one's lease is over (§3.1). Without this
+    /// rule, and without versions in orders, two primaries write at the same offset.
     /// </summary>
     public bool OutwaitOldLease { get; init; } = true;
 
     /// <summary>
-    /// Nobody changes a chunk while it is copied (lecture 3). Without it the new copy lacks what
-    /// came meanwhile, and all after it.
+    /// Nobody changes a chunk while it is cloned (lecture 3). Without this rule, the new replica
+    /// misses the records that were appended during and after the copy.
     /// </summary>
     public bool QuietWhileCloning { get; init; } = true;
 
     /// <summary>
-    /// Servers answer when it is on the disk (ours). Without it acknowledged records vanish with
-    /// the power.
+    /// A server acknowledges a write only when it is on the disk (ours). Without this rule, a power
+    /// cut wipes out acknowledged records.
     /// </summary>
     public bool FlushBeforeReply { get; init; } = true;
 
     /// <summary>
-    /// Servers check the bytes that they read (§5.2). Without it damage reaches readers, and the
-    /// next copies.
+    /// Servers verify the checksums of the bytes that they read (§5.2). Without this rule, damage
+    /// reaches readers and new replicas.
     /// </summary>
     public bool VerifyChecksums { get; init; } = true;
 
     /// <summary>
-    /// Clients forget where chunks are, after a while and when they open the file (§2.7.1). Without
-    /// it a reader stays with an old copy for ever.
+    /// Clients forget chunk locations after a while, and when they open the file (§2.7.1). Without
+    /// this rule, a client reads a stale replica forever.
     /// </summary>
     public bool ForgetLocations { get; init; } = true;
 
     /// <summary>
-    /// Programs give records an id, and count each once (§2.7.2). Without it they count what was
-    /// sent again twice.
+    /// Programs give each record an id, and count it once (§2.7.2). Without this rule, they count a
+    /// retried record twice.
     /// </summary>
     public bool FilterRecords { get; init; } = true;
 

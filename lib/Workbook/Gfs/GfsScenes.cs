@@ -25,7 +25,7 @@ public static class GfsScenes
     };
 
     /// <summary>
-    /// What a client does, and when: it appends a text, or reads the file through.
+    /// A client's operation and its time. It appends a text, or reads the whole file.
     /// </summary>
     private sealed record Deed(TimeSpan At, NodeId Client, string? Text);
 
@@ -33,7 +33,7 @@ public static class GfsScenes
     /// Servers and the master crash, links are cut, and messages are lost, duplicated, or delayed
     /// by up to 3 s.
     /// </summary>
-    /// <param name="schedule">Decides the run; a seed is one.</param>
+    /// <param name="schedule">Decides the run. A plain seed works, too.</param>
     /// <param name="rules">The precautions.</param>
     public static SceneRun Chaos(Schedule schedule, GfsRules? rules = null)
     {
@@ -56,8 +56,8 @@ public static class GfsScenes
     }
 
     /// <summary>
-    /// Only machines fail, all of them, often several at once: they come back with what was on
-    /// their disks.
+    /// The network works, but any machine may crash, often several at once. They restart with the
+    /// data on their disks.
     /// </summary>
     /// <inheritdoc cref="Chaos"/>
     public static SceneRun Reboots(Schedule schedule, GfsRules? rules = null)
@@ -79,16 +79,16 @@ public static class GfsScenes
             new NetworkOptions { Reordering = 0.1, Straggling = Delay.Uniform(0.Seconds(), 2.Seconds()) });
 
     /// <summary>
-    /// The same without versions in orders, so that the lease alone keeps an old primary from a new
-    /// one.
+    /// The scene <see cref="WithoutMaster"/> without versions in orders, so that only the lease
+    /// fences off an old primary.
     /// </summary>
     /// <inheritdoc cref="Chaos"/>
     public static SceneRun TwoPrimaries(Schedule schedule, GfsRules? rules = null) =>
         WithoutMaster(schedule, (rules ?? GfsRules.All) with { OrdersCarryVersion = false });
 
     /// <summary>
-    /// Servers lose the master, and nobody else. Leases last three seconds, so that some outlive
-    /// the master's patience.
+    /// Servers lose only their links to the master. Leases last three seconds, so that some outlive
+    /// the master's timeout.
     /// </summary>
     /// <inheritdoc cref="Chaos"/>
     public static SceneRun WithoutMaster(Schedule schedule, GfsRules? rules = null)
@@ -117,8 +117,8 @@ public static class GfsScenes
     }
 
     /// <summary>
-    /// A reader knows where the file is. Then one server loses the master and the other servers,
-    /// not the reader, and another client appends.
+    /// A reader has cached the chunk's locations. Then one server is cut off from the master and
+    /// the other servers, but not from the reader. Another client appends.
     /// </summary>
     /// <inheritdoc cref="Chaos"/>
     public static SceneRun OldCopy(Schedule schedule, GfsRules? rules = null) =>
@@ -133,8 +133,8 @@ public static class GfsScenes
         });
 
     /// <summary>
-    /// Two clients write to the same place at the same time, again and again, and some messages
-    /// overtake others. Replicas are to be the same in the end.
+    /// Two clients repeatedly write to the same offset at the same time, and some messages overtake
+    /// others. The replicas must be equal in the end.
     /// </summary>
     /// <inheritdoc cref="Chaos"/>
     public static SceneRun TwoWriters(Schedule schedule, GfsRules? rules = null)
@@ -146,11 +146,11 @@ public static class GfsScenes
             var written = 0;
             foreach (var client in gfs.Clients)
             {
-                gfs.Do(client, async one =>
+                gfs.Do(client, async writer =>
                 {
                     for (var time = 0; time < 5; time++)
                     {
-                        if (await one.Write(
+                        if (await writer.Write(
                             "/data", 0, [.. $"{client} {time}".Select(letter => (byte)letter)]) is Written)
                         {
                             written++;
@@ -166,8 +166,8 @@ public static class GfsScenes
                 .Where(copy => copy.Role != "old")
                 .DistinctBy(copy => copy.Content)
                 .ToList();
-            gfs.Run.Judge(GfsGuarantee.Consistent, copies is [var one, var other, ..]
-                ? $"No write failed, yet {one.Server} has “{one.Content}” and {other.Server} has “{other.Content}”."
+            gfs.Run.Judge(GfsGuarantee.Consistent, copies is [var first, var other, ..]
+                ? $"No write failed, yet {first.Server} has “{first.Content}” and {other.Server} has “{other.Content}”."
                 : null);
         });
     }
@@ -182,7 +182,7 @@ public static class GfsScenes
         var gfs = new GfsCluster(Servers.Length, 3, schedule, rules, options ?? Quick, network);
         gfs.Run.Plan(faults.Where(fault => fault.At > gfs.Run.Now.SinceStart));
         foreach (var deed in gfs.Run.Script(Deeds(schedule.Seed, gfs.Clients)))
-            gfs.Run.At(deed.At, () => gfs.Do(deed.Client, one => Do(one, deed)));
+            gfs.Run.At(deed.At, () => gfs.Do(deed.Client, client => Do(client, deed)));
         gfs.Run.SometimesInTheEnd("a copy made again", () => Sum<GfsMaster>(gfs, master => master.Clones) > 0);
         if (network is { Reordering: > 0 })
         {
@@ -214,7 +214,7 @@ public static class GfsScenes
         return deeds;
     }
 
-    /// <summary>All is mended, and every client reads the file once more.</summary>
+    /// <summary>Repairs all faults, and lets every client read the file once more.</summary>
     private static void EndInPeace(GfsCluster gfs)
     {
         if (Until > gfs.Run.Now.SinceStart) gfs.RunFor(Until - gfs.Run.Now.SinceStart);
@@ -223,10 +223,10 @@ public static class GfsScenes
         var reading = gfs.Clients.ToList();
         foreach (var client in gfs.Clients)
         {
-            gfs.Do(client, async one =>
+            gfs.Do(client, async reader =>
             {
-                while ((await one.Records(Log)).Why is { Obstacle: Obstacle.NotNow })
-                    await one.Pause(100.Milliseconds());
+                while ((await reader.Records(Log)).Why is { Obstacle: Obstacle.NotNow })
+                    await reader.Pause(100.Milliseconds());
                 reading.Remove(client);
             });
         }

@@ -15,7 +15,8 @@ public static class GfsStories
     public static TwoCopies TwoCopies()
     {
         var copies = new TwoCopies().FromNow("c3", "c1", "s1", "s2", "c2", "c4");
-        copies.Do("c1", one => one.Put("x", "1")).Do("c2", one => one.Put("x", "2")).RunFor(20.Milliseconds());
+        copies.Do("c1", client => client.Put("x", "1"))
+            .Do("c2", client => client.Put("x", "2")).RunFor(20.Milliseconds());
         copies.Get("x", "c3");
         copies.Get("x", "c4");
         return copies.Explain(record => (record.Kind, record.Message) switch
@@ -44,13 +45,13 @@ public static class GfsStories
     }
 
     /// <summary>Two clients append to <c>/log</c> at the same instant.</summary>
-    /// <param name="seed">Decides how long messages take, and so who comes first.</param>
+    /// <param name="seed">Decides the message delays, and so which client comes first.</param>
     public static GfsCluster TwoAppends(ulong seed = 1)
     {
         var gfs = new GfsCluster(chunkservers: 3, seed: seed);
         foreach (var client in gfs.Clients) gfs.Append("/log", $"hello from {client}", client);
-        return gfs.Do("c1", one => one.Append("/log", "a"))
-            .Do("c2", one => one.Append("/log", "b"))
+        return gfs.Do("c1", client => client.Append("/log", "a"))
+            .Do("c2", client => client.Append("/log", "b"))
             .RunFor(1.Seconds());
     }
 
@@ -64,8 +65,8 @@ public static class GfsStories
     {
         var gfs = new GfsCluster(chunkservers: 3, seed: seed, options: new GfsOptions { LongestWrite = 3 });
         gfs.Write("/data", 0, "---------", "c1").Write("/data", 0, "---------", "c2");
-        gfs.Do("c1", one => one.Write("/data", 0, "AAAAAAAAA"u8.ToArray()));
-        return gfs.Do("c2", one => one.Write("/data", 0, "BBBBBBBBB"u8.ToArray())).RunFor(1.Seconds());
+        gfs.Do("c1", client => client.Write("/data", 0, "AAAAAAAAA"u8.ToArray()));
+        return gfs.Do("c2", client => client.Write("/data", 0, "BBBBBBBBB"u8.ToArray())).RunFor(1.Seconds());
     }
 
     /// <summary>
@@ -73,7 +74,7 @@ public static class GfsStories
     /// with and without each of the two fences: the lease, and version numbers in the primary's
     /// orders.
     /// </summary>
-    /// <param name="runs">How many seeds are tried.</param>
+    /// <param name="runs">The number of seeds to try.</param>
     public static Table Fences(int runs)
     {
         (string Name, GfsRules Rules)[] fences =
@@ -100,7 +101,7 @@ public static class GfsStories
             gfs.Tell<GfsClient>("c2", reader => reader.Nearest = "s3").Records("/log", "c2");
         });
 
-    /// <summary>The story of a rule, where one is staged; null for the others.</summary>
+    /// <summary>The story of a rule, or null if the rule has no staged story.</summary>
     internal static Story? Of(string rule) => rule == nameof(GfsRules.FlushBeforeReply)
         ? GfsRules.Table.Tell(rule, rules => PowerCut(7, rules))
         : null;

@@ -4,15 +4,15 @@ using Workbook.Sim;
 
 namespace Workbook.Gfs;
 
-/// <summary>A file: its chunks in their order, and since when it is deleted.</summary>
+/// <summary>A file's metadata: its chunks in order, and the time of its deletion.</summary>
 /// <param name="Chunks">The chunks' handles.</param>
-/// <param name="Deleted">When it was deleted; null while it is not.</param>
+/// <param name="Deleted">The time of deletion, or null for a live file.</param>
 internal sealed record GfsFile(IReadOnlyList<long> Chunks, Instant? Deleted = null);
 
 /// <summary>
-/// What the master must not forget (§2.6.3): which chunks make up a file, and which versions were
-/// given out. Each change is a line, on disk before anybody is told; a boot writes down all that
-/// still counts, as a checkpoint.
+/// The master's persistent state (§2.6.3): the chunks of each file, and the versions that were
+/// handed out. Each change is a line that reaches the disk before anybody hears of it. Each boot
+/// writes a checkpoint.
 /// </summary>
 internal sealed class MasterLog
 {
@@ -24,15 +24,13 @@ internal sealed class MasterLog
     private readonly SortedDictionary<long, (long Version, long Promised)> _versions = [];
     private readonly HashSet<DataId> _orders = [];
 
-    /// <summary>
-    /// Reads the log that is on the disk, and begins a new one with what it comes to.
-    /// </summary>
+    /// <summary>Replays the log on the disk, and replaces it with a checkpoint.</summary>
     public MasterLog(IDisk disk)
     {
         _disk = disk;
         var lines = Encoding.UTF8.GetString(disk.Read(Name) ?? []).Split('\n');
 
-        // What follows the last line's end was torn by a crash.
+        // Any text after the last newline was torn by a crash.
         foreach (var line in lines[..^1]) Do(line.Split('\t'));
         var files = _files.Select(file => Line(file.Key, file.Value));
         var chunks = _versions.Select(chunk => Line(chunk.Key, chunk.Value));
@@ -46,15 +44,18 @@ internal sealed class MasterLog
     public IReadOnlyDictionary<string, GfsFile> Files => _files;
 
     /// <summary>
-    /// The newest version of each chunk that counts, and the newest that any server may have heard
-    /// of.
+    /// Each chunk's current version, and the highest version that any server may have heard of.
     /// </summary>
     public IReadOnlyDictionary<long, (long Version, long Promised)> Versions => _versions;
 
-    /// <summary>Whether a client's order was done: then it has only come again.</summary>
+    /// <summary>
+    /// Whether a client's order was already executed, so that this one is a duplicate.
+    /// </summary>
     public bool IsDone(DataId order) => _orders.Contains(order);
 
-    /// <summary>How many files name a chunk: more than one after a snapshot.</summary>
+    /// <summary>
+    /// The number of references to a chunk. It is more than one after a snapshot.
+    /// </summary>
     public int References(long handle) => _files.Values.Sum(file => file.Chunks.Count(chunk => chunk == handle));
 
     /// <summary>Makes a file, or changes it.</summary>
@@ -64,8 +65,7 @@ internal sealed class MasterLog
     public void Set(string path, GfsFile file, DataId order) => Write(Line(path, file) + Line(order));
 
     /// <summary>
-    /// Gives a file another name, because a client has ordered it, and says whether it is deleted
-    /// now.
+    /// Renames a file for a client's order, and sets or clears its time of deletion.
     /// </summary>
     public void Rename(string path, string newPath, Instant? deleted, DataId order) =>
         Write($"rename\t{path}\t{newPath}\t{Text(deleted)}\n" + Line(order));

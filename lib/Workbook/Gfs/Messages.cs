@@ -2,81 +2,77 @@ using Workbook.Sim;
 
 namespace Workbook.Gfs;
 
-// In the order of an append (§3.1, Figure 2).
+// The messages are in the order of an append (§3.1, Figure 2).
 
 /// <summary>A client asks where a chunk is, to read it.</summary>
 /// <param name="File">The file's path.</param>
-/// <param name="Index">Which of its chunks, from 0.</param>
+/// <param name="Index">The chunk's index in the file, from 0.</param>
 public sealed record FindLocation(string File, int Index) : Message;
 
 /// <summary>
-/// A client asks who puts changes to a chunk in order. The file, and the chunk after its last one,
-/// are made when they are asked for.
+/// A client asks for a chunk's primary. The master creates the file, or the chunk after its last
+/// one, on demand.
 /// </summary>
 /// <param name="File">The file's path.</param>
-/// <param name="Index">Which of its chunks, from 0; the last one when null.</param>
-/// <param name="Doubted">A version under which the client has found nobody who leads; null when it
-/// knows of none.</param>
+/// <param name="Index">The chunk's index in the file, from 0. Null means the last chunk.</param>
+/// <param name="Doubted">A chunk version whose primary has failed the client, or null.</param>
 public sealed record FindLeaseHolder(string File, int? Index = null, HeldChunk? Doubted = null) : Message;
 
-/// <summary>Where a chunk is: the servers that have its newest version.</summary>
-/// <param name="Index">Which chunk of its file, from 0.</param>
+/// <summary>The location of a chunk: the servers that have its newest version.</summary>
+/// <param name="Index">The chunk's index in its file, from 0.</param>
 /// <param name="Handle">The chunk's number, which no other chunk ever has.</param>
 /// <param name="Version">Its version; a server with an older one has missed something.</param>
 /// <param name="Replicas">The servers.</param>
-/// <param name="Primary">Who has the lease; null where nobody was asked for one.</param>
+/// <param name="Primary">The server with the lease. Null if the client did not ask for it.</param>
 public sealed record ChunkLocation(
     int Index, long Handle, long Version, IReadOnlyList<NodeId> Replicas, NodeId? Primary = null) : Message;
 
-/// <summary>What stands in the way of a request.</summary>
+/// <summary>The kind of reason for which a request was refused.</summary>
 public enum Obstacle
 {
-    /// <summary>
-    /// There is no file of that name, or there is one already where there must be none.
-    /// </summary>
+    /// <summary>The file does not exist, or it exists when it must not.</summary>
     NoSuchFile,
 
     /// <summary>The file has no such chunk.</summary>
     EndOfFile,
 
-    /// <summary>It cannot be done now; later, or elsewhere, it can.</summary>
+    /// <summary>The request cannot be done now, but a retry may succeed.</summary>
     NotNow,
 
     /// <summary>
-    /// The server asked does not lead, or has missed something: the master knows better.
+    /// The server is not the primary, or its replica is missing, stale or damaged. The client
+    /// should ask the master.
     /// </summary>
     NotHere,
 
-    /// <summary>It can never be done as it was asked.</summary>
+    /// <summary>The request is invalid, and no retry will help.</summary>
     Never,
 }
 
 /// <summary>A request was not done, or not everywhere.</summary>
-/// <param name="Obstacle">What kind of reason there is.</param>
+/// <param name="Obstacle">The kind of reason.</param>
 /// <param name="Why">The reason, in a sentence.</param>
 public sealed record Refused(Obstacle Obstacle, string Why) : Message;
 
-/// <summary>It is done, and on disk.</summary>
+/// <summary>A request has succeeded.</summary>
 public sealed record Done : Message;
 
-/// <summary>The master makes a server keep a new chunk.</summary>
+/// <summary>The master tells a server to create a chunk.</summary>
 /// <param name="Handle">The chunk.</param>
 /// <param name="Version">Its version.</param>
-/// <param name="CopyOf">The chunk whose bytes it begins with, which this server has; null for an
-/// empty one.</param>
+/// <param name="CopyOf">A chunk on the same server to copy, or null for an empty chunk.</param>
 public sealed record CreateChunk(long Handle, long Version, long? CopyOf = null) : Message;
 
 /// <summary>
-/// The master gives a chunk a new version. What was ordered under the old one does not count any
-/// more.
+/// The master gives a chunk a new version. Orders under the old version are void.
 /// </summary>
 public sealed record RaiseVersion(long Handle, long Version) : Message;
 
-/// <summary>The master lets a server put changes to a chunk in order, for a while.</summary>
+/// <summary>The master makes a server the chunk's primary for a limited time.</summary>
 /// <param name="Handle">The chunk.</param>
 /// <param name="Version">Its version.</param>
-/// <param name="Secondaries">Who has to follow.</param>
-/// <param name="Length">For how long, from when this arrives.</param>
+/// <param name="Secondaries">The other replicas.</param>
+/// <param name="Length">The length of the lease, from when this message arrives.</param>
 public sealed record GrantLease(long Handle, long Version, IReadOnlyList<NodeId> Secondaries, TimeSpan Length)
     : Message;
 
@@ -84,15 +80,16 @@ public sealed record GrantLease(long Handle, long Version, IReadOnlyList<NodeId>
 public sealed record RevokeLease(long Handle, long Version) : Message;
 
 /// <summary>
-/// Tells pieces of data, and orders, apart: a client's name, and a number of its own for each.
+/// The unique id of pushed data or of an order: a client's name, and a number that the client
+/// assigns.
 /// </summary>
 public readonly record struct DataId(string Client, long Number);
 
 /// <summary>
-/// Data on its way to all replicas, from one to the next (§3.2). It is kept in memory until
-/// somebody says where it belongs.
+/// Data that flows along the chain of replicas (§3.2). Each keeps it in memory until the primary
+/// says where it goes.
 /// </summary>
-/// <param name="Id">Its name.</param>
+/// <param name="Id">The data's id.</param>
 /// <param name="Bytes">The data.</param>
 /// <param name="Chain">The servers that do not have it yet.</param>
 public sealed record PushData(DataId Id, byte[] Bytes, IReadOnlyList<NodeId> Chain) : Message
@@ -102,34 +99,39 @@ public sealed record PushData(DataId Id, byte[] Bytes, IReadOnlyList<NodeId> Cha
 }
 
 /// <summary>
-/// A client asks the primary to add pushed data to a chunk, or to write it at a place.
+/// A client asks the primary to append pushed data to a chunk, or to write it at an offset.
 /// </summary>
 /// <param name="Handle">The chunk.</param>
 /// <param name="Version">Its version, as far as the client knows.</param>
 /// <param name="Data">The data.</param>
-/// <param name="Offset">Where in the chunk; null is a record append: the primary chooses.</param>
+/// <param name="Offset">
+/// The offset in the chunk. Null means a record append, for which the primary chooses the offset.
+/// </param>
 public sealed record Mutate(long Handle, long Version, DataId Data, int? Offset = null) : Message;
 
 /// <summary>The primary tells a secondary what to write, and where.</summary>
 /// <param name="Handle">The chunk.</param>
 /// <param name="Version">The version under which the primary leads.</param>
 /// <param name="Serial">The place of this change in the primary's order, from 1.</param>
-/// <param name="Offset">Where in the chunk.</param>
+/// <param name="Offset">The offset in the chunk.</param>
 /// <param name="Data">The data; null fills the rest of the chunk with zeros.</param>
 public sealed record Apply(long Handle, long Version, long Serial, int Offset, DataId? Data) : Message;
 
 /// <summary>The data is on all replicas.</summary>
-/// <param name="Offset">Where: from the primary, in the chunk; from a client, in the file.</param>
+/// <param name="Offset">
+/// The data's offset. The primary gives it within the chunk, and the client library within the
+/// file.
+/// </param>
 public sealed record Written(long Offset) : Message;
 
-/// <summary>The record does not fit: it belongs into the file's next chunk.</summary>
+/// <summary>The record does not fit, so the client must retry in the file's next chunk.</summary>
 public sealed record NextChunk : Message;
 
 /// <summary>Asks for a part of a chunk.</summary>
 /// <param name="Handle">The chunk.</param>
-/// <param name="Version">The oldest version that will do.</param>
-/// <param name="Offset">From where.</param>
-/// <param name="Length">How many bytes at the most.</param>
+/// <param name="Version">The oldest acceptable version.</param>
+/// <param name="Offset">The offset in the chunk.</param>
+/// <param name="Length">The maximum number of bytes.</param>
 public sealed record ReadChunk(long Handle, long Version, int Offset, int Length) : Message;
 
 /// <summary>A part of a chunk, as far as the chunk goes.</summary>
@@ -144,35 +146,39 @@ public sealed record ChunkData(byte[] Bytes, long Version) : Message
 /// <summary>The master makes a server copy a chunk from another one.</summary>
 /// <param name="Handle">The chunk.</param>
 /// <param name="Version">Its version, which both must agree on.</param>
-/// <param name="From">Who has it.</param>
+/// <param name="From">A server that has the chunk.</param>
 public sealed record CloneChunk(long Handle, long Version, NodeId From) : Message;
 
-/// <summary>A replica: which chunk, and which version of it.</summary>
+/// <summary>A replica: a chunk's handle and its version.</summary>
 public readonly record struct HeldChunk(long Handle, long Version);
 
-/// <summary>
-/// A server that has failed a chunk: it does not follow its primary, or has damaged bytes.
-/// </summary>
+/// <summary>A faulty replica, which ignores its primary or has damaged bytes.</summary>
 public readonly record struct Failing(long Handle, NodeId Server);
 
 /// <summary>A server tells the master what it has.</summary>
 /// <param name="Chunks">All its chunks.</param>
-/// <param name="LeasesToExtend">The chunks on which it leads and is not done.</param>
-/// <param name="Failures">Replicas that cannot be counted on.</param>
+/// <param name="LeasesToExtend">
+/// The chunks for which it is the primary, and which are still being changed.
+/// </param>
+/// <param name="Failures">The faulty replicas that it has noticed.</param>
 public sealed record HeartBeat(
     IReadOnlyList<HeldChunk> Chunks, IReadOnlyList<HeldChunk> LeasesToExtend, IReadOnlyList<Failing> Failures)
     : Message;
 
 /// <summary>The master's answer.</summary>
-/// <param name="Extended">The leases that begin anew, from when the server asked.</param>
-/// <param name="Garbage">What may be removed, unless the server has a newer version by now.</param>
+/// <param name="Extended">
+/// The extended leases, which count from when the server sent the heartbeat.
+/// </param>
+/// <param name="Garbage">
+/// The replicas that the server may delete, unless it has a newer version by now.
+/// </param>
 public sealed record HeartBeatReply(IReadOnlyList<HeldChunk> Extended, IReadOnlyList<HeldChunk> Garbage) : Message;
 
-/// <summary>A client asks the master for something that needs no data.</summary>
+/// <summary>A client asks the master for an operation on metadata.</summary>
 /// <param name="File">The file that it is about.</param>
 public abstract record FileOrder(string File) : Message
 {
-    /// <summary>Its name: an order that is sent again is done once.</summary>
+    /// <summary>The order's id, so that the master can detect a duplicate.</summary>
     public DataId Id { get; init; }
 }
 

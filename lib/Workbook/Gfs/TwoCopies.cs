@@ -34,7 +34,7 @@ public sealed class TwoCopies : StoreCluster<TwoCopies>
     /// <inheritdoc/>
     public override IReadOnlyList<NodeId> Servers => ["s1", "s2"];
 
-    /// <summary>What each server has.</summary>
+    /// <summary>One line per server, with its data.</summary>
     public override string ToString() => string.Join("\n", Servers.Select(server => Run[server].Process));
 
     private sealed class Server : Process
@@ -49,7 +49,7 @@ public sealed class TwoCopies : StoreCluster<TwoCopies>
         }
 
         public override string ToString() =>
-            $"{Self}: {string.Join(' ', _data.Select(one => $"{one.Key}={one.Value}"))}";
+            $"{Self}: {string.Join(' ', _data.Select(entry => $"{entry.Key}={entry.Value}"))}";
     }
 
     private sealed class CopyClient : StoreClient

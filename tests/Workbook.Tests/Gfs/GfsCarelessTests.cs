@@ -3,7 +3,7 @@ using Workbook.Sim;
 
 namespace Workbook.Tests.Gfs;
 
-/// <summary>What readers do first, and what once broke.</summary>
+/// <summary>Readers' first experiments, and cases that once broke.</summary>
 public sealed class GfsCarelessTests
 {
     private const string Log = "/log";

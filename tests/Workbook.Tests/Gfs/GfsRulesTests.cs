@@ -42,7 +42,7 @@ public sealed class GfsRulesTests
         Assert.NotEmpty(Explore.Seeds(20, schedule => GfsScenes.Chaos(schedule, GfsRules.AsPrinted)).Violations);
 
     [Fact]
-    public void Every_rule_stands_in_the_table() => RuleChecks.HasAll(GfsRules.Table);
+    public void Every_rule_is_in_the_table() => RuleChecks.HasAll(GfsRules.Table);
 
     [Theory]
     [InlineData(nameof(GfsRules.LogVersionFirst), "a second time")]

@@ -41,7 +41,7 @@ public sealed class GfsSceneTests
         Assert.Equal(
             ["a b b", "a b b", "a · b"], gfs.Copies(Log).Select(copy => copy.Content).Order(StringComparer.Ordinal));
         foreach (var server in gfs.Servers)
-            Assert.Equal(["a", "b"], gfs.Tell<GfsClient>("c2", one => one.Nearest = server).Records(Log, "c2"));
+            Assert.Equal(["a", "b"], gfs.Tell<GfsClient>("c2", reader => reader.Nearest = server).Records(Log, "c2"));
     }
 
     [Theory]
@@ -98,7 +98,7 @@ public sealed class GfsSceneTests
     }
 
     [Fact]
-    public void An_old_copy_is_no_answer()
+    public void The_master_sends_no_reader_to_a_stale_replica()
     {
         var gfs = new GfsCluster(chunkservers: 3);
         gfs.Append(Log, "a");
@@ -116,7 +116,7 @@ public sealed class GfsSceneTests
     }
 
     [Fact]
-    public void All_replicas_gone_is_a_sentence()
+    public void Losing_all_replicas_gives_a_clear_error()
     {
         var gfs = new GfsCluster(chunkservers: 3);
         gfs.Append(Log, "a");
@@ -169,13 +169,14 @@ public sealed class GfsSceneTests
         gfs.Append(Log, "a record of some length");
         var damaged = gfs.Copies(Log)[0].Server;
         gfs.Run[damaged].Disk.FlipBit("chunk-1", 8 * 60);
-        Assert.Equal(["a record of some length"], gfs.Tell<GfsClient>("c1", one => one.Nearest = damaged).Records(Log));
+        Assert.Equal(["a record of some length"],
+            gfs.Tell<GfsClient>("c1", reader => reader.Nearest = damaged).Records(Log));
         gfs.RunFor(10.Seconds());
         Assert.Equal(3, gfs.Copies(Log).Count(copy => copy is { Role: not "old", Content: "a record of some length" }));
     }
 
     [Fact]
-    public void A_server_whose_disk_is_full_is_done_without()
+    public void The_cluster_goes_on_without_a_server_whose_disk_is_full()
     {
         var gfs = new GfsCluster(chunkservers: 3);
         gfs.Append(Log, "a");
@@ -187,7 +188,7 @@ public sealed class GfsSceneTests
     }
 
     [Fact]
-    public void What_cannot_be_is_said_in_a_sentence()
+    public void An_impossible_request_gives_a_clear_error()
     {
         var gfs = new GfsCluster();
         Assert.Equal(
