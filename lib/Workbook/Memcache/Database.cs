@@ -4,16 +4,17 @@ using Workbook.Sim;
 namespace Workbook.Memcache;
 
 /// <summary>
-/// A region's database, with the program beside it that reads its log and deletes from the caches
-/// what has changed (mcsqueal, §4.1). The master region's is the only one that is written to; the
-/// other one follows it (§5).
+/// A region's database, with the daemon that reads its log and deletes changed keys from the caches
+/// (mcsqueal, §4.1). Only the master region's database accepts writes. The other region's database
+/// replicates it (§5).
 /// </summary>
 /// <param name="caches">The caches of its region.</param>
-/// <param name="follower">The other region's database; null where there is none, and for that one
-/// itself.</param>
-/// <param name="farCaches">That one's caches.</param>
+/// <param name="follower">
+/// The other region's database. Null if there is none, and for the follower itself.
+/// </param>
+/// <param name="farCaches">The other region's caches.</param>
 /// <param name="rules">The precautions.</param>
-/// <param name="options">How long things take.</param>
+/// <param name="options">The timeouts and delays.</param>
 public sealed class Database(
     IReadOnlyList<NodeId> caches,
     NodeId? follower,
@@ -30,7 +31,7 @@ public sealed class Database(
     private int _told;
     private int _unsent;
 
-    /// <summary>How many queries it was asked.</summary>
+    /// <summary>The number of queries that this database has received.</summary>
     public long Queries { get; private set; }
 
     /// <summary>Whether the other region's database and all caches know of every change.</summary>
@@ -40,8 +41,9 @@ public sealed class Database(
     public Row this[string key] => _rows.GetValueOrDefault(key, Nothing);
 
     /// <summary>
-    /// What is on its disk is there again. Which caches and which follower knew of it is not
-    /// written down, so they are told once more. Markers stay: one may be there for a later write.
+    /// Recovers from the journal. The database does not persist who has heard of each change, so it
+    /// tells the caches and the follower again. It leaves markers alone, because one may belong to
+    /// a later write.
     /// </summary>
     protected override void Start()
     {
@@ -64,6 +66,7 @@ public sealed class Database(
                 if (!_done.TryGetValue((write.Client, write.Number), out var row))
                 {
                     row = new Row(write.Value, _log.Count + 1);
+                    Believe(row.Version > this[write.Key].Version);
                     Commit([new Change(write, row)]);
                 }
 
@@ -106,7 +109,7 @@ public sealed class Database(
     }
 
     /// <summary>
-    /// It reads the log a little later, and repeats each delete until it is acknowledged.
+    /// Sends a delete after the delay of reading the log, and repeats it until it is acknowledged.
     /// </summary>
     private async Task DeleteFrom(NodeId cache, Delete delete)
     {
@@ -122,6 +125,7 @@ public sealed class Database(
     {
         while (true)
         {
+            Believe(_told <= _log.Count);
             var (from, changes) = (_told, _log[_told..]);
             var replicate = new Replicate(from, changes);
             if (changes.Count > 0) await Insist<Done>(other, replicate, options.RepeatAfter + (2 * options.Lag));

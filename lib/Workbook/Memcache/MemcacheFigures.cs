@@ -38,10 +38,10 @@ public static class MemcacheFigures
                 "The paper gives neither how often such a key is read nor how long a query takes. Ours are 1,208 reads a second and 10 ms, chosen to fit.");
 
     /// <summary>
-    /// What a second cluster that is still empty does to the database: it takes half of all reads,
-    /// and finds nothing.
+    /// The factor by which the database's load grows when a second, empty cluster takes half of all
+    /// reads.
     /// </summary>
-    /// <param name="missRate">Which share of reads the first cluster does not find.</param>
+    /// <param name="missRate">The first cluster's miss rate, above 0 and at most 1.</param>
     public static double ColdCluster(double missRate) => (missRate + 1) / (2 * missRate);
 
     /// <summary>Compares the lecture's two numbers with ours.</summary>
@@ -58,8 +58,7 @@ public static class MemcacheFigures
         var before = site.Database.Queries;
         for (var write = 1; write <= writes; write++) site.Write("k", $"{write}", by: "c2").RunFor(100.Milliseconds());
 
-        // Each write is followed by two deletes, its own and the log's, and each of them costs as
-        // much.
+        // Each write causes two deletes, the writer's and the log's, and both cost the same.
         return (site.Database.Queries - before) / (2.0 * writes);
     }
 
@@ -70,7 +69,7 @@ public static class MemcacheFigures
         return site.Crash("X").RunFor(1.Seconds()).Database.Queries - before;
     }
 
-    /// <summary>c1's users want one key so often; a query takes 10 ms.</summary>
+    /// <summary>A site in which c1 reads one key at the given rate. A query takes 10 ms.</summary>
     private static MemcacheSite Busy(double readsPerSecond, MemcacheRules? rules, bool hasGutter)
     {
         var options = new MemcacheOptions
@@ -87,7 +86,7 @@ public static class MemcacheFigures
             while (true)
             {
                 await server.Pause(server.Dice.NextExponential(1000 / readsPerSecond).Milliseconds());
-                server.Do(one => one.Read("k"));
+                server.Do(reader => reader.Read("k"));
             }
         }).RunFor(100.Milliseconds());
     }

@@ -2,10 +2,10 @@ using Workbook.Sim;
 
 namespace Workbook.Memcache;
 
-/// <summary>How a site is drawn.</summary>
+/// <summary>The pictures of a site.</summary>
 internal static class MemcachePictures
 {
-    /// <summary>What messages are called.</summary>
+    /// <summary>The labels and colours of messages.</summary>
     public static TraceView View { get; } = new()
     {
         Title = "Cache and database",

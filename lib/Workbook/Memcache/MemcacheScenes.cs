@@ -19,10 +19,10 @@ public static class MemcacheScenes
     };
 
     /// <summary>
-    /// Two regions. Each key is written by one web server only, and not again before all know of
-    /// it. Some messages are late, others lost.
+    /// Two regions. Each key has one writer, which waits until its last write is everywhere. Some
+    /// messages are late, and others are lost.
     /// </summary>
-    /// <param name="schedule">Decides the run; a seed is one.</param>
+    /// <param name="schedule">Decides the run. A plain seed works, too.</param>
     /// <param name="rules">The precautions.</param>
     public static SceneRun Site(Schedule schedule, MemcacheRules? rules = null) =>
         Play(
@@ -36,14 +36,14 @@ public static class MemcacheScenes
             new MemcacheSite(2, false, false, false, false, schedule, rules, Short, Uneven),
             [("a", "c1"), ("a", "c2"), ("b", "c1"), ("b", "c3")]);
 
-    /// <summary>Cluster X copies from Y what it does not have.</summary>
+    /// <summary>Cluster X is cold, and copies missing values from Y.</summary>
     /// <inheritdoc cref="Site"/>
     public static SceneRun ColdCluster(Schedule schedule, MemcacheRules? rules = null) =>
         Play(
             new MemcacheSite(2, false, true, false, true, schedule, rules, Short, Uneven),
             [("a", "c1"), ("b", "c3"), ("c", "c4")]);
 
-    /// <summary>X's cache dies now and then, and another server stands in for it.</summary>
+    /// <summary>X's cache crashes now and then, and the gutter takes over.</summary>
     /// <inheritdoc cref="Site"/>
     public static SceneRun DeadServer(Schedule schedule, MemcacheRules? rules = null)
     {
@@ -60,8 +60,8 @@ public static class MemcacheScenes
     private static SceneRun Play(MemcacheSite site, IReadOnlyList<(string Key, string Writer)> writers) =>
         site.Play(_ =>
         {
-            foreach (var server in site.WebServers) site.Do(server, one => Read(one, site));
-            foreach (var (key, writer) in writers) site.Do(writer, one => Write(one, key, site));
+            foreach (var server in site.WebServers) site.Do(server, process => Read(process, site));
+            foreach (var (key, writer) in writers) site.Do(writer, process => Write(process, key, site));
             site.RunFor(Length).EndInPeace();
         });
 
@@ -82,8 +82,8 @@ public static class MemcacheScenes
             await server.Write(key, $"{server.Self.Name[1..]}{count:00}");
             await server.Read(key);
 
-            // Written again while it is on its way, the first change would take the second one's
-            // marker (§5).
+            // If a second write started too early, the first one's delete would remove its marker
+            // (§5).
             do await server.Pause(100.Milliseconds());
             while (!site.IsQuiet);
         }

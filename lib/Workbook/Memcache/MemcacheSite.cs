@@ -5,62 +5,65 @@ using Workbook.Sim;
 
 namespace Workbook.Memcache;
 
-/// <summary>How long things take.</summary>
+/// <summary>The timeouts and delays of a site.</summary>
 public sealed record MemcacheOptions
 {
-    /// <summary>How long a query takes the database.</summary>
+    /// <summary>The time that the database needs for a query.</summary>
     public TimeSpan QueryTakes { get; init; } = 5.Milliseconds();
 
-    /// <summary>How long after a change its log is read.</summary>
+    /// <summary>The delay from a commit until the daemon reads it in the log.</summary>
     public TimeSpan LogReadAfter { get; init; } = 20.Milliseconds();
 
-    /// <summary>How far the other region's database is behind.</summary>
+    /// <summary>The replication lag of the other region's database.</summary>
     public TimeSpan Lag { get; init; } = 1.Seconds();
 
-    /// <summary>For how long one alone may fill a key (§3.2.1).</summary>
+    /// <summary>
+    /// The length of a lease, during which only one web server may fill a key (§3.2.1).
+    /// </summary>
     public TimeSpan LeaseFor { get; init; } = 10.Seconds();
 
-    /// <summary>How soon a web server that was told to wait asks again.</summary>
+    /// <summary>
+    /// The delay before a web server asks again, after the cache has told it to wait.
+    /// </summary>
     public TimeSpan AskAgainAfter { get; init; } = 3.Milliseconds();
 
     /// <summary>
-    /// How long a web server waits for whoever fills a key, before it asks the database itself. The
-    /// paper does not say what happens when that one has crashed.
+    /// The longest time that a web server waits for a key's lease holder, before it asks the
+    /// database itself. The paper does not say what happens if the holder has crashed.
     /// </summary>
     public TimeSpan WaitAtMost { get; init; } = 100.Milliseconds();
 
-    /// <summary>After how long a lookup without an answer counts as lost.</summary>
+    /// <summary>The timeout of a cache lookup.</summary>
     public TimeSpan GetTimeout { get; init; } = 10.Milliseconds();
 
-    /// <summary>After how long anything else is sent again.</summary>
+    /// <summary>The timeout after which any other message is sent again.</summary>
     public TimeSpan RepeatAfter { get; init; } = 50.Milliseconds();
 
-    /// <summary>For how long a cold cluster takes no copies after a delete (§4.3).</summary>
+    /// <summary>
+    /// The time after a delete for which a cold cluster accepts no copies (§4.3).
+    /// </summary>
     public TimeSpan HoldOff { get; init; } = 2.Seconds();
 
-    /// <summary>
-    /// How long a server that stands in for others keeps a value; the paper gives no number.
-    /// </summary>
+    /// <summary>The time for which the gutter keeps a value. The paper gives no number.</summary>
     public TimeSpan GutterFor { get; init; } = 10.Seconds();
 }
 
-/// <summary>Whom a web server asks.</summary>
+/// <summary>The servers that a web server uses.</summary>
 /// <param name="Cache">Its cluster's cache.</param>
-/// <param name="Gutter">Who stands in for that one.</param>
-/// <param name="Warm">From where a cold cluster copies.</param>
+/// <param name="Gutter">The server that takes over when that cache fails.</param>
+/// <param name="Warm">The warm cache from which a cold cluster copies.</param>
 /// <param name="Database">Its region's database.</param>
-/// <param name="Master">The one that is written to.</param>
+/// <param name="Master">The database that accepts writes.</param>
 /// <param name="JudgesOwnWrites">Whether its users must always see their own changes.</param>
 internal sealed record MemcachePlace(
     NodeId Cache, NodeId? Gutter, NodeId? Warm, NodeId Database, NodeId Master, bool JudgesOwnWrites);
 
 /// <summary>
-/// A site in virtual time. In the west, where all is written, there are clusters X and Y, each with
-/// a cache and web servers; in the east, if there is one, cluster Z, whose database is a little
-/// behind.
+/// A site in virtual time. The west region accepts all writes, and has clusters X and Y, each with
+/// a cache and web servers. The optional east region has cluster Z, whose database lags behind.
 /// </summary>
 /// <example><code>
-/// var site = new MemcacheSite(seed: 7);                              // c1 and c2 in X, c3 and c4 in Y
+/// var site = new MemcacheSite(seed: 7);    // c1 and c2 in X, c3 and c4 in Y
 /// site.Write("k", "new", by: "c1").Read("k", by: "c3")
 /// </code></example>
 [TypeFormatterSource]
@@ -88,18 +91,23 @@ public sealed class MemcacheSite : Cluster<MemcacheSite>
     private readonly TimeSpan _lag;
 
     /// <summary>Boots databases, caches and web servers c1, c2…, at virtual time 0.</summary>
-    /// <param name="webServers">How many web servers each cluster has.</param>
+    /// <param name="webServers">The number of web servers per cluster.</param>
     /// <param name="east">Whether there is a second region.</param>
     /// <param name="isCold">Whether X was empty a short time ago, and copies from Y.</param>
-    /// <param name="hasGutter">Whether a server stands by for X's cache.</param>
-    /// <param name="judgesOwnWrites">Whether users must always see their own changes; not so where
-    /// a server stands by, for nobody deletes from that.</param>
-    /// <param name="seed">Decides every draw of the run; a schedule may decide the order of its
-    /// events, too. 1 when left out.</param>
+    /// <param name="hasGutter">Whether a gutter server takes over when X's cache fails.</param>
+    /// <param name="judgesOwnWrites">
+    /// Whether users must always see their own writes. This is not checked with a gutter, because
+    /// nobody deletes from it.
+    /// </param>
+    /// <param name="seed">
+    /// Decides every random choice. A schedule may also decide the order of events. The default is
+    /// 1.
+    /// </param>
     /// <param name="rules">The precautions.</param>
-    /// <param name="options">How long things take.</param>
-    /// <param name="network">How messages travel; about 1 ms each and no losses when left
-    /// out.</param>
+    /// <param name="options">The timeouts and delays.</param>
+    /// <param name="network">
+    /// The network. By default, a message takes about 1 ms and is never lost.
+    /// </param>
     public MemcacheSite(
         int webServers = 2,
         bool east = false,
@@ -141,7 +149,8 @@ public sealed class MemcacheSite : Cluster<MemcacheSite>
             Run.Network.SetDelay(West, East, Delay.Constant(options.Lag));
         }
 
-        // One of each cluster comes first: neighbours see the same cache.
+        // One web server from each cluster comes first, because servers of one cluster share a
+        // cache.
         var inTurn = WebServers.Select((name, number) => (name, number)).OrderBy(server => server.number % webServers);
         Run.Operations = [.. inTurn.SelectMany(server => OperationsOf(server.name))];
         Run.Always(() => Run.LastRan is { Process: WebServer { Missed: { } read } }
@@ -152,48 +161,50 @@ public sealed class MemcacheSite : Cluster<MemcacheSite>
     /// <summary>The web servers.</summary>
     public IReadOnlyList<NodeId> WebServers { get; }
 
-    /// <summary>The database that is written to.</summary>
+    /// <summary>The master database, which accepts the writes.</summary>
     public Database Database => Run.Process<Database>(West);
 
     /// <summary>Whether all databases and caches know of every change.</summary>
     public bool IsQuiet =>
         Database.IsQuiet && (Run.Nodes.All(node => node.Id != East) || Run.Process<Database>(East).IsQuiet);
 
-    /// <summary>Begins something at a web server; it goes on while the run goes on.</summary>
+    /// <summary>
+    /// Starts a script on a web server. The script continues as the run advances.
+    /// </summary>
     public MemcacheSite Do(NodeId webServer, Func<WebServer, Task> script) =>
-        Tell<WebServer>(webServer, one => one.Do(script));
+        Tell<WebServer>(webServer, server => server.Do(script));
 
-    /// <summary>Changes a key at a web server, until its user is told that it is done.</summary>
+    /// <summary>Writes a key at a web server, and runs until the write is acknowledged.</summary>
     /// <exception cref="TimeoutException">It had not ended after 20 s of virtual time.</exception>
-    public MemcacheSite Write(string key, string value, NodeId by) => Wait(by, one => one.Write(key, value));
+    public MemcacheSite Write(string key, string value, NodeId by) => Wait(by, server => server.Write(key, value));
 
     /// <summary>Reads a key at a web server.</summary>
     /// <inheritdoc cref="Write"/>
     public string Read(string key, NodeId by)
     {
         var value = "";
-        Wait(by, async one => value = await one.Read(key));
+        Wait(by, async server => value = await server.Read(key));
         return value;
     }
 
-    /// <summary>One line a cache, and the database.</summary>
+    /// <summary>One line per cache that is up.</summary>
     public override string ToString() => string.Join("\n", _caches.Where(cache => Run[cache].IsUp)
         .Select(cache =>
-            $"{cache}: {string.Join(", ", Run.Process<MemcachedServer>(cache).Items.Select(one => $"{one.Key} = {one.Row.Value}"))}"));
+            $"{cache}: {string.Join(", ", Run.Process<MemcachedServer>(cache).Items.Select(item => $"{item.Key} = {item.Row.Value}"))}"));
 
     /// <summary>
-    /// The network is whole, and nobody writes any more. In the end no cache may have an old value,
-    /// and the database all that was acknowledged.
+    /// Repairs the network and waits. In the end, no cache may have a stale value, and the database
+    /// must have every acknowledged write.
     /// </summary>
     public override MemcacheSite EndInPeace()
     {
         if (!Mend(Run.Nodes.Select(node => node.Id))) return this;
 
-        // What stands in for others is forgotten by then, unless it is kept for ever.
+        // The gutter's values expire by then, unless that rule is off.
         RunFor(2 * _gutterFor);
         Run.Eventually(Agree, Old, 3.Seconds() + (4 * _lag)).RunToDeadlines();
 
-        // The web servers of a scene look by themselves.
+        // The web servers of a scene do their own final reads.
         return Run.Requests.Count > 0 ? base.EndInPeace() : this;
     }
 
@@ -237,7 +248,7 @@ public sealed class MemcacheSite : Cluster<MemcacheSite>
 
     private string? Old()
     {
-        if (WebServers.FirstOrDefault(one => Run.Process<WebServer>(one).Busy > 0) is { Name: not null } busy)
+        if (WebServers.FirstOrDefault(name => Run.Process<WebServer>(name).Busy > 0) is { Name: not null } busy)
             return $"{busy} still waits";
         if (!IsQuiet) return "not all caches are told";
         foreach (var (key, version) in _acknowledged)

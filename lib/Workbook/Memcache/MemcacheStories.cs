@@ -4,7 +4,7 @@ using Workbook.Sim;
 
 namespace Workbook.Memcache;
 
-/// <summary>How a site grows, and four races in which an old value comes back.</summary>
+/// <summary>The growth of a site, and four races in which an old value comes back.</summary>
 public static class MemcacheStories
 {
     private static readonly NetworkOptions Even = new() { Delay = Delay.Constant(0.5.Milliseconds()) };

@@ -3,24 +3,27 @@ using Workbook.Sim;
 namespace Workbook.Memcache;
 
 /// <summary>
-/// Keeps what it was given, in memory, and knows no database. All web servers of its cluster ask
-/// it.
+/// A cache server. It keeps values in memory, and knows nothing of the database. All web servers of
+/// its cluster use it.
 /// </summary>
 /// <param name="isCold">Whether it was empty a short time ago, and is filled from another cluster
 /// (§4.3).</param>
-/// <param name="isGutter">Whether it stands in for others, and forgets soon (§3.3).</param>
+/// <param name="isGutter">
+/// Whether it is a gutter server, which replaces failed caches and expires values soon (§3.3).
+/// </param>
 /// <param name="rules">The precautions.</param>
-/// <param name="options">How long things take.</param>
+/// <param name="options">The timeouts and delays.</param>
 public sealed class MemcachedServer(bool isCold, bool isGutter, MemcacheRules rules, MemcacheOptions options) : Process
 {
     private readonly SortedDictionary<string, (Row Row, Instant Until)> _items = new(StringComparer.Ordinal);
     private readonly Dictionary<string, (ulong Token, Instant Issued)> _leases = [];
     private readonly Dictionary<string, Instant> _holdOff = [];
     private readonly HashSet<string> _markers = [];
+    private readonly bool _isRuleOff = rules != MemcacheRules.All;
 
-    /// <summary>What it would answer with.</summary>
+    /// <summary>The cached values that have not expired.</summary>
     public IEnumerable<(string Key, Row Row)> Items =>
-        _items.Where(one => one.Value.Until > Now).Select(one => (one.Key, one.Value.Row));
+        _items.Where(item => item.Value.Until > Now).Select(item => (item.Key, item.Value.Row));
 
     /// <summary>When the lease on a key was given out; null when there is none.</summary>
     internal Instant? LeasedAt(string key) => _leases.TryGetValue(key, out var lease) ? lease.Issued : null;
@@ -71,6 +74,9 @@ public sealed class MemcachedServer(bool isCold, bool isGutter, MemcacheRules ru
             ? !_items.ContainsKey(fill.Key) && _holdOff.GetValueOrDefault(fill.Key) <= Now
             : !rules.CheckTokenOnSet || (_leases.TryGetValue(fill.Key, out var lease) && lease.Token == fill.Token);
         if (!isAllowed) return false;
+
+        // A delete cancels the lease, so a fill with a lease has seen no delete (§3.2.1).
+        Believe(_isRuleOff || fill.Token is null || _leases.ContainsKey(fill.Key));
         _items[fill.Key] =
             (fill.Row, isGutter && rules.ExpireInGutter ? Now + options.GutterFor : new Instant(long.MaxValue));
         _leases.Remove(fill.Key);

@@ -3,8 +3,10 @@ using Workbook.Sim;
 namespace Workbook.Memcache;
 
 /// <summary>A row of the database.</summary>
-/// <param name="Value">What it holds.</param>
-/// <param name="Version">Counts the changes of the whole database.</param>
+/// <param name="Value">The row's value.</param>
+/// <param name="Version">
+/// The number of the change that wrote it, counted over the whole database.
+/// </param>
 public sealed record Row(string Value, long Version);
 
 /// <summary>
@@ -16,13 +18,15 @@ public sealed record Row(string Value, long Version);
 /// (§4.3).</param>
 public sealed record LeaseGet(string Key, bool IsForCopy = false) : Message;
 
-/// <summary>It is there.</summary>
+/// <summary>The key is cached.</summary>
 public sealed record Hit(Row Row) : Message;
 
 /// <summary>The key is not cached, and the receiver may fill it.</summary>
 /// <param name="Token">The lease (§3.2.1): it ends when the key is deleted.</param>
-/// <param name="HasMarker">Somebody here has changed the key, and this region's database may not
-/// know yet (§5).</param>
+/// <param name="HasMarker">
+/// Whether a web server here has written the key, so that this region's database may be behind
+/// (§5).
+/// </param>
 public sealed record Miss(ulong Token, bool HasMarker) : Message;
 
 /// <summary>Tells a client to retry soon, because another client is filling the key.</summary>
@@ -30,30 +34,34 @@ public sealed record Wait : Message;
 
 /// <summary>Fills a key.</summary>
 /// <param name="Key">The key.</param>
-/// <param name="Row">What the database said.</param>
+/// <param name="Row">The row from the database, or from a warm cache.</param>
 /// <param name="Token">The lease; null for a copy from another cluster.</param>
 public sealed record Fill(string Key, Row Row, ulong? Token) : Message;
 
-/// <summary>Whether it was stored.</summary>
+/// <summary>Says whether the cache has stored the value.</summary>
 public sealed record Filled(bool IsStored) : Message;
 
 /// <summary>
-/// Puts another value in the place of what is there, whatever that is: no way to treat a cache.
+/// Overwrites a cached value unconditionally. This is unsafe, and is used only when a rule is off.
 /// </summary>
 public sealed record Replace(string Key, Row Row) : Message;
 
 /// <summary>Deletes a key from a cache.</summary>
 /// <param name="Key">The key.</param>
-/// <param name="AndMarker">The change that the marker stood for has arrived.</param>
+/// <param name="AndMarker">
+/// Whether to remove the remote marker, too, because its write has arrived.
+/// </param>
 public sealed record Delete(string Key, bool AndMarker = false) : Message;
 
-/// <summary>Says that a key is being changed from this region.</summary>
+/// <summary>
+/// Sets a remote marker, which says that a web server in this region is writing the key (§5).
+/// </summary>
 public sealed record SetMarker(string Key) : Message;
 
-/// <summary>Done.</summary>
+/// <summary>An acknowledgement.</summary>
 public sealed record Done : Message;
 
-/// <summary>Asks a database.</summary>
+/// <summary>Asks a database for a row.</summary>
 public sealed record Query(string Key) : Message;
 
 /// <summary>The database's reply, with the row that it holds.</summary>
@@ -63,15 +71,17 @@ public sealed record Answer(Row Row) : Message;
 /// <param name="Key">The key.</param>
 /// <param name="Value">The value.</param>
 /// <param name="HasMarker">Whether there is a marker to be deleted.</param>
-/// <param name="Client">Who writes.</param>
-/// <param name="Number">Numbers the client's writes: one that comes twice is done once.</param>
+/// <param name="Client">The web server that writes.</param>
+/// <param name="Number">
+/// The number of the client's write, so that the database can detect a duplicate.
+/// </param>
 public sealed record Write(string Key, string Value, bool HasMarker, string Client, int Number) : Message;
 
-/// <summary>It is written.</summary>
+/// <summary>The database has committed the write.</summary>
 public sealed record Committed(Row Row) : Message;
 
-/// <summary>A line of the database's log: a write, and what came of it.</summary>
+/// <summary>An entry in the database's log: a write, and the resulting row.</summary>
 public sealed record Change(Write Write, Row Row);
 
-/// <summary>The master's database tells the other one what has changed.</summary>
+/// <summary>The master database sends its new log entries to the follower.</summary>
 public sealed record Replicate(int From, IReadOnlyList<Change> Changes) : Message;

@@ -6,7 +6,9 @@ namespace Workbook.Memcache;
 /// <summary>A cache or a web server has an old row, although it should have the new one.</summary>
 internal sealed record StaleValue(NodeId Holder, string Key, Row Old, Row New)
 {
-    /// <summary>The way that the old row took, and the write and delete that it outlived.</summary>
+    /// <summary>
+    /// Picks the messages that carried the old row, and the write and delete that it outlived.
+    /// </summary>
     public IEnumerable<TraceRecord> Origin(List<TraceRecord> trace)
     {
         var carriers = trace.Arrivals(CarriesOld).ToList();

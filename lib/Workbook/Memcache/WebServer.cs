@@ -4,12 +4,12 @@ using Workbook.Sim;
 namespace Workbook.Memcache;
 
 /// <summary>
-/// A web server with the client library inside (§2, §3.1): it asks its cluster's cache, and the
-/// database where that does not know.
+/// A web server with the client library (§2, §3.1). It asks its cluster's cache first, and the
+/// database after a miss.
 /// </summary>
 public sealed class WebServer : ScriptedProcess<WebServer>
 {
-    // So many questions without an answer: the server is dead.
+    // After this many timeouts, the web server assumes that the cache is dead.
     private const int MostSilence = 3;
 
     private readonly MemcachePlace _place;
@@ -24,7 +24,7 @@ public sealed class WebServer : ScriptedProcess<WebServer>
         MemcachePlace place, MemcacheRules rules, MemcacheOptions options, Dictionary<string, long> acknowledged) =>
         (_place, _rules, _options, _acknowledged) = (place, rules, options, acknowledged);
 
-    /// <summary>How many requests of its users are under way.</summary>
+    /// <summary>The number of user requests that are still running.</summary>
     public int Busy { get; private set; }
 
     /// <summary>The first read that missed this server's own write.</summary>
@@ -45,7 +45,8 @@ public sealed class WebServer : ScriptedProcess<WebServer>
     }
 
     /// <summary>
-    /// Changes a key: first the database, then the cache, and only then is the user told (§2).
+    /// Writes a key. It changes the database first, then deletes the cached value, and only then
+    /// returns (§2).
     /// </summary>
     public async Task Write(string key, string value)
     {
@@ -67,8 +68,8 @@ public sealed class WebServer : ScriptedProcess<WebServer>
         !_rules.DeleteInOwnCluster || !_rules.DeleteRatherThanSet || await Tell(new Delete(key));
 
     /// <summary>
-    /// Tells the cache something; false when it is silent. Nobody waits for a dead cache: the
-    /// database's log repeats all deletes (§4.1).
+    /// Sends the cache a message, and returns false if it stays silent. Nobody waits for a dead
+    /// cache, because the database repeats all deletes (§4.1).
     /// </summary>
     private async Task<bool> Tell(Message message)
     {
@@ -97,14 +98,14 @@ public sealed class WebServer : ScriptedProcess<WebServer>
                     await Sleep(_options.AskAgainAfter);
                     break;
                 default:
-                    // A silent server is dead: others stand in for it.
+                    // The cache seems dead, so the gutter takes over.
                     if (++silent == MostSilence && _place.Gutter is { } gutter && _rules.UseGutter && cache != gutter)
                         (cache, tries, silent) = (gutter, new Tries(), 0);
                     break;
             }
         }
 
-        // Without a token, what the database says is not stored (§3.1).
+        // Without a token, the database's answer is not cached (§3.1).
         return (await Ask<Answer>(_place.Master, new Query(key))).Row;
     }
 

@@ -26,7 +26,7 @@ public sealed class MemcacheTests
         RuleChecks.FindsNothing(MemcacheRules.Table[name], Seeds.Count(120));
 
     [Fact]
-    public void Every_rule_stands_in_the_table() => RuleChecks.HasAll(MemcacheRules.Table);
+    public void Every_rule_is_in_the_table() => RuleChecks.HasAll(MemcacheRules.Table);
 
     [Fact]
     public void Leases_keep_the_herd_away()

@@ -70,7 +70,7 @@ public sealed class WebServerTests
     }
 
     [Fact]
-    public void What_would_hang_later_is_refused_at_once()
+    public void Arguments_that_would_hang_a_run_are_refused_at_once()
     {
         Assert.Throws<ArgumentException>(() => new MemcacheSite(0));
         Assert.Throws<ArgumentException>(() => new MemcacheSite(options: new() { RepeatAfter = TimeSpan.Zero }));

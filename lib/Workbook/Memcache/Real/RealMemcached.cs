@@ -13,10 +13,12 @@ public static class RealMemcached
     /// cache, and goes to the database. Meanwhile c2 changes the value in the database, and tells
     /// the cache.
     /// </summary>
-    /// <param name="address">Where the server is, <c>127.0.0.1:11211</c>; null where there is none,
-    /// and the answer says how to get one.</param>
-    /// <returns>What was sent and answered, line by line.</returns>
-    /// <exception cref="SocketException">Nobody answers there.</exception>
+    /// <param name="address">
+    /// The server's address, such as <c>127.0.0.1:11211</c>. If it is null, the table says how to
+    /// start a server.
+    /// </param>
+    /// <returns>The commands and their replies, line by line.</returns>
+    /// <exception cref="SocketException">No server answers at that address.</exception>
     public static Table LateFill(string? address)
     {
         var lines = address is null
@@ -57,8 +59,6 @@ public static class RealMemcached
         }
     }
 
-    /// <summary>
-    /// The token that a miss is answered with, as it is given back with the value.
-    /// </summary>
+    /// <summary>Extracts the token from a miss, in the form that a set needs.</summary>
     private static string Token(string answer) => $"C{answer.Split(' ').First(word => word.StartsWith('c'))[1..]}";
 }
