@@ -1,11 +1,13 @@
 namespace Workbook.Spanner;
 
 /// <summary>
-/// Who has locked what at a leader. Nobody waits in a circle (wound-wait, §4.2.1): an older
-/// transaction takes a lock away from a younger one; a younger one waits.
+/// A leader's locks. Wound-wait prevents deadlock (§4.2.1): an older transaction takes a lock away
+/// from a younger one, and a younger one waits.
 /// </summary>
-/// <param name="wound">Takes all locks away from a transaction; false when it may keep them for
-/// now.</param>
+/// <param name="wound">
+/// Takes all locks away from a transaction. It returns false if the transaction may keep them for
+/// now.
+/// </param>
 internal sealed class LockTable(Func<Ticket, bool> wound)
 {
     private readonly SortedDictionary<string, Lock> _locks = new(StringComparer.Ordinal);
@@ -19,46 +21,51 @@ internal sealed class LockTable(Func<Ticket, bool> wound)
         public List<Wish> Queue { get; } = [];
     }
 
-    /// <summary>Who holds what.</summary>
+    /// <summary>The locked records and their holders.</summary>
     public IEnumerable<(string Key, string Holder)> Held =>
-        _locks.SelectMany(one => one.Value.Holders.Select(holder => (one.Key, holder.Who.Name)));
+        _locks.SelectMany(entry => entry.Value.Holders.Select(holder => (entry.Key, holder.Who.Name)));
 
     /// <summary>Takes a lock, or waits for it.</summary>
     /// <param name="key">The record.</param>
     /// <param name="who">The transaction.</param>
-    /// <param name="isExclusive">To write; many may read at a time.</param>
-    /// <returns>Whether it has it; false when all its locks were taken away meanwhile.</returns>
+    /// <param name="isExclusive">
+    /// Whether the lock is for writing. Many transactions may share a lock for reading.
+    /// </param>
+    /// <returns>
+    /// True when the lock is granted, or false if the transaction lost all its locks while it
+    /// waited.
+    /// </returns>
     public Task<bool> Take(string key, Ticket who, bool isExclusive)
     {
-        if (!_locks.TryGetValue(key, out var one)) one = _locks[key] = new Lock();
+        if (!_locks.TryGetValue(key, out var state)) state = _locks[key] = new Lock();
         var wish = new Wish(who, isExclusive, new());
-        one.Queue.Add(wish);
-        Grant(one);
+        state.Queue.Add(wish);
+        Grant(state);
         return wish.Turn.Task;
     }
 
-    /// <summary>Gives all locks of a transaction back, and ends its waiting.</summary>
+    /// <summary>Releases all locks of a transaction, and cancels its waiting requests.</summary>
     public void Release(string name)
     {
-        foreach (var one in _locks.Values.ToList())
+        foreach (var state in _locks.Values.ToList())
         {
-            var ended = one.Queue.FindAll(wish => wish.Who.Name == name);
-            one.Queue.RemoveAll(ended.Contains);
-            var isChanged = one.Holders.RemoveAll(wish => wish.Who.Name == name) + ended.Count > 0;
+            var ended = state.Queue.FindAll(wish => wish.Who.Name == name);
+            state.Queue.RemoveAll(ended.Contains);
+            var isChanged = state.Holders.RemoveAll(wish => wish.Who.Name == name) + ended.Count > 0;
             foreach (var wish in ended) wish.Turn.TrySetResult(false);
-            if (isChanged) Grant(one);
+            if (isChanged) Grant(state);
         }
     }
 
-    private void Grant(Lock one)
+    private void Grant(Lock state)
     {
-        for (var next = 0; next < one.Queue.Count;)
+        for (var next = 0; next < state.Queue.Count;)
         {
-            var wish = one.Queue[next];
-            var others = one.Holders.FindAll(
+            var wish = state.Queue[next];
+            var others = state.Holders.FindAll(
                 holder => holder.Who.Name != wish.Who.Name && (wish.IsExclusive || holder.IsExclusive));
 
-            // This lock is granted anew when its holder gives it back.
+            // Wounding releases the holder's locks, which calls this method again.
             if (others.Exists(other => wish.Who.IsOlderThan(other.Who) && wound(other.Who))) return;
             if (others.Count > 0)
             {
@@ -66,11 +73,11 @@ internal sealed class LockTable(Func<Ticket, bool> wound)
                 continue;
             }
 
-            one.Queue.RemoveAt(next);
-            one.Holders.Add(wish);
+            state.Queue.RemoveAt(next);
+            state.Holders.Add(wish);
             wish.Turn.TrySetResult(true);
 
-            // Whoever goes on now may have changed the queue.
+            // The transaction that has just resumed may have changed the queue.
             next = 0;
         }
     }

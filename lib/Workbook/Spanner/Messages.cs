@@ -3,10 +3,10 @@ using Workbook.Sim;
 namespace Workbook.Spanner;
 
 /// <summary>
-/// A read-write transaction: the one that began earlier has the right of way.
+/// The identity of a read-write transaction. In a conflict, the older transaction wins.
 /// </summary>
 /// <param name="Name">A name that is never used again.</param>
-/// <param name="Began">When its client first tried, by its own clock.</param>
+/// <param name="Began">The time of its client's first try, by the client's clock.</param>
 public sealed record Ticket(string Name, TimeSpan Began)
 {
     /// <summary>Whether it began before another one.</summary>
@@ -14,10 +14,10 @@ public sealed record Ticket(string Name, TimeSpan Began)
         Began != other.Began ? Began < other.Began : string.CompareOrdinal(Name, other.Name) < 0;
 }
 
-/// <summary>What a record held from some time on.</summary>
-/// <param name="Number">The number.</param>
-/// <param name="At">The time-stamp of the transaction that wrote it.</param>
-/// <param name="Writer">The transaction; null for what was there before all of them.</param>
+/// <summary>A version of a record: a value with its timestamp.</summary>
+/// <param name="Number">The value.</param>
+/// <param name="At">The timestamp of the transaction that wrote it.</param>
+/// <param name="Writer">The transaction that wrote it, or null for the initial value.</param>
 public sealed record Dated(long Number, TimeSpan At, string? Writer = null);
 
 /// <summary>
@@ -28,50 +28,54 @@ public sealed record Read(Ticket Ticket, string Key) : Message;
 
 /// <summary>The newest value.</summary>
 /// <param name="Value">The value.</param>
-/// <param name="Session">Names what the leader remembers of the transaction. If it has forgotten
-/// its locks, the next one has another name.</param>
+/// <param name="Session">
+/// Identifies the leader's state for this transaction. It changes if the leader loses the
+/// transaction's locks.
+/// </param>
 /// <param name="Request">The read that this answers.</param>
 public sealed record ReadReply(Dated Value, string Session, Read Request) : Message;
 
-/// <summary>An older transaction has taken the lock away: start over.</summary>
+/// <summary>An older transaction has taken the lock away, so the client must start over.</summary>
 public sealed record Wounded : Message;
 
-/// <summary>The client will not go on with this one.</summary>
+/// <summary>The client abandons a transaction.</summary>
 public sealed record Rollback(string Name) : Message;
 
 /// <summary>
-/// The client's code has ended: it sends every group its share, so that data crosses an ocean once
-/// (§4.2.1).
+/// The client asks to commit. It sends each group its writes directly, so that data crosses an
+/// ocean only once (§4.2.1).
 /// </summary>
 /// <param name="Ticket">The transaction.</param>
 /// <param name="Coordinator">The group that decides.</param>
-/// <param name="Groups">How many groups take part.</param>
-/// <param name="Session">Under which name it has read here; null when it has not.</param>
-/// <param name="Writes">What it writes here.</param>
+/// <param name="Groups">The number of participating groups.</param>
+/// <param name="Session">
+/// The session in which the transaction has read at this group, or null if it has not.
+/// </param>
+/// <param name="Writes">The transaction's writes to this group.</param>
 public sealed record CommitRequest(
     Ticket Ticket, string Coordinator, int Groups, string? Session, IReadOnlyDictionary<string, long> Writes) : Message;
 
 /// <summary>
-/// A group tells the coordinator's that it can do its share whatever happens, and asks what is
-/// decided.
+/// A participating group sends its vote to the coordinator, and asks for the decision.
 /// </summary>
 /// <param name="Name">The transaction.</param>
-/// <param name="Group">Who says so.</param>
-/// <param name="At">Its prepare time-stamp: it has answered no reads above it; null when it
-/// cannot.</param>
+/// <param name="Group">The group that votes.</param>
+/// <param name="At">
+/// Its prepare timestamp, above which it has answered no reads. Null means that it votes no.
+/// </param>
 public sealed record Prepared(string Name, string Group, TimeSpan? At) : Message;
 
-/// <summary>What was decided, and with which time-stamp.</summary>
+/// <summary>The decision on a transaction, with the commit timestamp.</summary>
 public sealed record Decided(string Name, bool IsCommitted, TimeSpan At) : Message;
 
 /// <summary>Reads the past, at any replica, without a lock (§4.1.4).</summary>
 public sealed record SnapshotRead(IReadOnlyList<string> Keys, TimeSpan At) : Message;
 
-/// <summary>What the records held then.</summary>
+/// <summary>The values of the records as of that time.</summary>
 public sealed record SnapshotReply(IReadOnlyList<Dated> Values, SnapshotRead Request) : Message;
 
 /// <summary>
-/// A replica asks its leader to promise that nothing will be written any more up to a time
+/// A replica asks its leader to promise that no more writes will get a timestamp up to this time
 /// (§4.2.4).
 /// </summary>
 public sealed record Advance(TimeSpan To) : Message;

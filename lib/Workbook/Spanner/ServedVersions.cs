@@ -3,14 +3,14 @@ using Workbook.Sim;
 namespace Workbook.Spanner;
 
 /// <summary>
-/// Watches from outside that the past does not change: once a record was read as of some time,
-/// nothing is written up to that time.
+/// Checks from outside that the past does not change. Once a record was read as of some time, no
+/// write to it may get a timestamp up to that time.
 /// </summary>
 internal sealed class ServedVersions
 {
     private readonly Dictionary<string, List<(TimeSpan At, TimeSpan Version)>> _served = [];
 
-    /// <summary>What was seen to go wrong.</summary>
+    /// <summary>The first violation, or null.</summary>
     public Violation? Wrong { get; private set; }
 
     /// <summary>The read that went wrong, and the transaction that it missed.</summary>
@@ -25,7 +25,7 @@ internal sealed class ServedVersions
     public void Written(string key, Dated value)
     {
         if (Wrong is not null || !_served.TryGetValue(key, out var served)) return;
-        var missed = served.Find(one => one.Version < value.At && value.At <= one.At);
+        var missed = served.Find(read => read.Version < value.At && value.At <= read.At);
         if (missed == default) return;
         Missed = (key, missed.At, value.Writer);
         Wrong = new(SpannerGuarantees.StableSnapshots, $"A client has already read {key} as of {Text(missed.At)}, "

@@ -6,8 +6,7 @@ using Workbook.Sim;
 namespace Workbook.Spanner;
 
 /// <summary>
-/// A read-write transaction while its code runs. What it writes stays with its client until the
-/// code has ended.
+/// A running read-write transaction. The client buffers its writes until its code has ended.
 /// </summary>
 public sealed class SpannerTransaction
 {
@@ -22,13 +21,14 @@ public sealed class SpannerTransaction
 
     internal Dictionary<string, long> Reads { get; } = [];
 
-    /// <summary>Under which name each group has its locks.</summary>
+    /// <summary>The session in which each group holds this transaction's locks.</summary>
     internal Dictionary<string, string> Sessions { get; } = [];
 
     internal SortedDictionary<string, long> Writes { get; } = new(StringComparer.Ordinal);
 
     /// <summary>
-    /// The groups that take part. The first one decides: one that writes, if there is one.
+    /// The participating groups. The first is the coordinator, and it is a group with writes if
+    /// there is one.
     /// </summary>
     internal IReadOnlyList<string> Groups => [.. Writes.Keys.Concat(Reads.Keys).Select(_groupOf).Distinct()];
 
@@ -38,7 +38,7 @@ public sealed class SpannerTransaction
     public async Task<long> Get(string key) =>
         Reads.TryGetValue(key, out var number) ? number : Reads[key] = await _read(this, key);
 
-    /// <summary>Will write a number there.</summary>
+    /// <summary>Buffers a new value for a record.</summary>
     /// <exception cref="ArgumentException">There is no such record.</exception>
     public void Put(string key, long number)
     {
@@ -70,16 +70,16 @@ public sealed class SpannerClient : GroupClient<SpannerClient>
         : base(groups, options.ClientPatience, options.RetryAfter) =>
         (_cluster, _options, _rules, _clock, _history) = (cluster, options, rules, clock, history);
 
-    /// <summary>Whether a transaction of its own is under way.</summary>
+    /// <summary>Whether one of this client's transactions is running.</summary>
     public bool IsBusy => _underWay > 0;
 
     private sealed class WoundedException : Exception;
 
     /// <summary>
-    /// Runs a read-write transaction. Its code may run several times, when older ones are in its
-    /// way.
+    /// Runs a read-write transaction. Its code may run several times, because older transactions
+    /// can abort it.
     /// </summary>
-    /// <returns>Whether it was done; null when nobody could say.</returns>
+    /// <returns>Whether it committed, or null if the outcome is unknown.</returns>
     public async Task<bool?> Run(Func<SpannerTransaction, Task> code)
     {
         _underWay++;
@@ -101,10 +101,12 @@ public sealed class SpannerClient : GroupClient<SpannerClient>
     }
 
     /// <summary>Reads some records as they were at one moment, without a lock (§4.1.4).</summary>
-    /// <param name="keys">Which records.</param>
-    /// <param name="replica">Which replica it asks, from 1; any when left out.</param>
-    /// <param name="past">As of when; as of now when left out. What was long ago is in no history
-    /// that is to be in the order of time.</param>
+    /// <param name="keys">The records to read.</param>
+    /// <param name="replica">The replica to ask, from 1. The default is a random one.</param>
+    /// <param name="past">
+    /// The timestamp of the read. The default is now. The history leaves out reads of the past,
+    /// because they are stale on purpose.
+    /// </param>
     /// <returns>The numbers; null when there was no answer.</returns>
     public async Task<IReadOnlyList<long>?> Look(IReadOnlyList<string> keys, int? replica = null, TimeSpan? past = null)
     {
@@ -140,7 +142,7 @@ public sealed class SpannerClient : GroupClient<SpannerClient>
     private string NextName() => $"{UniqueName}.{++_count}";
 
     /// <summary>
-    /// Later than whatever was written before now, even if its own clock is slow.
+    /// A timestamp later than every finished write, even if this client's clock is slow.
     /// </summary>
     private TimeSpan ReadTime() => _rules.ReadAtLatest ? _clock.Now().Latest : _clock.Reading;
 
@@ -203,7 +205,9 @@ public sealed class SpannerClient : GroupClient<SpannerClient>
         }
     }
 
-    /// <summary>Every group gets its share; the first one decides.</summary>
+    /// <summary>
+    /// Sends every group its writes, and waits for the decision of the first group.
+    /// </summary>
     private async Task<Decided?> Commit(SpannerTransaction transaction)
     {
         var groups = transaction.Groups;
@@ -213,6 +217,6 @@ public sealed class SpannerClient : GroupClient<SpannerClient>
 
         CommitRequest ShareOf(string group) =>
             new(transaction.Ticket, groups[0], groups.Count, transaction.Sessions.GetValueOrDefault(group),
-                transaction.Writes.Where(one => _cluster.GroupOf(one.Key) == group).ToDictionary());
+                transaction.Writes.Where(write => _cluster.GroupOf(write.Key) == group).ToDictionary());
     }
 }

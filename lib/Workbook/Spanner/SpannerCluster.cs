@@ -6,28 +6,27 @@ using Workbook.Sim;
 
 namespace Workbook.Spanner;
 
-/// <summary>How long things take.</summary>
+/// <summary>Spanner's timeouts, and the uncertainty of its clocks.</summary>
 public sealed record SpannerOptions
 {
-    /// <summary>How wrong the clocks may be; 5 ms when left out.</summary>
+    /// <summary>The bound on the clocks' error. The default is 5 ms.</summary>
     public TrueTimeOptions Clocks { get; init; } = TrueTimeOptions.Fixed(5.Milliseconds());
 
-    /// <summary>After how long somebody asks again.</summary>
+    /// <summary>The timeout after which a request is sent again.</summary>
     public TimeSpan RetryAfter { get; init; } = 40.Milliseconds();
 
-    /// <summary>How often a replica looks whether it knows enough.</summary>
+    /// <summary>The interval at which a waiting replica checks its safe time.</summary>
     public TimeSpan Often { get; init; } = 1.Milliseconds();
 
-    /// <summary>How long a coordinator waits for the other groups.</summary>
+    /// <summary>The time that a coordinator waits for the other groups' votes.</summary>
     public TimeSpan Patience { get; init; } = 100.Milliseconds();
 
     /// <summary>
-    /// After how long a leader drops a transaction of which it hears nothing, unless it is
-    /// prepared.
+    /// The idle time after which a leader drops a transaction that is not prepared.
     /// </summary>
     public TimeSpan IdleTimeout { get; init; } = 100.Milliseconds();
 
-    /// <summary>How long a client asks for one answer.</summary>
+    /// <summary>The time for which a client retries one request.</summary>
     public TimeSpan ClientPatience { get; init; } = 1.Seconds();
 }
 
@@ -36,13 +35,13 @@ public sealed record SpannerOptions
 /// group is in one city, replica 2 in another one.
 /// </summary>
 /// <example><code>
-/// var bank = new SpannerCluster(groups: 2, replicas: 3, seed: 7);     // x = 10 in group A, y = 10 in group B
+/// var bank = new SpannerCluster(groups: 2, replicas: 3, seed: 7);  // x in group A, y in B
 /// bank.Transact(SpannerStories.Transfer("x", "y", 1)).SpaceTime()
 /// </code></example>
 [TypeFormatterSource]
 public sealed class SpannerCluster : Cluster<SpannerCluster>
 {
-    /// <summary>What each record holds in the beginning.</summary>
+    /// <summary>The initial value of each record.</summary>
     public const int Initially = 10;
 
     private static readonly string[] AllKeys = ["x", "y", "z", "u"];
@@ -54,18 +53,21 @@ public sealed class SpannerCluster : Cluster<SpannerCluster>
     private readonly ServedVersions _served = new();
 
     /// <summary>
-    /// Boots groups A, B… of replicas A1, A2…, and clients c1, c2…, at virtual time 0. There are
-    /// four records: x, y, z and u, round about.
+    /// Boots groups A, B… of replicas A1, A2…, and clients c1, c2…, at virtual time 0. The four
+    /// records x, y, z and u are assigned to the groups round-robin.
     /// </summary>
-    /// <param name="groups">How many groups, 1 to 4.</param>
-    /// <param name="replicas">How many replicas each has.</param>
-    /// <param name="clients">How many clients.</param>
-    /// <param name="seed">Decides every draw of the run; a schedule may decide the order of its
-    /// events, too. 1 when left out.</param>
+    /// <param name="groups">The number of groups, 1 to 4.</param>
+    /// <param name="replicas">The number of replicas per group.</param>
+    /// <param name="clients">The number of clients.</param>
+    /// <param name="seed">
+    /// Decides every random choice. A schedule may also decide the order of events. The default is
+    /// 1.
+    /// </param>
     /// <param name="rules">The precautions.</param>
-    /// <param name="options">How long things take, and how wrong clocks are.</param>
-    /// <param name="network">How messages travel; about 1 ms each and no losses when left
-    /// out.</param>
+    /// <param name="options">The timeouts, and the uncertainty of the clocks.</param>
+    /// <param name="network">
+    /// The network. By default, a message takes about 1 ms and is never lost.
+    /// </param>
     public SpannerCluster(
         int groups = 2,
         int replicas = 3,
@@ -84,7 +86,7 @@ public sealed class SpannerCluster : Cluster<SpannerCluster>
             options.RetryAfter, options.Often, options.Patience, options.IdleTimeout, options.ClientPatience,
             options.Clocks.PollEvery);
 
-        // A reader that gives up would hide what it waits for.
+        // A reader that gives up would hide that it waits forever.
         if (!rules.AdvanceWhenIdle) options = options with { ClientPatience = 1.Hours() };
         Groups = [.. Enumerable.Range(0, groups).Select(number => $"{(char)('A' + number)}")];
         Clients = [.. Enumerable.Range(1, clients).Select(number => (NodeId)$"c{number}")];
@@ -127,7 +129,7 @@ public sealed class SpannerCluster : Cluster<SpannerCluster>
     /// <summary>The records.</summary>
     public IReadOnlyList<string> Keys => AllKeys;
 
-    /// <summary>What the clients' transactions did and saw so far.</summary>
+    /// <summary>The clients' transactions so far, with their reads and writes.</summary>
     public TransactionHistory History => _history.ToHistory();
 
     /// <summary>The group that has a record.</summary>
@@ -152,11 +154,11 @@ public sealed class SpannerCluster : Cluster<SpannerCluster>
             $"A group has no leader after {Longest.TotalSeconds:0} s: are most of its replicas down?");
     }
 
-    /// <summary>Begins something in a client's name; it goes on while the run goes on.</summary>
+    /// <summary>Starts a script on a client. The script continues as the run advances.</summary>
     public SpannerCluster Do(NodeId client, Func<SpannerClient, Task> script) =>
-        Tell<SpannerClient>(client, one => one.Do(script));
+        Tell<SpannerClient>(client, process => process.Do(script));
 
-    /// <summary>Runs something in a client's name, until it has ended.</summary>
+    /// <summary>Runs a script on a client until it ends.</summary>
     /// <exception cref="TimeoutException">It had not ended after 20 s of virtual time.</exception>
     public SpannerCluster Wait(NodeId client, Func<SpannerClient, Task> script) => Wait(client, script, Longest);
 
@@ -166,9 +168,9 @@ public sealed class SpannerCluster : Cluster<SpannerCluster>
                 $"{client} has not ended in {atMost.TotalSeconds:0} s: are most replicas of a group down?");
 
     /// <summary>
-    /// Runs a read-write transaction in a client's name (c1 when left out), until it is committed.
+    /// Runs a read-write transaction on a client (c1 by default) until it commits.
     /// </summary>
-    /// <exception cref="TimeoutException">It was not, or nobody could say.</exception>
+    /// <exception cref="TimeoutException">Every try aborted, or the outcome is unknown.</exception>
     public SpannerCluster Transact(Func<SpannerTransaction, Task> code, NodeId? client = null)
     {
         bool? outcome = null;
@@ -180,13 +182,13 @@ public sealed class SpannerCluster : Cluster<SpannerCluster>
     }
 
     /// <summary>
-    /// Reads records as they were at one moment in a client's name (c1 when left out), without a
-    /// lock.
+    /// Reads a snapshot of some records from a client (c1 by default), without a lock.
     /// </summary>
-    /// <param name="keys">Which records.</param>
-    /// <param name="past">As of when, counted from the start of the run; as of now when left
-    /// out.</param>
-    /// <param name="client">Who reads.</param>
+    /// <param name="keys">The records to read.</param>
+    /// <param name="past">
+    /// The timestamp of the read, from the start of the run. The default is now.
+    /// </param>
+    /// <param name="client">The client that reads.</param>
     /// <exception cref="ArgumentException">That time is still to come.</exception>
     /// <exception cref="TimeoutException">There was no answer.</exception>
     public IReadOnlyList<long> Look(IReadOnlyList<string> keys, TimeSpan? past = null, NodeId? client = null)
@@ -198,15 +200,15 @@ public sealed class SpannerCluster : Cluster<SpannerCluster>
         return numbers ?? throw new TimeoutException("There was no answer: are most replicas of a group down?");
     }
 
-    /// <summary>One line a replica.</summary>
+    /// <summary>One line per replica.</summary>
     public override string ToString() => string.Join("\n", Groups.SelectMany(Servers));
 
-    /// <summary>How many groups are prepared and wait for a decision.</summary>
-    internal int Prepared => Groups.Sum(group => Servers(group).Count(one => one.Life > 0 && one.Waiting > 0));
+    /// <summary>The number of groups that are prepared and wait for a decision.</summary>
+    internal int Prepared => Groups.Sum(group => Servers(group).Count(server => server.Life > 0 && server.Waiting > 0));
 
     /// <summary>
-    /// The network is whole, all machines are up. Every client must finish, nobody may keep a lock,
-    /// and all the money is there.
+    /// Repairs the network, restarts all machines, and waits. Every client must finish, no lock may
+    /// remain, and all the money must be there.
     /// </summary>
     public override SpannerCluster EndInPeace()
     {
@@ -214,7 +216,7 @@ public sealed class SpannerCluster : Cluster<SpannerCluster>
         Run.Eventually(SpannerGuarantees.Progress, Unfinished, 3.Seconds()).RunToDeadlines();
         if (Unfinished() is not null) return this;
 
-        // The clients of a scene look by themselves.
+        // The clients of a scene do their own final reads.
         if (Run.Requests.Count > 0) base.EndInPeace();
         var sum = Keys.Sum(key => Leading(GroupOf(key))!.Newest(key).Number);
         Run.Always(() => sum == Initially * Keys.Count ? null
@@ -235,10 +237,10 @@ public sealed class SpannerCluster : Cluster<SpannerCluster>
     private static async Task<string> Move(SpannerClient client, string from, string to)
     {
         var isEmpty = false;
-        var outcome = await client.Run(async t =>
+        var outcome = await client.Run(async transaction =>
         {
-            isEmpty = await t.Get(from) < 1;
-            if (!isEmpty) await SpannerStories.Transfer(from, to, 1)(t);
+            isEmpty = await transaction.Get(from) < 1;
+            if (!isEmpty) await SpannerStories.Transfer(from, to, 1)(transaction);
         });
         if (outcome is null) return "nobody can say whether it was done";
         return !outcome.Value ? "aborted" : isEmpty ? $"refused: {from} is empty" : "done";
@@ -261,11 +263,11 @@ public sealed class SpannerCluster : Cluster<SpannerCluster>
 
         if (Groups.Any(group => Leading(group) is null)) return "a group has no leader";
         return Groups.SelectMany(group => Leading(group)!.Held)
-            .Select(one => $"{one.Key} is locked by {one.Holder}")
+            .Select(held => $"{held.Key} is locked by {held.Holder}")
             .FirstOrDefault();
     }
 
-    private SpannerServer? Leading(string group) => Servers(group).FirstOrDefault(one => one.Life > 0);
+    private SpannerServer? Leading(string group) => Servers(group).FirstOrDefault(server => server.Life > 0);
 
     private IEnumerable<SpannerServer> Servers(string group) =>
         _members[group].Select(node => Run[node].Process)

@@ -15,7 +15,7 @@ public static class SpannerFigures
     /// <summary>
     /// Draws a machine's clock interval around the true time, as time passes (§3).
     /// </summary>
-    /// <param name="length">How long to watch it.</param>
+    /// <param name="length">The length of time to draw.</param>
     public static Figure Clock(TimeSpan length)
     {
         var now = Instant.Start;
@@ -29,9 +29,9 @@ public static class SpannerFigures
         return new Figure("TrueTime's interval on one machine")
             .XAxis("true time", "s")
             .YAxis("later than true time", "ms")
-            .Line(times, seen.Select(one => one.Latest), "latest")
-            .Line(times, seen.Select(one => one.Reading), "what its clock shows")
-            .Line(times, seen.Select(one => one.Earliest), "earliest");
+            .Line(times, seen.Select(sample => sample.Latest), "latest")
+            .Line(times, seen.Select(sample => sample.Reading), "what its clock shows")
+            .Line(times, seen.Select(sample => sample.Earliest), "earliest");
 
         double Off(TimeSpan time) => (time - now.SinceStart).TotalMilliseconds;
     }
@@ -72,7 +72,7 @@ public static class SpannerFigures
     public static PaperFigure Table4()
     {
         double[] groups = [1, 2, 5, 10, 25, 50, 100, 200];
-        var (one, each) = (14.4, 0.64);
+        var (single, each) = (14.4, 0.64);
         return new PaperFigure(Paper, "Table 4", "a commit over many groups")
         {
             Axis = "groups",
@@ -82,7 +82,7 @@ public static class SpannerFigures
                 "The work for each group is set so that the last point fits. The paper's curve is flat up to 50 groups and steeper afterwards: "
                     + "its 75 servers then have several of the groups each, we guess.",
         }
-        .Curve("commit", groups, groups.Select(count => count < 2 ? one : one + LogWrite + (each * (count - 2))),
+        .Curve("commit", groups, groups.Select(count => count < 2 ? single : single + LogWrite + (each * (count - 2))),
             [17.0, 24.5, 31.5, 30.0, 35.5, 42.7, 71.4, 150.5]);
     }
 
@@ -128,7 +128,8 @@ public static class SpannerFigures
         SpannerStories.Late(apart / 2, apart / 2, rules).History.IsStrictlySerializable().Verdict == Verdict.No ? 1 : 0;
 
     /// <summary>
-    /// Thousand reads that wait: those of all groups whose last leader's lease has not ended.
+    /// The number of waiting reads, in thousands. They belong to groups whose dead leader's lease
+    /// has not ended.
     /// </summary>
     private static double Missing(double time) => time is <= 5 or >= 15 ? 0 : 50 * (1 - ((time - 5) / 10)) * (time - 5);
 }

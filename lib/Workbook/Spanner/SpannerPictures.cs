@@ -3,10 +3,10 @@ using Workbook.Sim;
 
 namespace Workbook.Spanner;
 
-/// <summary>How Spanner is drawn.</summary>
+/// <summary>The pictures of Spanner.</summary>
 internal static class SpannerPictures
 {
-    /// <summary>What messages are called; Raft's own are left out.</summary>
+    /// <summary>The labels of messages. Raft's messages are hidden.</summary>
     public static TraceView View { get; } = new()
     {
         Title = "Spanner",
@@ -46,7 +46,7 @@ internal static class SpannerPictures
         Wounded => "start over",
         CommitRequest request => request.Writes.Count == 0
             ? "no writes"
-            : string.Join(", ", request.Writes.Select(one => $"{one.Key} = {one.Value}")),
+            : string.Join(", ", request.Writes.Select(write => $"{write.Key} = {write.Value}")),
         Prepared prepared => prepared.At is null ? "no" : $"prepared @ {Text(prepared.At.Value)}",
         Decided outcome => outcome.IsCommitted ? $"done @ {Text(outcome.At)}" : "aborted",
         SnapshotRead read => $"{string.Join(", ", read.Keys)} @ {Text(read.At)}?",

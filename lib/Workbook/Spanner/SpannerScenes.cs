@@ -4,21 +4,21 @@ using Workbook.Sim;
 namespace Workbook.Spanner;
 
 /// <summary>
-/// Runs that show what each precaution is for: clients who move money and count it, with clocks
-/// that are wrong by as much as they admit.
+/// Runs that show what each precaution is for. Clients move money and count it, and their clocks
+/// are wrong within the admitted bound.
 /// </summary>
 public static class SpannerScenes
 {
     private static readonly TimeSpan Length = 150.Milliseconds();
 
     /// <summary>Nothing fails.</summary>
-    /// <param name="schedule">Decides the run; a seed is one.</param>
+    /// <param name="schedule">Decides the run. A plain seed works, too.</param>
     /// <param name="rules">The precautions.</param>
     public static SceneRun Bank(Schedule schedule, SpannerRules? rules = null) =>
         Play(schedule, rules, new NetworkOptions(), _ => []);
 
     /// <summary>
-    /// Replicas crash and are cut off from each other; messages are lost, and come twice.
+    /// Replicas crash and are cut off from each other. Messages are lost and duplicated.
     /// </summary>
     /// <inheritdoc cref="Bank"/>
     public static SceneRun Crashes(Schedule schedule, SpannerRules? rules = null) =>
@@ -44,7 +44,7 @@ public static class SpannerScenes
             bank.WaitForLeaders();
             bank.Run.Plan(faults(bank.Run.Now.SinceStart));
             var until = bank.Run.Now + Length;
-            foreach (var client in bank.Clients) bank.Do(client, one => Work(one, bank, until));
+            foreach (var client in bank.Clients) bank.Do(client, process => Work(process, bank, until));
             bank.RunFor(Length).EndInPeace();
         });
     }

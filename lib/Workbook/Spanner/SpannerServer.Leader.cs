@@ -3,14 +3,14 @@ using Workbook.Sim;
 namespace Workbook.Spanner;
 
 /// <summary>
-/// What a leader does: locks, time-stamps, and two-phase commit between groups (§4.2.1).
+/// A leader manages locks, assigns timestamps, and runs two-phase commit (§4.2.1).
 /// </summary>
 internal sealed partial class SpannerServer
 {
     private readonly Dictionary<string, Share> _open = [];
 
-    // Transactions whose locks may not be taken away here, with the coordinator that may still
-    // abort them; null where none can, or where it was asked to.
+    // Transactions whose locks cannot be taken away here, each with the coordinator that may still
+    // abort it. That is null if none can, or if it was already asked to.
     private readonly Dictionary<string, string?> _fixed = [];
     private readonly HashSet<string> _ending = [];
     private readonly Dictionary<string, List<Sender>> _asking = [];
@@ -29,7 +29,7 @@ internal sealed partial class SpannerServer
         public Instant LastHeard { get; set; }
     }
 
-    /// <summary>Which groups have said that they can.</summary>
+    /// <summary>The yes votes on a transaction, with their prepare timestamps.</summary>
     private sealed class Votes
     {
         public Dictionary<string, TimeSpan> Yes { get; } = [];
@@ -45,7 +45,7 @@ internal sealed partial class SpannerServer
     }
 
     /// <summary>
-    /// Memory is empty. What is prepared is locked again, and asks what was decided.
+    /// A new leader locks the prepared transactions' records again, and asks for the decisions.
     /// </summary>
     protected override void BeginLife()
     {
@@ -61,7 +61,7 @@ internal sealed partial class SpannerServer
             _fixed[prepare.Name] = prepare.Coordinator;
             _ending.Add(prepare.Name);
 
-            // The log does not say how old it is; it makes way for everybody, if it still can.
+            // The log lacks the transaction's age, so it counts as the youngest.
             var ticket = new Ticket(prepare.Name, TimeSpan.MaxValue);
             foreach (var key in prepare.Locks) _locks.Take(key, ticket, prepare.Writes.ContainsKey(key));
             Spawn(() => Follow(prepare));
@@ -99,7 +99,7 @@ internal sealed partial class SpannerServer
         }
     }
 
-    /// <summary>Whoever asks is told what was decided, now or as soon as it is.</summary>
+    /// <summary>Sends the decision to the asker, now or as soon as there is one.</summary>
     private bool IsDecided(string name, Sender from)
     {
         if (!_outcomes.TryGetValue(name, out var outcome))
@@ -153,8 +153,8 @@ internal sealed partial class SpannerServer
     }
 
     /// <summary>
-    /// An older transaction needs a lock of this one. If this group has promised to keep it, only
-    /// the coordinator can still abort. It is asked to, or two could wait for each other in two
+    /// Aborts a transaction whose lock an older one needs. If it is prepared, only its coordinator
+    /// can abort it, so this group asks it to. Otherwise two transactions could deadlock across two
     /// groups, and neither group would see it.
     /// </summary>
     private bool Wound(Ticket who)
@@ -180,10 +180,7 @@ internal sealed partial class SpannerServer
         _locks.Release(name);
     }
 
-    /// <summary>
-    /// Locks what is written, and looks whether the transaction still has the locks on what it has
-    /// read.
-    /// </summary>
+    /// <summary>Takes the write locks, and checks that the read locks are still held.</summary>
     private async Task Commit(CommitRequest request)
     {
         var (name, life, arrived) = (request.Ticket.Name, Life, clock.Now().Latest);
@@ -211,7 +208,7 @@ internal sealed partial class SpannerServer
     {
         var name = request.Ticket.Name;
         _fixed[name] = request.Coordinator;
-        var locks = _locks.Held.Where(one => one.Holder == name).Select(one => one.Key).Distinct().ToList();
+        var locks = _locks.Held.Where(held => held.Holder == name).Select(held => held.Key).Distinct().ToList();
         var prepare = new Prepare(name, Assign(name, clock.Now().Latest), request.Coordinator, request.Writes, locks);
         await Force(prepare);
         await Follow(prepare);
@@ -227,7 +224,7 @@ internal sealed partial class SpannerServer
     }
 
     /// <summary>
-    /// It keeps its locks until it knows what the coordinator has decided, whoever leads there now.
+    /// A prepared group keeps its locks until it learns the coordinator's decision.
     /// </summary>
     private async Task Follow(Prepare prepare)
     {
@@ -258,7 +255,7 @@ internal sealed partial class SpannerServer
         await Decide(name, isWhole ? Assign(name, atLeast) : TimeSpan.Zero, isWhole, request.Writes);
     }
 
-    /// <summary>Written down, and waited for: only then may anybody know.</summary>
+    /// <summary>Logs the decision, and announces it only after commit wait.</summary>
     private async Task Decide(string name, TimeSpan at, bool isCommitted, IReadOnlyDictionary<string, long> writes)
     {
         await Force(new Decision(name, at, isCommitted, writes));
@@ -273,12 +270,12 @@ internal sealed partial class SpannerServer
         Forget(outcome.Name);
         _votes.Remove(outcome.Name);
         if (!_asking.Remove(outcome.Name, out var asking)) return;
-        foreach (var one in asking) one.Reply(outcome);
+        foreach (var asker in asking) asker.Reply(outcome);
     }
 
     /// <summary>
-    /// Of a transaction whose votes do not come, or whose client does not, the coordinator's group
-    /// decides that it is not done.
+    /// Gets a transaction's votes. The coordinator aborts if the votes or the client's request do
+    /// not arrive in time.
     /// </summary>
     private Votes VotesOn(string name)
     {

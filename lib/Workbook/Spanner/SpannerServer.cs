@@ -3,35 +3,37 @@ using Workbook.Sim;
 
 namespace Workbook.Spanner;
 
-/// <summary>What a group writes down.</summary>
+/// <summary>An entry in a group's log.</summary>
 internal abstract record SpannerEntry;
 
-/// <summary>Another replica leads.</summary>
+/// <summary>A new leader has taken over.</summary>
 internal sealed record LeaderBegins : SpannerEntry;
 
-/// <summary>Whatever is written from now on gets a later time-stamp (§4.2.4).</summary>
+/// <summary>A promise that all future writes get a later timestamp (§4.2.4).</summary>
 internal sealed record Promise(TimeSpan At) : SpannerEntry;
 
-/// <summary>The group can do its share, and will when it is told to.</summary>
+/// <summary>
+/// The group has prepared a transaction, and will obey the coordinator's decision.
+/// </summary>
 internal sealed record Prepare(
     string Name, TimeSpan At, string Coordinator, IReadOnlyDictionary<string, long> Writes, IReadOnlyList<string> Locks)
     : SpannerEntry;
 
-/// <summary>The end of a transaction in this group.</summary>
+/// <summary>The outcome of a transaction in this group.</summary>
 internal sealed record Decision(string Name, TimeSpan At, bool IsCommitted, IReadOnlyDictionary<string, long> Writes)
     : SpannerEntry;
 
 /// <summary>
-/// A replica of a group (§2.1). All have the records with all their versions, and answer reads of
-/// the past; the leader has the locks, too, and gives out time-stamps.
+/// A replica of a group (§2.1). Every replica stores all versions of the records, and answers
+/// snapshot reads. The leader also manages the locks and assigns timestamps.
 /// </summary>
 /// <param name="group">Its group.</param>
 /// <param name="groups">All groups.</param>
-/// <param name="records">The records, as they are in the beginning.</param>
+/// <param name="records">The records with their initial values.</param>
 /// <param name="clock">Its clock.</param>
 /// <param name="rules">The precautions.</param>
-/// <param name="options">How long things take.</param>
-/// <param name="served">Watches it.</param>
+/// <param name="options">The timeouts.</param>
+/// <param name="served">The checker that watches this replica's reads and writes.</param>
 internal sealed partial class SpannerServer(
     string group,
     Groups groups,
@@ -45,25 +47,26 @@ internal sealed partial class SpannerServer(
     private static readonly TimeSpan Tick = TimeSpan.FromTicks(1);
 
     private readonly SortedDictionary<string, List<Dated>> _versions = new(
-        records.ToDictionary(one => one.Key, one => new List<Dated> { new(one.Value, TimeSpan.Zero) }),
+        records.ToDictionary(record => record.Key, record => new List<Dated> { new(record.Value, TimeSpan.Zero) }),
         StringComparer.Ordinal);
 
     private readonly SortedDictionary<string, Prepare> _prepared = new(StringComparer.Ordinal);
     private readonly Dictionary<string, Decided> _outcomes = [];
+    private readonly bool _isRuleOff = rules != SpannerRules.All;
     private TimeSpan _logged;
 
-    /// <summary>Who has locked what; only the leader knows.</summary>
+    /// <summary>The locked records and their holders. Only the leader knows them.</summary>
     public IEnumerable<(string Key, string Holder)> Held => _locks.Held;
 
-    /// <summary>Transactions that wait for what the coordinator decides.</summary>
+    /// <summary>The number of prepared transactions that wait for a decision.</summary>
     public int Waiting => _prepared.Count;
 
     /// <summary>
-    /// Nothing will be written any more up to this time (§4.1.3): nothing is, up to what the log
-    /// has come to, and what is prepared may be.
+    /// The time up to which this replica has every write (§4.1.3). It is the log's latest
+    /// timestamp, or just before the earliest prepared transaction.
     /// </summary>
     public TimeSpan SafeTime => rules.PreparedHoldsSafeTime && _prepared.Count > 0
-        ? Min(_logged, _prepared.Values.Min(one => one.At) - Tick) : _logged;
+        ? Min(_logged, _prepared.Values.Min(prepare => prepare.At) - Tick) : _logged;
 
     /// <inheritdoc/>
     protected override SpannerEntry Beginning { get; } = new LeaderBegins();
@@ -101,8 +104,8 @@ internal sealed partial class SpannerServer(
     }
 
     /// <summary>
-    /// Waits until it knows all that was written up to that time; where nothing is written, until
-    /// its leader promises not to.
+    /// Answers a snapshot read once the safe time has reached it. If the group is idle, the replica
+    /// asks its leader to advance the safe time.
     /// </summary>
     private async Task Answer(SnapshotRead read, Sender from)
     {
@@ -122,9 +125,11 @@ internal sealed partial class SpannerServer(
         var values = read.Keys.Select(key => VersionAt(key, read.At)).ToList();
         foreach (var (key, value) in read.Keys.Zip(values)) served.Served(key, read.At, value);
 
-        // The coordinator's log may have come here before its wait is over; nobody may see the
-        // future.
+        // A replica may have a commit before its commit wait is over, and must not show it early.
         await Passed(values.Max(value => value.At));
+
+        // The safe time never goes back, so this answer stays true (§4.1.3).
+        Believe(_isRuleOff || SafeTime >= read.At);
         from.Reply(new SnapshotReply(values, read));
     }
 
@@ -134,6 +139,7 @@ internal sealed partial class SpannerServer(
         foreach (var (key, number) in end.Writes)
         {
             var value = new Dated(number, end.At, end.Name);
+            Believe(_isRuleOff || value.At > _versions[key][^1].At);
             _versions[key].Add(value);
             served.Written(key, value);
             if (served.Missed?.Key == key) Note($"stores {end.Name}'s {key} = {number} at {Text(end.At)}");
@@ -141,9 +147,9 @@ internal sealed partial class SpannerServer(
     }
 
     private Dated VersionAt(string key, TimeSpan time) =>
-        _versions[key].Where(one => one.Writer is null || one.At <= time).MaxBy(one => one.At)!;
+        _versions[key].Where(version => version.Writer is null || version.At <= time).MaxBy(version => version.At)!;
 
-    /// <summary>Commit wait (§4.1.2): until that time has passed for everybody.</summary>
+    /// <summary>Commit wait (§4.1.2): waits until that time has certainly passed.</summary>
     private async Task Passed(TimeSpan time)
     {
         while (rules.CommitWait && !clock.After(time))
@@ -151,24 +157,25 @@ internal sealed partial class SpannerServer(
     }
 
     /// <summary>
-    /// A time-stamp that this group has never given out, nor anything above it (§4.1.2).
+    /// Assigns a timestamp that is later than all of this group's earlier ones (§4.1.2).
     /// </summary>
     private TimeSpan Assign(string name, TimeSpan atLeast)
     {
         var at = rules.MonotonicTimestamps ? Max(atLeast, _last + Tick) : atLeast;
         if (at < _last) Note($"stamps {name} with {Text(at)}, although it has reached {Text(_last)}");
+        Believe(_isRuleOff || at > _logged);
         _last = Max(_last, at);
         return at;
     }
 
     private static string Text(TimeSpan time) => SpannerPictures.Text(time);
 
-    private static TimeSpan Max(TimeSpan one, TimeSpan other) => one > other ? one : other;
+    private static TimeSpan Max(TimeSpan first, TimeSpan second) => first > second ? first : second;
 
-    private static TimeSpan Min(TimeSpan one, TimeSpan other) => one < other ? one : other;
+    private static TimeSpan Min(TimeSpan first, TimeSpan second) => first < second ? first : second;
 
     /// <summary><c>A2, leads, x = 9 @ 12.5 ms</c></summary>
     public override string ToString() => $"{Self}{(Life > 0 ? ", leads" : "")}"
-        + string.Concat(_versions.Keys.Select(key => (Key: key, Value: Newest(key))).Select(one =>
-            $", {one.Key} = {one.Value.Number} @ {one.Value.At.TotalMilliseconds:0.0} ms"));
+        + string.Concat(_versions.Keys.Select(key => (Key: key, Value: Newest(key))).Select(newest =>
+            $", {newest.Key} = {newest.Value.Number} @ {newest.Value.At.TotalMilliseconds:0.0} ms"));
 }

@@ -254,7 +254,7 @@ public sealed class SpannerStage() : SystemStage<SpannerCluster, SpannerRules>(S
             : $"{safe} Before it answers, the leader must confirm that nothing is missing up to {Text(at)}.";
     }
 
-    /// <summary>How long it takes until a server is sure that a timestamp has passed.</summary>
+    /// <summary>The time until a server is sure that a timestamp has passed.</summary>
     private TimeSpan Left(SpannerServer server, TimeSpan stamp) => stamp - Cluster.Clock(server.Self).Now().Earliest;
 
     private bool IsBroken(NodeId clock) => Cluster.Clock(clock).Ahead > 1;

@@ -13,10 +13,10 @@ public static class SpannerStories
     private static readonly NetworkOptions Even = new() { Delay = Delay.Constant(0.5.Milliseconds()) };
 
     /// <summary>Moves money from one record to another one.</summary>
-    public static Func<SpannerTransaction, Task> Transfer(string from, string to, int amount) => async t =>
+    public static Func<SpannerTransaction, Task> Transfer(string from, string to, int amount) => async transaction =>
     {
-        t.Put(from, await t.Get(from) - amount);
-        t.Put(to, await t.Get(to) + amount);
+        transaction.Put(from, await transaction.Get(from) - amount);
+        transaction.Put(to, await transaction.Get(to) + amount);
     };
 
     /// <summary>
@@ -105,33 +105,34 @@ public static class SpannerStories
     /// Measures how long y stays locked when a transfer's coordinator crashes after the other group
     /// has prepared.
     /// </summary>
-    /// <param name="outage">How long the machine is away.</param>
-    /// <param name="replicas">How many replicas each group has.</param>
+    /// <param name="outage">The time for which the coordinator's machine is down.</param>
+    /// <param name="replicas">The number of replicas per group.</param>
     public static TimeSpan Blocked(TimeSpan outage, int replicas)
     {
         var bank = new SpannerCluster(replicas: replicas, options: new SpannerOptions { ClientPatience = 1.Hours() })
             .WaitForLeaders();
-        bank.Transact(Set("y", 10), "c2").Do("c1", one => one.Run(Transfer("x", "y", 1)));
+        bank.Transact(Set("y", 10), "c2").Do("c1", client => client.Run(Transfer("x", "y", 1)));
         bank.Run.RunUntil(() => bank.Prepared > 0, 1.Seconds());
         var (coordinator, began) = (bank.Leader("A")!.Value, bank.Run.Now);
         bank.Run.Plan([new RestartFault(began.SinceStart + outage, coordinator)]);
-        bank.Crash(coordinator).Wait("c2", one => one.Run(t => t.Get("y")), outage + 20.Seconds());
+        bank.Crash(coordinator).Wait("c2", client => client.Run(reader => reader.Get("y")), outage + 20.Seconds());
         return bank.Run.Now - began;
     }
 
     /// <summary>Measures how long a write takes with this much clock uncertainty.</summary>
-    /// <param name="error">How wrong; the paper's ε.</param>
-    /// <param name="ahead">How far the leader's own clock is ahead, as a share of that: -1 to
-    /// 1.</param>
+    /// <param name="error">The bound on the clocks' error, which is the paper's ε.</param>
+    /// <param name="ahead">
+    /// The leader's actual clock error, as a share of that bound: -1 to 1.
+    /// </param>
     public static TimeSpan Write(TimeSpan error, double ahead = 0)
     {
-        // Whoever asked again before the wait is over would measure that.
+        // A retry during commit wait would distort the measurement.
         var options =
             new SpannerOptions { Clocks = TrueTimeOptions.Fixed(error), RetryAfter = 40.Milliseconds() + 2 * error };
         var bank = new SpannerCluster(1, options: options).WaitForLeaders();
         bank.Clock(bank.Leader("A")!.Value).Ahead = ahead;
 
-        // The first one finds out who leads.
+        // The first transaction finds the leader.
         bank.Transact(Set("x", 0)).RunFor(2 * error);
         var began = bank.Run.Now;
         return bank.Transact(Set("x", 1)).Run.Now - began;
@@ -169,7 +170,8 @@ public static class SpannerStories
         foreach (var node in bank.Members("A").Concat(bank.Clients)) bank.Clock(node).Ahead = 0;
         bank.Clock(bank.Leader("A")!.Value).Ahead = fast / 5;
         bank.Clock("c2").Ahead = -slow / 5;
-        bank.Transact(t => t.Get("x")).RunFor(50.Milliseconds()).FromNow("c1", bank.Leader("A")!.Value, "c2");
+        bank.Transact(transaction => transaction.Get("x")).RunFor(50.Milliseconds())
+            .FromNow("c1", bank.Leader("A")!.Value, "c2");
         var margin = rules?.ReadAtLatest == false ? "" : ", and it adds the 5 ms margin";
         bank.Explain(record => (record.Kind, record.Message) switch
         {
@@ -187,9 +189,9 @@ public static class SpannerStories
 
     private static string Text(TimeSpan time) => SpannerPictures.Text(time);
 
-    private static Func<SpannerTransaction, Task> Set(string key, long number) => t =>
+    private static Func<SpannerTransaction, Task> Set(string key, long number) => transaction =>
     {
-        t.Put(key, number);
+        transaction.Put(key, number);
         return Task.CompletedTask;
     };
 }

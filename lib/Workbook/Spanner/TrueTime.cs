@@ -2,26 +2,28 @@ using Workbook.Sim;
 
 namespace Workbook.Spanner;
 
-/// <summary>Between these two is the true time.</summary>
+/// <summary>An interval that contains the true time.</summary>
 public readonly record struct TimeInterval(TimeSpan Earliest, TimeSpan Latest);
 
 /// <summary>
-/// A clock that says how wrong it may be (§3). It asks better clocks now and then; in between it
-/// may drift, and its interval grows wider: a sawtooth.
+/// A clock that reports a bound on its own error (§3). It polls better clocks now and then. In
+/// between it may drift, so its interval grows in a sawtooth.
 /// </summary>
 /// <param name="truth">The true time, which nobody else knows.</param>
-/// <param name="options">How wide the interval is.</param>
-/// <param name="ahead">How far it is ahead, as a share of what it admits; behind when negative.
-/// Beyond 1 it lies.</param>
+/// <param name="options">The width of the interval.</param>
+/// <param name="ahead">
+/// The actual error, as a share of the bound. A negative value makes the clock slow. Beyond ±1, the
+/// interval misses the true time.
+/// </param>
 public sealed class TrueTime(Func<Instant> truth, TrueTimeOptions options, double ahead)
 {
     /// <inheritdoc cref="TrueTime" path="/param[@name='ahead']"/>
     public double Ahead { get; set; } = ahead;
 
-    /// <summary>What the clock itself shows, in the middle of the interval.</summary>
+    /// <summary>The clock's own reading, in the middle of the interval.</summary>
     public TimeSpan Reading => truth().SinceStart + (Ahead * Error);
 
-    /// <summary>How wrong it may be now: the paper's ε.</summary>
+    /// <summary>The current bound on the error: the paper's ε.</summary>
     public TimeSpan Error
     {
         get
@@ -38,15 +40,17 @@ public sealed class TrueTime(Func<Instant> truth, TrueTimeOptions options, doubl
     public bool After(TimeSpan time) => Now().Earliest > time;
 }
 
-/// <summary>How wrong a clock may be: the paper's ε, half the width of an interval.</summary>
-/// <param name="AfterPoll">Just after it has asked.</param>
-/// <param name="BeforePoll">Just before it asks again.</param>
-/// <param name="PollEvery">How often it asks.</param>
+/// <summary>
+/// The bound on a clock's error: the paper's ε, which is half the width of an interval.
+/// </summary>
+/// <param name="AfterPoll">The bound just after a poll.</param>
+/// <param name="BeforePoll">The bound just before the next poll.</param>
+/// <param name="PollEvery">The time between two polls.</param>
 public sealed record TrueTimeOptions(TimeSpan AfterPoll, TimeSpan BeforePoll, TimeSpan PollEvery)
 {
-    /// <summary>The paper's: 1 to 7 ms, every 30 s (§3).</summary>
+    /// <summary>The paper's values: 1 to 7 ms, with a poll every 30 s (§3).</summary>
     public static readonly TrueTimeOptions Paper = new(1.Milliseconds(), 7.Milliseconds(), 30.Seconds());
 
-    /// <summary>Always the same.</summary>
+    /// <summary>A bound that never changes.</summary>
     public static TrueTimeOptions Fixed(TimeSpan error) => new(error, error, 30.Seconds());
 }

@@ -5,14 +5,14 @@ using Workbook.Spanner;
 
 namespace Workbook.Tests.Spanner;
 
-/// <summary>What a client is told is true, whatever happened to it and to the network.</summary>
+/// <summary>A client gets true answers despite crashes and network faults.</summary>
 public sealed class SpannerClientTests
 {
     /// <summary>
     /// Each is prepared in the group that decides about the other one, which no single group sees.
     /// </summary>
     [Fact]
-    public void Of_two_that_wait_for_each_other_in_two_groups_one_need_not_start_over()
+    public void A_deadlock_across_two_groups_does_not_abort_both_transactions()
     {
         for (var seed = 1UL; seed <= (ulong)Seeds.Count(40); seed++)
         {
@@ -92,7 +92,7 @@ public sealed class SpannerClientTests
     }
 
     [Fact]
-    public void What_would_hang_later_is_refused_at_once()
+    public void Arguments_that_would_hang_a_run_are_refused_at_once()
     {
         Assert.Throws<ArgumentException>(() => new SpannerCluster(clients: 0));
         Assert.Throws<ArgumentException>(() => new SpannerCluster(options: new() { RetryAfter = TimeSpan.Zero }));

@@ -5,8 +5,8 @@ using Workbook.Spanner;
 namespace Workbook.Tests.Spanner;
 
 /// <summary>
-/// What clients see could have happened one after the other, by a clock that nobody has; without
-/// each precaution it could not.
+/// Transactions are externally consistent although clocks are wrong. Each precaution is needed for
+/// a guarantee.
 /// </summary>
 public sealed class SpannerTests
 {
@@ -39,7 +39,7 @@ public sealed class SpannerTests
     }
 
     [Fact]
-    public void Every_rule_stands_in_the_table() => RuleChecks.HasAll(SpannerRules.Table);
+    public void Every_rule_is_in_the_table() => RuleChecks.HasAll(SpannerRules.Table);
 
     /// <summary>
     /// Twice the error, whatever the clock's own error is; and the way to the leader and back.
@@ -65,7 +65,7 @@ public sealed class SpannerTests
         Assert.Equal(Verdict.Yes, SpannerStories.LocalRead().History.IsStrictlySerializable().Verdict);
 
     [Fact]
-    public void A_dead_coordinator_costs_an_election()
+    public void A_dead_coordinator_blocks_only_until_the_next_election()
     {
         Assert.InRange(SpannerStories.Blocked(5.Seconds(), 1).TotalSeconds, 5, 5.2);
         Assert.InRange(SpannerStories.Blocked(5.Seconds(), 3).TotalSeconds, 0.1, 1);
