@@ -2,16 +2,16 @@ using Workbook.Sim;
 
 namespace Workbook.Transactions;
 
-/// <summary>What a transaction does to a record.</summary>
+/// <summary>The kind of operation on a record.</summary>
 public enum Verb
 {
     /// <summary>Reads it.</summary>
     Get,
 
-    /// <summary>Puts a number there.</summary>
+    /// <summary>Overwrites it.</summary>
     Put,
 
-    /// <summary>Adds to what is there.</summary>
+    /// <summary>Adds to its value.</summary>
     Add,
 }
 
@@ -24,7 +24,7 @@ public sealed record Step(Verb Verb, string Key, long Number = 0)
 }
 
 /// <summary>
-/// A number, and the transaction that wrote it; null for what was there before all of them.
+/// A record's value, and the transaction that wrote it. The writer of an initial value is null.
 /// </summary>
 public sealed record Cell(long Number, string? Writer = null);
 
@@ -36,8 +36,8 @@ public sealed record Begun(string Transaction) : Message;
 
 /// <summary>The client sends each operation to the server that has the record.</summary>
 /// <param name="Transaction">The transaction.</param>
-/// <param name="Number">Numbers its operations at this server, from 1.</param>
-/// <param name="Step">What it does.</param>
+/// <param name="Number">The operation's number at this server, from 1.</param>
+/// <param name="Step">The operation.</param>
 public sealed record Execute(string Transaction, int Number, Step Step) : Message;
 
 /// <summary>
@@ -45,17 +45,17 @@ public sealed record Execute(string Transaction, int Number, Step Step) : Messag
 /// </summary>
 /// <param name="Result">The value that this transaction sees now.</param>
 /// <param name="Before">The value before the operation.</param>
-/// <param name="Life">Which life of the server this was.</param>
+/// <param name="Life">The server's life, which changes with each restart or new leader.</param>
 /// <param name="Request">The operation that this answers.</param>
 public sealed record Executed(Cell Result, Cell Before, long Life, Execute Request) : Message;
 
-/// <summary>It was not done, and the transaction cannot go on.</summary>
+/// <summary>The server has refused the operation, so the transaction must abort.</summary>
 public sealed record Refused(string Why) : Message;
 
-/// <summary>What a server has had to do for a transaction, as its client knows it.</summary>
+/// <summary>A transaction's work at one server, as its client knows it.</summary>
 /// <param name="Server">The server.</param>
-/// <param name="Life">In which of its lives.</param>
-/// <param name="Operations">How many operations.</param>
+/// <param name="Life">The server's life at the first operation.</param>
+/// <param name="Operations">The number of operations.</param>
 public sealed record Share(string Server, long Life, int Operations);
 
 /// <summary>
@@ -66,16 +66,18 @@ public sealed record TryToCommit(string Transaction, IReadOnlyList<Share> Shares
 /// <summary>The coordinator tells the client the outcome.</summary>
 public sealed record Ended(bool IsCommitted, string Transaction) : Message;
 
-/// <summary>The first phase: can you promise to do your share, whatever happens?</summary>
+/// <summary>
+/// Phase 1: the coordinator asks a server to promise that it can commit, whatever happens.
+/// </summary>
 public sealed record Prepare(string Transaction, Share Share) : Message;
 
 /// <summary>A participant that votes yes keeps its word, even after a crash.</summary>
 public sealed record Vote(bool IsYes) : Message;
 
-/// <summary>The second phase.</summary>
+/// <summary>Phase 2: the decision to commit or abort.</summary>
 public sealed record Decide(string Transaction, bool IsCommitted) : Message;
 
-/// <summary>The server knows, and will not ask.</summary>
+/// <summary>The server acknowledges the decision, and will not ask for it.</summary>
 public sealed record Acknowledged : Message;
 
 /// <summary>

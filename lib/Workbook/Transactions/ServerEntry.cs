@@ -1,14 +1,16 @@
 namespace Workbook.Transactions;
 
-/// <summary>What a server writes down.</summary>
+/// <summary>An entry in a server's log.</summary>
 internal abstract record ServerEntry;
 
-/// <summary>A new life begins.</summary>
+/// <summary>The server has restarted, or its group has a new leader.</summary>
 internal sealed record ServerBegins : ServerEntry;
 
-/// <summary>It has promised to do this when it is told to.</summary>
+/// <summary>
+/// The server has prepared a transaction, and will obey the coordinator's decision.
+/// </summary>
 internal sealed record Promised(
     string Transaction, IReadOnlyDictionary<string, Cell> Writes, IReadOnlyList<string> Locks) : ServerEntry;
 
-/// <summary>What became of a promise.</summary>
+/// <summary>The outcome of a prepared transaction.</summary>
 internal sealed record Settled(string Transaction, bool IsCommitted) : ServerEntry;

@@ -12,11 +12,12 @@ public static class SqlBank
     /// 0. If they ran one after the other, the second would not write. They use their own table,
     /// which is dropped afterwards.
     /// </summary>
-    /// <param name="address">Where the database is, as its provider wants it; null where there is
-    /// none, and the answer says how to get one.</param>
+    /// <param name="address">
+    /// The provider's connection string. If it is null, the result says how to start a database.
+    /// </param>
     /// <param name="open">The provider: <c>NpgsqlDataSource.Create</c>.</param>
-    /// <param name="level">What the database is asked to guarantee.</param>
-    /// <returns>Whether what they saw could have happened one after the other.</returns>
+    /// <param name="level">The isolation level.</param>
+    /// <returns>The verdict on whether the two transactions are serializable.</returns>
     public static Serializability Skew(string? address, Func<string, DbDataSource> open, IsolationLevel level)
     {
         var history = new TransactionRecorder();
@@ -57,7 +58,7 @@ public static class SqlBank
         using (command) command.ExecuteNonQuery();
     }
 
-    /// <summary>A transaction on a connection of its own, which writes down what it does.</summary>
+    /// <summary>A transaction on its own connection, which records its reads and writes.</summary>
     private sealed class Session : IDisposable
     {
         private readonly string _table;
@@ -86,7 +87,9 @@ public static class SqlBank
             Do(Command($"update {_table} set number = {number} where name = '{key}'"));
         }
 
-        /// <summary>A database that finds no order refuses one of the two.</summary>
+        /// <summary>
+        /// Commits. A database that finds no serial order aborts one of the two transactions.
+        /// </summary>
         public void Commit()
         {
             try

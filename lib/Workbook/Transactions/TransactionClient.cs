@@ -6,8 +6,7 @@ using Workbook.Sim;
 namespace Workbook.Transactions;
 
 /// <summary>
-/// A transaction while its code runs: what it does is done for good when the code has ended, or not
-/// at all.
+/// A running transaction. Its changes take effect together after its code has ended, or not at all.
 /// </summary>
 public sealed class Transaction
 {
@@ -16,21 +15,21 @@ public sealed class Transaction
     internal Transaction(string name, TransactionRecorder.Open recorded, Func<Transaction, Step, Task<long>> @do) =>
         (Name, Recorded, _do) = (name, recorded, @do);
 
-    /// <summary>Its name among all.</summary>
+    /// <summary>The transaction's unique name.</summary>
     public string Name { get; }
 
     internal Dictionary<string, Share> Shares { get; } = [];
 
     internal TransactionRecorder.Open Recorded { get; }
 
-    /// <summary>Reads a record, as this transaction has left it.</summary>
+    /// <summary>Reads a record, including this transaction's own changes.</summary>
     public Task<long> Get(string key) => _do(this, new Step(Verb.Get, key));
 
     /// <summary>Puts a number into a record.</summary>
     public Task Put(string key, long number) => _do(this, new Step(Verb.Put, key, number));
 
     /// <summary>Adds to a record.</summary>
-    /// <returns>What is there then.</returns>
+    /// <returns>The record's new value.</returns>
     public Task<long> Add(string key, long number) => _do(this, new Step(Verb.Add, key, number));
 }
 
@@ -51,20 +50,20 @@ public sealed class TransactionClient : GroupClient<TransactionClient>
         : base(groups, options.Patience, options.RetryAfter) =>
         (_serverOf, _options, _history) = (serverOf, options, history);
 
-    /// <summary>Whether a transaction of its own is under way.</summary>
+    /// <summary>Whether one of this client's transactions is running.</summary>
     public bool IsBusy => _underWay > 0;
 
-    /// <summary>What an audit has shown that cannot be.</summary>
+    /// <summary>The violation that an audit has found, or null.</summary>
     internal Violation? Wrong { get; set; }
 
     private sealed class RefusedException : Exception;
 
     /// <summary>
-    /// Runs a transaction. Its code may run several times, when others are in its way.
+    /// Runs a transaction. Its code may run several times, because a conflict can abort it.
     /// </summary>
-    /// <param name="name">What people call it.</param>
-    /// <param name="code">What it does.</param>
-    /// <returns>Whether it was done; null when nobody could say.</returns>
+    /// <param name="name">A name for people to read.</param>
+    /// <param name="code">The transaction's code.</param>
+    /// <returns>Whether it committed, or null if the outcome is unknown.</returns>
     public async Task<bool?> Run(string name, Func<Transaction, Task> code)
     {
         _underWay++;
@@ -85,7 +84,7 @@ public sealed class TransactionClient : GroupClient<TransactionClient>
         }
     }
 
-    /// <summary>Runs a transaction once, whatever comes of it.</summary>
+    /// <summary>Runs a transaction once, without a retry.</summary>
     /// <inheritdoc cref="Run"/>
     public async Task<bool?> Try(string name, Func<Transaction, Task> code)
     {

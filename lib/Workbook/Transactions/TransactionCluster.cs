@@ -6,27 +6,27 @@ using Workbook.Sim;
 
 namespace Workbook.Transactions;
 
-/// <summary>How long things take.</summary>
+/// <summary>The timeouts of transactions.</summary>
 public sealed record TransactionOptions
 {
-    /// <summary>After how long somebody asks again.</summary>
+    /// <summary>The timeout after which a request is sent again.</summary>
     public TimeSpan RetryAfter { get; init; } = 10.Milliseconds();
 
     /// <summary>
-    /// How long a transaction waits for a lock at the least, before it is taken for part of a
-    /// deadlock; twice as long at the most.
+    /// The shortest wait for a lock after which a server assumes a deadlock. The actual timeout is
+    /// random, and at most twice as long.
     /// </summary>
     public TimeSpan LockTimeout { get; init; } = 30.Milliseconds();
 
     /// <summary>
-    /// After how long a server drops a transaction of which it hears nothing, unless it has voted.
+    /// The idle time after which a server drops a transaction on which it has not voted.
     /// </summary>
     public TimeSpan IdleTimeout { get; init; } = 100.Milliseconds();
 
-    /// <summary>How often a server that has voted asks what was decided.</summary>
+    /// <summary>The interval at which a server that has voted asks for the decision.</summary>
     public TimeSpan InquireEvery { get; init; } = 20.Milliseconds();
 
-    /// <summary>How long a client asks for one answer.</summary>
+    /// <summary>The time for which a client retries one request.</summary>
     public TimeSpan Patience { get; init; } = 150.Milliseconds();
 }
 
@@ -36,12 +36,12 @@ public sealed record TransactionOptions
 /// </summary>
 /// <example><code>
 /// var bank = new TransactionCluster(servers: 2, seed: 7);             // x = 10 on A, y = 10 on B
-/// bank.Transact("transfer", async t => { await t.Add("x", 1); await t.Add("y", -1); }).SpaceTime()
+/// bank.Transact("transfer", TransactionStories.Transfer).SpaceTime()
 /// </code></example>
 [TypeFormatterSource]
 public sealed class TransactionCluster : Cluster<TransactionCluster>
 {
-    /// <summary>What each record holds in the beginning.</summary>
+    /// <summary>The initial value of each record.</summary>
     public const int Initially = 10;
 
     internal const string Coordinator = "tc";
@@ -53,19 +53,25 @@ public sealed class TransactionCluster : Cluster<TransactionCluster>
     private readonly Dictionary<string, IReadOnlyList<NodeId>> _members;
 
     /// <summary>
-    /// Boots servers A, B…, the coordinator tc, and clients c1, c2…, at virtual time 0. With up to
-    /// two servers there are two records, x on A and y on B; otherwise five, round about.
+    /// Boots servers A, B…, the coordinator tc, and clients c1, c2…, at virtual time 0. Two servers
+    /// have x on A and y on B, and a single server has both. More servers share five records
+    /// round-robin.
     /// </summary>
-    /// <param name="servers">How many servers, 1 to 5.</param>
-    /// <param name="clients">How many clients.</param>
-    /// <param name="seed">Decides every draw of the run; a schedule may decide the order of its
-    /// events, too. 1 when left out.</param>
+    /// <param name="servers">The number of servers, 1 to 5.</param>
+    /// <param name="clients">The number of clients.</param>
+    /// <param name="seed">
+    /// Decides every random choice. A schedule may also decide the order of events. The default is
+    /// 1.
+    /// </param>
     /// <param name="rules">The precautions.</param>
-    /// <param name="replicas">Of how many machines each server and the coordinator are made: 1 with
-    /// a disk, or a Raft group of 3 or more.</param>
-    /// <param name="options">How long things take.</param>
-    /// <param name="network">How messages travel; about 1 ms each and no losses when left
-    /// out.</param>
+    /// <param name="replicas">
+    /// The number of machines per server and for the coordinator: 1 with a disk, or a Raft group of
+    /// 3 or more.
+    /// </param>
+    /// <param name="options">The timeouts.</param>
+    /// <param name="network">
+    /// The network. By default, a message takes about 1 ms and is never lost.
+    /// </param>
     public TransactionCluster(
         int servers = 2,
         int clients = 2,
@@ -83,7 +89,7 @@ public sealed class TransactionCluster : Cluster<TransactionCluster>
         CheckWaits(
             options.RetryAfter, options.LockTimeout, options.IdleTimeout, options.InquireEvery, options.Patience);
 
-        // Otherwise their clients would break them.
+        // Otherwise the clients' timeouts would break the deadlocks.
         if (!rules.BreakDeadlocks) options = options with { Patience = 1.Hours() };
         Servers = [.. Enumerable.Range(0, servers).Select(number => $"{(char)('A' + number)}")];
         Accounts = Keys[..(servers <= 2 ? 2 : Keys.Length)];
@@ -116,7 +122,7 @@ public sealed class TransactionCluster : Cluster<TransactionCluster>
     /// <summary>The records.</summary>
     public IReadOnlyList<string> Accounts { get; }
 
-    /// <summary>What the clients' transactions did and saw so far.</summary>
+    /// <summary>The clients' transactions so far, with their reads and writes.</summary>
     public TransactionHistory History => _history.ToHistory();
 
     /// <summary>The machines of servers and coordinator.</summary>
@@ -127,14 +133,12 @@ public sealed class TransactionCluster : Cluster<TransactionCluster>
         ? Servers[place % Servers.Count]
         : throw new ArgumentException($"There is no record {key}; there are {Words.List(Accounts)}.");
 
-    /// <summary>Begins something in a client's name; it goes on while the run goes on.</summary>
+    /// <summary>Starts a script on a client. The script continues as the run advances.</summary>
     public TransactionCluster Do(NodeId client, Func<TransactionClient, Task> script) =>
-        Tell<TransactionClient>(client, one => one.Do(script));
+        Tell<TransactionClient>(client, process => process.Do(script));
 
-    /// <summary>
-    /// Runs a transaction in a client's name (c1 when left out), until it is committed.
-    /// </summary>
-    /// <exception cref="TimeoutException">It was not, or nobody could say.</exception>
+    /// <summary>Runs a transaction on a client (c1 by default) until it commits.</summary>
+    /// <exception cref="TimeoutException">Every try aborted, or the outcome is unknown.</exception>
     public TransactionCluster Transact(string name, Func<Transaction, Task> code, NodeId? client = null)
     {
         bool? outcome = null;
@@ -150,15 +154,15 @@ public sealed class TransactionCluster : Cluster<TransactionCluster>
     /// <summary>A record's committed value; null while its server is down.</summary>
     public long? Balance(string key) => Leaders(ServerOf(key)).FirstOrDefault()?.Records[key].Number;
 
-    /// <summary>One line a server.</summary>
+    /// <summary>One line per server.</summary>
     public override string ToString() =>
         string.Join(
             "\n", Servers.Select(server => Leaders(server).FirstOrDefault()?.ToString() ?? $"{server}, nobody serves"));
 
-    /// <summary>How many promises servers have made and not yet kept.</summary>
+    /// <summary>The number of yes votes for which the servers have no decision yet.</summary>
     internal int Promises => Servers.SelectMany(Leaders).Sum(server => server.Promises.Count());
 
-    /// <summary>How much all servers and the coordinator have written down.</summary>
+    /// <summary>The number of log entries on all servers and the coordinator.</summary>
     internal long Written =>
         Machines.Select(node => Run[node].Process).OfType<Replica>().Sum(replica => replica.Service switch
         {
@@ -181,8 +185,8 @@ public sealed class TransactionCluster : Cluster<TransactionCluster>
     internal IEnumerable<string> WaitingAt(string name) => Leaders(name).SelectMany(server => server.Waiting);
 
     /// <summary>
-    /// The end of a scene: the network is whole, all machines are up. Every client must finish,
-    /// nobody may keep a lock, and all the money is there.
+    /// Ends a scene: repairs the network, restarts all machines, and waits. Every client must
+    /// finish, no lock may remain, and all the money must be there.
     /// </summary>
     public override TransactionCluster EndInPeace()
     {
@@ -190,7 +194,7 @@ public sealed class TransactionCluster : Cluster<TransactionCluster>
         Run.Eventually(TransactionGuarantees.Progress, Unfinished, 3.Seconds()).RunToDeadlines();
         if (Unfinished() is not null) return this;
 
-        // The clients of a scene look by themselves.
+        // The clients of a scene do their own final reads.
         if (Run.Requests.Count > 0) base.EndInPeace();
         var sum = Accounts.Sum(key => Balance(key) ?? 0);
         var total = Initially * Accounts.Count;
@@ -212,12 +216,12 @@ public sealed class TransactionCluster : Cluster<TransactionCluster>
     private static async Task<string> Move(TransactionClient client, string from, string to)
     {
         var isEmpty = false;
-        var outcome = await client.Run("move", async t =>
+        var outcome = await client.Run("move", async transaction =>
         {
-            isEmpty = await t.Get(from) < 1;
+            isEmpty = await transaction.Get(from) < 1;
             if (isEmpty) return;
-            await t.Add(from, -1);
-            await t.Add(to, 1);
+            await transaction.Add(from, -1);
+            await transaction.Add(to, 1);
         });
         if (outcome is null) return "nobody can say whether it was done";
         return !outcome.Value ? "aborted" : isEmpty ? $"refused: {from} is empty" : "done";
@@ -226,12 +230,15 @@ public sealed class TransactionCluster : Cluster<TransactionCluster>
     private static async Task<string> Read(TransactionClient client)
     {
         var (x, y) = (0L, 0L);
-        while (await client.Run("read", async t => (x, y) = (await t.Get("x"), await t.Get("y"))) != true)
+        while (await client.Run("read", ReadBoth) != true)
         {
-            // Reading changes nothing: it can always be done again.
+            // A read changes nothing, so it is always safe to retry.
         }
 
         return $"x = {x}, y = {y}";
+
+        async Task ReadBoth(Transaction transaction) =>
+            (x, y) = (await transaction.Get("x"), await transaction.Get("y"));
     }
 
     private string? Unfinished()
@@ -242,12 +249,12 @@ public sealed class TransactionCluster : Cluster<TransactionCluster>
         }
 
         if (Servers.Any(server => !Leaders(server).Any())) return "a server does not serve";
-        return Held.Select(one => $"{one.Key} is locked by {one.Holder}").FirstOrDefault();
+        return Held.Select(held => $"{held.Key} is locked by {held.Holder}").FirstOrDefault();
     }
 
     private IEnumerable<TransactionServer> Leaders(string server) =>
         _members[server].Select(node => Run[node].Process).OfType<Replica>()
-            .Select(replica => replica.Service).OfType<TransactionServer>().Where(one => one.Life > 0);
+            .Select(replica => replica.Service).OfType<TransactionServer>().Where(service => service.Life > 0);
 
     private void Add(string name, Func<ReplicatedService> service)
     {

@@ -5,26 +5,26 @@ using Workbook.Sim;
 namespace Workbook.Transactions;
 
 /// <summary>
-/// What the coordinator writes down. Nothing of those that are aborted: what is not there was
+/// An entry in the coordinator's log. Aborts are not logged: a transaction without an entry has
 /// aborted (<em>presumed abort</em>).
 /// </summary>
 internal abstract record CoordinatorEntry;
 
-/// <summary>A new life begins.</summary>
+/// <summary>The coordinator has restarted, or its group has a new leader.</summary>
 internal sealed record CoordinatorBegins : CoordinatorEntry;
 
-/// <summary>The transaction is committed from here on.</summary>
+/// <summary>The commit point of a transaction.</summary>
 internal sealed record Committed(string Transaction, IReadOnlyList<string> Servers) : CoordinatorEntry;
 
-/// <summary>All servers know, and nobody will ask.</summary>
+/// <summary>All servers have acknowledged the commit, so the coordinator may forget it.</summary>
 internal sealed record Finished(string Transaction) : CoordinatorEntry;
 
 /// <summary>
-/// Sees to it that all servers do their share of a transaction, or none (two-phase commit, §9.6.3).
+/// The coordinator makes all servers commit a transaction, or none (two-phase commit, §9.6.3).
 /// </summary>
-/// <param name="groups">Who makes up the servers.</param>
+/// <param name="groups">The machines of each server.</param>
 /// <param name="rules">The precautions.</param>
-/// <param name="options">How long things take.</param>
+/// <param name="options">The timeouts.</param>
 internal sealed class TransactionCoordinator(Groups groups, TransactionRules rules, TransactionOptions options)
     : GroupMember<CoordinatorEntry>(groups)
 {
@@ -32,6 +32,7 @@ internal sealed class TransactionCoordinator(Groups groups, TransactionRules rul
 
     private readonly SortedDictionary<string, Committed> _committed = new(StringComparer.Ordinal);
     private readonly Dictionary<string, Task<bool>> _deciding = [];
+    private readonly bool _isRuleOff = rules != TransactionRules.All;
     private int _count;
 
     /// <summary>Whether it waits for the votes on some transaction.</summary>
@@ -43,7 +44,7 @@ internal sealed class TransactionCoordinator(Groups groups, TransactionRules rul
     /// <inheritdoc/>
     protected override CoordinatorEntry Beginning { get; } = new CoordinatorBegins();
 
-    /// <summary>Some servers may not have heard of what was decided.</summary>
+    /// <summary>Resends the logged commits, because some servers may have missed them.</summary>
     protected override void BeginLife()
     {
         _deciding.Clear();
@@ -90,8 +91,8 @@ internal sealed class TransactionCoordinator(Groups groups, TransactionRules rul
     }
 
     /// <summary>
-    /// Decides once, however often it is asked. Of what began in an earlier life it may not know
-    /// any more what came of it: null.
+    /// Decides a transaction once, however often the client asks. Returns null for a transaction
+    /// from another life, whose outcome may be forgotten.
     /// </summary>
     private Task<bool>? Decide(TryToCommit request)
     {
@@ -101,8 +102,8 @@ internal sealed class TransactionCoordinator(Groups groups, TransactionRules rul
     }
 
     /// <summary>
-    /// In which life a transaction was begun. One of a later life than its own is another
-    /// coordinator's, which leads by now: this one knows nothing of it.
+    /// The life in which a transaction began. A later life than this one belongs to a newer leader,
+    /// so this coordinator knows nothing about its transactions.
     /// </summary>
     private static long LifeOf(string transaction) =>
         transaction.Split('.') is [_, var life] ? long.Parse(life, CultureInfo.InvariantCulture) : 1;
@@ -114,6 +115,7 @@ internal sealed class TransactionCoordinator(Groups groups, TransactionRules rul
         IReadOnlyList<string> servers = [.. request.Shares.Select(share => share.Server)];
         if (!votes.All(isYes => isYes))
         {
+            Believe(_isRuleOff || !_committed.ContainsKey(name));
             foreach (var server in servers)
                 Spawn(() => Ask<Acknowledged>(server, new Decide(name, false), options.RetryAfter));
             return false;
@@ -135,7 +137,8 @@ internal sealed class TransactionCoordinator(Groups groups, TransactionRules rul
     }
 
     /// <summary>
-    /// Tells all servers until each has said that it knows; only then it may forget.
+    /// Sends the commit to all servers until each has acknowledged it. Only then may the
+    /// coordinator forget it.
     /// </summary>
     private async Task Tell(Committed committed)
     {
@@ -145,6 +148,9 @@ internal sealed class TransactionCoordinator(Groups groups, TransactionRules rul
             Ask<Acknowledged>(server, commit, options.RetryAfter, () => life == Life && rules.ForgetAfterAllAcks)));
         if (life != Life) return;
         if (acks.Contains(null)) Note($"forgets {committed.Transaction} before all have acknowledged");
+
+        // A server that asks after this is told to abort, so none may still need to ask.
+        Believe(_isRuleOff || !acks.Contains(null));
         await Force(new Finished(committed.Transaction));
     }
 

@@ -21,7 +21,7 @@ public static class TransactionExercises
     /// Exercise 1: in which order should each of three transfers lock its two records, so that they
     /// can never deadlock? The transfers are between x and y, y and z, and z and x.
     /// </summary>
-    /// <param name="orders">One text for each: <c>"x y"</c> locks x first.</param>
+    /// <param name="orders">One text per transfer. <c>"x y"</c> locks x first.</param>
     public static ExerciseResult CheckOrders(params IReadOnlyList<string> orders)
     {
         string[] wanted = ["x y", "y z", "x z"];
@@ -53,12 +53,12 @@ public static class TransactionExercises
     /// coordinator has asked anybody, (2) after A has said yes, (3) after both have, (4) after it
     /// has written down its decision, or (5) after it has told A.
     /// </summary>
-    /// <param name="cases">The numbers.</param>
+    /// <param name="cases">The numbers of the cases in which it commits.</param>
     public static ExerciseResult CheckDone(params IReadOnlyList<int> cases)
     {
-        if (cases.FirstOrDefault(one => one is < 1 or > 5) is not 0 and var unknown)
+        if (cases.FirstOrDefault(number => number is < 1 or > 5) is not 0 and var unknown)
             return ExerciseResult.NotYet($"There is no case {unknown}, only 1 to 5.");
-        if (cases.Where(one => one < 4).Order().ToList() is [var early, ..])
+        if (cases.Where(number => number < 4).Order().ToList() is [var early, ..])
             return ExerciseResult.NotYet(
                 $"In case {early} the coordinator crashes {Moments[early - 1]}. "
                 + "No decision is on its disk yet, so it will answer “abort”.");

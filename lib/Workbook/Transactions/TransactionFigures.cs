@@ -8,8 +8,7 @@ namespace Workbook.Transactions;
 public static class TransactionFigures
 {
     /// <summary>
-    /// Messages between coordinator and servers for one commit, and what is written down for it,
-    /// counted in runs.
+    /// Counts the messages between coordinator and servers, and the log writes, for one commit.
     /// </summary>
     public static Table Commits() => Table.Of(
         "One commit",
@@ -69,9 +68,9 @@ public static class TransactionFigures
     {
         var bank = new TransactionCluster(servers, 1).RunFor(10.Milliseconds());
         var before = bank.Written;
-        bank.Transact("all", async t =>
+        bank.Transact("all", async transaction =>
         {
-            foreach (var key in bank.Accounts.Take(servers)) await t.Add(key, 1);
+            foreach (var key in bank.Accounts.Take(servers)) await transaction.Add(key, 1);
         }).RunFor(10.Milliseconds());
         var sent = bank.Run.Trace.Records.Where(record => record.Kind == TraceKind.Sent);
         return (

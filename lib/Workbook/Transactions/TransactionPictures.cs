@@ -3,10 +3,10 @@ using Workbook.Sim;
 
 namespace Workbook.Transactions;
 
-/// <summary>How transactions are drawn.</summary>
+/// <summary>The pictures of transactions.</summary>
 internal static class TransactionPictures
 {
-    /// <summary>What messages are called; Raft's own are left out.</summary>
+    /// <summary>The labels of messages. Raft's messages are hidden.</summary>
     public static TraceView View { get; } = new()
     {
         Title = "Transactions",

@@ -13,20 +13,22 @@ public static class TransactionScenes
     private static readonly NetworkOptions Unreliable = new() { Loss = 0.02, Duplication = 0.05 };
 
     /// <summary>Nothing fails.</summary>
-    /// <param name="schedule">Decides the run; a seed is one.</param>
+    /// <param name="schedule">Decides the run. A plain seed works, too.</param>
     /// <param name="rules">The precautions.</param>
     public static SceneRun Quiet(Schedule schedule, TransactionRules? rules = null) =>
         Bank(schedule, rules, new NetworkOptions(), []);
 
     /// <summary>
-    /// Servers and coordinator crash and are cut off from each other; messages are lost, and come
-    /// twice.
+    /// The servers and the coordinator crash and are cut off from each other. Messages are lost and
+    /// duplicated.
     /// </summary>
     /// <inheritdoc cref="Quiet"/>
     public static SceneRun Crashes(Schedule schedule, TransactionRules? rules = null) =>
         Bank(schedule, rules, Unreliable, Faults(schedule.Seed, ["A", "B", "C", TransactionCluster.Coordinator]));
 
-    /// <summary>The same bank, each server and the coordinator a Raft group of three.</summary>
+    /// <summary>
+    /// The same bank, with a Raft group of three for each server and the coordinator.
+    /// </summary>
     /// <inheritdoc cref="Quiet"/>
     public static SceneRun OnRaft(Schedule schedule, TransactionRules? rules = null) =>
         Bank(
@@ -37,16 +39,16 @@ public static class TransactionScenes
             replicas: 3);
 
     /// <summary>
-    /// If x is 10, T1 puts 0 into y; if y is 10, T2 puts 0 into x. One after the other, one of them
-    /// finds that it must not.
+    /// If x is 10, T1 sets y to 0. If y is 10, T2 sets x to 0. In any serial order, only the first
+    /// one writes.
     /// </summary>
     /// <inheritdoc cref="Quiet"/>
     public static SceneRun Skew(Schedule schedule, TransactionRules? rules = null) =>
         new TransactionCluster(2, 2, schedule, rules).Play(bank =>
         {
             bank.RunFor(10.Milliseconds());
-            bank.Do("c1", one => one.Run("T1", t => Clear(t, "x", "y")))
-                .Do("c2", one => one.Run("T2", t => Clear(t, "y", "x")))
+            bank.Do("c1", client => client.Run("T1", transaction => Clear(transaction, "x", "y")))
+                .Do("c2", client => client.Run("T2", transaction => Clear(transaction, "y", "x")))
                 .RunFor(400.Milliseconds());
         });
 
@@ -75,7 +77,7 @@ public static class TransactionScenes
         bank.Run.Plan(faults);
         return bank.Play(_ =>
         {
-            foreach (var client in bank.Clients) bank.Do(client, one => Work(one, bank));
+            foreach (var client in bank.Clients) bank.Do(client, process => Work(process, bank));
             bank.RunFor(Until).EndInPeace();
         });
     }
@@ -94,10 +96,10 @@ public static class TransactionScenes
             {
                 var (from, to, amount) =
                     (client.Dice.Next(accounts.Count), client.Dice.Next(1, accounts.Count), client.Dice.Next(1, 5));
-                await client.Run("transfer", async t =>
+                await client.Run("transfer", async transaction =>
                 {
-                    await t.Add(accounts[from], -amount);
-                    await t.Add(accounts[(from + to) % accounts.Count], amount);
+                    await transaction.Add(accounts[from], -amount);
+                    await transaction.Add(accounts[(from + to) % accounts.Count], amount);
                 });
             }
         }
@@ -106,10 +108,10 @@ public static class TransactionScenes
     private static async Task Audit(TransactionClient client, IReadOnlyList<string> accounts)
     {
         var sum = 0L;
-        var isDone = await client.Run("audit", async t =>
+        var isDone = await client.Run("audit", async transaction =>
         {
             sum = 0;
-            foreach (var key in accounts) sum += await t.Get(key);
+            foreach (var key in accounts) sum += await transaction.Get(key);
         });
         var total = TransactionCluster.Initially * accounts.Count;
         if (isDone == true && sum != total)

@@ -11,53 +11,54 @@ internal sealed partial class TransactionServer
     }
 
     /// <summary>
-    /// Takes a record's lock, or waits for it in line; false when that took too long: two may wait
-    /// for each other.
+    /// Takes a record's lock, or waits for it in a queue. Returns false after a timeout, because
+    /// the wait may be a deadlock.
     /// </summary>
     private async Task<bool> TakeLock(string key, string transaction)
     {
-        var one = LockOf(key);
-        if (one.Holder is null || one.Holder == transaction)
+        var state = LockOf(key);
+        if (state.Holder is null || state.Holder == transaction)
         {
-            one.Holder = transaction;
+            state.Holder = transaction;
             return true;
         }
 
         var turn = new TaskCompletionSource<bool>();
-        one.Queue.Add((transaction, turn));
-        Note($"makes {transaction} wait: {one.Holder} holds {key}");
+        state.Queue.Add((transaction, turn));
+        Note($"makes {transaction} wait: {state.Holder} holds {key}");
         if (rules.BreakDeadlocks)
             After(
                 options.LockTimeout + Random.Next(TimeSpan.Zero, options.LockTimeout), () => turn.TrySetResult(false));
         var isMine = await turn.Task;
-        if (!isMine) one.Queue.RemoveAll(waiting => waiting.Turn == turn);
+        if (!isMine) state.Queue.RemoveAll(waiting => waiting.Turn == turn);
         return isMine;
     }
 
-    private Lock LockOf(string key) => _locks.TryGetValue(key, out var one) ? one : _locks[key] = new Lock();
+    private Lock LockOf(string key) => _locks.TryGetValue(key, out var state) ? state : _locks[key] = new Lock();
 
     private void Unlock(string key, string transaction)
     {
-        var one = LockOf(key);
-        if (one.Holder != transaction) return;
-        one.Holder = null;
-        while (one.Holder is null && one.Queue.Count > 0)
+        var state = LockOf(key);
+        if (state.Holder != transaction) return;
+        state.Holder = null;
+        while (state.Holder is null && state.Queue.Count > 0)
         {
-            var (next, turn) = one.Queue[0];
-            one.Queue.RemoveAt(0);
+            var (next, turn) = state.Queue[0];
+            state.Queue.RemoveAt(0);
 
-            // It goes on at once, and may give the lock back before this returns.
-            one.Holder = next;
-            if (!turn.TrySetResult(true)) one.Holder = null;
+            // The next transaction resumes at once, and may release the lock before this call
+            // returns.
+            state.Holder = next;
+            if (!turn.TrySetResult(true)) state.Holder = null;
         }
     }
 
     private void Forget(string transaction)
     {
         _open.Remove(transaction);
-        foreach (var one in _locks.Values)
+        foreach (var state in _locks.Values)
         {
-            foreach (var waiting in one.Queue.Where(waiting => waiting.Transaction == transaction).ToList())
+            foreach (var waiting in state.Queue.Where(waiting => waiting.Transaction == transaction).ToList())
                 waiting.Turn.TrySetResult(false);
         }
 

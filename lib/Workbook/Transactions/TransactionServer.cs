@@ -4,14 +4,14 @@ using Workbook.Sim;
 namespace Workbook.Transactions;
 
 /// <summary>
-/// Has some of the records (L11). A transaction locks each record that it uses, and changes copies;
-/// the records change when the coordinator says so. Until then nobody else sees anything, and the
-/// locks stay.
+/// A server that stores some of the records (L11). A transaction locks each record that it uses,
+/// and changes private copies. The records change only when the coordinator says “commit”, and the
+/// locks stay until then.
 /// </summary>
-/// <param name="groups">Who makes up the coordinator.</param>
-/// <param name="records">The records, as they are in the beginning.</param>
+/// <param name="groups">The machines of the coordinator.</param>
+/// <param name="records">The records with their initial values.</param>
 /// <param name="rules">The precautions.</param>
-/// <param name="options">How long things take.</param>
+/// <param name="options">The timeouts.</param>
 internal sealed partial class TransactionServer(
     Groups groups, IReadOnlyDictionary<string, Cell> records, TransactionRules rules, TransactionOptions options)
     : GroupMember<ServerEntry>(groups)
@@ -20,8 +20,9 @@ internal sealed partial class TransactionServer(
     private readonly SortedDictionary<string, Promised> _promised = new(StringComparer.Ordinal);
     private readonly Dictionary<string, Open> _open = [];
     private readonly SortedDictionary<string, Lock> _locks = new(StringComparer.Ordinal);
+    private readonly bool _isRuleOff = rules != TransactionRules.All;
 
-    /// <summary>What an open transaction has done here, in memory.</summary>
+    /// <summary>An open transaction's work at this server, which is only in memory.</summary>
     private sealed class Open(long life)
     {
         public long Life => life;
@@ -35,14 +36,14 @@ internal sealed partial class TransactionServer(
         public Instant LastHeard { get; set; }
     }
 
-    /// <summary>The records as all see them.</summary>
+    /// <summary>The committed records.</summary>
     public IReadOnlyDictionary<string, Cell> Records => _records;
 
-    /// <summary>Who has locked what.</summary>
+    /// <summary>The locked records and their holders.</summary>
     public IEnumerable<(string Key, string Holder)> Held =>
-        _locks.Where(one => one.Value.Holder is not null).Select(one => (one.Key, one.Value.Holder!));
+        _locks.Where(entry => entry.Value.Holder is not null).Select(entry => (entry.Key, entry.Value.Holder!));
 
-    /// <summary>The promises that it has made and not yet kept.</summary>
+    /// <summary>The prepared transactions that wait for a decision.</summary>
     public IEnumerable<string> Promises => _promised.Keys;
 
     /// <summary>The transactions that wait for a lock here.</summary>
@@ -57,7 +58,7 @@ internal sealed partial class TransactionServer(
     protected override ServerEntry Beginning { get; } = new ServerBegins();
 
     /// <summary>
-    /// Records that are promised are locked again before anybody is served (§9.6.3).
+    /// Locks the prepared transactions' records again, before serving any request (§9.6.3).
     /// </summary>
     protected override void BeginLife()
     {
@@ -117,8 +118,8 @@ internal sealed partial class TransactionServer(
         var name = execute.Transaction;
         if (!_open.TryGetValue(name, out var work))
         {
-            // Later operations of a transaction whose first ones are forgotten would lock records
-            // for nobody.
+            // A transaction whose first operations are forgotten cannot commit, so it must not lock
+            // more records.
             if (_promised.ContainsKey(name)) return;
             if (execute.Number > 1 && rules.NoticeRestarts)
             {
@@ -155,8 +156,9 @@ internal sealed partial class TransactionServer(
             return;
         }
 
-        // The server may have begun another life meanwhile, or the transaction may be over.
+        // The server may have lost its leadership meanwhile, or the transaction may be over.
         if (_open.GetValueOrDefault(name) != work) return;
+        Believe(_isRuleOff || LockOf(step.Key).Holder == name);
         var before = work.Writes.GetValueOrDefault(step.Key) ?? _records[step.Key];
         var after = step.Verb switch
         {
@@ -172,7 +174,8 @@ internal sealed partial class TransactionServer(
     }
 
     /// <summary>
-    /// Its client is gone, it seems. Before a promise a server may give up alone.
+    /// Aborts a transaction whose client seems to be gone. A server may do that alone until it has
+    /// voted yes.
     /// </summary>
     private async Task GiveUpWhenIdle(string name, Open work)
     {
@@ -189,8 +192,8 @@ internal sealed partial class TransactionServer(
     }
 
     /// <summary>
-    /// The vote. A yes is written down with everything that is needed to keep the promise, and
-    /// holds whatever happens.
+    /// Votes on a transaction. Before a yes, the server logs the writes and locks, so that it can
+    /// keep its promise after a crash.
     /// </summary>
     private async Task<bool> Promise(Prepare prepare)
     {
@@ -200,8 +203,11 @@ internal sealed partial class TransactionServer(
         if (rules.NoticeRestarts && (work.Life, work.Operations) != (prepare.Share.Life, prepare.Share.Operations))
             return false;
         var promised = new Promised(
-            name, work.Writes, [.. Held.Where(one => one.Holder == name).Select(one => one.Key)]);
+            name, work.Writes, [.. Held.Where(held => held.Holder == name).Select(held => held.Key)]);
         work.LastHeard = Now;
+
+        // Two-phase locking: no lock is released before the transaction ends (§9.5.3).
+        Believe(_isRuleOff || promised.Writes.Keys.All(promised.Locks.Contains));
         if (rules.ForcePrepared) await Force(promised);
         else Apply(promised);
         if (!rules.ForcePrepared) Note($"prepares {name} in memory only");
@@ -210,8 +216,8 @@ internal sealed partial class TransactionServer(
     }
 
     /// <summary>
-    /// It may neither do its share nor drop it before it knows what all do. It keeps the locks, and
-    /// asks.
+    /// A prepared server may neither commit nor abort alone. It keeps the locks, and asks for the
+    /// decision.
     /// </summary>
     private async Task WaitForDecision(string name)
     {
@@ -244,6 +250,6 @@ internal sealed partial class TransactionServer(
 
     /// <summary><c>A, x=11, x locked by 1.2</c></summary>
     public override string ToString() =>
-        $"{Self}, {string.Join(' ', _records.Select(one => $"{one.Key}={one.Value.Number}"))}"
-            + string.Concat(Held.Select(one => $", {one.Key} locked by {one.Holder}"));
+        $"{Self}, {string.Join(' ', _records.Select(record => $"{record.Key}={record.Value.Number}"))}"
+            + string.Concat(Held.Select(held => $", {held.Key} locked by {held.Holder}"));
 }

@@ -12,14 +12,16 @@ public static class TransactionStories
     private static readonly NetworkOptions Even = new() { Delay = Delay.Constant(1.Milliseconds()) };
 
     /// <summary>T1: moves 1 from y to x.</summary>
-    public static Func<Transaction, Task> Transfer { get; } = async t =>
+    public static Func<Transaction, Task> Transfer { get; } = async transaction =>
     {
-        await t.Add("x", 1);
-        await t.Add("y", -1);
+        await transaction.Add("x", 1);
+        await transaction.Add("y", -1);
     };
 
     /// <summary>Counts the pairs of balances that an audit reads during a transfer.</summary>
-    /// <param name="runs">How many runs; in each the audit begins at another moment.</param>
+    /// <param name="runs">
+    /// The number of runs. In each, the audit begins at a different moment.
+    /// </param>
     /// <param name="rules">The precautions.</param>
     public static Figure Audits(int runs, TransactionRules? rules = null)
     {
@@ -57,25 +59,25 @@ public static class TransactionStories
     }
 
     /// <summary>
-    /// The coordinator of a transfer from y to x crashes when both servers have voted, and is away
-    /// for some time. How long does a record's lock keep another transaction waiting, which has
-    /// begun before that?
+    /// Measures how long a reader waits for a record when a transfer's coordinator crashes after
+    /// both servers have voted. The reader's transaction began before the crash.
     /// </summary>
-    /// <param name="outage">How long the machine is away.</param>
-    /// <param name="replicas">Of how many machines each server and the coordinator are
-    /// made.</param>
-    /// <param name="record">The record that the other one reads: x is locked, and u, on the same
-    /// server, is not.</param>
+    /// <param name="outage">The time for which the coordinator's machine is down.</param>
+    /// <param name="replicas">The number of machines per server and for the coordinator.</param>
+    /// <param name="record">
+    /// The record that the reader wants. x is locked, and u, on the same server, is not.
+    /// </param>
     public static TimeSpan Blocked(TimeSpan outage, int replicas = 1, string record = "x")
     {
         var options = new TransactionOptions { LockTimeout = 1.Hours(), Patience = 1.Hours() };
         var bank = new TransactionCluster(3, 2, replicas: replicas, options: options);
         var (hasBegun, hasRead, crash) = (false, false, new TaskCompletionSource());
-        bank.Transact("first", t => t.Get("x")).Do("c2", client => client.Run("reader", async t =>
+        bank.Transact("first", transaction => transaction.Get("x"));
+        bank.Do("c2", client => client.Run("reader", async transaction =>
         {
             hasBegun = true;
             await crash.Task;
-            await t.Get(record);
+            await transaction.Get(record);
             hasRead = true;
         }));
         bank.Run.RunUntil(() => hasBegun, 1.Seconds());
@@ -112,9 +114,9 @@ public static class TransactionStories
                 $"{record.Node} has seen 10 dollars in the other account, so it empties {step.Key}.",
             _ => null,
         })
-        .Do("c1", client => client.Run("T1", t => TransactionScenes.Clear(t, "x", "y")))
+        .Do("c1", client => client.Run("T1", transaction => TransactionScenes.Clear(transaction, "x", "y")))
         .RunFor(0.5.Milliseconds())
-        .Do("c2", client => client.Run("T2", t => TransactionScenes.Clear(t, "y", "x")))
+        .Do("c2", client => client.Run("T2", transaction => TransactionScenes.Clear(transaction, "y", "x")))
         .RunFor(400.Milliseconds()));
 
     /// <summary>Both participants vote yes, but B never hears the decision.</summary>
@@ -188,13 +190,16 @@ public static class TransactionStories
     {
         var (bank, found) = (new TransactionCluster(seed: seed, rules: rules).RunFor(10.Milliseconds()), "");
         var random = new Rng(seed);
-        bank.Do("c1", async one =>
+        bank.Do("c1", async client =>
         {
-            await one.Pause(random.Next(TimeSpan.Zero, 4.Milliseconds()));
-            await one.Run("transfer", Transfer);
+            await client.Pause(random.Next(TimeSpan.Zero, 4.Milliseconds()));
+            await client.Run("transfer", Transfer);
         })
             .RunFor(random.Next(TimeSpan.Zero, 10.Milliseconds()))
-            .Transact("audit", async t => found = $"{await t.Get("x")} and {await t.Get("y")}", "c2");
+            .Transact(
+                "audit",
+                async transaction => found = $"{await transaction.Get("x")} and {await transaction.Get("y")}",
+                "c2");
         return found;
     }
 
@@ -203,7 +208,7 @@ public static class TransactionStories
         var bank = new TransactionCluster(rules: rules).RunFor(10.Milliseconds());
         var now = bank.Run.Now.SinceStart;
         bank.Run.Plan([new CrashFault(now + at, machine), new RestartFault(now + at + 20.Milliseconds(), machine)]);
-        bank.Do("c1", async one => await one.Try("transfer", Transfer)).RunFor(500.Milliseconds());
+        bank.Do("c1", async client => await client.Try("transfer", Transfer)).RunFor(500.Milliseconds());
         return $"{bank.Balance("x")} and {bank.Balance("y")}";
     }
 }

@@ -20,7 +20,7 @@ public sealed class SqlBankTests
     }
 
     [Fact]
-    public void Serializable_refuses_it()
+    public void Serializable_refuses_write_skew()
     {
         Assert.SkipWhen(Address is null, "WORKBOOK_POSTGRES names no database.");
         Assert.Equal(Verdict.Yes, SqlBank.Skew(Address, NpgsqlDataSource.Create, IsolationLevel.Serializable).Verdict);

@@ -5,7 +5,7 @@ using Workbook.Transactions;
 
 namespace Workbook.Tests.Transactions;
 
-/// <summary>What a client is told is true, whatever happened to it and to the network.</summary>
+/// <summary>A client gets true answers despite crashes and network faults.</summary>
 public sealed class TransactionClientTests
 {
     [Fact]
@@ -74,7 +74,7 @@ public sealed class TransactionClientTests
     }
 
     [Fact]
-    public void What_would_hang_later_is_refused_at_once()
+    public void Arguments_that_would_hang_a_run_are_refused_at_once()
     {
         Assert.Throws<ArgumentException>(() => new TransactionCluster(clients: 0));
         Assert.Throws<ArgumentException>(() => new TransactionCluster(replicas: 0));

@@ -31,10 +31,10 @@ public sealed class TransactionTests
         RuleChecks.FindsNothing(TransactionRules.Table[name], Seeds.Count(80));
 
     [Fact]
-    public void Every_rule_stands_in_the_table() => RuleChecks.HasAll(TransactionRules.Table);
+    public void Every_rule_is_in_the_table() => RuleChecks.HasAll(TransactionRules.Table);
 
     [Fact]
-    public void On_Raft_groups_it_holds_as_well()
+    public void Transactions_stay_serializable_on_Raft_groups()
     {
         var found = Explore.Seeds(Seeds.Count(40), schedule => TransactionScenes.OnRaft(schedule));
         Assert.True(found.Violations.Count == 0, found.ToString());
