@@ -10,8 +10,8 @@ namespace Workbook.Farm;
 /// time. A message takes 2 to 3 µs.
 /// </summary>
 /// <example><code>
-/// var farm = new FarmCluster(seed: 7);                                       // x is in P1's memory, with a copy in B1's
-/// farm.Transact("C1", async t => await t.Write("x", await t.Read("x") + 1)).SpaceTime()
+/// var farm = new FarmCluster(seed: 7);    // x is in P1's memory, with a copy in B1's
+/// farm.Transact("C1", FarmStories.Increment).SpaceTime()
 /// </code></example>
 [TypeFormatterSource]
 public sealed class FarmCluster : Cluster<FarmCluster>
@@ -29,12 +29,14 @@ public sealed class FarmCluster : Cluster<FarmCluster>
     /// Boots primaries P1, P2…, their backups B1, B2…, machines C1, C2… which only run
     /// transactions, and the manager, at virtual time 0. All objects are 0.
     /// </summary>
-    /// <param name="regions">How many regions; each has a primary and backups.</param>
-    /// <param name="clients">How many machines that have no region.</param>
-    /// <param name="seed">Decides every draw of the run; a schedule may decide the order of its
-    /// events, too. 1 when left out.</param>
+    /// <param name="regions">The number of regions. Each has a primary and backups.</param>
+    /// <param name="clients">The number of machines without a region.</param>
+    /// <param name="seed">
+    /// Decides every random choice. A schedule may also decide the order of events. The default is
+    /// 1.
+    /// </param>
     /// <param name="rules">The precautions.</param>
-    /// <param name="backups">How many backups each region has: B1, B1.2…</param>
+    /// <param name="backups">The number of backups per region: B1, B1.2…</param>
     /// <param name="objects">The names of the objects; x, y and z when left out.</param>
     public FarmCluster(
         int regions = 2,
@@ -77,15 +79,15 @@ public sealed class FarmCluster : Cluster<FarmCluster>
     /// <summary>The machines that have no region.</summary>
     public IReadOnlyList<NodeId> Clients { get; }
 
-    /// <summary>What transactions did and saw so far.</summary>
+    /// <summary>The transactions so far, with their reads and writes.</summary>
     public TransactionHistory History => _history.ToHistory();
 
     /// <summary>The machine of that name, which must be up.</summary>
     public FarmMachine this[NodeId machine] => Run.Process<FarmMachine>(machine);
 
-    /// <summary>Begins something on a machine; it goes on while the run goes on.</summary>
+    /// <summary>Starts a script on a machine. The script continues as the run advances.</summary>
     public FarmCluster Do(NodeId machine, Func<FarmMachine, Task> script) =>
-        Tell<FarmMachine>(machine, one => one.Do(script));
+        Tell<FarmMachine>(machine, process => process.Do(script));
 
     /// <summary>Runs a transaction on a machine, once, until it has ended.</summary>
     /// <exception cref="TimeoutException">It has not ended in a second of virtual time.</exception>
@@ -96,18 +98,18 @@ public sealed class FarmCluster : Cluster<FarmCluster>
     }
 
     /// <summary>
-    /// The same, and says whether it was done; somebody else may have been first.
+    /// Runs a transaction once, and returns whether it committed. A conflict makes it abort.
     /// </summary>
     /// <inheritdoc cref="Transact"/>
     public bool Commits(NodeId machine, Func<FarmTransaction, Task> code)
     {
         var isDone = false;
-        return Finish<FarmMachine>(machine, async one => isDone = await one.Run(code), 1.Seconds())
+        return Finish<FarmMachine>(machine, async process => isDone = await process.Run(code), 1.Seconds())
             ? isDone : throw new TimeoutException(
                 $"It has not ended in a second: is {machine} down, or a region without any machine?");
     }
 
-    /// <summary>One line a machine that has objects.</summary>
+    /// <summary>One line per machine that has objects.</summary>
     public override string ToString() =>
         string.Join(
             "\n",
@@ -119,23 +121,23 @@ public sealed class FarmCluster : Cluster<FarmCluster>
         .. Enumerable.Range(1, backups).Select(copy => (NodeId)(copy == 1 ? $"B{region}" : $"B{region}.{copy}")),
     ];
 
-    /// <summary>What a machine without a region can be asked to do.</summary>
+    /// <summary>The operations that a reader can start on a client.</summary>
     private static IEnumerable<ClientOperation> Operations(NodeId client, IReadOnlyList<string> objects)
     {
         var (x, y) = (objects[0], objects[objects.Count > 1 ? 1 : 0]);
-        yield return new(client, $"add 1 to {x}", process => Run(process, async t =>
+        yield return new(client, $"add 1 to {x}", process => Run(process, async transaction =>
         {
-            await t.Write(x, await t.Read(x) + 1);
-            return $"done, {x} = {await t.Read(x)}";
+            await transaction.Write(x, await transaction.Read(x) + 1);
+            return $"done, {x} = {await transaction.Read(x)}";
         }));
-        yield return new(client, $"move 1 from {x} to {y}", process => Run(process, async t =>
+        yield return new(client, $"move 1 from {x} to {y}", process => Run(process, async transaction =>
         {
-            await t.Write(x, await t.Read(x) - 1);
-            await t.Write(y, await t.Read(y) + 1);
-            return $"done, {x} = {await t.Read(x)} and {y} = {await t.Read(y)}";
+            await transaction.Write(x, await transaction.Read(x) - 1);
+            await transaction.Write(y, await transaction.Read(y) + 1);
+            return $"done, {x} = {await transaction.Read(x)} and {y} = {await transaction.Read(y)}";
         }));
         var read = new ClientOperation(client, $"read {x} and {y}", process =>
-            Run(process, async t => $"{x} = {await t.Read(x)}, {y} = {await t.Read(y)}"));
+            Run(process, async transaction => $"{x} = {await transaction.Read(x)}, {y} = {await transaction.Read(y)}"));
         yield return read with { IsRead = true };
 
         static async Task<string> Run(Process process, Func<FarmTransaction, Task<string>> code)

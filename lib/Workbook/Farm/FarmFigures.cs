@@ -15,11 +15,11 @@ public static class FarmFigures
     /// </summary>
     public static Comparison Figure4()
     {
-        var farm = new FarmCluster(regions: 3, clients: 1).Transact("C1", async t =>
+        var farm = new FarmCluster(regions: 3, clients: 1).Transact("C1", async transaction =>
         {
-            await t.Read("z");
-            await t.Write("x", await t.Read("x") + 1);
-            await t.Write("y", await t.Read("y") + 1);
+            await transaction.Read("z");
+            await transaction.Write("x", await transaction.Read("x") + 1);
+            await transaction.Write("y", await transaction.Read("y") + 1);
         });
         var sent = farm.Run.Trace.Records.Where(record => record.Kind == TraceKind.Sent)
             .Select(record => record.Message)
@@ -49,8 +49,8 @@ public static class FarmFigures
 }
 
 /// <summary>
-/// Clients who all want some of the same objects. 5 µs of work, 2 µs for whatever a processor has
-/// to look at, 5 µs there and back. A lock costs its processor something; reading does not.
+/// Clients that compete for the same objects. A transaction works for 5 µs, a processor handles a
+/// request in 2 µs, and a round trip takes 5 µs. A lock needs a processor, but a read does not.
 /// </summary>
 internal sealed class Contest(int objects, bool isOptimistic) : Process
 {
@@ -99,7 +99,7 @@ internal sealed class Contest(int objects, bool isOptimistic) : Process
     private async Task LookAgain(int[] wanted)
     {
         await Sleep(Trip);
-        int[] seen = [.. wanted.Select(one => _versions[one])];
+        int[] seen = [.. wanted.Select(address => _versions[address])];
         await Compute(Working);
         var (written, isLocked) = (wanted[0], false);
         await Sleep(Trip / 2);
@@ -111,7 +111,7 @@ internal sealed class Contest(int objects, bool isOptimistic) : Process
             await Sleep(Trip);
             var isSame = wanted.Skip(1)
                 .Zip(seen.Skip(1))
-                .All(one => _locks[one.First] is null && _versions[one.First] == one.Second);
+                .All(read => _locks[read.First] is null && _versions[read.First] == read.Second);
             if (isSame) await Sleep(2 * Trip);
             await Compute(Look);
             if (isSame) _versions[written]++;
@@ -123,14 +123,14 @@ internal sealed class Contest(int objects, bool isOptimistic) : Process
         await Sleep(Random.Next(TimeSpan.Zero, 2 * Trip));
     }
 
-    /// <summary>In the order of their addresses, so that nobody waits in a circle.</summary>
+    /// <summary>Takes the locks in the order of their addresses, which prevents deadlock.</summary>
     private async Task LockAll(int[] wanted)
     {
-        foreach (var one in wanted)
+        foreach (var address in wanted)
         {
             await Sleep(Trip / 2);
             await Compute(Look);
-            if (_locks[one] is { } queue)
+            if (_locks[address] is { } queue)
             {
                 var turn = new TaskCompletionSource();
                 queue.Enqueue(turn);
@@ -138,7 +138,7 @@ internal sealed class Contest(int objects, bool isOptimistic) : Process
             }
             else
             {
-                _locks[one] = new();
+                _locks[address] = new();
             }
 
             await Sleep(Trip / 2);
@@ -146,11 +146,11 @@ internal sealed class Contest(int objects, bool isOptimistic) : Process
 
         await Compute(Working);
         await Sleep(2 * Trip);
-        foreach (var one in wanted)
+        foreach (var address in wanted)
         {
             await Compute(Look);
-            if (_locks[one]!.TryDequeue(out var next)) next.SetResult();
-            else _locks[one] = null;
+            if (_locks[address]!.TryDequeue(out var next)) next.SetResult();
+            else _locks[address] = null;
         }
 
         _done++;

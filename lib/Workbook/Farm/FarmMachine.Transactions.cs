@@ -4,16 +4,14 @@ using Workbook.Sim;
 
 namespace Workbook.Farm;
 
-/// <summary>
-/// A transaction while its code runs: it reads without locks, and keeps what it writes to itself.
-/// </summary>
+/// <summary>A running transaction. It reads without locks, and buffers its writes.</summary>
 public sealed class FarmTransaction
 {
     private readonly Func<string, Task<FarmObject>> _read;
 
     internal FarmTransaction(string name, Func<string, Task<FarmObject>> read) => (Name, _read) = (name, read);
 
-    /// <summary>Its name among all.</summary>
+    /// <summary>The transaction's unique name.</summary>
     public string Name { get; }
 
     internal Dictionary<string, FarmObject> Seen { get; } = [];
@@ -31,16 +29,16 @@ public sealed class FarmTransaction
         return seen.Value;
     }
 
-    /// <summary>Gives an object another value, when all is over.</summary>
+    /// <summary>Buffers a new value for an object, which the commit will install.</summary>
     public async Task Write(string key, long value)
     {
-        // The version has to be known.
+        // The commit needs the object's version.
         if (!Seen.ContainsKey(key)) Seen[key] = await _read(key);
         Writes[key] = value;
     }
 }
 
-/// <summary>Running transactions, and committing them (§4).</summary>
+/// <summary>A machine runs transactions and commits them (§4).</summary>
 public sealed partial class FarmMachine
 {
     private static readonly TimeSpan NoAnswer = 500.Microseconds(), Resend = 100.Microseconds();
@@ -51,11 +49,11 @@ public sealed partial class FarmMachine
     private int _count;
     private int _open;
 
-    /// <summary>Whether a transaction of its own is under way.</summary>
+    /// <summary>Whether one of this machine's transactions is running.</summary>
     public bool IsWorking => _open > 0;
 
     /// <summary>Runs a transaction once.</summary>
-    /// <returns>Whether it was done; somebody else may have been first.</returns>
+    /// <returns>Whether it committed. A conflict makes it abort.</returns>
     public async Task<bool> Run(Func<FarmTransaction, Task> code)
     {
         _open++;
@@ -79,8 +77,7 @@ public sealed partial class FarmMachine
     private NodeId PrimaryOf(string key) => _configuration.Regions[_configuration.RegionOf(key)][0];
 
     /// <summary>
-    /// Reads an object. While it is locked it may be about to change, or have changed, and is read
-    /// again.
+    /// Reads an object. A locked object may be about to change, so it is read again.
     /// </summary>
     private async Task<FarmObject> Fetch(string key)
     {
@@ -94,8 +91,8 @@ public sealed partial class FarmMachine
     }
 
     /// <summary>
-    /// What the object's primary has in its memory now. Silence says nothing about it: whoever has
-    /// the object then is asked again.
+    /// Reads an object from its primary's memory. After a timeout it retries, at the new primary if
+    /// there is one.
     /// </summary>
     private async Task<FarmObject> Look(string key)
     {
@@ -114,7 +111,8 @@ public sealed partial class FarmMachine
     }
 
     /// <summary>
-    /// A network card does not know who is expelled. So a machine without a lease stops (§5.2).
+    /// A network card does not know which machines are expelled, so a machine without a lease stops
+    /// by itself (§5.2).
     /// </summary>
     private async Task WaitForLease()
     {
@@ -187,14 +185,12 @@ public sealed partial class FarmMachine
     }
 
     /// <summary>
-    /// Writes into a log, and comes back when the other card has it: never, when that machine is
-    /// gone. Then a recovery decides.
+    /// Appends a record to another machine's log, and returns when that card acknowledges it. If
+    /// the machine is gone, this never returns, and recovery decides.
     /// </summary>
     private Task Write(NodeId machine, TransactionRecord record) => Write(machine, new WriteRecord(record));
 
-    /// <summary>
-    /// Cards send again what is lost, as long as both machines are in the same configuration.
-    /// </summary>
+    /// <summary>A card resends lost messages until the configuration changes.</summary>
     private async Task Write(NodeId machine, Message message)
     {
         var (configuration, tries) = (_configuration, new Tries());
@@ -207,7 +203,8 @@ public sealed partial class FarmMachine
     }
 
     /// <summary>
-    /// All have it, so the records may go: with some later message to that machine.
+    /// Truncates a transaction that all replicas have. The delay models waiting for a later message
+    /// that carries the notice.
     /// </summary>
     private async Task PutAway(NodeId machine, Truncate record)
     {
@@ -216,8 +213,7 @@ public sealed partial class FarmMachine
     }
 
     /// <summary>
-    /// Whether all that was only read is still as it was. A set lock bit is a change, or soon will
-    /// be.
+    /// Checks that the objects that were only read have not changed. A lock counts as a change.
     /// </summary>
     private async Task<bool> Validate(FarmTransaction transaction)
     {

@@ -17,7 +17,8 @@ internal sealed class FarmMemory
     public SortedDictionary<string, KnownTransaction> Transactions { get; } = new(StringComparer.Ordinal);
 
     /// <summary>
-    /// What has come in: a card sends again what was not acknowledged, and it counts once.
+    /// The records that have arrived. A card resends unacknowledged records, so duplicates must be
+    /// dropped.
     /// </summary>
     public HashSet<(string Transaction, Type Record)> Received { get; } = [];
 
@@ -26,8 +27,8 @@ internal sealed class FarmMemory
 }
 
 /// <summary>
-/// A machine (§3): it keeps replicas of regions, and runs the application. Its network card reads
-/// and writes memory by itself. Its processor looks into the logs when it comes to it.
+/// A machine (§3) keeps replicas of regions, and runs the application. Its network card reads and
+/// writes memory without the processor. The processor polls the logs when it has time.
 /// </summary>
 public sealed partial class FarmMachine : ScriptedProcess<FarmMachine>
 {
@@ -36,6 +37,7 @@ public sealed partial class FarmMachine : ScriptedProcess<FarmMachine>
     private readonly NodeId _manager;
     private readonly FarmMemory _memory;
     private readonly FarmRules _rules;
+    private readonly bool _isRuleOff;
     private FarmConfiguration _configuration;
     private Instant _busyUntil;
     private Instant _leaseUntil;
@@ -43,10 +45,13 @@ public sealed partial class FarmMachine : ScriptedProcess<FarmMachine>
     private bool _isBlocked;
 
     internal FarmMachine(
-        NodeId manager, FarmConfiguration first, FarmMemory memory, TransactionRecorder history, FarmRules rules) =>
+        NodeId manager, FarmConfiguration first, FarmMemory memory, TransactionRecorder history, FarmRules rules)
+    {
         (_manager, _configuration, _memory, _history, _rules) = (manager, first, memory, history, rules);
+        _isRuleOff = rules != FarmRules.All;
+    }
 
-    /// <summary>The objects of the regions that it has.</summary>
+    /// <summary>The objects in this machine's regions.</summary>
     public IReadOnlyDictionary<string, FarmObject> Objects => _memory.Objects;
 
     /// <summary>The transactions that its processor has found in its logs.</summary>
@@ -55,15 +60,13 @@ public sealed partial class FarmMachine : ScriptedProcess<FarmMachine>
     /// <summary>Whether it is an object's primary, as far as it knows.</summary>
     internal bool IsPrimaryOf(string key) => PrimaryOf(key) == Self;
 
-    /// <summary>
-    /// Keeps its processor busy with something else. Its network card does not mind.
-    /// </summary>
+    /// <summary>Keeps the processor busy with other work. The network card still answers.</summary>
     public void BeBusy(TimeSpan length) => _busyUntil = Now + length;
 
     /// <inheritdoc/>
     protected override void Start()
     {
-        // After a reboot it waits for a configuration in which others know of that.
+        // After a reboot, the machine waits until the manager has run a recovery.
         _isBlocked = Incarnation > 1;
         if (!_isBlocked) _leaseUntil = Now + FarmMaster.LeaseTime;
         After(FarmMaster.Beat, Beat);
@@ -155,6 +158,7 @@ public sealed partial class FarmMachine : ScriptedProcess<FarmMachine>
                 Know(known with { Regions = backup.Regions, Changes = backup.Changes, IsBackedUp = true });
                 break;
             case CommitPrimary:
+                Believe(_isRuleOff || HoldsItsLocks(known));
                 Know(known with { IsCommitted = true });
                 Install(known);
                 break;
@@ -175,10 +179,14 @@ public sealed partial class FarmMachine : ScriptedProcess<FarmMachine>
         }
     }
 
+    private bool HoldsItsLocks(KnownTransaction known) =>
+        known.Changes.All(change => _memory.Objects[change.Key].LockedBy == known.Transaction);
+
     private void Know(KnownTransaction known) => _memory.Transactions[known.Transaction] = known;
 
     /// <summary>
-    /// All of them, or none: by compare-and-swap of the whole word, version and lock bit.
+    /// Locks all objects or none. Each lock is a compare-and-swap on the word with the version and
+    /// the lock bit.
     /// </summary>
     private bool TryLock(LockObjects request)
     {
@@ -195,8 +203,8 @@ public sealed partial class FarmMachine : ScriptedProcess<FarmMachine>
         && (now.Version == change.Version || !_rules.LockAtVersion);
 
     /// <summary>
-    /// Logs of different machines are emptied in any order, so an older value may come after a
-    /// newer one.
+    /// Installs a transaction's changes. Logs are processed in any order, so an older value may
+    /// come after a newer one.
     /// </summary>
     private void Install(KnownTransaction known)
     {
@@ -212,15 +220,15 @@ public sealed partial class FarmMachine : ScriptedProcess<FarmMachine>
 
     private void Unlock(string transaction)
     {
-        foreach (var (key, one) in _memory.Objects.ToList())
+        foreach (var (key, stored) in _memory.Objects.ToList())
         {
-            if (one.LockedBy == transaction) _memory.Objects[key] = one with { LockedBy = null };
+            if (stored.LockedBy == transaction) _memory.Objects[key] = stored with { LockedBy = null };
         }
     }
 
     /// <summary>
-    /// From here on whoever is not in the configuration is not listened to; a new primary serves
-    /// nobody until it knows what was under way.
+    /// Adopts a newer configuration. A new primary blocks until recovery has decided the open
+    /// transactions.
     /// </summary>
     private void Adopt(FarmConfiguration next)
     {
@@ -231,8 +239,8 @@ public sealed partial class FarmMachine : ScriptedProcess<FarmMachine>
     }
 
     /// <summary>
-    /// The others went on without it, and have decided long ago what became of all that it knows
-    /// of.
+    /// Drops the old transactions of a machine that rejoins, because the others decided them long
+    /// ago.
     /// </summary>
     private void Forget(long before)
     {
@@ -266,7 +274,7 @@ public sealed partial class FarmMachine : ScriptedProcess<FarmMachine>
             _memory.Transactions.Remove(transaction);
         }
 
-        // What nobody knows of has come to nothing.
+        // A transaction that no replica knows has aborted.
         foreach (var (transaction, (since, decided)) in _deciding)
         {
             if (since < decisions.Configuration.Number)
@@ -278,5 +286,5 @@ public sealed partial class FarmMachine : ScriptedProcess<FarmMachine>
 
     /// <summary><c>P1, x=1</c></summary>
     public override string ToString() =>
-        $"{Self}, {string.Join(' ', _memory.Objects.Select(one => $"{one.Key}={one.Value.Value}"))}";
+        $"{Self}, {string.Join(' ', _memory.Objects.Select(entry => $"{entry.Key}={entry.Value.Value}"))}";
 }

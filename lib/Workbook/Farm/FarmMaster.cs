@@ -4,9 +4,9 @@ using Workbook.Sim;
 namespace Workbook.Farm;
 
 /// <summary>
-/// The configuration manager (§5): it notices that a machine is gone or has come back, and sees to
-/// it that all others agree who is there, and what became of the transactions that were under way.
-/// Here it decides them all itself; the paper shares that out.
+/// The configuration manager (§5). It notices when a machine fails or comes back. It then makes all
+/// machines agree on the members, and on the outcome of each open transaction. Here it decides all
+/// outcomes itself, while the paper spreads that work over the machines.
 /// </summary>
 /// <param name="first">The configuration that the service begins with.</param>
 /// <param name="rules">The precautions.</param>
@@ -17,7 +17,7 @@ public sealed class FarmMaster(FarmConfiguration first, FarmRules rules) : Proce
     private readonly FarmConfiguration _first = first;
     private readonly Dictionary<NodeId, (Instant Last, long Incarnation)> _heard = [];
 
-    /// <summary>Who is there.</summary>
+    /// <summary>The current configuration.</summary>
     public FarmConfiguration Configuration { get; private set; } = first;
 
     /// <inheritdoc/>
@@ -38,8 +38,8 @@ public sealed class FarmMaster(FarmConfiguration first, FarmRules rules) : Proce
     }
 
     /// <summary>
-    /// A machine that was expelled comes back with its next life only: this one does not know what
-    /// became of its transactions.
+    /// An expelled machine may rejoin only after a reboot, because it does not know the outcome of
+    /// its transactions.
     /// </summary>
     private bool IsThere(NodeId machine) => Now - _heard[machine].Last < LeaseTime
         && (Configuration.Machines.Contains(machine) || HasBooted(machine));
@@ -58,7 +58,8 @@ public sealed class FarmMaster(FarmConfiguration first, FarmRules rules) : Proce
             List<NodeId> back = [.. there.Where(HasBooted)];
             if (lost.Count + back.Count == 0 && !isUnsure) continue;
 
-            // Memory outlasts a crash: when nobody else has a region, its machine is waited for.
+            // Memory survives a crash. If no other machine has a region, the manager waits for its
+            // machine.
             List<NodeId> filling = [.. there.Where(
                 machine => !Configuration.Machines.Contains(machine) || Configuration.Filling.Contains(machine))];
             var full = Configuration.Regions.Select(region => region.Where(there.Contains).Except(filling).ToList())
@@ -84,67 +85,72 @@ public sealed class FarmMaster(FarmConfiguration first, FarmRules rules) : Proce
     private async Task Recover(FarmConfiguration next)
     {
         Adopt(next);
+
+        // Only a replica with the whole region may be its primary (§5.4).
+        Believe(next.Regions.All(region => !next.Filling.Contains(region[0])));
         await TellAll<ConfigurationAck>(_ => new NewConfiguration(next));
 
-        // A machine that is expelled, and alive, stops by itself until then.
+        // An expelled machine that is still alive stops when its lease ends.
         if (rules.PreciseMembership) await Sleep(LeaseTime);
         var known = (await TellAll<Known>(machine => new Drain(next.Number, next.Filling.Contains(machine))))
             .ToDictionary();
 
-        // Too few are left to know what was done: the next configuration finds out.
+        // If a region has no complete replica that answered, the next configuration decides.
         var primaries = next.Regions.Select(
             region => region.FirstOrDefault(replica => known.ContainsKey(replica) && !next.Filling.Contains(replica)))
             .ToList();
         if (primaries.Contains(default)) return;
         var all = known.SelectMany(
-            one => one.Value.Transactions.Select(transaction => (Machine: one.Key, Transaction: transaction)))
-            .Where(one => one.Transaction.Configuration < next.Number);
-        var decisions = all.GroupBy(one => one.Transaction.Transaction)
+            reply => reply.Value.Transactions.Select(transaction => (Machine: reply.Key, Transaction: transaction)))
+            .Where(report => report.Transaction.Configuration < next.Number);
+        var decisions = all.GroupBy(report => report.Transaction.Transaction)
             .ToDictionary(same => same.Key, same => Decide(next, [.. same]));
-        foreach (var open in all.Select(one => one.Transaction).Where(record => record.Changes.Count > 0))
+        foreach (var open in all.Select(report => report.Transaction).Where(record => record.Changes.Count > 0))
         {
             if (decisions[open.Transaction] is null) Note($"aborts {open.Transaction} for lack of evidence");
         }
 
         var objects = primaries.SelectMany(primary => known[primary].Objects).ToDictionary();
         var filled = await TellAll<ConfigurationAck>(_ => new Decisions(next, decisions, objects));
-        Adopt(next with { Filling = [.. next.Filling.Except(filled.Select(one => one.Machine))] });
+        Adopt(next with { Filling = [.. next.Filling.Except(filled.Select(ack => ack.Machine))] });
     }
 
     private void Adopt(FarmConfiguration next)
     {
+        Believe(next.Number >= Configuration.Number);
         Configuration = next;
         new Journal<FarmConfiguration>(Disk).Append([next]);
     }
 
     /// <summary>
-    /// The votes of a transaction's regions, and what they come to (§5.3): it is done if one region
-    /// is known to have done it, or if the backups of one have it and nobody knows of anything
-    /// against it. Then all locks were held, and nothing had changed.
+    /// Decides a transaction from the votes of its regions (§5.3). It commits if one region has
+    /// committed it. It also commits if a backup has it and no region votes “unknown”, because then
+    /// it held all its locks and passed validation.
     /// </summary>
-    /// <returns>Its changes; null if it is not done.</returns>
+    /// <returns>Its changes, or null if it aborts.</returns>
     internal static IReadOnlyList<Change>? Decide(
         FarmConfiguration configuration, IReadOnlyList<(NodeId Machine, KnownTransaction Transaction)> known)
     {
-        var regions = known.SelectMany(one => one.Transaction.Regions).Distinct();
+        var regions = known.SelectMany(report => report.Transaction.Regions).Distinct();
         var votes = regions.Select(region => Vote(At(configuration.Regions[region]))).ToList();
         var isDone = votes.Contains("commit-primary")
             || (votes.Contains("commit-backup") && !votes.Contains("unknown"));
-        return isDone ? [.. known.SelectMany(one => one.Transaction.Changes).Distinct()] : null;
+        return isDone ? [.. known.SelectMany(report => report.Transaction.Changes).Distinct()] : null;
 
         List<KnownTransaction> At(IReadOnlyList<NodeId> replicas) =>
-            [.. known.Where(one => replicas.Contains(one.Machine)).Select(one => one.Transaction)];
+            [.. known.Where(report => replicas.Contains(report.Machine)).Select(report => report.Transaction)];
     }
 
     private static string Vote(List<KnownTransaction> replicas) =>
-        replicas.Exists(one => one.IsCommitted) ? "commit-primary"
-            : replicas.Exists(one => one.IsBackedUp) ? "commit-backup"
-            : replicas.Exists(one => one.IsLocked) ? "lock"
-            : replicas.Exists(one => one.IsTruncated) ? "truncated"
+        replicas.Exists(known => known.IsCommitted) ? "commit-primary"
+            : replicas.Exists(known => known.IsBackedUp) ? "commit-backup"
+            : replicas.Exists(known => known.IsLocked) ? "lock"
+            : replicas.Exists(known => known.IsTruncated) ? "truncated"
             : "unknown";
 
     /// <summary>
-    /// Tells all machines of the configuration, until each has answered, or is gone as well.
+    /// Sends a message to every machine of the configuration, and retries until each has answered
+    /// or failed.
     /// </summary>
     private async Task<IReadOnlyList<(NodeId Machine, T Reply)>> TellAll<T>(Func<NodeId, Message> message)
         where T : Message
@@ -159,6 +165,6 @@ public sealed class FarmMaster(FarmConfiguration first, FarmRules rules) : Proce
 
             return (machine, (T?)null);
         }));
-        return [.. replies.Where(one => one.Item2 is not null).Select(one => (one.machine, one.Item2!))];
+        return [.. replies.Where(answer => answer.Item2 is not null).Select(answer => (answer.machine, answer.Item2!))];
     }
 }

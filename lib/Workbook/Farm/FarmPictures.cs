@@ -2,10 +2,10 @@ using Workbook.Sim;
 
 namespace Workbook.Farm;
 
-/// <summary>How FaRM is drawn.</summary>
+/// <summary>The pictures of FaRM.</summary>
 internal static class FarmPictures
 {
-    /// <summary>What messages are called; heartbeats are left out.</summary>
+    /// <summary>The labels of messages. Heartbeats are hidden.</summary>
     public static TraceView View { get; } = new()
     {
         Title = "FaRM",

@@ -4,21 +4,21 @@ using Workbook.Sim;
 namespace Workbook.Farm;
 
 /// <summary>
-/// Runs that show what each precaution is for: half a millisecond in which three machines add, look
-/// and rely on each other's objects.
+/// Runs that show what each precaution is for. For half a millisecond, three machines run
+/// transactions that read and update the same objects.
 /// </summary>
 public static class FarmScenes
 {
     private static readonly TimeSpan Until = 500.Microseconds();
 
-    /// <summary>Nobody is lost, but processors are busy with something else now and then.</summary>
-    /// <param name="schedule">Decides the run; a seed is one.</param>
+    /// <summary>No machine fails, but processors are sometimes busy with other work.</summary>
+    /// <param name="schedule">Decides the run. A plain seed works, too.</param>
     /// <param name="rules">The precautions.</param>
     public static SceneRun Quiet(Schedule schedule, FarmRules? rules = null) => Play(schedule, rules, (_, _) => { });
 
     /// <summary>
-    /// A machine with a region is lost for ever, and perhaps one that runs transactions; links fail
-    /// shortly before.
+    /// A machine with a region fails for good. A client may fail, too, shortly after one of its
+    /// links.
     /// </summary>
     /// <inheritdoc cref="Quiet"/>
     public static SceneRun Loss(Schedule schedule, FarmRules? rules = null) => Play(schedule, rules, (farm, random) =>
@@ -34,8 +34,8 @@ public static class FarmScenes
     });
 
     /// <summary>
-    /// The processors of a region are busy with something else for long, and a machine that has
-    /// just written to it is lost.
+    /// A region's processors are busy for a long time, and a client that has just written to the
+    /// region crashes.
     /// </summary>
     /// <inheritdoc cref="Quiet"/>
     public static SceneRun Busy(Schedule schedule, FarmRules? rules = null) => Play(schedule, rules, (farm, random) =>
@@ -46,38 +46,40 @@ public static class FarmScenes
     });
 
     /// <summary>
-    /// One transaction writes to two regions, and is done. While its records are put away its
-    /// machine is lost, and one of the primaries.
+    /// A transaction writes to two regions and commits. While its records are truncated, its client
+    /// and one primary crash.
     /// </summary>
     /// <inheritdoc cref="Quiet"/>
     public static SceneRun PuttingAway(Schedule schedule, FarmRules? rules = null) =>
         new FarmCluster(2, 2, schedule, rules).Play(farm =>
         {
-            farm.Transact("C1", async t =>
+            farm.Transact("C1", async transaction =>
             {
-                await t.Write("x", 1);
-                await t.Write("y", 1);
+                await transaction.Write("x", 1);
+                await transaction.Write("y", 1);
             });
             farm.RunFor(new Rng(schedule.Seed).Next(TimeSpan.Zero, 100.Microseconds()))
                 .Crash("C1")
                 .Crash("P2")
                 .RunFor(40.Milliseconds());
-            farm.Transact("C2", async t =>
+            farm.Transact("C2", async transaction =>
             {
-                await t.Read("x");
-                await t.Read("y");
+                await transaction.Read("x");
+                await transaction.Read("y");
             });
         });
 
     /// <summary>
-    /// C1 writes to x, loses the backup meanwhile, and is lost together with the primary. C2 reads
-    /// x before and after that.
+    /// C1 writes x, loses its link to the backup meanwhile, and crashes together with the primary.
+    /// C2 reads x before and after that.
     /// </summary>
     /// <inheritdoc cref="Quiet"/>
     public static SceneRun WithoutBackup(Schedule schedule, FarmRules? rules = null) =>
         Tell(schedule, rules, "B1", "P1");
 
-    /// <summary>The same, with primary and backup in each other's place.</summary>
+    /// <summary>
+    /// C1 writes x, loses its link to the primary meanwhile, and crashes together with the backup.
+    /// </summary>
     /// <inheritdoc cref="Quiet"/>
     public static SceneRun WithoutPrimary(Schedule schedule, FarmRules? rules = null) =>
         Tell(schedule, rules, "P1", "B1");
@@ -87,18 +89,20 @@ public static class FarmScenes
         var random = new Rng(schedule.Seed);
         return new FarmCluster(1, 2, schedule, rules).Play(farm =>
         {
-            farm.Do("C1", one => one.Run(FarmStories.Increment))
+            farm.Do("C1", client => client.Run(FarmStories.Increment))
                 .RunFor(random.Next(8.Microseconds(), 20.Microseconds())).Run.Network
                 .Cut("C1", cut);
             farm.RunFor(10.Microseconds())
-                .Do("C2", one => one.Run(t => t.Read("x")))
+                .Do("C2", client => client.Run(transaction => transaction.Read("x")))
                 .RunFor(random.Next(5.Microseconds(), 15.Microseconds()));
             farm.Crash("C1").Crash(lost).RunFor(40.Milliseconds());
-            if (!farm["C2"].IsWorking) farm.Transact("C2", t => t.Read("x"));
+            if (!farm["C2"].IsWorking) farm.Transact("C2", transaction => transaction.Read("x"));
         });
     }
 
-    /// <summary>A primary and a client lose the manager, and nobody else.</summary>
+    /// <summary>
+    /// A primary and a client lose their links to the manager. All other links work.
+    /// </summary>
     /// <inheritdoc cref="Quiet"/>
     public static SceneRun Expelled(Schedule schedule, FarmRules? rules = null) =>
         Play(schedule, rules, (farm, random) =>
@@ -128,13 +132,13 @@ public static class FarmScenes
 
             faults(farm, random);
             foreach (var client in farm.Clients)
-                farm.Do(client, one => Work(one, farm, end, pause ?? 20.Microseconds()));
+                farm.Do(client, machine => Work(machine, farm, end, pause ?? 20.Microseconds()));
             farm.RunFor(end + 60.Milliseconds());
 
-            // A last look, by whoever is left.
-            farm.Do("C3", one => one.Run(async t =>
+            // A surviving client reads all objects.
+            farm.Do("C3", machine => machine.Run(async transaction =>
             {
-                foreach (var key in FarmCluster.Keys) await t.Read(key);
+                foreach (var key in FarmCluster.Keys) await transaction.Read(key);
             })).RunFor(5.Milliseconds());
         });
     }
@@ -144,16 +148,16 @@ public static class FarmScenes
         while (farm.Run.Now.SinceStart < until)
         {
             await machine.Pause(machine.Dice.Next(TimeSpan.Zero, pause));
-            var (one, other) = (machine.Dice.Pick(FarmCluster.Keys), machine.Dice.Pick(FarmCluster.Keys));
+            var (key, other) = (machine.Dice.Pick(FarmCluster.Keys), machine.Dice.Pick(FarmCluster.Keys));
             await (machine.Dice.Next(4) switch
             {
-                0 => machine.Run(t => t.Read(one)),
-                1 => machine.Run(async t => await t.Write(one, await t.Read(one) + 1)),
-                2 => machine.Run(async t => await t.Write(one, await t.Read(other) + 1)),
-                _ => machine.Run(async t =>
+                0 => machine.Run(transaction => transaction.Read(key)),
+                1 => machine.Run(async transaction => await transaction.Write(key, await transaction.Read(key) + 1)),
+                2 => machine.Run(async transaction => await transaction.Write(key, await transaction.Read(other) + 1)),
+                _ => machine.Run(async transaction =>
                 {
-                    await t.Write("x", await t.Read("x") + 1);
-                    await t.Write("y", await t.Read("y") - 1);
+                    await transaction.Write("x", await transaction.Read("x") + 1);
+                    await transaction.Write("y", await transaction.Read("y") - 1);
                 }),
             });
         }

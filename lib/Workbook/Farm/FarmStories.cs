@@ -9,16 +9,17 @@ namespace Workbook.Farm;
 public static class FarmStories
 {
     /// <summary>Adds 1 to x.</summary>
-    public static Func<FarmTransaction, Task> Increment { get; } = async t => await t.Write("x", await t.Read("x") + 1);
+    public static Func<FarmTransaction, Task> Increment { get; } =
+        async transaction => await transaction.Write("x", await transaction.Read("x") + 1);
 
     /// <summary>C1 and C2 both add 1 to x.</summary>
-    /// <param name="later">How much later the second one begins.</param>
+    /// <param name="later">The delay before C2 begins.</param>
     /// <param name="rules">The precautions.</param>
     public static FarmCluster Increments(TimeSpan later, FarmRules? rules = null) => new FarmCluster(1, 2, rules: rules)
         .FromNow("B1", "C1", "P1", "C2")
-        .Do("C1", one => one.Run(Increment))
+        .Do("C1", client => client.Run(Increment))
         .RunFor(later)
-        .Do("C2", one => one.Run(Increment))
+        .Do("C2", client => client.Run(Increment))
         .RunFor(200.Microseconds())
         .Explain(record => (record.Kind, record.Message) switch
         {
@@ -46,9 +47,9 @@ public static class FarmStories
             _ => null,
         });
 
-        static Func<FarmMachine, Task> SetIfZero(string tested, string set) => client => client.Run(async t =>
+        static Func<FarmMachine, Task> SetIfZero(string tested, string set) => client => client.Run(async transaction =>
         {
-            if (await t.Read(tested) == 0) await t.Write(set, 1);
+            if (await transaction.Read(tested) == 0) await transaction.Write(set, 1);
         });
     });
 
@@ -57,7 +58,7 @@ public static class FarmStories
     public static SceneRun EarlyRead(FarmRules? rules = null) => Locked(rules).Play(farm =>
     {
         farm.FromNow("B1", "C1", "P1", "C2")["P1"].BeBusy(30.Microseconds());
-        farm.RunFor(16.Microseconds()).Transact("C2", t => t.Read("x"));
+        farm.RunFor(16.Microseconds()).Transact("C2", transaction => transaction.Read("x"));
         farm.Explain(record => (record.Kind, record.Node.Name, record.Message) switch
         {
             (TraceKind.Delivered, "P1", WriteRecord { Record: CommitPrimary }) =>
@@ -75,7 +76,7 @@ public static class FarmStories
     {
         farm.RunFor(4.Microseconds()).Run.Network.Cut("C1", "P1");
         farm.RunFor(10.Microseconds()).Crash("C1").Crash("B1").RunFor(40.Milliseconds());
-        farm.Transact("C2", t => t.Read("x")).Explain(record => (record.Kind, record.Message) switch
+        farm.Transact("C2", transaction => transaction.Read("x")).Explain(record => (record.Kind, record.Message) switch
         {
             (TraceKind.Delivered, WriteRecord { Record: CommitBackup }) => "P1 has locked x, and B1 gets x = 1.",
             (TraceKind.Dropped, WriteRecord { Record: CommitPrimary }) => "The commit record is lost on its way to P1.",
@@ -99,7 +100,7 @@ public static class FarmStories
     public static Table Timings() =>
         Table.Of("Two machines add 1 to x", [0, 1, 2, 3, 5, 20], ("C2 starts later by (µs)", later => later),
             ("commits", later => Increments(later.Microseconds()).History.Transactions.Count(
-                one => one.Outcome == TransactionOutcome.Committed)),
+                transaction => transaction.Outcome == TransactionOutcome.Committed)),
             ("x", later => Increments(later.Microseconds())["P1"].Objects["x"].Value));
 
     /// <summary>Measures a transaction while the CPU of x's primary is busy for 100 ms.</summary>

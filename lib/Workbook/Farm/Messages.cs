@@ -4,28 +4,26 @@ using Workbook.Sim;
 namespace Workbook.Farm;
 
 /// <summary>
-/// An object in memory: its word, which has the version and the lock bit, and its value.
+/// An object in memory: a header word with the version and the lock bit, and a value.
 /// </summary>
 /// <param name="Version">Counts its changes.</param>
 /// <param name="LockedBy">The transaction that has set the lock bit; null while it is
 /// clear.</param>
 /// <param name="Value">The value.</param>
-/// <param name="Writer">The transaction that wrote it; null for what was there before all of
-/// them.</param>
+/// <param name="Writer">The transaction that wrote it, or null for the initial value.</param>
 public sealed record FarmObject(long Version, string? LockedBy, long Value, string? Writer);
 
 /// <summary>
-/// Who is there, and who has which region (§3): the first machine of each is its primary, the
-/// others are backups.
+/// The members, and the replicas of each region (§3). A region's first machine is its primary, and
+/// the others are backups.
 /// </summary>
 /// <param name="Number">Later configurations have higher numbers.</param>
-/// <param name="Objects">All objects; the regions take turns.</param>
+/// <param name="Objects">All objects. They are assigned to the regions round-robin.</param>
 /// <param name="Machines">The machines.</param>
 /// <param name="Regions">The replicas of each region.</param>
 /// <param name="Filling">Machines that have just joined: their regions are still being copied
 /// (§5.4), so none of them may become primary.</param>
-/// <param name="Lives">Which of its lives each machine is in, or was in when it was last
-/// there.</param>
+/// <param name="Lives">Each machine's boot count when it was last a member.</param>
 public sealed record FarmConfiguration(
     long Number,
     IReadOnlyList<string> Objects,
@@ -34,7 +32,7 @@ public sealed record FarmConfiguration(
     IReadOnlyList<NodeId> Filling,
     IReadOnlyDictionary<NodeId, long> Lives)
 {
-    /// <summary>Which region an object is in.</summary>
+    /// <summary>The region of an object.</summary>
     /// <exception cref="ArgumentException">There is no such object.</exception>
     public int RegionOf(string key)
     {
@@ -51,17 +49,17 @@ public sealed record FarmConfiguration(
 }
 
 /// <summary>
-/// Reads another machine's memory. Its network card answers, whatever its processor does.
+/// A one-sided read of another machine's memory. The network card answers without the processor.
 /// </summary>
 public sealed record ReadObject(string Key) : Message;
 
-/// <summary>What was there.</summary>
+/// <summary>The object as the network card found it.</summary>
 public sealed record ObjectRead(FarmObject Object, string Key) : Message;
 
 /// <summary>Writes a record into a log in another machine's memory.</summary>
 public sealed record WriteRecord(TransactionRecord Record) : Message;
 
-/// <summary>It is in that memory. Nobody has looked at it yet.</summary>
+/// <summary>The record is in the receiver's memory. Its processor has not seen it yet.</summary>
 public sealed record HardwareAck : Message;
 
 /// <summary>
@@ -71,71 +69,77 @@ public sealed record Change(string Key, long Version, long Value);
 
 /// <summary>A record in a transaction's log, in the order of a commit (table 1).</summary>
 /// <param name="Transaction">The transaction.</param>
-/// <param name="Configuration">In which configuration it commits.</param>
+/// <param name="Configuration">The configuration in which the transaction commits.</param>
 public abstract record TransactionRecord(string Transaction, long Configuration);
 
-/// <summary>To primaries: lock these objects, if they are as I read them.</summary>
+/// <summary>
+/// Asks a primary to lock these objects, if they still have the versions that were read.
+/// </summary>
 /// <param name="Transaction">The transaction.</param>
-/// <param name="Configuration">In which configuration it commits.</param>
+/// <param name="Configuration">The configuration in which the transaction commits.</param>
 /// <param name="Regions">All regions that the transaction writes to.</param>
 /// <param name="Changes">The changes at this primary.</param>
 public sealed record LockObjects(
     string Transaction, long Configuration, IReadOnlyList<int> Regions, IReadOnlyList<Change> Changes)
     : TransactionRecord(Transaction, Configuration);
 
-/// <summary>To backups: the same changes, to be kept.</summary>
+/// <summary>Gives a backup the changes, which it keeps in its log.</summary>
 /// <inheritdoc cref="LockObjects"/>
 public sealed record CommitBackup(
     string Transaction, long Configuration, IReadOnlyList<int> Regions, IReadOnlyList<Change> Changes)
     : TransactionRecord(Transaction, Configuration);
 
-/// <summary>To primaries: do it.</summary>
+/// <summary>Tells a primary to install the changes and release the locks.</summary>
 public sealed record CommitPrimary(string Transaction, long Configuration)
     : TransactionRecord(Transaction, Configuration);
 
-/// <summary>To primaries: somebody else was first.</summary>
+/// <summary>Tells a primary to release the locks, because the transaction has aborted.</summary>
 public sealed record Abort(string Transaction, long Configuration) : TransactionRecord(Transaction, Configuration);
 
 /// <summary>
-/// To all: it is everywhere. Backups bring their copies up to date, and the records may go.
+/// Tells a replica that all replicas have the transaction. A backup installs the changes, and the
+/// records may go.
 /// </summary>
 public sealed record Truncate(string Transaction, long Configuration) : TransactionRecord(Transaction, Configuration);
 
 /// <summary>
-/// A primary's processor has found a <see cref="LockObjects"/>: whether all its objects are locked.
-/// It is written into the coordinator's memory, whose card acknowledges it.
+/// A primary's reply to <see cref="LockObjects"/>, which says whether it has locked all objects. It
+/// is written into the coordinator's memory, whose card acknowledges it.
 /// </summary>
 public sealed record LockReply(string Transaction, bool IsLocked) : Message;
 
-/// <summary>A machine tells the configuration manager that it is there.</summary>
-/// <param name="Incarnation">Which of its lives this is: a machine that has booted again has
-/// forgotten the transactions that it ran.</param>
+/// <summary>A machine's heartbeat to the configuration manager.</summary>
+/// <param name="Incarnation">
+/// The sender's boot count. A rebooted machine has forgotten the transactions that it ran.
+/// </param>
 public sealed record StillHere(long Incarnation) : Message;
 
-/// <summary>It may go on for a while.</summary>
+/// <summary>The manager renews the machine's lease.</summary>
 public sealed record Lease(long Configuration) : Message;
 
-/// <summary>It was taken for gone, and the others go on without it (§5.2).</summary>
+/// <summary>
+/// The manager has assumed that the machine failed, and the others go on without it (§5.2).
+/// </summary>
 public sealed record Expelled : Message;
 
-/// <summary>Somebody is gone, or has come back (§5.2).</summary>
+/// <summary>A machine has failed or come back, so the configuration changes (§5.2).</summary>
 public sealed record NewConfiguration(FarmConfiguration Configuration) : Message;
 
 /// <summary>
-/// Understood: whoever is not in the new configuration is not listened to any more.
+/// A machine has adopted the new configuration, and no longer trusts machines outside it.
 /// </summary>
 public sealed record ConfigurationAck : Message;
 
 /// <summary>
-/// Look at all that is in your logs, and say what you know of transactions (§5.3).
+/// Tells a machine to process its logs, and to report the transactions that it knows (§5.3).
 /// </summary>
 /// <param name="Configuration">The new configuration.</param>
-/// <param name="IsNew">Whether the machine has just joined: what is in its memory is old.</param>
+/// <param name="IsNew">Whether the machine has just joined, so that its memory is stale.</param>
 public sealed record Drain(long Configuration, bool IsNew) : Message;
 
-/// <summary>What a machine knows of a transaction that was under way.</summary>
+/// <summary>A machine's record of a transaction.</summary>
 /// <param name="Transaction">The transaction.</param>
-/// <param name="Configuration">In which configuration it commits.</param>
+/// <param name="Configuration">The configuration in which the transaction commits.</param>
 public sealed record KnownTransaction(string Transaction, long Configuration)
 {
     /// <summary>The regions that it writes to.</summary>
@@ -153,21 +157,19 @@ public sealed record KnownTransaction(string Transaction, long Configuration)
     /// <summary>Whether there is a <see cref="CommitPrimary"/>.</summary>
     public bool IsCommitted { get; init; }
 
-    /// <summary>Whether it was everywhere, and its records are gone.</summary>
+    /// <summary>Whether all replicas had it, so that its records were truncated.</summary>
     public bool IsTruncated { get; init; }
 }
 
-/// <summary>What a machine knows.</summary>
-/// <param name="Transactions">Transactions that were under way.</param>
+/// <summary>A machine's reply to <see cref="Drain"/>.</summary>
+/// <param name="Transactions">The transactions that the machine knows.</param>
 /// <param name="Objects">The objects that it has, for machines that have just joined.</param>
 public sealed record Known(
     IReadOnlyList<KnownTransaction> Transactions, IReadOnlyDictionary<string, FarmObject> Objects) : Message;
 
-/// <summary>
-/// What became of the transactions that were under way, with the changes of those that are done.
-/// </summary>
+/// <summary>The outcomes of the open transactions, with the changes of those that commit.</summary>
 /// <param name="Configuration">The new configuration.</param>
-/// <param name="Transactions">The changes of each; null for one that is not done.</param>
+/// <param name="Transactions">The changes of each transaction, or null if it aborts.</param>
 /// <param name="Objects">All objects as their primaries have them.</param>
 public sealed record Decisions(
     FarmConfiguration Configuration,
