@@ -77,7 +77,7 @@ public sealed partial class FarmMachine : ScriptedProcess<FarmMachine>
     {
         switch (message)
         {
-            case ReadObject read when !_isBlocked || !_rules.BlockRecovering:
+            case ReadObject read when MayServe(read.Key):
                 if (_isBlocked) Note($"serves {read.Key} before recovery is over");
                 from.Reply(new ObjectRead(_memory.Objects[read.Key], read.Key));
                 break;
@@ -110,6 +110,12 @@ public sealed partial class FarmMachine : ScriptedProcess<FarmMachine>
                 break;
         }
     }
+
+    /// <summary>
+    /// A backup's copy may lack committed changes until recovery is over (§5.3). A client may hear
+    /// of a promotion before the backup does.
+    /// </summary>
+    private bool MayServe(string key) => !_rules.BlockRecovering || (!_isBlocked && IsPrimaryOf(key));
 
     private void Beat()
     {
@@ -198,8 +204,8 @@ public sealed partial class FarmMachine : ScriptedProcess<FarmMachine>
         return true;
     }
 
-    private bool IsAsRead(Change change) =>
-        _memory.Objects[change.Key] is { LockedBy: null } now
+    private bool IsAsRead(Change change) => MayServe(change.Key)
+        && _memory.Objects[change.Key] is { LockedBy: null } now
         && (now.Version == change.Version || !_rules.LockAtVersion);
 
     /// <summary>

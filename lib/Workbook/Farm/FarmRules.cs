@@ -66,8 +66,8 @@ public sealed record FarmRules
     public bool DrainLogs { get; init; } = true;
 
     /// <summary>
-    /// A new primary serves no reads until recovery is over (§5.3). Otherwise a new primary serves
-    /// old values.
+    /// A new primary serves no reads or locks until recovery is over (§5.3). Otherwise a new
+    /// primary serves old values.
     /// </summary>
     public bool BlockRecovering { get; init; } = true;
 

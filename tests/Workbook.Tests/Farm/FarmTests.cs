@@ -27,18 +27,18 @@ public sealed class FarmTests
         RuleChecks.FindsNothing(FarmRules.Table[name], Seeds.Count(60));
 
     [Fact]
-    public void Every_rule_stands_in_the_table() => RuleChecks.HasAll(FarmRules.Table);
+    public void Every_rule_is_in_the_table() => RuleChecks.HasAll(FarmRules.Table);
 
     /// <summary>
     /// L14's timings: in step one of the two is told "aborted"; one after the other both succeed.
     /// </summary>
     [Fact]
-    public void Increments()
+    public void Two_increments_at_once_never_both_commit()
     {
         var inStep = FarmStories.Increments(TimeSpan.Zero);
         Assert.Equal(
             [TransactionOutcome.Aborted, TransactionOutcome.Committed],
-            inStep.History.Transactions.Select(one => one.Outcome).OrderDescending());
+            inStep.History.Transactions.Select(ended => ended.Outcome).OrderDescending());
         Assert.Equal(1, inStep["P1"].Objects["x"].Value);
         Assert.Equal(2, FarmStories.Increments(50.Microseconds())["P1"].Objects["x"].Value);
     }
@@ -56,11 +56,43 @@ public sealed class FarmTests
     /// of that lock any more.
     /// </summary>
     [Fact]
+    public void A_backup_serves_no_read_before_it_hears_that_it_is_the_primary()
+    {
+        var farm = new FarmCluster(1, 2);
+        farm.Run.Network.Hold(held =>
+            held.To == "B1" && held.Message is NewConfiguration or WriteRecord { Record: Truncate });
+        long? read = null;
+        farm.Transact("C1", FarmStories.Increment).Crash("P1")
+            .Do("C2", client => client.Run(async transaction => read = await transaction.Read("x")))
+            .RunFor(15.Milliseconds()).Run.Network.Hold(null);
+        farm.RunFor(40.Milliseconds());
+        Assert.Equal(1, read);
+    }
+
+    [Fact]
+    public void A_new_primary_grants_no_lock_before_recovery_is_over()
+    {
+        var farm = new FarmCluster(1, 2);
+        farm.Run.Network.Hold(held => held.Message is WriteRecord { Record: Truncate });
+        bool? isCommitted = null;
+        farm.Do("C2", async client => isCommitted = await client.Run(async transaction =>
+        {
+            var before = await transaction.Read("x");
+            await client.Pause(15.Milliseconds());
+            await transaction.Write("x", before + 1);
+        }));
+        farm.RunFor(10.Microseconds()).Transact("C1", FarmStories.Increment).Crash("P1").RunFor(60.Milliseconds());
+        Assert.False(isCommitted);
+        Assert.Equal(Verdict.Yes, farm.History.IsStrictlySerializable().Verdict);
+    }
+
+    [Fact]
     public void A_machine_that_boots_quickly_leaves_no_locks_behind()
     {
         for (var at = 1; at <= 25; at++)
         {
-            var farm = new FarmCluster(1, 2).Do("C1", one => one.Run(FarmStories.Increment)).RunFor(at.Microseconds());
+            var farm = new FarmCluster(1, 2).Do("C1", client => client.Run(FarmStories.Increment))
+                .RunFor(at.Microseconds());
             farm.Crash("C1").RunFor(5.Microseconds()).Restart("C1");
             Assert.True(farm.Commits("C2", FarmStories.Increment));
             Assert.True(farm.Commits("C1", FarmStories.Increment));
@@ -110,7 +142,7 @@ public sealed class FarmTests
     }
 
     [Fact]
-    public void A_slow_network_costs_time_and_not_the_answer()
+    public void A_slow_network_only_delays_the_answer()
     {
         var farm = new FarmCluster();
         farm.Run.Plan([new SlowNetworkFault(TimeSpan.Zero, 1.Seconds(), 200)]);
@@ -121,11 +153,11 @@ public sealed class FarmTests
     public void Two_programs_run_transactions_on_one_machine()
     {
         var farm = new FarmCluster(1, 1)
-            .Do("C1", one => one.Run(FarmStories.Increment))
-            .Do("C1", one => one.Run(FarmStories.Increment));
+            .Do("C1", client => client.Run(FarmStories.Increment))
+            .Do("C1", client => client.Run(FarmStories.Increment));
         farm.RunFor(1.Milliseconds());
         Assert.Equal(
-            farm.History.Transactions.Count(one => one.Outcome == TransactionOutcome.Committed),
+            farm.History.Transactions.Count(ended => ended.Outcome == TransactionOutcome.Committed),
             farm["P1"].Objects["x"].Value);
     }
 
@@ -148,7 +180,7 @@ public sealed class FarmTests
     }
 
     [Fact]
-    public void Looking_again_pays_when_there_are_many_objects()
+    public void Optimistic_transactions_win_when_there_are_many_objects()
     {
         Assert.True(Contest.Rate(8, isOptimistic: true) < Contest.Rate(8, isOptimistic: false));
         Assert.True(Contest.Rate(256, isOptimistic: true) > Contest.Rate(256, isOptimistic: false));
