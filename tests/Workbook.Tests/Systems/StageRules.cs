@@ -76,7 +76,7 @@ internal static class StageRules
             return [$"The stage throws in “{text}”: {error}"];
         }
 
-        if (run.Stage.Run.Failure is { Property: null, InnerException: not (null or BeliefException) } failure)
+        if (run.Stage.Run.Failure is { Property: null, InnerException: not null } failure)
             return [$"A process throws in “{text}”: {failure.InnerException}"];
         if (rule != "") return [];
 
