@@ -1,5 +1,5 @@
 using System.Buffers.Binary;
-using Workbook.Parts;
+using Workbook.Data;
 using Workbook.Sim;
 
 namespace Workbook.Gfs;

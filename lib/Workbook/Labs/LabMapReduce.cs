@@ -1,4 +1,4 @@
-using Workbook.Parts;
+using Workbook.Data;
 using Workbook.Sim;
 
 namespace Workbook.Labs;

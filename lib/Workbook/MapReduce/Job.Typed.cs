@@ -1,6 +1,6 @@
+using Workbook.Data;
 using Workbook.MapReduce.Streaming;
 using Workbook.MapReduce.Tasks;
-using Workbook.Parts;
 
 namespace Workbook.MapReduce;
 
@@ -17,9 +17,9 @@ public sealed class Job<TKey, TValue, TResult> : Job
     {
         _step = step;
         Reducer = reduce ?? throw new ArgumentNullException(nameof(reduce));
-        KeyCodec = step.KeyCodec ?? BuiltInCodecs.For<TKey>("key");
-        ValueCodec = step.ValueCodec ?? BuiltInCodecs.For<TValue>("value");
-        ResultCodec = resultCodec ?? BuiltInCodecs.For<TResult>("result");
+        KeyCodec = step.KeyCodec ?? BuiltIn<TKey>("key");
+        ValueCodec = step.ValueCodec ?? BuiltIn<TValue>("value");
+        ResultCodec = resultCodec ?? BuiltIn<TResult>("result");
     }
 
     internal Mapper<TKey, TValue> Mapper => _step.Mapper;
@@ -54,10 +54,11 @@ public sealed class Job<TKey, TValue, TResult> : Job
         new StreamingReduce<TKey, TValue, TResult>(this, input, output).Run();
 
     /// <summary>The reduce task that a key belongs to.</summary>
-    internal int PartitionOf(ReadOnlySpan<byte> keyBytes, ulong hash, int reducers)
+    internal int PartitionOf(ByteString keyBytes, int reducers, ulong seed = 0)
     {
-        if (_step.Partitioner is not { } partition) return StableHash.Bucket(hash, reducers);
-        var key = KeyCodec.Decode(keyBytes);
+        if (_step.Partitioner is not { } partition)
+            return StableHash.Bucket(StableHash.Of(keyBytes.Span, seed), reducers);
+        var key = KeyCodec.Decode(keyBytes.Span);
         int r;
         try
         {
@@ -75,12 +76,22 @@ public sealed class Job<TKey, TValue, TResult> : Job
                 $"The partition function returned {r} for the key '{key}'; with {reducers} reduce tasks it must return 0 to {reducers - 1}.");
     }
 
-    internal override MapTask StartMapTask(MapTaskSettings settings) =>
-        new MapTask<TKey, TValue, TResult>(this, settings);
+    internal override TaskCounters RunMap(
+        IEnumerable<LineReader> splits,
+        int reducers,
+        ulong partitionSeed,
+        Func<int, Stream> createSegment,
+        CancellationToken cancel) =>
+        new MapTask<TKey, TValue, TResult>(this, reducers, partitionSeed).Run(splits, createSegment, cancel);
 
-    internal override void Merge(IReadOnlyList<Segment> runs, Stream segment) =>
-        SegmentMerge.Run(runs, segment, ValueCodec, Combiner);
-
-    internal override TaskCounters Reduce(IReadOnlyList<Segment> segments, Stream output, CancellationToken cancel) =>
+    internal override TaskCounters RunReduce(IReadOnlyList<Stream> segments, Stream output, CancellationToken cancel) =>
         new ReduceTask<TKey, TValue, TResult>(this, output, cancel).Run(segments);
+
+    private static Codec<T> BuiltIn<T>(string role) =>
+        BuiltInCodecs.For<T>() ?? throw new MapReduceException(
+            $"A {role} of type {NameOf(typeof(T))} cannot be written as bytes: use string, ByteString, int, long, double or a tuple of two or three of these, or pass a Codec<{NameOf(typeof(T))}> of your own.");
+
+    private static string NameOf(Type type) => type.IsGenericType
+        ? $"{type.Name.Split('`')[0]}<{string.Join(", ", type.GetGenericArguments().Select(NameOf))}>"
+        : type.Name;
 }

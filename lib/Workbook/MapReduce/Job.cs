@@ -1,4 +1,4 @@
-using Workbook.MapReduce.Tasks;
+using Workbook.Data;
 
 namespace Workbook.MapReduce;
 
@@ -51,10 +51,11 @@ public abstract partial class Job
     /// is less than 1.</exception>
     public MapTaskResult RunMapTask(Split split, ReadOnlyMemory<byte> bytes, int reducers, ulong partitionSeed = 0)
     {
-        using var task = StartMapTask(new MapTaskSettings(reducers) { PartitionSeed = partitionSeed });
-        task.Map(split, bytes);
+        CheckReducers(reducers);
+        var lines = new LineReader(
+            new MemoryStream(bytes.ToArray()), split with { Length = bytes.Length }, MapReduceException.Refuse);
         var segments = new MemoryStream[reducers];
-        var counters = task.Finish(r => segments[r] = new MemoryStream());
+        var counters = RunMap([lines], reducers, partitionSeed, reducer => segments[reducer] = new(), default);
         return new MapTaskResult([.. segments.Select(segment => segment.ToArray())], counters);
     }
 
@@ -67,8 +68,8 @@ public abstract partial class Job
     public ReduceTaskResult RunReduceTask(IReadOnlyList<ReadOnlyMemory<byte>> segments)
     {
         var output = new MemoryStream();
-        var streams = segments.Select(segment => new Segment(new MemoryStream(segment.ToArray()), segment.Length));
-        var counters = Reduce([.. streams], output, default);
+        var streams = segments.Select(segment => new MemoryStream(segment.ToArray()));
+        var counters = RunReduce([.. streams], output, default);
         return new ReduceTaskResult(output.ToArray(), counters);
     }
 
@@ -86,13 +87,12 @@ public abstract partial class Job
         if (reducers < 1) throw new MapReduceException($"A job needs at least 1 reduce task; it was given {reducers}.");
     }
 
-    internal abstract MapTask StartMapTask(MapTaskSettings settings);
+    internal abstract TaskCounters RunMap(
+        IEnumerable<LineReader> splits,
+        int reducers,
+        ulong partitionSeed,
+        Func<int, Stream> createSegment,
+        CancellationToken cancel);
 
-    /// <summary>
-    /// Merges runs of one map task into one segment for a reduce task, combining where the job has
-    /// a combiner.
-    /// </summary>
-    internal abstract void Merge(IReadOnlyList<Segment> runs, Stream segment);
-
-    internal abstract TaskCounters Reduce(IReadOnlyList<Segment> segments, Stream output, CancellationToken cancel);
+    internal abstract TaskCounters RunReduce(IReadOnlyList<Stream> segments, Stream output, CancellationToken cancel);
 }

@@ -1,3 +1,6 @@
+using System.Text;
+using Workbook.Data;
+
 namespace Workbook.MapReduce;
 
 /// <summary>
@@ -21,9 +24,31 @@ public sealed class MapReduceException(string message, Exception? inner = null) 
     /// </summary>
     public string? Key { get; init; }
 
+    internal static Exception Refuse(string sentence, Exception? cause) => new MapReduceException(sentence, cause);
+
+    /// <summary>The map function threw on the reader's current line.</summary>
+    internal static MapReduceException InMap(LineReader lines, Exception error)
+    {
+        var number = lines.LineNumber();
+        return new MapReduceException(
+            $"The map function failed on line {number} of {lines.File}, {Quote(lines.Current.Span)}: {Of(error)}.",
+            error)
+        {
+            File = lines.File,
+            LineNumber = number,
+        };
+    }
+
+    /// <summary>The reduce function threw on a key.</summary>
+    internal static MapReduceException InReduce(ReadOnlySpan<byte> printedKey, Exception error) =>
+        new($"The reduce function failed on the key {Quote(printedKey)}: {Of(error)}.", error)
+        {
+            Key = Encoding.UTF8.GetString(printedKey),
+        };
+
     internal static string Quote(ReadOnlySpan<byte> bytes)
     {
-        var text = System.Text.Encoding.UTF8.GetString(bytes.Length > 80 ? bytes[..80] : bytes).ReplaceLineEndings("⏎");
+        var text = Encoding.UTF8.GetString(bytes.Length > 80 ? bytes[..80] : bytes).ReplaceLineEndings("⏎");
         return bytes.Length > 80 ? $"'{text}…'" : $"'{text}'";
     }
 

@@ -185,10 +185,10 @@ public sealed class MapReduceStage() : SystemStage<MapReduceCluster, MapReduceRu
     private static IEnumerable<Chip> Pairs(ReadOnlyMemory<byte> segment)
     {
         using var bytes = new MemoryStream(segment.ToArray());
-        var reader = new SegmentReader(new Segment(bytes, segment.Length));
+        var reader = new SegmentReader(bytes);
         while (reader.NextKey())
         {
-            var word = Encoding.UTF8.GetString(reader.Key);
+            var word = reader.Key.ToString();
             yield return new($"{word},1", 1 + ReduceOf(word));
         }
     }

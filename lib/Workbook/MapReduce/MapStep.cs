@@ -1,3 +1,5 @@
+using Workbook.Data;
+
 namespace Workbook.MapReduce;
 
 /// <summary>

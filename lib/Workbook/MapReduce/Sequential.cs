@@ -1,5 +1,5 @@
 using System.Buffers;
-using Workbook.Parts;
+using Workbook.Data;
 
 namespace Workbook.MapReduce;
 
@@ -11,7 +11,7 @@ public sealed record InputFile(string Name, byte[] Bytes);
 /// <summary>
 /// The oracle: what a job means, as the simplest program that is obviously right. Every line to the
 /// map function, all pairs in one dictionary sorted by key, every key to the reduce function. No
-/// splits, no tasks, no combiner, no spilling, no merging.
+/// splits, no tasks, no combiner, no merging.
 /// </summary>
 internal static class Sequential
 {
@@ -39,7 +39,7 @@ internal static class Sequential
         for (var r = 0; r < reducers; r++) outputs[r] = new MemoryStream();
         foreach (var (bytes, (key, values)) in pairs)
         {
-            var output = outputs[job.PartitionOf(bytes, StableHash.Of(bytes), reducers)];
+            var output = outputs[job.PartitionOf(new ByteString(bytes), reducers)];
             job.Reducer(key, values, result =>
             {
                 if (job.WritesKeys) output.Write([.. Bytes(job.KeyCodec.Print, key), (byte)' ']);

@@ -3,13 +3,10 @@ namespace Workbook.MapReduce;
 /// <summary>What a task read and wrote.</summary>
 /// <param name="BytesIn">Bytes read: of the split, or of the segments.</param>
 /// <param name="RecordsIn">Map: lines. Reduce: values.</param>
-/// <param name="Keys">Distinct keys met: for a map task that spilled, counted in each run.</param>
+/// <param name="Keys">The number of distinct keys.</param>
 /// <param name="RecordsOut">Map: pairs emitted, before combining. Reduce: lines written.</param>
 /// <param name="BytesOut">Bytes written: the segments, or the output file.</param>
-/// <param name="Spills">How often a map task had to put its pairs aside because its memory was used
-/// up.</param>
-public sealed record TaskCounters(
-    long BytesIn, long RecordsIn, long Keys, long RecordsOut, long BytesOut, int Spills = 0)
+public sealed record TaskCounters(long BytesIn, long RecordsIn, long Keys, long RecordsOut, long BytesOut)
 {
     /// <summary>Nothing read, nothing written.</summary>
     public static TaskCounters Zero { get; } = new(0, 0, 0, 0, 0);
@@ -17,7 +14,7 @@ public sealed record TaskCounters(
     /// <summary>Adds two up.</summary>
     public static TaskCounters operator +(TaskCounters a, TaskCounters b) => new(
         a.BytesIn + b.BytesIn, a.RecordsIn + b.RecordsIn, a.Keys + b.Keys,
-        a.RecordsOut + b.RecordsOut, a.BytesOut + b.BytesOut, a.Spills + b.Spills);
+        a.RecordsOut + b.RecordsOut, a.BytesOut + b.BytesOut);
 }
 
 /// <summary>What a map task made: one sorted segment for each reduce task.</summary>

@@ -1,5 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
-using Workbook.Parts;
+using Workbook.Data;
 using Workbook.Spark.Records;
 
 namespace Workbook.Spark;

@@ -1,4 +1,5 @@
 using System.Text;
+using Workbook.Data;
 using Workbook.MapReduce;
 using Workbook.Sim;
 

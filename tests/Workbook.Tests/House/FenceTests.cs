@@ -22,7 +22,7 @@ public sealed partial class FenceTests
     private static readonly string[] Exempt =
     [
         "lib/Workbook/{Live,MapReduce/Real,Memcache/Real,Spark/Real,ZooKeeper/Real}/**.cs",
-        "lib/Workbook/{Bitcoin/Mining/MiningRun,Check/Explore,Check/Linearizable/SearchClock,Draw/GalleryPage,Labs/LabRunner,Parts/SourceLines,Rpc/RpcProcesses}.cs",
+        "lib/Workbook/{Bitcoin/Mining/MiningRun,Check/Explore,Check/Linearizable/SearchClock,Data/AllCores,Data/OutputFolder,Data/TextInput,Draw/GalleryPage,Labs/LabRunner,Parts/SourceLines,Rpc/RpcProcesses}.cs",
     ];
 
     [Fact]

@@ -15,6 +15,8 @@ public sealed partial class LayerTests
     {
         ["Sim"] = [],
         ["Draw"] = [],
+        // Files, bytes and threads for lectures 1 and 15, and the stable hash.
+        ["Data"] = [],
         // What exploring has found shows itself in a cell.
         ["Check"] = ["Sim", "Draw"],
         ["Parts"] = ["Sim", "Check", "Draw"],
@@ -27,11 +29,11 @@ public sealed partial class LayerTests
         ["ShardedKeyValue"] = ["Sim", "Check", "Draw", "Parts", "Raft", "KeyValue"],
         // Its replicated state stands on Raft; its coordinator runs the word count of lecture 1;
         // real clients can use its servers.
-        ["ZooKeeper"] = ["Sim", "Check", "Draw", "Parts", "Live", "Raft", "MapReduce"],
+        ["ZooKeeper"] = ["Sim", "Check", "Draw", "Data", "Parts", "Live", "Raft", "MapReduce"],
         // The labs' tests run on the systems, and on a reader's own.
-        ["Labs"] = ["Sim", "Check", "Draw", "Parts", "Raft", "KeyValue", "ShardedKeyValue"],
-        ["MapReduce"] = ["Sim", "Check", "Draw", "Parts", "Live"],
-        ["Spark"] = ["Sim", "Check", "Draw", "Parts"],
+        ["Labs"] = ["Sim", "Check", "Draw", "Data", "Parts", "Raft", "KeyValue", "ShardedKeyValue"],
+        ["MapReduce"] = ["Sim", "Check", "Draw", "Data", "Parts", "Live"],
+        ["Spark"] = ["Sim", "Check", "Draw", "Data", "Parts"],
         ["Bitcoin"] = ["Sim", "Check", "Draw", "Parts"],
         // Names are written into the Bitcoin that is there, so that its reorganisations and fees
         // are real.
@@ -48,9 +50,9 @@ public sealed partial class LayerTests
         ["Frangipani"] = ["Sim", "Check", "Draw", "Parts"],
         ["Cops"] = ["Sim", "Check", "Draw", "Parts"],
         ["Memcache"] = ["Sim", "Check", "Draw", "Parts"],
-        ["Sundr"] = ["Sim", "Check", "Draw", "Parts"],
+        ["Sundr"] = ["Sim", "Check", "Draw", "Data", "Parts"],
         ["CertificateTransparency"] = ["Sim", "Check", "Draw", "Parts"],
-        ["Gfs"] = ["Sim", "Check", "Draw", "Parts"],
+        ["Gfs"] = ["Sim", "Check", "Draw", "Data", "Parts"],
         ["VirtualMachineFt"] = ["Sim", "Check", "Draw", "Parts"],
         ["Threads"] = ["Sim", "Check", "Draw", "Parts"],
         ["Rpc"] = ["Sim", "Check", "Draw", "Parts", "Live"],

@@ -1,3 +1,4 @@
+using Workbook.Data;
 using Workbook.MapReduce;
 using static Workbook.Tests.MapReduce.MapReduceInputs;
 
@@ -72,29 +73,39 @@ public sealed partial class BadInputTests
     }
 
     [Fact]
-    public void What_a_killed_job_left_is_removed_by_the_next_one_into_the_same_folder()
+    public void Missing_parents_of_the_output_are_created_only_by_a_job_that_succeeds()
     {
         using var folder = new Folder();
         var file = folder.Write("in.txt", "a");
-        var left = Directory.CreateDirectory($"{folder.Path}/.out.mapreduce-0123");
+        var output = $"{folder.Path}/new/deep/out";
+        var failing = Job.Map((Line line, Emit<int, int> emit) => emit(int.Parse(line.Text), 1)).Identity();
+
+        Refused(() => failing.Run([file], output));
+        Assert.Empty(folder.Others("in.txt"));
+
+        Assert.Equal(["a 1"], Words.Run([file], output).Lines());
+        Assert.Equal(["new"], folder.Others("in.txt"));
+    }
+
+    [Fact]
+    public void The_next_job_with_the_same_output_removes_the_files_of_a_killed_job()
+    {
+        using var folder = new Folder();
+        var file = folder.Write("in.txt", "a");
+        var left = Directory.CreateDirectory($"{folder.Path}/.out.unfinished-0123");
         File.WriteAllText($"{left.FullName}/lock", "");
         File.WriteAllText($"{left.FullName}/mr-0-0", "half of it");
-        var running = Directory.CreateDirectory($"{folder.Path}/.out.mapreduce-4567");
+        var running = Directory.CreateDirectory($"{folder.Path}/.out.unfinished-4567");
         using var held = new FileStream($"{running.FullName}/lock", FileMode.Create, FileAccess.Write, FileShare.None);
 
         Words.Run([file], folder.Output);
 
-        Assert.Equal([".out.mapreduce-4567"], folder.Others("in.txt", "out"));
+        Assert.Equal([".out.unfinished-4567"], folder.Others("in.txt", "out"));
     }
 
-    /// <summary>
-    /// A disk of one megabyte, where this user may mount one: the map tasks fill it, or the reduce
-    /// tasks do.
-    /// </summary>
-    [Theory]
-    [InlineData(16 * 1024)]
-    [InlineData(100_000_000)]
-    public void A_full_disk_is_reported_and_left_clean(long taskMemory)
+    /// <summary>The map tasks fill a disk of one megabyte, if this user may mount one.</summary>
+    [Fact]
+    public void A_full_disk_is_reported_and_left_clean()
     {
         using var folder = new Folder();
         var file = folder.Write("in.txt", Zipf("z", 3_000_000, 100_000, 1).Bytes);
@@ -110,8 +121,7 @@ public sealed partial class BadInputTests
             })
                 .Identity();
 
-            var refused =
-                Refused(() => pairs.Run([file], $"{disk}/out", 4, new RunOptions { TaskMemory = taskMemory }));
+            var refused = Refused(() => pairs.Run([file], $"{disk}/out", 4));
 
             Assert.Contains("No space left on device", refused.Message, StringComparison.Ordinal);
             Assert.Empty(Directory.EnumerateFileSystemEntries(disk));

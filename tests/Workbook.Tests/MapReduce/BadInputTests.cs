@@ -1,3 +1,4 @@
+using Workbook.Data;
 using Workbook.MapReduce;
 using static Workbook.Tests.MapReduce.MapReduceInputs;
 
@@ -71,9 +72,6 @@ public sealed partial class BadInputTests
         Assert.Equal(
             "A job needs at least 1 worker; it was given 0.",
             Refused(() => Words.Run([file], folder.Output, 1, new RunOptions { Workers = 0 })).Message);
-        Assert.Equal(
-            "A map task cannot do with 10 bytes of memory: give it 16,384 or more.",
-            Refused(() => Words.Run([file], folder.Output, 1, new RunOptions { TaskMemory = 10 })).Message);
         Assert.Equal(
             "The job was given no input files; name at least one.",
             Refused(() => Words.Run([], folder.Output)).Message);

@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Text;
+using Workbook.Data;
 using Workbook.MapReduce;
 
 namespace Workbook.Tests.MapReduce;
@@ -66,7 +67,7 @@ public sealed class CodecTests
 
     private static void KeepsOrder<T>(T[] ordered)
     {
-        var codec = BuiltInCodecs.For<T>("key");
+        var codec = BuiltInCodecs.For<T>()!;
         var encoded = ordered.Select(value => Bytes(codec.Encode, value)).ToList();
         for (var i = 1; i < encoded.Count; i++)
         {
@@ -79,7 +80,7 @@ public sealed class CodecTests
     }
 
     private static string Print<T>(T value) =>
-        Encoding.UTF8.GetString(Bytes(BuiltInCodecs.For<T>("result").Print, value));
+        Encoding.UTF8.GetString(Bytes(BuiltInCodecs.For<T>()!.Print, value));
 
     private static byte[] Bytes<T>(Action<T, IBufferWriter<byte>> write, T value)
     {

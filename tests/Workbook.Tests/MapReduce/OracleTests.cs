@@ -1,5 +1,5 @@
+using Workbook.Data;
 using Workbook.MapReduce;
-using Workbook.MapReduce.Tasks;
 using static Workbook.Tests.MapReduce.MapReduceInputs;
 
 namespace Workbook.Tests.MapReduce;
@@ -76,25 +76,6 @@ public sealed class OracleTests
 
     [Theory]
     [MemberData(nameof(Applications))]
-    public void Spilling_changes_nothing(string application)
-    {
-        const int reducers = 3;
-        var job = ByName[application](reducers);
-        var oracle = job.RunSequentially(Inputs, reducers);
-        foreach (var memory in new[] { 1L, 1_000, 5_000 })
-        {
-            var maps = Inputs.Select(file => MapWithLittleMemory(job, file, reducers, memory)).ToList();
-
-            Assert.Null(oracle.DifferenceFrom([.. Enumerable.Range(0, reducers)
-                .Select(
-                    r => job.RunReduceTask([.. maps.Select(map => (ReadOnlyMemory<byte>)map.Segments[r])]).Output)]));
-            Assert.True(maps.Sum(map => map.Counters.Spills) > (application is "url count" or "reverse links"
-                && memory > 1 ? -1 : 0));
-        }
-    }
-
-    [Theory]
-    [MemberData(nameof(Applications))]
     public void The_real_engine_gives_what_the_sequential_program_gives(string application)
     {
         using var folder = new Folder();
@@ -107,7 +88,7 @@ public sealed class OracleTests
                 files,
                 folder.Output,
                 reducers,
-                new RunOptions { SplitSize = splitSize, Workers = 3, Overwrite = true, TaskMemory = 20_000 });
+                new RunOptions { SplitSize = splitSize, Workers = 3, Overwrite = true });
 
             Assert.Null(result.DifferenceFrom(job.RunSequentially(files, reducers)));
         }
@@ -119,7 +100,7 @@ public sealed class OracleTests
         for (var seed = 1UL; seed <= 60; seed++)
         {
             var file = RandomBytes(seed);
-            var (reducers, splitSize, memory) = (1 + (int)(seed % 7), 1 + (long)(seed * seed * 3), (long)(seed * 37));
+            var (reducers, splitSize) = (1 + (int)(seed % 7), 1 + (long)(seed * seed * 3));
             var job = Job.Map((Line line, Emit<ByteString, int> emit) =>
             {
                 // Keys of every length from 0 bytes on, with zero bytes in them, some of them
@@ -134,11 +115,6 @@ public sealed class OracleTests
             var oracle = both.RunSequentially([file], reducers);
 
             Assert.True(oracle.DifferenceFrom(RunByTasks(both, [file], reducers, splitSize)) is null, $"seed {seed}");
-            var spilled = MapWithLittleMemory(both, file, reducers, memory);
-            Assert.True(
-                oracle.DifferenceFrom(
-                    [.. spilled.Segments.Select(segment => both.RunReduceTask([segment]).Output)]) is null,
-                $"seed {seed}");
         }
     }
 
@@ -177,15 +153,6 @@ public sealed class OracleTests
 
     private static string KeyOf(string line) => line[..Math.Min(10, line.Length)];
 
-    private static MapTaskResult MapWithLittleMemory(Job job, InputFile file, int reducers, long memory)
-    {
-        using var task = job.StartMapTask(new MapTaskSettings(reducers) { Memory = memory });
-        task.Map(Split.Whole(file.Name, file.Bytes.Length), file.Bytes);
-        var segments = new MemoryStream[reducers];
-        var counters = task.Finish(r => segments[r] = new MemoryStream());
-        return new MapTaskResult([.. segments.Select(segment => segment.ToArray())], counters);
-    }
-
     private static InputFile RandomBytes(ulong seed)
     {
         var bytes = new byte[3_000];
@@ -199,5 +166,4 @@ public sealed class OracleTests
 
         return new InputFile($"seed {seed}", bytes);
     }
-
 }

@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.RegularExpressions;
+using Workbook.Data;
 using Workbook.MapReduce;
 using static Workbook.Tests.MapReduce.MapReduceInputs;
 

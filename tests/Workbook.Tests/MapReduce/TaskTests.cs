@@ -1,4 +1,5 @@
 using System.Text;
+using Workbook.Data;
 using Workbook.MapReduce;
 using static Workbook.Tests.MapReduce.MapReduceInputs;
 
@@ -41,6 +42,35 @@ public sealed class TaskTests
 
         Assert.All(runs, run => Assert.Equal(runs[0], run));
         Assert.All(runs[0], segment => Assert.NotEmpty(segment));
+    }
+
+    [Fact]
+    public void A_segment_has_groups_sorted_by_key_with_a_length_before_each_part()
+    {
+        var job = Job.Map((Line line, Emit<string, string> emit) => emit(line.Text[..1], line.Text[1..])).Identity();
+        var file = Input("f", $"bx\na{new string('y', 200)}\nb");
+
+        var segment = job.RunMapTask(Split.Whole("f", file.Bytes.Length), file.Bytes, 1).Segments.Single();
+
+        byte[] first = [1, .. "a"u8, 202, 1, 200, 1, .. Enumerable.Repeat((byte)'y', 200)];
+        Assert.Equal([.. first, 1, .. "b"u8, 3, 1, .. "x"u8, 0], segment);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_map_function_may_overwrite_a_key_and_a_value_after_it_has_emitted_them(bool combines)
+    {
+        var buffer = new byte[1];
+        var map = Job.Map((Line line, Emit<ByteString, (int, ByteString)> emit) =>
+        {
+            line.Bytes.Span.CopyTo(buffer);
+            emit(new ByteString(buffer), (1, new ByteString(buffer)));
+            buffer[0] = (byte)'?';
+        });
+        var job = (combines ? map.Combine((first, _) => first) : map).Reduce((_, values) => values.First());
+
+        Assert.Equal("a 1 a\nb 1 b\n"u8, RunByTasks(job, [Input("f", "a\nb\na")], 1).Single());
     }
 
     [Fact]

@@ -1,6 +1,6 @@
 using System.Text;
+using Workbook.Data;
 using Workbook.MapReduce;
-using Workbook.Parts;
 
 namespace Workbook.Tests.MapReduce;
 

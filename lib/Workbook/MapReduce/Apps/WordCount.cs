@@ -1,3 +1,5 @@
+using Workbook.Data;
+
 namespace Workbook.MapReduce;
 
 /// <summary>The applications of the paper's §2 and of lab 1, each a job of a few lines.</summary>

@@ -1,5 +1,6 @@
 using System.Text;
 using Workbook.Check;
+using Workbook.Data;
 using Workbook.Draw;
 using Workbook.Parts;
 using Workbook.Sim;

@@ -174,10 +174,10 @@ internal sealed class MapReduceEvidence(MapReduceCluster cluster)
     private bool HasKey(FetchedSegment segment)
     {
         using var bytes = new MemoryStream(segment.Bytes ?? []);
-        var reader = new SegmentReader(new Segment(bytes, bytes.Length));
+        var reader = new SegmentReader(bytes);
         while (reader.NextKey())
         {
-            if (Encoding.UTF8.GetString(reader.Key) == _key) return true;
+            if (reader.Key.ToString() == _key) return true;
         }
 
         return false;

@@ -1,3 +1,4 @@
+using Workbook.Data;
 using Workbook.Sim;
 
 namespace Workbook.MapReduce.Cluster;

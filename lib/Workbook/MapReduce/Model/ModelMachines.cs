@@ -1,3 +1,4 @@
+using Workbook.Data;
 using Workbook.MapReduce.Cluster;
 using Workbook.Sim;
 

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Net;
+using Workbook.Data;
 using Workbook.Live;
 using Workbook.MapReduce.Cluster;
 
@@ -74,7 +75,7 @@ public sealed class CoordinatorNode : IDisposable
     private readonly Stopwatch _clock = Stopwatch.StartNew();
     private readonly CancellationTokenSource _over = new();
     private readonly LiveNode _node;
-    private readonly JobFolder _folder;
+    private readonly OutputFolder _folder;
     private readonly MapReduceCoordinator _coordinator;
     private string? _failure;
 
@@ -90,14 +91,11 @@ public sealed class CoordinatorNode : IDisposable
         _options = options;
         options.Jobs.Find(options.App);
         Job.CheckReducers(options.Reducers);
-        if (options.Files.Count == 0)
-            throw new MapReduceException("The job was given no input files; name at least one.");
-        RequireEmpty(options.Output);
         var splits = InputFiles.Plan(options.Files, options.SplitSize, Environment.ProcessorCount)
             .SelectMany(task => task)
             .ToList();
         Maps = splits.Count;
-        _folder = JobFolder.Create(options.Output, overwrite: false);
+        _folder = new OutputFolder(options.Output, RequireEmpty, MapReduceException.Refuse);
         try
         {
             _node = new LiveNode(new LiveOptions { Port = options.Port, Log = options.Log });
@@ -170,7 +168,7 @@ public sealed class CoordinatorNode : IDisposable
         try
         {
             _failure = _coordinator.Failure;
-            if (_failure is null) _folder.Publish(overwrite: false);
+            if (_failure is null) _folder.Publish();
         }
         catch (Exception e) when (e is MapReduceException or IOException or UnauthorizedAccessException)
         {

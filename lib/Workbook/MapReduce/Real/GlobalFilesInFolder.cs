@@ -1,3 +1,4 @@
+using Workbook.Data;
 using Workbook.MapReduce.Cluster;
 
 namespace Workbook.MapReduce.Real;
@@ -11,15 +12,8 @@ public sealed class GlobalFilesInFolder(JobFolders folders) : IGlobalFiles
 {
     /// <exception cref="MapReduceException">The input file is missing, cannot be read, or has
     /// become shorter.</exception>
-    public ReadOnlyMemory<byte> Read(Split split)
-    {
-        if (split.Length > Array.MaxLength)
-            throw new MapReduceException(
-                $"A line of {split.File} that begins near byte {split.Offset} is longer than 2 GB, which is more than a map task can take.");
-        var bytes = GC.AllocateUninitializedArray<byte>((int)split.Length);
-        InputFiles.Read(split with { File = Path.Combine(folders.Input, split.File) }, bytes);
-        return bytes;
-    }
+    public ReadOnlyMemory<byte> Read(Split split) =>
+        InputFiles.Text.Read(split with { File = Path.Combine(folders.Input, split.File) });
 
     /// <exception cref="MapReduceException">The file cannot be written.</exception>
     public void Create(string file) => Try(file, () => File.Create(Unfinished(file)).Dispose());

@@ -1,3 +1,4 @@
+using Workbook.Data;
 using Workbook.MapReduce.Real;
 
 namespace Workbook.MapReduce;
@@ -14,7 +15,7 @@ public abstract partial class Job
     /// files, and goes away with this process.
     /// </param>
     /// <param name="reducers">R: how many reduce tasks, and output files.</param>
-    /// <param name="options">Memory, split size, progress and so on.</param>
+    /// <param name="options">Workers, split size, progress and so on.</param>
     /// <exception cref="MapReduceException">Something about the job, its input or its output is
     /// wrong; the message says what to do.</exception>
     /// <exception cref="OperationCanceledException">The job was cancelled.</exception>
@@ -33,5 +34,8 @@ public abstract partial class Job
     /// <param name="reducers">R: how many output files.</param>
     /// <exception cref="MapReduceException">A file is missing or cannot be read.</exception>
     public SequentialResult RunSequentially(IEnumerable<string> files, int reducers = 1) =>
-        RunSequentially(files.Select(file => new InputFile(file, InputFiles.ReadAll(file))), reducers);
+        RunSequentially(files.Select(file => new InputFile(file, ReadAll(file))), reducers);
+
+    private static byte[] ReadAll(string file) =>
+        InputFiles.Text.Read(Split.Whole(file, InputFiles.Text.LengthOf(file)));
 }

@@ -1,3 +1,4 @@
+using Workbook.Data;
 using Workbook.MapReduce.Real;
 
 namespace Workbook.MapReduce;
@@ -18,8 +19,22 @@ public static partial class KeyRanges
         IEnumerable<string> files, int reducers, int keyLength = 10, int places = 10_000)
     {
         var names = files.ToList();
-        var total = names.Sum(InputFiles.LengthOf);
+        var total = names.Sum(InputFiles.Text.LengthOf);
         var step = Math.Max(1, total / places);
-        return Borders(names.SelectMany(name => InputFiles.LinesAt(name, step, keyLength)), reducers);
+        return Borders(names.SelectMany(name => KeysOf(name, step, keyLength)), reducers);
+    }
+
+    /// <summary>The keys of the lines that follow every <paramref name="step"/> bytes.</summary>
+    private static IEnumerable<ByteString> KeysOf(string file, long step, int keyLength)
+    {
+        var length = InputFiles.Text.LengthOf(file);
+        for (var offset = step / 2; offset < length; offset += step)
+        {
+            var start = InputFiles.Text.NextLineStart(file, offset);
+            if (start == length) yield break;
+            using var lines = InputFiles.Text.Lines(new Split(file, start, 1));
+            lines.MoveNext();
+            yield return lines.Current.Slice(0, Math.Min(keyLength, lines.Current.Length)).Copy();
+        }
     }
 }

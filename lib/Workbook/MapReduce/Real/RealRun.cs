@@ -1,5 +1,5 @@
 using System.Diagnostics;
-using Workbook.MapReduce.Tasks;
+using Workbook.Data;
 
 namespace Workbook.MapReduce.Real;
 
@@ -22,12 +22,8 @@ internal sealed class RealRun
     public RealRun(Job job, IReadOnlyList<string> files, string output, int reducers, RunOptions options)
     {
         Job.CheckReducers(reducers);
-        if (files.Count == 0) throw new MapReduceException("The job was given no input files; name at least one.");
         if (options.Workers < 1)
             throw new MapReduceException($"A job needs at least 1 worker; it was given {options.Workers}.");
-        if (options.TaskMemory < RunOptions.LeastTaskMemory)
-            throw new MapReduceException(
-                $"A map task cannot do with {options.TaskMemory} bytes of memory: give it {RunOptions.LeastTaskMemory:N0} or more.");
         _job = job;
         _output = output;
         _reducers = reducers;
@@ -40,13 +36,14 @@ internal sealed class RealRun
 
     public JobResult Run()
     {
-        using var folder = JobFolder.Create(_output, _options.Overwrite);
+        using var folder = new OutputFolder(_output, CheckReplaceable, MapReduceException.Refuse);
+        var tasks = new DiskTasks(_job, _maps.Count, _reducers, folder);
         try
         {
-            RunAll(TaskKind.Map, _maps.Count, (worker, m, cancel) => Map(worker, m, folder, cancel));
-            RunAll(TaskKind.Reduce, _reducers, (_, r, cancel) => Reduce(r, folder, cancel));
+            RunAll(TaskKind.Map, _maps.Count, (map, cancel) => tasks.Map(map, _maps[map], cancel));
+            RunAll(TaskKind.Reduce, _reducers, tasks.Reduce);
             _options.Cancel.ThrowIfCancellationRequested();
-            folder.Publish(_options.Overwrite);
+            folder.Publish();
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
@@ -59,63 +56,20 @@ internal sealed class RealRun
         return new JobResult(_output, [.. files], [.. _done.OrderBy(task => task.Start)], _workers, _clock.Elapsed);
     }
 
-    private TaskCounters Map(Worker worker, int number, JobFolder folder, CancellationToken cancel)
+    /// <summary>Runs the tasks of one phase. A free worker takes the next task.</summary>
+    private void RunAll(TaskKind kind, int count, Func<int, CancellationToken, TaskCounters> run)
     {
-        var settings = new MapTaskSettings(_reducers) { Memory = _options.TaskMemory, Cancel = cancel };
-        return DiskTasks.Map(_job, number, _maps[number], folder.Intermediate, settings, ref worker.Buffer);
-    }
-
-    private TaskCounters Reduce(int number, JobFolder folder, CancellationToken cancel)
-    {
-        var counters = DiskTasks.Reduce(_job, number, _maps.Count, folder.Intermediate, folder.Finished, cancel);
-        DiskTasks.RemoveIntermediate(number, _maps.Count, folder.Intermediate);
-        return counters;
-    }
-
-    /// <summary>
-    /// Runs tasks 0 to <paramref name="count"/> − 1: every worker takes the next one when it is
-    /// free.
-    /// </summary>
-    private void RunAll(TaskKind kind, int count, Func<Worker, int, CancellationToken, TaskCounters> run)
-    {
-        using var stop = CancellationTokenSource.CreateLinkedTokenSource(_options.Cancel);
         var next = -1;
-        Exception? failure = null;
-        if (OperatingSystem.IsBrowser())
-        {
-            // It has no threads, so the first worker does it all.
-            Work(0);
-        }
-        else
-        {
-            var threads = Enumerable.Range(0, Math.Min(_workers, count))
-                .Select(number =>
-                    new Thread(() => Work(number)) { IsBackground = true, Name = $"mapreduce-{kind}-{number}" })
-                .ToList();
-            threads.ForEach(thread => thread.Start());
-            threads.ForEach(thread => thread.Join());
-        }
+        AllCores.Run(Math.Min(_workers, count), Work, _options.Cancel);
 
-        if (failure is not null) System.Runtime.ExceptionServices.ExceptionDispatchInfo.Throw(failure);
-
-        void Work(int number)
+        void Work(int worker, CancellationToken stop)
         {
-            var worker = new Worker();
-            try
+            for (int task; (task = Interlocked.Increment(ref next)) < count;)
             {
-                for (int task; (task = Interlocked.Increment(ref next)) < count;)
-                {
-                    stop.Token.ThrowIfCancellationRequested();
-                    var start = _clock.Elapsed;
-                    var counters = run(worker, task, stop.Token);
-                    Report(new TaskTiming(kind, task, number, start, _clock.Elapsed, counters));
-                }
-            }
-            catch (Exception e)
-            {
-                // The first failure counts; the others only stopped because of it.
-                Interlocked.CompareExchange(ref failure, e, null);
-                stop.Cancel();
+                stop.ThrowIfCancellationRequested();
+                var start = _clock.Elapsed;
+                var counters = run(task, stop);
+                Report(new TaskTiming(kind, task, worker, start, _clock.Elapsed, counters));
             }
         }
     }
@@ -137,9 +91,15 @@ internal sealed class RealRun
         }
     }
 
-    /// <summary>What a worker keeps from task to task.</summary>
-    private sealed class Worker
+    private void CheckReplaceable(string output)
     {
-        public byte[] Buffer = [];
+        if (!Directory.Exists(output)) return;
+        var names = Directory.EnumerateFileSystemEntries(output).Select(Path.GetFileName).ToList();
+        if (names.Count > 0 && !_options.Overwrite)
+            throw new MapReduceException(
+                $"The output folder {output} is not empty; name another one, or let its files be replaced with new RunOptions {{ Overwrite = true }}.");
+        if (names.FirstOrDefault(name => !name!.StartsWith("mr-out-", StringComparison.Ordinal)) is { } foreign)
+            throw new MapReduceException(
+                $"The output folder {output} holds {foreign}, which no job has written and which would be lost; name another folder.");
     }
 }

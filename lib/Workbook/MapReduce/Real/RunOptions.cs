@@ -8,18 +8,10 @@ public sealed record RunOptions
 
     /// <summary>
     /// The approximate number of input bytes per map task; splits always end at the end of a line.
-    /// Null means 64 MB, the largest size that the paper suggests (§3.1), or less for a small
-    /// input, so that every core gets three tasks. A smaller file gets its own task.
+    /// Null means 16 MB (§3.1 suggests 16 to 64), or less for a small input, so that every core
+    /// gets three tasks. A smaller file gets its own task. A task holds all its pairs in memory.
     /// </summary>
     public long? SplitSize { get; init; }
-
-    /// <summary>The least that <see cref="TaskMemory"/> may be.</summary>
-    public const long LeastTaskMemory = 16 * 1024;
-
-    /// <summary>
-    /// How many bytes of pairs a map task holds in memory before it spills them to disk, sorted.
-    /// </summary>
-    public long TaskMemory { get; init; } = 96L * 1024 * 1024;
 
     /// <summary>
     /// Whether output of an earlier job may be replaced. It stays in place until the new output is

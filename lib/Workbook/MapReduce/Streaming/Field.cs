@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Globalization;
+using Workbook.Data;
 
 namespace Workbook.MapReduce.Streaming;
 

@@ -1,3 +1,5 @@
+using Workbook.Data;
+
 namespace Workbook.MapReduce.Streaming;
 
 /// <summary>Calls the map function for each line, and writes a line for each pair.</summary>
@@ -17,7 +19,7 @@ internal sealed class StreamingMap<TKey, TValue, TResult>(Job<TKey, TValue, TRes
 
     public void Run(Stream input, string file)
     {
-        var lines = new LineSource(input);
+        var lines = new LineReader(input, file, MapReduceException.Refuse);
         Emit<TKey, TValue> emit = job.Combiner is null ? Write : Combine;
         while (lines.MoveNext())
         {
@@ -27,13 +29,7 @@ internal sealed class StreamingMap<TKey, TValue, TResult>(Job<TKey, TValue, TRes
             }
             catch (Exception error) when (error is not MapReduceException && error != _output.Failure)
             {
-                throw new MapReduceException(
-                    $"The map function failed on line {lines.Number} of {file}, {MapReduceException.Quote(lines.Current.Span)}: {MapReduceException.Of(error)}.",
-                    error)
-                {
-                    File = file,
-                    LineNumber = lines.Number,
-                };
+                throw MapReduceException.InMap(lines, error);
             }
         }
 

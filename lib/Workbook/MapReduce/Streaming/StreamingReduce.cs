@@ -1,4 +1,5 @@
 using System.Buffers;
+using Workbook.Data;
 
 namespace Workbook.MapReduce.Streaming;
 
@@ -10,7 +11,7 @@ internal sealed class StreamingReduce<TKey, TValue, TResult>(
     Job<TKey, TValue, TResult> job, Stream input, Stream output)
     where TKey : notnull
 {
-    private readonly LineSource _lines = new(input);
+    private readonly LineReader _lines = new(input, "stdin", MapReduceException.Refuse);
     private readonly LineSink _output = new(output);
     private readonly Field<TKey> _keys = new(job.KeyCodec);
     private readonly Field<TValue> _values = new(job.ValueCodec);
@@ -29,7 +30,7 @@ internal sealed class StreamingReduce<TKey, TValue, TResult>(
         while (_hasLine)
         {
             (_key, _walked) = (_lineKey.Copy(), false);
-            Reduce(_keys.Read(_key.Span, "key", _lines.Number));
+            Reduce(_keys.Read(_key.Span, "key", _lines.LineNumber()));
             if (_badInput is not null) throw _badInput;
             while (AtSameKey) Advance();
         }
@@ -47,12 +48,7 @@ internal sealed class StreamingReduce<TKey, TValue, TResult>(
         }
         catch (Exception error) when (error is not MapReduceException && error != _output.Failure)
         {
-            throw new MapReduceException(
-                $"The reduce function failed on the key {MapReduceException.Quote(_printedKey.WrittenSpan)}: {MapReduceException.Of(error)}.",
-                error)
-            {
-                Key = System.Text.Encoding.UTF8.GetString(_printedKey.WrittenSpan),
-            };
+            throw MapReduceException.InReduce(_printedKey.WrittenSpan, error);
         }
     }
 
@@ -68,7 +64,7 @@ internal sealed class StreamingReduce<TKey, TValue, TResult>(
     {
         try
         {
-            var value = _values.Read(_lineValue.Span, "value", _lines.Number);
+            var value = _values.Read(_lineValue.Span, "value", _lines.LineNumber());
             Advance();
             return value;
         }
@@ -92,7 +88,7 @@ internal sealed class StreamingReduce<TKey, TValue, TResult>(
             : (line.Slice(0, tab), line.Slice(tab + 1, line.Length - tab - 1));
         if (_lineKey.CompareTo(_key) < 0)
             throw new MapReduceException(
-                $"The input is not sorted by key, because line {_lines.Number} has {MapReduceException.Quote(_lineKey.Span)} after {MapReduceException.Quote(_key.Span)}: put `LC_ALL=C sort` between map and reduce.");
+                $"The input is not sorted by key, because line {_lines.LineNumber()} has {MapReduceException.Quote(_lineKey.Span)} after {MapReduceException.Quote(_key.Span)}: put `LC_ALL=C sort` between map and reduce.");
     }
 
     private void Write(TResult result)

@@ -1,4 +1,5 @@
 using System.Collections;
+using Workbook.Data;
 
 namespace Workbook.MapReduce.Tasks;
 
@@ -38,7 +39,7 @@ internal sealed class GroupedValues<TValue>(IReadOnlyList<SegmentReader> readers
         for (; _reader < readers.Count; _reader++)
         {
             if (!Read(readers[_reader], out var bytes)) continue;
-            Current = codec.Decode(bytes);
+            Current = codec.Decode(bytes.Span);
             _count++;
             return true;
         }
@@ -60,7 +61,7 @@ internal sealed class GroupedValues<TValue>(IReadOnlyList<SegmentReader> readers
     {
     }
 
-    private static bool Read(SegmentReader reader, out ReadOnlySpan<byte> bytes)
+    private static bool Read(SegmentReader reader, out ByteString bytes)
     {
         try
         {

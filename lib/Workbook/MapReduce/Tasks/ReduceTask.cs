@@ -1,4 +1,5 @@
 using System.Buffers;
+using Workbook.Data;
 
 namespace Workbook.MapReduce.Tasks;
 
@@ -15,12 +16,13 @@ internal sealed class ReduceTask<TKey, TValue, TResult>(
     private readonly ArrayBufferWriter<byte> _lines = new(FlushAt + 1024);
     private long _keys, _values, _results, _written;
 
-    public TaskCounters Run(IReadOnlyList<Segment> segments)
+    public TaskCounters Run(IReadOnlyList<Stream> segments)
     {
         var merge = new KeyMerge(segments);
         while (merge.NextKey())
         {
-            if ((_keys++ & 0xFF) == 0) cancel.ThrowIfCancellationRequested();
+            cancel.ThrowIfCancellationRequested();
+            _keys++;
             var values = new GroupedValues<TValue>(merge.Group, job.ValueCodec);
             ReduceKey(merge.Key, values);
             _values += values.End();
@@ -31,9 +33,9 @@ internal sealed class ReduceTask<TKey, TValue, TResult>(
         return new TaskCounters(segments.Sum(segment => segment.Length), _values, _keys, _results, _written);
     }
 
-    private void ReduceKey(ReadOnlySpan<byte> keyBytes, GroupedValues<TValue> values)
+    private void ReduceKey(ByteString keyBytes, GroupedValues<TValue> values)
     {
-        var key = job.KeyCodec.Decode(keyBytes);
+        var key = job.KeyCodec.Decode(keyBytes.Span);
         try
         {
             job.Reducer(key, values, result => WriteLine(key, result));
@@ -42,12 +44,7 @@ internal sealed class ReduceTask<TKey, TValue, TResult>(
         {
             var printed = new ArrayBufferWriter<byte>();
             job.KeyCodec.Print(key, printed);
-            throw new MapReduceException(
-                $"The reduce function failed on the key {MapReduceException.Quote(printed.WrittenSpan)}: {MapReduceException.Of(e)}.",
-                e)
-            {
-                Key = System.Text.Encoding.UTF8.GetString(printed.WrittenSpan),
-            };
+            throw MapReduceException.InReduce(printed.WrittenSpan, e);
         }
     }
 

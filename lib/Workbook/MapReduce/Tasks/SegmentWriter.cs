@@ -1,78 +1,53 @@
+using System.Buffers;
+using Workbook.Data;
+
 namespace Workbook.MapReduce.Tasks;
 
 /// <summary>
-/// Writes segments through a buffer of its own. The format is described at <see cref="Segment"/>.
+/// Writes a segment: the pairs of one map task for one reduce task, as groups sorted by key.
 /// </summary>
-internal sealed class SegmentWriter
+/// <remarks>
+/// <c>group = length key, length value*</c> and <c>value = length bytes</c>. Each length counts
+/// bytes, and is a varint: seven bits per byte, lowest first.
+/// </remarks>
+internal sealed class SegmentWriter(Stream stream) : IDisposable
 {
-    private readonly byte[] _buffer = new byte[64 * 1024];
-    private Stream _stream = Stream.Null;
-    private int _buffered;
+    private readonly BinaryWriter _writer = new(stream);
+    private readonly BinaryWriter _values = new(new MemoryStream());
+    private readonly ArrayBufferWriter<byte> _scratch = new();
 
-    /// <summary>Writes to this stream from now on.</summary>
-    public void Begin(Stream stream) => _stream = stream;
+    /// <summary>The number of bytes written so far.</summary>
+    public long Length => stream.Position;
 
-    /// <summary>
-    /// Begins a group: values of <paramref name="valuesLength"/> bytes, their own lengths included,
-    /// must follow.
-    /// </summary>
-    public void WriteKey(ReadOnlySpan<byte> key, long valuesLength)
+    /// <summary>Writes one group. The caller writes the groups in the order of their keys.</summary>
+    public void Write<TValue>(ByteString key, List<TValue> values, Codec<TValue> codec)
     {
-        WriteLength(key.Length);
-        Write(key);
-        WriteLength(valuesLength);
+        var encoded = (MemoryStream)_values.BaseStream;
+        encoded.SetLength(0);
+        foreach (var value in values) WriteWithLength(codec.BytesOf(value, _scratch), _values);
+        WriteWithLength(key, _writer);
+        WriteWithLength(new ByteString(encoded.GetBuffer(), 0, (int)encoded.Length), _writer);
     }
 
-    public void WriteValue(ReadOnlySpan<byte> value)
+    /// <summary>Writes all groups of some segments, and joins the groups of equal keys.</summary>
+    public void Write(KeyMerge segments)
     {
-        WriteLength(value.Length);
-        Write(value);
-    }
-
-    public void Write(ReadOnlySpan<byte> bytes)
-    {
-        if (bytes.Length > _buffer.Length - _buffered) Flush();
-        if (bytes.Length > _buffer.Length)
+        while (segments.NextKey())
         {
-            _stream.Write(bytes);
-            return;
+            WriteWithLength(segments.Key, _writer);
+            _writer.Write7BitEncodedInt64(segments.Group.Sum(reader => reader.BytesLeft));
+            foreach (var reader in segments.Group)
+            {
+                while (reader.NextValue(out var value)) WriteWithLength(value, _writer);
+            }
         }
-
-        bytes.CopyTo(_buffer.AsSpan(_buffered));
-        _buffered += bytes.Length;
     }
 
-    public void WriteLength(long length)
-    {
-        if (_buffer.Length - _buffered < 10) Flush();
-        _buffered += WriteLength(length, _buffer.AsSpan(_buffered));
-    }
+    public void Dispose() => _writer.Dispose();
 
-    /// <summary>
-    /// Writes a length into a span, and says how many bytes it took: at most ten.
-    /// </summary>
-    public static int WriteLength(long length, Span<byte> to)
+    private static void WriteWithLength(ByteString bytes, BinaryWriter to)
     {
-        var size = 0;
-        for (; length >= 0x80; length >>= 7) to[size++] = (byte)(length | 0x80);
-        to[size++] = (byte)length;
-        return size;
-    }
-
-    /// <summary>To be called at the end of a segment.</summary>
-    public void Flush()
-    {
-        _stream.Write(_buffer, 0, _buffered);
-        _buffered = 0;
-    }
-
-    /// <summary>How many bytes <see cref="WriteValue"/> needs for a value of this length.</summary>
-    public static int SizeOfValue(int length) => length + SizeOfLength(length);
-
-    public static int SizeOfLength(int length)
-    {
-        var size = 1;
-        for (; length >= 0x80; length >>= 7) size++;
-        return size;
+        to.Write7BitEncodedInt(bytes.Length);
+        to.Write(bytes.Buffer, bytes.Start, bytes.Length);
     }
 }

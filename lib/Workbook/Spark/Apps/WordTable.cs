@@ -1,5 +1,5 @@
 using System.Runtime.InteropServices;
-using Workbook.Parts;
+using Workbook.Data;
 
 namespace Workbook.Spark.Apps;
 

@@ -2,7 +2,7 @@ using System.Collections.Frozen;
 using System.Numerics;
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
-using Workbook.Parts;
+using Workbook.Data;
 
 namespace Workbook.Spark.Records;
 

@@ -1,6 +1,6 @@
 using System.Buffers;
 using System.Buffers.Binary;
-using Workbook.Parts;
+using Workbook.Data;
 using Workbook.Spark.Records;
 
 namespace Workbook.Spark.Storage;

@@ -1,6 +1,6 @@
 using System.Numerics;
 using System.Text;
-using Workbook.Parts;
+using Workbook.Data;
 using Workbook.Spark;
 using Workbook.Spark.Records;
 

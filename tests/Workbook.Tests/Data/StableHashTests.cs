@@ -1,7 +1,7 @@
 using System.Text;
-using Workbook.Parts;
+using Workbook.Data;
 
-namespace Workbook.Tests.Parts;
+namespace Workbook.Tests.Data;
 
 public sealed class StableHashTests
 {

@@ -1,4 +1,4 @@
-namespace Workbook.MapReduce;
+namespace Workbook.Data;
 
 /// <summary>
 /// A part of an input file, from the beginning of a line to the end of one: the input of a map task
@@ -16,7 +16,7 @@ public sealed record Split(string File, long Offset, long Length)
     /// Cuts a file that is in memory into splits of at least <paramref name="size"/> bytes, at line
     /// borders. An empty file has none.
     /// </summary>
-    /// <exception cref="MapReduceException"><paramref name="size"/> is less than 1.</exception>
+    /// <exception cref="ArgumentException"><paramref name="size"/> is less than 1.</exception>
     public static IReadOnlyList<Split> Cut(string file, ReadOnlyMemory<byte> bytes, long size) =>
         Cut(file, bytes.Length, size, from => LineBorder(bytes.Span, from));
 
@@ -25,9 +25,7 @@ public sealed record Split(string File, long Offset, long Length)
     /// </summary>
     internal static IReadOnlyList<Split> Cut(string file, long length, long size, Func<long, long> lineBorderFrom)
     {
-        if (size < 1)
-            throw new MapReduceException(
-                $"A split of {size} bytes can hold nothing: choose a split size of 1 byte or more.");
+        if (size < 1) throw new ArgumentException(TooSmall(size));
         var splits = new List<Split>();
         for (long start = 0, end; start < length; start = end)
         {
@@ -37,6 +35,9 @@ public sealed record Split(string File, long Offset, long Length)
 
         return splits;
     }
+
+    internal static string TooSmall(long size) =>
+        $"A split of {size} bytes can hold nothing: choose a split size of 1 byte or more.";
 
     private static long LineBorder(ReadOnlySpan<byte> bytes, long from)
     {

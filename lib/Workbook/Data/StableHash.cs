@@ -2,7 +2,7 @@ using System.Buffers.Binary;
 using System.Runtime.CompilerServices;
 using System.Text;
 
-namespace Workbook.Parts;
+namespace Workbook.Data;
 
 /// <summary>
 /// A 64-bit hash of bytes that is the same in every process, on every machine and on every .NET,

@@ -1,8 +1,9 @@
 using System.Buffers;
 using System.Globalization;
+using System.Runtime.InteropServices;
 using System.Text;
 
-namespace Workbook.MapReduce;
+namespace Workbook.Data;
 
 /// <summary>
 /// How keys, values or results of one type become bytes on their way from a map task to a reduce
@@ -33,14 +34,15 @@ public abstract class Codec<T>
     public virtual void Print(T value, IBufferWriter<byte> to) =>
         Encoding.UTF8.GetBytes(Convert.ToString(value, CultureInfo.InvariantCulture) ?? "", to);
 
-    /// <summary>
-    /// The value's bytes, in <paramref name="scratch"/> unless the value already has them
-    /// somewhere.
-    /// </summary>
-    internal virtual ReadOnlySpan<byte> BytesOf(T value, ArrayBufferWriter<byte> scratch)
+    /// <summary>The value's bytes. The next use of the scratch buffer may overwrite them.</summary>
+    internal virtual ByteString BytesOf(T value, ArrayBufferWriter<byte> scratch)
     {
         scratch.ResetWrittenCount();
         Encode(value, scratch);
-        return scratch.WrittenSpan;
+        MemoryMarshal.TryGetArray(scratch.WrittenMemory, out var written);
+        return new ByteString(written.Array!, written.Offset, written.Count);
     }
+
+    /// <summary>An equal value that stays the same when the original changes.</summary>
+    internal virtual T Copy(T value, ArrayBufferWriter<byte> scratch) => Decode(BytesOf(value, scratch).Span);
 }

@@ -1,6 +1,6 @@
 using System.Buffers;
 
-namespace Workbook.MapReduce;
+namespace Workbook.Data;
 
 /// <summary>
 /// Pairs, sorted by the first item, then by the second. All items but the last are <em>marked
@@ -24,6 +24,9 @@ internal sealed class PairCodec<T1, T2>(Codec<T1> first, Codec<T2> second) : Cod
         to.Write(" "u8);
         second.Print(value.Item2, to);
     }
+
+    internal override (T1, T2) Copy((T1, T2) value, ArrayBufferWriter<byte> scratch) =>
+        (first.Copy(value.Item1, scratch), second.Copy(value.Item2, scratch));
 }
 
 /// <summary>Triples: as <see cref="PairCodec{T1, T2}"/>.</summary>
@@ -47,6 +50,9 @@ internal sealed class TripleCodec<T1, T2, T3>(Codec<T1> first, Codec<T2> second,
         to.Write(" "u8);
         third.Print(value.Item3, to);
     }
+
+    internal override (T1, T2, T3) Copy((T1, T2, T3) value, ArrayBufferWriter<byte> scratch) =>
+        (first.Copy(value.Item1, scratch), second.Copy(value.Item2, scratch), third.Copy(value.Item3, scratch));
 }
 
 /// <summary>An item with its end marked, in an encoding that sorts as the item does.</summary>

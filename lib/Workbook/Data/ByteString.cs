@@ -1,7 +1,6 @@
 using System.Text;
-using Workbook.Parts;
 
-namespace Workbook.MapReduce;
+namespace Workbook.Data;
 
 /// <summary>
 /// A slice of bytes in a larger buffer, such as a word in a line, without the cost of creating a

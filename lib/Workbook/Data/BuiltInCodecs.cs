@@ -2,7 +2,7 @@ using System.Buffers;
 using System.Buffers.Binary;
 using System.Text;
 
-namespace Workbook.MapReduce;
+namespace Workbook.Data;
 
 /// <summary>The codecs that need not be named, chosen by type.</summary>
 internal static class BuiltInCodecs
@@ -16,17 +16,8 @@ internal static class BuiltInCodecs
         [typeof(double)] = new DoubleCodec(),
     };
 
-    /// <summary>The codec for a type.</summary>
-    /// <param name="role">What values of the type are in the job: <c>key</c>, <c>value</c> or
-    /// <c>result</c>.</param>
-    /// <exception cref="MapReduceException">There is none.</exception>
-    public static Codec<T> For<T>(string role) =>
-        (Codec<T>?)For(typeof(T)) ?? throw new MapReduceException(
-            $"A {role} of type {NameOf(typeof(T))} cannot be written as bytes: use string, ByteString, int, long, double or a tuple of two or three of these, or pass a Codec<{NameOf(typeof(T))}> of your own.");
-
-    private static string NameOf(Type type) => type.IsGenericType
-        ? $"{type.Name[..type.Name.IndexOf('`', StringComparison.Ordinal)]}<{string.Join(", ", type.GetGenericArguments().Select(NameOf))}>"
-        : type.Name;
+    /// <summary>The codec for a type, or null if there is none.</summary>
+    public static Codec<T>? For<T>() => (Codec<T>?)For(typeof(T));
 
     private static object? For(Type type)
     {
@@ -51,6 +42,9 @@ internal sealed class StringCodec : Codec<string>
     public override string Decode(ReadOnlySpan<byte> bytes) => Encoding.UTF8.GetString(bytes);
 
     public override void Print(string value, IBufferWriter<byte> to) => Encode(value, to);
+
+    internal override string Copy(string value, ArrayBufferWriter<byte> scratch) =>
+        value ?? throw new ArgumentNullException(nameof(value));
 }
 
 /// <summary>The bytes as they are, all the way from the split to the output file.</summary>
@@ -62,7 +56,7 @@ internal sealed class ByteStringCodec : Codec<ByteString>
 
     public override void Print(ByteString value, IBufferWriter<byte> to) => to.Write(value.Span);
 
-    internal override ReadOnlySpan<byte> BytesOf(ByteString value, ArrayBufferWriter<byte> scratch) => value.Span;
+    internal override ByteString BytesOf(ByteString value, ArrayBufferWriter<byte> scratch) => value;
 }
 
 /// <summary>Big-endian with the sign bit flipped, so that −1 sorts before 0.</summary>
@@ -75,6 +69,8 @@ internal sealed class IntCodec : Codec<int>
     }
 
     public override int Decode(ReadOnlySpan<byte> bytes) => BinaryPrimitives.ReadInt32BigEndian(bytes) ^ int.MinValue;
+
+    internal override int Copy(int value, ArrayBufferWriter<byte> scratch) => value;
 }
 
 /// <summary>As <see cref="IntCodec"/>, in eight bytes.</summary>
@@ -87,6 +83,8 @@ internal sealed class LongCodec : Codec<long>
     }
 
     public override long Decode(ReadOnlySpan<byte> bytes) => BinaryPrimitives.ReadInt64BigEndian(bytes) ^ long.MinValue;
+
+    internal override long Copy(long value, ArrayBufferWriter<byte> scratch) => value;
 }
 
 /// <summary>
@@ -107,4 +105,6 @@ internal sealed class DoubleCodec : Codec<double>
         var bits = BinaryPrimitives.ReadInt64BigEndian(bytes);
         return BitConverter.Int64BitsToDouble(bits < 0 ? bits ^ long.MinValue : ~bits);
     }
+
+    internal override double Copy(double value, ArrayBufferWriter<byte> scratch) => value;
 }

@@ -1,0 +1,102 @@
+namespace Workbook.Data;
+
+/// <summary>
+/// An output folder that appears all at once. The job works in a hidden folder on the same disk,
+/// and one rename publishes its files. Disposing removes the hidden folder.
+/// </summary>
+internal sealed class OutputFolder : IDisposable
+{
+    private readonly string _output;
+    private readonly Action<string> _check;
+    private readonly string _root;
+    private readonly FileStream _lock;
+
+    /// <summary>Checks the output folder, and creates the hidden one.</summary>
+    /// <param name="output">The output folder. Missing parents are created with it.</param>
+    /// <param name="check">Gets the output's full path, and throws if the job may not replace what
+    /// is there.</param>
+    /// <param name="refuse">Creates the exception for a folder that can't be created.</param>
+    public OutputFolder(string output, Action<string> check, Refusal refuse)
+    {
+        (_output, _check) = (Path.TrimEndingDirectorySeparator(Path.GetFullPath(output)), check);
+        if (File.Exists(_output)) throw refuse($"The output folder {_output} is a file; name another folder.");
+        check(_output);
+        var parent = Path.GetDirectoryName(_output)
+            ?? throw refuse($"The output folder cannot be {_output} itself; name a folder in it.");
+        while (!Path.Exists(parent) && Path.GetDirectoryName(parent) is { } outer) parent = outer;
+        try
+        {
+            var prefix = $".{Path.GetFileName(_output)}.unfinished-";
+            foreach (var folder in Directory.GetDirectories(parent, $"{prefix}*")) RemoveIfAbandoned(folder);
+            _root = Path.Combine(parent, $"{prefix}{Guid.NewGuid():N}");
+            Intermediate = Directory.CreateDirectory(Path.Combine(_root, "intermediate")).FullName;
+            Finished = Directory.CreateDirectory(Path.Combine(_root, "output")).FullName;
+            _lock = new FileStream(LockOf(_root), FileMode.Create, FileAccess.Write, FileShare.None);
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            throw refuse($"The output folder {_output} cannot be made: {error.Message.TrimEnd('.')}.", error);
+        }
+    }
+
+    /// <summary>The folder for files that are not part of the output.</summary>
+    public string Intermediate { get; }
+
+    /// <summary>The folder for output files, until they are published.</summary>
+    public string Finished { get; }
+
+    /// <summary>Moves the output into place. Any old output is removed only after that.</summary>
+    public void Publish()
+    {
+        // We check again, because the job may have taken hours.
+        _check(_output);
+        Directory.CreateDirectory(Path.GetDirectoryName(_output)!);
+        if (Directory.Exists(_output)) Directory.Move(_output, ReplacedIn(_root));
+        try
+        {
+            Directory.Move(Finished, _output);
+        }
+        catch (IOException) when (Directory.Exists(ReplacedIn(_root)) && !Directory.Exists(_output))
+        {
+            Directory.Move(ReplacedIn(_root), _output);
+            throw;
+        }
+    }
+
+    public void Dispose()
+    {
+        _lock.Dispose();
+        if (!Directory.Exists(_root)) return;
+        try
+        {
+            // Late worker processes may still write. After the rename they can't find the folder.
+            var over = $"{_root}-over";
+            Directory.Move(_root, over);
+            Directory.Delete(over, recursive: true);
+        }
+        catch (IOException)
+        {
+            // Another program has the folder open. The next job will remove it.
+        }
+    }
+
+    /// <summary>Removes the folder of a killed job. A running job still holds its lock.</summary>
+    private static void RemoveIfAbandoned(string folder)
+    {
+        try
+        {
+            // A job that was killed between the two renames has left the old output here. Keep it.
+            if (Directory.Exists(ReplacedIn(folder)) || !File.Exists(LockOf(folder))) return;
+            new FileStream(LockOf(folder), FileMode.Open, FileAccess.Write, FileShare.None).Dispose();
+            Directory.Delete(folder, recursive: true);
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            // The job is still running, or the folder belongs to another user.
+        }
+    }
+
+    private static string ReplacedIn(string root) => Path.Combine(root, "replaced");
+
+    private static string LockOf(string root) => Path.Combine(root, "lock");
+}
