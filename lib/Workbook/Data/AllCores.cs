@@ -42,7 +42,7 @@ internal static class AllCores
             }
             catch (Exception error)
             {
-                // The first failure counts, because the other workers only stop on its account.
+                // Only the first failure counts, because it makes the other workers stop.
                 Interlocked.CompareExchange(ref failure, error, null);
                 stop.Cancel();
             }

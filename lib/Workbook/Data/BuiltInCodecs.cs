@@ -4,7 +4,7 @@ using System.Text;
 
 namespace Workbook.Data;
 
-/// <summary>The codecs that need not be named, chosen by type.</summary>
+/// <summary>Finds the codec for a string, a number, or a tuple of these.</summary>
 internal static class BuiltInCodecs
 {
     private static readonly Dictionary<Type, object> Simple = new()
@@ -47,7 +47,7 @@ internal sealed class StringCodec : Codec<string>
         value ?? throw new ArgumentNullException(nameof(value));
 }
 
-/// <summary>The bytes as they are, all the way from the split to the output file.</summary>
+/// <summary>The bytes, unchanged.</summary>
 internal sealed class ByteStringCodec : Codec<ByteString>
 {
     public override void Encode(ByteString value, IBufferWriter<byte> to) => to.Write(value.Span);
@@ -73,7 +73,7 @@ internal sealed class IntCodec : Codec<int>
     internal override int Copy(int value, ArrayBufferWriter<byte> scratch) => value;
 }
 
-/// <summary>As <see cref="IntCodec"/>, in eight bytes.</summary>
+/// <summary>Like <see cref="IntCodec"/>, in eight bytes.</summary>
 internal sealed class LongCodec : Codec<long>
 {
     public override void Encode(long value, IBufferWriter<byte> to)
@@ -88,8 +88,8 @@ internal sealed class LongCodec : Codec<long>
 }
 
 /// <summary>
-/// IEEE 754 bits, big-endian, made to sort: a negative number has all its bits flipped, a positive
-/// one its sign bit.
+/// IEEE 754 bits, big-endian. To make them sort, we flip all bits of a negative number, and the
+/// sign bit of a positive one.
 /// </summary>
 internal sealed class DoubleCodec : Codec<double>
 {

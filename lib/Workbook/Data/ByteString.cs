@@ -1,3 +1,5 @@
+using System.Buffers;
+using System.Runtime.InteropServices;
 using System.Text;
 
 namespace Workbook.Data;
@@ -7,10 +9,9 @@ namespace Workbook.Data;
 /// <see cref="string"/>.
 /// </summary>
 /// <remarks>
-/// What a map function gets is a view of the input split, good until that call of the map function
-/// returns; emitting it is safe (the job copies what it keeps), storing it elsewhere needs
-/// <see cref="Copy"/>. Equality, hash and order are those of the bytes; the order is also that of
-/// the code points when the bytes are UTF-8.
+/// A map function gets views of its input, which are valid until that call returns. Emitting a view
+/// is safe, because the job copies it. To store one elsewhere, call <see cref="Copy"/>. Equality,
+/// hash and order depend only on the bytes. UTF-8 bytes sort like their code points.
 /// </remarks>
 public readonly struct ByteString : IEquatable<ByteString>, IComparable<ByteString>
 {
@@ -18,12 +19,12 @@ public readonly struct ByteString : IEquatable<ByteString>, IComparable<ByteStri
     private readonly int _start;
     private readonly int _length;
 
-    /// <summary>All of a buffer, not copied.</summary>
+    /// <summary>Wraps a whole buffer, without copying it.</summary>
     public ByteString(byte[] buffer) : this(buffer, 0, buffer.Length)
     {
     }
 
-    /// <summary>A part of a buffer, not copied.</summary>
+    /// <summary>Wraps a part of a buffer, without copying it.</summary>
     /// <exception cref="ArgumentOutOfRangeException">The part is not inside the buffer.</exception>
     public ByteString(byte[] buffer, int start, int length)
     {
@@ -40,7 +41,7 @@ public readonly struct ByteString : IEquatable<ByteString>, IComparable<ByteStri
     /// <summary>The bytes.</summary>
     public ReadOnlySpan<byte> Span => new(_buffer, _start, _length);
 
-    /// <summary>A part of it, not copied.</summary>
+    /// <summary>A view of a part of these bytes.</summary>
     public ByteString Slice(int start, int length)
     {
         if ((uint)start > (uint)_length || (uint)length > (uint)(_length - start)) ThrowOutside(start, length, _length);
@@ -48,7 +49,7 @@ public readonly struct ByteString : IEquatable<ByteString>, IComparable<ByteStri
     }
 
     /// <summary>
-    /// The same bytes in a buffer of their own, to keep after the map function has returned.
+    /// Copies the bytes to a new buffer, which stays valid after the map function has returned.
     /// </summary>
     public ByteString Copy() => new(Span.ToArray());
 
@@ -59,8 +60,7 @@ public readonly struct ByteString : IEquatable<ByteString>, IComparable<ByteStri
     public override string ToString() => Encoding.UTF8.GetString(Span);
 
     /// <summary>
-    /// As <see cref="ToString"/>, so that a job with <see cref="string"/> keys reads the same as
-    /// one with byte keys.
+    /// Calls <see cref="ToString"/>, so that a job can emit a word as a <see cref="string"/> key.
     /// </summary>
     public static implicit operator string(ByteString bytes) => bytes.ToString();
 
@@ -70,7 +70,7 @@ public readonly struct ByteString : IEquatable<ByteString>, IComparable<ByteStri
     /// <inheritdoc/>
     public override bool Equals(object? obj) => obj is ByteString other && Equals(other);
 
-    /// <summary>Stable from process to process.</summary>
+    /// <summary>A hash of the bytes that is the same in every process.</summary>
     public override int GetHashCode() => (int)StableHash.Of(Span);
 
     /// <inheritdoc/>
@@ -84,8 +84,24 @@ public readonly struct ByteString : IEquatable<ByteString>, IComparable<ByteStri
 
     internal int Start => _start;
 
-    // Apart from its callers, which are called for every word and small enough to be inlined
-    // without it.
+    /// <summary>A view of a writer's bytes. It stays valid until the writer is reset.</summary>
+    internal static ByteString WrittenTo(ArrayBufferWriter<byte> writer)
+    {
+        MemoryMarshal.TryGetArray(writer.WrittenMemory, out var written);
+        return new ByteString(written.Array!, written.Offset, written.Count);
+    }
+
+    /// <summary>
+    /// Appends the bytes to a store, and returns a view of that copy. Many keys can share one
+    /// store, which costs the garbage collector much less than an array per key.
+    /// </summary>
+    internal ByteString CopyTo(ArrayBufferWriter<byte> store)
+    {
+        store.Write(Span);
+        return WrittenTo(store).Slice(store.WrittenCount - Length, Length);
+    }
+
+    // This is a separate method, so that its callers stay small enough to be inlined.
     private static void ThrowOutside(int start, int length, int all) =>
         throw new ArgumentOutOfRangeException(
             nameof(length), $"{length} bytes from {start} do not lie inside {all} bytes.");

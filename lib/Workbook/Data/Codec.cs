@@ -1,35 +1,33 @@
 using System.Buffers;
 using System.Globalization;
-using System.Runtime.InteropServices;
 using System.Text;
 
 namespace Workbook.Data;
 
 /// <summary>
-/// How keys, values or results of one type become bytes on their way from a map task to a reduce
-/// task, and text in the output.
+/// Turns keys, values or results of one type into bytes for the shuffle, and into text for the
+/// output.
 /// </summary>
 /// <remarks>
-/// Keys are sorted by their encoded bytes, so a codec for keys should keep the type's own order (as
-/// the built-in ones do), and two keys are the same key exactly when their bytes are.
+/// Keys are sorted by their bytes, so a codec for keys should keep the type's own order, as the
+/// built-in ones do. Two keys are equal exactly when their bytes are.
 /// </remarks>
 /// <typeparam name="T">The type.</typeparam>
 public abstract class Codec<T>
 {
     /// <summary>
-    /// Appends the value's bytes. Their number is kept beside them; they need no end mark.
+    /// Appends the value's bytes. They need no end mark, because the caller stores their length.
     /// </summary>
     public abstract void Encode(T value, IBufferWriter<byte> to);
 
     /// <summary>
-    /// The value again, from exactly the bytes that <see cref="Encode"/> wrote. Must not keep the
-    /// span.
+    /// Decodes exactly the bytes that <see cref="Encode"/> wrote. It must not keep the span.
     /// </summary>
     public abstract T Decode(ReadOnlySpan<byte> bytes);
 
     /// <summary>
-    /// Appends the value as it stands in an output line, in UTF-8. Without a better idea: as
-    /// <c>ToString</c>, in no country's format.
+    /// Appends the value's text for an output line, in UTF-8. The default is <c>ToString</c> in the
+    /// invariant culture.
     /// </summary>
     public virtual void Print(T value, IBufferWriter<byte> to) =>
         Encoding.UTF8.GetBytes(Convert.ToString(value, CultureInfo.InvariantCulture) ?? "", to);
@@ -39,8 +37,7 @@ public abstract class Codec<T>
     {
         scratch.ResetWrittenCount();
         Encode(value, scratch);
-        MemoryMarshal.TryGetArray(scratch.WrittenMemory, out var written);
-        return new ByteString(written.Array!, written.Offset, written.Count);
+        return ByteString.WrittenTo(scratch);
     }
 
     /// <summary>An equal value that stays the same when the original changes.</summary>

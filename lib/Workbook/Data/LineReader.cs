@@ -35,10 +35,10 @@ internal sealed class LineReader(Stream input, Split split, Refusal refuse) : ID
     /// <summary>Counts the file's lines before the first one that this reader reads.</summary>
     public Func<long> LinesBefore { get; init; } = () => 0;
 
-    /// <summary>The line's number, from 1. It is for errors, because it may read the file.</summary>
+    /// <summary>The line's number, from 1. This may read all earlier splits of a file.</summary>
     public long LineNumber() => LinesBefore() + _lines;
 
-    /// <summary>Reads the next line. Returns false if no further line begins in the split.</summary>
+    /// <summary>Reads the next line. Returns false after the split's last line.</summary>
     public bool MoveNext()
     {
         if (NextOffset - split.Offset >= split.Length) return false;

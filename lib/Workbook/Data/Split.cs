@@ -1,27 +1,27 @@
 namespace Workbook.Data;
 
 /// <summary>
-/// A part of an input file, from the beginning of a line to the end of one: the input of a map task
-/// (§3.1: "M splits").
+/// A part of an input file: the input of one task (MapReduce §3.1). A line belongs to the split in
+/// which it begins.
 /// </summary>
 /// <param name="File">The file's name, as map functions and error messages see it.</param>
-/// <param name="Offset">Where it begins, in bytes.</param>
-/// <param name="Length">How many bytes.</param>
+/// <param name="Offset">The offset of its first byte in the file.</param>
+/// <param name="Length">The number of bytes.</param>
 public sealed record Split(string File, long Offset, long Length)
 {
     /// <summary>All of a file.</summary>
     public static Split Whole(string file, long length) => new(file, 0, length);
 
     /// <summary>
-    /// Cuts a file that is in memory into splits of at least <paramref name="size"/> bytes, at line
-    /// borders. An empty file has none.
+    /// Cuts a file in memory at line ends. Each split but the last has at least
+    /// <paramref name="size"/> bytes. An empty file has no splits.
     /// </summary>
     /// <exception cref="ArgumentException"><paramref name="size"/> is less than 1.</exception>
     public static IReadOnlyList<Split> Cut(string file, ReadOnlyMemory<byte> bytes, long size) =>
         Cut(file, bytes.Length, size, from => LineBorder(bytes.Span, from));
 
     /// <summary>
-    /// As above for any file, given a way to find the first line border at or after a place.
+    /// Cuts any file, given a function that finds the first start of a line at or after an offset.
     /// </summary>
     internal static IReadOnlyList<Split> Cut(string file, long length, long size, Func<long, long> lineBorderFrom)
     {
@@ -41,8 +41,7 @@ public sealed record Split(string File, long Offset, long Length)
 
     private static long LineBorder(ReadOnlySpan<byte> bytes, long from)
     {
-        // A border lies just behind a line break, so the byte before `from` is the first that may
-        // be one.
+        // A line starts just after a line break, so the search begins one byte before `from`.
         var found = bytes[(int)(from - 1)..].IndexOf((byte)'\n');
         return found < 0 ? bytes.Length : from + found;
     }

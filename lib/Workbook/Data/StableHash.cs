@@ -5,8 +5,8 @@ using System.Text;
 namespace Workbook.Data;
 
 /// <summary>
-/// A 64-bit hash of bytes that is the same in every process, on every machine and on every .NET,
-/// which <c>string.GetHashCode</c> is not: .NET seeds that one anew in each process.
+/// A 64-bit hash of bytes that is the same in every process, on every machine and on every .NET.
+/// <c>string.GetHashCode</c> is not, because .NET seeds it randomly in each process.
 /// </summary>
 /// <remarks>
 /// Two machines that must agree without talking (which reducer gets a key, where a key sits on a
@@ -37,8 +37,8 @@ public static class StableHash
         Fold(Fold(word ^ Second, seed ^ First) ^ Third, (ulong)length ^ Second);
 
     /// <summary>
-    /// Up to eight bytes as one number, the first one lowest, zero behind the last. Parts that
-    /// overlap agree where they do.
+    /// Packs up to eight bytes into one number, with the first byte lowest. The reads may overlap,
+    /// which does no harm.
     /// </summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     internal static ulong Word(ReadOnlySpan<byte> bytes)
@@ -56,8 +56,7 @@ public static class StableHash
         seed ^= First;
         for (; bytes.Length > 16; bytes = bytes[16..]) seed = Fold(Eight(bytes) ^ Second, Eight(bytes[8..]) ^ seed);
 
-        // What is left is 8 to 16 bytes, or fewer behind others: the last word may overlap what
-        // came before it.
+        // Up to 16 bytes remain. The two words may overlap.
         var low = bytes.Length >= 8 ? Eight(bytes) : Word(bytes);
         var high = bytes.Length >= 8 ? Eight(bytes[^8..]) : 0;
         return Fold(Fold(low ^ Second, high ^ seed) ^ Third, length ^ Second);

@@ -19,7 +19,9 @@ internal sealed class TextInput(Refusal refuse)
         return stream.Length;
     }
 
-    /// <summary>Cuts a file at line ends, into splits of at least the given bytes.</summary>
+    /// <summary>
+    /// Cuts a file at line ends, into splits of about <paramref name="size"/> bytes.
+    /// </summary>
     public IReadOnlyList<Split> Cut(string file, long size) =>
         Split.Cut(file, LengthOf(file), size, offset => NextLineStart(file, offset));
 

@@ -3,9 +3,9 @@ using System.Buffers;
 namespace Workbook.Data;
 
 /// <summary>
-/// Pairs, sorted by the first item, then by the second. All items but the last are <em>marked
-/// off</em>: a zero byte inside is written 00 FF and the end 00 00, so that ("a", "z") sorts before
-/// ("ab", "a") although the bytes of "a" are a prefix of those of "ab".
+/// Encodes pairs so that they sort by the first item, then by the second. The first item is
+/// <em>marked off</em>: it ends with 00 00, and a zero byte inside it becomes 00 FF. So ("a", "z")
+/// sorts before ("ab", "a"), although "a" is a prefix of "ab".
 /// </summary>
 internal sealed class PairCodec<T1, T2>(Codec<T1> first, Codec<T2> second) : Codec<(T1, T2)>
 {
@@ -29,7 +29,7 @@ internal sealed class PairCodec<T1, T2>(Codec<T1> first, Codec<T2> second) : Cod
         (first.Copy(value.Item1, scratch), second.Copy(value.Item2, scratch));
 }
 
-/// <summary>Triples: as <see cref="PairCodec{T1, T2}"/>.</summary>
+/// <summary>Encodes triples like <see cref="PairCodec{T1, T2}"/>.</summary>
 internal sealed class TripleCodec<T1, T2, T3>(Codec<T1> first, Codec<T2> second, Codec<T3> third) : Codec<(T1, T2, T3)>
 {
     public override void Encode((T1, T2, T3) value, IBufferWriter<byte> to)
@@ -55,7 +55,7 @@ internal sealed class TripleCodec<T1, T2, T3>(Codec<T1> first, Codec<T2> second,
         (first.Copy(value.Item1, scratch), second.Copy(value.Item2, scratch), third.Copy(value.Item3, scratch));
 }
 
-/// <summary>An item with its end marked, in an encoding that sorts as the item does.</summary>
+/// <summary>Encodes an item with an end mark, and keeps its sort order.</summary>
 internal static class MarkedOff
 {
     private static ReadOnlySpan<byte> EscapedZero => [0, 0xFF];

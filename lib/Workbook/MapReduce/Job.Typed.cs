@@ -5,8 +5,8 @@ using Workbook.MapReduce.Tasks;
 namespace Workbook.MapReduce;
 
 /// <summary>
-/// A complete job, with the types of its intermediate pairs and results. See <see cref="Job"/> for
-/// what you can do with it.
+/// A complete job, with the types of its intermediate pairs and results. <see cref="Job"/> has the
+/// methods that run it.
 /// </summary>
 public sealed class Job<TKey, TValue, TResult> : Job
     where TKey : notnull
@@ -59,10 +59,10 @@ public sealed class Job<TKey, TValue, TResult> : Job
         if (_step.Partitioner is not { } partition)
             return StableHash.Bucket(StableHash.Of(keyBytes.Span, seed), reducers);
         var key = KeyCodec.Decode(keyBytes.Span);
-        int r;
+        int reducer;
         try
         {
-            r = partition(key, reducers);
+            reducer = partition(key, reducers);
         }
         catch (Exception e) when (e is not MapReduceException)
         {
@@ -70,10 +70,10 @@ public sealed class Job<TKey, TValue, TResult> : Job
                 $"The partition function failed on the key '{key}': {MapReduceException.Of(e)}.", e);
         }
 
-        return (uint)r < (uint)reducers
-            ? r
+        return (uint)reducer < (uint)reducers
+            ? reducer
             : throw new MapReduceException(
-                $"The partition function returned {r} for the key '{key}'; with {reducers} reduce tasks it must return 0 to {reducers - 1}.");
+                $"The partition function returned {reducer} for the key '{key}'; with {reducers} reduce tasks it must return 0 to {reducers - 1}.");
     }
 
     internal override TaskCounters RunMap(

@@ -6,14 +6,14 @@ namespace Workbook.MapReduce;
 public delegate void Emit<in TKey, in TValue>(TKey key, TValue value);
 
 /// <summary>
-/// A map function: called once a line, emits any number of pairs. It may look at nothing but the
-/// line (§2).
+/// A map function. It is called once per line, and emits any number of pairs. Its pairs must depend
+/// only on the line (§2).
 /// </summary>
 public delegate void Mapper<out TKey, out TValue>(Line line, Emit<TKey, TValue> emit);
 
 /// <summary>
-/// A reduce function: called once a key, with the key's values in the order of the input; writes
-/// any number of results.
+/// A reduce function. It is called once per key, and writes any number of results. The key's values
+/// come in the order of the input.
 /// </summary>
 public delegate void Reducer<in TKey, in TValue, out TResult>(
     TKey key, IEnumerable<TValue> values, Action<TResult> write);
@@ -37,15 +37,15 @@ public abstract partial class Job
     public static MapStep<TKey, TValue> Map<TKey, TValue>(Mapper<TKey, TValue> map)
         where TKey : notnull => new(map);
 
-    /// <summary>Runs one map task: no files, no threads, the same bytes every time.</summary>
-    /// <param name="split">Which part of which file this is.</param>
+    /// <summary>Runs one map task in memory. The same input always gives the same bytes.</summary>
+    /// <param name="split">The place of the bytes in their file.</param>
     /// <param name="bytes">The split's bytes: whole lines; the last one needs no line
     /// break.</param>
-    /// <param name="reducers">R: how many reduce tasks the pairs are for.</param>
+    /// <param name="reducers">The number of reduce tasks, R; at least 1.</param>
     /// <param name="partitionSeed">
-    /// Leave it at 0. Any other number plays a worker whose hash function is its own, as
-    /// <c>string.GetHashCode</c> is: it sends keys to other reducers than its fellows do. (No
-    /// effect on a job with <see cref="MapStep{TKey, TValue}.PartitionBy"/>.)
+    /// Leave it at 0. Any other number gives this task its own hash function, as
+    /// <c>string.GetHashCode</c> would, so it sends keys to the wrong reducers. It has no effect on
+    /// a job with <see cref="MapStep{TKey, TValue}.PartitionBy"/>.
     /// </param>
     /// <exception cref="MapReduceException">The map function threw, or <paramref name="reducers"/>
     /// is less than 1.</exception>
@@ -78,10 +78,10 @@ public abstract partial class Job
     /// compared with.
     /// </summary>
     /// <param name="inputs">The files, in order.</param>
-    /// <param name="reducers">R: how many output files.</param>
+    /// <param name="reducers">The number of output files, R.</param>
     public abstract SequentialResult RunSequentially(IEnumerable<InputFile> inputs, int reducers = 1);
 
-    /// <summary>Refuses an R that no job can have.</summary>
+    /// <summary>Throws if there is not at least one reduce task.</summary>
     internal static void CheckReducers(int reducers)
     {
         if (reducers < 1) throw new MapReduceException($"A job needs at least 1 reduce task; it was given {reducers}.");

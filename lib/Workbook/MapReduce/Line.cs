@@ -1,3 +1,4 @@
+using System.Buffers;
 using Workbook.Data;
 
 namespace Workbook.MapReduce;
@@ -7,6 +8,11 @@ namespace Workbook.MapReduce;
 /// </summary>
 public readonly struct Line
 {
+    private static readonly SearchValues<byte> NotLetters = SearchValues.Create(
+        [.. Enumerable.Range(0, 128).Where(code => !char.IsAsciiLetter((char)code)).Select(code => (byte)code)]);
+
+    private static readonly SearchValues<byte> Blanks = SearchValues.Create(" \t"u8);
+
     internal Line(string file, long offset, ByteString bytes)
     {
         File = file;
@@ -18,36 +24,41 @@ public readonly struct Line
     public string File { get; }
 
     /// <summary>
-    /// Where in the file it begins, in bytes from 0. (Its number would need all earlier splits to
-    /// be counted first.)
+    /// The line's offset in the file, in bytes. A task doesn't know line numbers, because it
+    /// doesn't read the earlier splits.
     /// </summary>
     public long Offset { get; }
 
-    /// <summary>Its bytes: a view of the input that holds until the map function returns.</summary>
+    /// <summary>
+    /// The line's bytes: a view of the input, valid until the map function returns.
+    /// </summary>
     public ByteString Bytes { get; }
 
-    /// <summary>Its text, the bytes read as UTF-8.</summary>
+    /// <summary>The line's text, decoded as UTF-8.</summary>
     public string Text => Bytes.ToString();
 
     /// <summary>
     /// The words in the line. A word is a maximal run of letters: A to Z, a to z, and any non-ASCII
     /// character. Words are not lower-cased.
     /// </summary>
-    public Words Words() => new(Bytes);
+    public IEnumerable<ByteString> Words() => Between(NotLetters, Bytes);
 
-    /// <summary>Its fields: what stands between spaces and tabs, none of them empty.</summary>
-    public IEnumerable<ByteString> Fields()
-    {
-        var at = 0;
-        while (at < Bytes.Length)
-        {
-            var end = at;
-            while (end < Bytes.Length && Bytes.Span[end] is not ((byte)' ' or (byte)'\t')) end++;
-            if (end > at) yield return Bytes.Slice(at, end - at);
-            at = end + 1;
-        }
-    }
+    /// <summary>The line's fields, which spaces and tabs separate. No field is empty.</summary>
+    public IEnumerable<ByteString> Fields() => Between(Blanks, Bytes);
 
     /// <inheritdoc/>
     public override string ToString() => Text;
+
+    private static IEnumerable<ByteString> Between(SearchValues<byte> separators, ByteString rest)
+    {
+        while (true)
+        {
+            var length = rest.Span.IndexOfAny(separators);
+            if (length < 0) break;
+            if (length > 0) yield return rest.Slice(0, length);
+            rest = rest.Slice(length + 1, rest.Length - length - 1);
+        }
+
+        if (rest.Length > 0) yield return rest;
+    }
 }

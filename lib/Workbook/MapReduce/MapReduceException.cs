@@ -13,8 +13,8 @@ public sealed class MapReduceException(string message, Exception? inner = null) 
     public string? File { get; init; }
 
     /// <summary>
-    /// The number of that line, from 1 (under <see cref="Job.RunMapTask"/>: counted from the
-    /// beginning of the split).
+    /// The number of that line, from 1. <see cref="Job.RunMapTask"/> counts from the start of the
+    /// split.
     /// </summary>
     public long? LineNumber { get; init; }
 
@@ -53,7 +53,7 @@ public sealed class MapReduceException(string message, Exception? inner = null) 
     }
 
     /// <summary>
-    /// An exception as the end of a sentence: on one line, without its full stop.
+    /// Formats an exception as the end of a sentence: on one line, without its full stop.
     /// </summary>
     internal static string Of(Exception exception) =>
         $"{exception.GetType().Name}: {exception.Message.ReplaceLineEndings(" ").TrimEnd('.')}";

@@ -35,8 +35,8 @@ public static class MapReduceExercises
     {
         var right = Words().GroupBy(word => word[..1])
             .ToDictionary(words => words.Key, words => words.Average(word => word.Length));
-        // The same words, each split into more and more files: a combiner sees other groups each
-        // time, and the answer must not move.
+        // We spread the same words over more and more files. The combiner sees different groups
+        // each time, and the answer must not change.
         foreach (var files in (ReadOnlySpan<int>)[1, 2, 4])
         {
             var lines = Run(job, Spread(files)).Select(line => line.Split(' ')).ToList();
@@ -72,8 +72,8 @@ public static class MapReduceExercises
     /// Exercise 3: how many times do map tasks run in total, if the only worker that has finished
     /// any maps dies before their output is fetched?
     /// </summary>
-    /// <param name="maps">How many maps it had finished, of how many in all.</param>
-    /// <param name="total">M.</param>
+    /// <param name="maps">The number of maps that the worker had finished.</param>
+    /// <param name="total">The number of map tasks, M.</param>
     /// <param name="answer">The reader's answer.</param>
     public static ExerciseResult CheckExecutions(int maps, int total, int answer) => answer == maps + total
         ? ExerciseResult.Right(
@@ -96,8 +96,7 @@ public static class MapReduceExercises
     }
 
     /// <summary>
-    /// Runs the job on three workers of which one dies half-way: an answer that holds only while
-    /// nothing fails is none.
+    /// Runs the job on three workers, and crashes one. A right answer must survive that.
     /// </summary>
     private static IReadOnlyList<string> Run(Job job, IReadOnlyList<InputFile> inputs)
     {

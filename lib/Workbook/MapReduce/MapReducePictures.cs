@@ -81,8 +81,8 @@ public static class MapReducePictures
     }
 
     /// <summary>
-    /// The three curves of Figures 2 and 3: input, shuffle and output in MB/s over time, means over
-    /// <paramref name="span"/> seconds.
+    /// Draws the three curves of Figures 2 and 3: input, shuffle and output in MB/s. Each point is
+    /// the mean over <paramref name="span"/> seconds.
     /// </summary>
     public static Figure Rates(this ModelRun run, string title, int span = 10) => Rates(run, title, run.Elapsed, span);
 

@@ -3,8 +3,8 @@ using Workbook.Data;
 namespace Workbook.MapReduce;
 
 /// <summary>
-/// A job of which only the map side is known; <c>Reduce</c> makes it whole. Immutable: every method
-/// returns a new one.
+/// The map side of a job; <c>Reduce</c> completes it. It is immutable: every method returns a new
+/// one.
 /// </summary>
 public sealed class MapStep<TKey, TValue>
     where TKey : notnull
@@ -38,8 +38,9 @@ public sealed class MapStep<TKey, TValue>
         new(this) { Combiner = Guarded(combine) };
 
     /// <summary>
-    /// Chooses the reduce task of a key (§4.1): a function of the key and R that returns 0 to R −
-    /// 1, the same on every machine. Without it: a stable hash of the key's bytes.
+    /// Sets the function that chooses a key's reduce task (§4.1). It gets the key and R, and must
+    /// return 0 to R − 1, the same on every machine. The default is a stable hash of the key's
+    /// bytes.
     /// </summary>
     public MapStep<TKey, TValue> PartitionBy(Func<TKey, int, int> partition) => new(this) { Partitioner = partition };
 
@@ -66,7 +67,7 @@ public sealed class MapStep<TKey, TValue>
         new(this, reduce, codec);
 
     /// <summary>
-    /// Completes the job with the identity: each value is written as it came, sorted by key.
+    /// Completes the job with a reduce function that writes each value unchanged, sorted by key.
     /// </summary>
     /// <exception cref="MapReduceException">The type of keys or values has no codec.</exception>
     public Job<TKey, TValue, TValue> Identity() => new(this, WriteAll, ValueCodec);

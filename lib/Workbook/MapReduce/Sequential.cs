@@ -5,13 +5,12 @@ namespace Workbook.MapReduce;
 
 /// <summary>An input file in memory.</summary>
 /// <param name="Name">Its name.</param>
-/// <param name="Bytes">What is in it.</param>
+/// <param name="Bytes">Its contents.</param>
 public sealed record InputFile(string Name, byte[] Bytes);
 
 /// <summary>
-/// The oracle: what a job means, as the simplest program that is obviously right. Every line to the
-/// map function, all pairs in one dictionary sorted by key, every key to the reduce function. No
-/// splits, no tasks, no combiner, no merging.
+/// The oracle: the simplest program that defines a job's output. It maps every line, puts all pairs
+/// into one sorted dictionary, and reduces every key. It has no splits, tasks or combiner.
 /// </summary>
 internal static class Sequential
 {

@@ -14,9 +14,9 @@ public sealed record SequentialResult(IReadOnlyList<byte[]> Files) : IDisplay
     public IEnumerable<string> Lines() => Files.SelectMany(file => Encoding.UTF8.GetString(file).Split('\n')[..^1]);
 
     /// <summary>
-    /// One sentence about the first place in which other output files differ from these; null when
-    /// they are the same to the last byte. With another number of files, as the lab's tests do it:
-    /// all lines of all files, sorted.
+    /// Describes the first difference between other output files and these in one sentence; null if
+    /// there is none. If the number of files differs, it compares the sorted lines of all files, as
+    /// the lab's tests do.
     /// </summary>
     public string? DifferenceFrom(IReadOnlyList<byte[]> others)
     {
@@ -55,8 +55,8 @@ public sealed record SequentialResult(IReadOnlyList<byte[]> Files) : IDisplay
         [.. files.SelectMany(LinesOf).Order(Comparer<byte[]>.Create((a, b) => a.AsSpan().SequenceCompareTo(b)))];
 
     /// <summary>
-    /// The lines of a file, each with its line break, so that a file whose last line has none is
-    /// not taken for one that has.
+    /// The lines of a file. They keep their line breaks, so that a missing last line break counts
+    /// as a difference.
     /// </summary>
     private static IEnumerable<byte[]> LinesOf(byte[] file)
     {

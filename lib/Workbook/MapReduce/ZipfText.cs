@@ -9,11 +9,12 @@ public static partial class ZipfText
     private const int LineLength = 70;
 
     /// <summary>Writes a text.</summary>
-    /// <param name="to">Where to.</param>
-    /// <param name="bytes">How long: the text ends with the last word that fits, and a line
-    /// break.</param>
-    /// <param name="words">How many different words there may be.</param>
-    /// <param name="seed">Which text.</param>
+    /// <param name="to">The stream to write to.</param>
+    /// <param name="bytes">
+    /// The most bytes to write. The text ends with the last word that fits, and a line break.
+    /// </param>
+    /// <param name="words">The size of the vocabulary.</param>
+    /// <param name="seed">Decides the text.</param>
     /// <exception cref="ArgumentOutOfRangeException">Fewer than 1 word, or a negative
     /// length.</exception>
     public static void Write(Stream to, long bytes, int words = 100_000, ulong seed = 1)
@@ -27,8 +28,7 @@ public static partial class ZipfText
         int used = 0, lineStart = 0;
         for (var i = 0; ; i++)
         {
-            // Many draws at a time: each waits for memory, and the processor can wait for several
-            // at once.
+            // We draw many words at once, so that the processor can overlap their memory reads.
             if (i % draws.Length == 0) ranks.Draw(draws, ref seed);
             var word = vocabulary[draws[i % draws.Length]];
             bytes -= word.Length + 1;
@@ -52,8 +52,8 @@ public static partial class ZipfText
     }
 
     /// <summary>
-    /// The word of a rank, from 0: syllables that count up, the more the rarer the word is, and a
-    /// consonant to end with.
+    /// Spells the word of a rank, from 0. Each syllable is a digit of the rank, so rare words are
+    /// longer. A consonant ends the word.
     /// </summary>
     private static byte[] Word(int rank)
     {
@@ -77,9 +77,9 @@ public static partial class ZipfText
     }
 
     /// <summary>
-    /// Draws from any distribution in constant time (Walker 1977): each column of a bar chart is
-    /// cut to the average height and filled up with a piece of one other column, so that a column
-    /// and a height name an outcome.
+    /// Draws from any distribution in constant time (Walker 1977). Think of a bar chart in which
+    /// every column is brought to the average height: short columns get a piece of one tall column.
+    /// A random column and a random height then pick an outcome.
     /// </summary>
     private sealed class AliasTable
     {
@@ -103,8 +103,8 @@ public static partial class ZipfText
         }
 
         /// <summary>
-        /// One random number gives both: times the number of columns, its whole part is the column,
-        /// its fraction the height.
+        /// Multiplies one random fraction by the number of columns. The whole part picks the
+        /// column, and the rest picks the height.
         /// </summary>
         public void Draw(Span<int> outcomes, ref ulong seed)
         {

@@ -5,7 +5,7 @@ using static Workbook.Tests.MapReduce.MapReduceInputs;
 namespace Workbook.Tests.MapReduce;
 
 /// <summary>
-/// What people get wrong: each gets one sentence, and nothing is lost or left behind.
+/// Each mistake of a user gets one sentence, and nothing is lost or left behind.
 /// </summary>
 public sealed partial class BadInputTests
 {

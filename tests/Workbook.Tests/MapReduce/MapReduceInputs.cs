@@ -71,7 +71,7 @@ internal static class MapReduceInputs
         public IReadOnlyList<string> Write(IEnumerable<InputFile> files) =>
             [.. files.Select(file => Write(file.Name, file.Bytes))];
 
-        /// <summary>What is in the folder besides the named files, hidden ones included.</summary>
+        /// <summary>The folder's other entries, including hidden ones.</summary>
         public IEnumerable<string> Others(params string[] known) =>
             Directory.EnumerateFileSystemEntries(Path).Select(entry => System.IO.Path.GetFileName(entry)).Except(known);
 

@@ -1,7 +1,6 @@
 using System.Text;
 using Workbook.Data;
 using Workbook.MapReduce;
-using Workbook.MapReduce.Tasks;
 
 namespace Workbook.Tests.MapReduce;
 
@@ -16,12 +15,8 @@ public sealed class WordsTests
         Assert.Equal(["AZaz"], WordsOf("@AZaz["));
     }
 
-    /// <summary>
-    /// Words are looked for 64 bytes at a time: every place where a word can meet the border of a
-    /// block is tried.
-    /// </summary>
     [Fact]
-    public void Words_across_block_borders_are_whole()
+    public void A_word_of_any_length_is_found_at_any_offset()
     {
         for (var before = 0; before < 70; before++)
         {
@@ -35,7 +30,7 @@ public sealed class WordsTests
     }
 
     [Fact]
-    public void Words_are_found_as_one_byte_at_a_time_would()
+    public void Words_in_random_bytes_match_a_simple_loop()
     {
         var state = 1UL;
         for (var round = 0; round < 300; round++)
@@ -80,8 +75,10 @@ public sealed class WordsTests
     public void Lines_end_at_line_feeds_with_or_without_carriage_return()
     {
         var lines = new List<string>();
-        foreach (var line in new Lines(new Split("f", 100, 0), "a\r\n\r\nb\rc\n\n\rd\r"u8.ToArray()))
-            lines.Add($"{line.Offset}:{line.Text.Replace('\r', '<')}");
+        var bytes = "a\r\n\r\nb\rc\n\n\rd\r"u8.ToArray();
+        using var reader = new LineReader(
+            new MemoryStream(bytes), new Split("f", 100, bytes.Length), MapReduceException.Refuse);
+        while (reader.MoveNext()) lines.Add($"{reader.Offset}:{reader.Current.ToString().Replace('\r', '<')}");
 
         Assert.Equal(["100:a", "103:", "105:b<c", "109:", "110:<d<"], lines);
     }

@@ -7,7 +7,7 @@ namespace Workbook.Tests.MapReduce;
 public sealed class ZipfTextTests
 {
     [Fact]
-    public void The_same_seed_gives_the_same_text_and_another_another()
+    public void The_same_seed_gives_the_same_text_and_another_seed_a_different_one()
     {
         Assert.Equal(Text(10_000, 100, 1), Text(10_000, 100, 1));
         Assert.NotEqual(Text(10_000, 100, 1), Text(10_000, 100, 2));
@@ -31,7 +31,7 @@ public sealed class ZipfTextTests
     [InlineData(100)]
     [InlineData(65_536)]
     [InlineData(200_000)]
-    public void It_is_as_long_as_asked_but_for_a_word(int bytes)
+    public void The_text_is_at_most_one_word_shorter_than_requested(int bytes)
     {
         var text = Text(bytes, 1_000, 1);
 

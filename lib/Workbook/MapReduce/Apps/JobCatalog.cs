@@ -5,8 +5,8 @@ using System.Text;
 namespace Workbook.MapReduce;
 
 /// <summary>
-/// Jobs by name: a function cannot be sent to another process, its name can. Immutable:
-/// <see cref="With(Assembly)"/> returns a new one.
+/// Finds jobs by name. A coordinator sends a job's name, because it can't send a function to
+/// another process. A catalog is immutable: <see cref="With(Assembly)"/> returns a new one.
 /// </summary>
 public sealed class JobCatalog
 {
@@ -17,8 +17,7 @@ public sealed class JobCatalog
     private sealed record App(string Name, string? Argument, Func<string, Job> Make);
 
     /// <summary>
-    /// The jobs of this library that need no more than a line to describe. (Sorting needs the
-    /// borders of its key ranges.)
+    /// The library's jobs. Sort is missing, because it also needs the borders of its key ranges.
     /// </summary>
     public static JobCatalog BuiltIn { get; } =
         new JobCatalog(ImmutableSortedDictionary.Create<string, App>(StringComparer.Ordinal)).With(
@@ -30,14 +29,14 @@ public sealed class JobCatalog
             new App("reverse-links", null, _ => Jobs.ReverseLinks),
         ]);
 
-    /// <summary>The names, each with the argument that it wants: <c>grep PATTERN</c>.</summary>
+    /// <summary>The names, each with the argument that it takes: <c>grep PATTERN</c>.</summary>
     public IReadOnlyList<string> Names =>
         [.. _apps.Values.Select(app => app.Argument is { } argument ? $"{app.Name} {argument}" : app.Name)];
 
     /// <summary>
     /// Adds the jobs of an assembly: the public static properties of a <see cref="Job"/> type, and
     /// the public static methods that make a job from one <see cref="string"/>. <c>WordPairs</c>
-    /// gets the name <c>word-pairs</c>, and hides a job that had the name before.
+    /// gets the name <c>word-pairs</c>, and replaces any earlier job of that name.
     /// </summary>
     public JobCatalog With(Assembly assembly) => With(
     [
@@ -69,9 +68,10 @@ public sealed class JobCatalog
         }
     }
 
-    /// <summary>Finds a job by its name and, behind a space, its argument.</summary>
-    /// <exception cref="MapReduceException">There is no such job, or it cannot be made; the message
-    /// says what there is.</exception>
+    /// <summary>Finds a job by its name. The job's argument follows after a space.</summary>
+    /// <exception cref="MapReduceException">
+    /// There is no such job, or creating it failed.
+    /// </exception>
     public Job Find(string app)
     {
         var (name, argument) = app.Split(' ', 2) is [var first, var rest] ? (first, rest) : (app, null);
@@ -100,9 +100,11 @@ public sealed class JobCatalog
     {
         [] when method.IsSpecialName =>
             new App(NameOf(method.Name["get_".Length..]), null, _ => (Job)method.Invoke(null, null)!),
-        [{ } one] when one.ParameterType == typeof(string) && !method.IsSpecialName =>
+        [{ } parameter] when parameter.ParameterType == typeof(string) && !method.IsSpecialName =>
             new App(
-                NameOf(method.Name), one.Name!.ToUpperInvariant(), argument => (Job)method.Invoke(null, [argument])!),
+                NameOf(method.Name),
+                parameter.Name!.ToUpperInvariant(),
+                argument => (Job)method.Invoke(null, [argument])!),
         _ => null,
     };
 

@@ -9,10 +9,10 @@ public static partial class Jobs
     /// the smallest keys, and so on, so concatenating the output files gives the sorted input.
     /// Lines with equal keys keep their order.
     /// </summary>
-    /// <param name="borders">The keys that part the reduce tasks: R − 1 of them, sorted. See
-    /// <see cref="KeyRanges.Borders"/>.</param>
-    /// <param name="keyLength">How many bytes of a line are its key; a shorter line is all
-    /// key.</param>
+    /// <param name="borders">
+    /// The R − 1 sorted keys that separate the reduce tasks. See <see cref="KeyRanges.Borders"/>.
+    /// </param>
+    /// <param name="keyLength">The key's length in bytes. A shorter line is its own key.</param>
     public static Job<ByteString, ByteString, ByteString> Sort(IReadOnlyList<ByteString> borders, int keyLength = 10) =>
         Job
             .Map((Line line, Emit<ByteString, ByteString> emit) =>

@@ -3,39 +3,36 @@ using Workbook.Sim;
 namespace Workbook.MapReduce.Cluster;
 
 /// <summary>
-/// How long each part of a task takes a worker, in virtual time. Real workers add no delay: they
-/// take only as long as the work does.
+/// The virtual time that a worker needs for each part of a task. Real workers add no delay to their
+/// actual work.
 /// </summary>
-/// <param name="Map">A map task.</param>
-/// <param name="Reduce">A reduce task, without its waiting and writing.</param>
-/// <param name="Write">Each of the <paramref name="Chunks"/> in which an output file is
-/// written.</param>
-/// <param name="Chunks">How many pieces an output file is written in.</param>
+/// <param name="Map">The time for a map task.</param>
+/// <param name="Reduce">The time for a reduce task, without waiting and writing.</param>
+/// <param name="Write">The time to write one chunk of an output file.</param>
+/// <param name="Chunks">The number of chunks per output file.</param>
 public sealed record TaskCosts(TimeSpan Map, TimeSpan Reduce, TimeSpan Write, int Chunks = 4)
 {
-    /// <summary>For real workers: none.</summary>
+    /// <summary>No delays, for real workers.</summary>
     public static readonly TaskCosts None = new(TimeSpan.Zero, TimeSpan.Zero, TimeSpan.Zero, 1);
 }
 
-/// <summary>What a worker must know before it begins.</summary>
-/// <param name="Coordinator">Where to ask for tasks.</param>
+/// <summary>The settings of a worker.</summary>
+/// <param name="Coordinator">The node that hands out tasks.</param>
 /// <param name="FindJob">Finds the map and reduce functions by name.</param>
-/// <param name="FindFiles">Finds input and output.</param>
+/// <param name="FindFiles">Finds the file system with the job's input and output.</param>
 public sealed record WorkerSettings(
     NodeId Coordinator, Func<string, Job> FindJob, Func<JobDescription, IGlobalFiles> FindFiles)
 {
-    /// <summary>The precautions.</summary>
+    /// <summary>The rules that are on.</summary>
     public MapReduceRules Rules { get; init; } = MapReduceRules.All;
 
-    /// <summary>How long things take.</summary>
+    /// <summary>The time that tasks take.</summary>
     public TaskCosts Costs { get; init; } = TaskCosts.None;
 
-    /// <summary>
-    /// How much longer things take on this machine: 1 is healthy, 10 is a straggler.
-    /// </summary>
+    /// <summary>The factor on all times of this machine: 1 is healthy, 10 is a straggler.</summary>
     public double Slowness { get; init; } = 1;
 
-    /// <summary>How long a reducer waits before it asks for more map outputs.</summary>
+    /// <summary>The pause before a reducer asks for more map outputs.</summary>
     public TimeSpan PollEvery { get; init; } = 500.Milliseconds();
 }
 
@@ -43,30 +40,29 @@ public sealed record WorkerSettings(
 public class DataWorker(WorkerSettings settings) : MapReduceWorker(settings.Coordinator)
 {
     private readonly HashSet<int> _mapsDone = [];
+    private readonly bool _someRuleIsOff = settings.Rules != MapReduceRules.All;
     private JobDescription _description = null!;
     private Job _job = null!;
     private IGlobalFiles _files = null!;
     private ulong _partitionSeed;
 
-    /// <summary>The segments that its map tasks have left on its disk.</summary>
+    /// <summary>The segments that this worker's map tasks have left on its disk.</summary>
     internal IEnumerable<ReadOnlyMemory<byte>> Stored =>
         from map in _mapsDone.Order()
         from reduce in Enumerable.Range(0, _description.Reducers)
         select new ReadOnlyMemory<byte>(Segment(map, reduce));
 
-    /// <summary>The input of the reduce task that it runs; null while it runs none.</summary>
+    /// <summary>The input of the current reduce task; null if there is none.</summary>
     internal ReduceInput? Input { get; private set; }
 
     private MapReduceRules Rules => settings.Rules;
 
-    /// <summary>
-    /// How long the worker waits for a segment before it asks for it again, and then waits twice as
-    /// long.
-    /// </summary>
+    /// <summary>The first timeout for fetching a segment. It doubles with each retry.</summary>
     protected virtual TimeSpan FetchPatience => 2.Seconds();
 
     /// <summary>
-    /// Runs the reader's function; real workers do it beside the loop that answers messages.
+    /// Runs the job's function. A real worker uses another thread, so that it can still answer
+    /// messages.
     /// </summary>
     protected virtual Task<T> Compute<T>(Func<T> function) => Task.FromResult(function());
 
@@ -98,6 +94,9 @@ public class DataWorker(WorkerSettings settings) : MapReduceWorker(settings.Coor
     protected override async Task Reduce(RunReduce order)
     {
         if (await Gather(order) is not { } segments) return;
+
+        // A missing or duplicate segment would silently change the result.
+        Believe(_someRuleIsOff || segments.Count == _description.Splits.Count);
         Send(Coordinator, new ReduceHasInput(order.Reduce, order.Attempt, Session));
         await Work(settings.Costs.Reduce * settings.Slowness);
         var result = await Compute(() => _job.RunReduceTask(segments));
@@ -108,9 +107,9 @@ public class DataWorker(WorkerSettings settings) : MapReduceWorker(settings.Coor
     }
 
     /// <summary>
-    /// Fetches the task's segment of every map, as the maps finish. A segment that cannot be had is
-    /// asked for again, and so is the list: the coordinator runs lost maps again elsewhere. Null
-    /// when the worker has gone home meanwhile.
+    /// The shuffle: fetches this task's segment from each map task that finishes. After a failed
+    /// fetch, the worker retries and asks for new locations, because the coordinator runs lost maps
+    /// again elsewhere. Returns null if the worker has left the job.
     /// </summary>
     private async Task<IReadOnlyList<ReadOnlyMemory<byte>>?> Gather(RunReduce order)
     {
@@ -122,7 +121,7 @@ public class DataWorker(WorkerSettings settings) : MapReduceWorker(settings.Coor
             fetching.RemoveAll(source => source.IsCompleted);
             fetching.AddRange(input.TakeSources().Select(source => FetchFrom(source, order.Reduce, input)));
 
-            // One that is dead does not answer, and holds up nobody else.
+            // A dead source never answers, and must not hold up the other fetches.
             var nextLook = Sleep(settings.PollEvery);
             await Task.WhenAny(Task.WhenAll(fetching), nextLook);
             if (HasLeft) return null;
@@ -134,8 +133,8 @@ public class DataWorker(WorkerSettings settings) : MapReduceWorker(settings.Coor
     }
 
     /// <summary>
-    /// A worker is silent, or is a new one that does not have what the old one had. Until its maps
-    /// have run elsewhere there is little to look for.
+    /// Polls less often after a failed fetch. The source is silent or has restarted, so its map
+    /// tasks must first run again elsewhere.
     /// </summary>
     private Task Lull(List<Task> fetching)
     {
@@ -145,7 +144,7 @@ public class DataWorker(WorkerSettings settings) : MapReduceWorker(settings.Coor
 
     private async Task FetchFrom(IReadOnlyList<(MapOutput Output, int Place)> source, int reduce, ReduceInput input)
     {
-        foreach (var (output, place) in source.Where(one => input.IsWanted(one.Output)))
+        foreach (var (output, place) in source.Where(wanted => input.IsWanted(wanted.Output)))
         {
             if (await Fetch(output, reduce, input.Patience(output)) is not { } bytes) break;
             input.Add(output, place, bytes);

@@ -1,8 +1,8 @@
 namespace Workbook.MapReduce.Cluster;
 
 /// <summary>
-/// Where map outputs are, in the order in which they were reported. It only grows, so that an
-/// answer can be a view of it: thousands of reducers ask for the same list, and none gets a copy.
+/// The locations of map outputs, in the order of their reports. The list only grows, so a reply can
+/// be a view of it. That saves a copy for each of thousands of reducers.
 /// </summary>
 internal sealed class FinishedMaps
 {
@@ -11,12 +11,12 @@ internal sealed class FinishedMaps
 
     public void Add(MapOutput output)
     {
-        // A full array is left to those who look at it; the list goes on in a larger one.
+        // Earlier replies keep the full array, and the list continues in a larger one.
         if (_count == _outputs.Length) _outputs = [.. _outputs, .. new MapOutput[_count]];
         _outputs[_count++] = output;
     }
 
-    /// <summary>What has been added from the given place on.</summary>
+    /// <summary>The entries from the given index on.</summary>
     public IReadOnlyList<MapOutput> From(int place)
     {
         place = Math.Clamp(place, 0, _count);

@@ -3,29 +3,27 @@ using Workbook.Data;
 namespace Workbook.MapReduce.Cluster;
 
 /// <summary>
-/// The global file system that holds a job's input and output. It is reliable and shared by all
-/// workers: the paper's is GFS. In the simulator it is memory (<see cref="GlobalFilesInMemory"/>),
-/// for real it is a folder.
+/// The reliable file system that all workers share, with a job's input and output. The paper uses
+/// GFS. The simulator uses memory (<see cref="GlobalFilesInMemory"/>), and real workers use a
+/// folder.
 /// </summary>
 public interface IGlobalFiles
 {
     /// <summary>The bytes of a split.</summary>
     ReadOnlyMemory<byte> Read(Split split);
 
-    /// <summary>Makes the file, empty; one of that name is emptied.</summary>
+    /// <summary>Creates an empty file, or empties an existing one.</summary>
     void Create(string file);
 
     /// <summary>Adds to the end of the file.</summary>
     void Append(string file, ReadOnlySpan<byte> bytes);
 
-    /// <summary>
-    /// Gives the file another name, in one step, in the place of a file that had it.
-    /// </summary>
+    /// <summary>Renames the file atomically, and replaces any file with the new name.</summary>
     void Rename(string file, string newName);
 }
 
 /// <summary>
-/// A global file system for the simulator: it never fails, and all nodes see it alike.
+/// A global file system for the simulator. It never fails, and all nodes see the same files.
 /// </summary>
 public sealed class GlobalFilesInMemory : IGlobalFiles
 {

@@ -16,20 +16,20 @@ public sealed record ClusterOptions
     /// <summary>The number of reduce tasks, which the paper calls R.</summary>
     public int Reducers { get; init; } = 2;
 
-    /// <summary>The size of a split, in bytes; each input file is at least one.</summary>
+    /// <summary>The size of a split, in bytes. A split never spans two files.</summary>
     public long SplitSize { get; init; } = 1 << 20;
 
-    /// <summary>The precautions.</summary>
+    /// <summary>The rules that are on.</summary>
     public MapReduceRules Rules { get; init; } = MapReduceRules.All;
 
-    /// <summary>How messages travel.</summary>
+    /// <summary>The network's delays and losses.</summary>
     public NetworkOptions Network { get; init; } = new();
 
-    /// <summary>How long tasks take.</summary>
+    /// <summary>The time that tasks take.</summary>
     public TaskCosts Costs { get; init; } = new(1.Seconds(), 0.5.Seconds(), 0.1.Seconds());
 
     /// <summary>
-    /// How much longer things take on each worker, by its place; 1 where nothing is said.
+    /// The factor on each worker's task times, starting with w1. Missing entries are 1.
     /// </summary>
     public IReadOnlyList<double> Slowness { get; init; } = [];
 
@@ -42,9 +42,9 @@ public sealed record ClusterOptions
 /// and a global file system. Drive it step by step, break it, and look at its output.
 /// </summary>
 /// <example><code>
-/// var cluster = new MapReduceCluster(WordCount.Job, inputs, seed: 7);
+/// var cluster = new MapReduceCluster(Jobs.WordCount, inputs, seed: 7);
 /// cluster.RunFor(1.5.Seconds()).Crash("w2").RunToEnd();
-/// cluster.Difference()                     // null: the output is the sequential program's, byte for byte
+/// cluster.Difference() // null: the output is the sequential program's, byte for byte
 /// </code></example>
 [TypeFormatterSource]
 public sealed class MapReduceCluster : Cluster<MapReduceCluster>
@@ -59,11 +59,12 @@ public sealed class MapReduceCluster : Cluster<MapReduceCluster>
     private readonly ClusterOptions _options;
 
     /// <summary>Boots the cluster at virtual time 0.</summary>
-    /// <param name="job">What is to be done; the lecture's word count when left out.</param>
-    /// <param name="inputs">The input; the lecture's three files when left out.</param>
-    /// <param name="seed">Decides every draw of the run; a schedule may decide the order of its
-    /// events, too. 1 when left out.</param>
-    /// <param name="options">What the cluster looks like.</param>
+    /// <param name="job">The job; by default, the lecture's word count.</param>
+    /// <param name="inputs">The input; by default, the lecture's three files.</param>
+    /// <param name="seed">
+    /// Decides all random choices; 1 by default. A schedule may decide the order of events, too.
+    /// </param>
+    /// <param name="options">The cluster's size, speed and rules.</param>
     public MapReduceCluster(
         Job? job = null, IReadOnlyList<InputFile>? inputs = null, Schedule? seed = null, ClusterOptions? options = null)
         : base(new Simulation(seed ?? 1UL, (options ?? new ClusterOptions()).Network))
@@ -115,7 +116,7 @@ public sealed class MapReduceCluster : Cluster<MapReduceCluster>
         : Run[CoordinatorId].IsUp ? "running"
         : "failed: the coordinator crashed; restart it to run the job again";
 
-    /// <summary>The output files as they are now; null where there is none yet.</summary>
+    /// <summary>The current output files; null for a file that doesn't exist yet.</summary>
     public IReadOnlyList<byte[]?> Output =>
         [.. Enumerable.Range(0, _options.Reducers).Select(reduce => Files[$"mr-out-{reduce}"])];
 
@@ -145,8 +146,8 @@ public sealed class MapReduceCluster : Cluster<MapReduceCluster>
     }
 
     /// <summary>
-    /// One sentence about the first byte in which the output differs from the sequential program's;
-    /// null when it is the same.
+    /// Describes the first difference from the sequential program's output in one sentence; null if
+    /// there is none.
     /// </summary>
     public string? Difference()
     {
@@ -161,13 +162,12 @@ public sealed class MapReduceCluster : Cluster<MapReduceCluster>
         $"{Status} at {Draw.Words.Time(Run.Now.SinceStart)}: {Coordinator}";
 
     /// <summary>
-    /// A worker that was given a task by a message that was lost asks again after a while.
+    /// This is long, because a worker whose order was lost asks again only after a timeout.
     /// </summary>
     protected override TimeSpan Patience => 2.Minutes();
 
     /// <summary>
-    /// A job that is cut off, or robbed of messages, shows nothing: only faults are taken away to
-    /// make a run smaller.
+    /// A job without messages just stalls, which shows nothing. So shrinking removes only faults.
     /// </summary>
     protected override SceneRun Judged(SceneRun played) => played with { IsSafety = false };
 
@@ -178,8 +178,8 @@ public sealed class MapReduceCluster : Cluster<MapReduceCluster>
     }
 
     /// <summary>
-    /// A job dies with its coordinator, and its user runs the program again (§3.3). That starts a
-    /// copy of it on every machine (§3.1 step 1), and so new workers, too.
+    /// A job dies with its coordinator, and the user runs the program again (§3.3). That starts a
+    /// new worker on every machine, too (§3.1, step 1).
     /// </summary>
     private MapReduceCoordinator BootCoordinator()
     {

@@ -2,12 +2,11 @@ using Workbook.Sim;
 
 namespace Workbook.MapReduce.Cluster;
 
-// Who runs what (§3.1 step 2, §3.4 locality, §3.6 backup tasks).
+// The coordinator assigns tasks (§3.1 step 2, §3.4 locality, §3.6 backup tasks).
 public sealed partial class MapReduceCoordinator
 {
     /// <summary>
-    /// Gives every waiting slot a task, as far as there are any: maps first come first served, then
-    /// reduces.
+    /// Gives tasks to waiting slots, in the order of their requests: first maps, then reduces.
     /// </summary>
     private void Assign()
     {
@@ -38,8 +37,8 @@ public sealed partial class MapReduceCoordinator
     }
 
     /// <summary>
-    /// Reduces that wait for maps are not slow: a phase is close to completion only when the one
-    /// before it is complete.
+    /// Reduce tasks get backups only after all maps are done. Until then they are waiting, not
+    /// slow.
     /// </summary>
     private bool IsCloseToCompletion(TaskBoard board) =>
         board.Completed >= _settings.BackupWhenDone * board.Count
@@ -47,6 +46,8 @@ public sealed partial class MapReduceCoordinator
 
     private void HandOut(TaskKind kind, int task, WaitingSlot slot, bool isLocal)
     {
+        Believe(_someRuleIsOff || !Board(kind).IsCompleted(task));
+        Believe(_someRuleIsOff || slot.Worker.Current[(int)kind]?.Outcome != AttemptOutcome.Running);
         var isBackup = Board(kind).Running[task].Count > 0;
         var attempt = new TaskAttempt(_attempts.Count, kind, task, slot.Worker.Node, slot.Worker.Session, Now)
         {

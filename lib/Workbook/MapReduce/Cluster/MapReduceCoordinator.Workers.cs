@@ -2,7 +2,7 @@ using Workbook.Sim;
 
 namespace Workbook.MapReduce.Cluster;
 
-// Who is there, who is dead, and what of a dead worker's work is lost (§3.3).
+// The coordinator detects dead workers, and runs their lost work again (§3.3).
 public sealed partial class MapReduceCoordinator
 {
     private readonly List<WorkerState> _workers = [];
@@ -13,8 +13,8 @@ public sealed partial class MapReduceCoordinator
     private Queue<WaitingSlot> Waiting(TaskKind kind) => kind == TaskKind.Map ? _waitingForMap : _waitingForReduce;
 
     /// <summary>
-    /// A sign of life. A higher session number means that the process which had the old one is no
-    /// more; what was still under way from that one is null, and counts for nothing.
+    /// Records a sign of life. A higher session number means that the worker has restarted. Returns
+    /// null for a late message from an older session.
     /// </summary>
     private WorkerState? Hear(NodeId node, long session)
     {
@@ -45,7 +45,7 @@ public sealed partial class MapReduceCoordinator
             Send(worker.Node, new Ping());
         }
 
-        // A task becomes slow by time alone, while nothing else happens.
+        // A task can become slow without any message, so we look for stragglers here, too.
         if (_settings.BackupAfter > TimeSpan.Zero) Assign();
         After(_settings.PingEvery, PingWorkers);
     }
@@ -68,9 +68,8 @@ public sealed partial class MapReduceCoordinator
     }
 
     /// <summary>
-    /// Finished maps whose output lies with a dead worker run again, unless every reduce task has
-    /// what it needs of them: it has finished, or it has fetched all its input and its worker
-    /// lives.
+    /// Runs finished maps again if their output is on a dead worker. That is unnecessary if every
+    /// reduce task has finished, or has fetched all its input on a live worker.
     /// </summary>
     private void RerunLostMaps()
     {
@@ -78,6 +77,7 @@ public sealed partial class MapReduceCoordinator
         for (var map = 0; map < _maps.Count; map++)
         {
             if (_madeBy[map] is not { } attempt || IsAlive(attempt)) continue;
+            Believe(_someRuleIsOff || _maps.IsCompleted(map));
             attempt.Outcome = AttemptOutcome.OutputLost;
             if (!Rules.RerunCompletedMaps) continue;
             _madeBy[map] = null;

@@ -2,14 +2,14 @@ using Workbook.Sim;
 
 namespace Workbook.MapReduce.Cluster;
 
-/// <summary>What a coordinator must know before it begins.</summary>
+/// <summary>The settings of a coordinator.</summary>
 /// <param name="Description">The job: its name, its splits, its number of reducers.</param>
 public sealed record CoordinatorSettings(JobDescription Description)
 {
-    /// <summary>The precautions.</summary>
+    /// <summary>The rules that are on.</summary>
     public MapReduceRules Rules { get; init; } = MapReduceRules.All;
 
-    /// <summary>How often workers are asked whether they are there.</summary>
+    /// <summary>The time between two pings to each worker.</summary>
     public TimeSpan PingEvery { get; init; } = 1.Seconds();
 
     /// <summary>A worker that has been silent for that long is presumed dead.</summary>
@@ -27,23 +27,24 @@ public sealed record CoordinatorSettings(JobDescription Description)
     public double MostBackups { get; init; } = 1;
 
     /// <summary>
-    /// How long a task must have run before it counts as slow, and is backed up; looked at with
+    /// A task counts as slow after this time, and may get a backup. The coordinator checks with
     /// every ping.
     /// </summary>
     public TimeSpan BackupAfter { get; init; } = TimeSpan.Zero;
 
-    /// <summary>The nodes that hold a copy of each split; empty when nobody knows.</summary>
+    /// <summary>The nodes that hold a copy of each split; empty if unknown.</summary>
     public IReadOnlyList<IReadOnlyList<NodeId>> Replicas { get; init; } = [];
 }
 
 /// <summary>
-/// The master of the paper (§3.2): keeps the state of every task, hands tasks to workers that ask,
-/// pings workers, and takes back what a dead one had. It is a single process; when it dies, the job
-/// has failed (§3.3).
+/// The paper's master (§3.2). It keeps the state of every task, hands out tasks, pings workers, and
+/// reassigns the tasks of dead workers. It is a single process, so the job fails when it dies
+/// (§3.3).
 /// </summary>
 public sealed partial class MapReduceCoordinator : Process
 {
     private readonly CoordinatorSettings _settings;
+    private readonly bool _someRuleIsOff;
     private readonly TaskBoard _maps;
     private readonly TaskBoard _reduces;
     private readonly FinishedMaps _outputs = new();
@@ -56,6 +57,7 @@ public sealed partial class MapReduceCoordinator : Process
     public MapReduceCoordinator(CoordinatorSettings settings)
     {
         _settings = settings;
+        _someRuleIsOff = settings.Rules != MapReduceRules.All;
         _maps = new TaskBoard(
             TaskKind.Map, settings.Description.Splits.Count, settings.Rules.Locality ? settings.Replicas : []);
         _madeBy = new TaskAttempt?[settings.Description.Splits.Count];
@@ -65,7 +67,7 @@ public sealed partial class MapReduceCoordinator : Process
     /// <summary>Whether every reduce task has finished.</summary>
     public bool IsDone => _reduces.Completed == _reduces.Count;
 
-    /// <summary>Why the job failed; null when it has not.</summary>
+    /// <summary>The reason why the job failed; null if it hasn't.</summary>
     public string? Failure { get; private set; }
 
     /// <summary>Completes when the job is done or has failed.</summary>
@@ -74,15 +76,15 @@ public sealed partial class MapReduceCoordinator : Process
     /// <summary>Every execution of a task so far, in the order they were handed out.</summary>
     public IReadOnlyList<TaskAttempt> Attempts => _attempts;
 
-    /// <summary>How many map tasks are done.</summary>
+    /// <summary>The number of finished map tasks.</summary>
     public int MapsDone => _maps.Completed;
 
-    /// <summary>How many reduce tasks are done.</summary>
+    /// <summary>The number of finished reduce tasks.</summary>
     public int ReducesDone => _reduces.Completed;
 
     /// <summary>
-    /// Called when the job is done or has failed, before any worker is told. Then all are, the busy
-    /// ones too, so that the process may end.
+    /// Called when the job is done or has failed, before any worker hears of it. If this is set,
+    /// the coordinator then notifies busy workers, too, so that its process may exit.
     /// </summary>
     public Action? Finished { get; init; }
 
@@ -103,8 +105,8 @@ public sealed partial class MapReduceCoordinator : Process
                 from.Reply(_settings.Description);
                 break;
             case not null when !_knowTheJob.Contains(from):
-                // It is left over from a job whose coordinator had this address before: what it
-                // knows and numbers is of that job.
+                // The sender works for an earlier coordinator at this address, so its task numbers
+                // belong to another job.
                 if (message is RequestTask) from.Reply(new JobIsDone());
                 break;
             case RequestTask request:
@@ -140,7 +142,7 @@ public sealed partial class MapReduceCoordinator : Process
             return;
         }
 
-        // A slot that asks is free: an order that it was given before never reached it.
+        // A slot asks only when it is free, so our last order to it was lost.
         if (worker.Current[(int)request.Kind] is { Outcome: AttemptOutcome.Running } lost)
         {
             TakeBack(lost);
@@ -170,6 +172,8 @@ public sealed partial class MapReduceCoordinator : Process
         _outputs.Add(new MapOutput(finished.Map, from, finished.Session));
         if (isFirst)
         {
+            // Reducers need exactly one output of each map task (§3.3).
+            Believe(_someRuleIsOff || _madeBy[finished.Map] is null);
             _madeBy[finished.Map] = attempt;
             _maps.Complete(finished.Map);
         }
@@ -221,8 +225,7 @@ public sealed partial class MapReduceCoordinator : Process
     }
 
     /// <summary>
-    /// The execution that a report is of; null when that worker was never given it, whatever it
-    /// says.
+    /// The attempt that a report refers to; null if this worker never got that attempt.
     /// </summary>
     private TaskAttempt? Given(TaskKind kind, int task, int number, NodeId worker, long session)
     {
@@ -235,18 +238,21 @@ public sealed partial class MapReduceCoordinator : Process
 
     private void Finish(string how)
     {
+        Believe(_someRuleIsOff || !Ended.IsCompleted);
         Became(how);
         Finished?.Invoke();
         _ended.SetResult();
         foreach (var slot in _waitingForMap.Concat(_waitingForReduce)) slot.From.Reply(new JobIsDone());
         if (Finished is null) return;
 
-        // Those that are busy would later ask in vain.
+        // Busy workers would ask later, when this process has exited.
         foreach (var worker in _workers.Where(worker => !worker.IsDead)) Send(worker.Node, new JobIsDone());
     }
 
     private void End(TaskAttempt attempt, AttemptOutcome outcome)
     {
+        // A presumed-dead worker may still report, but a report is final.
+        Believe(_someRuleIsOff || !attempt.IsReported);
         attempt.Outcome = outcome;
         attempt.End = Now;
         Board(attempt.Kind).End(attempt);

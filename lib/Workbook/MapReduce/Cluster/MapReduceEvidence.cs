@@ -13,7 +13,9 @@ internal sealed class MapReduceEvidence(MapReduceCluster cluster)
     private TraceView _view = cluster.Run.View;
     private long? _fatal;
 
-    /// <summary>The job's view with the captions. The last event that was told is fatal.</summary>
+    /// <summary>
+    /// The job's view with the captions. The last event that got a caption is the fatal one.
+    /// </summary>
     public TraceView View => _view with
     {
         Explains = record => _captions.GetValueOrDefault(record.Index),
@@ -53,7 +55,7 @@ internal sealed class MapReduceEvidence(MapReduceCluster cluster)
         Tell(Arrivals<RunMap>(_ => true).Take(1), _ => "The job computes the mean word length for each first letter.");
         Tell(fetches, fetch => $"Map {Segment(fetch).Map} " + lengths(Segment(fetch).Map, _key!) switch
         {
-            [var one] => $"has one length for “{_key}”, and sends it: {one}.",
+            [var length] => $"has one length for “{_key}”, and sends it: {length}.",
             var many => $"averages its lengths for “{_key}” ({string.Join(", ", many)}) two at a time, "
                 + "and sends a single number.",
         });
@@ -81,7 +83,8 @@ internal sealed class MapReduceEvidence(MapReduceCluster cluster)
         var reduce = cluster.Sequential.Files.ToList().FindIndex(
             file => $"\n{Encoding.UTF8.GetString(file)}".Contains($"\n{_key} ", StringComparison.Ordinal));
         if (Arrivals<ReduceFinished>(report => report.Reduce == reduce) is not [.., var end]) return;
-        var starts = Arrivals<ReduceHasInput>(report => report.Reduce == reduce).FindAll(at => at.Peer == end.Peer);
+        var starts = Arrivals<ReduceHasInput>(report => report.Reduce == reduce)
+            .FindAll(arrival => arrival.Peer == end.Peer);
         if (starts is not [.., var start]) return;
         var fetches = Arrivals<FetchedSegment>(segment => segment.Reduce == reduce && segment.Bytes is not null)
             .FindAll(fetch => fetch.Node == end.Peer && fetch.Index < start.Index);

@@ -26,7 +26,7 @@ internal static class MapReduceGuarantees
 
     /// <summary>Judges a finished job whose output is one number per key.</summary>
     /// <param name="cluster">The job.</param>
-    /// <param name="number">What the number is: <c>count</c>.</param>
+    /// <param name="number">The noun for that number, such as <c>count</c>.</param>
     public static Violation? WrongOutput(MapReduceCluster cluster, string number)
     {
         if (cluster.Difference() is not { } difference) return null;
@@ -38,8 +38,8 @@ internal static class MapReduceGuarantees
                 is { } line =>
                 ("An output file is garbled", $"Each line should be a word and its {number}, but one reads “{line}”."),
             [] => ("A word is missing", $"The {number} for “{key}” should be {right}, but no output file has “{key}”."),
-            [var one, var other, ..] => ("One word gets two results",
-                $"The output has two {number}s for “{key}”, {one} and {other}, instead of a single {right}."),
+            [var first, var second, ..] => ("One word gets two results",
+                $"The output has two {number}s for “{key}”, {first} and {second}, instead of a single {right}."),
             [var found] => ($"A {number} is too {(Number(found) > Number(right) ? "large" : "small")}",
                 $"The {number} for “{key}” should be {right}, but the job says {found}."),
         };

@@ -13,8 +13,8 @@ public sealed record MapReduceRules
     public static readonly MapReduceRules All = new();
 
     /// <summary>
-    /// A reduce task writes a file of its own and renames it when it is whole (§3.3). Without it:
-    /// two executions of one task write into the same file.
+    /// A reduce task writes its own temporary file, and renames it when it is complete (§3.3).
+    /// Otherwise two executions of one task write into the same file.
     /// </summary>
     public bool AtomicRename { get; init; } = true;
 
@@ -26,7 +26,7 @@ public sealed record MapReduceRules
 
     /// <summary>
     /// Finished map tasks of a dead worker run again, because their output was on its disk (§3.3).
-    /// Without it: reducers wait forever.
+    /// Otherwise reducers wait forever.
     /// </summary>
     public bool RerunCompletedMaps { get; init; } = true;
 
@@ -92,8 +92,8 @@ public sealed record MapReduceRules
     };
 
     /// <summary>
-    /// A tenth of Figure 3's sort. More slow machines than backups are allowed (one task of twenty)
-    /// would hold it up all the same.
+    /// Runs a tenth of Figure 3's sort. Only one task in twenty may get a backup, so the share of
+    /// slow machines must be smaller than that.
     /// </summary>
     private static string CostOfStragglers()
     {

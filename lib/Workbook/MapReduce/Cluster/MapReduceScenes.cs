@@ -10,7 +10,8 @@ public static class MapReduceScenes
     private static readonly TimeSpan Deadline = 2.Minutes();
 
     /// <summary>
-    /// What a job under faults ought to come across in some runs, or they have shown nothing.
+    /// Each of these events must happen in some runs. Otherwise the faults were too mild to test
+    /// anything.
     /// </summary>
     private static readonly (string Sign, Func<TaskAttempt, bool> Holds)[] Signs =
     [
@@ -45,8 +46,8 @@ public static class MapReduceScenes
     /// Counts words on three to five workers. The seed decides which workers are slow, crash, or
     /// are cut off. The job must finish within two minutes, with the right output.
     /// </summary>
-    /// <param name="schedule">Decides the run; a seed is one.</param>
-    /// <param name="rules">The precautions.</param>
+    /// <param name="schedule">A seed or a schedule, which decides the run.</param>
+    /// <param name="rules">The rules that are on; all by default.</param>
     public static SceneRun WordCount(Schedule schedule, MapReduceRules? rules = null)
     {
         var profile = new FaultProfile
@@ -76,8 +77,10 @@ public static class MapReduceScenes
     /// Each map task draws a number, its lot, and sends a copy to every reducer. If the draw is not
     /// deterministic and the task runs again, two reducers can see different numbers (§3.3).
     /// </summary>
-    /// <param name="schedule">Decides the run; a seed is one.</param>
-    /// <param name="deterministic">Off: the map looks at state outside its arguments.</param>
+    /// <param name="schedule">A seed or a schedule, which decides the run.</param>
+    /// <param name="deterministic">
+    /// If false, the map function reads state outside its arguments.
+    /// </param>
     public static SceneRun Lots(Schedule schedule, bool deterministic = true)
     {
         var executions = 0;
@@ -102,11 +105,12 @@ public static class MapReduceScenes
     }
 
     /// <summary>
-    /// Mean word length by first letter, with a combiner that is associative (sum and count) or is
-    /// not (the mean of means). No machine fails; the combiner alone makes it wrong (§4.3).
+    /// Computes the mean word length by first letter. The combiner is either associative (sum and
+    /// count) or not (a mean of means). No machine fails, so only the combiner can make the result
+    /// wrong (§4.3).
     /// </summary>
-    /// <param name="schedule">Decides the input; a seed is one.</param>
-    /// <param name="associative">Off: combines means into a mean.</param>
+    /// <param name="schedule">A seed or a schedule, which decides the input.</param>
+    /// <param name="associative">If false, the combiner takes the mean of two means.</param>
     public static SceneRun MeanLength(Schedule schedule, bool associative = true)
     {
         var job = associative

@@ -3,9 +3,9 @@ using Workbook.Sim;
 namespace Workbook.MapReduce.Cluster;
 
 /// <summary>
-/// The worker's part of the protocol: asks for tasks with one slot for maps and one for reduces,
-/// runs them, reports. What running means is up to the class that derives from it: real bytes
-/// (<see cref="DataWorker"/>) or time alone (<c>ModelWorker</c>).
+/// The worker's side of the protocol. It asks for tasks, runs them, and reports. It has one slot
+/// for maps and one for reduces. A subclass runs the tasks: <see cref="DataWorker"/> processes real
+/// bytes, and <c>ModelWorker</c> only lets time pass.
 /// </summary>
 public abstract class MapReduceWorker(NodeId coordinator) : Process
 {
@@ -15,32 +15,29 @@ public abstract class MapReduceWorker(NodeId coordinator) : Process
     /// <summary>The job's coordinator.</summary>
     protected NodeId Coordinator => coordinator;
 
-    /// <summary>
-    /// This process's number: after a restart it is another worker, with a higher one.
-    /// </summary>
+    /// <summary>This process's number. A restarted worker gets a higher one.</summary>
     protected long Session => Incarnation;
 
-    /// <summary>How long the worker waits for the coordinator before it asks anew.</summary>
+    /// <summary>The timeout before the worker repeats a request to the coordinator.</summary>
     protected virtual TimeSpan Patience => 10.Seconds();
 
     /// <summary>
-    /// How long the worker hears nothing of the coordinator before it takes it for dead, and the
-    /// job for lost.
+    /// After this much silence, the worker assumes that the coordinator is dead, and leaves.
     /// </summary>
     protected virtual TimeSpan GiveUpAfter => 2.Minutes();
 
     /// <summary>
-    /// Whether the worker has been told that the job is over, or has given up its coordinator.
+    /// Whether the worker has left, because the job is over or the coordinator is silent.
     /// </summary>
     public bool HasLeft { get; private set; }
 
-    /// <summary>Whether it left because it heard nothing of the coordinator.</summary>
+    /// <summary>Whether the worker left because the coordinator was silent.</summary>
     public bool IsForsaken { get; private set; }
 
     /// <summary>Called when the worker leaves.</summary>
     public Action? Left { get; init; }
 
-    /// <summary>The task in each slot that is not free.</summary>
+    /// <summary>The task in each busy slot.</summary>
     internal IReadOnlyDictionary<TaskKind, int> Running => _running;
 
     protected override void Start()
@@ -49,7 +46,9 @@ public abstract class MapReduceWorker(NodeId coordinator) : Process
         Spawn(Begin);
     }
 
-    /// <summary>Comes first; the slots open when it completes.</summary>
+    /// <summary>
+    /// Prepares for the job. The worker asks for tasks only after this has completed.
+    /// </summary>
     protected abstract Task Prepare(JobDescription job);
 
     /// <summary>Runs a map task and leaves its segments on this node's disk.</summary>
@@ -58,9 +57,7 @@ public abstract class MapReduceWorker(NodeId coordinator) : Process
     /// <summary>Runs a reduce task and puts its output file in place.</summary>
     protected abstract Task Reduce(RunReduce order);
 
-    /// <summary>
-    /// Answers with a segment of a map task that this process has run; null when it has not.
-    /// </summary>
+    /// <summary>A segment of a map task; null if this process has not run that task.</summary>
     protected abstract byte[]? Segment(int map, int reduce);
 
     protected override void Receive(Message message, Sender from)
@@ -82,7 +79,7 @@ public abstract class MapReduceWorker(NodeId coordinator) : Process
     }
 
     /// <summary>
-    /// Sends a request again and again until it is answered; null when the worker has gone home
+    /// Repeats a request until the coordinator answers. Returns null if the worker has left
     /// meanwhile.
     /// </summary>
     protected async Task<TReply?> Ask<TReply>(Message request)
@@ -127,8 +124,8 @@ public abstract class MapReduceWorker(NodeId coordinator) : Process
                     Leave();
                     break;
                 default:
-                    // No task came free, or the coordinator is not there. Which of the two, its
-                    // pings tell.
+                    // Either no task is available, or the coordinator is gone. Its pings tell us
+                    // which.
                     LeaveIfForsaken();
                     break;
             }

@@ -8,46 +8,46 @@ namespace Workbook.MapReduce.Cluster;
 /// </summary>
 public sealed record AskJob : Message;
 
-/// <summary>Coordinator → worker: the job, as far as a worker needs it.</summary>
+/// <summary>Coordinator → worker: the description of the job.</summary>
 /// <param name="App">The name of its map and reduce functions.</param>
 /// <param name="Splits">The input, M splits.</param>
-/// <param name="Reducers">R.</param>
+/// <param name="Reducers">The number of reduce tasks, R.</param>
 public sealed record JobDescription(string App, IReadOnlyList<Split> Splits, int Reducers) : Message
 {
     /// <summary>
-    /// Where the global file system is, for real; null in the simulator, where each worker has it
-    /// at hand.
+    /// The folders of a real job; null in the simulator, where workers share files in memory.
     /// </summary>
     public JobFolders? Folders { get; init; }
 }
 
-/// <summary>The folders of a job that runs for real, by their full names.</summary>
-/// <param name="Input">What names of input files are relative to.</param>
-/// <param name="Unfinished">Where output files stand while they are written.</param>
-/// <param name="Output">Where they go, by a rename, when they are whole.</param>
+/// <summary>The full paths of a real job's folders.</summary>
+/// <param name="Input">The folder to which the names of input files are relative.</param>
+/// <param name="Unfinished">The folder for output files that are still being written.</param>
+/// <param name="Output">The folder into which a rename moves each complete output file.</param>
 public sealed record JobFolders(string Input, string Unfinished, string Output);
 
 /// <summary>
-/// Worker → coordinator: I have a free slot. Answered, when there is something, by one of the next
-/// three.
+/// Worker → coordinator: I have a free slot. Answered by <see cref="RunMap"/>,
+/// <see cref="RunReduce"/> or <see cref="JobIsDone"/>, as soon as one applies.
 /// </summary>
-/// <param name="Kind">What the slot is for.</param>
-/// <param name="Session">Tells this process from those that ran on the machine before: a restarted
-/// worker is another worker, with a higher number.</param>
+/// <param name="Kind">The kind of task that the slot can run.</param>
+/// <param name="Session">
+/// The number of this worker process. A restarted worker has a higher one.
+/// </param>
 public sealed record RequestTask(TaskKind Kind, long Session) : Message;
 
 /// <summary>Coordinator → worker: run this map task.</summary>
 /// <param name="Map">0 to M − 1.</param>
-/// <param name="Attempt">Tells the executions of all tasks apart.</param>
+/// <param name="Attempt">A number that identifies this execution within the job.</param>
 /// <param name="IsLocal">Whether the worker has a copy of the split on its own disk (§3.4).</param>
 public sealed record RunMap(int Map, int Attempt, bool IsLocal) : Message;
 
 /// <summary>Coordinator → worker: run this reduce task.</summary>
 /// <param name="Reduce">0 to R − 1.</param>
-/// <param name="Attempt">Tells the executions of all tasks apart.</param>
+/// <param name="Attempt">A number that identifies this execution within the job.</param>
 public sealed record RunReduce(int Reduce, int Attempt) : Message;
 
-/// <summary>Coordinator → worker: all is done, go home.</summary>
+/// <summary>Coordinator → worker: the job is over, so you may exit.</summary>
 public sealed record JobIsDone : Message;
 
 /// <summary>
@@ -56,8 +56,7 @@ public sealed record JobIsDone : Message;
 public sealed record MapFinished(int Map, int Attempt, long Session) : Message;
 
 /// <summary>
-/// Worker → coordinator: I have all input of the reduce task, so its maps' outputs are no longer
-/// needed for it.
+/// Worker → coordinator: my reduce task has all its input, and no longer needs the map outputs.
 /// </summary>
 public sealed record ReduceHasInput(int Reduce, int Attempt, long Session) : Message;
 
@@ -68,23 +67,24 @@ public sealed record ReduceHasInput(int Reduce, int Attempt, long Session) : Mes
 public sealed record ReduceFinished(int Reduce, int Attempt, long Session) : Message;
 
 /// <summary>
-/// Worker → coordinator: the reader's own function threw. Answered by <see cref="Noted"/>.
+/// Worker → coordinator: the task failed, for example because the job's function threw. Answered by
+/// <see cref="Noted"/>.
 /// </summary>
 public sealed record TaskFailed(TaskKind Kind, int Task, string Reason) : Message;
 
-/// <summary>Coordinator → worker: I know.</summary>
+/// <summary>Coordinator → worker: I acknowledge your report.</summary>
 public sealed record Noted : Message;
 
 /// <summary>
-/// Worker → coordinator: which map outputs are there, from the given place in your list on?
+/// Worker → coordinator: send me your list of finished maps, from the given index on.
 /// </summary>
 public sealed record AskMapOutputs(int From) : Message;
 
-/// <summary>Coordinator → worker: the answer.</summary>
-/// <param name="Outputs">What has been added to the list of finished maps since.</param>
+/// <summary>Coordinator → worker: the answer to <see cref="AskMapOutputs"/>.</summary>
+/// <param name="Outputs">The finished maps from the requested index on.</param>
 public sealed record MapOutputs(IReadOnlyList<MapOutput> Outputs) : Message;
 
-/// <summary>Where a finished map task's segments are.</summary>
+/// <summary>The worker process that holds a finished map task's segments.</summary>
 public readonly record struct MapOutput(int Map, NodeId Worker, long Session);
 
 /// <summary>

@@ -3,8 +3,8 @@ using Workbook.Sim;
 namespace Workbook.MapReduce.Cluster;
 
 /// <summary>
-/// The input of a reduce task as it comes together: the segments fetched so far, and where the
-/// others are said to be.
+/// The input of a reduce task during the shuffle: the fetched segments, and the locations of the
+/// others.
 /// </summary>
 internal sealed class ReduceInput(TimeSpan firstPatience, bool firstCompletionOnly)
 {
@@ -16,43 +16,44 @@ internal sealed class ReduceInput(TimeSpan firstPatience, bool firstCompletionOn
     private readonly HashSet<(NodeId, long)> _asked = [];
     private readonly Dictionary<(NodeId, long), TimeSpan> _patience = [];
 
-    /// <summary>How much of the coordinator's list of finished maps is known here.</summary>
+    /// <summary>
+    /// The number of entries received from the coordinator's list of finished maps.
+    /// </summary>
     public int Listed { get; private set; }
 
-    /// <summary>Of how many maps the segment is here.</summary>
+    /// <summary>The number of map tasks whose segment has been fetched.</summary>
     public int Maps => _maps.Count;
 
-    /// <summary>Whether something is listed that is not here.</summary>
-    public bool Lacks => _wanted.Exists(one => IsWanted(one.Output));
+    /// <summary>Whether a listed segment has not been fetched yet.</summary>
+    public bool Lacks => _wanted.Exists(wanted => IsWanted(wanted.Output));
 
     /// <summary>The segments, in the order of the maps.</summary>
     public IReadOnlyList<ReadOnlyMemory<byte>> Segments => [.. _fetched.Values];
 
-    /// <summary>Takes the next part of the coordinator's list.</summary>
+    /// <summary>Adds the next part of the coordinator's list.</summary>
     public void List(IReadOnlyList<MapOutput> outputs)
     {
         foreach (var output in outputs) _wanted.Add((output, Listed++));
     }
 
     /// <summary>
-    /// What is still to be fetched, by the process that has it; without processes that are being
-    /// asked already.
+    /// The missing segments, grouped by the worker that holds them. A worker is left out until
+    /// <see cref="GiveBack"/> ends the earlier fetch from it.
     /// </summary>
     public IReadOnlyList<IReadOnlyList<(MapOutput Output, int Place)>> TakeSources()
     {
-        _wanted.RemoveAll(one => !IsWanted(one.Output));
-        return [.. _wanted.GroupBy(one => SourceOf(one.Output))
+        _wanted.RemoveAll(wanted => !IsWanted(wanted.Output));
+        return [.. _wanted.GroupBy(wanted => SourceOf(wanted.Output))
             .Where(source => _asked.Add(source.Key))
             .Select(source => source.ToList())];
     }
 
-    /// <summary>
-    /// The process is no longer being asked: it has brought all, or does not answer.
-    /// </summary>
+    /// <summary>Ends the fetch from a worker, which has sent everything or has failed to.</summary>
     public void GiveBack(MapOutput output) => _asked.Remove(SourceOf(output));
 
     /// <summary>
-    /// False where another execution of the map has brought its segment, and the first one counts.
+    /// False if another execution of the map has already delivered its segment, and only the first
+    /// one counts.
     /// </summary>
     public bool IsWanted(MapOutput output) => !firstCompletionOnly || !_maps.Contains(output.Map);
 
@@ -66,9 +67,8 @@ internal sealed class ReduceInput(TimeSpan firstPatience, bool firstCompletionOn
     }
 
     /// <summary>
-    /// How long to wait for a segment from there. A worker that does not answer may be dead; but
-    /// the segment may also be too large for so little time, so it gets twice as much the next
-    /// time.
+    /// The timeout for a fetch from that worker. A silent worker may be dead, but its segment may
+    /// also just be large. So each retry gets twice the time.
     /// </summary>
     public TimeSpan Patience(MapOutput output)
     {

@@ -2,10 +2,10 @@ using Workbook.Sim;
 
 namespace Workbook.MapReduce.Cluster;
 
-/// <summary>How an execution of a task ended.</summary>
+/// <summary>The outcome of one execution of a task.</summary>
 public enum AttemptOutcome
 {
-    /// <summary>It has not.</summary>
+    /// <summary>It is still running.</summary>
     Running,
 
     /// <summary>It was the first to finish its task.</summary>
@@ -17,7 +17,7 @@ public enum AttemptOutcome
     /// <summary>Its worker was presumed dead.</summary>
     Lost,
 
-    /// <summary>It finished, but what it had written went with its worker.</summary>
+    /// <summary>It finished, but its output was lost with its worker.</summary>
     OutputLost,
 }
 
@@ -33,22 +33,22 @@ public sealed class TaskAttempt
     /// <summary>Map or reduce.</summary>
     public TaskKind Kind { get; }
 
-    /// <summary>Which map or reduce task.</summary>
+    /// <summary>The number of the map or reduce task, from 0.</summary>
     public int Task { get; }
 
     /// <summary>The worker that runs this attempt.</summary>
     public NodeId Worker { get; }
 
-    /// <summary>When it was handed out.</summary>
+    /// <summary>The time at which it was handed out.</summary>
     public Instant Start { get; }
 
-    /// <summary>When it ended; null while it runs.</summary>
+    /// <summary>The time at which it ended; null while it runs.</summary>
     public Instant? End { get; internal set; }
 
-    /// <summary>How it ended.</summary>
+    /// <summary>The outcome so far.</summary>
     public AttemptOutcome Outcome { get; internal set; }
 
-    /// <summary>Whether it is a backup of one that runs already (§3.6).</summary>
+    /// <summary>Whether it is a backup of an attempt that is already running (§3.6).</summary>
     public bool IsBackup { get; internal init; }
 
     /// <summary>Whether a map's input was on the worker's own disk.</summary>
@@ -56,7 +56,9 @@ public sealed class TaskAttempt
 
     internal long Session { get; }
 
-    /// <summary>When a reduce task had fetched all its input; null until then.</summary>
+    /// <summary>
+    /// The time at which a reduce task had fetched all its input; null until then.
+    /// </summary>
     internal Instant? InputAt { get; set; }
 
     internal bool HasInput => InputAt is not null;
@@ -68,7 +70,7 @@ public sealed class TaskAttempt
         $"{Kind} {Task} on {Worker} from {Start} to {End?.ToString() ?? "now"}: {Outcome}";
 }
 
-/// <summary>The tasks of one kind: which are idle, which run, which are completed.</summary>
+/// <summary>Tracks the tasks of one kind: each is idle, running or completed (§3.2).</summary>
 internal sealed class TaskBoard
 {
     private readonly SortedSet<TaskAttempt> _underWay = new(
@@ -95,10 +97,10 @@ internal sealed class TaskBoard
 
     public int Completed { get; private set; }
 
-    /// <summary>How many backups have been handed out.</summary>
+    /// <summary>The number of backups handed out so far.</summary>
     public int Backups { get; private set; }
 
-    /// <summary>The executions under way, by task.</summary>
+    /// <summary>The running attempts of each task.</summary>
     public IReadOnlyList<List<TaskAttempt>> Running { get; }
 
     public bool IsCompleted(int task) => _isCompleted[task];
@@ -126,8 +128,8 @@ internal sealed class TaskBoard
     }
 
     /// <summary>
-    /// Takes an idle task: one whose input the worker holds, if there is one; else the one that has
-    /// waited longest.
+    /// Takes an idle task, preferably one whose input the worker holds (§3.4). Otherwise takes the
+    /// task that has waited longest.
     /// </summary>
     public bool TryTakeIdle(NodeId worker, out int task, out bool isLocal)
     {
@@ -137,8 +139,8 @@ internal sealed class TaskBoard
     }
 
     /// <summary>
-    /// The task that has run longest in one execution only, on another worker, since the given time
-    /// at the latest.
+    /// Finds the longest-running task that has no backup, runs on another worker, and started no
+    /// later than the given time.
     /// </summary>
     public bool TryFindStraggler(NodeId worker, Instant since, out int task)
     {
@@ -180,9 +182,7 @@ internal sealed class TaskBoard
     }
 }
 
-/// <summary>
-/// A worker as the coordinator knows it: one process, from its start until it is presumed dead.
-/// </summary>
+/// <summary>The coordinator's record of one worker process.</summary>
 internal sealed class WorkerState(NodeId node, long session)
 {
     public NodeId Node => node;
@@ -196,15 +196,15 @@ internal sealed class WorkerState(NodeId node, long session)
     /// <summary>The free slots that wait for a task, one for each kind.</summary>
     public WaitingSlot?[] Slots { get; } = new WaitingSlot?[2];
 
-    /// <summary>What each slot was last given to do.</summary>
+    /// <summary>The last attempt that each slot was given.</summary>
     public TaskAttempt?[] Current { get; } = new TaskAttempt?[2];
 
     public WaitingSlot Waits(TaskKind kind, Sender from) => Slots[(int)kind] = new WaitingSlot(this, kind, from);
 }
 
-/// <summary>A worker's free slot, and where the order for it goes.</summary>
+/// <summary>A worker's free slot, with the request that an order will answer.</summary>
 internal sealed record WaitingSlot(WorkerState Worker, TaskKind Kind, Sender From)
 {
-    /// <summary>Whether the worker is there and has not asked anew since.</summary>
+    /// <summary>Whether the worker is alive, and has sent no newer request.</summary>
     public bool IsCurrent => !Worker.IsDead && ReferenceEquals(Worker.Slots[(int)Kind], this);
 }

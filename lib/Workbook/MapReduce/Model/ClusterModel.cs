@@ -41,11 +41,11 @@ public sealed record ClusterModel
     public double FileSystemWriteRate { get; init; } = 2.2e6;
 
     /// <summary>
-    /// Copies of each output file (the sort wrote two, §5.3) and of each input split.
+    /// The number of copies of each output file. The paper's sort wrote two (§5.3).
     /// </summary>
     public int OutputCopies { get; init; } = 2;
 
-    /// <summary>Copies of each input split.</summary>
+    /// <summary>The number of copies of each input split.</summary>
     public int InputCopies { get; init; } = 3;
 
     /// <summary>
@@ -57,12 +57,12 @@ public sealed record ClusterModel
     /// <summary>The fraction of machines that are stragglers.</summary>
     public double StragglerShare { get; init; } = 0.005;
 
-    /// <summary>How much longer a straggler's tasks take, at the least.</summary>
+    /// <summary>The smallest factor by which a straggler is slower.</summary>
     public double StragglerSlownessFrom { get; init; } = 4;
 
     /// <summary>
-    /// How much longer a straggler's tasks take, at the most; all factors between the two are
-    /// equally likely.
+    /// The largest factor by which a straggler is slower. All factors between the two are equally
+    /// likely.
     /// </summary>
     public double StragglerSlownessTo { get; init; } = 8;
 
@@ -76,12 +76,13 @@ public sealed record ClusterModel
     public double MostBackups { get; init; } = 0.05;
 
     /// <summary>Runs a workload on this cluster. The same seed gives the same run.</summary>
-    /// <param name="workload">What to run.</param>
-    /// <param name="rules">The precautions; backup tasks and locality count here.</param>
-    /// <param name="killed">How many workers are killed at once; they start anew at once, without
-    /// what they had.</param>
-    /// <param name="killedAt">When.</param>
-    /// <param name="seed">Decides who is slow, and where input lies.</param>
+    /// <param name="workload">The job to run.</param>
+    /// <param name="rules">The rules that are on. Backup tasks and locality matter here.</param>
+    /// <param name="killed">
+    /// The number of workers to kill. They restart immediately, without their map output.
+    /// </param>
+    /// <param name="killedAt">The time of the kill; 300 s by default.</param>
+    /// <param name="seed">Decides which machines are slow, and which hold the input.</param>
     public ModelRun Run(
         Workload workload, MapReduceRules? rules = null, int killed = 0, TimeSpan? killedAt = null, ulong seed = 1)
     {

@@ -9,11 +9,11 @@ internal sealed class ModelMachine(NodeId id, double slowness)
 {
     public NodeId Id => id;
 
-    /// <summary>How much longer its own tasks take than a healthy machine's.</summary>
+    /// <summary>The factor by which its own tasks are slower than a healthy machine's.</summary>
     public double Slowness => slowness;
 
     /// <summary>
-    /// The session of the process that runs on it now; what older ones wrote is lost.
+    /// The session of the current worker process. The output of older ones is lost.
     /// </summary>
     public long Session { get; set; }
 
@@ -65,8 +65,8 @@ internal sealed class ModelMachines
     public ModelMachine this[NodeId id] => _machinesById[id];
 
     /// <summary>
-    /// Whether the map's output is still where it was reported; asked some ten million times, so
-    /// not looked up while nobody has died.
+    /// Whether the map's output still exists. A run asks ten million times, so we skip the lookup
+    /// until a worker has died.
     /// </summary>
     public bool Holds(MapOutput output) => !_someDied || this[output.Worker].Session == output.Session;
 
@@ -74,13 +74,15 @@ internal sealed class ModelMachines
 
     public TimeSpan DrawStartUp() => (_random.NextDouble() * Model.StartUpSeconds).Seconds();
 
-    /// <summary>When a machine's disk has moved that many bytes, after that many seeks.</summary>
+    /// <summary>
+    /// Queues bytes and seeks on a machine's disk, and returns the time at which they are done.
+    /// </summary>
     public Instant Disk(ModelMachine machine, double bytes, int seeks = 1, double slowness = 1) =>
         machine.Disk.Serve(Simulation.Now, ((seeks * Model.SeekSeconds + bytes / Model.DiskRate) * slowness).Seconds());
 
     /// <summary>
-    /// When that many bytes have gone from one machine to the other; one byte in two crosses the
-    /// root.
+    /// Queues a transfer, and returns the time at which it is done. Half of the bytes cross the
+    /// root switch.
     /// </summary>
     public Instant Network(ModelMachine from, ModelMachine to, double bytes)
     {

@@ -13,7 +13,7 @@ public sealed class ByteRate
     /// <summary>Bytes moved in each second, from second 0.</summary>
     public IReadOnlyList<double> PerSecond => _bytes;
 
-    /// <summary>Bytes moved in all.</summary>
+    /// <summary>The total number of bytes moved.</summary>
     public double Total => _bytes.Sum();
 
     /// <summary>
@@ -36,7 +36,7 @@ public sealed class ByteRate
     }
 }
 
-/// <summary>What moved during a run.</summary>
+/// <summary>The bytes that moved during a run.</summary>
 public sealed class ByteCounters
 {
     /// <summary>Input read by map tasks: the top graphs of Figure 3.</summary>
@@ -45,7 +45,7 @@ public sealed class ByteCounters
     /// <summary>Intermediate data sent from maps to reduces: the middle graphs.</summary>
     public ByteRate Shuffle { get; } = new();
 
-    /// <summary>Output written by reduce tasks, one copy counted: the bottom graphs.</summary>
+    /// <summary>Output written by reduce tasks, without extra copies: the bottom graphs.</summary>
     public ByteRate Output { get; } = new();
 
     /// <summary>
@@ -57,16 +57,18 @@ public sealed class ByteCounters
 
 /// <summary>A workload's run on a modelled cluster.</summary>
 /// <param name="Cluster">The cluster.</param>
-/// <param name="Workload">What ran.</param>
+/// <param name="Workload">The job that ran.</param>
 /// <param name="Elapsed">Virtual time until the last reduce had finished.</param>
 /// <param name="Attempts">Every execution of a task: the bars of the Gantt chart.</param>
-/// <param name="Bytes">What moved, and when.</param>
+/// <param name="Bytes">The bytes that moved, second by second.</param>
 [TypeFormatterSource]
 public sealed record ModelRun(
     ClusterModel Cluster, Workload Workload, TimeSpan Elapsed, IReadOnlyList<TaskAttempt> Attempts, ByteCounters Bytes)
     : IDisplay
 {
-    /// <summary>When all but <paramref name="rest"/> reduce tasks had finished.</summary>
+    /// <summary>
+    /// The time at which all but <paramref name="rest"/> reduce tasks had finished.
+    /// </summary>
     public TimeSpan AllButReduces(int rest) => Attempts
         .Where(attempt => attempt is { Kind: TaskKind.Reduce, Outcome: AttemptOutcome.Completed })
         .Select(attempt => attempt.End!.Value.SinceStart).Order().SkipLast(rest).LastOrDefault();

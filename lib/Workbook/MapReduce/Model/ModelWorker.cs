@@ -4,14 +4,13 @@ using Workbook.Sim;
 namespace Workbook.MapReduce.Model;
 
 /// <summary>
-/// A worker whose tasks move no bytes and take the time that moving them would. It follows the same
-/// protocol, under the same coordinator, as the one with real bytes.
+/// A worker that moves no bytes, but takes the time that moving them would. It follows the same
+/// protocol as <see cref="DataWorker"/>, with the same coordinator.
 /// </summary>
 /// <remarks>
-/// A reducer's fetches from thousands of maps are taken together in batches of
-/// <see cref="BatchSegments"/>. A batch costs a seek for each segment and its bytes, and is charged
-/// to the disk of one of its sources, drawn at random: right on average, and a thousand times fewer
-/// events.
+/// A reducer fetches from thousands of maps in batches of <see cref="BatchSegments"/>. A batch
+/// costs one seek per segment, plus its bytes. We charge it to the disk of one random source. That
+/// is right on average, and needs a thousand times fewer events.
 /// </remarks>
 internal sealed class ModelWorker(ModelMachines machines, NodeId coordinator) : MapReduceWorker(coordinator)
 {
@@ -24,7 +23,8 @@ internal sealed class ModelWorker(ModelMachines machines, NodeId coordinator) : 
     private ModelMachine? _machine;
 
     /// <summary>
-    /// Long, because thousands of idle slots that ask anew are all that a quiet cluster would do.
+    /// This is long, because otherwise the requests of thousands of idle slots would dominate the
+    /// simulation.
     /// </summary>
     protected override TimeSpan Patience => 1.Minutes();
 
@@ -95,8 +95,8 @@ internal sealed class ModelWorker(ModelMachines machines, NodeId coordinator) : 
     }
 
     /// <summary>
-    /// Finds segments that are there and that this task has not got, at most a batch; they count as
-    /// got. Says how many, and leaves in <c>_sources</c> where they are.
+    /// Picks up to one batch of available segments that this task lacks, and marks them as fetched.
+    /// Returns their number, and puts their workers into <c>_sources</c>.
     /// </summary>
     private int NextBatch(Queue<ArraySegment<MapOutput>> lists, ref int place, bool[] has)
     {

@@ -5,10 +5,10 @@ namespace Workbook.MapReduce.Model;
 /// <summary>
 /// A job's size for the cluster model: how many bytes it reads, shuffles and writes.
 /// </summary>
-/// <param name="Name">What it is called in pictures.</param>
+/// <param name="Name">The job's name in pictures.</param>
 /// <param name="InputBytes">Bytes of input.</param>
-/// <param name="Maps">M.</param>
-/// <param name="Reducers">R.</param>
+/// <param name="Maps">The number of map tasks, M.</param>
+/// <param name="Reducers">The number of reduce tasks, R.</param>
 public sealed record Workload(string Name, double InputBytes, int Maps, int Reducers)
 {
     /// <summary>Bytes that map tasks write for each byte they read.</summary>
@@ -32,14 +32,14 @@ public sealed record Workload(string Name, double InputBytes, int Maps, int Redu
     public double SegmentBytes => SplitBytes * IntermediateRatio / Reducers;
 
     /// <summary>
-    /// The workload of a job of ours at another size: the ratios are measured by running its map
-    /// and reduce functions over a sample.
+    /// Scales a job to another size. The ratios are measured by running its map and reduce
+    /// functions over a sample.
     /// </summary>
     /// <param name="job">The job.</param>
-    /// <param name="sample">Some input that is like the rest.</param>
-    /// <param name="inputBytes">How large the whole input is to be.</param>
-    /// <param name="maps">M.</param>
-    /// <param name="reducers">R.</param>
+    /// <param name="sample">A typical piece of the input.</param>
+    /// <param name="inputBytes">The size of the whole input, in bytes.</param>
+    /// <param name="maps">The number of map tasks, M.</param>
+    /// <param name="reducers">The number of reduce tasks, R.</param>
     public static Workload Of(Job job, InputFile sample, double inputBytes, int maps, int reducers)
     {
         if (sample.Bytes.Length == 0)

@@ -9,33 +9,32 @@ namespace Workbook.MapReduce.Real;
 /// <summary>A job to be run by worker processes.</summary>
 /// <param name="App">The job's name, as <see cref="JobCatalog.Find"/> takes it.</param>
 /// <param name="Files">The input files. Map tasks are numbered in their order.</param>
-/// <param name="Output">The output folder: new, or empty. It gets its files in one step, when all
-/// are there.</param>
+/// <param name="Output">The output folder, new or empty. All its files appear in one step.</param>
 public sealed record CoordinatorNodeOptions(string App, IReadOnlyList<string> Files, string Output)
 {
-    /// <summary>R: how many reduce tasks, and output files.</summary>
+    /// <summary>The number of reduce tasks and output files, R.</summary>
     public int Reducers { get; init; } = 4;
 
     /// <summary>
-    /// How many bytes of input a map task gets, about; chosen by the size of the input when left
-    /// out. A smaller file is a task of its own.
+    /// The approximate number of input bytes per map task. By default it depends on the size of the
+    /// input. A smaller file gets its own task.
     /// </summary>
     public long? SplitSize { get; init; }
 
-    /// <summary>The port to listen on; 0 takes any that is free.</summary>
+    /// <summary>The port to listen on; 0 picks a free one.</summary>
     public int Port { get; init; }
 
-    /// <summary>The jobs that there are. The workers must have the same.</summary>
+    /// <summary>The known jobs. The workers must know the same ones.</summary>
     public JobCatalog Jobs { get; init; } = JobCatalog.BuiltIn;
 
-    /// <summary>How long it waits.</summary>
+    /// <summary>The timeouts.</summary>
     public LiveTimes Times { get; init; } = new();
 
-    /// <summary>Gets a line when a worker dies, and for what goes wrong with connections.</summary>
+    /// <summary>Gets a line when a worker dies or a connection fails.</summary>
     public Action<string>? Log { get; init; }
 }
 
-/// <summary>What came of a job that worker processes ran.</summary>
+/// <summary>The result of a job that worker processes ran.</summary>
 /// <param name="Folder">The output folder.</param>
 /// <param name="Files">The output files in it, <c>mr-out-0</c> to <c>mr-out-(R−1)</c>.</param>
 /// <param name="Attempts">Every execution of a task, in the order in which they were handed
@@ -62,12 +61,13 @@ public sealed record ClusterResult(
 }
 
 /// <summary>
-/// A job's coordinator for real: hands the tasks to the worker processes that come, until the
-/// output is in place.
+/// A real coordinator. It hands out tasks to the worker processes that connect, until the output is
+/// in place.
 /// </summary>
 /// <example><code>
-/// using var coordinator = new CoordinatorNode(new CoordinatorNodeOptions("wc", files, "out") { Port = 4711 });
-/// await coordinator.RunAsync();          // and, in other processes: workbook node worker --coordinator 127.0.0.1:4711
+/// var options = new CoordinatorNodeOptions("wc", files, "out") { Port = 4711 };
+/// using var coordinator = new CoordinatorNode(options);
+/// await coordinator.RunAsync(); // elsewhere: workbook node worker --coordinator 127.0.0.1:4711
 /// </code></example>
 public sealed class CoordinatorNode : IDisposable
 {
@@ -80,8 +80,8 @@ public sealed class CoordinatorNode : IDisposable
     private string? _failure;
 
     /// <summary>
-    /// Looks at everything that can be looked at before the job begins, and takes the port: from
-    /// here on workers may come.
+    /// Checks the job, its input and its output folder, and opens the port. From then on, workers
+    /// may connect.
     /// </summary>
     /// <exception cref="MapReduceException">Something about the job, its input or its output folder
     /// is wrong; the message says what to do.</exception>
@@ -114,22 +114,21 @@ public sealed class CoordinatorNode : IDisposable
         };
     }
 
-    /// <summary>Where workers find it.</summary>
+    /// <summary>The address that workers connect to.</summary>
     public IPEndPoint Address => _node.Address;
 
-    /// <summary>M: how many map tasks there are.</summary>
+    /// <summary>The number of map tasks, M.</summary>
     public int Maps { get; }
 
     /// <summary>
-    /// How many map tasks are done by now; it may grow less when a worker dies. Any thread may
-    /// look.
+    /// The number of finished map tasks. It may drop when a worker dies. Any thread may read it.
     /// </summary>
     public int MapsDone => _coordinator.MapsDone;
 
-    /// <summary>How many reduce tasks are done by now. Any thread may look.</summary>
+    /// <summary>The number of finished reduce tasks. Any thread may read it.</summary>
     public int ReducesDone => _coordinator.ReducesDone;
 
-    /// <summary>Runs the job to its end. Workers go home by themselves.</summary>
+    /// <summary>Runs the job to its end. The workers then exit by themselves.</summary>
     /// <exception cref="MapReduceException">The job failed; no output is left.</exception>
     /// <exception cref="OperationCanceledException">It was cancelled; no output is
     /// left.</exception>
@@ -145,7 +144,7 @@ public sealed class CoordinatorNode : IDisposable
         return new ClusterResult(_options.Output, [.. files], [.. _coordinator.Attempts], _clock.Elapsed);
     }
 
-    /// <summary>Gives the port back, and removes what is not yet output.</summary>
+    /// <summary>Closes the port, and removes unpublished files.</summary>
     public void Dispose()
     {
         _node.Dispose();
@@ -160,8 +159,7 @@ public sealed class CoordinatorNode : IDisposable
     };
 
     /// <summary>
-    /// The output is in place before the first worker hears that the job is done: nobody goes home
-    /// early.
+    /// Publishes the output before any worker hears that the job is done, so no worker exits early.
     /// </summary>
     private void Conclude()
     {

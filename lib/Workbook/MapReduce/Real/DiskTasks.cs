@@ -10,7 +10,7 @@ namespace Workbook.MapReduce.Real;
 /// </summary>
 internal sealed class DiskTasks(Job job, int maps, int reducers, OutputFolder folder)
 {
-    /// <summary>The most files that a reduce task opens at once. More are merged in rounds.</summary>
+    /// <summary>A reduce task with more files than this merges them in rounds.</summary>
     private const int MergeWidth = 128;
 
     private const int BufferBytes = 64 << 10;

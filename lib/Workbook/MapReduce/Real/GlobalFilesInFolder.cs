@@ -4,9 +4,9 @@ using Workbook.MapReduce.Cluster;
 namespace Workbook.MapReduce.Real;
 
 /// <summary>
-/// Folders that all workers of this machine share, in the place of a global file system. A file
-/// that is being written stands apart from the output; <see cref="Rename"/> moves it there when it
-/// is whole. So the output folder never holds half a file, whoever is killed when.
+/// A global file system made of folders that all workers on this machine share. Unfinished files
+/// have their own folder, and <see cref="Rename"/> moves a complete file to the output folder. So a
+/// killed worker never leaves half a file there.
 /// </summary>
 public sealed class GlobalFilesInFolder(JobFolders folders) : IGlobalFiles
 {
@@ -40,7 +40,7 @@ public sealed class GlobalFilesInFolder(JobFolders folders) : IGlobalFiles
 
     private string Unfinished(string file) => Path.Combine(folders.Unfinished, Plain(file));
 
-    /// <summary>A name must not lead out of the folder that it is meant for.</summary>
+    /// <summary>Refuses a name that could lead out of its folder.</summary>
     private static string Plain(string file) =>
         file.Length > 0
         && file[0] != '.'

@@ -8,7 +8,7 @@ internal static class InputFiles
     private const long LargestSplit = 16 << 20;
     private const long SmallestSplit = 1 << 20;
 
-    /// <summary>Above this number, small splits share tasks, because a task costs R files.</summary>
+    /// <summary>Above this number, small splits share tasks. Each task costs R files.</summary>
     private const int ManyTasks = 1000;
 
     public static TextInput Text { get; } = new(MapReduceException.Refuse);

@@ -11,10 +11,10 @@ public abstract partial class Job
     /// </summary>
     /// <param name="files">The input files. Map tasks are numbered in their order.</param>
     /// <param name="output">
-    /// The output folder: new, or empty. Without one the output goes to a folder for temporary
-    /// files, and goes away with this process.
+    /// The output folder, new or empty. By default it is a temporary folder, which is removed when
+    /// this process exits.
     /// </param>
-    /// <param name="reducers">R: how many reduce tasks, and output files.</param>
+    /// <param name="reducers">The number of reduce tasks and output files, R.</param>
     /// <param name="options">Workers, split size, progress and so on.</param>
     /// <exception cref="MapReduceException">Something about the job, its input or its output is
     /// wrong; the message says what to do.</exception>
@@ -31,7 +31,7 @@ public abstract partial class Job
     /// are held in memory.
     /// </summary>
     /// <param name="files">The input files, in order.</param>
-    /// <param name="reducers">R: how many output files.</param>
+    /// <param name="reducers">The number of output files, R.</param>
     /// <exception cref="MapReduceException">A file is missing or cannot be read.</exception>
     public SequentialResult RunSequentially(IEnumerable<string> files, int reducers = 1) =>
         RunSequentially(files.Select(file => new InputFile(file, ReadAll(file))), reducers);

@@ -13,13 +13,13 @@ public enum TaskKind
     Reduce,
 }
 
-/// <summary>When a task ran, and where: a bar of the job's Gantt chart.</summary>
+/// <summary>The time and worker of one task: a bar of the job's Gantt chart.</summary>
 /// <param name="Kind">Map or reduce.</param>
 /// <param name="Number">Its number, from 0.</param>
-/// <param name="Worker">Which worker ran it, from 0.</param>
-/// <param name="Start">When it began, since the job began.</param>
-/// <param name="End">When it was done, since the job began.</param>
-/// <param name="Counters">What it read and wrote.</param>
+/// <param name="Worker">The number of the worker that ran it, from 0.</param>
+/// <param name="Start">Its start, measured from the start of the job.</param>
+/// <param name="End">Its end, measured from the start of the job.</param>
+/// <param name="Counters">Its input and output.</param>
 public sealed record TaskTiming(
     TaskKind Kind, int Number, int Worker, TimeSpan Start, TimeSpan End, TaskCounters Counters);
 
@@ -27,7 +27,7 @@ public sealed record TaskTiming(
 /// <param name="Folder">The output folder.</param>
 /// <param name="Files">The output files in it, <c>mr-out-0</c> to <c>mr-out-(R−1)</c>.</param>
 /// <param name="Tasks">Every task, in the order in which they began.</param>
-/// <param name="Workers">How many workers there were.</param>
+/// <param name="Workers">The number of workers.</param>
 /// <param name="Elapsed">Real time from the call to the output being in place.</param>
 [TypeFormatterSource]
 public sealed record JobResult(
@@ -40,7 +40,7 @@ public sealed record JobResult(
     /// <summary>The total input and output of the reduce tasks.</summary>
     public TaskCounters Reduces => Total(TaskKind.Reduce);
 
-    /// <summary>Megabytes (10⁶ bytes) of input in a second, output included.</summary>
+    /// <summary>Megabytes (10⁶ bytes) of input per second of the whole job.</summary>
     public double MegabytesPerSecond => Maps.BytesIn / 1e6 / Elapsed.TotalSeconds;
 
     /// <summary>All output lines, file by file, read on demand.</summary>

@@ -6,13 +6,13 @@ namespace Workbook.MapReduce;
 public static partial class KeyRanges
 {
     /// <summary>
-    /// Borders from a sample of the files themselves (§5.3): the lines that follow some thousand
-    /// places, evenly spread. The same files give the same borders.
+    /// Computes borders from a sample of the files (§5.3). It takes the line after each of many
+    /// evenly spread offsets, so the same files give the same borders.
     /// </summary>
-    /// <param name="files">The input files of the job to come.</param>
-    /// <param name="reducers">R.</param>
-    /// <param name="keyLength">How many bytes of a line are its key.</param>
-    /// <param name="places">How many places to look at.</param>
+    /// <param name="files">The job's input files.</param>
+    /// <param name="reducers">The number of reduce tasks, R.</param>
+    /// <param name="keyLength">The key's length in bytes.</param>
+    /// <param name="places">The approximate number of lines to sample.</param>
     /// <exception cref="MapReduceException">A file is missing or cannot be read, or R is less than
     /// 1.</exception>
     public static IReadOnlyList<ByteString> Sample(

@@ -3,8 +3,8 @@ using Workbook.MapReduce.Cluster;
 namespace Workbook.MapReduce.Real;
 
 /// <summary>
-/// A worker in a process of its own. The reader's functions run beside the loop that answers
-/// messages, however long they take.
+/// A worker in its own process. It keeps answering messages while the job's functions run, however
+/// long they take.
 /// </summary>
 internal sealed class LiveDataWorker(WorkerSettings settings, LiveTimes times) : DataWorker(settings)
 {
@@ -14,7 +14,7 @@ internal sealed class LiveDataWorker(WorkerSettings settings, LiveTimes times) :
 
     protected override TimeSpan GiveUpAfter => times.GiveUpAfter;
 
-    /// <summary>Whether the worker has got as far as knowing what the job is.</summary>
+    /// <summary>Whether the worker has received the job's description.</summary>
     public bool KnowsJob { get; private set; }
 
     protected override async Task Prepare(JobDescription job)
@@ -23,8 +23,8 @@ internal sealed class LiveDataWorker(WorkerSettings settings, LiveTimes times) :
         KnowsJob = true;
     }
 
-    // A thread of its own: on the pool's few, two slow functions would keep the network from being
-    // read, and the worker would seem dead.
+    // Each function gets its own thread. In the small thread pool, two slow functions would block
+    // the network code, and the worker would seem dead.
     protected override Task<T> Compute<T>(Func<T> function) =>
         Task.Factory.StartNew(function, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
 }

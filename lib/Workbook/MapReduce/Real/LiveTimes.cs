@@ -2,34 +2,30 @@ using Workbook.Sim;
 
 namespace Workbook.MapReduce.Real;
 
-/// <summary>
-/// How long coordinator and workers wait for each other when they are processes of one machine.
-/// </summary>
+/// <summary>The timeouts of a coordinator and workers that are processes on one machine.</summary>
 public sealed record LiveTimes
 {
-    /// <summary>How often the coordinator asks workers whether they are there.</summary>
+    /// <summary>The time between two pings to each worker.</summary>
     public TimeSpan PingEvery { get; init; } = 0.5.Seconds();
 
     /// <summary>
-    /// A worker that has been silent for that long is taken for dead. Too short costs work that is
-    /// done twice, when the machine is busy; the answer stays right.
+    /// A worker is presumed dead after this much silence. On a busy machine, a short timeout causes
+    /// duplicate work, but the answer stays right.
     /// </summary>
     public TimeSpan WorkerTimeout { get; init; } = 3.Seconds();
 
-    /// <summary>How long a task must have run before an idle worker runs it too.</summary>
+    /// <summary>After this time, an idle worker may run a backup of a task.</summary>
     public TimeSpan BackupAfter { get; init; } = 5.Seconds();
 
-    /// <summary>
-    /// A worker that has heard nothing of its coordinator for that long gives the job up.
-    /// </summary>
+    /// <summary>A worker gives up the job after this much silence from its coordinator.</summary>
     public TimeSpan GiveUpAfter { get; init; } = 10.Seconds();
 
     /// <summary>
-    /// How long a worker waits for an answer of the coordinator before it asks anew, and a reducer
-    /// at first for a segment.
+    /// The timeout before a worker repeats a request to the coordinator, and the first timeout for
+    /// fetching a segment.
     /// </summary>
     public TimeSpan Patience { get; init; } = 1.Seconds();
 
-    /// <summary>How long a reducer waits before it asks for more map outputs.</summary>
+    /// <summary>The pause before a reducer asks for more map outputs.</summary>
     public TimeSpan PollEvery { get; init; } = 30.Milliseconds();
 }

@@ -3,34 +3,36 @@ using Workbook.Live;
 namespace Workbook.MapReduce.Real;
 
 /// <summary>A coordinator and its workers, as processes of this machine.</summary>
-/// <param name="Workbook">How the program <c>workbook</c> is started: <c>["dotnet",
-/// "Workbook.Cli.dll"]</c>.</param>
-/// <param name="Coordinator">What stands behind <c>workbook node coordinator</c>: job, output
-/// folder, input files.</param>
+/// <param name="Workbook">
+/// The command that starts <c>workbook</c>: <c>["dotnet", "Workbook.Cli.dll"]</c>.
+/// </param>
+/// <param name="Coordinator">
+/// The arguments of <c>workbook node coordinator</c>: job, output folder, input files.
+/// </param>
 public sealed record LocalClusterOptions(IReadOnlyList<string> Workbook, IReadOnlyList<string> Coordinator)
 {
-    /// <summary>How many workers.</summary>
+    /// <summary>The number of workers; at least 1.</summary>
     public int Workers { get; init; } = 3;
 
-    /// <summary>What stands behind <c>workbook node worker --coordinator ADDRESS</c>.</summary>
+    /// <summary>The arguments after <c>workbook node worker --coordinator ADDRESS</c>.</summary>
     public IReadOnlyList<string> Worker { get; init; } = [];
 
     /// <summary>
-    /// How often, all in all, a worker that dies is followed by another. One that goes home is not.
+    /// The most restarts of dead workers, in total. A worker that exits normally is not restarted.
     /// </summary>
     public int MostRestarts { get; init; } = 20;
 
     /// <summary>
-    /// Gets each line that a process prints, behind the process's name (<c>w1: map 3 done</c>); on
-    /// any thread, one at a time.
+    /// Gets each line that a process prints, after the process's name (<c>w1: map 3 done</c>).
+    /// Calls come from any thread, one at a time.
     /// </summary>
     public Action<string> Log { get; init; } = _ => { };
 }
 
 /// <summary>
-/// Runs a job in processes of their own: starts the coordinator and the workers, and a new worker
-/// for one that dies. Kill them as you like; the answer stays right as long as the coordinator
-/// lives.
+/// Runs a job in separate processes. It starts the coordinator and the workers, and replaces a
+/// worker that dies. You may kill workers at any time: the answer stays right as long as the
+/// coordinator lives.
 /// </summary>
 public sealed class LocalCluster : IAsyncDisposable
 {
@@ -54,10 +56,10 @@ public sealed class LocalCluster : IAsyncDisposable
     /// </summary>
     public Task<int> Ended => _coordinator.Ended;
 
-    /// <summary>The coordinator's process.</summary>
+    /// <summary>The coordinator's process ID.</summary>
     public int CoordinatorId => _coordinator.Id;
 
-    /// <summary>The workers' processes that are there now.</summary>
+    /// <summary>The process IDs of the running workers.</summary>
     public IReadOnlyList<int> WorkerIds
     {
         get
@@ -66,7 +68,7 @@ public sealed class LocalCluster : IAsyncDisposable
         }
     }
 
-    /// <summary>How many workers have been followed by another.</summary>
+    /// <summary>The number of workers that have been replaced.</summary>
     public int Restarts { get; private set; }
 
     /// <summary>
@@ -98,20 +100,20 @@ public sealed class LocalCluster : IAsyncDisposable
         }
     }
 
-    /// <summary>Ends a worker between one instruction and the next (<c>kill -9</c>).</summary>
-    /// <returns>Whether there was a worker of that number.</returns>
+    /// <summary>Kills the worker with that process ID immediately (<c>kill -9</c>).</summary>
+    /// <returns>Whether there was such a worker.</returns>
     public bool Kill(int worker)
     {
         lock (_gate)
         {
-            if (_workers.Find(one => one.Id == worker) is not { } victim) return false;
+            if (_workers.Find(process => process.Id == worker) is not { } victim) return false;
             victim.Kill();
             return true;
         }
     }
 
     /// <summary>
-    /// Ends the coordinator likewise: the job is lost, and the workers go home by themselves.
+    /// Kills the coordinator. The job is lost, and the workers exit by themselves.
     /// </summary>
     public void KillCoordinator() => _coordinator.Kill();
 
@@ -122,10 +124,10 @@ public sealed class LocalCluster : IAsyncDisposable
         await Task.WhenAll(Endings()).ConfigureAwait(false);
     }
 
-    /// <summary>Completes with the first process that ends.</summary>
+    /// <summary>Completes when any of the processes ends.</summary>
     public async Task FirstEnded() => await Task.WhenAny([Ended, .. Endings()]).ConfigureAwait(false);
 
-    /// <summary>Ends what is still there.</summary>
+    /// <summary>Kills all processes that are still running.</summary>
     public async ValueTask DisposeAsync()
     {
         lock (_gate)
@@ -191,16 +193,18 @@ public sealed class LocalCluster : IAsyncDisposable
     }
 }
 
-/// <summary>The first line that a coordinator prints, by which others find it.</summary>
+/// <summary>
+/// The first line that a coordinator prints. It tells other programs the address.
+/// </summary>
 public static class CoordinatorLine
 {
     private const string Beginning = "coordinator at ";
 
-    /// <summary>Writes the line.</summary>
+    /// <summary>Formats the line.</summary>
     public static string Of(CoordinatorNode coordinator, int reducers) =>
         $"{Beginning}{coordinator.Address}: {coordinator.Maps} map tasks, {reducers} reduce tasks";
 
-    /// <summary>Reads the address out of it; null when it is another line.</summary>
+    /// <summary>Parses the address; null if this is another line.</summary>
     public static string? Address(string? line) =>
         line?.StartsWith(Beginning, StringComparison.Ordinal) == true ? line[Beginning.Length..].Split(": ")[0] : null;
 }

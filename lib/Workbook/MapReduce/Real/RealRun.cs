@@ -4,8 +4,8 @@ using Workbook.Data;
 namespace Workbook.MapReduce.Real;
 
 /// <summary>
-/// One run of a job on this machine: all map tasks, then all reduce tasks, then the output is put
-/// in place.
+/// One run of a job on this machine. It runs all map tasks, then all reduce tasks, and then
+/// publishes the output.
 /// </summary>
 internal sealed class RealRun
 {
@@ -52,7 +52,7 @@ internal sealed class RealRun
                 e);
         }
 
-        var files = Enumerable.Range(0, _reducers).Select(r => Path.Combine(_output, $"mr-out-{r}"));
+        var files = Enumerable.Range(0, _reducers).Select(reduce => Path.Combine(_output, $"mr-out-{reduce}"));
         return new JobResult(_output, [.. files], [.. _done.OrderBy(task => task.Start)], _workers, _clock.Elapsed);
     }
 

@@ -1,9 +1,9 @@
 namespace Workbook.MapReduce;
 
-/// <summary>How a job runs on this machine. The defaults suit a laptop.</summary>
+/// <summary>The options for running a job on this machine. The defaults suit a laptop.</summary>
 public sealed record RunOptions
 {
-    /// <summary>How many tasks run at once. Null: as many as there are cores.</summary>
+    /// <summary>The number of tasks that run at once. Null means one per core.</summary>
     public int? Workers { get; init; }
 
     /// <summary>
@@ -14,12 +14,12 @@ public sealed record RunOptions
     public long? SplitSize { get; init; }
 
     /// <summary>
-    /// Whether output of an earlier job may be replaced. It stays in place until the new output is
-    /// whole.
+    /// Whether the output of an earlier job may be replaced. It stays in place until the new output
+    /// is complete.
     /// </summary>
     public bool Overwrite { get; init; }
 
-    /// <summary>Told whenever a task is done, by the thread that did it.</summary>
+    /// <summary>Gets a report after each task, on the thread that ran it.</summary>
     public IProgress<JobProgress>? Progress { get; init; }
 
     /// <summary>
@@ -29,11 +29,11 @@ public sealed record RunOptions
     public CancellationToken Cancel { get; init; }
 }
 
-/// <summary>How far a job is.</summary>
+/// <summary>The progress of a job.</summary>
 /// <param name="MapsDone">Map tasks done.</param>
-/// <param name="Maps">M.</param>
+/// <param name="Maps">The number of map tasks, M.</param>
 /// <param name="ReducesDone">Reduce tasks done.</param>
-/// <param name="Reduces">R.</param>
+/// <param name="Reduces">The number of reduce tasks, R.</param>
 /// <param name="BytesRead">Bytes of input that finished map tasks have read.</param>
 /// <param name="InputBytes">Bytes of input.</param>
 /// <param name="Elapsed">Real time since the job began.</param>

@@ -1,6 +1,8 @@
 namespace Workbook.MapReduce.Real;
 
-/// <summary>Output folders of jobs that were given none: removed when the process ends.</summary>
+/// <summary>
+/// Names output folders for jobs that were given none, and removes them when the process exits.
+/// </summary>
 internal static class TemporaryOutput
 {
     private static readonly Lazy<string> Root = new(() =>

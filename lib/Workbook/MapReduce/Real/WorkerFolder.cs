@@ -3,14 +3,14 @@ using Workbook.Live;
 namespace Workbook.MapReduce.Real;
 
 /// <summary>
-/// A worker's own disk: a new folder for its map output, which goes away with the worker.
+/// A worker's own disk: a new folder for its map output, which is removed when the worker exits.
 /// </summary>
 internal sealed class WorkerFolder : IDisposable
 {
     private const string Prefix = "workbook-worker-";
 
     /// <summary>
-    /// So long nobody but a worker that is just starting looks at its new folder.
+    /// A folder younger than this is never removed, because its worker may not have locked it yet.
     /// </summary>
     private static readonly TimeSpan TimeToStart = TimeSpan.FromMinutes(1);
 
@@ -19,10 +19,10 @@ internal sealed class WorkerFolder : IDisposable
     public string Path { get; }
 
     /// <summary>
-    /// Makes a folder in the given one, or where temporary files go, and removes what killed
-    /// workers left there.
+    /// Creates a folder in the given parent, or among the temporary files. It also removes the
+    /// folders that killed workers left there.
     /// </summary>
-    /// <exception cref="MapReduceException">It cannot be made.</exception>
+    /// <exception cref="MapReduceException">The folder can't be created.</exception>
     public static WorkerFolder Create(string? parent)
     {
         parent ??= System.IO.Path.GetTempPath();
@@ -48,7 +48,7 @@ internal sealed class WorkerFolder : IDisposable
         }
         catch (IOException)
         {
-            // A task was still at it; the next worker removes it.
+            // A task was still writing. The next worker will remove the folder.
         }
     }
 
@@ -58,7 +58,7 @@ internal sealed class WorkerFolder : IDisposable
         {
             if (DateTime.UtcNow - Directory.GetCreationTimeUtc(folder) < TimeToStart) return;
 
-            // A worker that lives holds the lock.
+            // This throws if the folder's worker is alive, because it holds the lock.
             new LiveDisk(folder).Dispose();
             Directory.Delete(folder, recursive: true);
         }

@@ -4,30 +4,28 @@ using Workbook.MapReduce.Cluster;
 
 namespace Workbook.MapReduce.Real;
 
-/// <summary>How a worker process is set up.</summary>
-/// <param name="Coordinator">Where the coordinator listens: <c>127.0.0.1:4711</c>.</param>
+/// <summary>The options of a worker process.</summary>
+/// <param name="Coordinator">The coordinator's address, such as <c>127.0.0.1:4711</c>.</param>
 public sealed record WorkerNodeOptions(string Coordinator)
 {
     /// <summary>
-    /// In which folder the worker makes one for its map output; where temporary files go when left
-    /// out.
+    /// The parent of the worker's folder for map output; by default, the folder for temporary
+    /// files.
     /// </summary>
     public string? Folder { get; init; }
 
     /// <summary>The jobs that the worker can run.</summary>
     public JobCatalog Jobs { get; init; } = JobCatalog.BuiltIn;
 
-    /// <summary>How long it waits.</summary>
+    /// <summary>The timeouts.</summary>
     public LiveTimes Times { get; init; } = new();
 
-    /// <summary>
-    /// Gets a line for each task that is done, and for what goes wrong with connections.
-    /// </summary>
+    /// <summary>Gets a line when a task is done or a connection fails.</summary>
     public Action<string>? Log { get; init; }
 }
 
 /// <summary>
-/// A worker for real: asks a coordinator of this machine for tasks until the job is over.
+/// A real worker. It asks a coordinator on this machine for tasks until the job is over.
 /// </summary>
 public sealed class WorkerNode : IDisposable
 {
@@ -35,8 +33,10 @@ public sealed class WorkerNode : IDisposable
     private readonly string _coordinator;
     private readonly LiveNode _node;
 
-    /// <summary>Takes a port, any that is free.</summary>
-    /// <exception cref="ArgumentException">The coordinator's address is none.</exception>
+    /// <summary>Creates the worker's folder, and opens a free port.</summary>
+    /// <exception cref="ArgumentException">
+    /// The coordinator's address is not an address on this machine.
+    /// </exception>
     public WorkerNode(WorkerNodeOptions options)
     {
         if (!AddressBook.TryParse(options.Coordinator, out var coordinator)
@@ -52,7 +52,7 @@ public sealed class WorkerNode : IDisposable
         _node = new LiveNode(new LiveOptions { Folder = Folder.Path, Log = options.Log });
     }
 
-    /// <summary>Where the worker listens, which is also its name.</summary>
+    /// <summary>The worker's address, which is also its name.</summary>
     public IPEndPoint Address => _node.Address;
 
     private WorkerFolder Folder { get; }
@@ -60,8 +60,9 @@ public sealed class WorkerNode : IDisposable
     /// <summary>Runs until the job is over.</summary>
     /// <exception cref="MapReduceException">The coordinator cannot be reached (any more), or the
     /// worker does not have the job's functions.</exception>
-    /// <exception cref="LiveNodeException">The worker cannot go on, because its disk is full for
-    /// one.</exception>
+    /// <exception cref="LiveNodeException">
+    /// The worker can't continue, for example because its disk is full.
+    /// </exception>
     /// <exception cref="OperationCanceledException">It was cancelled.</exception>
     public async Task RunAsync(CancellationToken cancellation = default)
     {
@@ -83,7 +84,7 @@ public sealed class WorkerNode : IDisposable
         if (!worker.HasLeft) cancellation.ThrowIfCancellationRequested();
     }
 
-    /// <summary>Gives port and folder back.</summary>
+    /// <summary>Closes the port, and removes the folder.</summary>
     public void Dispose()
     {
         _node.Dispose();

@@ -4,9 +4,8 @@ using Workbook.Data;
 namespace Workbook.MapReduce.Tasks;
 
 /// <summary>
-/// The values of one key as the reduce function sees them: read from the segments while it walks
-/// them, so that a key may have more values than fit in memory; which is why they can be walked
-/// only once.
+/// The values of one key, as the reduce function sees them. They are read from the segments on
+/// demand. So a key may have more values than fit in memory, but they can be read only once.
 /// </summary>
 internal sealed class GroupedValues<TValue>(IReadOnlyList<SegmentReader> readers, Codec<TValue> codec)
     : IEnumerable<TValue>, IEnumerator<TValue>
@@ -47,8 +46,8 @@ internal sealed class GroupedValues<TValue>(IReadOnlyList<SegmentReader> readers
         return false;
     }
 
-    /// <summary>Says that the reduce function has returned.</summary>
-    /// <returns>How many values it read.</returns>
+    /// <summary>Blocks further reads, because the reduce function has returned.</summary>
+    /// <returns>The number of values that it read.</returns>
     public long End()
     {
         _isOver = true;

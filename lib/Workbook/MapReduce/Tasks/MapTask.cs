@@ -10,8 +10,10 @@ namespace Workbook.MapReduce.Tasks;
 internal sealed class MapTask<TKey, TValue, TResult>(Job<TKey, TValue, TResult> job, int reducers, ulong partitionSeed)
     where TKey : notnull
 {
-    private readonly Dictionary<ByteString, List<TValue>> _groups = [];
-    private readonly ArrayBufferWriter<byte> _scratch = new();
+    // A job with a combiner keeps one value per key (§4.3). Any other job keeps all its values.
+    private readonly Dictionary<ByteString, TValue> _combined = [];
+    private readonly Dictionary<ByteString, List<TValue>> _listed = [];
+    private readonly ArrayBufferWriter<byte> _keyStore = new(), _scratch = new();
     private long _bytesRead, _lines, _pairs;
 
     // A map function may catch the exception of a failed emit. The task must fail all the same.
@@ -23,16 +25,20 @@ internal sealed class MapTask<TKey, TValue, TResult>(Job<TKey, TValue, TResult> 
         foreach (var lines in splits) Map(lines, cancel);
         if (_failure is not null) throw _failure;
 
-        var keysByReducer = _groups.Keys.ToLookup(key => job.PartitionOf(key, reducers, partitionSeed));
+        ICollection<ByteString> keys = job.Combiner is null ? _listed.Keys : _combined.Keys;
+        var keysByReducer = keys.ToLookup(key => job.PartitionOf(key, reducers, partitionSeed));
         var bytesWritten = 0L;
         for (var reducer = 0; reducer < reducers; reducer++)
         {
+            var sorted = keysByReducer[reducer].ToList();
+            sorted.Sort(); // §4.2
             using var segment = new SegmentWriter(createSegment(reducer));
-            foreach (var key in keysByReducer[reducer].Order()) segment.Write(key, _groups[key], job.ValueCodec);
+            foreach (var key in sorted)
+                segment.Write(key, job.Combiner is null ? _listed[key] : [_combined[key]], job.ValueCodec);
             bytesWritten += segment.Length;
         }
 
-        return new TaskCounters(_bytesRead, _lines, _groups.Count, _pairs, bytesWritten);
+        return new TaskCounters(_bytesRead, _lines, keys.Count, _pairs, bytesWritten);
     }
 
     private void Map(LineReader lines, CancellationToken cancel)
@@ -60,17 +66,25 @@ internal sealed class MapTask<TKey, TValue, TResult>(Job<TKey, TValue, TResult> 
         _pairs++;
         try
         {
-            // We keep copies, because the key and the value may be views of the current line.
-            value = job.ValueCodec.Copy(value, _scratch);
-            var bytes = job.KeyCodec.BytesOf(key, _scratch);
-            if (!_groups.TryGetValue(bytes, out var values)) _groups.Add(bytes.Copy(), [value]);
-            else if (job.Combiner is { } combine) values[0] = combine(values[0], value); // §4.3
-            else values.Add(value);
+            // We keep only copies, because the key and the value may be views of the current line.
+            var copy = job.ValueCodec.Copy(value, _scratch);
+            Add(job.KeyCodec.BytesOf(key, _scratch), copy);
         }
         catch (Exception error)
         {
             _failure = error;
             throw;
         }
+    }
+
+    private void Add(ByteString key, TValue value)
+    {
+        if (job.Combiner is { } combine)
+        {
+            if (_combined.TryGetValue(key, out var earlier)) _combined[key] = combine(earlier, value);
+            else _combined.Add(key.CopyTo(_keyStore), value);
+        }
+        else if (_listed.TryGetValue(key, out var values)) values.Add(value);
+        else _listed.Add(key.CopyTo(_keyStore), [value]);
     }
 }

@@ -19,7 +19,7 @@ internal sealed class SegmentReader(Stream stream)
     /// <summary>The number of unread bytes in the current key's values.</summary>
     public long BytesLeft => _groupEnd - stream.Position;
 
-    /// <summary>Skips any unread values, and reads the next key. Returns false at the end.</summary>
+    /// <summary>Skips unread values, and reads the next key. Returns false at the end.</summary>
     public bool NextKey()
     {
         if (_groupEnd == _length) return false;

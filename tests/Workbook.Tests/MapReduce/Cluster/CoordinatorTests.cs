@@ -48,7 +48,7 @@ public sealed class CoordinatorTests
     }
 
     [Fact]
-    public void All_are_told_that_the_job_is_done_the_busy_ones_too_and_not_before_its_process_knows()
+    public void Idle_and_busy_workers_hear_that_the_job_is_done_only_after_the_Finished_callback()
     {
         var order = new List<string>();
         var coordinator = Start(OneTaskEach, () => order.Add("finished"));

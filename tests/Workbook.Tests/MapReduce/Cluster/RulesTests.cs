@@ -37,7 +37,7 @@ public sealed class RulesTests
         var without = MapReduceRules.All with { };
         typeof(MapReduceRules).GetProperty(rule)!.SetValue(without, false);
         var found = Explore.Seeds(Seeds.Count(80), seed => MapReduceScenes.WordCount(seed, without));
-        Assert.Contains(found.Violations, one => one.Violation.Contains(anomaly));
+        Assert.Contains(found.Violations, run => run.Violation.Contains(anomaly));
         TestContext.Current.TestOutputHelper!.WriteLine(found.ToString());
         Assert.NotNull(found.Smallest!.Violation);
         Assert.Null(MapReduceScenes.WordCount(found.Smallest.Run.Schedule).Violation);
@@ -59,7 +59,7 @@ public sealed class RulesTests
             Explore.Seeds(Seeds.Count(80), seed => MapReduceScenes.Lots(seed, deterministic: true)).Violations);
         var found = Explore.Seeds(Seeds.Count(80), seed => MapReduceScenes.Lots(seed, deterministic: false));
         TestContext.Current.TestOutputHelper!.WriteLine(found.ToString());
-        Assert.Contains(found.Violations, one => one.Violation.Contains("mixes two runs"));
+        Assert.Contains(found.Violations, run => run.Violation.Contains("mixes two runs"));
     }
 
     [Fact]

@@ -164,7 +164,7 @@ public sealed class SceneTests
     }
 
     [Fact]
-    public void What_a_dead_worker_said_last_does_not_make_its_successor_dead()
+    public void A_late_message_from_a_dead_worker_does_not_kill_its_successor()
     {
         var cluster = Cluster();
         cluster.Run.Network.Hold(

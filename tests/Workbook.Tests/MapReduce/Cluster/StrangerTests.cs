@@ -6,7 +6,7 @@ using Workbook.Tests.Sim;
 
 namespace Workbook.Tests.MapReduce.Cluster;
 
-/// <summary>Whoever reaches a node of a job can send it any message, with anything in it.</summary>
+/// <summary>Any client of a job's node can send it any message, with anything in it.</summary>
 public sealed class StrangerTests
 {
     private static readonly NodeId Stranger = "stranger";

@@ -3,7 +3,7 @@ using Workbook.MapReduce;
 namespace Workbook.Tests.MapReduce.Live;
 
 /// <summary>
-/// What is left, and what is said, when a job in processes of its own comes to nothing.
+/// A job that fails in separate processes gives its reason, and leaves no output.
 /// </summary>
 public sealed class FailingJobTests
 {
@@ -49,7 +49,7 @@ public sealed class FailingJobTests
     }
 
     [Fact]
-    public async Task An_unknown_job_is_refused_with_the_names_of_those_that_there_are()
+    public async Task An_unknown_job_is_refused_with_the_names_of_the_known_jobs()
     {
         await using var job = new LabJob().With();
         await job.Start("nobody-has-this");

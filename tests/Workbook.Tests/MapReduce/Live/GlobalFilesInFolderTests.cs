@@ -37,7 +37,7 @@ public sealed class GlobalFilesInFolderTests : IDisposable
     }
 
     [Fact]
-    public void The_second_of_two_that_write_the_same_file_takes_the_place_of_the_first()
+    public void A_second_rename_replaces_the_first_file()
     {
         foreach (var worker in (string[])["w1", "w2"])
         {

@@ -18,7 +18,7 @@ public sealed class JobCatalogTests
     }
 
     [Fact]
-    public void What_cannot_be_found_or_made_is_said_in_one_sentence()
+    public void An_unknown_or_broken_job_is_refused_in_one_sentence()
     {
         Assert.Equal(
             "The job grep wants its PATTERN behind a space: 'grep PATTERN'.", Refused(() => Jobs.Named("grep")));
@@ -28,7 +28,7 @@ public sealed class JobCatalogTests
     }
 
     [Fact]
-    public void A_library_that_is_none_or_has_no_jobs_is_refused()
+    public void A_file_that_is_not_a_library_with_jobs_is_refused()
     {
         Assert.StartsWith(
             "The jobs of nowhere.dll cannot be loaded", Refused(() => JobCatalog.BuiltIn.With("nowhere.dll")));

@@ -39,7 +39,7 @@ internal sealed class LabJob : IAsyncDisposable
 
     public LocalCluster Cluster => _cluster!;
 
-    /// <summary>What all processes have printed so far.</summary>
+    /// <summary>The text that all processes have printed so far.</summary>
     public string Log
     {
         get

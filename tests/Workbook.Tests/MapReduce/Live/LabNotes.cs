@@ -3,8 +3,7 @@ using System.Text;
 namespace Workbook.Tests.MapReduce.Live;
 
 /// <summary>
-/// What the processes of a job note for the test that watches them: lines of one file, in the order
-/// in which they were added.
+/// Notes from the processes of a job to their test: lines of one file, oldest first.
 /// </summary>
 internal sealed class LabNotes(string folder)
 {
