@@ -11,7 +11,8 @@ public sealed class PublicSurfaceTests
     private const string Snapshot = "tests/Workbook.Tests/House/PublicSurface.txt";
     private const string Accept = "WORKBOOK_ACCEPT";
 
-    private static readonly string[] Ground = ["Workbook.Sim", "Workbook.Check", "Workbook.Draw", "Workbook.Parts"];
+    private static readonly string[] Ground =
+        ["Workbook.Sim", "Workbook.Check", "Workbook.Draw", "Workbook.Data", "Workbook.Parts"];
 
     [Fact]
     public void The_public_surface_is_the_one_that_is_written_down()

@@ -1,4 +1,6 @@
 using System.Buffers;
+using System.Runtime.CompilerServices;
+using System.Runtime.InteropServices;
 using Workbook.Data;
 
 namespace Workbook.MapReduce.Tasks;
@@ -81,8 +83,9 @@ internal sealed class MapTask<TKey, TValue, TResult>(Job<TKey, TValue, TResult> 
     {
         if (job.Combiner is { } combine)
         {
-            if (_combined.TryGetValue(key, out var earlier)) _combined[key] = combine(earlier, value);
-            else _combined.Add(key.CopyTo(_keyStore), value);
+            ref var combined = ref CollectionsMarshal.GetValueRefOrNullRef(_combined, key);
+            if (Unsafe.IsNullRef(ref combined)) _combined.Add(key.CopyTo(_keyStore), value);
+            else combined = combine(combined, value);
         }
         else if (_listed.TryGetValue(key, out var values)) values.Add(value);
         else _listed.Add(key.CopyTo(_keyStore), [value]);
