@@ -82,8 +82,8 @@ internal static class ExportCommand
     }
 
     /// <summary>
-    /// The repository that the notebook is in; for a notebook from elsewhere, the one that the
-    /// reader is in, or this program.
+    /// The repository that contains the notebook, or else the working directory, or else this
+    /// program.
     /// </summary>
     private static string Root(Notebook notebook)
     {
@@ -91,15 +91,15 @@ internal static class ExportCommand
         {
             try
             {
-                return RenderOptions.FindRoot(folder);
+                return RepositoryRoot.Find(folder);
             }
             catch (SiteException)
             {
-                // The next one may be.
+                // Try the next folder.
             }
         }
 
-        return RenderOptions.FindRoot(AppContext.BaseDirectory);
+        return RepositoryRoot.Find(AppContext.BaseDirectory);
     }
 
     private static void Write(string target, string text, bool force)

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Workbook.Site.Notebooks;
 using Workbook.Site.Publishing;
 using Workbook.Site.Running;
 
@@ -68,8 +69,8 @@ internal static class RenderCommand
 
     private static async Task<int> RenderAsync(ParseResult arguments, CancellationToken cancellationToken)
     {
-        // From here on an interrupt is a cancellation; before the first await it would still end
-        // the program as it stands.
+        // An interrupt is a cancellation only after the first await. Before that, it would end the
+        // program at once.
         await Task.Yield();
         ReportFile? report = null;
         try
@@ -113,7 +114,7 @@ internal static class RenderCommand
 
     private static RenderOptions Options(ParseResult arguments) => new()
     {
-        Root = RenderOptions.FindRoot(Environment.CurrentDirectory),
+        Root = RepositoryRoot.Find(Environment.CurrentDirectory),
         Output = arguments.GetValue(Output),
         Only = arguments.GetValue(Only) ?? [],
         IgnoresCache = arguments.GetValue(NoCache),

@@ -1,18 +1,19 @@
 using System.Text.Json;
 using System.Text.RegularExpressions;
 using Workbook.Site.Notebooks;
-using Workbook.Site.Publishing;
 
 namespace Workbook.Site.Pages;
 
 /// <summary>
-/// What outputs bring along so that each can stand by itself, and what their page needs only once:
-/// styles, which hold for the whole page anyway, and scripts that are marked with
-/// <c>data-shared</c>, which define something and do nothing. Such a script becomes a file, which
-/// other pages load, too. So does HTML that an output marks as needed only later.
+/// Takes the parts out of outputs that a page needs only once. Each output brings its own styles,
+/// and scripts marked <c>data-shared</c>, which only define things. Such a script becomes a file
+/// that other pages load, too. So does HTML that an output marks as needed only later.
 /// </summary>
 internal sealed partial class SharedParts
 {
+    /// <summary>The site's folder for scripts that several pages load.</summary>
+    internal const string Folder = "assets/shared";
+
     private readonly List<string> _all = [];
     private readonly Dictionary<string, string> _scripts = new(StringComparer.Ordinal);
 
@@ -55,7 +56,7 @@ internal sealed partial class SharedParts
 
     private string Keep(string script)
     {
-        var file = $"{SiteWriter.SharedFolder}/{NotebookKeys.Hash(script)[..12]}.js";
+        var file = $"{Folder}/{TextHash.Of(script)[..12]}.js";
         _scripts[file] = script;
         return file;
     }

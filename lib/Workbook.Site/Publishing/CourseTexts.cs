@@ -1,13 +1,13 @@
 using System.Text.Json;
+using Workbook.Site.Layout;
 using Workbook.Site.Notebooks;
 using Workbook.Site.Pages;
-using Workbook.Site.Running;
 
 namespace Workbook.Site.Publishing;
 
 /// <summary>
-/// The texts about the course as a whole. One that can't be read takes its own part of the site
-/// away, and says so there.
+/// The texts about the whole course. An unreadable text affects only its own part of the site,
+/// which then says why.
 /// </summary>
 /// <param name="Map">The parts of the course, for the first page.</param>
 /// <param name="Mistakes">The kinds of mistakes, for the atlas of failures.</param>
@@ -50,7 +50,7 @@ internal sealed record CourseTexts(CourseText Map, CourseText Mistakes, CourseTe
                 return Broken(file, new PrivatePaths(root).Hide(error.Message).TrimEnd('.'));
             }
 
-            var key = NotebookKeys.Hash($"{typeof(CourseTexts).Module.ModuleVersionId} {text}");
+            var key = TextHash.Of($"{typeof(CourseTexts).Module.ModuleVersionId} {text}");
             if (cache.Read(Kept, key) is { } kept)
                 return JsonSerializer.Deserialize(kept, CacheJson.Default.CourseText)!;
             var answer = await process.AskAsync(new ReadText(text), cancellationToken);

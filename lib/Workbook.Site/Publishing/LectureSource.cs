@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Workbook.Site.Layout;
 using Workbook.Site.Notebooks;
 using Workbook.Site.Pages;
 using Workbook.Site.Running;
@@ -18,14 +19,12 @@ internal sealed class LectureSource(
     private readonly RunOptions _limits = options.Limits with { WithPlainText = true };
 
     /// <summary>
-    /// Where the card of a run with skipped cells is kept: tomorrow the missing package may be
-    /// there.
+    /// The cache for cards of runs with skipped cells. It lasts one day, because the missing
+    /// package may be available tomorrow.
     /// </summary>
     private static string CardsOfToday => $"{Cards}-{DateTime.UtcNow:yyyy-MM-dd}";
 
-    /// <summary>
-    /// What is kept of a notebook that has not changed; null when it must be run.
-    /// </summary>
+    /// <summary>The cached run of an unchanged notebook; null when the notebook must run.</summary>
     public RenderedLecture? Remembered(NotebookText text)
     {
         try
@@ -54,7 +53,7 @@ internal sealed class LectureSource(
         }
     }
 
-    /// <summary>Runs a notebook. What fails is told in the result, not thrown.</summary>
+    /// <summary>Runs a notebook. Failures are reported in the result, not thrown.</summary>
     public async Task<RenderedLecture> RunAsync(
         NotebookText text, IProgress<CellProgress> progress, CancellationToken cancellationToken)
     {
@@ -128,7 +127,7 @@ internal sealed class LectureSource(
         }
 
         var hasFigure = File.Exists(Path.Combine(folder.Path, PlotlyScript.Local.Source));
-        var facts = LectureFacts.Read(folder.Path, card.Name);
+        var facts = FactsFile.Read(folder.Path, card.Name);
         return new RenderedLecture(file, card with { HasFigure = hasFigure }, null, null, [], true, TimeSpan.Zero)
         {
             KeepsPage = true,
@@ -138,8 +137,8 @@ internal sealed class LectureSource(
     }
 
     /// <summary>
-    /// One sentence a cell that failed. Cells are counted as traces and <c>workbook run</c> count
-    /// them: those of code.
+    /// One sentence per failed cell. Only code cells are counted, as in stack traces and
+    /// <c>workbook run</c>.
     /// </summary>
     private static List<string> Failures(Notebook notebook, NotebookRun run) =>
         [.. run.Cells.Index().Where(cell => cell.Item.Outcome == CellOutcome.Failed)
@@ -151,4 +150,24 @@ internal sealed class LectureSource(
         var error = cell.Outputs.OfType<ErrorOutput>().FirstOrDefault();
         return error is null ? "It failed." : $"{error.Name}: {error.Message.Split('\n')[0]}";
     }
+}
+
+/// <summary>
+/// A snapshot of a notebook's file, taken on first use. Its key, its run, its page and its download
+/// all come from this text, even if an editor or a cell changes the file meanwhile.
+/// </summary>
+/// <param name="file">The notebook.</param>
+internal sealed class NotebookText(string file)
+{
+    private readonly Lazy<byte[]> _bytes = new(() => NotebookFile.ReadBytes(file));
+
+    public string File => file;
+
+    /// <exception cref="NotebookException">The file is missing, too large, or can't be
+    /// read.</exception>
+    public byte[] Bytes => _bytes.Value;
+
+    /// <exception cref="NotebookException">The file can't be read, or holds no
+    /// notebook.</exception>
+    public Notebook Read() => NotebookFile.Read(file, Bytes);
 }

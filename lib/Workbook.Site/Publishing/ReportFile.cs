@@ -1,10 +1,12 @@
 using System.Diagnostics;
+using System.Text;
+using Workbook.Site.Notebooks;
 
 namespace Workbook.Site.Publishing;
 
 /// <summary>
-/// The file that a render's report goes to. It is written at once, as unfinished, so that one who
-/// reads it after the render was killed does not take the report of the day before for today's.
+/// The file for a render's report. It is written at once, marked unfinished, so that nobody
+/// mistakes an old report for that of a killed render.
 /// </summary>
 public sealed class ReportFile
 {
@@ -47,8 +49,8 @@ public sealed class ReportFile
     }
 
     /// <summary>
-    /// Writes the report of a render that did not come to its end, with what is known; when that
-    /// can't be written, the unfinished one stays.
+    /// Writes the report of a render that stopped early. If that fails, the unfinished report
+    /// stays.
     /// </summary>
     public void Abandon(RenderOutcome outcome, string message)
     {
@@ -58,7 +60,7 @@ public sealed class ReportFile
         }
         catch (SiteException)
         {
-            // What ended the render is told already.
+            // The reason why the render stopped has already been reported.
         }
     }
 
@@ -106,5 +108,31 @@ public sealed class ReportFile
 
             next?.Report(news);
         }
+    }
+}
+
+/// <summary>
+/// Tells files that a command made, and may overwrite, from files that are somebody's work.
+/// </summary>
+public static class OwnFile
+{
+    /// <summary>
+    /// Whether a file can be written without loss: it is missing, it is empty, or it starts as ours
+    /// do.
+    /// </summary>
+    /// <param name="path">The file.</param>
+    /// <param name="opening">The text that each of our files of this kind starts with.</param>
+    /// <exception cref="IOException">The existing file can't be read.</exception>
+    /// <exception cref="UnauthorizedAccessException">The existing file may not be read.</exception>
+    public static bool MayBeWritten(string path, string opening)
+    {
+        var file = new FileInfo(path);
+        if (file.Exists && file.ResolveLinkTarget(returnFinalTarget: true) is FileInfo target) file = target;
+        // A device or a pipe has no length either, and must not be read.
+        if (!file.Exists || file.Length == 0) return true;
+        var beginning = new byte[Encoding.UTF8.GetByteCount(opening)];
+        using var stream = file.OpenRead();
+        return stream.ReadAtLeast(beginning, beginning.Length, throwOnEndOfStream: false) == beginning.Length
+            && Encoding.UTF8.GetString(beginning) == opening;
     }
 }

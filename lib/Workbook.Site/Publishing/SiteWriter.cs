@@ -1,29 +1,30 @@
 using System.Text.Json;
+using Workbook.Site.Layout;
 using Workbook.Site.Notebooks;
 using Workbook.Site.Pages;
-using Workbook.Site.Running;
 
 namespace Workbook.Site.Publishing;
 
-/// <summary>The scripts of others that are on this machine; null where one is not.</summary>
+/// <summary>The third-party scripts on this machine; null for each that is missing.</summary>
 /// <param name="Plotly">The file of plotly.js.</param>
 /// <param name="MiniSearch">The file of MiniSearch.</param>
-/// <param name="Program">What runs cells in pages, which is ours but made of what others
-/// wrote.</param>
+/// <param name="Program">
+/// The program that runs cells in pages. It is ours, but contains .NET and its compiler.
+/// </param>
 internal sealed record SiteScripts(string? Plotly, string? MiniSearch, PublishedProgram Program);
 
 /// <summary>Writes a whole site into the folder where it waits to be published.</summary>
 /// <param name="folder">The folder.</param>
 /// <param name="cache">Pages of earlier renders.</param>
 /// <param name="process">Lays the pages out.</param>
-/// <param name="scripts">The scripts of others.</param>
+/// <param name="scripts">The third-party scripts.</param>
 /// <param name="root">The repository's folder.</param>
 /// <param name="texts">The texts about the course.</param>
 internal sealed class SiteWriter(
     SiteFolder folder, ContentCache cache, PageProcess process, SiteScripts scripts, string root, CourseTexts texts)
 {
-    /// <summary>Where scripts lie that several pages load.</summary>
-    internal const string SharedFolder = "assets/shared";
+    private const string Pages = "pages";
+    private const string Besides = "besides";
 
     private readonly SourceTree _sources = new(root, Guid.NewGuid());
     private readonly Lazy<ILookup<string, SearchRecord>> _published =
@@ -112,12 +113,12 @@ internal sealed class SiteWriter(
 
     private async Task<LaidOutPage> WriteAsync(string name, string? content, Func<Task<LaidOutPage>> layOut)
     {
-        var key = content is null ? null : NotebookKeys.Hash($"{typeof(SiteWriter).Module.ModuleVersionId} {content}");
-        var page = key is null ? null : LaidOutPage.Kept(cache, key);
+        var key = content is null ? null : TextHash.Of($"{typeof(SiteWriter).Module.ModuleVersionId} {content}");
+        var page = key is null ? null : Kept(key);
         if (page is null)
         {
             page = await layOut();
-            if (key is not null && page.IsWhole) page.Keep(cache, key);
+            if (key is not null && page.IsWhole) Keep(page, key);
         }
 
         foreach (var (file, text) in page.Scripts.Append(new(name, page.Html)))
@@ -133,7 +134,7 @@ internal sealed class SiteWriter(
         return page;
     }
 
-    /// <summary>What a page holds of the others.</summary>
+    /// <summary>The part of the site map that appears in a page, as a cache key.</summary>
     private static string KeyOf(SiteMap site) =>
         JsonSerializer.Serialize(
             site.Lectures.Select(card => new[] { card.Name, card.Title, card.Steps.ToString() })
@@ -149,11 +150,11 @@ internal sealed class SiteWriter(
         var assets = Directory.CreateDirectory(Path.Combine(folder.Staging, "assets")).FullName;
         foreach (var (name, text) in SiteAssets.Files) File.WriteAllText(Path.Combine(assets, name), text);
         // Pages that are kept as they are go on loading theirs.
-        if (keepsPages && Directory.Exists(Path.Combine(folder.Path, SharedFolder)))
+        if (keepsPages && Directory.Exists(Path.Combine(folder.Path, SharedParts.Folder)))
         {
-            Directory.CreateDirectory(Path.Combine(folder.Staging, SharedFolder));
-            foreach (var script in Directory.EnumerateFiles(Path.Combine(folder.Path, SharedFolder)))
-                File.Copy(script, Path.Combine(folder.Staging, SharedFolder, Path.GetFileName(script)));
+            Directory.CreateDirectory(Path.Combine(folder.Staging, SharedParts.Folder));
+            foreach (var script in Directory.EnumerateFiles(Path.Combine(folder.Path, SharedParts.Folder)))
+                File.Copy(script, Path.Combine(folder.Staging, SharedParts.Folder, Path.GetFileName(script)));
         }
 
         if (scripts.Plotly is not null) File.Copy(scripts.Plotly, Path.Combine(assets, PinnedScript.Plotly.Name));
@@ -174,5 +175,29 @@ internal sealed class SiteWriter(
             await File.ReadAllTextAsync(Path.Combine(folder.Staging, name)),
             [.. _published.Value[lecture.Card.Href]],
             lecture.Mentions);
+    }
+
+    /// <summary>
+    /// The page that an earlier render has kept under a key; null when it has kept none.
+    /// </summary>
+    private LaidOutPage? Kept(string key)
+    {
+        try
+        {
+            return cache.Read(Pages, key) is { } html && cache.Read(Besides, key) is { } besides
+                ? JsonSerializer.Deserialize(besides, CacheJson.Default.LaidOutPage)! with { Html = html }
+                : null;
+        }
+        catch (JsonException)
+        {
+            return null;
+        }
+    }
+
+    /// <summary>Keeps a page for the next render.</summary>
+    private void Keep(LaidOutPage page, string key)
+    {
+        cache.Write(Pages, key, page.Html);
+        cache.Write(Besides, key, JsonSerializer.Serialize(page with { Html = "" }, CacheJson.Default.LaidOutPage));
     }
 }

@@ -4,9 +4,10 @@ using Workbook.Sim;
 namespace Workbook.Blockstack;
 
 /// <summary>
-/// Reads the chain of the Bitcoin peer on its own machine, and works out who has which name (§4.3).
-/// It decides nothing: whoever reads the same chain by the same rules gets the same table. When the
-/// peer leaves blocks for others, the server goes back to the table before them.
+/// A name server, which reads the chain of the Bitcoin peer on its machine, and computes who owns
+/// each name (§4.3). It decides nothing: every server that applies the same rules to the same chain
+/// gets the same table. When the peer switches branches, the server rolls back to the table at the
+/// fork.
 /// </summary>
 public sealed class BnsServer : Process
 {
@@ -15,13 +16,15 @@ public sealed class BnsServer : Process
     private readonly List<(KnownBlock Block, NameTable Names)> _done = [];
     private readonly int _first;
     private readonly BlockstackRules _rules;
+    private readonly bool _hasAllRules;
 
     internal BnsServer(Func<BlockChain?> chain, int first, int confirmations, BlockstackRules rules) =>
-        (_chain, _first, _confirmations, _rules) = (chain, first, confirmations, rules);
+        (_chain, _first, _confirmations, _rules, _hasAllRules) =
+            (chain, first, confirmations, rules, rules == BlockstackRules.All);
 
     /// <summary>
-    /// All names, up to the last block that has enough confirmations. While its peer is down it
-    /// knows what it knew before.
+    /// All names, up to the last block that has enough confirmations. While the peer is down, the
+    /// server keeps its last table.
     /// </summary>
     public NameTable Names
     {
@@ -32,7 +35,9 @@ public sealed class BnsServer : Process
         }
     }
 
-    /// <summary>Who has a name, and which zone file; null for nobody.</summary>
+    /// <summary>
+    /// Returns a name's owner and zone file hash, or null if the name is free or revoked.
+    /// </summary>
     public NameRecord? Lookup(string name) => Names.Find(name) is { IsRevoked: false } known ? known : null;
 
     /// <inheritdoc/>
@@ -48,35 +53,54 @@ public sealed class BnsServer : Process
         while (_done.Count > 0 && !chain.IsInChain(_done[^1].Block)) _done.RemoveAt(_done.Count - 1);
         if (_done.Count == 0) _done.Add((chain[_first], new NameTable(_first, _rules)));
         for (var height = _done[^1].Block.Height + 1; chain.Height - height + 1 >= _confirmations; height++)
-            _done.Add((chain[height], _done[^1].Names.Next(OperationsIn(chain, chain[height].Block!))));
+            Apply(chain[height], OperationsIn(chain, chain[height].Block!));
+    }
+
+    private void Apply(KnownBlock block, IReadOnlyList<SentOperation> operations)
+    {
+        var (lastApplied, before) = _done[^1];
+        var after = before.Next(operations);
+        _done.Add((block, after));
+        if (!_hasAllRules) return;
+
+        // §4.3: the table reflects one branch, with no block or operation skipped or repeated.
+        var (accepted, rejected) = (after.Blocks[^1].Accepted.Count, after.Rejected.Count - before.Rejected.Count);
+        Believe(block.Parent == lastApplied);
+        Believe(after.Height == block.Height);
+        Believe(accepted + rejected == operations.Count);
     }
 
     /// <summary>
-    /// The transactions of a block whose first output begins with “id”, in their order.
+    /// The operations in a block, in order: the transactions whose first output carries data that
+    /// begins with “id”.
     /// </summary>
     internal static IReadOnlyList<SentOperation> OperationsIn(BlockChain chain, Block block)
     {
         var found = new List<SentOperation>();
         foreach (var transaction in block.Transactions.Skip(1))
         {
-            var first = transaction.Outputs[0].ScriptPubKey;
-            if (transaction.Outputs.Count < 2
-                || StandardOutput.KindOf(first) != OutputKind.Data
-                || first.Operations.Count < 2)
-            {
-                continue;
-            }
-
-            var bytes = first.Operations[1].Data;
-            if (!bytes.Span.StartsWith("id"u8)) continue;
-            var spent = transaction.Inputs[0].Previous;
-            var sender = chain.BlockOf(spent.Txid)!.Block!.Transactions
-                .First(one => one.Txid == spent.Txid).Outputs[(int)spent.Index].ScriptPubKey;
+            if (DataIn(transaction) is not { } bytes || !bytes.Span.StartsWith("id"u8)) continue;
+            var sender = OutputSpentBy(transaction.Inputs[0], chain).ScriptPubKey;
             var burned = transaction.Outputs.Where(output => output.ScriptPubKey.Equals(NameTable.Burn))
                 .Sum(output => output.Amount);
             found.Add(new SentOperation(transaction.Txid, bytes, sender, transaction.Outputs[1].ScriptPubKey, burned));
         }
 
         return found;
+    }
+
+    /// <summary>The data in the first output, or null if there is none or no receiver.</summary>
+    private static ReadOnlyMemory<byte>? DataIn(Transaction transaction)
+    {
+        if (transaction.Outputs is not [{ ScriptPubKey: var script }, _, ..]) return null;
+        if (StandardOutput.KindOf(script) != OutputKind.Data) return null;
+        if (script.Operations is not [_, var push, ..]) return null;
+        return push.Data;
+    }
+
+    private static TxOutput OutputSpentBy(TxInput input, BlockChain chain)
+    {
+        var (txid, index) = input.Previous;
+        return chain.BlockOf(txid)!.Block!.Transactions.First(earlier => earlier.Txid == txid).Outputs[(int)index];
     }
 }

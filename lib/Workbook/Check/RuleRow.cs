@@ -19,7 +19,7 @@ internal sealed partial class RuleRow
     }
 
     /// <summary>Turns <c>PersistVote</c> into <c>Persist vote</c>.</summary>
-    public static string Name(RuleFinding finding) => Capitalized(finding.Rule.Contains(' ') ? finding.Rule
+    public static string Name(RuleFinding finding) => Words.Capital(finding.Rule.Contains(' ') ? finding.Rule
         : InnerWord().Replace(finding.Rule, word => word.Value switch
         {
             "Id" or "Vdl" => $" {word.Value.ToUpperInvariant()}",
@@ -28,7 +28,7 @@ internal sealed partial class RuleRow
 
     public static string Harm(RuleFinding finding) => finding.AllOn ? finding.Seen : finding.Prevents;
 
-    /// <summary>How hard the failure was to find, and where the rule comes from.</summary>
+    /// <summary>The effort that it took to find the failure, and the rule's source.</summary>
     public static string SmallPrint(RuleFinding finding)
     {
         var runs = finding.Found is null ? "" : $"{finding.Wrong} runs went wrong. ";
@@ -74,10 +74,6 @@ internal sealed partial class RuleRow
         ["picture"] = _story,
         ["overview"] = _overview,
     };
-
-    private static string Capitalized(string text) => text is [var first, .. var rest]
-        ? char.ToUpperInvariant(first) + rest
-        : text;
 
     [GeneratedRegex(@"\B\p{Lu}\p{Ll}*")]
     private static partial Regex InnerWord();

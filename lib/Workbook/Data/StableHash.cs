@@ -56,7 +56,7 @@ public static class StableHash
         seed ^= First;
         for (; bytes.Length > 16; bytes = bytes[16..]) seed = Fold(Eight(bytes) ^ Second, Eight(bytes[8..]) ^ seed);
 
-        // Up to 16 bytes remain. The two words may overlap.
+        // Up to 16 bytes are left, so the last two words may overlap.
         var low = bytes.Length >= 8 ? Eight(bytes) : Word(bytes);
         var high = bytes.Length >= 8 ? Eight(bytes[^8..]) : 0;
         return Fold(Fold(low ^ Second, high ^ seed) ^ Third, length ^ Second);

@@ -5,45 +5,48 @@ using Workbook.Sim;
 namespace Workbook.KeyValue;
 
 /// <summary>
-/// A client's entry in the table of duplicates: its last request that was done, and what came of
-/// it.
+/// A client's entry in the duplicate table: its last executed request, and the reply.
 /// </summary>
 /// <param name="Sequence">The number of the request.</param>
 /// <param name="Reply">The reply.</param>
 public sealed record Session(long Sequence, KeyValueReply Reply);
 
 /// <summary>
-/// What a server's snapshot holds (lab 3B). A server that starts from one must know which requests
-/// are in it, so the table of duplicates is part of the state.
+/// The contents of a server's snapshot (lab 3B). A server that starts from a snapshot must know
+/// which requests it covers, so the duplicate table is part of the state.
 /// </summary>
-/// <param name="Data">What stands under each key.</param>
-/// <param name="Sessions">The table of duplicates, by client; null when it is left out.</param>
+/// <param name="Data">The value of each key.</param>
+/// <param name="Sessions">The duplicate table, by client; null when it is left out.</param>
 public sealed record KeyValueState(
     IReadOnlyDictionary<string, string> Data, IReadOnlyDictionary<string, Session>? Sessions = null);
 
 /// <summary>
-/// A server of the key/value store: the service above Raft (lab 3). Requests go into the log; when
-/// their entry is applied, on every server alike, they are done and the server that put them there
-/// answers. The table of duplicates sees to it that each is done once, however often it stands in
-/// the log.
+/// A server of the key/value store: the service above Raft (lab 3). Each request goes into the log.
+/// Every server executes it when its entry is applied, and the server that logged it replies. The
+/// duplicate table ensures that a request is executed once, even if it is in the log several times.
 /// </summary>
 public sealed class KeyValueServer : ReplicatedService<KeyValueRequest, KeyValueState>
 {
     private readonly KeyValueOptions _options;
+    private readonly bool _hasAllRules;
     private readonly SortedDictionary<string, string> _data = new(StringComparer.Ordinal);
     private readonly SortedDictionary<string, Session> _sessions = new(StringComparer.Ordinal);
 
     /// <summary>A server that has not booted yet.</summary>
-    public KeyValueServer(KeyValueOptions? options = null) => _options = (options ?? new KeyValueOptions()).Checked();
+    public KeyValueServer(KeyValueOptions? options = null)
+    {
+        _options = (options ?? new KeyValueOptions()).Checked();
+        _hasAllRules = Rules == KeyValueRules.All;
+    }
 
-    /// <summary>What stands under each key, by key.</summary>
+    /// <summary>The value of each key, sorted by key.</summary>
     public IReadOnlyDictionary<string, string> Data => _data;
 
-    /// <summary>The table of duplicates, by client.</summary>
+    /// <summary>The duplicate table, by client.</summary>
     public IReadOnlyDictionary<string, Session> Sessions => _sessions;
 
     /// <summary>
-    /// How many commands stood in its log again and were not done again, since it booted.
+    /// The number of duplicate commands in the log that this server has skipped since it booted.
     /// </summary>
     public int Repeats { get; private set; }
 
@@ -53,6 +56,7 @@ public sealed class KeyValueServer : ReplicatedService<KeyValueRequest, KeyValue
         get => new(_data, Rules.DuplicateTableInSnapshot ? _sessions : null);
         set
         {
+            if (ChecksBeliefs) Believe(value.Sessions is not null);
             _data.Clear();
             foreach (var (key, text) in value.Data) _data.Add(key, text);
             if (value.Sessions is null) return;
@@ -72,6 +76,8 @@ public sealed class KeyValueServer : ReplicatedService<KeyValueRequest, KeyValue
 
     private KeyValueRules Rules => _options.Rules;
 
+    private bool ChecksBeliefs => _hasAllRules && HasSoundLog;
+
     /// <inheritdoc/>
     protected override void Receive(Message message, Sender from)
     {
@@ -88,7 +94,7 @@ public sealed class KeyValueServer : ReplicatedService<KeyValueRequest, KeyValue
             Propose(request, from);
     }
 
-    /// <summary>Does what a committed command asks for, unless it was done before.</summary>
+    /// <summary>Executes a committed command, unless it is a duplicate.</summary>
     protected override Message Apply(long index, KeyValueRequest request)
     {
         if (Rules.CheckWhenApplied && ReplyToDuplicate(request) is { } known)
@@ -97,6 +103,9 @@ public sealed class KeyValueServer : ReplicatedService<KeyValueRequest, KeyValue
             return known;
         }
 
+        // Exactly once: a client's requests are executed in the order of their numbers.
+        if (ChecksBeliefs && _sessions.TryGetValue(request.ClientId, out var lastExecuted))
+            Believe(request.Sequence > lastExecuted.Sequence);
         var reply = Change(request);
         if (Rules.DuplicateTable)
             _sessions[request.ClientId] =
@@ -119,8 +128,8 @@ public sealed class KeyValueServer : ReplicatedService<KeyValueRequest, KeyValue
     }
 
     /// <summary>
-    /// What is known of a request that comes again; null of a new one. Of a client that has gone on
-    /// since, nobody waits for an answer.
+    /// The reply to a duplicate request; null for a new request. If the client has sent a later
+    /// request since, nobody waits for the reply.
     /// </summary>
     private Message? ReplyToDuplicate(KeyValueRequest request) =>
         !_sessions.TryGetValue(request.ClientId, out var session) || request.Sequence > session.Sequence ? null
@@ -128,19 +137,28 @@ public sealed class KeyValueServer : ReplicatedService<KeyValueRequest, KeyValue
         : AskAnother();
 
     /// <summary>
-    /// What will come of a request if nothing comes in between; of a get, what comes of it now.
+    /// The reply that the request would get if it were executed now. Nothing is changed.
     /// </summary>
     private KeyValueReply Foreseen(KeyValueRequest request) => request.On(_data.GetValueOrDefault(request.Key)).Reply;
 
-    /// <summary>
-    /// A get that is not an entry of the log (lecture 7, end; extended paper §8).
-    /// </summary>
+    /// <summary>Answers a get without a log entry (end of lecture 7; extended paper §8).</summary>
     private void ReadConfirmed(Get get, Sender from)
     {
         if (Raft is not RaftServer raft)
             throw new InvalidOperationException(
                 $"{Raft.GetType().Name} cannot confirm reads; only the library's RaftServer can. Set Reads to ReadMode.Log.");
 
-        raft.Read(_options.Reads, isLeader => from.Reply(isLeader ? Foreseen(get) : AskAnother()));
+        var committedOnArrival = raft.CommitIndex;
+        raft.Read(_options.Reads, isLeader =>
+        {
+            if (ChecksBeliefs && isLeader)
+            {
+                // The data has every earlier write, including those of earlier leaders (§8).
+                Believe(raft.LastApplied >= committedOnArrival);
+                Believe(raft.Log.TermAt(raft.LastApplied) == raft.CurrentTerm);
+            }
+
+            from.Reply(isLeader ? Foreseen(get) : AskAnother());
+        });
     }
 }

@@ -9,26 +9,41 @@ public sealed class SimulationException(ulong seed, Instant time, NodeId node, s
     /// <summary>The run's seed.</summary>
     public ulong Seed { get; } = seed;
 
-    /// <summary>When it ended.</summary>
+    /// <summary>The virtual time at which the run ended.</summary>
     public Instant Time { get; } = time;
 
     /// <summary>The node whose process threw; none when a property did not hold.</summary>
     public NodeId Node { get; } = node;
 
-    /// <summary>What happened, without seed and time.</summary>
+    /// <summary>The reason, without the seed, the time and the node.</summary>
     public string What { get; } = what;
 
     /// <summary>The name of the property that did not hold; null when a process threw.</summary>
     public string? Property => Violation?.Property;
 
-    /// <summary>
-    /// Whether something that had to happen did not, rather than something happened that must not.
-    /// </summary>
+    /// <summary>Whether a liveness property broke: something that had to happen did not.</summary>
     public bool IsLiveness => Violation?.IsLiveness ?? false;
 
     /// <summary>The broken promise, and how it broke; null when a process threw.</summary>
     public Violation? Violation { get; internal init; }
 
-    /// <summary>The run, to be looked at; null when the exception is not a run's.</summary>
+    /// <summary>The run, for inspection; null if the exception did not come from a run.</summary>
     public Simulation? Run { get; internal init; }
+}
+
+/// <summary>
+/// A process found one of its beliefs false, so its code is wrong. The message names the condition,
+/// the method, the file and the line.
+/// </summary>
+public sealed class BeliefException : Exception
+{
+    internal BeliefException(string belief, string method, string path, int line)
+        : base($"The belief “{OneLine(belief)}” is false in {method}, {Place(path, line)}.")
+    {
+    }
+
+    private static string OneLine(string text) => string.Join(' ', text.Split('\n', StringSplitOptions.TrimEntries));
+
+    // The path is the compiler's, so it may have another system's separators. A cell has no file.
+    private static string Place(string path, int line) => $"{path.Split('/', '\\')[^1]} line {line}".TrimStart();
 }

@@ -5,27 +5,29 @@ using Workbook.Sim;
 namespace Workbook.ZooKeeper;
 
 /// <summary>
-/// What stands in a snapshot. It is written while changes go on, so such a tree may never have
+/// The contents of a snapshot. Writes continue while it is taken, so this tree may never have
 /// existed (§4.3).
 /// </summary>
-/// <param name="Znodes">The znodes by path, each as it was when the snapshot came to it.</param>
+/// <param name="Znodes">The znodes by path, each as it was when the snapshot reached it.</param>
 /// <param name="Sessions">The sessions.</param>
-/// <param name="Until">The last zxid that may be in it: the tree is whole when that is
-/// applied.</param>
+/// <param name="Until">
+/// The last zxid that the snapshot may include. The tree is consistent once that zxid is applied.
+/// </param>
 public sealed record ZooKeeperState(
     IReadOnlyDictionary<string, Znode> Znodes, IReadOnlyDictionary<long, Session> Sessions, long Until);
 
 /// <summary>
 /// A server: the replicated database of Figure 4, above Raft. All servers apply the same
-/// transactions in the same order, and each answers the reads of its own clients from its own tree.
-/// The other parts have its clients, and what it does while it leads.
+/// transactions in the same order, and each answers its clients' reads from its own tree. The other
+/// parts of this class handle clients, watches and the leader's work.
 /// </summary>
 /// <param name="options">Timing and precautions.</param>
-/// <param name="guarantees">Watches what it does; null where nobody does.</param>
+/// <param name="guarantees">The checker that watches this server; null for none.</param>
 public sealed partial class ZooKeeperServer(ZooKeeperOptions options, ZooKeeperGuarantees? guarantees = null)
     : ReplicatedService<Transaction, ZooKeeperState>
 {
     private readonly List<(long Zxid, Action Do)> _whenApplied = [];
+    private readonly bool _hasAllRules = options.Rules == ZooKeeperRules.All;
     private FuzzySnapshot? _snapshot;
     private long _wholeFrom;
 
@@ -35,7 +37,8 @@ public sealed partial class ZooKeeperServer(ZooKeeperOptions options, ZooKeeperG
     public ZnodeTree Tree { get; private set; } = new();
 
     /// <summary>
-    /// Whether its tree is one that existed: after a boot from a snapshot not at once.
+    /// Whether the tree is one that really existed. After a restore from a fuzzy snapshot, that
+    /// takes some replay.
     /// </summary>
     public bool IsWhole => LastApplied >= _wholeFrom;
 
@@ -55,6 +58,8 @@ public sealed partial class ZooKeeperServer(ZooKeeperOptions options, ZooKeeperG
 
     private ZooKeeperRules Rules => options.Rules;
 
+    private bool ChecksBeliefs => _hasAllRules && HasSoundLog;
+
     private RaftServer Group => (RaftServer)Raft;
 
     /// <summary>Writes a snapshot, znode by znode, while changes go on.</summary>
@@ -67,11 +72,12 @@ public sealed partial class ZooKeeperServer(ZooKeeperOptions options, ZooKeeperG
     }
 
     /// <summary>
-    /// One transaction at a time, on every server alike: nothing is read in between (§4.4).
+    /// Applies one transaction, in the same way on every server. No read happens in between (§4.4).
     /// </summary>
     protected override Message Apply(long zxid, Transaction transaction)
     {
         if (transaction is RequestTxn undone) transaction = Tree.Prepare(undone.Session, undone.Request);
+        if (ChecksBeliefs && zxid > _wholeFrom) BelieveThatItFits(transaction);
         Tree.Apply(zxid, transaction);
         guarantees?.Applied(this, zxid, transaction);
         Notify(transaction);
@@ -94,13 +100,26 @@ public sealed partial class ZooKeeperServer(ZooKeeperOptions options, ZooKeeperG
     }
 
     /// <summary>
-    /// Clients wait at the server that they are connected to, and not at a place in the leader's
+    /// Never sent, because clients wait at their own server and not at an index of the leader's
     /// log.
     /// </summary>
     protected override Message AskAnother() => new Expired();
 
     /// <inheritdoc/>
     protected override string Label(Transaction transaction) => ZooKeeperPictures.LabelOf(transaction);
+
+    /// <summary>
+    /// The leader computed the transaction from the state that this tree now has (§4.1). Only the
+    /// replay over a fuzzy snapshot finds another state.
+    /// </summary>
+    private void BelieveThatItFits(Transaction transaction)
+    {
+        if (transaction is CreateTxn create)
+            Believe(Tree[create.Path] is null && Tree[ZnodeTree.Parent(create.Path)] is not null);
+        if (transaction is SetDataTxn set) Believe(Tree[set.Path]?.Version == set.Version - 1);
+        if (transaction is DeleteTxn delete)
+            Believe(Tree[delete.Path] is not null && Tree.Children(delete.Path).Count == 0);
+    }
 
     private void WhenApplied(long zxid, Action action)
     {

@@ -1,5 +1,5 @@
 using System.Text.RegularExpressions;
-using Workbook.Site.Publishing;
+using Workbook.Site.Notebooks;
 using Xunit;
 
 namespace Workbook.Site.Tests.House;
@@ -14,14 +14,12 @@ public sealed partial class StyleTests
     private static readonly string[] Changing = ["narrow.css", "paper.css"];
 
     private static string Folder =>
-        Path.Combine(RenderOptions.FindRoot(AppContext.BaseDirectory), "lib", "Workbook.Site", "Assets", "style");
+        Path.Combine(RepositoryRoot.Find(AppContext.BaseDirectory), "lib", "Workbook.Site", "Assets", "style");
 
     [GeneratedRegex(@"/\*.*?\*/", RegexOptions.Singleline)]
     private static partial Regex Comments();
 
-    /// <summary>
-    /// What stands before a brace; that of a query about the medium stands before two.
-    /// </summary>
+    /// <summary>Matches the selectors before a brace, but not a media query.</summary>
     [GeneratedRegex(@"(?<=^|[{};])[^{};@]+(?=\{)")]
     private static partial Regex Selectors();
 

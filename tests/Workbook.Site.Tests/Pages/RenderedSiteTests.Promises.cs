@@ -2,17 +2,17 @@ using System.Diagnostics;
 using System.Net;
 using System.Text.RegularExpressions;
 using Microsoft.Playwright;
+using Workbook.Site.Notebooks;
 using Workbook.Site.Pages;
-using Workbook.Site.Publishing;
 using Workbook.Site.Tests.Running;
 using Xunit;
 
 namespace Workbook.Site.Tests.Pages;
 
 /// <summary>
-/// What README.md, the first page and the start page promise about the site. These tests do what a
-/// reader would do, from the site's folder and without a network; how a page is built is its own
-/// business.
+/// The promises that README.md, the first page and the start page make about the site. These tests
+/// act as a reader would, from the site's folder and without a network. They do not depend on how a
+/// page is built.
 /// </summary>
 public sealed partial class RenderedSiteTests
 {
@@ -21,7 +21,7 @@ public sealed partial class RenderedSiteTests
     /// </summary>
     private const float Patience = 120_000;
 
-    private static readonly string Root = RenderOptions.FindRoot(AppContext.BaseDirectory);
+    private static readonly string Root = RepositoryRoot.Find(AppContext.BaseDirectory);
 
     [GeneratedRegex(@"\(notebooks/([^)]+)\.ipynb\)")]
     private static partial Regex Notebooks();

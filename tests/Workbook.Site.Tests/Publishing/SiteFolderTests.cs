@@ -1,3 +1,4 @@
+using Workbook.Site.Notebooks;
 using Workbook.Site.Publishing;
 using Xunit;
 
@@ -34,7 +35,7 @@ public sealed class SiteFolderTests : IDisposable
     }
 
     [Fact]
-    public void What_a_killed_render_left_is_cleared_away()
+    public void The_leftovers_of_a_killed_render_are_removed()
     {
         Publish(("index.html", "old"));
         CopyMarkerTo(".site.new");

@@ -60,7 +60,7 @@ public sealed class SiteRendererTests : IDisposable
     }
 
     [Fact]
-    public async Task What_has_not_changed_is_not_run_again_and_gives_the_same_pages()
+    public async Task Unchanged_notebooks_do_not_run_again_and_give_the_same_pages()
     {
         AddTwo();
         await _repository.RenderAsync();
@@ -278,10 +278,10 @@ public sealed class SiteRendererTests : IDisposable
     {
         var deep = Directory.CreateDirectory(Path.Combine(_repository.Root, "lib", "Workbook", "Raft")).FullName;
 
-        Assert.Equal(_repository.Root, RenderOptions.FindRoot(deep));
+        Assert.Equal(_repository.Root, RepositoryRoot.Find(deep));
         Assert.Contains(
             "Workbook.sln",
-            Assert.Throws<SiteException>(() => RenderOptions.FindRoot(Path.GetPathRoot(deep)!)).Message);
+            Assert.Throws<SiteException>(() => RepositoryRoot.Find(Path.GetPathRoot(deep)!)).Message);
     }
 
     private void AddTwo()

@@ -9,7 +9,7 @@ namespace Workbook.Bitcoin;
 [TypeFormatterSource]
 public readonly record struct OutPoint(Hash256 Txid, uint Index) : IDisplay
 {
-    /// <summary>How many bytes it takes.</summary>
+    /// <summary>The size in bytes.</summary>
     public const int Size = Hash256.Size + 4;
 
     /// <summary>A reference to no output, used by the input of a coinbase.</summary>
@@ -21,7 +21,7 @@ public readonly record struct OutPoint(Hash256 Txid, uint Index) : IDisplay
     /// <inheritdoc/>
     public override int GetHashCode() => Txid.GetHashCode() ^ (int)(Index * 0x9E3779B1);
 
-    /// <summary>The text.</summary>
+    /// <inheritdoc/>
     public MimeBundle ToMimeBundle() => MimeBundle.Text(ToString());
 
     /// <summary>Transaction and number: <c>f4184fc5…:0</c> in full.</summary>

@@ -10,8 +10,7 @@ namespace Workbook.Bitcoin;
 [TypeFormatterSource]
 public sealed partial record Transaction : IDisplay
 {
-    // The names are worked out when they are first asked for; a copy that differs must work out its
-    // own.
+    // The ids are computed on first use. A copy computes its own, because it may differ.
     private Named? _named;
 
     /// <summary>Creates a transaction from its parts.</summary>
@@ -94,7 +93,7 @@ public sealed partial record Transaction : IDisplay
     /// <inheritdoc/>
     public override int GetHashCode() => Wtxid.GetHashCode();
 
-    /// <summary>The text.</summary>
+    /// <inheritdoc/>
     public MimeBundle ToMimeBundle() => MimeBundle.Text(ToString());
 
     /// <summary>The id, and a line for each input and output.</summary>

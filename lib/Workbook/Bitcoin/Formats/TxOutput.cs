@@ -13,10 +13,10 @@ public sealed record TxOutput(long Amount, Script ScriptPubKey) : IDisplay
     /// <summary>The fewest bytes that an output takes.</summary>
     internal const int Smallest = 8 + 1;
 
-    /// <summary>How many bytes it takes.</summary>
+    /// <summary>The size in bytes.</summary>
     internal int Size => 8 + CompactSize.Sized(ScriptPubKey.Length);
 
-    /// <summary>The text.</summary>
+    /// <inheritdoc/>
     public MimeBundle ToMimeBundle() => MimeBundle.Text(ToString());
 
     /// <summary>The amount and the script.</summary>

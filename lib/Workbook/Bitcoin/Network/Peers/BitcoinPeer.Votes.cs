@@ -3,8 +3,8 @@ using Workbook.Sim;
 namespace Workbook.Bitcoin;
 
 /// <summary>
-/// What would be without proof of work: which of two payments of a coin came first is put to the
-/// vote, one vote an identity (§4, "one-IP-address-one-vote").
+/// The alternative to proof of work: peers vote on which of two payments came first, with one vote
+/// per identity (§4, "one-IP-address-one-vote").
 /// </summary>
 public partial class BitcoinPeer
 {
@@ -31,9 +31,9 @@ public partial class BitcoinPeer
             case Vote vote when _polls.TryGetValue(vote.Coin, out var poll) && poll.Asked.Contains(from.Node):
                 poll.Votes[from.Node] = vote.Transaction;
                 var winner = poll.Votes.Values.OfType<Hash256>()
-                    .CountBy(each => each)
-                    .Where(each => 2 * each.Value > poll.Asked.Count)
-                    .Select(each => (Hash256?)each.Key)
+                    .CountBy(choice => choice)
+                    .Where(tally => 2 * tally.Value > poll.Asked.Count)
+                    .Select(tally => (Hash256?)tally.Key)
                     .FirstOrDefault();
                 if (winner is { } accepted && !_settings.Rules.CountWorkNotIdentities)
                     Wallet.Accept(accepted, Now.SinceStart);
