@@ -1,11 +1,11 @@
 using System.Collections;
+using Workbook.Data;
 
 namespace Workbook.MapReduce.Tasks;
 
 /// <summary>
-/// The values of one key as the reduce function sees them: read from the segments while it walks
-/// them, so that a key may have more values than fit in memory; which is why they can be walked
-/// only once.
+/// The values of one key, as the reduce function sees them. They are read from the segments on
+/// demand. So a key may have more values than fit in memory, but they can be read only once.
 /// </summary>
 internal sealed class GroupedValues<TValue>(IReadOnlyList<SegmentReader> readers, Codec<TValue> codec)
     : IEnumerable<TValue>, IEnumerator<TValue>
@@ -38,7 +38,7 @@ internal sealed class GroupedValues<TValue>(IReadOnlyList<SegmentReader> readers
         for (; _reader < readers.Count; _reader++)
         {
             if (!Read(readers[_reader], out var bytes)) continue;
-            Current = codec.Decode(bytes);
+            Current = codec.Decode(bytes.Span);
             _count++;
             return true;
         }
@@ -46,8 +46,8 @@ internal sealed class GroupedValues<TValue>(IReadOnlyList<SegmentReader> readers
         return false;
     }
 
-    /// <summary>Says that the reduce function has returned.</summary>
-    /// <returns>How many values it read.</returns>
+    /// <summary>Blocks further reads, because the reduce function has returned.</summary>
+    /// <returns>The number of values that it read.</returns>
     public long End()
     {
         _isOver = true;
@@ -60,7 +60,7 @@ internal sealed class GroupedValues<TValue>(IReadOnlyList<SegmentReader> readers
     {
     }
 
-    private static bool Read(SegmentReader reader, out ReadOnlySpan<byte> bytes)
+    private static bool Read(SegmentReader reader, out ByteString bytes)
     {
         try
         {

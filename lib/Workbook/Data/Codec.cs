@@ -1,0 +1,45 @@
+using System.Buffers;
+using System.Globalization;
+using System.Text;
+
+namespace Workbook.Data;
+
+/// <summary>
+/// Turns keys, values or results of one type into bytes for the shuffle, and into text for the
+/// output.
+/// </summary>
+/// <remarks>
+/// Keys are sorted by their bytes, so a codec for keys should keep the type's own order, as the
+/// built-in ones do. Two keys are equal exactly when their bytes are.
+/// </remarks>
+/// <typeparam name="T">The type.</typeparam>
+public abstract class Codec<T>
+{
+    /// <summary>
+    /// Appends the value's bytes. They need no end mark, because the caller stores their length.
+    /// </summary>
+    public abstract void Encode(T value, IBufferWriter<byte> to);
+
+    /// <summary>
+    /// Decodes exactly the bytes that <see cref="Encode"/> wrote. It must not keep the span.
+    /// </summary>
+    public abstract T Decode(ReadOnlySpan<byte> bytes);
+
+    /// <summary>
+    /// Appends the value's text for an output line, in UTF-8. The default is <c>ToString</c> in the
+    /// invariant culture.
+    /// </summary>
+    public virtual void Print(T value, IBufferWriter<byte> to) =>
+        Encoding.UTF8.GetBytes(Convert.ToString(value, CultureInfo.InvariantCulture) ?? "", to);
+
+    /// <summary>The value's bytes. The next use of the scratch buffer may overwrite them.</summary>
+    internal virtual ByteString BytesOf(T value, ArrayBufferWriter<byte> scratch)
+    {
+        scratch.ResetWrittenCount();
+        Encode(value, scratch);
+        return ByteString.WrittenTo(scratch);
+    }
+
+    /// <summary>An equal value that stays the same when the original changes.</summary>
+    internal virtual T Copy(T value, ArrayBufferWriter<byte> scratch) => Decode(BytesOf(value, scratch).Span);
+}
