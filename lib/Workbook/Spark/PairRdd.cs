@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
+using Workbook.Data;
 using Workbook.Spark.Lineage;
-using Workbook.Spark.Records;
 using Workbook.Spark.Shuffle;
 
 namespace Workbook.Spark;
@@ -174,7 +174,7 @@ public static partial class PairRdd
     /// </summary>
     private static void RefuseUnhashed<TKey>(string operation, Rdd pairs)
     {
-        if (KeyHash<TKey>.WhyNot is { } reason) throw new SparkException($"{operation} on {pairs.Label}: {reason}");
+        if (RecordHash.WhyNot<TKey>() is { } reason) throw new SparkException($"{operation} on {pairs.Label}: {reason}");
     }
 
     private static Rdd<(TKey Key, TSum Value)> Combine<TKey, TValue, TSum>(
@@ -190,14 +190,9 @@ public static partial class PairRdd
 
         IEnumerable<(TKey Key, TSum Value)> Combined(IEnumerable<(TKey Key, TValue Value)> records)
         {
-            using var table = new KeyTable<TKey, TSum>();
-            foreach (var (key, value) in records)
-            {
-                ref var sum = ref table.At(key, out var isNew);
-                sum = isNew ? aggregator.Create(value) : aggregator.Add(sum, value);
-            }
-
-            return table.ToArray();
+            var sums = new Combiner<TKey, TSum>();
+            foreach (var (key, value) in records) sums.Add(key, value, aggregator.Create, aggregator.Add);
+            return sums.ToArray();
         }
     }
 }

@@ -1,3 +1,7 @@
+using System.Diagnostics.CodeAnalysis;
+using Workbook.Data;
+using Workbook.Parts;
+
 namespace Workbook.Spark;
 
 /// <summary>
@@ -44,10 +48,10 @@ public abstract class Partitioner
     {
         public override int PartitionOf<TKey>(TKey key)
         {
-            if (key is null) throw new ArgumentNullException(null, "a key is null");
+            if (key is null) throw RecordHash.NullKey();
             if (key is not T its)
                 throw new SparkException(
-                    $"The partitioner {name} is for keys of type {Records.TypeNames.Of(typeof(T))}; the key '{key}' is none.");
+                    $"The partitioner {name} is for keys of type {TypeNames.Of(typeof(T))}; the key '{key}' is none.");
             var partition = place(its);
             if ((uint)partition < (uint)Partitions) return partition;
             throw new SparkException(
@@ -55,5 +59,34 @@ public abstract class Partitioner
         }
 
         public override string ToString() => $"{name}({Partitions})";
+    }
+}
+
+/// <summary>
+/// By a hash of the key that is the same in every process: keys spread evenly, and their order is
+/// lost.
+/// </summary>
+public sealed class HashPartitioner(int partitions) : Partitioner(partitions), IEquatable<HashPartitioner>
+{
+    /// <inheritdoc/>
+    public override int PartitionOf<TKey>(TKey key) => StableHash.Bucket(RecordHash.Of(key), Partitions);
+
+    /// <inheritdoc/>
+    public bool Equals([NotNullWhen(true)] HashPartitioner? other) => other?.Partitions == Partitions;
+
+    /// <inheritdoc/>
+    public override bool Equals(object? obj) => Equals(obj as HashPartitioner);
+
+    /// <inheritdoc/>
+    public override int GetHashCode() => Partitions;
+
+    /// <inheritdoc/>
+    public override string ToString() => $"hash({Partitions})";
+
+    internal override void Place<TKey, TValue>(ReadOnlySpan<(TKey Key, TValue Value)> records, Span<int> places)
+    {
+        var partitions = Partitions;
+        for (var at = 0; at < records.Length; at++)
+            places[at] = StableHash.Bucket(RecordHash.Of(records[at].Key), partitions);
     }
 }

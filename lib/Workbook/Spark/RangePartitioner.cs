@@ -1,5 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
-using Workbook.Spark.Records;
+using Workbook.Data;
 using Workbook.Spark.Shuffle;
 
 namespace Workbook.Spark;

@@ -43,7 +43,7 @@ public abstract partial class Rdd<T> : Rdd
     {
         if (StorageLevel != StorageLevel.None && StorageLevel != level)
             throw new SparkException($"{Label} is kept at level {StorageLevel}: call Unpersist first.");
-        if (level is StorageLevel.MemoryAndDisk or StorageLevel.DiskOnly) _ = Records.RecordCodec<T>.Default;
+        if (level is StorageLevel.MemoryAndDisk or StorageLevel.DiskOnly) RecordFile.CheckType<T>();
         StorageLevel = level;
         return this;
     }
@@ -63,7 +63,7 @@ public abstract partial class Rdd<T> : Rdd
     /// </summary>
     public Rdd<T> Checkpoint()
     {
-        _ = Records.RecordCodec<T>.Default;
+        RecordFile.CheckType<T>();
         IsToBeCheckpointed = true;
         return this;
     }

@@ -1,4 +1,3 @@
-
 using Workbook.Draw;
 
 namespace Workbook.Spark;
@@ -122,4 +121,27 @@ public abstract class Rdd : IDisplay
 
     public override string ToString() =>
         $"{(_name is null ? "" : $"{_name}: ")}{Operation}, {Partitions} partition{(Partitions == 1 ? "" : "s")} ({Id})";
+}
+
+/// <summary>
+/// What becomes of a dataset's partitions once they are computed (§3.2, persist).
+/// </summary>
+public enum StorageLevel
+{
+    /// <summary>They are forgotten, and computed again when they are wanted again.</summary>
+    None,
+
+    /// <summary>
+    /// Kept in memory as objects. One that memory has no room for is computed again.
+    /// </summary>
+    MemoryOnly,
+
+    /// <summary>
+    /// Kept in memory; one that memory has no room for is written to the local disk, and read from
+    /// there.
+    /// </summary>
+    MemoryAndDisk,
+
+    /// <summary>Written to the local disk.</summary>
+    DiskOnly,
 }

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Workbook.Data;
 using Workbook.Spark.Readers;
 using Workbook.Spark.Scheduling;
 
@@ -82,7 +83,7 @@ public sealed partial class SparkContext
     }
 
     /// <summary>A value that tasks may read, sent to each machine once.</summary>
-    public Broadcast<T> Broadcast<T>(T value) => new(_broadcasts++, value, Storage.Block<T>.SizeOf([value]));
+    public Broadcast<T> Broadcast<T>(T value) => new(_broadcasts++, value, RecordSize.Of([value]));
 
     internal int NextRdd() => Interlocked.Increment(ref _rdds) - 1;
 

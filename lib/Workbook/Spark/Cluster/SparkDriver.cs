@@ -114,17 +114,15 @@ internal sealed class SparkDriver(SparkCluster cluster, MapOutputTracker tracker
 
         if (_workers.Any(worker => worker.IsThere)) _someoneThere = Now;
         if (_job is { IsOver: false } job && Now - _someoneThere > Options.GiveUpAfter)
-            job.Fail(new SparkException(
-                $"{job.Board.Job.Action} on {job.Board.Job.Rdd.Label} was given up: no worker has been there for {Seconds(Options.GiveUpAfter)}; restart one, or heal the network."));
+            job.Fail(new SparkException(FormattableString.Invariant(
+                $"{job.Board.Job.Action} on {job.Board.Job.Rdd.Label} was given up: no worker has been there for {Options.GiveUpAfter.TotalSeconds:0.###} seconds; restart one, or heal the network.")));
 
         Dispatch();
     }
 
-    private static string Seconds(TimeSpan time) =>
-        string.Create(System.Globalization.CultureInfo.InvariantCulture, $"{time.TotalSeconds:0.###} seconds");
-
     private void Lose(WorkerState worker)
     {
+        Believe(worker.IsThere);
         Note($"{worker.Name} is lost");
         foreach (var attempt in worker.Lost())
         {
@@ -140,6 +138,8 @@ internal sealed class SparkDriver(SparkCluster cluster, MapOutputTracker tracker
 
     private void Take(Attempt attempt, Report report)
     {
+        // Lose forgets a worker's attempts, so no result counts from a worker that was given up.
+        Believe(attempt.Worker.IsThere && attempt.Session == attempt.Worker.Session);
         attempt.Worker.Remove(attempt);
         foreach (var silent in report.Silent.Where(
             name => _workers.Any(worker => worker.Name == name && worker.IsThere)))
@@ -269,6 +269,8 @@ internal sealed class SparkDriver(SparkCluster cluster, MapOutputTracker tracker
 
     private void Launch(ClusterJob job, StageTask task, TaskInputs inputs, WorkerState worker)
     {
+        Believe(worker.IsThere && worker.Attempts.Count < Options.Cores);
+        Believe(!job.Board.IsDone(task));
         var attempt = new Attempt(_attempts++, job, task, worker, worker.Session, Now);
         _running[attempt.Number] = attempt;
         worker.Add(attempt);

@@ -40,6 +40,8 @@ internal sealed class SparkWorker(SparkCluster cluster, SparkOptions spark) : Pr
 
     private ClusterOptions Options => cluster.Options;
 
+    private long Memory => (long)(spark.Memory / Options.Scale);
+
     /// <summary>The program wants this dataset kept no longer.</summary>
     public void Forget(Rdd rdd)
     {
@@ -88,12 +90,14 @@ internal sealed class SparkWorker(SparkCluster cluster, SparkOptions spark) : Pr
 
     private void Empty()
     {
+        var sessionBefore = _session;
         _session = cluster.NextSession();
+        Believe(_session > sessionBefore);
         _attempts.Clear();
         _broadcasts.Clear();
         _outputs.Clear();
         _told.Clear();
-        _kept = new BlockStore((long)(spark.Memory / Options.Scale), spark.Rules.EvictOtherDatasets, block => block);
+        _kept = new BlockStore(Memory, spark.Rules.EvictOtherDatasets, block => block);
     }
 
     private MapOutput? Output(WideDependency shuffle, int map) =>
@@ -140,6 +144,7 @@ internal sealed class SparkWorker(SparkCluster cluster, SparkOptions spark) : Pr
             return new TaskFailed(launch.Attempt) { Exception = e };
         }
 
+        Believe(_kept.Bytes <= Memory);
         var changes = Changes();
         var small = context.Broadcasts.Where(each => _broadcasts.Add(each.Broadcast)).Sum(each => each.Bytes);
         await Sleep(

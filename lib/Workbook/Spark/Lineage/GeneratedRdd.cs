@@ -1,3 +1,4 @@
+using Workbook.Data;
 using Workbook.Spark.Readers;
 using Workbook.Spark.Scheduling;
 
@@ -31,7 +32,7 @@ internal sealed class CollectionRdd<T>(SparkContext context, T[] records, int pa
 
     internal override long SourceBytes(int partition)
     {
-        if (_bytes[partition] == 0) _bytes[partition] = Storage.Block<T>.SizeOf(Part(partition).Span);
+        if (_bytes[partition] == 0) _bytes[partition] = RecordSize.Of(Part(partition).Span);
         return _bytes[partition];
     }
 

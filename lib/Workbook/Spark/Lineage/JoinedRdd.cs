@@ -26,7 +26,7 @@ internal sealed class JoinedRdd<TKey, TLeft, TRight, TResult>(
 {
     internal override Reader<(TKey Key, TResult Value)> Compute(int partition, TaskContext task)
     {
-        var table = new KeyTable<TKey, int>();
+        var table = new Combiner<TKey, int>();
         var chain = new RecordList<(TRight Value, int Next)>();
         using (var rights = right.Read(partition, task))
         {
@@ -57,7 +57,7 @@ internal sealed class JoinedRdd<TKey, TLeft, TRight, TResult>(
 
     private sealed class Joiner(
         Reader<(TKey Key, TLeft Value)> lefts,
-        KeyTable<TKey, int> table,
+        Combiner<TKey, int> table,
         (TRight Value, int Next)[] values,
         Site site,
         Func<TLeft, TRight?, bool, TResult> pair,
@@ -85,11 +85,7 @@ internal sealed class JoinedRdd<TKey, TLeft, TRight, TResult>(
             return batch.Length > 0;
         }
 
-        public override void Dispose()
-        {
-            lefts.Dispose();
-            table.Dispose();
-        }
+        public override void Dispose() => lefts.Dispose();
 
         private bool Refill()
         {
@@ -112,8 +108,7 @@ internal sealed class JoinedRdd<TKey, TLeft, TRight, TResult>(
             while (_at < _count && _made.Count < Reader.BatchSize)
             {
                 ref readonly var record = ref _lefts[_at++];
-                var entry = table.Find(record.Key);
-                if (entry >= 0) AddAll(record.Key, record.Value, table.Entries[entry].Value);
+                if (table.TryGet(record.Key, out var last)) AddAll(record.Key, record.Value, last);
                 else if (wantsAllOfLeft) _made.Add((record.Key, pair(record.Value, default, false)));
             }
         }
@@ -150,12 +145,12 @@ internal sealed class CoGroupedRdd<TKey, TLeft, TRight>(
     {
         var lefts = GroupedRdd<TKey, TLeft>.Group([Drained(left, partition, task)]);
         var rights = GroupedRdd<TKey, TRight>.Group([Drained(right, partition, task)]);
-        using var table = new KeyTable<TKey, (ImmutableArray<TLeft> Left, ImmutableArray<TRight> Right)>();
+        var table = new Combiner<TKey, (ImmutableArray<TLeft> Left, ImmutableArray<TRight> Right)>();
         foreach (var (key, values) in lefts) table.At(key, out _) = (values, []);
         foreach (var (key, values) in rights)
         {
-            ref var both = ref table.At(key, out var isNew);
-            both = (isNew ? [] : both.Left, values);
+            ref var both = ref table.At(key, out var isKnown);
+            both = (isKnown ? both.Left : [], values);
         }
 
         return new ArrayReader<(TKey Key, (ImmutableArray<TLeft> Left, ImmutableArray<TRight> Right) Value)>(

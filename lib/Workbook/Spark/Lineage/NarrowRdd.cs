@@ -23,3 +23,76 @@ internal sealed class NarrowRdd<T, TResult> : Rdd<TResult>
     internal override Reader<TResult> Compute(int partition, TaskContext task) =>
         _open(_parent.Read(partition, task), task.At(this, partition));
 }
+
+/// <summary>The partitions of several datasets, one dataset's after the other's.</summary>
+internal sealed class UnionRdd<T>(IReadOnlyList<Rdd<T>> parents)
+    : Rdd<T>(
+        parents[0].Context,
+        "union",
+        parents.Sum(parent => parent.Partitions),
+        [.. parents.Select((parent, at) => Of(parents, at))])
+{
+    internal override Reader<T> Compute(int partition, TaskContext task)
+    {
+        var at = 0;
+        while (partition >= parents[at].Partitions) partition -= parents[at++].Partitions;
+        return parents[at].Read(partition, task);
+    }
+
+    private static NarrowDependency Of(IReadOnlyList<Rdd<T>> parents, int at)
+    {
+        var first = parents.Take(at).Sum(parent => parent.Partitions);
+        var count = parents[at].Partitions;
+        return new NarrowDependency(
+            parents[at], partition => partition >= first && partition < first + count ? [partition - first] : []);
+    }
+}
+
+/// <summary>Partitions made of neighbouring partitions of the parent.</summary>
+internal sealed class CoalescedRdd<T>(Rdd<T> parent, int partitions)
+    : Rdd<T>(
+        parent.Context,
+        "coalesce",
+        partitions,
+        new NarrowDependency(parent, partition => Of(partition, partitions, parent.Partitions)))
+{
+    internal override Reader<T> Compute(int partition, TaskContext task) =>
+        new ConcatReader<T>(Of(partition, Partitions, parent.Partitions).Select(each => parent.Read(each, task)));
+
+    private static int[] Of(int partition, int partitions, int parents)
+    {
+        var first = (int)((long)partition * parents / partitions);
+        var after = (int)((partition + 1L) * parents / partitions);
+        return [.. Enumerable.Range(first, after - first)];
+    }
+}
+
+/// <summary>
+/// All pairs: a partition for every pair of partitions. The right one is held in memory while the
+/// left one streams by.
+/// </summary>
+internal sealed class CartesianRdd<TLeft, TRight>(Rdd<TLeft> left, Rdd<TRight> right)
+    : Rdd<(TLeft Left, TRight Right)>(
+        left.Context,
+        "cartesian",
+        checked(left.Partitions * right.Partitions),
+        new NarrowDependency(left, partition => [partition / right.Partitions]),
+        new NarrowDependency(right, partition => [partition % right.Partitions]))
+{
+    internal override Reader<(TLeft Left, TRight Right)> Compute(int partition, TaskContext task)
+    {
+        var site = task.At(this, partition);
+        return new SequenceReader<(TLeft Left, TRight Right)>(Pairs, site);
+
+        IEnumerable<(TLeft Left, TRight Right)> Pairs()
+        {
+            using var rights = right.Read(partition % right.Partitions, task);
+            var others = rights.Drain();
+            using var lefts = left.Read(partition / right.Partitions, task);
+            foreach (var one in lefts.AsEnumerable(site))
+            {
+                foreach (var other in others) yield return (one, other);
+            }
+        }
+    }
+}

@@ -52,26 +52,22 @@ internal sealed class CombinedRdd<TKey, TValue, TCombined>(WideDependency<TKey, 
         var aggregator = Shuffle.Aggregator!;
         var site = task.At(this, partition);
         site.Begin();
-        using var table = aggregator.CombinesBeforeShuffle
+        var table = aggregator.CombinesBeforeShuffle
             ? Combine(Fetch<TCombined>(partition, task), first => first, aggregator.Merge)
             : Combine(Fetch<TValue>(partition, task), aggregator.Create, aggregator.Add);
         site.End();
         return new ArrayReader<(TKey Key, TCombined Value)>(table.ToArray());
     }
 
-    private static KeyTable<TKey, TCombined> Combine<TSent>(
+    private static Combiner<TKey, TCombined> Combine<TSent>(
         IReadOnlyList<(TKey Key, TSent Value)[]> blocks,
         Func<TSent, TCombined> create,
         Func<TCombined, TSent, TCombined> add)
     {
-        var table = new KeyTable<TKey, TCombined>(blocks.Count == 0 ? 0 : blocks.Max(block => block.Length));
+        var table = new Combiner<TKey, TCombined>(blocks.Count == 0 ? 0 : blocks.Max(block => block.Length));
         foreach (var block in blocks)
         {
-            foreach (ref readonly var record in block.AsSpan())
-            {
-                ref var combined = ref table.At(record.Key, out var isNew);
-                combined = isNew ? create(record.Value) : add(combined, record.Value);
-            }
+            foreach (var (key, value) in block) table.Add(key, value, create, add);
         }
 
         return table;
@@ -93,27 +89,23 @@ internal sealed class GroupedRdd<TKey, TValue>(WideDependency<TKey, TValue, TVal
     /// </summary>
     internal static (TKey Key, ImmutableArray<TValue> Value)[] Group(IReadOnlyList<(TKey Key, TValue Value)[]> blocks)
     {
-        using var counts = new KeyTable<TKey, int>();
+        var groups = new Combiner<TKey, (TValue[]? Values, int Count)>();
         foreach (var block in blocks)
         {
-            foreach (ref readonly var record in block.AsSpan()) counts.At(record.Key, out _)++;
+            foreach (var (key, _) in block) groups.At(key, out _).Count++;
         }
 
-        var groups = new TValue[counts.Count][];
-        var filled = new int[counts.Count];
-        for (var at = 0; at < groups.Length; at++) groups[at] = new TValue[counts.Entries[at].Value];
         foreach (var block in blocks)
         {
-            foreach (ref readonly var record in block.AsSpan())
+            foreach (var (key, value) in block)
             {
-                var at = counts.Find(record.Key);
-                groups[at][filled[at]++] = record.Value;
+                ref var group = ref groups.At(key, out _);
+                if (group.Values is null) group = (new TValue[group.Count], 0);
+                group.Values[group.Count++] = value;
             }
         }
 
-        var result = new (TKey Key, ImmutableArray<TValue> Value)[groups.Length];
-        for (var at = 0; at < result.Length; at++)
-            result[at] = (counts.Entries[at].Key, ImmutableCollectionsMarshal.AsImmutableArray(groups[at]));
-        return result;
+        return Array.ConvertAll(
+            groups.ToArray(), group => (group.Key, ImmutableCollectionsMarshal.AsImmutableArray(group.Value.Values)));
     }
 }

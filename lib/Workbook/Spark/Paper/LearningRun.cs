@@ -1,7 +1,7 @@
+using Workbook.Data;
 using Workbook.Sim;
 using Workbook.Spark.Apps;
 using Workbook.Spark.Cluster;
-using Workbook.Spark.Storage;
 
 namespace Workbook.Spark.Paper;
 
@@ -113,5 +113,33 @@ internal sealed record LearningRun(PaperProgram Program, PaperSystem System, int
     private static TimeSpan PerPoint(double perByte) => (perByte * PaperMachines.PartBytes / PointsAPart).Seconds();
 
     /// <summary>What our own points take in memory, all of them.</summary>
-    private double KeptBytes() => PaperMachines.Parts * Block<(double[] X, double Y)>.SizeOf([.. Drawn(0)]);
+    private double KeptBytes() => PaperMachines.Parts * RecordSize.Of<(double[] X, double Y)>([.. Drawn(0)]);
+}
+
+/// <summary>The three systems that §6.1 compares.</summary>
+public enum PaperSystem
+{
+    /// <summary>Each iteration is a job that reads text from the file system.</summary>
+    Hadoop,
+
+    /// <summary>
+    /// A job makes the text a binary file in a file system in memory; each iteration is a job that
+    /// reads that.
+    /// </summary>
+    HadoopBinMem,
+
+    /// <summary>
+    /// The first iteration reads text and keeps the points; later ones have them in memory.
+    /// </summary>
+    Spark,
+}
+
+/// <summary>The two programs of §6.1.</summary>
+public enum PaperProgram
+{
+    /// <summary>Little computation for each point, so that all else shows.</summary>
+    LogisticRegression,
+
+    /// <summary>Much computation for each point.</summary>
+    KMeans,
 }

@@ -128,3 +128,19 @@ internal sealed class Site(Work work, int number, string operation, Rdd rdd, int
         return text.Length > 80 ? $"'{text[..80]}…'" : $"'{text}'";
     }
 }
+
+/// <summary>
+/// The records that a task has come to. Whatever is done with them, until the next ones are wanted,
+/// is the site's doing.
+/// </summary>
+internal sealed class AttendedReader<T>(Reader<T> source, Site site) : Reader<T>
+{
+    public override bool Read(out ReadOnlySpan<T> batch)
+    {
+        var isMore = source.Read(out batch);
+        site.Begin();
+        return isMore;
+    }
+
+    public override void Dispose() => source.Dispose();
+}

@@ -1,3 +1,4 @@
+using Workbook.Data;
 using Workbook.Spark.Readers;
 
 namespace Workbook.Spark.Scheduling;
@@ -37,8 +38,25 @@ internal sealed class SparkJob<T, TResult>(
 
     public override long BytesOf(object? result) => result switch
     {
-        T[] records => Storage.Block<T>.SizeOf(records),
-        TResult one when Records.RecordCodec<TResult>.IsKnown => Records.RecordCodec<TResult>.Default.Size(one),
+        T[] records => RecordSize.Of<T>(records),
+        TResult value => RecordSize.Of([value]),
         _ => 64,
     };
+}
+
+/// <summary>What runs jobs: the threads of this machine, or the simulated cluster.</summary>
+internal interface IEngine
+{
+    /// <summary>Runs a job to its end.</summary>
+    /// <returns>A result for each partition that was asked for, in that order, and what it
+    /// cost.</returns>
+    (IReadOnlyList<object?> Results, JobReport Report) Run(SparkJob job);
+
+    /// <summary>How many partitions of a dataset are kept.</summary>
+    int KeptPartitions(Rdd rdd);
+
+    /// <summary>Throws away what is kept of a dataset.</summary>
+    void Forget(Rdd rdd);
+
+    bool HasCheckpoint(Rdd rdd, int partition);
 }

@@ -1,3 +1,4 @@
+using Workbook.Data;
 using Workbook.Spark.Readers;
 using Workbook.Spark.Scheduling;
 
@@ -19,7 +20,7 @@ internal sealed record WideDependency<TKey, TValue, TCombined>(
         var site = task.At(Work.Shuffle, Shuffle, Operation, Pairs, parentPartition);
         using var reader = new AttendedReader<(TKey Key, TValue Value)>(Pairs.Read(parentPartition, task), site);
         var placer = new Placer<TKey, TValue>(By, site);
-        var output = Aggregator is { CombinesBeforeShuffle: true } aggregator
+        MapOutput output = Aggregator is { CombinesBeforeShuffle: true } aggregator
             ? Combine(reader, placer, aggregator)
             : Cut(reader, placer);
         site.End();
@@ -28,11 +29,19 @@ internal sealed record WideDependency<TKey, TValue, TCombined>(
         return output;
     }
 
-    private static MapOutput Combine(
+    private static MapOutput<TKey, TCombined> Combine(
         Reader<(TKey Key, TValue Value)> reader, Placer<TKey, TValue> placer, Aggregator<TValue, TCombined> aggregator)
     {
-        using var writer = CombiningWriter<TKey, TValue, TCombined>.For(aggregator, placer.Partitions);
-        return writer.Write(reader, placer);
+        var blocks = new Combiner<TKey, TCombined>[placer.Partitions];
+        for (var at = 0; at < blocks.Length; at++) blocks[at] = new();
+        while (reader.Read(out var batch))
+        {
+            var places = placer.Place(batch);
+            for (var at = 0; at < batch.Length; at++)
+                blocks[places[at]].Add(batch[at].Key, batch[at].Value, aggregator.Create, aggregator.Add);
+        }
+
+        return new MapOutput<TKey, TCombined>([.. blocks.Select(block => block.ToArray())]);
     }
 
     private static MapOutput<TKey, TValue> Cut(Reader<(TKey Key, TValue Value)> reader, Placer<TKey, TValue> placer)
@@ -47,4 +56,29 @@ internal sealed record WideDependency<TKey, TValue, TCombined>(
 
         return new MapOutput<TKey, TValue>([.. blocks.Select(block => block.TakeArray())]);
     }
+}
+
+/// <summary>
+/// What one map task of a shuffle leaves on its machine: a block of records for each partition
+/// after the shuffle.
+/// </summary>
+internal abstract class MapOutput(long[] bytes)
+{
+    /// <summary>How many bytes the block for a partition has, written out.</summary>
+    public long Bytes(int partition) => bytes[partition];
+
+    /// <summary>All of them together.</summary>
+    public long TotalBytes => bytes.Sum();
+
+    /// <summary>How many records the block for a partition has.</summary>
+    public abstract int Records(int partition);
+}
+
+/// <inheritdoc/>
+internal sealed class MapOutput<TKey, TCombined>((TKey Key, TCombined Value)[][] blocks)
+    : MapOutput([.. blocks.Select(block => RecordSize.Of<(TKey, TCombined)>(block))])
+{
+    public (TKey Key, TCombined Value)[] Block(int partition) => blocks[partition];
+
+    public override int Records(int partition) => blocks[partition].Length;
 }

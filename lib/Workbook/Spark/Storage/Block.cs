@@ -1,19 +1,19 @@
-using System.Runtime.CompilerServices;
-using Workbook.Spark.Records;
+using System.Security.Cryptography;
+using Workbook.Data;
 
 namespace Workbook.Spark.Storage;
 
-/// <summary>The records of one partition, kept.</summary>
+/// <summary>The records of one partition, kept in memory or on disk.</summary>
 internal abstract class Block(long bytes)
 {
-    /// <summary>How many bytes the records take, written out.</summary>
+    /// <summary>The size of the records in bytes, by <see cref="RecordSize"/>.</summary>
     public long Bytes => bytes;
 
     /// <summary>Writes the records to a file.</summary>
-    /// <param name="create">Opens the file to write it.</param>
-    /// <param name="open">Opens it to read it again.</param>
-    /// <param name="name">What it is called in an error.</param>
-    /// <returns>The same records, which are no longer in memory.</returns>
+    /// <param name="create">Opens the file for writing.</param>
+    /// <param name="open">Opens the file for reading.</param>
+    /// <param name="name">The file's name in error messages.</param>
+    /// <returns>A block that reads the same records from the file.</returns>
     public abstract Block ToFile(Func<Stream> create, Func<Stream> open, string name);
 }
 
@@ -23,48 +23,34 @@ internal sealed class Block<T> : Block
     private readonly Func<T[]> _read;
 
     public Block(T[] records)
-        : base(SizeOf(records)) => _read = () => records;
+        : base(RecordSize.Of<T>(records)) => _read = () => records;
 
     private Block(Func<T[]> read, long bytes)
         : base(bytes) => _read = read;
 
     /// <summary>The records, from memory or from the file.</summary>
+    /// <exception cref="SparkException">The file was cut or changed.</exception>
     public T[] Records => _read();
 
     public override Block ToFile(Func<Stream> create, Func<Stream> open, string name)
     {
-        using (var file = create()) RecordFile.Write<T>(file, Records);
+        using (var file = create()) RecordFile.Write(file, Records);
+        var checksum = Checksum();
         return new Block<T>(Read, Bytes);
+
+        byte[] Checksum()
+        {
+            using var file = open();
+            return SHA256.HashData(file);
+        }
 
         T[] Read()
         {
+            if (!Checksum().SequenceEqual(checksum))
+                throw new SparkException(
+                    $"{name} is damaged: remove it, and compute the dataset again in a new context.");
             using var file = open();
-            return RecordFile.Read<T>(file, name);
+            return RecordFile.Read<T>(file);
         }
     }
-
-    /// <summary>
-    /// The size of records as they would be written. Records that cannot be written are taken to be
-    /// as large as their fields, and 32 bytes for what those point to.
-    /// </summary>
-    public static long SizeOf(ReadOnlySpan<T> records)
-    {
-        if (!RecordCodec<T>.IsKnown) return Guess(records.Length);
-        var codec = RecordCodec<T>.Default;
-        if (codec.FixedSize is { } each) return (long)each * records.Length;
-        try
-        {
-            var bytes = 0L;
-            foreach (ref readonly var record in records) bytes += codec.Size(in record);
-            return bytes;
-        }
-        catch (SparkException)
-        {
-            // One of them is of a type that derives from T. As long as it stays in memory that is
-            // nobody's concern.
-            return Guess(records.Length);
-        }
-    }
-
-    private static long Guess(int records) => records * (Unsafe.SizeOf<T>() + 32L);
 }

@@ -1,7 +1,6 @@
 using Workbook.Sim;
 using Workbook.Spark;
 using Workbook.Spark.Cluster;
-using Workbook.Tests.Spark.Records;
 
 namespace Workbook.Tests.Spark.Cluster;
 

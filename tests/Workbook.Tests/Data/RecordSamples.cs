@@ -1,4 +1,4 @@
-namespace Workbook.Tests.Spark.Records;
+namespace Workbook.Tests.Data;
 
 internal sealed record Page(string Url, int Visits);
 
@@ -7,12 +7,6 @@ internal record Animal(string Name);
 internal sealed record Dog(string Name, int Age) : Animal(Name);
 
 internal sealed record Chain(int Value, Chain? Next);
-
-/// <summary>
-/// What is nested does not come last: optimized code could go through a <see cref="Chain"/> in a
-/// loop, without any stack.
-/// </summary>
-internal sealed record Nest(Nest? Inner, int Value);
 
 internal sealed record Tree(string Name, Tree[] Children);
 
@@ -32,17 +26,6 @@ internal struct Reading
     public int Sensor;
     public double Value;
     public string? Unit;
-}
-
-internal struct Forest
-{
-    public Forest()
-    {
-    }
-
-    public string? Name { get; set; } = "a forest";
-
-    public Forest[]? Parts { get; set; } = [];
 }
 
 /// <summary>
@@ -90,14 +73,6 @@ internal sealed class Closed
     public static Closed Of(int number) => new(number);
 }
 
-internal sealed record Positive
-{
-    public Positive(int number) =>
-        Number = number > 0 ? number : throw new ArgumentOutOfRangeException(nameof(number), "must be positive");
-
-    public int Number { get; }
-}
-
 internal sealed record Nest<T>(T Value, Nest<List<T>>? Inner);
 
 internal sealed record CaseBlind(string Word)
@@ -122,10 +97,4 @@ internal enum Colour : byte
 {
     Red,
     Green = 200,
-}
-
-internal enum Huge : long
-{
-    Least = long.MinValue,
-    Most = long.MaxValue,
 }

@@ -1,8 +1,8 @@
 using System.Runtime.CompilerServices;
 
-namespace Workbook.Spark.Records;
+namespace Workbook.Data;
 
-/// <summary>Types as one would write them in C#.</summary>
+/// <summary>The names of types as C# source code spells them.</summary>
 internal static class TypeNames
 {
     private static readonly Dictionary<Type, string> Words = new()

@@ -1,4 +1,4 @@
-namespace Workbook.Tests.Spark.Records;
+namespace Workbook.Tests.Spark;
 
 /// <summary>
 /// Little stack, so that it ends soon: an exception takes its time to come up from the bottom of a

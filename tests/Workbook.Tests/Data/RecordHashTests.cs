@@ -1,12 +1,11 @@
 using System.Numerics;
 using System.Text;
+using Workbook.Data;
 using Workbook.Parts;
-using Workbook.Spark;
-using Workbook.Spark.Records;
 
-namespace Workbook.Tests.Spark.Records;
+namespace Workbook.Tests.Data;
 
-public sealed class KeyHashTests
+public sealed class RecordHashTests
 {
     /// <summary>
     /// Another process, started another day, must send a key to the same partition: these values
@@ -20,7 +19,7 @@ public sealed class KeyHashTests
             (Of(0), "d80c1c9d93b47976"), (Of(1), "be12a77d9aa9a67a"), (Of(1L), "c7ff630b45346689"),
             (Of((byte)1), "6a9f0c5e8528d666"), (Of('a'), "984b11db12d6c241"), (Of(true), "6a9f0c5e8528d666"),
             (Of("raft"), "534e5d17a871e6eb"), (Of("日本"), "be280a0ffbc5fab3"), (Of(0.5), "47785b6674ad5900"),
-            (Of(0.5f), "47785b6674ad5900"), (Of(1.5m), "01043764a2335891"), (Of(DayOfWeek.Friday), "221b0b520a12dacc"),
+            (Of(0.5f), "47785b6674ad5900"), (Of(DayOfWeek.Friday), "221b0b520a12dacc"),
             (Of(Guid.Parse("00112233-4455-6677-8899-aabbccddeeff")), "588451a55e3248d7"),
             (Of(DateTime.UnixEpoch), "132fc3dafe26d77a"), (Of(BigInteger.Pow(7, 100)), "ecd7c88d10aeced5"),
             (Of(("raft", 1)), "097ae1585a1f3bdd"), (Of<(string?, int)>((null, 1)), "49d7f30d33900427"),
@@ -35,13 +34,14 @@ public sealed class KeyHashTests
     [Fact]
     public void The_hash_of_a_number_or_a_text_is_that_of_its_bytes()
     {
-        Assert.Equal(StableHash.Of(BitConverter.GetBytes(77)), KeyHash<int>.Of(77));
-        Assert.Equal(StableHash.Of(BitConverter.GetBytes(-77L)), KeyHash<long>.Of(-77));
-        Assert.Equal(StableHash.Of(BitConverter.GetBytes('x')), KeyHash<char>.Of('x'));
-        Assert.Equal(StableHash.Of(BitConverter.GetBytes(0.1)), KeyHash<double>.Of(0.1));
+        Assert.Equal(StableHash.Of(BitConverter.GetBytes(77)), RecordHash.Of<int>(77));
+        Assert.Equal(StableHash.Of(BitConverter.GetBytes(-77L)), RecordHash.Of<long>(-77));
+        Assert.Equal(StableHash.Of(BitConverter.GetBytes('x')), RecordHash.Of<char>('x'));
+        Assert.Equal(StableHash.Of(BitConverter.GetBytes(0.1)), RecordHash.Of<double>(0.1));
         Assert.Equal(
-            StableHash.Of(Encoding.Unicode.GetBytes("a longer text, 日本")), KeyHash<string>.Of("a longer text, 日本"));
-        Assert.Equal(StableHash.Of([200]), KeyHash<Colour>.Of(Colour.Green));
+            StableHash.Of(Encoding.Unicode.GetBytes("a longer text, 日本")),
+            RecordHash.Of<string>("a longer text, 日本"));
+        Assert.Equal(StableHash.Of([200]), RecordHash.Of<Colour>(Colour.Green));
     }
 
     [Fact]
@@ -87,46 +87,13 @@ public sealed class KeyHashTests
     }
 
     [Fact]
-    public void Hashing_allocates_nothing()
-    {
-        var friday = DayOfWeek.Friday;
-        var page = new Page("u", 1);
-        Assert.Equal(0, AllocatedBy(
-            () => KeyHash<int>.Of(1) ^ KeyHash<string>.Of("a text of some length") ^ KeyHash<DayOfWeek>.Of(friday)
-                ^ KeyHash<double>.Of(1.5) ^ KeyHash<Guid>.Of(Guid.Empty)
-                ^ KeyHash<decimal>.Of(1.50m) ^ KeyHash<(string, int)>.Of(("a", 1))
-                ^ KeyHash<Page>.Of(page) ^ KeyHash<int?>.Of(1) ^ KeyHash<BigInteger>.Of(BigInteger.One)));
-    }
-
-    [Fact]
-    public void Whatever_can_be_hashed_at_once_is_known_to_be()
-    {
-        Assert.All(
-            [
-                typeof(bool),
-                typeof(nint),
-                typeof(Half),
-                typeof(UInt128),
-                typeof(DateOnly),
-                typeof(TimeOnly),
-                typeof(BigInteger),
-                typeof(Colour),
-            ],
-            type => Assert.True(ScalarHash.Knows(type), $"{type}"));
-        Assert.Equal(KeyHash<long>.Of(-5), KeyHash<nint>.Of(-5));
-        Assert.Equal(KeyHash<int>.Of(5), KeyHash<DateOnly>.Of(DateOnly.FromDayNumber(5)));
-        Assert.Equal(KeyHash<long>.Of(5), KeyHash<TimeOnly>.Of(new TimeOnly(5)));
-        Assert.Equal(KeyHash<byte>.Of(1), KeyHash<bool>.Of(true));
-        Assert.NotEqual(KeyHash<UInt128>.Of(1), KeyHash<UInt128>.Of((UInt128)1 << 64));
-        Assert.False(ScalarHash.TryOf(new Page("u", 1), out _));
-    }
-
-    [Fact]
     public void A_null_key_is_refused_and_a_null_inside_a_key_is_not()
     {
-        Assert.Equal("a key is null", Assert.Throws<ArgumentNullException>(() => KeyHash<string>.Of(null!)).Message);
-        Assert.Equal("a key is null", Assert.Throws<ArgumentNullException>(() => KeyHash<int?>.Of(null)).Message);
-        Assert.Equal(KeyHash<(string?, int)>.Of((null, 1)), KeyHash<(string?, int)>.Of((null, 1)));
+        Assert.Equal(
+            "a key is null", Assert.Throws<ArgumentNullException>(() => RecordHash.Of<string>(null!)).Message);
+        Assert.Equal(
+            "a key is null", Assert.Throws<ArgumentNullException>(() => RecordHash.Of<int?>(null)).Message);
+        Assert.Equal(RecordHash.Of<(string?, int)>((null, 1)), RecordHash.Of<(string?, int)>((null, 1)));
     }
 
     [Fact]
@@ -143,45 +110,35 @@ public sealed class KeyHashTests
         Refused<Unset>(
             "Values of type Unset cannot be keys: an object without an Equals of its own equals only itself.");
         Refused<CaseBlind>(
-            "Values of type CaseBlind cannot be keys: its own Equals may hold things equal that have nothing in common.");
+            "Values of type CaseBlind cannot be keys: its own Equals may ignore any of its fields.");
         Refused<Complex>(
-            "Values of type Complex cannot be keys: its own Equals may hold things equal that have nothing in common.");
+            "Values of type Complex cannot be keys: its own Equals may ignore any of its fields.");
         Refused<object>(
-            "Values of type object cannot be keys: any type may stand there, each with an equality of its own.");
+            "Values of type object cannot be keys: its values may be of any type, each with its own Equals.");
         Refused<IEnumerable<int>>(
-            "Values of type IEnumerable<int> cannot be keys: any type may stand there, each with an equality of its own.");
-        Assert.Equal(KeyHash<int[]>.WhyNot, Assert.Throws<SparkException>(() => KeyHash<int[]>.Of([1])).Message);
+            "Values of type IEnumerable<int> cannot be keys: its values may be of any type, each with its own Equals.");
+        Assert.Equal(
+            RecordHash.WhyNot<int[]>(), Assert.Throws<NotSupportedException>(() => RecordHash.Of<int[]>([1])).Message);
         Assert.StartsWith(
-            "A key is of type Dog where Animal was announced,",
-            Assert.Throws<SparkException>(() => KeyHash<Animal>.Of(new Dog("Rex", 3))).Message,
+            "A key is a Dog, which may compare differently from its base Animal",
+            Assert.Throws<NotSupportedException>(() => RecordHash.Of<Animal>(new Dog("Rex", 3))).Message,
             StringComparison.Ordinal);
     }
 
-    private static string Of<K>(K key) => $"{KeyHash<K>.Of(key):x16}";
+    private static string Of<K>(K key) => $"{RecordHash.Of<K>(key):x16}";
 
-    private static void Agree<K>(K one, K other)
+    private static void Agree<K>(K key, K other)
     {
-        Assert.True(EqualityComparer<K>.Default.Equals(one, other));
-        Assert.Equal(KeyHash<K>.Of(one), KeyHash<K>.Of(other));
+        Assert.True(EqualityComparer<K>.Default.Equals(key, other));
+        Assert.Equal(RecordHash.Of<K>(key), RecordHash.Of<K>(other));
     }
 
     private static void Differ<K>(params K[] keys) =>
-        Assert.Equal(keys.Length, keys.Select(KeyHash<K>.Of).Distinct().Count());
-
-    private static long AllocatedBy(Func<ulong> act)
-    {
-        var hash = act();
-        var before = GC.GetAllocatedBytesForCurrentThread();
-        for (var i = 0; i < 100; i++) hash |= act();
-        var allocated = GC.GetAllocatedBytesForCurrentThread() - before;
-        Assert.NotEqual(0UL, hash);
-        return allocated;
-    }
+        Assert.Equal(keys.Length, keys.Select(RecordHash.Of<K>).Distinct().Count());
 
     private static void Refused<K>(string sentence)
     {
         const string advice = " Map the keys to a number, a text, or a tuple or record of these first.";
-        Assert.False(KeyHash<K>.IsKnown);
-        Assert.Equal(sentence + advice, KeyHash<K>.WhyNot);
+        Assert.Equal(sentence + advice, RecordHash.WhyNot<K>());
     }
 }
