@@ -128,9 +128,7 @@ internal static class Csr
         return links[..count];
     }
 
-    /// <summary>
-    /// How many milliseconds each round took, and the ranks; a page without one has no number.
-    /// </summary>
+    /// <summary>The milliseconds of each round, and the ranks. A page without a rank has NaN.</summary>
     public static (List<double> Milliseconds, double[] Ranks) Ranks(long[] links, int nodes, int rounds)
     {
         var (targets, starts) = (Array.ConvertAll(links, link => (int)link), new int[nodes + 1]);
@@ -163,8 +161,7 @@ internal static class Csr
             for (var at = from; at < to; at++) sums[targets[at]] += share;
         }
 
-        // What a page is given is always more than nothing, so that 0 is the mark of a page that
-        // was given nothing.
+        // Every contribution is positive, so a sum of 0 marks a page that received none.
         for (var page = 0; page < ranks.Length; page++)
             ranks[page] = sums[page] > 0 ? 0.15 + (0.85 * sums[page]) : double.NaN;
     }

@@ -94,7 +94,7 @@ internal static class RecordType
         }
     }
 
-    /// <summary>Makes a delegate of a private generic method, for types known at run time.</summary>
+    /// <summary>Makes a delegate of a private generic method at run time.</summary>
     public static TDelegate Bind<TDelegate>(Type owner, string method, params Type[] types)
         where TDelegate : Delegate =>
         owner.GetMethod(method, BindingFlags.Static | BindingFlags.NonPublic)!

@@ -4,8 +4,7 @@ using Workbook.Spark.Scheduling;
 namespace Workbook.Spark;
 
 /// <summary>
-/// A shared variable that tasks may only add to and only the program may read, whatever its type
-/// is.
+/// The part of <see cref="Accumulator{T}"/> that does not depend on the value's type.
 /// </summary>
 public abstract class Accumulator
 {
@@ -21,11 +20,11 @@ public abstract class Accumulator
 /// Spark paper, HotCloud 2010).
 /// </summary>
 /// <remarks>
-/// What a function adds while it works on a partition counts once, however often the partition is
-/// computed: again after a failure, again because nobody kept it, again because it was evicted. A
-/// partition that an action read only a part of (<c>Take</c>) counts with that part until all of it
-/// has been read. The sum is taken in the order of datasets and partitions, so it is the same bit
-/// for bit however many threads there are. The Spark of today promises this of actions only.
+/// A function's additions count once per partition, even if the partition is computed again after a
+/// failure or an eviction. If an action reads only part of a partition (<c>Take</c>), that part
+/// counts until the whole is read. The sum is taken in the order of datasets and partitions, so it
+/// is the same bit for bit with any number of threads. Today's Spark promises this for actions
+/// only.
 /// </remarks>
 public sealed class Accumulator<T> : Accumulator
 {
@@ -39,8 +38,9 @@ public sealed class Accumulator<T> : Accumulator
         (_start, _add, _countsOnce) = (zero, add, countsOnce);
 
     /// <summary>The sum so far.</summary>
-    /// <exception cref="SparkException">A function of a dataset asks: it sees only its own
-    /// partition, so there is no answer.</exception>
+    /// <exception cref="SparkException">
+    /// A task reads the value. A task sees only its own partition, so it cannot know the sum.
+    /// </exception>
     public T Value
     {
         get

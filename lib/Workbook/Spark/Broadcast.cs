@@ -12,7 +12,7 @@ public sealed class Broadcast<T>
     /// <summary>The number of the broadcast in its context.</summary>
     public int Id { get; }
 
-    /// <summary>The value.</summary>
+    /// <summary>The shared value. Never change it.</summary>
     public T Value
     {
         get
@@ -22,6 +22,6 @@ public sealed class Broadcast<T>
         }
     }
 
-    /// <summary>How many bytes are sent to a machine.</summary>
+    /// <summary>The bytes sent to each machine.</summary>
     public long Bytes { get; }
 }

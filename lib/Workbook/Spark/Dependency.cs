@@ -2,16 +2,16 @@ using Workbook.Spark.Shuffle;
 
 namespace Workbook.Spark;
 
-/// <summary>That a dataset is computed from another one (§4).</summary>
-/// <param name="Parent">The other one.</param>
+/// <summary>An edge of the lineage graph: a dataset is computed from a parent (§4).</summary>
+/// <param name="Parent">The parent dataset.</param>
 public abstract record Dependency(Rdd Parent);
 
 /// <summary>
 /// A narrow dependency: a partition needs only certain partitions of the parent, and is computed in
 /// the same task as those. A lost partition costs only what it was computed from.
 /// </summary>
-/// <param name="Parent">The dataset before.</param>
-/// <param name="ParentsOf">Which partitions of the parent a partition needs.</param>
+/// <param name="Parent">The parent dataset.</param>
+/// <param name="ParentsOf">Maps a partition to the parent's partitions that it needs.</param>
 public sealed record NarrowDependency(Rdd Parent, Func<int, IReadOnlyList<int>> ParentsOf) : Dependency(Parent)
 {
     /// <summary>Partition p needs partition p.</summary>
@@ -19,9 +19,9 @@ public sealed record NarrowDependency(Rdd Parent, Func<int, IReadOnlyList<int>> 
 }
 
 /// <summary>
-/// A wide dependency: a partition needs records of every partition of the parent. It ends a stage:
-/// all of the parent is computed and cut into one block for each partition before the first of them
-/// can be fetched.
+/// A wide dependency: a partition needs records from every partition of the parent. It ends a
+/// stage, because the whole parent must be computed and cut into blocks before any block is
+/// fetched.
 /// </summary>
 public abstract record WideDependency : Dependency
 {
@@ -31,7 +31,7 @@ public abstract record WideDependency : Dependency
     /// <summary>The number of the shuffle in its context, from 0.</summary>
     public int Shuffle { get; }
 
-    /// <summary>Which records go to which partition.</summary>
+    /// <summary>Assigns each record to a partition.</summary>
     public Partitioner Partitioner { get; }
 
     /// <summary>

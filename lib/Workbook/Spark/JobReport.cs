@@ -5,8 +5,9 @@ namespace Workbook.Spark;
 /// <summary>One stage of a job that has run.</summary>
 /// <param name="Number">Its number in the job.</param>
 /// <param name="Rdd">The dataset that its tasks computed.</param>
-/// <param name="Tasks">How many tasks ran, failed attempts not counted; 0 when it was skipped
-/// because all that it makes was there.</param>
+/// <param name="Tasks">
+/// The number of tasks that succeeded. It is 0 if the stage was skipped because its output existed.
+/// </param>
 /// <param name="EndsInShuffle">Whether its results go through a shuffle, and not to the
 /// program.</param>
 public sealed record StageReport(int Number, Rdd Rdd, int Tasks, bool EndsInShuffle);
@@ -17,7 +18,7 @@ public sealed record StageReport(int Number, Rdd Rdd, int Tasks, bool EndsInShuf
 /// <param name="Machine">The thread or worker it ran on.</param>
 /// <param name="Start">When it began, since the context was made.</param>
 /// <param name="End">When it ended.</param>
-/// <param name="Metrics">What it read and made; null for an attempt that came to nothing.</param>
+/// <param name="Metrics">The task's measurements. Null for a failed attempt.</param>
 public sealed record TaskReport(
     int Stage, int Partition, string Machine, TimeSpan Start, TimeSpan End, TaskMetrics? Metrics)
 {
@@ -42,23 +43,23 @@ public sealed record JobReport(
     TimeSpan Start,
     TimeSpan End)
 {
-    /// <summary>How long it took.</summary>
+    /// <summary>The job's duration.</summary>
     public TimeSpan Elapsed => End - Start;
 
-    /// <summary>How many bytes went through shuffles.</summary>
+    /// <summary>The bytes that went through shuffles.</summary>
     public long ShuffledBytes => Sum(metrics => metrics.ShuffleBytesWritten);
 
-    /// <summary>How many records went through shuffles.</summary>
+    /// <summary>The records that went through shuffles.</summary>
     public long ShuffledRecords => Sum(metrics => metrics.ShuffleRecordsWritten);
 
-    /// <summary>How many bytes of files and collections were read.</summary>
+    /// <summary>The bytes read from files and collections.</summary>
     public long SourceBytes => Sum(metrics => metrics.SourceBytes);
 
-    /// <summary>How many records went through functions, each function counted.</summary>
+    /// <summary>The records that went through functions, counted once per function.</summary>
     public long Records => Sum(metrics => metrics.Records);
 
     /// <summary>
-    /// How many partitions of a dataset were computed, not counting failed attempts.
+    /// The number of a dataset's partitions that were computed, without failed attempts.
     /// </summary>
     public int ComputedPartitions(Rdd rdd) =>
         Tasks.Sum(task => task.Metrics?.Computed.Count(each => each.Rdd == rdd.Id) ?? 0);

@@ -8,7 +8,7 @@ namespace Workbook.Spark;
 /// </summary>
 internal sealed class LineageText
 {
-    /// <summary>After so many shuffles the lines are wider than anybody reads.</summary>
+    /// <summary>After this many shuffles, the lines get too wide to read.</summary>
     private const int MostShuffles = 50;
 
     private readonly StringBuilder _text = new();
@@ -26,13 +26,13 @@ internal sealed class LineageText
     }
 
     /// <summary>
-    /// A stage's datasets in a column, and below the one that fetches them the stages that shuffle
-    /// for it.
+    /// Prints a stage's datasets in a column. The stages that feed a shuffle go below the dataset
+    /// that reads it.
     /// </summary>
     /// <param name="last">The stage's last dataset.</param>
-    /// <param name="head">What stands before it.</param>
-    /// <param name="indent">What stands before the others.</param>
-    /// <param name="shuffles">How many shuffles come after the stage.</param>
+    /// <param name="head">The prefix of the first line.</param>
+    /// <param name="indent">The prefix of the other lines.</param>
+    /// <param name="shuffles">The number of shuffles after the stage.</param>
     private void AddStage(Rdd last, string head, string indent, int shuffles)
     {
         var lines = Column(last);
@@ -54,9 +54,7 @@ internal sealed class LineageText
         }
     }
 
-    /// <summary>
-    /// The datasets of a stage, and where a shuffle ends it the dataset before that.
-    /// </summary>
+    /// <summary>The datasets of a stage, plus the parent of each shuffle that it reads.</summary>
     private List<(Rdd Rdd, bool IsShuffled, bool IsNew)> Column(Rdd last)
     {
         var column = new List<(Rdd Rdd, bool IsShuffled, bool IsNew)>();

@@ -2,7 +2,7 @@ using System.Numerics;
 
 namespace Workbook.Spark;
 
-/// <summary>Actions of numbers.</summary>
+/// <summary>Actions on datasets of numbers.</summary>
 public static class NumberRdd
 {
     /// <summary>

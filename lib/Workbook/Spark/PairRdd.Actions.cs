@@ -5,11 +5,11 @@ namespace Workbook.Spark;
 /// <content>Actions of pairs.</content>
 public static partial class PairRdd
 {
-    /// <summary>How many records each key has.</summary>
+    /// <summary>Counts the records of each key.</summary>
     public static IReadOnlyDictionary<TKey, long> CountByKey<TKey, TValue>(this Rdd<(TKey Key, TValue Value)> pairs)
         where TKey : notnull => pairs.MapValues(_ => 1L).ReduceByKey((left, right) => left + right).CollectAsMap();
 
-    /// <summary>How often each record is there.</summary>
+    /// <summary>Counts the occurrences of each record.</summary>
     public static IReadOnlyDictionary<T, long> CountByValue<T>(this Rdd<T> rdd)
         where T : notnull
     {
@@ -17,7 +17,9 @@ public static partial class PairRdd
         return rdd.Map("countByValue", record => (Key: record, Value: true)).CountByKey();
     }
 
-    /// <summary>All pairs as a dictionary; of several values of a key the last one.</summary>
+    /// <summary>
+    /// Collects all pairs into a dictionary. If a key has several values, the last wins.
+    /// </summary>
     public static IReadOnlyDictionary<TKey, TValue> CollectAsMap<TKey, TValue>(this Rdd<(TKey Key, TValue Value)> pairs)
         where TKey : notnull
     {
@@ -27,7 +29,7 @@ public static partial class PairRdd
     }
 
     /// <summary>
-    /// The values of a key. Where keys have their places only one partition is computed.
+    /// The values of a key. If the dataset has a partitioner, only one partition is computed.
     /// </summary>
     public static TValue[] Lookup<TKey, TValue>(this Rdd<(TKey Key, TValue Value)> pairs, TKey key)
     {

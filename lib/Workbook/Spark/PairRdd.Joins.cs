@@ -15,8 +15,10 @@ public static partial class PairRdd
     /// <param name="left">The side whose order is kept, and whose partitioner is taken if it has
     /// one.</param>
     /// <param name="right">The other side.</param>
-    /// <param name="partitions">How many partitions; without a number those of a side that is
-    /// partitioned by key, or else as many as the left side has.</param>
+    /// <param name="partitions">
+    /// The number of partitions. The default is that of a side with a partitioner, or else that of
+    /// the left side.
+    /// </param>
     public static Rdd<(TKey Key, (TLeft Left, TRight Right) Value)> Join<TKey, TLeft, TRight>(
         this Rdd<(TKey Key, TLeft Value)> left, Rdd<(TKey Key, TRight Value)> right, int? partitions = null)
     {
@@ -34,14 +36,12 @@ public static partial class PairRdd
             left.PartitionBy(partitioner),
             right.PartitionBy(partitioner),
             "join",
-            (one, other, _) => (one, other!),
+            (value, other, _) => (value, other!),
             wantsAllOfLeft: false);
     }
 
     /// <summary>
-    /// As
-    /// <see cref="Join{TKey, TLeft, TRight}(Rdd{ValueTuple{TKey, TLeft}}, Rdd{ValueTuple{TKey, TRight}}, int?)"/>;
-    /// a left record without a right one is there too, with <c>Found</c> false.
+    /// A join that also keeps the left records without a match, with <c>Found</c> false.
     /// </summary>
     public static Rdd<(TKey Key, (TLeft Left, TRight? Right, bool Found) Value)> LeftOuterJoin<TKey, TLeft, TRight>(
         this Rdd<(TKey Key, TLeft Value)> left, Rdd<(TKey Key, TRight Value)> right, int? partitions = null)
@@ -51,7 +51,7 @@ public static partial class PairRdd
         var partitioner = Common(left, right, partitions);
         var (lefts, rights) = (left.PartitionBy(partitioner), right.PartitionBy(partitioner));
         return JoinedRdd<TKey, TLeft, TRight, (TLeft Left, TRight? Right, bool Found)>.Of(
-            lefts, rights, "leftOuterJoin", (one, other, isFound) => (one, other, isFound), wantsAllOfLeft: true);
+            lefts, rights, "leftOuterJoin", (value, other, isFound) => (value, other, isFound), wantsAllOfLeft: true);
     }
 
     /// <summary>All values of each key on both sides.</summary>

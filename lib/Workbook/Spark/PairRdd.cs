@@ -6,8 +6,8 @@ using Workbook.Spark.Shuffle;
 namespace Workbook.Spark;
 
 /// <summary>
-/// Transformations of pairs of a key and a value (Table 2). Those that bring a key's records
-/// together need a shuffle, unless the dataset's partitioner has brought them together already.
+/// Transformations of key/value pairs (Table 2). Grouping by key needs a shuffle, unless the
+/// dataset already has the right partitioner.
 /// </summary>
 /// <remarks>
 /// A key must be plain data whose hash is the same on every machine: numbers, texts, tuples and
@@ -31,7 +31,10 @@ public static partial class PairRdd
         return pairs.Map("mapValues", pair => (pair.Key, map(pair.Value)), keepsPartitioner: true);
     }
 
-    /// <summary>Any number of values for each, all with its key; keys' places stay.</summary>
+    /// <summary>
+    /// Turns each value into any number of values with the same key. The partitioner stays the
+    /// same.
+    /// </summary>
     public static Rdd<(TKey Key, TResult Value)> FlatMapValues<TKey, TValue, TResult>(
         this Rdd<(TKey Key, TValue Value)> pairs, Func<TValue, IEnumerable<TResult>> map)
     {
@@ -45,8 +48,8 @@ public static partial class PairRdd
     }
 
     /// <summary>
-    /// Moves each record to its key's partition. A dataset that has this partitioner already is
-    /// given back as it is.
+    /// Moves each record to its key's partition. A dataset that already has this partitioner is
+    /// returned unchanged.
     /// </summary>
     public static Rdd<(TKey Key, TValue Value)> PartitionBy<TKey, TValue>(
         this Rdd<(TKey Key, TValue Value)> pairs, Partitioner partitioner)
@@ -92,16 +95,17 @@ public static partial class PairRdd
     }
 
     /// <summary>
-    /// One result of each key: <paramref name="zero"/>, to which values are added where they are,
-    /// and the sums merged after the shuffle.
+    /// Aggregates the values of each key. Map tasks add their values to <paramref name="zero"/>,
+    /// and the sums are merged after the shuffle.
     /// </summary>
     /// <param name="pairs">The dataset.</param>
-    /// <param name="zero">Where each sum begins. It is shared: give a function if adding changes
-    /// it.</param>
-    /// <param name="add">A sum with one value more.</param>
-    /// <param name="merge">Two sums together.</param>
-    /// <param name="partitions">How many partitions; without a number as many as this dataset
-    /// has.</param>
+    /// <param name="zero">
+    /// The start of each sum. All keys share it, so use <see cref="CombineByKey"/> if adding
+    /// changes it.
+    /// </param>
+    /// <param name="add">Adds a value to a sum.</param>
+    /// <param name="merge">Merges two sums.</param>
+    /// <param name="partitions">The number of partitions. The default is this dataset's.</param>
     public static Rdd<(TKey Key, TSum Value)> AggregateByKey<TKey, TValue, TSum>(
         this Rdd<(TKey Key, TValue Value)> pairs,
         TSum zero,
@@ -119,8 +123,8 @@ public static partial class PairRdd
     }
 
     /// <summary>
-    /// As <see cref="AggregateByKey"/>, with the first value made into a sum: what all others are
-    /// made of.
+    /// The general form of <see cref="AggregateByKey"/>: a function creates each sum from its key's
+    /// first value.
     /// </summary>
     public static Rdd<(TKey Key, TSum Value)> CombineByKey<TKey, TValue, TSum>(
         this Rdd<(TKey Key, TValue Value)> pairs,
@@ -160,7 +164,7 @@ public static partial class PairRdd
             : pairs.Partitioner ?? new HashPartitioner(pairs.Partitions);
 
     /// <summary>
-    /// Whether each key's records are together in the partition that they would be moved to.
+    /// Whether every record is already in the partition that the partitioner would choose.
     /// </summary>
     private static bool IsPlaced(Rdd pairs, Partitioner partitioner)
     {
@@ -169,12 +173,12 @@ public static partial class PairRdd
     }
 
     /// <summary>
-    /// A type that does not do for keys is known when the transformation is called, and not only
-    /// when the first record comes.
+    /// Refuses a bad key type when the transformation is called, before any record is computed.
     /// </summary>
     private static void RefuseUnhashed<TKey>(string operation, Rdd pairs)
     {
-        if (RecordHash.WhyNot<TKey>() is { } reason) throw new SparkException($"{operation} on {pairs.Label}: {reason}");
+        if (RecordHash.WhyNot<TKey>() is { } reason)
+            throw new SparkException($"{operation} on {pairs.Label}: {reason}");
     }
 
     private static Rdd<(TKey Key, TSum Value)> Combine<TKey, TValue, TSum>(

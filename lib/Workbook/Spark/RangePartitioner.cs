@@ -5,17 +5,17 @@ using Workbook.Spark.Shuffle;
 namespace Workbook.Spark;
 
 /// <summary>
-/// By the key's order: partition 0 has the smallest keys. Bounds come from a sample, so that
-/// partitions are about as large as each other.
+/// Partitions by key order, with the smallest keys in partition 0. Bounds drawn from a sample give
+/// partitions of similar size.
 /// </summary>
 public sealed class RangePartitioner<TKey> : Partitioner, IEquatable<RangePartitioner<TKey>>
 {
     private readonly TKey[] _bounds;
     private readonly IComparer<TKey> _order;
 
-    /// <summary>A partitioner by bounds.</summary>
+    /// <summary>Creates a partitioner from its bounds.</summary>
     /// <param name="bounds">The largest key of every partition but the last, in order.</param>
-    /// <param name="order">The order of keys; without one their own.</param>
+    /// <param name="order">The order of keys. The default is their natural order.</param>
     /// <exception cref="SparkException">The bounds are not in order.</exception>
     public RangePartitioner(IEnumerable<TKey> bounds, IComparer<TKey>? order = null)
         : this(Checked(bounds), order ?? KeyOrder<TKey>.Ascending)
@@ -40,7 +40,7 @@ public sealed class RangePartitioner<TKey> : Partitioner, IEquatable<RangePartit
     /// <inheritdoc/>
     public override int PartitionOf<TOther>(TOther key)
     {
-        if (key is null) throw new ArgumentNullException(null, "a key is null");
+        if (key is null) throw RecordHash.NullKey();
         if (key is not TKey its)
             throw new SparkException(
                 $"These ranges are of keys of type {TypeNames.Of(typeof(TKey))}; the key '{key}' is none.");

@@ -27,10 +27,10 @@ public abstract partial class Rdd<T>
         return all;
     }
 
-    /// <summary>How many records there are.</summary>
+    /// <summary>Counts the records.</summary>
     public long Count() => OfAll("count", (reader, _) => Count(reader)).Sum();
 
-    /// <summary>All records in one, by a function that is associative and commutative.</summary>
+    /// <summary>Combines all records with a function that is associative and commutative.</summary>
     /// <exception cref="SparkException">There are no records.</exception>
     public T Reduce(Func<T, T, T> reduce)
     {
@@ -43,16 +43,15 @@ public abstract partial class Rdd<T>
     }
 
     /// <summary>
-    /// All records in one, beginning with <paramref name="zero"/> in every partition and once more
-    /// for their sums: it should be a value that changes nothing.
+    /// Combines all records. Each partition starts from <paramref name="zero"/>, and so does the
+    /// final merge, so it should be a neutral value.
     /// </summary>
     public T Fold(T zero, Func<T, T, T> add) => Aggregate(zero, add, add);
 
-    /// <summary>A sum of all records, of another type than theirs.</summary>
-    /// <param name="zero">Where the sum of each partition begins, and that of all
-    /// partitions.</param>
-    /// <param name="add">A sum with one record more.</param>
-    /// <param name="merge">The sums of two partitions together.</param>
+    /// <summary>Combines all records into a value of another type.</summary>
+    /// <param name="zero">The start value of each partition's sum, and of the final merge.</param>
+    /// <param name="add">Adds a record to a sum.</param>
+    /// <param name="merge">Merges the sums of two partitions.</param>
     public TSum Aggregate<TSum>(TSum zero, Func<TSum, T, TSum> add, Func<TSum, TSum, TSum> merge)
     {
         ArgumentNullException.ThrowIfNull(add);
@@ -62,8 +61,8 @@ public abstract partial class Rdd<T>
     }
 
     /// <summary>
-    /// The first records, as many as asked for if there are. No more partitions are computed than
-    /// it takes.
+    /// Returns up to <paramref name="count"/> records from the start. It computes more partitions
+    /// only while records are missing.
     /// </summary>
     public T[] Take(int count)
     {
@@ -92,15 +91,15 @@ public abstract partial class Rdd<T>
     /// </summary>
     public T[] Top(int count) => Top(count, record => record);
 
-    /// <summary>The records that something is largest of, the largest first.</summary>
+    /// <summary>Returns the records with the largest keys, in descending order.</summary>
     public T[] Top<TKey>(int count, Func<T, TKey> by) => Best("top", count, by, KeyOrder<TKey>.Descending);
 
     /// <summary>The smallest records, the smallest first.</summary>
     public T[] TakeOrdered(int count) => Best("takeOrdered", count, record => record, KeyOrder<T>.Ascending);
 
     /// <summary>
-    /// Calls a function for every record, on the threads of this machine or on the workers. What it
-    /// does besides is done again when a task is.
+    /// Calls a function for every record, on this machine's threads or on the workers. Its side
+    /// effects are repeated if a task runs again.
     /// </summary>
     public void ForEach(Action<T> action)
     {
@@ -113,11 +112,12 @@ public abstract partial class Rdd<T>
     }
 
     /// <summary>
-    /// Writes the records as text, a line each, in files <c>part-00000</c> and so on of a new
-    /// folder, which appears when all of it is there.
+    /// Writes one line of text per record, to files <c>part-00000</c> and so on in a new folder.
+    /// The folder appears only when it is complete.
     /// </summary>
-    /// <exception cref="SparkException">The folder is there already, or cannot be
-    /// written.</exception>
+    /// <exception cref="SparkException">
+    /// The folder already exists, or cannot be written.
+    /// </exception>
     public void SaveAsTextFile(string folder)
     {
         ArgumentException.ThrowIfNullOrEmpty(folder);
@@ -134,8 +134,8 @@ public abstract partial class Rdd<T>
         var some = OfAll(action, Some);
         return Merged(action, () => First(some.SelectMany(records => records)));
 
-        // Equal records stay in the order of the input: LINQ sorts so. Sorting waits until as many
-        // have come as are wanted, so that each is sorted a few times.
+        // LINQ's sort is stable, so ties keep their order. We sort only when enough new records
+        // have arrived, so each record is sorted only a few times.
         T[] Some(Reader<T> reader, Site _)
         {
             var best = new List<T>();
@@ -190,7 +190,7 @@ public abstract partial class Rdd<T>
         return sum;
     }
 
-    /// <summary>What the program itself does with the results of the partitions.</summary>
+    /// <summary>Merges the partitions' results in the program, and explains a failure.</summary>
     private TResult Merged<TResult>(string action, Func<TResult> merge)
     {
         try

@@ -38,10 +38,13 @@ public abstract partial class Rdd<T>
             this, "flatMap", (source, site) => new EmitReader<T, TResult>(source, map, site));
     }
 
-    /// <summary>A sequence for a whole partition's sequence, which may be walked once.</summary>
+    /// <summary>
+    /// Transforms each partition as a whole. The function may enumerate its input only once.
+    /// </summary>
     /// <param name="map">The function.</param>
-    /// <param name="keepsPartitioner">True promises that the function leaves keys as they are, so
-    /// that what is known of their places stays true.</param>
+    /// <param name="keepsPartitioner">
+    /// True promises that the function leaves keys unchanged, so the partitioner stays valid.
+    /// </param>
     public Rdd<TResult> MapPartitions<TResult>(
         Func<IEnumerable<T>, IEnumerable<TResult>> map, bool keepsPartitioner = false)
     {
@@ -60,8 +63,7 @@ public abstract partial class Rdd<T>
     }
 
     /// <summary>
-    /// All records of both, nothing left out when they are equal. Its partitions are those of this
-    /// dataset, and then those of the other one.
+    /// Concatenates two datasets and keeps duplicates. This dataset's partitions come first.
     /// </summary>
     public Rdd<T> Union(Rdd<T> other)
     {
@@ -72,15 +74,15 @@ public abstract partial class Rdd<T>
     /// <summary>
     /// Removes duplicates. A shuffle brings equal records together.
     /// </summary>
-    /// <param name="partitions">How many partitions; without a number as many as this dataset
-    /// has.</param>
+    /// <param name="partitions">The number of partitions. The default is this dataset's.</param>
     public Rdd<T> Distinct(int? partitions = null) =>
         Map("distinct", record => (Key: record, Value: false)).ReduceByKey((first, _) => first, partitions).Keys();
 
-    /// <summary>A part of the records, each drawn by itself.</summary>
-    /// <param name="fraction">The chance of each, 0 to 1.</param>
-    /// <param name="seed">The same seed draws the same records, whatever has been lost and computed
-    /// again (§2.1).</param>
+    /// <summary>Draws a random sample. Each record is chosen independently.</summary>
+    /// <param name="fraction">The probability of each record, from 0 to 1.</param>
+    /// <param name="seed">
+    /// The same seed draws the same records, even when a lost partition is computed again (§2.1).
+    /// </param>
     public Rdd<T> Sample(double fraction, ulong seed)
     {
         if (!(fraction >= 0 && fraction <= 1))
@@ -97,14 +99,14 @@ public abstract partial class Rdd<T>
         }
     }
 
-    /// <summary>A pair with a key for each.</summary>
+    /// <summary>Pairs each record with a key.</summary>
     public Rdd<(TKey Key, T Value)> KeyBy<TKey>(Func<T, TKey> key)
     {
         ArgumentNullException.ThrowIfNull(key);
         return Map("keyBy", record => (key(record), record));
     }
 
-    /// <summary>The records of each key together: a shuffle of all of them.</summary>
+    /// <summary>Groups the records by a key. This shuffles all of them.</summary>
     public Rdd<(TKey Key, System.Collections.Immutable.ImmutableArray<T> Value)> GroupBy<TKey>(
         Func<T, TKey> key, int? partitions = null) =>
         KeyBy(key).GroupByKey(partitions);
@@ -117,9 +119,8 @@ public abstract partial class Rdd<T>
     }
 
     /// <summary>
-    /// Each record with its number, from 0, in the order of partitions. How many records each
-    /// partition has must be known for that, and a job is run at once to count them (as in Spark),
-    /// unless there is only one.
+    /// Numbers the records from 0, in partition order. With several partitions, this runs a job
+    /// immediately to count their records (as in Spark).
     /// </summary>
     public Rdd<(T Value, long Index)> ZipWithIndex()
     {
@@ -139,8 +140,8 @@ public abstract partial class Rdd<T>
     }
 
     /// <summary>
-    /// Fewer partitions, each made of neighbouring ones, without a shuffle. A number that is not
-    /// smaller changes nothing.
+    /// Merges neighbouring partitions, without a shuffle. It never increases the number of
+    /// partitions.
     /// </summary>
     public Rdd<T> Coalesce(int partitions)
     {
@@ -149,9 +150,7 @@ public abstract partial class Rdd<T>
         return partitions >= Partitions ? this : new CoalescedRdd<T>(this, partitions);
     }
 
-    /// <summary>
-    /// Another number of partitions, and records spread evenly over them, by a shuffle.
-    /// </summary>
+    /// <summary>Spreads the records evenly over a new number of partitions, by a shuffle.</summary>
     public Rdd<T> Repartition(int partitions) =>
         Sequences(
             "repartition",
@@ -161,13 +160,12 @@ public abstract partial class Rdd<T>
             .Values();
 
     /// <summary>
-    /// Sorted by something of each record: partition 0 has the smallest. Records of the same stand
-    /// in the order that they came in.
+    /// Sorts by a key, with the smallest keys in partition 0. Records with equal keys keep their
+    /// order.
     /// </summary>
-    /// <param name="by">What to sort by.</param>
+    /// <param name="by">Returns a record's key.</param>
     /// <param name="ascending">False for the largest first.</param>
-    /// <param name="partitions">How many partitions; without a number as many as this dataset
-    /// has.</param>
+    /// <param name="partitions">The number of partitions. The default is this dataset's.</param>
     public Rdd<T> SortBy<TKey>(Func<T, TKey> by, bool ascending = true, int? partitions = null) =>
         KeyBy(by).SortByKey(ascending, partitions).Values();
 

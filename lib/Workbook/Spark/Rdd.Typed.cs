@@ -5,12 +5,11 @@ using Workbook.Spark.Storage;
 namespace Workbook.Spark;
 
 /// <summary>
-/// A resilient distributed dataset of records of one type (§2). Transformations give new datasets
-/// and compute nothing; actions compute. A function that is given to a transformation may look at
-/// its record and at nothing else that changes, and must give the same for the same record: a lost
-/// partition is computed again, perhaps on another machine.
+/// A resilient distributed dataset of records of one type (§2). Transformations return new datasets
+/// and compute nothing. Actions compute. A transformation's function must be deterministic, because
+/// a lost partition is computed again, perhaps on another machine.
 /// </summary>
-/// <remarks>Records are shared by all who read them: never change one.</remarks>
+/// <remarks>All readers share the same records, so never change one.</remarks>
 public abstract partial class Rdd<T> : Rdd
 {
     private protected Rdd(
@@ -34,11 +33,14 @@ public abstract partial class Rdd<T> : Rdd
     public Rdd<T> Cache() => Persist(StorageLevel.MemoryOnly);
 
     /// <summary>
-    /// Keeps its partitions when they are first computed. Memory has a bound
-    /// (<see cref="SparkOptions.Memory"/>); what it has no room for is computed again when it is
-    /// wanted.
+    /// Keeps the partitions when they are first computed. Memory is limited
+    /// (<see cref="SparkOptions.Memory"/>), and the level decides what happens to a partition that
+    /// does not fit.
     /// </summary>
-    /// <exception cref="SparkException">It is kept already, at another level.</exception>
+    /// <exception cref="SparkException">
+    /// The dataset already has another level, or the level uses the disk and the records are not
+    /// plain data.
+    /// </exception>
     public Rdd<T> Persist(StorageLevel level)
     {
         if (StorageLevel != StorageLevel.None && StorageLevel != level)
@@ -48,7 +50,7 @@ public abstract partial class Rdd<T> : Rdd
         return this;
     }
 
-    /// <summary>Forgets what was kept, and keeps nothing from here on.</summary>
+    /// <summary>Drops the kept partitions, and keeps no more.</summary>
     public Rdd<T> Unpersist()
     {
         StorageLevel = StorageLevel.None;
@@ -57,9 +59,9 @@ public abstract partial class Rdd<T> : Rdd
     }
 
     /// <summary>
-    /// Has it written where no failure reaches it, by the next job that needs it; after that its
-    /// lineage is forgotten and nothing before it is computed again (§5.4). Keep it as well, or it
-    /// is computed twice when a job uses only a part of it.
+    /// Marks the dataset to be written to stable storage by the next job that needs it. After that,
+    /// its lineage is dropped and its ancestors are never computed again (§5.4). Cache it too, or a
+    /// job that uses only part of it computes that part twice.
     /// </summary>
     public Rdd<T> Checkpoint()
     {
@@ -69,8 +71,8 @@ public abstract partial class Rdd<T> : Rdd
     }
 
     /// <summary>
-    /// Says what a record costs on the simulated cluster in this dataset's function, beside what
-    /// any record costs. It changes nothing on this machine.
+    /// Declares the extra time that this dataset's function takes per record on the simulated
+    /// cluster. It changes nothing on this machine.
     /// </summary>
     /// <exception cref="SparkException">The time is negative.</exception>
     public Rdd<T> Costing(TimeSpan perRecord)
@@ -100,7 +102,7 @@ public abstract partial class Rdd<T> : Rdd
         return new ArrayReader<T>(ComputeBlock(partition, task).Records);
     }
 
-    /// <summary>Computes a partition, whatever is kept.</summary>
+    /// <summary>Computes a partition from its parents, ignoring its own cache.</summary>
     internal abstract Reader<T> Compute(int partition, TaskContext task);
 
     internal sealed override void RunToCheckpoint(IReadOnlyList<int> partitions) =>

@@ -3,9 +3,9 @@ using Workbook.Draw;
 namespace Workbook.Spark;
 
 /// <summary>
-/// A resilient distributed dataset, whatever its records are (§2.1): read-only, in partitions, and
-/// known by its lineage: from which datasets, and how, each partition can be computed, again and
-/// again. This is all that the scheduler sees (Table 3).
+/// The part of a resilient distributed dataset that does not depend on the record type (§2.1). A
+/// dataset is read-only and partitioned. Its lineage says how to compute each partition from other
+/// datasets, as often as needed. The scheduler sees only this (Table 3).
 /// </summary>
 [TypeFormatterSource]
 public abstract class Rdd : IDisplay
@@ -47,23 +47,23 @@ public abstract class Rdd : IDisplay
     /// </summary>
     public string Operation { get; private protected set; }
 
-    /// <summary>What the program calls it, if <see cref="Rdd{T}.Named"/> has said so.</summary>
+    /// <summary>The name given by <see cref="Rdd{T}.Named"/>, or null.</summary>
     public string? Name => _name;
 
-    /// <summary>How many partitions it has.</summary>
+    /// <summary>The number of partitions.</summary>
     public int Partitions { get; }
 
-    /// <summary>How keys are assigned to partitions; null when nothing is known of it.</summary>
+    /// <summary>The partitioner that placed its keys. Null if their placement is unknown.</summary>
     public Partitioner? Partitioner { get; private protected init; }
 
-    /// <summary>What it is computed from. Nothing, once it is checkpointed.</summary>
+    /// <summary>The dependencies on its parents. Empty once it is checkpointed.</summary>
     public IReadOnlyList<Dependency> Dependencies => _dependencies;
 
     /// <summary>Whether, and where, its partitions are kept once they are computed.</summary>
     public StorageLevel StorageLevel { get; private protected set; }
 
     /// <summary>
-    /// Whether all of it is in the checkpoint folder, so that nothing before it is ever computed
+    /// Whether all partitions are in the checkpoint, so that its ancestors are never computed
     /// again.
     /// </summary>
     public bool IsCheckpointed { get; private set; }
@@ -71,25 +71,21 @@ public abstract class Rdd : IDisplay
     /// <summary>Whether <see cref="Rdd{T}.Checkpoint"/> was called on it.</summary>
     internal bool IsToBeCheckpointed { get; private protected set; }
 
-    /// <summary>How its name stands in a sentence.</summary>
+    /// <summary>The dataset's name in error messages.</summary>
     internal string Label => _name is null ? $"dataset {Id}" : $"dataset {Id}, {_name}";
 
-    /// <summary>
-    /// What one of its records costs on the simulated cluster, beside the cost of any record.
-    /// </summary>
+    /// <summary>The extra time per record on the simulated cluster.</summary>
     internal TimeSpan TimePerRecord { get; private protected set; }
 
     internal int NarrowSteps { get; private set; }
 
     /// <summary>
-    /// How many bytes the source of a partition has on disk; 0 for a dataset that is computed from
-    /// others.
+    /// The size of a source partition on disk, in bytes. It is 0 for a derived dataset.
     /// </summary>
     internal virtual long SourceBytes(int partition) => 0;
 
     /// <summary>
-    /// Where a record of a source comes from, such as a line of a file; null when there is no more
-    /// to say than its number.
+    /// The origin of a source's record, such as a line of a file. Null if it has only a number.
     /// </summary>
     internal virtual string? PlaceOf(int partition, long record) => null;
 
@@ -98,10 +94,7 @@ public abstract class Rdd : IDisplay
 
     private protected void SetName(string name) => _name = name;
 
-    /// <summary>
-    /// From here on the checkpoint is the source. What it was computed from can be forgotten
-    /// (§5.4).
-    /// </summary>
+    /// <summary>Makes the checkpoint the source, and drops the lineage (§5.4).</summary>
     internal void ForgetLineage()
     {
         IsCheckpointed = true;
@@ -110,9 +103,9 @@ public abstract class Rdd : IDisplay
     }
 
     /// <summary>
-    /// The lineage as text: a line for each dataset, with its number in brackets, and below it what
-    /// it is computed from. A number in parentheses is that of partitions and begins a stage;
-    /// <c>+-</c> is a shuffle.
+    /// The lineage as text: one line per dataset, with its number in brackets and its parents below
+    /// it. A stage begins with its number of partitions in parentheses, and <c>+-</c> marks a
+    /// shuffle.
     /// </summary>
     public string ToDebugString() => LineageText.Of(this);
 
@@ -124,22 +117,19 @@ public abstract class Rdd : IDisplay
 }
 
 /// <summary>
-/// What becomes of a dataset's partitions once they are computed (§3.2, persist).
+/// The place where a dataset's partitions are kept once they are computed (§3.2, persist).
 /// </summary>
 public enum StorageLevel
 {
-    /// <summary>They are forgotten, and computed again when they are wanted again.</summary>
+    /// <summary>Not kept. Each use computes them again.</summary>
     None,
 
     /// <summary>
-    /// Kept in memory as objects. One that memory has no room for is computed again.
+    /// Kept in memory as objects. A partition that does not fit is computed again.
     /// </summary>
     MemoryOnly,
 
-    /// <summary>
-    /// Kept in memory; one that memory has no room for is written to the local disk, and read from
-    /// there.
-    /// </summary>
+    /// <summary>Kept in memory. A partition that does not fit goes to the local disk.</summary>
     MemoryAndDisk,
 
     /// <summary>Written to the local disk.</summary>

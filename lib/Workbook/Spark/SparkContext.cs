@@ -32,8 +32,9 @@ public sealed partial class SparkContext
     /// time, and give the same results as on this machine.
     /// </summary>
     /// <param name="cluster">The cluster.</param>
-    /// <param name="options">As on this machine, but for the threads; the memory is that of each
-    /// worker.</param>
+    /// <param name="options">
+    /// The options. The threads are ignored, and the memory is that of each worker.
+    /// </param>
     /// <exception cref="SparkException">A number is less than 1, or the cluster has a
     /// context.</exception>
     public SparkContext(Cluster.SparkCluster cluster, SparkOptions? options = null)
@@ -55,27 +56,24 @@ public sealed partial class SparkContext
         _engine = engine(this);
     }
 
-    /// <summary>How it runs its jobs.</summary>
+    /// <summary>The options that its jobs run with.</summary>
     public SparkOptions Options { get; }
 
     /// <summary>A report on each job so far, oldest first.</summary>
     public IReadOnlyList<JobReport> Jobs => _jobs;
 
     /// <summary>The report on the latest job.</summary>
-    /// <exception cref="SparkException">There was none: transformations run nothing.</exception>
+    /// <exception cref="SparkException">No job has run yet. Transformations run none.</exception>
     public JobReport LastJob => _jobs is [.., var last]
         ? last : throw new SparkException(
             "No job has run yet: transformations compute nothing. Call an action, such as Count.");
 
     /// <summary>A sum that tasks may add to and the program may read.</summary>
-    /// <param name="zero">Where it begins.</param>
+    /// <param name="zero">The initial value.</param>
     public Accumulator<T> Accumulator<T>(T zero = default!)
         where T : System.Numerics.IAdditionOperators<T, T, T> => Accumulator(zero, (sum, each) => sum + each);
 
-    /// <summary>
-    /// As <see cref="Accumulator{T}(T)"/>, with an addition of the reader's own, which must be
-    /// associative.
-    /// </summary>
+    /// <summary>Creates an accumulator with your own addition, which must be associative.</summary>
     public Accumulator<T> Accumulator<T>(T zero, Func<T, T, T> add)
     {
         ArgumentNullException.ThrowIfNull(add);
@@ -98,8 +96,8 @@ public sealed partial class SparkContext
         rdd.IsCheckpointed || (rdd.StorageLevel != StorageLevel.None && _engine.KeptPartitions(rdd) == rdd.Partitions);
 
     /// <summary>
-    /// Runs a job: a function of each of some partitions of a dataset, whose results come in that
-    /// order. One job at a time: a second thread waits.
+    /// Runs a function on some partitions of a dataset, and returns the results in order. Only one
+    /// job runs at a time, so a second thread waits.
     /// </summary>
     internal IReadOnlyList<TResult> Run<T, TResult>(
         string action, Rdd<T> rdd, IEnumerable<int> partitions, Func<Reader<T>, Site, TResult> body)
@@ -118,8 +116,8 @@ public sealed partial class SparkContext
     }
 
     /// <summary>
-    /// All records of a dataset, for whoever is a process of the cluster's own run, and so waits
-    /// instead of letting time go on.
+    /// Collects a dataset for a process inside the simulation, which must await the job instead of
+    /// advancing time.
     /// </summary>
     internal async Task<T[]> CollectInside<T>(Rdd<T> rdd)
     {
@@ -131,8 +129,8 @@ public sealed partial class SparkContext
     }
 
     /// <summary>
-    /// The datasets before this one that were to be checkpointed: what the job has not computed of
-    /// them is computed now, and then their lineage is forgotten.
+    /// Completes the pending checkpoints in a dataset's lineage. It computes the partitions that
+    /// the job skipped, and then drops their lineage.
     /// </summary>
     private void WriteCheckpoints(Rdd last, string action)
     {
@@ -149,7 +147,7 @@ public sealed partial class SparkContext
         }
     }
 
-    /// <summary>A dataset and all that it is computed from, the last one first.</summary>
+    /// <summary>A dataset and all its ancestors, nearest first.</summary>
     internal static IEnumerable<Rdd> Lineage(Rdd last)
     {
         var seen = new HashSet<Rdd> { last };

@@ -14,8 +14,8 @@ internal sealed class SparkEvidence(Simulation run)
         report => report.Context.Metrics.Computed.Any(partition => partition.Rdd == dataset.Id);
 
     /// <summary>Follows one partition whose work is done twice.</summary>
-    /// <param name="picks">Which tasks do that work.</param>
-    /// <param name="does">What such a task does, after the worker's name.</param>
+    /// <param name="picks">Selects the tasks that do that work.</param>
+    /// <param name="does">Describes such a task, to follow the worker's name.</param>
     /// <param name="why">Why the driver asks for the work again.</param>
     public void Repeated(Func<TaskFinished, bool> picks, Func<TaskFinished, string> does, string why)
     {
@@ -63,7 +63,7 @@ internal sealed class SparkEvidence(Simulation run)
         _ => null,
     };
 
-    /// <summary>The event that is told last is the fatal one.</summary>
+    /// <summary>Captions an event. The last captioned event is the fatal one.</summary>
     private void Tell(TraceRecord told, string caption)
     {
         _captions[told.Index] = caption;

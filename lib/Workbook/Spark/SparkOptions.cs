@@ -1,17 +1,17 @@
 namespace Workbook.Spark;
 
-/// <summary>How a context runs its jobs. The defaults suit a laptop.</summary>
+/// <summary>The options of a context. The defaults suit a laptop.</summary>
 public sealed record SparkOptions
 {
     /// <summary>
-    /// How many tasks run at once on this machine. Null: as many as there are cores. The result is
+    /// The number of tasks that run at once on this machine. Null means one per core. The result is
     /// the same for any number.
     /// </summary>
     public int? Threads { get; init; }
 
     /// <summary>
-    /// How many partitions a source gets when the program does not say. The result of a
-    /// floating-point sum may depend on it, and on nothing else.
+    /// The default number of partitions of a source. A floating-point sum may depend on it, but on
+    /// no other option.
     /// </summary>
     public int Partitions { get; init; } = 8;
 

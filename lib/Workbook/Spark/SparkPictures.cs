@@ -76,10 +76,9 @@ public static class SparkPictures
     public static Figure Gantt(this IEnumerable<JobReport> jobs) => Gantt("Tasks of all jobs", [.. jobs]);
 
     /// <summary>
-    /// How many bytes went through shuffles in each round: one line for each way to run the same
-    /// program.
+    /// Plots the bytes shuffled in each round, with one line per variant of a program.
     /// </summary>
-    /// <param name="runs">The name of each way, and its rounds.</param>
+    /// <param name="runs">The name of each variant, and its rounds.</param>
     public static Figure ShuffledBytes(params (string Name, IReadOnlyList<IterationReport> Rounds)[] runs) =>
         PerRound(
             "Bytes through shuffles",
@@ -87,23 +86,23 @@ public static class SparkPictures
             "kB",
             runs.Select(run => (run.Name, run.Rounds.Select(round => round.ShuffledBytes / 1e3))));
 
-    /// <summary>How long each round took: one line for each way to run the same program.</summary>
+    /// <summary>Plots the time of each round, with one line per variant of a program.</summary>
     /// <inheritdoc cref="ShuffledBytes"/>
     public static Figure Times(params (string Name, IReadOnlyList<IterationReport> Rounds)[] runs) =>
         PerRound("Time per round", "time", "s", runs.Select(
             run => (run.Name, run.Rounds.Select(round => round.Elapsed.TotalSeconds))));
 
     /// <summary>
-    /// How many partitions each job computed across all datasets: one line for each way to run the
-    /// same program.
+    /// Plots the partitions that each job computed across all datasets, with one line per variant
+    /// of a program.
     /// </summary>
-    /// <param name="runs">The name of each way, and its jobs, one a round.</param>
+    /// <param name="runs">The name of each variant, and its jobs, one per round.</param>
     public static Figure Computed(params (string Name, IReadOnlyList<JobReport> Jobs)[] runs) => PerRound(
         "Partitions computed", "partitions", "",
         runs.Select(run =>
             (run.Name, run.Jobs.Select(job => (double)job.Tasks.Sum(task => task.Metrics?.Computed.Count ?? 0)))));
 
-    /// <summary>A dataset that several stages use stands in the first one.</summary>
+    /// <summary>A dataset that several stages use is drawn in the first.</summary>
     private static LineageGraph Lineage(
         string title, Rdd last, IReadOnlyList<Rdd> stages, IReadOnlyList<LineageGroup> headings, Func<Rdd, int> times)
     {
@@ -171,8 +170,7 @@ public static class SparkPictures
     }
 
     /// <summary>
-    /// As many stages in one kind as it takes for each kind to have a colour of its own, and
-    /// "failed" another.
+    /// Groups stages so that each group gets its own colour, and one colour is left for "failed".
     /// </summary>
     private static string Stages(int stage, int stages)
     {

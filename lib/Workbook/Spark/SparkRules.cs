@@ -19,17 +19,15 @@ public sealed record SparkRules
     public bool CountUpdatesOnce { get; init; } = true;
 
     /// <summary>
-    /// A transformation that brings a key's records together asks whether the partitioner has done
-    /// so already, and moves nothing then (§3.2.2, §5.1): both sides of a join, for one. Off, all
-    /// go through a shuffle each time.
+    /// A transformation that groups by key moves nothing if the dataset already has the right
+    /// partitioner (§3.2.2, §5.1). Without this rule, every join and grouping shuffles its input.
     /// </summary>
     public bool SkipNeedlessShuffles { get; init; } = true;
 
     /// <summary>
-    /// When a partition of a dataset has no room in memory, one of the dataset that was used
-    /// longest ago goes, but never one of its own (§5.3). Off, whichever partition was used longest
-    /// ago goes: a dataset that is larger than memory and read in order then throws out each
-    /// partition just before it is wanted.
+    /// A full cache evicts a partition of the least recently used dataset, but never of the dataset
+    /// that needs the room (§5.3). Without this rule, it evicts the least recently used partition.
+    /// A scan of a dataset larger than memory then evicts each partition just before it is needed.
     /// </summary>
     public bool EvictOtherDatasets { get; init; } = true;
 

@@ -6,9 +6,9 @@ using Workbook.Spark.Cluster;
 namespace Workbook.Spark;
 
 /// <summary>
-/// Runs that show what each precaution is for: small programs on four workers, most of them while
-/// workers crash and come back. Those of <see cref="SparkRules"/> are Spark's, those of
-/// <see cref="PageRankRules"/> a program's.
+/// Runs that show what each rule prevents: small programs on four workers, mostly while workers
+/// crash and restart. <see cref="SparkRules"/> are Spark's rules, and <see cref="PageRankRules"/>
+/// are a program's.
 /// </summary>
 public static class SparkScenes
 {
@@ -17,8 +17,8 @@ public static class SparkScenes
     private static readonly ClusterOptions Slow = new() { TaskStartup = 100.Milliseconds(), LostAfter = 1.Seconds() };
 
     /// <summary>
-    /// PageRank on links drawn from the seed, while workers crash, restart and are cut off. Broken
-    /// when the ranks are not those of one machine, to the last bit.
+    /// PageRank on links drawn from the seed, while workers crash, restart and are cut off. The run
+    /// is broken if the ranks differ from a single machine's in any bit.
     /// </summary>
     /// <param name="schedule">Decides the links, the faults and the run; a seed is one.</param>
     /// <param name="rules">Spark's precautions.</param>
@@ -45,13 +45,13 @@ public static class SparkScenes
     }
 
     /// <summary>
-    /// A dataset is computed, kept and looked at twice, and between the two a worker may be lost.
-    /// Broken when a record has changed: computing a partition again stands for having a copy only
-    /// if it gives the same (§2.1).
+    /// A cached dataset is read twice, and a worker may be lost in between. The run is broken if a
+    /// record has changed. Recomputing can replace a copy only if it gives the same records (§2.1).
     /// </summary>
     /// <param name="schedule">Decides the faults and the run; a seed is one.</param>
-    /// <param name="deterministic">Off: what a record becomes depends on how many were computed
-    /// before it.</param>
+    /// <param name="deterministic">
+    /// If false, a record depends on how many were computed before it.
+    /// </param>
     public static SceneRun Lots(Schedule schedule, bool deterministic = true) =>
         Play(schedule, DrawFaults(schedule.Seed), null, (spark, cluster) =>
         {
@@ -74,8 +74,8 @@ public static class SparkScenes
         });
 
     /// <summary>
-    /// A function counts the records that it sees in an accumulator, while workers are lost. Broken
-    /// when the count is not the number of records.
+    /// A function counts its records in an accumulator while workers are lost. The run is broken if
+    /// the count is wrong.
     /// </summary>
     /// <param name="schedule">Decides the faults and the run; a seed is one.</param>
     /// <param name="rules">Spark's precautions.</param>
@@ -102,12 +102,11 @@ public static class SparkScenes
         });
 
     /// <summary>
-    /// Twelve rounds, each of which needs all of the round before, and a worker or two lost on the
-    /// way. Broken when a round that is more than four back runs again.
+    /// Twelve rounds each need the whole previous round, while workers are lost. The run is broken
+    /// if a round more than four back runs again.
     /// </summary>
     /// <param name="schedule">Decides the faults and the run; a seed is one.</param>
-    /// <param name="checkpoint">Off: no round is written to a checkpoint (§5.4); on, each third
-    /// is.</param>
+    /// <param name="checkpoint">Whether every third round is checkpointed (§5.4).</param>
     public static SceneRun LongLoop(Schedule schedule, bool checkpoint = true) =>
         Play(schedule, DrawFaults(schedule.Seed), null, (spark, cluster) =>
         {
@@ -138,12 +137,12 @@ public static class SparkScenes
         });
 
     /// <summary>
-    /// PageRank for six rounds, and nothing fails. Broken when a later round reads its input again,
-    /// or moves more through shuffles than the contributions (§3.2.2).
+    /// Six rounds of PageRank without failures. The run is broken if a later round reads the input
+    /// again, or shuffles more than the contributions (§3.2.2).
     /// </summary>
     /// <param name="schedule">Decides the links; a seed is one.</param>
     /// <param name="program">The program's precautions.</param>
-    /// <param name="rules">Spark's.</param>
+    /// <param name="rules">Spark's precautions.</param>
     public static SceneRun Loop(Schedule schedule, PageRankRules? program = null, SparkRules? rules = null) =>
         Play(schedule, [], rules, (spark, cluster) =>
         {
@@ -170,8 +169,8 @@ public static class SparkScenes
         });
 
     /// <summary>
-    /// A dataset that is larger than memory is gone through twice. Broken when nothing of it is
-    /// left for the second time.
+    /// A dataset larger than memory is scanned twice. The run is broken if the second scan finds
+    /// nothing in the cache.
     /// </summary>
     /// <param name="schedule">Decides the run; a seed is one.</param>
     /// <param name="rules">Spark's precautions.</param>
@@ -194,8 +193,8 @@ public static class SparkScenes
         }, memory: 6_000);
 
     /// <summary>
-    /// Ranks of pages some of which nobody links to, and some of which link to nobody. Broken when
-    /// the ranks do not sum to the number of pages.
+    /// PageRank on a graph in which some pages lack incoming or outgoing links. The run is broken
+    /// if the ranks do not add up to the number of pages.
     /// </summary>
     /// <param name="schedule">Decides the links, the faults and the run; a seed is one.</param>
     /// <param name="keepAllMass">Off: the program of the notes, in which such pages lose
@@ -269,7 +268,7 @@ public static class SparkScenes
             PartitionFor = 2.Seconds(),
         }.Draw(seed, Workers);
 
-    /// <summary>Some dozen pages, two or three links each on average.</summary>
+    /// <summary>Draws 10 to 24 pages, with two or three links each on average.</summary>
     private static (int From, int To)[] Links(ulong seed)
     {
         var random = new Rng(seed).Fork("links");

@@ -143,7 +143,7 @@ public sealed class SparkStage() : SystemStage<SparkCluster, SparkRules>(SparkRu
         var log = _spark.Generate(Partitions, partition => Log[partition]).Costing(400.Milliseconds());
         _errors = log.Filter(line => line != "ok").Named("errors");
         _counts = _errors.Map(kind => (kind, 1))
-            .ReduceByKey((sum, one) => sum + one, Partitioner.By<string>(Partitions, kind => Kinds.IndexOf(kind)))
+            .ReduceByKey((sum, count) => sum + count, Partitioner.By<string>(Partitions, kind => Kinds.IndexOf(kind)))
             .Map(count => $"{count.Key}={count.Value}").Named("counts");
         _numbers = _spark.Generate<string>(Partitions, partition =>
             [$"{(Without == FixedSeed ? dice : new Rng((ulong)partition)).Next(10, 100)}"]).Named("numbers");
@@ -257,7 +257,7 @@ public sealed class SparkStage() : SystemStage<SparkCluster, SparkRules>(SparkRu
         var recipe = dataset == _errors ? "read a piece of the log, and keep the errors" : "draw a random number";
         if (Without == Cache) return $"Nothing is cached, so each partition is computed from scratch: {recipe}.";
         if (!isRepeated) return $"Each task computes one partition: {recipe}. The result is cached in memory.";
-        var lost = missing is [var one] ? $"Partition {one} is" : $"{missing.Count} partitions are";
+        var lost = missing is [var only] ? $"Partition {only} is" : $"{missing.Count} partitions are";
         return $"{lost} gone, but the driver knows the recipe, or lineage: {recipe}. Only lost work is repeated.";
     }
 }

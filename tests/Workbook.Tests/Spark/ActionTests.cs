@@ -41,7 +41,7 @@ public sealed class ActionTests
 
     [Theory]
     [MemberData(nameof(Names))]
-    public void It_gives_what_linq_gives(string name)
+    public void An_action_matches_linq(string name)
     {
         foreach (var (records, partitions, seed) in SparkInputs.Pairs())
             Assert.Equal(
@@ -49,7 +49,7 @@ public sealed class ActionTests
     }
 
     [Fact]
-    public void What_needs_a_record_says_so_when_there_is_none()
+    public void An_action_that_needs_a_record_refuses_an_empty_dataset()
     {
         foreach (var (records, partitions, seed) in SparkInputs.Pairs())
         {

@@ -36,7 +36,7 @@ public sealed class DeterminismTests
     [InlineData(1)]
     [InlineData(2)]
     [InlineData(7)]
-    public void It_is_always_the_same_failure_that_is_told(int threads)
+    public void A_job_reports_the_same_failure_every_time(int threads)
     {
         for (var again = 0; again < 20; again++)
         {

@@ -5,7 +5,7 @@ namespace Workbook.Tests.Spark;
 public sealed class LineageTextTests
 {
     [Fact]
-    public void A_lineage_is_told_as_spark_tells_it()
+    public void A_lineage_is_printed_as_spark_prints_it()
     {
         var links = PageRankTests.Links(SparkInputs.Context(), [("u1", "u2")], 2);
         links.Named("links");
@@ -29,7 +29,7 @@ public sealed class LineageTextTests
     }
 
     [Fact]
-    public void What_is_checkpointed_is_where_the_lineage_begins()
+    public void The_printed_lineage_begins_at_a_checkpoint()
     {
         var spark = SparkInputs.Context();
         var sums = spark.Range(0, 5, 3)
@@ -46,7 +46,7 @@ public sealed class LineageTextTests
     }
 
     [Fact]
-    public void Branches_that_meet_again_and_again_are_told_once_and_a_long_lineage_ends()
+    public void Shared_branches_are_printed_once_and_a_long_lineage_is_cut_short()
     {
         var spark = SparkInputs.Context();
         var pairs = spark.Range(0, 5, 2).Map(number => (Key: number, Value: number));

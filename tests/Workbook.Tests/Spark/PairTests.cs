@@ -98,19 +98,19 @@ public sealed class PairTests
         ("join", (left, right) => left.Join(right, partitions)
             .Map(pair => $"{pair.Key}: {pair.Value.Left} {pair.Value.Right}"),
             (left, right) => left.Join(
-                right, pair => pair.Key, pair => pair.Key, (one, other) => $"{one.Key}: {one.Value} {other.Value}")),
+                right, pair => pair.Key, pair => pair.Key, (own, other) => $"{own.Key}: {own.Value} {other.Value}")),
         (
             "join of one that is partitioned already",
             (left, right) => left.Join(right.PartitionBy(new HashPartitioner(3)), partitions)
                     .Map(pair => $"{pair.Key}: {pair.Value.Left} {pair.Value.Right}"),
             (left, right) => left.Join(
-                right, pair => pair.Key, pair => pair.Key, (one, other) => $"{one.Key}: {one.Value} {other.Value}")),
+                right, pair => pair.Key, pair => pair.Key, (own, other) => $"{own.Key}: {own.Value} {other.Value}")),
         ("leftOuterJoin", (left, right) => left.LeftOuterJoin(right, partitions)
                 .Map(pair => $"{pair.Key}: {pair.Value.Left} {(pair.Value.Found ? pair.Value.Right : "none")}"),
-            (left, right) => left.GroupJoin(right, pair => pair.Key, pair => pair.Key, (one, others) => (one, others))
+            (left, right) => left.GroupJoin(right, pair => pair.Key, pair => pair.Key, (own, others) => (own, others))
                 .SelectMany(
                     each => each.others.Select(other => $"{other.Value}").DefaultIfEmpty("none"),
-                    (each, other) => $"{each.one.Key}: {each.one.Value} {other}")),
+                    (each, other) => $"{each.own.Key}: {each.own.Value} {other}")),
         ("cogroup", (left, right) => left.CoGroup(right, partitions)
                 .Map(both => $"{both.Key}: {string.Join(' ', both.Value.Left)} / {string.Join(' ', both.Value.Right)}"),
             (left, right) => left.Concat(right).Select(pair => pair.Key).Distinct().Select(key =>

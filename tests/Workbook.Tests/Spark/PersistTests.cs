@@ -2,7 +2,7 @@ using Workbook.Spark;
 
 namespace Workbook.Tests.Spark;
 
-/// <summary>What is kept, and what is computed again.</summary>
+/// <summary>Caching, checkpoints and recomputation.</summary>
 public sealed class PersistTests
 {
     [Theory]
@@ -10,7 +10,7 @@ public sealed class PersistTests
     [InlineData(StorageLevel.MemoryOnly, 1)]
     [InlineData(StorageLevel.MemoryAndDisk, 1)]
     [InlineData(StorageLevel.DiskOnly, 1)]
-    public void What_is_kept_is_computed_once(StorageLevel level, int times)
+    public void A_kept_partition_is_computed_once(StorageLevel level, int times)
     {
         var spark = SparkInputs.Context();
         var calls = 0;
@@ -35,7 +35,7 @@ public sealed class PersistTests
     [InlineData(1_000)]
     [InlineData(3_000)]
     [InlineData(100_000)]
-    public void More_than_memory_holds_is_still_right_and_what_fits_is_not_computed_again(long memory)
+    public void A_dataset_larger_than_memory_recomputes_only_the_partitions_that_do_not_fit(long memory)
     {
         var spark = SparkInputs.Context(memory: memory);
         var numbers = spark.Range(0, 1_000, 10).Map(number => number * number).Cache();
@@ -45,7 +45,7 @@ public sealed class PersistTests
     }
 
     [Fact]
-    public void What_memory_has_no_room_for_is_read_from_disk_when_it_may_be_there()
+    public void A_partition_that_does_not_fit_is_read_from_disk_if_its_level_allows()
     {
         var spark = SparkInputs.Context(memory: 2_500);
         var numbers = spark.Range(0, 1_000, 10).Persist(StorageLevel.MemoryAndDisk);
@@ -131,7 +131,7 @@ public sealed class PersistTests
     }
 
     [Fact]
-    public void What_is_kept_and_checkpointed_is_read_from_memory()
+    public void A_cached_and_checkpointed_dataset_is_read_from_memory()
     {
         var spark = SparkInputs.Context();
         var numbers = spark.Range(0, 10, 2).Cache().Checkpoint();

@@ -4,7 +4,7 @@ using Workbook.Spark.Apps;
 
 namespace Workbook.Tests.Spark;
 
-/// <summary>What the pictures say of a run.</summary>
+/// <summary>The pictures of a run.</summary>
 public sealed class PictureTests
 {
     private static readonly (string From, string To)[] Lecture =

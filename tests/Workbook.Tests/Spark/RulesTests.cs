@@ -2,7 +2,7 @@ using Workbook.Spark;
 
 namespace Workbook.Tests.Spark;
 
-/// <summary>What each rule prevents is found with the rule off, and not with it on.</summary>
+/// <summary>Each rule's anomaly appears with the rule off, and not with it on.</summary>
 public sealed class RulesTests
 {
     [Fact]

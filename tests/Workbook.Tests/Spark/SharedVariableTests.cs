@@ -45,7 +45,7 @@ public sealed class SharedVariableTests
     }
 
     [Fact]
-    public void What_is_evicted_and_computed_again_counts_once()
+    public void An_evicted_and_recomputed_partition_counts_once()
     {
         var spark = SparkInputs.Context(memory: 2_000);
         var seen = spark.Accumulator(0L);
@@ -91,7 +91,7 @@ public sealed class SharedVariableTests
     }
 
     [Fact]
-    public void Its_sum_is_the_same_bit_for_bit_with_any_number_of_threads()
+    public void An_accumulator_has_the_same_bits_with_any_number_of_threads()
     {
         var sums = new[] { 1, 2, 7 }.Select(threads =>
         {

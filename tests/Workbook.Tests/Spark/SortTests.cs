@@ -61,7 +61,7 @@ public sealed class SortTests
     }
 
     [Fact]
-    public void What_is_sorted_is_partitioned_by_range_and_is_joined_without_moving()
+    public void A_sorted_dataset_is_range_partitioned_and_joins_without_a_shuffle()
     {
         var spark = SparkInputs.Context();
         var sorted = spark.Range(0, 100, 3).Map(number => (Key: number, Value: number)).SortByKey().Cache();

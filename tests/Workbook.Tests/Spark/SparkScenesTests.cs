@@ -42,7 +42,7 @@ public sealed class SparkScenesTests
         "where one would do");
 
     [Fact]
-    public void Needless_shuffles_move_what_is_in_its_place() => OffAndOn(
+    public void Without_its_rule_a_join_shuffles_partitioned_records_again() => OffAndOn(
         seed => SparkScenes.Loop(seed, rules: All with { SkipNeedlessShuffles = false }),
         seed => SparkScenes.Loop(seed),
         "where one would do");
@@ -102,10 +102,10 @@ public sealed class SparkScenesTests
     private static void OffAndOn(
         Func<Schedule, SceneRun> off, Func<Schedule, SceneRun> on, string anomaly, int faults = 0)
     {
-        // Where nothing fails, a seed decides little.
+        // Without failures, the seed changes little.
         var seeds = Seeds.Count(faults > 0 ? 100 : 15);
         var without = Explore.Seeds(seeds, off);
-        Assert.Contains(without.Violations, one => one.Violation.Contains(anomaly));
+        Assert.Contains(without.Violations, run => run.Violation.Contains(anomaly));
         Assert.Contains(anomaly, without.Smallest!.Violation!);
         Assert.Equal(faults, without.Smallest.Faults.Count);
         var with = Explore.Seeds(seeds, on);

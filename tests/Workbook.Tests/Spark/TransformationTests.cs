@@ -70,7 +70,7 @@ public sealed class TransformationTests
 
     [Theory]
     [MemberData(nameof(OrderedNames))]
-    public void It_gives_what_linq_gives_in_the_same_order(string name)
+    public void A_transformation_matches_linq_in_the_same_order(string name)
     {
         foreach (var (records, partitions, seed) in SparkInputs.Pairs())
         {
@@ -82,7 +82,7 @@ public sealed class TransformationTests
 
     [Theory]
     [MemberData(nameof(UnorderedNames))]
-    public void It_gives_what_linq_gives_in_some_order(string name)
+    public void A_transformation_matches_linq_in_some_order(string name)
     {
         foreach (var (records, partitions, seed) in SparkInputs.Pairs())
         {
@@ -158,7 +158,7 @@ public sealed class TransformationTests
     }
 
     [Fact]
-    public void What_a_function_walks_is_disposed_though_only_a_part_of_it_was_wanted()
+    public void A_partly_read_sequence_is_disposed()
     {
         var open = 0;
         var spark = SparkInputs.Context(threads: 1);

@@ -3,14 +3,14 @@ using System.Globalization;
 namespace Workbook.Spark.Apps;
 
 /// <summary>
-/// Links as lines of text: two pages with spaces or tabs between. Empty lines are passed over, and
-/// so are lines that begin with <c>#</c>, where collections of graphs say what they are.
+/// Parses links from lines of text: two pages, separated by spaces or tabs. Empty lines and comment
+/// lines, which begin with <c>#</c>, are skipped.
 /// </summary>
 public static class EdgeLines
 {
     /// <summary>
-    /// Links between pages with names. An action fails with file, line and what should be there if
-    /// a line is no link.
+    /// Parses links between named pages. A malformed line fails the action with its file and line
+    /// number.
     /// </summary>
     public static Rdd<(string From, string To)> Parse(Rdd<string> lines)
     {
@@ -22,8 +22,8 @@ public static class EdgeLines
     }
 
     /// <summary>
-    /// Links between pages that are numbers from 0, in far less memory. An action fails with file,
-    /// line and what should be there if a line is no link.
+    /// Parses links between pages numbered from 0, which take far less memory. A malformed line
+    /// fails the action with its file and line number.
     /// </summary>
     public static Rdd<(int From, int To)> ParseNumbers(Rdd<string> lines)
     {

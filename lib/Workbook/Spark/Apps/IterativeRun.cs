@@ -1,30 +1,31 @@
 namespace Workbook.Spark.Apps;
 
 /// <summary>The result of an iterative program, and the cost of each round.</summary>
-/// <param name="Result">What it has computed.</param>
-/// <param name="Iterations">The rounds that ran jobs, in order. None if the program only said what
-/// is to be computed.</param>
+/// <param name="Result">The program's result.</param>
+/// <param name="Iterations">
+/// The rounds that ran jobs, in order. Empty if the program only built a lineage.
+/// </param>
 public sealed record IterativeRun<TResult>(TResult Result, IReadOnlyList<IterationReport> Iterations);
 
 /// <summary>The cost of one round. The first round also pays for reading the input.</summary>
-/// <param name="Number">Which round, from 1.</param>
+/// <param name="Number">The number of the round, from 1.</param>
 /// <param name="Jobs">The jobs that it ran, checkpoints included.</param>
 public sealed record IterationReport(int Number, IReadOnlyList<JobReport> Jobs)
 {
-    /// <summary>How long its jobs took together.</summary>
+    /// <summary>The total time of its jobs.</summary>
     public TimeSpan Elapsed => Jobs.Aggregate(TimeSpan.Zero, (sum, job) => sum + job.Elapsed);
 
-    /// <summary>How many bytes went through shuffles.</summary>
+    /// <summary>The bytes that went through shuffles.</summary>
     public long ShuffledBytes => Jobs.Sum(job => job.ShuffledBytes);
 
-    /// <summary>How many bytes of files and collections were read.</summary>
+    /// <summary>The bytes read from files and collections.</summary>
     public long SourceBytes => Jobs.Sum(job => job.SourceBytes);
 
-    /// <summary>How many records went through functions, each function counted.</summary>
+    /// <summary>The records that went through functions, counted once per function.</summary>
     public long Records => Jobs.Sum(job => job.Records);
 }
 
-/// <summary>Cuts the jobs of a context into rounds, from now on.</summary>
+/// <summary>Groups a context's future jobs into rounds.</summary>
 internal sealed class IterationLog(SparkContext context)
 {
     private readonly List<IterationReport> _iterations = [];

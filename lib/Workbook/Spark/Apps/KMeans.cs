@@ -1,27 +1,30 @@
 namespace Workbook.Spark.Apps;
 
 /// <summary>
-/// Points in groups about centres (§6.1): each round gives every point to the nearest centre, and
-/// moves each centre to the mean of its points (Lloyd). It computes more for each point than
-/// logistic regression, so that keeping the points saves a smaller part.
+/// Clusters points around centres (§6.1). Each round assigns every point to the nearest centre, and
+/// moves each centre to the mean of its points (Lloyd's algorithm). It computes more per point than
+/// logistic regression, so caching the points saves a smaller share of the time.
 /// </summary>
 public static class KMeans
 {
     /// <summary>
-    /// The centres. They begin at the first points; one that no point is nearest to stays where it
+    /// Finds the centres, starting from the first points. A centre without points stays where it
     /// is.
     /// </summary>
     /// <param name="points">Coordinates.</param>
-    /// <param name="centres">How many groups, at most as many as there are points.</param>
-    /// <param name="iterations">How many rounds, 1 or more.</param>
-    /// <param name="cache">Whether the points are kept in memory. Off, each round reads them
-    /// anew.</param>
+    /// <param name="centres">The number of clusters, at most the number of points.</param>
+    /// <param name="iterations">The number of rounds, 1 or more.</param>
+    /// <param name="cache">
+    /// Whether the points are cached. If not, each round reads them again.
+    /// </param>
     /// <param name="start">The centres to begin with, instead of the first points:
     /// <paramref name="centres"/> of them.</param>
-    /// <param name="perPoint">What a point costs in each round on the simulated cluster:
-    /// <see cref="Rdd{T}.Costing"/>.</param>
-    /// <exception cref="SparkException">There are fewer points than centres, or they are not of the
-    /// same number of coordinates.</exception>
+    /// <param name="perPoint">
+    /// The cost per point and round on the simulated cluster: see <see cref="Rdd{T}.Costing"/>.
+    /// </param>
+    /// <exception cref="SparkException">
+    /// There are fewer points than centres, or the points differ in dimension.
+    /// </exception>
     public static IterativeRun<double[][]> Run(
         Rdd<double[]> points,
         int centres,
@@ -58,7 +61,7 @@ public static class KMeans
         return new(found, costs.Iterations);
     }
 
-    /// <summary>Which centre, from 0, is nearest to a point; of several the first.</summary>
+    /// <summary>The index of the centre nearest to a point. The first wins a tie.</summary>
     public static int Nearest(double[][] centres, double[] point)
     {
         var (best, nearest) = (0, double.PositiveInfinity);

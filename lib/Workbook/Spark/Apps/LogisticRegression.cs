@@ -1,26 +1,31 @@
 namespace Workbook.Spark.Apps;
 
 /// <summary>
-/// A plane that separates points of two classes, found by gradient descent (§3.2.1): each round
-/// goes over all points, so that it pays to keep them in memory.
+/// Finds a plane that separates two classes of points, by gradient descent (§3.2.1). Each round
+/// reads all points, so caching them pays.
 /// </summary>
 public static class LogisticRegression
 {
     /// <summary>
-    /// The plane's coefficients: <c>Margin</c> of them with a point is above 0 for the class +1,
-    /// and below for −1.
+    /// Finds the plane's coefficients. Their <c>Margin</c> with a point is above 0 for class +1,
+    /// and below 0 for class −1.
     /// </summary>
     /// <param name="points">Coordinates, and the class of each: +1 or −1.</param>
-    /// <param name="iterations">How many rounds, 1 or more.</param>
-    /// <param name="cache">Whether the points are kept in memory. Off, each round reads them
-    /// anew.</param>
-    /// <param name="seed">Where the coefficients begin, from −1 to 1 each.</param>
-    /// <param name="start">The coefficients to begin with, instead. Without them a first job asks a
-    /// point for their number.</param>
-    /// <param name="perPoint">What a point costs in each round on the simulated cluster:
-    /// <see cref="Rdd{T}.Costing"/>.</param>
-    /// <exception cref="SparkException">There are no points, or they are not of the same number of
-    /// coordinates.</exception>
+    /// <param name="iterations">The number of rounds, 1 or more.</param>
+    /// <param name="cache">
+    /// Whether the points are cached. If not, each round reads them again.
+    /// </param>
+    /// <param name="seed">Draws the initial coefficients, each from −1 to 1.</param>
+    /// <param name="start">
+    /// The initial coefficients. If there are none, an extra job reads one point to learn the
+    /// dimension.
+    /// </param>
+    /// <param name="perPoint">
+    /// The cost per point and round on the simulated cluster: see <see cref="Rdd{T}.Costing"/>.
+    /// </param>
+    /// <exception cref="SparkException">
+    /// There are no points, or the points differ in dimension.
+    /// </exception>
     public static IterativeRun<double[]> Run(
         Rdd<(double[] X, double Y)> points,
         int iterations = 10,
@@ -51,8 +56,8 @@ public static class LogisticRegression
     }
 
     /// <summary>
-    /// The product of coefficients and coordinates: on which side of the plane a point is, and how
-    /// far.
+    /// The dot product of coefficients and coordinates. Its sign tells the point's side of the
+    /// plane.
     /// </summary>
     public static double Margin(double[] w, double[] x)
     {

@@ -7,10 +7,10 @@ namespace Workbook.Spark.Apps;
 /// divides its rank equally among the pages it links to.
 /// </summary>
 /// <remarks>
-/// A rank is 0.15 + 0.85 × what the page is given, and begins at 1. As in the notes, a page that no
-/// other page links to has no rank after the first round and gives nothing on, and what a page
-/// without links is given is lost. <see cref="PageRankRules.KeepAllMass"/> is the program that
-/// loses nothing.
+/// A rank starts at 1, and then becomes 0.15 + 0.85 × the contributions that the page receives. As
+/// in the notes, a page without incoming links has no rank after the first round, and the rank of a
+/// page without outgoing links is lost. With <see cref="PageRankRules.KeepAllMass"/> nothing is
+/// lost.
 /// </remarks>
 public static class PageRank
 {
@@ -23,15 +23,14 @@ public static class PageRank
         Run(EdgeLines.Parse(lines), iterations, rules, eachIteration);
 
     /// <summary>Computes the rank of each page.</summary>
-    /// <param name="links">From which page to which; one that is there twice counts once.</param>
-    /// <param name="iterations">How many rounds, 0 or more.</param>
-    /// <param name="rules">What the program takes care of.</param>
+    /// <param name="links">The links. Duplicates count once.</param>
+    /// <param name="iterations">The number of rounds, 0 or more.</param>
+    /// <param name="rules">The optimizations that the program uses.</param>
     /// <param name="eachIteration">
-    /// True runs a job after each round, which counts the ranks and keeps them, so that the cost of
-    /// each is known. False gives the ranks of the last round at once, and computes nothing before
-    /// an action asks for them.
+    /// If true, a job after each round caches and counts the ranks, which shows the cost per round.
+    /// If false, nothing is computed until an action needs the final ranks.
     /// </param>
-    /// <returns>The ranks, and what each round has cost if there was a job for each.</returns>
+    /// <returns>The ranks, and the cost of each round that ran a job.</returns>
     /// <exception cref="SparkException">A number is negative.</exception>
     public static IterativeRun<Rdd<(TPage Key, double Value)>> Run<TPage>(
         Rdd<(TPage From, TPage To)> links, int iterations = 10, PageRankRules? rules = null, bool eachIteration = false)
@@ -76,8 +75,8 @@ public static class PageRank
     }
 
     /// <summary>
-    /// Every page has a rank at all times. What pages without links have is summed up by a job of
-    /// its own, and given to all pages alike.
+    /// Keeps a rank for every page. An extra job sums the ranks of pages without outgoing links,
+    /// and all pages share that sum equally.
     /// </summary>
     private static Rdd<(TPage Key, double Value)> AllMass<TPage>(
         Rdd<(TPage Key, ImmutableArray<TPage> Value)> links, int iterations, PageRankRules rules, IterationLog costs)
@@ -90,7 +89,7 @@ public static class PageRank
             var toAll = joined.Filter(page => page.Value.Left.Length == 0).Map(page => page.Value.Right).Sum() / pages;
             var contribs = joined.FlatMap<(TPage Key, double Value)>((page, give) =>
             {
-                // A page that nobody links to is among the sums too, with nothing.
+                // A contribution of 0 keeps a page without incoming links in the result.
                 give((page.Key, 0));
                 var share = page.Value.Right / page.Value.Left.Length;
                 foreach (var to in page.Value.Left) give((to, share));
@@ -108,8 +107,7 @@ public static class PageRank
     }
 
     /// <summary>
-    /// Each page with the pages that it links to, as the rules say: what the loop joins with again
-    /// and again.
+    /// Builds the table that every round joins with: each page with the pages it links to.
     /// </summary>
     private static Rdd<(TPage Key, ImmutableArray<TPage> Value)> Table<TPage>(
         Rdd<(TPage From, TPage To)> links, PageRankRules rules)
@@ -127,7 +125,7 @@ public static class PageRank
                 .MapValues(page => page.Found ? page.Right : []);
         }
 
-        // A function that may have changed the keys: nobody knows any more where they are.
+        // Map could change the keys, so its result has no partitioner.
         if (!rules.CoPartition) grouped = grouped.Map(page => page);
         _ = grouped.Named("links");
         return rules.PersistLinks ? grouped.Cache() : grouped;

@@ -6,11 +6,12 @@ namespace Workbook.Spark.Apps;
 /// </summary>
 public sealed record PageRankRules
 {
-    /// <summary>The notes' program, with all care for what it costs.</summary>
+    /// <summary>The notes' program, with all optimizations on.</summary>
     public static PageRankRules Default { get; } = new();
 
     /// <summary>
-    /// The table of links is kept in memory (§2.2). Off, each job reads and groups the links anew.
+    /// The table of links is cached (§2.2). Without this rule, each job reads and groups the links
+    /// again.
     /// </summary>
     public bool PersistLinks { get; init; } = true;
 
@@ -28,10 +29,10 @@ public sealed record PageRankRules
     public int CheckpointEvery { get; init; } = 10;
 
     /// <summary>
-    /// Every page has a rank in every round, also one that nobody links to, and what pages without
-    /// links have goes to all pages alike: the sum of all ranks stays the number of pages. Off, as
-    /// in the notes, ranks leak away at such pages. On the notes' own five links, where there is no
-    /// such page, it changes nothing. It takes a second job in each round.
+    /// Every page keeps a rank, and all pages share the ranks of pages without outgoing links. The
+    /// ranks then always add up to the number of pages. This takes a second job per round. If it is
+    /// off, as in the notes, rank leaks away at such pages. The notes' five links have no such
+    /// page.
     /// </summary>
     public bool KeepAllMass { get; init; }
 

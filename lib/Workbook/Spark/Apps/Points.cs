@@ -4,14 +4,14 @@ using Workbook.Sim;
 namespace Workbook.Spark.Apps;
 
 /// <summary>
-/// Points to learn from, drawn from a seed or read from lines of text: numbers with spaces or tabs
-/// between. Never change the array of a point.
+/// Training points, drawn from a seed or parsed from lines of numbers separated by spaces or tabs.
+/// Never change a point's array.
 /// </summary>
 public static class Points
 {
     /// <summary>
-    /// Points of two classes, +1 and −1 in turn, about (0.7, 0.7, …) and (−0.7, −0.7, …) with
-    /// deviation 1.
+    /// Draws points that alternate between class +1, around (0.7, 0.7, …), and class −1, around
+    /// (−0.7, −0.7, …). The standard deviation is 1.
     /// </summary>
     public static Rdd<(double[] X, double Y)> OfTwoClasses(
         SparkContext spark, int count, int dimensions = 10, ulong seed = 1, int? partitions = null) =>
@@ -23,8 +23,8 @@ public static class Points
         });
 
     /// <summary>
-    /// Points about centres in turn, which are drawn from −10 to 10 in each dimension, with
-    /// deviation 1.
+    /// Draws points around each centre in turn, with standard deviation 1. The centres' coordinates
+    /// are drawn from −10 to 10.
     /// </summary>
     public static Rdd<double[]> InGroups(
         SparkContext spark, int count, int groups, int dimensions = 10, ulong seed = 1, int? partitions = null)
@@ -47,8 +47,7 @@ public static class Points
     public static string ToLine((double[] X, double Y) point) => ToLine([point.Y, .. point.X]);
 
     /// <summary>
-    /// Points from lines. An action fails with file, line and what should be there if a word is no
-    /// number.
+    /// Parses points from lines. A malformed line fails the action with its file and line number.
     /// </summary>
     public static Rdd<double[]> Parse(Rdd<string> lines)
     {
@@ -58,8 +57,8 @@ public static class Points
     }
 
     /// <summary>
-    /// Points of two classes from lines. An action fails with file, line and what should be there
-    /// if a line is none.
+    /// Parses a class and a point from each line. A malformed line fails the action with its file
+    /// and line number.
     /// </summary>
     public static Rdd<(double[] X, double Y)> ParseTwoClasses(Rdd<string> lines)
     {

@@ -11,8 +11,8 @@ namespace Workbook.Spark.Apps;
 public static class Rmat
 {
     /// <summary>
-    /// So many links have a stream of random numbers of their own: partitions can be made alone,
-    /// and links do not depend on where they are cut.
+    /// Each block of this many links has its own random stream, so the links do not depend on the
+    /// partitioning.
     /// </summary>
     private const int Block = 1024;
 
@@ -20,13 +20,14 @@ public static class Rmat
     /// Generates the links, which are the same for a given seed regardless of the number of
     /// partitions. Some are duplicates, and some lead from a page to itself.
     /// </summary>
-    /// <param name="spark">Where they are made.</param>
-    /// <param name="nodes">How many pages, a power of two; they are the numbers from 0.</param>
-    /// <param name="edges">How many links.</param>
-    /// <param name="seed">Which graph.</param>
-    /// <param name="partitions">How many partitions; without a number those of the context.</param>
-    /// <exception cref="SparkException">The number of pages is no power of two, or that of links is
-    /// negative.</exception>
+    /// <param name="spark">The context that gets the dataset.</param>
+    /// <param name="nodes">The number of pages, a power of two. Pages are numbered from 0.</param>
+    /// <param name="edges">The number of links.</param>
+    /// <param name="seed">Selects the graph.</param>
+    /// <param name="partitions">The number of partitions. The default is the context's.</param>
+    /// <exception cref="SparkException">
+    /// The number of pages is not a power of two, or the number of links is negative.
+    /// </exception>
     public static Rdd<(int From, int To)> Edges(
         SparkContext spark, int nodes = 1 << 20, int edges = 10_000_000, ulong seed = 1, int? partitions = null)
     {
@@ -58,7 +59,7 @@ public static class Rmat
         var (from, to, bits) = (0, 0, 0UL);
         for (var (level, isFirst) = (1, true); level < nodes; (level, isFirst) = (level << 1, !isFirst))
         {
-            // A draw of 64 bits does for two levels.
+            // One draw of 64 bits is enough for two levels.
             bits = isFirst ? random.NextUInt64() : bits >> 32;
             var quarter = (uint)bits;
             if (quarter >= UpperRight) from |= level;

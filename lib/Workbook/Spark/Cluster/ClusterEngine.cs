@@ -5,8 +5,8 @@ using Workbook.Spark.Scheduling;
 namespace Workbook.Spark.Cluster;
 
 /// <summary>
-/// Runs jobs on a simulated cluster: an action lets virtual time go on until its job is over. Which
-/// worker runs a task, and when, changes nothing in its result, as on the threads of one machine.
+/// Runs jobs on a simulated cluster. An action advances virtual time until its job is over. A
+/// task's result does not depend on which worker runs it, or when.
 /// </summary>
 internal sealed class ClusterEngine : IEngine
 {
@@ -59,8 +59,8 @@ internal sealed class ClusterEngine : IEngine
     }
 
     /// <summary>
-    /// The same for whoever is a process of the run, and so cannot let time go on: it waits. When
-    /// the driver crashes that is over, too.
+    /// Runs a job for a process inside the simulation, which cannot advance time and so awaits the
+    /// job. A crash of the driver ends the wait.
     /// </summary>
     public async Task<(IReadOnlyList<object?> Results, JobReport Report)> RunInside(SparkJob job)
     {
@@ -77,8 +77,7 @@ internal sealed class ClusterEngine : IEngine
     }
 
     /// <summary>
-    /// A driver that boots again knows nothing: neither what workers keep, nor what they have left
-    /// for shuffles.
+    /// A restarted driver knows nothing about the workers' cached partitions and map outputs.
     /// </summary>
     private SparkDriver BootDriver()
     {
@@ -105,8 +104,8 @@ internal sealed class ClusterEngine : IEngine
     }
 
     /// <summary>
-    /// Nothing of the job may begin any more. What a worker has written for its shuffles goes when
-    /// the next job comes to the worker.
+    /// Stops the job from starting more tasks. A worker drops the job's map outputs when it gets a
+    /// task of a later job.
     /// </summary>
     private void End(ClusterJob run)
     {

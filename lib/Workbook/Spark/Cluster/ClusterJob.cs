@@ -8,10 +8,10 @@ internal sealed record Attempt(
     long Number, ClusterJob Job, StageTask Task, WorkerState Worker, long Session, Instant Start);
 
 /// <summary>
-/// One job on the cluster: what is done of it, what every attempt came to, and how it ended.
+/// One job on the cluster: its progress, the outcome of every attempt, and its end.
 /// </summary>
-/// <param name="board">Which tasks there are.</param>
-/// <param name="mostAttempts">How often a task is begun.</param>
+/// <param name="board">The job's tasks.</param>
+/// <param name="mostAttempts">The maximum number of attempts per task.</param>
 /// <param name="cancel">Stops the job.</param>
 internal sealed class ClusterJob(JobBoard board, int mostAttempts, CancellationToken cancel)
 {
@@ -26,31 +26,30 @@ internal sealed class ClusterJob(JobBoard board, int mostAttempts, CancellationT
 
     public CancellationToken Cancel => cancel;
 
-    /// <summary>Why there will be no result; null while there may be one.</summary>
+    /// <summary>The reason why the job failed. Null while it may still succeed.</summary>
     public Exception? Failure => _failure?.Cause;
 
     public bool IsOver => _end.Task.IsCompleted;
 
-    /// <summary>Completes when there is a result, or will be none.</summary>
+    /// <summary>Completes when the job succeeds or fails.</summary>
     public Task End => _end.Task;
 
     /// <summary>
-    /// The tasks that can start, but for those that come after one that has failed: nobody will
-    /// want their results.
+    /// The tasks that can start. Tasks after a failed task are left out, because nobody needs their
+    /// results.
     /// </summary>
     public IEnumerable<StageTask> Ready() =>
         board.Ready().Where(task => _failure is not { } failure || IsBefore(task, failure.Task));
 
-    /// <summary>Since when a task could have started.</summary>
+    /// <summary>The time when a task first became ready.</summary>
     public Instant ReadySince(StageTask task, Instant now)
     {
         if (!_readySince.TryGetValue(task, out var since)) _readySince[task] = since = now;
         return since;
     }
 
-    /// <summary>A task starts.</summary>
-    /// <returns>Whether it may: not when all attempts that it is given have come to
-    /// nothing.</returns>
+    /// <summary>Records the start of an attempt.</summary>
+    /// <returns>False if the task has used up its attempts, which fails the job.</returns>
     public bool Start(StageTask task)
     {
         _readySince.Remove(task);
@@ -76,9 +75,7 @@ internal sealed class ClusterJob(JobBoard board, int mostAttempts, CancellationT
         Settle();
     }
 
-    /// <summary>
-    /// An attempt came to nothing, because of its worker or because of another one.
-    /// </summary>
+    /// <summary>Records an attempt that failed because its worker or an input was lost.</summary>
     public void Abandon(Attempt attempt, Instant now)
     {
         if (IsOver) return;
@@ -88,8 +85,8 @@ internal sealed class ClusterJob(JobBoard board, int mostAttempts, CancellationT
     }
 
     /// <summary>
-    /// A function of the program has failed. Of two the one counts to which one core would come
-    /// first.
+    /// Records that a function of the program threw. Of two failures, the job reports the one that
+    /// a single core would reach first.
     /// </summary>
     public void Fail(Attempt attempt, Exception cause, Instant now)
     {
@@ -98,7 +95,7 @@ internal sealed class ClusterJob(JobBoard board, int mostAttempts, CancellationT
         Abandon(attempt, now);
     }
 
-    /// <summary>The job ends here, whatever of it runs.</summary>
+    /// <summary>Ends the job now, even if tasks are still running.</summary>
     public void Fail(Exception cause)
     {
         if (IsOver) return;
@@ -124,9 +121,7 @@ internal sealed class ClusterJob(JobBoard board, int mostAttempts, CancellationT
     private void Add(Attempt attempt, TaskMetrics? metrics, Instant now) =>
         _tasks.Add((attempt.Task, attempt.Worker.Name, attempt.Start, now, metrics));
 
-    /// <summary>
-    /// A failure is final once no task runs, or can run, that comes before the one that failed.
-    /// </summary>
+    /// <summary>A failure is final once no earlier task is running or ready.</summary>
     private void Settle()
     {
         if (_failure is not { } failure || IsOver) return;

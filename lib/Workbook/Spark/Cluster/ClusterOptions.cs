@@ -3,13 +3,13 @@ using Workbook.Sim;
 namespace Workbook.Spark.Cluster;
 
 /// <summary>
-/// The machines of a simulated cluster, and what things cost on them. The defaults are small
-/// machines on which a task of a few records takes some milliseconds. How much memory each has for
-/// kept partitions is the program's to say: <see cref="SparkOptions.Memory"/>.
+/// The machines of a simulated cluster, and their costs. The defaults are small machines on which a
+/// task of a few records takes some milliseconds. The program sets the memory for cached
+/// partitions: see <see cref="SparkOptions.Memory"/>.
 /// </summary>
 public sealed record ClusterOptions
 {
-    /// <summary>How many tasks a worker runs at once.</summary>
+    /// <summary>The number of tasks that a worker runs at once.</summary>
     public int Cores { get; init; } = 2;
 
     /// <summary>
@@ -18,70 +18,67 @@ public sealed record ClusterOptions
     /// </summary>
     public double Scale { get; init; } = 1;
 
-    /// <summary>Bytes a second that a task reads from disk, or writes to it.</summary>
+    /// <summary>The bytes per second that a task reads from disk or writes to it.</summary>
     public double DiskBytesPerSecond { get; init; } = 100e6;
 
-    /// <summary>Bytes a second that a task fetches over the network.</summary>
+    /// <summary>The bytes per second that a task fetches over the network.</summary>
     public double NetworkBytesPerSecond { get; init; } = 125e6;
 
     /// <summary>
-    /// How many records a second a core takes through one function, beside what
-    /// <see cref="Rdd{T}.Costing"/> says of the function.
+    /// The records per second that a core passes through one function. <see cref="Rdd{T}.Costing"/>
+    /// adds to this cost.
     /// </summary>
     public double RecordsPerSecond { get; init; } = 5e6;
 
-    /// <summary>How many bytes a second of a source a core makes records of.</summary>
+    /// <summary>The bytes per second that a core parses from a source.</summary>
     public double ParsedBytesPerSecond { get; init; } = 50e6;
 
-    /// <summary>How many bytes a second a core writes for a shuffle, and reads of one.</summary>
+    /// <summary>The bytes per second that a core writes to a shuffle or reads from it.</summary>
     public double ShuffledBytesPerSecond { get; init; } = 200e6;
 
-    /// <summary>How long a task takes to begin, once it is at its worker.</summary>
+    /// <summary>The time that a worker needs to start a task.</summary>
     public TimeSpan TaskStartup { get; init; } = 5.Milliseconds();
 
-    /// <summary>How long a job takes to begin.</summary>
+    /// <summary>The time that the driver needs to start a job.</summary>
     public TimeSpan JobStartup { get; init; }
 
     /// <summary>
-    /// How many workers have each partition of a source, and of a checkpoint, on their disks.
+    /// The number of workers that have a copy of each source or checkpoint partition on disk.
     /// </summary>
     public int Replicas { get; init; } = 3;
 
     /// <summary>
-    /// How long a task waits for a worker that has its input, before any other will do (delay
-    /// scheduling).
+    /// The time that a task waits for a worker that has its input, before it takes any worker
+    /// (delay scheduling).
     /// </summary>
     public TimeSpan LocalityWait { get; init; } = 500.Milliseconds();
 
-    /// <summary>How often a worker says that it is there.</summary>
+    /// <summary>The interval between a worker's heartbeats.</summary>
     public TimeSpan HeartbeatEvery { get; init; } = 500.Milliseconds();
 
-    /// <summary>How long nothing is heard of a worker before it counts as lost.</summary>
+    /// <summary>The driver declares a worker lost after this long without a heartbeat.</summary>
     public TimeSpan LostAfter { get; init; } = 3.Seconds();
 
-    /// <summary>How long a job waits for a worker when none is left.</summary>
+    /// <summary>A job fails after this long without any worker.</summary>
     public TimeSpan GiveUpAfter { get; init; } = 2.Minutes();
 
-    /// <summary>How long an answer may take before the question is asked again.</summary>
+    /// <summary>The timeout after which a request is sent again.</summary>
     public TimeSpan Patience { get; init; } = 500.Milliseconds();
 
     /// <summary>
-    /// How long a worker is up, on average, before it crashes; null for workers that crash only
-    /// when they are told to. The seed says when.
+    /// The mean time until a worker crashes by itself, drawn from the seed. If null, workers crash
+    /// only on command.
     /// </summary>
     public TimeSpan? MeanTimeBetweenCrashes { get; init; }
 
-    /// <summary>How long a worker that crashed by itself is down, on average.</summary>
+    /// <summary>The mean downtime of a worker that crashed by itself.</summary>
     public TimeSpan MeanTimeToRestart { get; init; } = 10.Seconds();
 
-    /// <summary>
-    /// How many times a task is begun before its job fails: where all attempts are lost, the next
-    /// one would be too.
-    /// </summary>
+    /// <summary>The maximum number of attempts per task. After that, the job fails.</summary>
     public int MostAttempts { get; init; } = 100;
 
     /// <summary>
-    /// How messages travel. Blocks of data take time besides, at
+    /// The delays and losses of messages. Blocks of data take extra time, at
     /// <see cref="NetworkBytesPerSecond"/>.
     /// </summary>
     public NetworkOptions Network { get; init; } = new();

@@ -1,15 +1,15 @@
 namespace Workbook.Spark.Cluster;
 
 /// <summary>
-/// Which workers keep which partitions, as far as the driver knows: a worker may have thrown one
-/// out since, or be gone.
+/// The driver's record of which workers keep which partitions. It may be stale: a worker may have
+/// evicted a partition, or crashed.
 /// </summary>
 internal sealed class KeptBlocks
 {
     private readonly Dictionary<Rdd, List<string>[]> _holders = [];
     private readonly Dictionary<Rdd, int> _counts = [];
 
-    /// <summary>How many partitions of a dataset are kept somewhere.</summary>
+    /// <summary>The number of a dataset's partitions that some worker keeps.</summary>
     public int Count(Rdd rdd) => _counts.GetValueOrDefault(rdd);
 
     public IReadOnlyList<string> Holders(Rdd rdd, int partition) =>
@@ -29,7 +29,7 @@ internal sealed class KeptBlocks
         if (_holders.TryGetValue(rdd, out var all)) Remove(rdd, all[partition], holder);
     }
 
-    /// <summary>A worker is gone.</summary>
+    /// <summary>Forgets all partitions of a lost worker.</summary>
     public void Lost(string holder)
     {
         foreach (var (rdd, all) in _holders)

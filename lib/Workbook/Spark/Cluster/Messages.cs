@@ -5,29 +5,29 @@ using Workbook.Spark.Storage;
 
 namespace Workbook.Spark.Cluster;
 
-// All machines are in this process, so functions and records go from one to the other as they are;
-// they are never changed. What is internal is not said in traces. Messages bring blocks at once,
-// and the task that asked for them then takes the time that they would have been under way (see
-// TaskExecutor).
+// All machines share this process, so messages carry functions and records by reference, and nobody
+// changes them. Traces leave out internal members. A message delivers its blocks at once, and the
+// task that fetched them is charged for the transfer (see TaskExecutor).
 
 /// <summary>Worker → driver, again and again: I am here.</summary>
-/// <param name="Session">A number that the worker got when it had nothing: at its start, and when
-/// it was told to start over.</param>
+/// <param name="Session">
+/// A number that the worker gets whenever it starts empty: at boot, and after
+/// <see cref="StartOver"/>.
+/// </param>
 internal sealed record Heartbeat(long Session) : Message;
 
 /// <summary>
-/// Driver → worker: you were taken for lost, and others do your work. Forget all, and come back as
-/// another worker.
+/// Driver → worker: you were declared lost, and others do your work. Drop everything, and come back
+/// in a new session.
 /// </summary>
 internal sealed record StartOver(long Session) : Message;
 
 /// <summary>
 /// Driver → worker: run this. Answered by <see cref="Launched"/>, and sent again until it is.
 /// </summary>
-/// <param name="Attempt">Tells all attempts at all tasks apart.</param>
-/// <param name="Session">Which worker is meant.</param>
-/// <param name="Job">The job's number: what was written for the shuffles of those before it can
-/// go.</param>
+/// <param name="Attempt">A number that is unique across all attempts at all tasks.</param>
+/// <param name="Session">The worker's session that the task is meant for.</param>
+/// <param name="Job">The job's number. The worker may drop the map outputs of earlier jobs.</param>
 /// <param name="Stage">The number of the task's stage.</param>
 /// <param name="Partition">The task's partition.</param>
 [InProcess]
@@ -42,12 +42,11 @@ internal sealed record LaunchTask(long Attempt, long Session, int Job, int Stage
     internal required CancellationToken Cancel { get; init; }
 }
 
-/// <summary>Worker → driver: I know.</summary>
+/// <summary>Worker → driver: acknowledges a <see cref="LaunchTask"/>.</summary>
 internal sealed record Launched : Message;
 
 /// <summary>
-/// Worker → worker: I need what these map tasks of a shuffle have left with you. Answered by
-/// <see cref="Blocks"/>.
+/// Worker → worker: send me the outputs of these map tasks. Answered by <see cref="Blocks"/>.
 /// </summary>
 [InProcess]
 internal sealed record FetchBlocks(int Shuffle, IReadOnlyList<int> Maps) : Message
@@ -71,7 +70,7 @@ internal sealed record FetchKept(int Rdd, int Partition) : Message
     internal required Rdd Dataset { get; init; }
 }
 
-/// <summary>Worker → worker: here it is; nothing, when I do not keep it any more.</summary>
+/// <summary>Worker → worker: the partition, or null if I no longer keep it.</summary>
 [InProcess]
 internal sealed record KeptBlock(int Rdd, int Partition, bool IsOnDisk) : Message
 {
@@ -79,12 +78,12 @@ internal sealed record KeptBlock(int Rdd, int Partition, bool IsOnDisk) : Messag
 }
 
 /// <summary>
-/// Worker → driver: how an attempt came out. Answered by <see cref="Noted"/>, and sent again until
-/// it is.
+/// Worker → driver: the outcome of an attempt. The worker repeats it until it gets
+/// <see cref="Noted"/>.
 /// </summary>
 internal abstract record Report(long Attempt) : Message
 {
-    /// <summary>The workers that were asked for something, and gave no answer.</summary>
+    /// <summary>The workers that did not answer this task's fetches.</summary>
     internal IReadOnlyList<string> Silent { get; init; } = [];
 }
 
@@ -92,14 +91,16 @@ internal abstract record Report(long Attempt) : Message
 [InProcess]
 internal sealed record TaskFinished(long Attempt) : Report(Attempt)
 {
-    /// <summary>The order that it answers, so that pictures can name the task.</summary>
+    /// <summary>The request that started the attempt, so that pictures can name the task.</summary>
     internal required LaunchTask Launch { get; init; }
 
     internal required TaskContext Context { get; init; }
 
     internal required object? Result { get; init; }
 
-    /// <summary>What the worker keeps since, and what it no longer keeps.</summary>
+    /// <summary>
+    /// The partitions that the worker has cached or evicted since its last report.
+    /// </summary>
     internal required IReadOnlyList<KeptChange> Changes { get; init; }
 }
 
@@ -110,17 +111,17 @@ internal sealed record TaskFailed(long Attempt) : Report(Attempt)
     internal required Exception Exception { get; init; }
 }
 
-/// <summary>Worker → driver: what the task needs was not where you said.</summary>
+/// <summary>Worker → driver: an input of the task was not where you said.</summary>
 [InProcess]
 internal sealed record FetchFailed(long Attempt) : Report(Attempt)
 {
     internal required IReadOnlyList<MissingInput> Missing { get; init; }
 }
 
-/// <summary>Driver → worker: I know.</summary>
+/// <summary>Driver → worker: acknowledges a <see cref="Report"/>.</summary>
 internal sealed record Noted : Message;
 
-/// <summary>A partition that a worker keeps from now on, or no longer.</summary>
+/// <summary>A partition that a worker has started or stopped keeping.</summary>
 internal readonly record struct KeptChange(Rdd Rdd, int Partition, bool IsKept);
 
 /// <summary>An input that was not there: the block of a map task, or a kept partition.</summary>

@@ -3,11 +3,11 @@ using Workbook.Sim;
 namespace Workbook.Spark.Cluster;
 
 /// <summary>
-/// Which workers cannot fetch from each other, as far as the driver was told: one of the two has
-/// asked, and got no answer. It takes that for true both ways, as an answer needs both, but not for
-/// ever: a cut may be mended. Whenever it turns out not to be, twice as long.
+/// The pairs of workers that cannot fetch from each other, because one reported that the other did
+/// not answer. The driver assumes a cut in both directions, since a reply needs both. The cut may
+/// heal, so the assumption expires. Each new report after that doubles its duration.
 /// </summary>
-/// <param name="first">How long two that were silent are left in peace.</param>
+/// <param name="first">The duration after the first report.</param>
 internal sealed class SilentPairs(TimeSpan first)
 {
     private readonly Dictionary<(string, string), (Instant Until, TimeSpan Length)> _pairs = [];
@@ -21,20 +21,18 @@ internal sealed class SilentPairs(TimeSpan first)
         else if (known.Until <= now) _pairs[pair] = (now + known.Length * 2, known.Length * 2);
     }
 
-    public bool CanTalk(string one, string other, Instant now) => Until(one, other) <= now;
+    public bool CanTalk(string worker, string other, Instant now) => Until(worker, other) <= now;
 
-    /// <summary>Until when the two are taken for cut off from each other.</summary>
-    public Instant Until(string one, string other) => _pairs.GetValueOrDefault(Pair(one, other)).Until;
+    /// <summary>The time until which the driver assumes that the two are cut off.</summary>
+    public Instant Until(string worker, string other) => _pairs.GetValueOrDefault(Pair(worker, other)).Until;
 
-    /// <summary>
-    /// A worker is gone, or another one now: that, and no cut, may be why it was silent.
-    /// </summary>
+    /// <summary>Forgets a lost worker's pairs, because its crash may explain its silence.</summary>
     public void Forget(string worker)
     {
         foreach (var pair in _pairs.Keys.Where(pair => pair.Item1 == worker || pair.Item2 == worker).ToList())
             _pairs.Remove(pair);
     }
 
-    private static (string, string) Pair(string one, string other) =>
-        string.CompareOrdinal(one, other) < 0 ? (one, other) : (other, one);
+    private static (string, string) Pair(string worker, string other) =>
+        string.CompareOrdinal(worker, other) < 0 ? (worker, other) : (other, worker);
 }

@@ -11,12 +11,14 @@ namespace Workbook.Spark.Cluster;
 /// machine's, bit for bit. Durations are virtual, and the same for the same seed.
 /// </summary>
 /// <example><code>
-/// var cluster = new SparkCluster(workers: 5, seed: 7).CrashInJob("w2", job: 1, after: 50.Milliseconds());
+/// var cluster = new SparkCluster(workers: 5, seed: 7)
+///     .CrashInJob("w2", job: 1, after: 50.Milliseconds());
 /// var spark = new SparkContext(cluster);
 /// var numbers = spark.Range(0, 1_000_000).Cache();
 /// numbers.Count();
-/// numbers.Sum();                           // on the way, w2 is lost, and its partitions are
-/// computed again spark.LastJob.ComputedPartitions(numbers) </code></example>
+/// numbers.Sum();   // w2 crashes, and its partitions are computed again
+/// spark.LastJob.ComputedPartitions(numbers)
+/// </code></example>
 [TypeFormatterSource]
 public sealed class SparkCluster : Cluster<SparkCluster>
 {
@@ -28,11 +30,12 @@ public sealed class SparkCluster : Cluster<SparkCluster>
     /// <summary>
     /// Creates a cluster at virtual time 0. Nothing runs on it until a context is created for it.
     /// </summary>
-    /// <param name="workers">How many workers; 1 or more.</param>
-    /// <param name="seed">Decides how long each message is under way, and which workers crash by
-    /// themselves, and when.</param>
-    /// <param name="options">What things cost.</param>
-    /// <exception cref="SparkException">A number makes no sense.</exception>
+    /// <param name="workers">The number of workers, 1 or more.</param>
+    /// <param name="seed">
+    /// Decides the delay of each message, and the random crashes of workers.
+    /// </param>
+    /// <param name="options">The machines and their costs.</param>
+    /// <exception cref="SparkException">A number is out of range.</exception>
     public SparkCluster(int workers, Schedule seed, ClusterOptions? options = null)
         : base(new Simulation(
             seed with { Trace = seed.Trace ?? TraceLimit.Newest(10_000) }, (options ?? new ClusterOptions()).Network))
@@ -44,23 +47,23 @@ public sealed class SparkCluster : Cluster<SparkCluster>
         Storage = new StableStorage(Workers, Options.Replicas);
     }
 
-    /// <summary>What things cost.</summary>
+    /// <summary>The machines and their costs.</summary>
     public ClusterOptions Options { get; }
 
     /// <summary>The names of the workers.</summary>
     public IReadOnlyList<string> Workers { get; }
 
-    /// <summary>How much virtual time has passed.</summary>
+    /// <summary>The virtual time since the start.</summary>
     public TimeSpan Now => Run.Now.SinceStart;
 
     internal StableStorage Storage { get; }
 
     /// <summary>
-    /// Crashes a worker at a point in virtual time, or now: all that it keeps and has made is lost.
-    /// It stays down until it is restarted.
+    /// Crashes a worker now or at a given virtual time. It loses its cached partitions and map
+    /// outputs, and stays down until it is restarted.
     /// </summary>
     /// <param name="worker">The worker: <c>w2</c>.</param>
-    /// <param name="at">When, since the start of the cluster; now, when left out.</param>
+    /// <param name="at">The time since the start of the cluster. The default is now.</param>
     /// <exception cref="SparkException">There is no such worker, or the time is past.</exception>
     public SparkCluster Crash(string worker, TimeSpan? at = null) => Plan(worker, at, () => Run.Crash(worker));
 
@@ -74,8 +77,10 @@ public sealed class SparkCluster : Cluster<SparkCluster>
     /// <param name="worker">The worker: <c>w2</c>.</param>
     /// <param name="job">The number of the job in its context, from 0: that of
     /// <see cref="JobReport"/>.</param>
-    /// <param name="after">How long after the job's start. When the job is over by then, the worker
-    /// crashes in the one that comes after it.</param>
+    /// <param name="after">
+    /// The time after the job's start. If the job is over by then, the worker crashes in a later
+    /// job.
+    /// </param>
     /// <exception cref="SparkException">There is no such worker, or the numbers are
     /// negative.</exception>
     public SparkCluster CrashInJob(string worker, int job, TimeSpan after)
@@ -89,11 +94,12 @@ public sealed class SparkCluster : Cluster<SparkCluster>
     }
 
     /// <summary>
-    /// Lets virtual time pass between two jobs: for a worker to come back, or to be missed.
+    /// Lets virtual time pass between two jobs, so that a worker can come back or be declared lost.
     /// </summary>
-    /// <param name="time">How much.</param>
-    /// <exception cref="SparkException">The time is negative, or there is no context yet for which
-    /// anything could run.</exception>
+    /// <param name="time">The virtual time to run for.</param>
+    /// <exception cref="SparkException">
+    /// The time is negative, or the cluster has no context yet.
+    /// </exception>
     public override SparkCluster RunFor(TimeSpan time)
     {
         if (!_isTaken) throw new SparkException("Nothing runs on the cluster yet: make a SparkContext for it first.");
@@ -101,17 +107,17 @@ public sealed class SparkCluster : Cluster<SparkCluster>
         return base.RunFor(time);
     }
 
-    /// <summary>How many workers are up, and when.</summary>
+    /// <summary>The time, and the number of workers that are up.</summary>
     public override string ToString() =>
         $"{Run.Now}: {Workers.Count(worker => _isTaken && Run[worker].IsUp)} of {Workers.Count} workers up";
 
     /// <summary>
-    /// A program that is cut off, or robbed of messages, shows nothing: only faults are taken away
-    /// to make a run smaller.
+    /// A program that only loses its messages shows nothing, so shrinking a run removes only
+    /// faults.
     /// </summary>
     protected override SceneRun Judged(SceneRun played) => played with { IsSafety = false };
 
-    /// <summary>The last number that a worker was given.</summary>
+    /// <summary>The last session number given to a worker.</summary>
     internal long LastSession { get; private set; }
 
     internal long NextSession() => ++LastSession;
@@ -128,7 +134,7 @@ public sealed class SparkCluster : Cluster<SparkCluster>
             PlanCrash(Workers[number], mean, Run.Random.Fork("crashes").Fork(number));
     }
 
-    /// <summary>A job begins.</summary>
+    /// <summary>Schedules the crashes that were planned for a job.</summary>
     internal void Begins(int job)
     {
         foreach (var each in _inJobs.Where(each => each.Job == job)) Crash(each.Worker, Now + each.After);

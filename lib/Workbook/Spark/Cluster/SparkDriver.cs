@@ -4,8 +4,8 @@ using Workbook.Spark.Scheduling;
 namespace Workbook.Spark.Cluster;
 
 /// <summary>
-/// The driver (Figure 2, §5.1): gives tasks to workers, near to what they read where that can be,
-/// and finds out which workers are lost. The program is in it, and crashes with it.
+/// The driver (Figure 2, §5.1) assigns tasks to workers, near their input if possible, and detects
+/// lost workers. The program runs in the driver and crashes with it.
 /// </summary>
 internal sealed class SparkDriver(SparkCluster cluster, MapOutputTracker tracker, KeptBlocks kept) : Process
 {
@@ -21,9 +21,7 @@ internal sealed class SparkDriver(SparkCluster cluster, MapOutputTracker tracker
 
     private ClusterOptions Options => cluster.Options;
 
-    /// <summary>
-    /// Begins a job. What runs of the one before it goes on, and comes to nothing.
-    /// </summary>
+    /// <summary>Begins a job. Results of the previous job's tasks are ignored.</summary>
     public void Begin(ClusterJob job) => Spawn(async () =>
     {
         if (Options.JobStartup > TimeSpan.Zero) await Sleep(Options.JobStartup);
@@ -31,9 +29,7 @@ internal sealed class SparkDriver(SparkCluster cluster, MapOutputTracker tracker
         Dispatch();
     });
 
-    /// <summary>
-    /// Whoever sits at the driver asks one question after the other: it runs one job at a time.
-    /// </summary>
+    /// <summary>Queues a user's question, because the driver runs one job at a time.</summary>
     public async Task<T> InTurn<T>(Func<Task<T>> question)
     {
         var (before, isOver) = (_questions, new TaskCompletionSource());
@@ -79,11 +75,11 @@ internal sealed class SparkDriver(SparkCluster cluster, MapOutputTracker tracker
 
     private void Hear(WorkerState worker, long session)
     {
-        // Messages may overtake each other: an older session has nothing to say.
+        // Messages may be reordered, so ignore an older session.
         if (session < worker.Session) return;
         if (session <= _lastSession)
         {
-            // It works for a driver that is no more.
+            // The worker still serves a driver that has crashed.
             Send(worker.Name, new StartOver(session));
             return;
         }
@@ -101,8 +97,7 @@ internal sealed class SparkDriver(SparkCluster cluster, MapOutputTracker tracker
     }
 
     /// <summary>
-    /// Who was not heard of for too long is lost; and where nobody is left the job waits only so
-    /// long.
+    /// Declares silent workers lost, and fails a job that has no worker for too long.
     /// </summary>
     private void Look()
     {
@@ -138,7 +133,7 @@ internal sealed class SparkDriver(SparkCluster cluster, MapOutputTracker tracker
 
     private void Take(Attempt attempt, Report report)
     {
-        // Lose forgets a worker's attempts, so no result counts from a worker that was given up.
+        // Lose forgets a worker's attempts, so no result from a lost worker counts.
         Believe(attempt.Worker.IsThere && attempt.Session == attempt.Worker.Session);
         attempt.Worker.Remove(attempt);
         foreach (var silent in report.Silent.Where(
@@ -171,7 +166,7 @@ internal sealed class SparkDriver(SparkCluster cluster, MapOutputTracker tracker
         else kept.Remove(change.Rdd, change.Partition, worker);
     }
 
-    /// <summary>What a task did not find is lost, until somebody makes it again.</summary>
+    /// <summary>Marks the inputs that a task did not find as lost.</summary>
     private void Miss(IReadOnlyList<MissingInput> missing)
     {
         foreach (var each in missing)
@@ -184,7 +179,7 @@ internal sealed class SparkDriver(SparkCluster cluster, MapOutputTracker tracker
     }
 
     /// <summary>
-    /// Starts what can start. A task waits for a worker that has its input, but not for ever (delay
+    /// Starts the ready tasks. A task waits a limited time for a worker that has its input (delay
     /// scheduling).
     /// </summary>
     private void Dispatch()
@@ -224,9 +219,9 @@ internal sealed class SparkDriver(SparkCluster cluster, MapOutputTracker tracker
     }
 
     /// <summary>
-    /// No worker can reach all that a task reads. So it is to be read by the one that can reach the
-    /// most, the rest is lost, and those who have that rest are given nothing to do meanwhile, or
-    /// it would be made with them again.
+    /// Handles a task whose inputs no worker can all reach. The driver picks the worker that
+    /// reaches the most, and treats the other inputs as lost. Their holders get no tasks for a
+    /// while, so that the inputs are computed again elsewhere.
     /// </summary>
     private void GiveUp(TaskInputs inputs)
     {
@@ -253,8 +248,8 @@ internal sealed class SparkDriver(SparkCluster cluster, MapOutputTracker tracker
         workers.Where(IsFree).MinBy(worker => worker.Attempts.Count);
 
     /// <summary>
-    /// The workers that keep what a task reads; of sources and checkpoints, those with a copy on
-    /// disk. None, when all comes from shuffles.
+    /// The workers that hold most of a task's input: cached partitions, or else copies on disk.
+    /// Empty if all input comes from shuffles.
     /// </summary>
     private IEnumerable<WorkerState> Near(TaskInputs inputs)
     {
@@ -288,8 +283,7 @@ internal sealed class SparkDriver(SparkCluster cluster, MapOutputTracker tracker
             while (_running.ContainsKey(attempt.Number)
                 && await Call<Launched>(worker.Name, launch, Options.Patience, tries) is null)
             {
-                // It may still be heard of: where a cut is one way, it is as lost as where it is
-                // both.
+                // Heartbeats may still arrive, but a worker that gets no tasks is lost too.
                 if (!_running.ContainsKey(attempt.Number) || Now - attempt.Start <= Options.LostAfter) continue;
                 Lose(worker);
                 Dispatch();

@@ -6,9 +6,9 @@ using Workbook.Sim;
 namespace Workbook.Spark.Cluster;
 
 /// <summary>
-/// Somebody sits at the driver and asks one question after the other of a log, as in the paper's
-/// first example (§2.2.1). Its errors are kept in the memory of four workers, so the second
-/// question does not read the log again. Both are <see cref="Simulation.Operations"/>.
+/// A user at the driver asks questions about a log, as in the paper's first example (§2.2.1). Four
+/// workers cache the log's errors, so the second question does not read the log again. Both
+/// questions are <see cref="Simulation.Operations"/>.
 /// </summary>
 /// <example><code>
 /// var shell = new SparkShell();
@@ -52,7 +52,7 @@ public sealed class SparkShell : Cluster<SparkShell>
         ];
     }
 
-    /// <summary>What the jobs so far have cost, the oldest first.</summary>
+    /// <summary>The reports of the jobs so far, oldest first.</summary>
     public IReadOnlyList<JobReport> Jobs => _spark.Jobs;
 
     /// <summary>
@@ -60,10 +60,12 @@ public sealed class SparkShell : Cluster<SparkShell>
     /// </summary>
     protected override TimeSpan Patience => 1.Minutes();
 
-    /// <summary>What was asked, and the answers.</summary>
+    /// <summary>The questions and their answers.</summary>
     public override string ToString() => string.Join("\n", Run.Requests);
 
-    /// <summary>An answer is that of one machine, whatever happened to the workers.</summary>
+    /// <summary>
+    /// Checks that each answer matches a single machine's, whatever happened to the workers.
+    /// </summary>
     protected override SceneRun Judged(SceneRun played)
     {
         foreach (var (name, records) in Questions(new SparkContext(Options)))

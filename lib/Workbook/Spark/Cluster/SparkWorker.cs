@@ -7,18 +7,17 @@ using Workbook.Spark.Storage;
 namespace Workbook.Spark.Cluster;
 
 /// <summary>
-/// A worker (Figure 2): runs tasks, keeps partitions in memory and what its map tasks have made,
-/// and gives both to other workers. All of that goes with it when it crashes.
+/// A worker (Figure 2) runs tasks, keeps cached partitions and map outputs, and serves both to
+/// other workers. A crash loses all of them.
 /// </summary>
 /// <remarks>
-/// A task fetches first, then computes all at once and for real, and then lets the time pass that
-/// this would have taken. What it has made for a shuffle or for the program is there at the end of
-/// that time.
+/// A task fetches its inputs, computes its real result at once, and then sleeps for the simulated
+/// cost. Its output becomes visible after that sleep.
 /// </remarks>
 internal sealed class SparkWorker(SparkCluster cluster, SparkOptions spark) : Process
 {
     /// <summary>
-    /// How often a worker that does not answer is asked before its blocks are said to be missing.
+    /// The number of unanswered requests after which a worker's blocks count as missing.
     /// </summary>
     private const int Askings = 2;
 
@@ -32,7 +31,7 @@ internal sealed class SparkWorker(SparkCluster cluster, SparkOptions spark) : Pr
     private BlockStore _kept = null!;
     private long _session;
 
-    /// <summary>Its number, which changes whenever it has lost everything.</summary>
+    /// <summary>A number that changes whenever the worker loses everything.</summary>
     public long Session => _session;
 
     /// <summary>The partitions that it keeps.</summary>
@@ -42,7 +41,7 @@ internal sealed class SparkWorker(SparkCluster cluster, SparkOptions spark) : Pr
 
     private long Memory => (long)(spark.Memory / Options.Scale);
 
-    /// <summary>The program wants this dataset kept no longer.</summary>
+    /// <summary>Drops a dataset that the program has unpersisted.</summary>
     public void Forget(Rdd rdd)
     {
         _kept.Forget(rdd);
@@ -71,7 +70,7 @@ internal sealed class SparkWorker(SparkCluster cluster, SparkOptions spark) : Pr
                 Send(Driver, new Heartbeat(_session));
                 break;
             case LaunchTask launch:
-                // The launch may come twice, and may be meant for what this worker was before.
+                // The launch may be a duplicate, or meant for an earlier session.
                 if (launch.Session == _session && _attempts.Add(launch.Attempt)) Spawn(() => Run(launch));
                 from.Reply(new Launched());
                 break;
@@ -135,8 +134,7 @@ internal sealed class SparkWorker(SparkCluster cluster, SparkOptions spark) : Pr
         }
         catch (FetchFailedException)
         {
-            // The program keeps a dataset no longer that it kept when the task was given out: now
-            // there is more to fetch.
+            // The program unpersisted a dataset after the launch, so the task needs other inputs.
             return new FetchFailed(launch.Attempt) { Missing = [] };
         }
         catch (Exception e)
@@ -171,7 +169,7 @@ internal sealed class SparkWorker(SparkCluster cluster, SparkOptions spark) : Pr
         found.Outputs[map] = output;
     }
 
-    /// <summary>What is kept since the driver was told last, and what is not any more.</summary>
+    /// <summary>The partitions cached or evicted since the last report to the driver.</summary>
     private List<KeptChange> Changes()
     {
         var changes = new List<KeptChange>();
@@ -187,12 +185,13 @@ internal sealed class SparkWorker(SparkCluster cluster, SparkOptions spark) : Pr
         return changes;
     }
 
-    /// <summary>Brings all that a task needs of other workers.</summary>
-    /// <param name="inputs">What it needs, and where the driver thinks that it is.</param>
-    /// <param name="executor">Where it is put.</param>
-    /// <param name="silent">Gets those who do not answer; they are asked no more for this
-    /// task.</param>
-    /// <returns>What was not where the driver thought.</returns>
+    /// <summary>Fetches a task's inputs from other workers.</summary>
+    /// <param name="inputs">The inputs, and where the driver believes they are.</param>
+    /// <param name="executor">Receives the inputs.</param>
+    /// <param name="silent">
+    /// Collects the workers that do not answer. This task does not ask them again.
+    /// </param>
+    /// <returns>The inputs that were not found.</returns>
     private async Task<List<MissingInput>> Fetch(TaskInputs inputs, TaskExecutor executor, HashSet<string> silent)
     {
         var missing = new List<MissingInput>();
@@ -231,7 +230,7 @@ internal sealed class SparkWorker(SparkCluster cluster, SparkOptions spark) : Pr
     private async Task Fetch(
         ShuffleInput input, TaskExecutor executor, List<MissingInput> missing, HashSet<string> silent)
     {
-        // All holders are asked at once: the patience that it takes to miss one is that for all.
+        // Ask all holders at once, so that their timeouts overlap.
         var outputs = new MapOutput?[input.Holders.Count];
         var asked = Enumerable.Range(0, outputs.Length)
             .GroupBy(map => input.Holders[map])

@@ -3,24 +3,18 @@ using Workbook.Spark.Storage;
 namespace Workbook.Spark.Cluster;
 
 /// <summary>
-/// What no crash of a worker reaches: sources and checkpoints, each partition on the disks of some
-/// workers, as a distributed file system has them. It is taken to find another copy when a worker
-/// is down; what that costs is that the partition comes over the network.
+/// Sources and checkpoints, which survive any crash. As in a distributed file system, each
+/// partition is on the disks of several workers. We assume that a copy is always available. A
+/// remote copy costs a network transfer.
 /// </summary>
 /// <param name="workers">The workers, w1 first.</param>
-/// <param name="replicas">How many of them have each partition.</param>
+/// <param name="replicas">The number of copies of each partition.</param>
 internal sealed class StableStorage(IReadOnlyList<string> workers, int replicas)
 {
-    /// <summary>
-    /// Blocks as they were computed; records are never changed, so there is no need to write them
-    /// out.
-    /// </summary>
+    /// <summary>Records never change, so the blocks need not be written out.</summary>
     private readonly Dictionary<(Rdd, int), Block> _checkpoints = [];
 
-    /// <summary>
-    /// The workers that have a partition on their disks: the next ones in turn, so that each has as
-    /// many as the others.
-    /// </summary>
+    /// <summary>The workers that have a partition on disk. Copies are placed round-robin.</summary>
     public IReadOnlyList<string> Holders(int partition)
     {
         var count = Math.Min(replicas, workers.Count);
@@ -32,7 +26,7 @@ internal sealed class StableStorage(IReadOnlyList<string> workers, int replicas)
     public Block Checkpointed(Rdd rdd, int partition) => _checkpoints[(rdd, partition)];
 
     /// <summary>
-    /// Adds a partition. Of two attempts at one task the second writes what the first has written.
+    /// Adds a partition. A second attempt at a task writes the same records again.
     /// </summary>
     public void Checkpoint(Rdd rdd, int partition, Block block) => _checkpoints[(rdd, partition)] = block;
 

@@ -6,10 +6,9 @@ using Workbook.Spark.Storage;
 namespace Workbook.Spark.Cluster;
 
 /// <summary>
-/// What one task finds on its worker: what is kept there, what was fetched from other workers
-/// before it began, and stable storage. It counts what came from where, and from that says how long
-/// the task takes. Checkpoints are written when that time is over, and not at all when the worker
-/// is gone by then.
+/// One task's view of its worker: cached partitions, fetched inputs and stable storage. It counts
+/// the bytes from each, and computes the task's duration from them. Checkpoints are written at the
+/// end of that time, and only if the worker is still up.
 /// </summary>
 internal sealed class TaskExecutor(string worker, BlockStore kept, StableStorage storage, ClusterOptions options)
     : IExecutor
@@ -21,15 +20,15 @@ internal sealed class TaskExecutor(string worker, BlockStore kept, StableStorage
     private long _fromDisk;
     private long _overNetwork;
 
-    /// <summary>The map outputs of a shuffle are here.</summary>
+    /// <summary>Adds the fetched map outputs of a shuffle.</summary>
     public void Add(WideDependency shuffle, MapOutput[] outputs, IReadOnlyList<string> holders) =>
         _shuffles[shuffle] = (outputs, holders);
 
     public bool Has(WideDependency shuffle) => _shuffles.ContainsKey(shuffle);
 
     /// <summary>
-    /// A kept partition is here, from this worker or another one, and stays even if its worker
-    /// throws it out now.
+    /// Adds a cached partition from this or another worker. The task keeps it even if that worker
+    /// evicts it now.
     /// </summary>
     public void Add(Rdd rdd, int partition, Block block, bool isOnDisk, bool isRemote) =>
         _fetched[(rdd, partition)] = (block, isOnDisk, isRemote);
@@ -74,17 +73,18 @@ internal sealed class TaskExecutor(string worker, BlockStore kept, StableStorage
 
     public void Checkpoint(Rdd rdd, int partition, Block block) => _checkpoints[(rdd, partition)] = block;
 
-    /// <summary>The task is done: what it has written to the checkpoint is there.</summary>
+    /// <summary>Publishes the checkpoints of the finished task.</summary>
     public void Commit()
     {
         foreach (var ((rdd, partition), block) in _checkpoints) storage.Checkpoint(rdd, partition, block);
     }
 
-    /// <summary>How long the task takes, from its start to its result.</summary>
-    /// <param name="task">What it has read, made and computed.</param>
+    /// <summary>The task's duration, from its start to its result.</summary>
+    /// <param name="task">The task, with its metrics.</param>
     /// <param name="sources">The partitions of sources that it read.</param>
-    /// <param name="small">Bytes that are what they are, whatever a record stands for: a result for
-    /// the program, broadcast values.</param>
+    /// <param name="small">
+    /// The bytes that are not scaled: the result for the program, and broadcast values.
+    /// </param>
     public TimeSpan Cost(TaskContext task, IReadOnlyList<StoredInput> sources, long small)
     {
         var metrics = task.Metrics;

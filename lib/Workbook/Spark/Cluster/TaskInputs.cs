@@ -6,7 +6,7 @@ namespace Workbook.Spark.Cluster;
 internal sealed record KeptInput(Rdd Rdd, int Partition, IReadOnlyList<string> Holders);
 
 /// <summary>
-/// The blocks for one partition after a shuffle; who holds that of each map task.
+/// The blocks for one partition after a shuffle, with the holder of each map task's block.
 /// </summary>
 internal sealed record ShuffleInput(WideDependency Shuffle, int Partition, IReadOnlyList<string> Holders);
 
@@ -14,8 +14,8 @@ internal sealed record ShuffleInput(WideDependency Shuffle, int Partition, IRead
 internal readonly record struct StoredInput(Rdd Rdd, int Partition);
 
 /// <summary>
-/// What a task reads before it can compute, and where from: its partition's lineage walked back to
-/// what is kept, checkpointed, shuffled or a source.
+/// A task's inputs and their locations. They are found by walking the lineage back to cached
+/// partitions, checkpoints, shuffles and sources.
 /// </summary>
 internal sealed record TaskInputs(
     IReadOnlyList<KeptInput> Kept,
@@ -24,7 +24,7 @@ internal sealed record TaskInputs(
     IReadOnlyList<StoredInput> Checkpoints)
 {
     /// <summary>Walks a task's lineage.</summary>
-    /// <returns>Null when a block is nowhere: what the task needs must be made first.</returns>
+    /// <returns>Null if a shuffle block is missing and must be computed first.</returns>
     public static TaskInputs? Of(StageTask task, KeptBlocks kept, MapOutputTracker outputs)
     {
         var found = new TaskInputs(
@@ -51,9 +51,10 @@ internal sealed record TaskInputs(
         return found;
     }
 
-    /// <summary>The workers without which the task cannot have what it reads.</summary>
-    /// <param name="canReach">Whom its worker can ask. Of those who keep a partition one is
-    /// enough.</param>
+    /// <summary>The workers that the task needs but cannot reach.</summary>
+    /// <param name="canReach">
+    /// Whether the task's worker can reach a holder. One holder per cached partition is enough.
+    /// </param>
     public IEnumerable<string> OutOfReach(Func<string, bool> canReach) =>
         Kept.Where(input => !input.Holders.Any(canReach)).SelectMany(input => input.Holders)
             .Concat(Shuffles.SelectMany(input => input.Holders).Where(holder => !canReach(holder))).Distinct();

@@ -3,8 +3,8 @@ using Workbook.Sim;
 namespace Workbook.Spark.Cluster;
 
 /// <summary>
-/// A worker as the driver sees it. One that is lost may still run: it does not know that nobody
-/// waits for it any more, until it is heard of again.
+/// A worker as the driver sees it. A lost worker may still be running: it learns that it was
+/// declared lost only after its next heartbeat gets through.
 /// </summary>
 /// <param name="name">Its name: <c>w1</c>.</param>
 internal sealed class WorkerState(string name)
@@ -13,25 +13,21 @@ internal sealed class WorkerState(string name)
 
     public string Name => name;
 
-    /// <summary>Whether it counts as one that can be given tasks.</summary>
+    /// <summary>Whether the driver considers the worker alive.</summary>
     public bool IsThere { get; private set; }
 
-    /// <summary>
-    /// Which of the workers that this machine was: it has a new number whenever it has lost
-    /// everything.
-    /// </summary>
+    /// <summary>The worker's session. It changes whenever the worker loses everything.</summary>
     public long Session { get; private set; } = -1;
 
-    /// <summary>When it was heard of last.</summary>
+    /// <summary>The time of its last heartbeat.</summary>
     public Instant Heard { get; private set; }
 
     /// <summary>
-    /// Until when it is given nothing to do, because others that could read what it makes cannot
-    /// reach it.
+    /// The worker gets no tasks until this time, because other workers cannot fetch its output.
     /// </summary>
     public Instant IdleUntil { get; set; }
 
-    /// <summary>What runs on it, as far as the driver knows.</summary>
+    /// <summary>The attempts that run on it, as far as the driver knows.</summary>
     public IReadOnlyList<Attempt> Attempts => _attempts;
 
     public void Came(long session, Instant now) => (IsThere, Session, Heard) = (true, session, now);
@@ -42,8 +38,8 @@ internal sealed class WorkerState(string name)
 
     public void Remove(Attempt attempt) => _attempts.Remove(attempt);
 
-    /// <summary>It is gone.</summary>
-    /// <returns>What ran on it.</returns>
+    /// <summary>Marks the worker as lost.</summary>
+    /// <returns>The attempts that ran on it.</returns>
     public IReadOnlyList<Attempt> Lost()
     {
         IReadOnlyList<Attempt> lost = [.. _attempts];

@@ -18,7 +18,7 @@ internal sealed class GeneratedRdd<T>(
     internal override long SourceBytes(int partition) => bytes(partition);
 }
 
-/// <summary>Records that the program has.</summary>
+/// <summary>Records from a collection in the program: <c>parallelize</c>.</summary>
 internal sealed class CollectionRdd<T>(SparkContext context, T[] records, int partitions)
     : Rdd<T>(context, "parallelize", partitions)
 {

@@ -6,15 +6,16 @@ using Workbook.Spark.Shuffle;
 namespace Workbook.Spark.Lineage;
 
 /// <summary>
-/// Two datasets whose keys have the same places, partition by partition: the right one is held in a
-/// table while the left one streams by.
+/// Joins two datasets with the same partitioner, partition by partition. The right side is held in
+/// a table while the left side streams by.
 /// </summary>
-/// <param name="left">The left one; its order is kept.</param>
-/// <param name="right">The right one, partitioned as the left one is.</param>
+/// <param name="left">The left side. Its order is kept.</param>
+/// <param name="right">The right side, partitioned like the left.</param>
 /// <param name="operation">The transformation.</param>
-/// <param name="pair">A pair of values; called with no right value for a left record without one,
-/// if those are wanted.</param>
-/// <param name="wantsAllOfLeft">Whether a left record without a right one is in the result.</param>
+/// <param name="pair">
+/// Builds a result from two values. Its flag is false if the left record has no match.
+/// </param>
+/// <param name="wantsAllOfLeft">Whether left records without a match are in the result.</param>
 internal sealed class JoinedRdd<TKey, TLeft, TRight, TResult>(
     Rdd<(TKey Key, TLeft Value)> left,
     Rdd<(TKey Key, TRight Value)> right,
@@ -34,8 +35,7 @@ internal sealed class JoinedRdd<TKey, TLeft, TRight, TResult>(
             {
                 foreach (ref readonly var record in batch)
                 {
-                    // A key's values are a chain from the last one to the first; they are given in
-                    // that order turned round.
+                    // A key's values form a linked list, last value first. AddAll reverses it.
                     ref var last = ref table.At(record.Key, out _);
                     chain.Add((record.Value, last));
                     last = checked((int)chain.Count);
@@ -70,8 +70,8 @@ internal sealed class JoinedRdd<TKey, TLeft, TRight, TResult>(
         private int _at;
 
         /// <summary>
-        /// A key may have many records on both sides: left ones are taken one by one, until there
-        /// is a batch.
+        /// Joins left records one by one until a batch is full, because a key may have many
+        /// matches.
         /// </summary>
         public override bool Read(out ReadOnlySpan<(TKey Key, TResult Value)> batch)
         {
@@ -128,8 +128,8 @@ internal sealed class JoinedRdd<TKey, TLeft, TRight, TResult>(
 }
 
 /// <summary>
-/// The values of each key in two datasets whose keys have the same places: <c>cogroup</c>. Keys of
-/// the left one come first.
+/// Groups the values of two datasets with the same partitioner by key: <c>cogroup</c>. The left
+/// side's keys come first.
 /// </summary>
 internal sealed class CoGroupedRdd<TKey, TLeft, TRight>(
     Rdd<(TKey Key, TLeft Value)> left, Rdd<(TKey Key, TRight Value)> right)

@@ -4,8 +4,8 @@ using Workbook.Spark.Scheduling;
 namespace Workbook.Spark.Lineage;
 
 /// <summary>
-/// Partition p of it is a function of partition p of one parent: map, filter, flatMap,
-/// mapPartitions, sample and whatever else is made of them.
+/// A dataset whose partition p is a function of its parent's partition p: map, filter, flatMap,
+/// mapPartitions, sample, and the operations built on them.
 /// </summary>
 internal sealed class NarrowRdd<T, TResult> : Rdd<TResult>
 {
@@ -68,8 +68,8 @@ internal sealed class CoalescedRdd<T>(Rdd<T> parent, int partitions)
 }
 
 /// <summary>
-/// All pairs: a partition for every pair of partitions. The right one is held in memory while the
-/// left one streams by.
+/// All pairs of records, with one partition per pair of partitions. The right side is held in
+/// memory while the left side streams by.
 /// </summary>
 internal sealed class CartesianRdd<TLeft, TRight>(Rdd<TLeft> left, Rdd<TRight> right)
     : Rdd<(TLeft Left, TRight Right)>(
@@ -89,9 +89,9 @@ internal sealed class CartesianRdd<TLeft, TRight>(Rdd<TLeft> left, Rdd<TRight> r
             using var rights = right.Read(partition % right.Partitions, task);
             var others = rights.Drain();
             using var lefts = left.Read(partition / right.Partitions, task);
-            foreach (var one in lefts.AsEnumerable(site))
+            foreach (var record in lefts.AsEnumerable(site))
             {
-                foreach (var other in others) yield return (one, other);
+                foreach (var other in others) yield return (record, other);
             }
         }
     }

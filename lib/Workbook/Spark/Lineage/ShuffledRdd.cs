@@ -7,7 +7,7 @@ using Workbook.Spark.Shuffle;
 namespace Workbook.Spark.Lineage;
 
 /// <summary>
-/// What stands after a shuffle: partition p has the blocks for p of all map tasks, in their order.
+/// A dataset after a shuffle. Partition p consists of block p of every map task, in task order.
 /// </summary>
 internal abstract class ShuffledRdd<TKey, TValue, TCombined, TResult> : Rdd<(TKey Key, TResult Value)>
 {
@@ -20,7 +20,7 @@ internal abstract class ShuffledRdd<TKey, TValue, TCombined, TResult> : Rdd<(TKe
 
     protected WideDependency<TKey, TValue, TCombined> Shuffle { get; }
 
-    /// <summary>The blocks for a partition, of records as they were sent.</summary>
+    /// <summary>Fetches the blocks for a partition.</summary>
     protected IReadOnlyList<(TKey Key, TSent Value)[]> Fetch<TSent>(int partition, TaskContext task)
     {
         var outputs = task.Executor.Fetch(Shuffle, partition);
@@ -43,7 +43,7 @@ internal sealed class RepartitionedRdd<TKey, TValue>(WideDependency<TKey, TValue
             Fetch<TValue>(partition, task).Select(block => new ArrayReader<(TKey Key, TValue Value)>(block)));
 }
 
-/// <summary>One value of each key, put together from those of the map tasks.</summary>
+/// <summary>One value per key, merged from the map tasks' results.</summary>
 internal sealed class CombinedRdd<TKey, TValue, TCombined>(WideDependency<TKey, TValue, TCombined> shuffle)
     : ShuffledRdd<TKey, TValue, TCombined, TCombined>(shuffle)
 {
@@ -84,9 +84,7 @@ internal sealed class GroupedRdd<TKey, TValue>(WideDependency<TKey, TValue, TVal
     internal override Reader<(TKey Key, ImmutableArray<TValue> Value)> Compute(int partition, TaskContext task) =>
         new ArrayReader<(TKey Key, ImmutableArray<TValue> Value)>(Group(Fetch<TValue>(partition, task)));
 
-    /// <summary>
-    /// Counts each key's values first, so that each array is made once and of the right length.
-    /// </summary>
+    /// <summary>Counts each key's values first, so that each array is allocated once.</summary>
     internal static (TKey Key, ImmutableArray<TValue> Value)[] Group(IReadOnlyList<(TKey Key, TValue Value)[]> blocks)
     {
         var groups = new Combiner<TKey, (TValue[]? Values, int Count)>();

@@ -7,11 +7,11 @@ namespace Workbook.Spark.Paper;
 
 /// <summary>
 /// Logistic regression or k-means over 100 GB (§6.1), on one of the three systems. The functions
-/// run for real on 2,000 points, each of which stands for 50 MB of the paper's. That is said by
-/// what the source and the functions cost, and not by <see cref="ClusterOptions.Scale"/>: sums and
-/// centres are as large for the paper's points as for ours.
+/// really run, on 2,000 points that each represent 50 MB of the paper's. The costs of the source
+/// and the functions model that. <see cref="ClusterOptions.Scale"/> is not used, because sums and
+/// centres do not grow with the input.
 /// </summary>
-/// <param name="Program">Which program.</param>
+/// <param name="Program">The program to run.</param>
 /// <param name="System">On which system.</param>
 /// <param name="Machines">On how many machines.</param>
 /// <param name="Seed">Decides the points, and how long messages are under way.</param>
@@ -21,21 +21,22 @@ internal sealed record LearningRun(PaperProgram Program, PaperSystem System, int
     private const int Dimensions = 10;
     private const int Centres = 10;
 
-    /// <summary>How many iterations: the paper's ten.</summary>
+    /// <summary>The number of iterations. The paper runs ten.</summary>
     public int Iterations { get; init; } = 10;
 
     /// <summary>
-    /// The share of the points that memory has room for, from 0; all machines have equally much of
-    /// it.
+    /// The share of the points that fits in memory, 0 or more. All machines have the same memory.
     /// </summary>
     public double MemoryShare { get; init; } = 2;
 
     /// <summary>
-    /// A machine that is lost, and in which iteration, from 1; it does not come back.
+    /// A machine that crashes for good, and the iteration in which it does, from 1.
     /// </summary>
     public (string Worker, int Iteration)? Loses { get; init; }
 
-    /// <summary>How long each iteration takes, the first one with what comes before it.</summary>
+    /// <summary>
+    /// Runs the program and returns the time of each iteration. The first includes the startup.
+    /// </summary>
     public (IReadOnlyList<double> Seconds, IReadOnlyList<JobReport> Jobs) Run() => System switch
     {
         PaperSystem.Spark => OnSpark(),
@@ -63,8 +64,8 @@ internal sealed record LearningRun(PaperProgram Program, PaperSystem System, int
     }
 
     /// <summary>
-    /// One more job comes first: it reads the text, and writes all points in binary to the memory
-    /// of three machines.
+    /// An extra job runs first. It converts the text to binary, with copies in the memory of three
+    /// machines.
     /// </summary>
     private (IReadOnlyList<double> Seconds, IReadOnlyList<JobReport> Jobs) OnHadoopBinMem()
     {
@@ -112,7 +113,7 @@ internal sealed record LearningRun(PaperProgram Program, PaperSystem System, int
 
     private static TimeSpan PerPoint(double perByte) => (perByte * PaperMachines.PartBytes / PointsAPart).Seconds();
 
-    /// <summary>What our own points take in memory, all of them.</summary>
+    /// <summary>The size of all our points in memory, in bytes.</summary>
     private double KeptBytes() => PaperMachines.Parts * RecordSize.Of<(double[] X, double Y)>([.. Drawn(0)]);
 }
 
@@ -123,8 +124,8 @@ public enum PaperSystem
     Hadoop,
 
     /// <summary>
-    /// A job makes the text a binary file in a file system in memory; each iteration is a job that
-    /// reads that.
+    /// A first job converts the text to a binary file in an in-memory file system. Each iteration
+    /// is a job that reads this file.
     /// </summary>
     HadoopBinMem,
 
@@ -137,9 +138,9 @@ public enum PaperSystem
 /// <summary>The two programs of §6.1.</summary>
 public enum PaperProgram
 {
-    /// <summary>Little computation for each point, so that all else shows.</summary>
+    /// <summary>Little computation per point, so the overheads dominate.</summary>
     LogisticRegression,
 
-    /// <summary>Much computation for each point.</summary>
+    /// <summary>Much computation per point.</summary>
     KMeans,
 }

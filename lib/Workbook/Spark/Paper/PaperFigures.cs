@@ -4,9 +4,9 @@ namespace Workbook.Spark.Paper;
 
 /// <summary>Figure 11, and the run that it shows.</summary>
 /// <param name="Source">The paper.</param>
-/// <param name="Name">Which figure.</param>
-/// <param name="About">What it shows.</param>
-/// <param name="Jobs">The jobs of the run, one an iteration.</param>
+/// <param name="Name">The figure's name in the paper.</param>
+/// <param name="About">The figure's subject.</param>
+/// <param name="Jobs">The jobs of the run, one per iteration.</param>
 public sealed record LostMachineFigure(string Source, string Name, string About, IReadOnlyList<JobReport> Jobs)
     : PaperFigure(Source, Name, About);
 

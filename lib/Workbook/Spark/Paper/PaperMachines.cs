@@ -4,27 +4,26 @@ using Workbook.Spark.Cluster;
 namespace Workbook.Spark.Paper;
 
 /// <summary>
-/// The machines of §6, and what things cost on them. What the paper measured is taken from it:
-/// above all Figure 9, one task on one machine. Five numbers are calibrated, each so that one
-/// published bar comes out; all other bars follow, and those are the test.
+/// The machines of §6, and their costs. Most numbers are the paper's measurements, above all from
+/// Figure 9. Five numbers are calibrated, each to match one published bar. All other bars follow
+/// from them, and test the model.
 /// </summary>
 public static class PaperMachines
 {
     /// <summary>
-    /// Bytes that each bar of Figure 9 is for, and those of a block of the file system (§6).
+    /// The input size for each bar of Figure 9, which is also the file system's block size (§6).
     /// </summary>
     private const double Block = 256e6;
 
     /// <summary>
-    /// A machine with Spark: EC2's m1.xlarge with 4 cores (§6). A core takes 15.4 − 2.9 s to make
-    /// points of 256 MB of text out of the file system (Figure 9).
+    /// A machine with Spark: EC2's m1.xlarge with 4 cores (§6). A core takes 15.4 − 2.9 s to parse
+    /// 256 MB of text from the file system into points (Figure 9).
     /// </summary>
     /// <remarks>
-    /// Calibrated: 4 s to read 256 MB from disk, by which Hadoop's first iteration is longer than
-    /// its later ones in Figure 7 (80 and 76 s; such a machine has four disks, and a task one of
-    /// them); and how fast a core puts records into a shuffle and takes them out, on the 23 s of
-    /// Figure 10. Not from the paper: a gigabit card. A record costs what is said of its function,
-    /// and nothing beside.
+    /// Two numbers are calibrated. Reading 256 MB from disk takes 4 s, the gap between Hadoop's
+    /// first and later iterations in Figure 7 (80 and 76 s; each task has one of four disks). The
+    /// shuffle rate matches the 23 s of Figure 10. The gigabit network is our assumption. A record
+    /// costs only the time declared for its function.
     /// </remarks>
     public static ClusterOptions Spark { get; } = new()
     {
@@ -37,9 +36,9 @@ public static class PaperMachines
     };
 
     /// <summary>
-    /// The same machine with Hadoop, where each iteration is a job of its own. No-op jobs took the
-    /// paper at least 25 s (§6.1). What a job takes that does something is calibrated on the 76 s
-    /// of logistic regression's later iterations in Figure 7.
+    /// The same machine with Hadoop, where each iteration is a separate job. Empty jobs took at
+    /// least 25 s in the paper (§6.1). The overhead of a real job is calibrated on the 76 s of
+    /// logistic regression's later iterations in Figure 7.
     /// </summary>
     public static ClusterOptions Hadoop { get; } =
         Spark with { JobStartup = 57.Seconds(), HeartbeatEvery = 3.Seconds(), LostAfter = 30.Seconds() };
@@ -52,8 +51,8 @@ public static class PaperMachines
         Hadoop with { DiskBytesPerSecond = 1e12, ParsedBytesPerSecond = Block / (8.4 - 2.9) };
 
     /// <summary>
-    /// How long Spark takes before its first task; calibrated on the 46 s of logistic regression's
-    /// first iteration in Figure 7.
+    /// Spark's startup time, calibrated on the 46 s of logistic regression's first iteration in
+    /// Figure 7.
     /// </summary>
     public static TimeSpan SparkStartup { get; } = 27.Seconds();
 
@@ -66,20 +65,20 @@ public static class PaperMachines
     internal static double PartBytes => 100e9 / Parts;
 
     /// <summary>
-    /// What logistic regression computes for each byte of the input, in seconds: 2.9 for 256 MB in
-    /// memory (Figure 9).
+    /// The seconds that logistic regression computes per input byte: 2.9 s for 256 MB in memory
+    /// (Figure 9).
     /// </summary>
     internal static double LogisticRegressionPerByte => 2.9 / Block;
 
     /// <summary>
-    /// What k-means computes for each byte, in seconds; calibrated on the 33 s of Spark's later
-    /// iterations in Figure 7, where each core has one part.
+    /// The seconds that k-means computes per input byte, calibrated on the 33 s of Spark's later
+    /// iterations in Figure 7.
     /// </summary>
     internal static double KMeansPerByte => 33 / PartBytes;
 
     /// <summary>
-    /// How long a task takes to write so many bytes into a file system that keeps three copies: two
-    /// of them go over the network, while the tasks of the machine's other cores do the same.
+    /// The time to write bytes to a file system that keeps three copies. Two copies cross the
+    /// network, which the machine's cores share.
     /// </summary>
     internal static TimeSpan Replicated(double bytes) =>
         (2 * bytes * Spark.Cores / Spark.NetworkBytesPerSecond).Seconds();

@@ -1,13 +1,13 @@
 namespace Workbook.Spark.Paper;
 
-/// <summary>The numbers that stand in the paper's figures, in seconds.</summary>
+/// <summary>The numbers in the paper's figures, in seconds.</summary>
 internal static class PublishedTimes
 {
     private const PaperProgram Regression = PaperProgram.LogisticRegression;
     private const PaperProgram KMeans = PaperProgram.KMeans;
 
     /// <summary>
-    /// What Figure 10's third system is called here: the paper's controlled partitioning.
+    /// Our name for Figure 10's third system, the paper's “controlled partitioning”.
     /// </summary>
     public const string PartitionedAlike = "Spark, partitioned alike";
 
@@ -41,7 +41,7 @@ internal static class PublishedTimes
     public static IReadOnlyList<double> Figure11 { get; } = [119, 57, 56, 58, 58, 81, 57, 59, 57, 59];
 
     /// <summary>
-    /// Figure 12: later iterations with memory for so many percent of the points.
+    /// Figure 12: later iterations, by the percentage of the points that fits in memory.
     /// </summary>
     public static IReadOnlyList<(int Percent, double Seconds)> Figure12 { get; } =
         [(0, 68.8), (25, 58.1), (50, 40.7), (75, 29.7), (100, 11.5)];

@@ -6,13 +6,13 @@ using Workbook.Spark.Cluster;
 namespace Workbook.Spark.Paper;
 
 /// <summary>
-/// PageRank over the links of 4 million articles (§6.2). It runs for real on 4,800 articles, each
-/// of which stands for 833 (<see cref="ClusterOptions.Scale"/>): here what is shuffled and kept
-/// does grow with the data. The paper does not say how many links there are; here an article has
-/// 33, some of them to the same one, and a title has 20 letters.
+/// PageRank over the links of 4 million articles (§6.2). It really runs, on 4,800 articles that
+/// each represent 833 (<see cref="ClusterOptions.Scale"/>), because shuffles and caches do grow
+/// with this input. The paper does not give the number of links. Our articles have 33 each, with
+/// some duplicates, and titles of 20 letters.
 /// </summary>
-/// <param name="Machines">On how many machines; each core has a partition.</param>
-/// <param name="Seed">Decides the links, and how long messages are under way.</param>
+/// <param name="Machines">The number of machines. Each core has one partition.</param>
+/// <param name="Seed">Decides the links and the delays of messages.</param>
 internal sealed record WikipediaRun(int Machines, ulong Seed)
 {
     private const int Articles = 4_800;
@@ -20,7 +20,7 @@ internal sealed record WikipediaRun(int Machines, ulong Seed)
     private const double Scale = 4e6 / Articles;
     private const double DumpBytes = 54e9;
 
-    /// <summary>Of the 15 GB of each machine (§6), for what is kept.</summary>
+    /// <summary>The cache's share of each machine's 15 GB (§6).</summary>
     private const long Memory = 10_000_000_000;
 
     private int Parts => Machines * PaperMachines.Spark.Cores;
@@ -41,9 +41,9 @@ internal sealed record WikipediaRun(int Machines, ulong Seed)
     }
 
     /// <summary>
-    /// Seconds of an iteration that is a job of its own: it reads a file with the links and the
-    /// rank of each article, sends the links along with what they give, and writes such a file
-    /// again, three copies of it, for the next job. All iterations are alike, so one is run.
+    /// The seconds of an iteration that is a separate job. It reads each article's links and rank
+    /// from a file, shuffles the links along with the contributions, and writes three copies of the
+    /// next job's file. All iterations are alike, so we run one.
     /// </summary>
     public double OnHadoop()
     {
@@ -71,9 +71,8 @@ internal sealed record WikipediaRun(int Machines, ulong Seed)
             new SparkOptions { Partitions = Parts, Memory = Memory });
 
     /// <summary>
-    /// Titles of which each partition gets equally many, as of millions it would but for little: of
-    /// a few thousand chance would give some partitions far more, and an iteration is as long as
-    /// its longest task.
+    /// Picks titles that hash evenly to the partitions, as millions of titles would. A few thousand
+    /// random titles would be skewed, and an iteration lasts as long as its longest task.
     /// </summary>
     private string[] Titles()
     {
@@ -86,7 +85,7 @@ internal sealed record WikipediaRun(int Machines, ulong Seed)
     }
 
     /// <summary>
-    /// The links of some articles. A few articles are linked to by very many, as on the web.
+    /// The links of one partition's articles. As on the web, a few articles get very many links.
     /// </summary>
     private IEnumerable<(string From, string To)> LinksOf(string[] titles, int partition)
     {

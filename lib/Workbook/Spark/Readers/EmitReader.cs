@@ -1,8 +1,8 @@
 namespace Workbook.Spark.Readers;
 
 /// <summary>
-/// Any number of records for each, handed over by a call instead of a sequence: nothing is
-/// allocated for a record.
+/// A flatMap whose function emits records through a callback, so it allocates no sequence per
+/// record.
 /// </summary>
 internal sealed class EmitReader<T, TResult> : Reader<TResult>
 {

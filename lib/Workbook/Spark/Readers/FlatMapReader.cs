@@ -1,7 +1,7 @@
 namespace Workbook.Spark.Readers;
 
 /// <summary>
-/// Any number of records for each. A sequence is walked only as far as the batch has room.
+/// Turns each record into a sequence, and reads that sequence only while the batch has room.
 /// </summary>
 internal sealed class FlatMapReader<T, TResult>(Reader<T> source, Func<T, IEnumerable<TResult>> map, Site site)
     : Reader<TResult>
@@ -81,9 +81,7 @@ internal sealed class FlatMapReader<T, TResult>(Reader<T> source, Func<T, IEnume
         _filled = filled;
     }
 
-    /// <summary>
-    /// An array is there as a whole, and need not be asked for one record after the other.
-    /// </summary>
+    /// <summary>An array is copied in one piece instead of being enumerated.</summary>
     private void Open(IEnumerable<TResult> sequence)
     {
         if (sequence is TResult[] array) _array = array;

@@ -1,6 +1,6 @@
 namespace Workbook.Spark.Readers;
 
-/// <summary>One record for each.</summary>
+/// <summary>Turns each record into one new record.</summary>
 internal sealed class MapReader<T, TResult>(Reader<T> source, Func<T, TResult> map, Site site) : Reader<TResult>
 {
     private TResult[] _batch = [];

@@ -1,8 +1,7 @@
 namespace Workbook.Spark.Readers;
 
 /// <summary>
-/// Records that were made faster than they are read: handed on a batch at a time, in the buffer
-/// that they were made in.
+/// Buffers records that are produced faster than they are read, and hands them on in batches.
 /// </summary>
 internal sealed class Outbox<T>
 {

@@ -1,16 +1,14 @@
 namespace Workbook.Spark.Readers;
 
 /// <summary>
-/// The records of one partition, batch by batch. A chain of narrow transformations is a chain of
-/// readers, so that records stream through all of it (§2.2) and only as many as a batch holds are
-/// in memory; and what a record costs is a turn of a loop, not a virtual call for every
-/// transformation.
+/// Reads the records of one partition in batches. A chain of narrow transformations is a chain of
+/// readers, so records stream through it (§2.2), and each reader holds only one batch. Batches also
+/// save a virtual call per record and transformation.
 /// </summary>
 internal abstract class Reader<T> : IDisposable
 {
     /// <summary>
-    /// The next records, at least 1 and at most <see cref="Reader.BatchSize"/>. They stand in the
-    /// reader's buffer until the next call.
+    /// Reads from 1 to <see cref="Reader.BatchSize"/> records. They are valid until the next call.
     /// </summary>
     /// <returns>False when there are no more.</returns>
     public abstract bool Read(out ReadOnlySpan<T> batch);
@@ -28,8 +26,9 @@ internal abstract class Reader<T> : IDisposable
     }
 
     /// <summary>The records one at a time, for a function that takes a sequence.</summary>
-    /// <param name="site">The function: it goes on to run whenever it has been given a
-    /// record.</param>
+    /// <param name="site">
+    /// The function that consumes the records. It is marked as running after each read.
+    /// </param>
     public IEnumerable<T> AsEnumerable(Site site)
     {
         var records = new T[Reader.BatchSize];
@@ -47,13 +46,13 @@ internal abstract class Reader<T> : IDisposable
 internal static class Reader
 {
     /// <summary>
-    /// How many records a batch holds at most: enough to forget the call, few enough to stay in the
-    /// processor's nearest cache.
+    /// The largest batch: large enough to make the call cheap, and small enough for the processor's
+    /// cache.
     /// </summary>
     public const int BatchSize = 1024;
 }
 
-/// <summary>Records that are in memory already: slices of their array, nothing copied.</summary>
+/// <summary>Reads records that are already in memory, as slices of their array.</summary>
 internal sealed class ArrayReader<T>(ReadOnlyMemory<T> records) : Reader<T>
 {
     private int _at;
@@ -67,9 +66,7 @@ internal sealed class ArrayReader<T>(ReadOnlyMemory<T> records) : Reader<T>
     }
 }
 
-/// <summary>
-/// One reader after the other. The next one is opened when the one before it is at its end.
-/// </summary>
+/// <summary>Reads several readers in turn. It opens each one when the previous one ends.</summary>
 internal sealed class ConcatReader<T>(IEnumerable<Reader<T>> readers) : Reader<T>
 {
     private readonly IEnumerator<Reader<T>> _readers = readers.GetEnumerator();

@@ -4,9 +4,8 @@ using System.Runtime.CompilerServices;
 namespace Workbook.Spark.Readers;
 
 /// <summary>
-/// Records of which nobody knows how many will come: chunks lent by the pool, copied once into an
-/// array of the right length. (A list that doubles copies twice as much, and each of its arrays is
-/// memory that must be asked for and cleared.)
+/// Collects an unknown number of records in pooled chunks, and copies them once into an array of
+/// the right length. A list that doubles would copy and allocate twice as much.
 /// </summary>
 internal sealed class RecordList<T>
 {

@@ -1,12 +1,11 @@
 namespace Workbook.Spark.Readers;
 
 /// <summary>
-/// A sequence of the reader's own, made from a partition's records or from nothing:
-/// <c>mapPartitions</c> and generated data.
+/// Reads a sequence that the program's function returns: <c>mapPartitions</c> and generated data.
 /// </summary>
 /// <param name="start">Gives the sequence; called when the first record is wanted.</param>
 /// <param name="site">Counts the records that come out, and explains failures.</param>
-/// <param name="source">What the sequence is made from; goes away with this reader.</param>
+/// <param name="source">The sequence's input, which is disposed with this reader.</param>
 internal sealed class SequenceReader<T>(Func<IEnumerable<T>> start, Site site, IDisposable? source = null) : Reader<T>
 {
     private readonly T[] _batch = new T[Reader.BatchSize];
@@ -45,7 +44,7 @@ internal sealed class SequenceReader<T>(Func<IEnumerable<T>> start, Site site, I
 
 internal static class SequenceReader
 {
-    /// <summary>What to say when a function gives null instead of a sequence.</summary>
+    /// <summary>The error for a function that returns null instead of a sequence.</summary>
     public static InvalidOperationException NoSequence() =>
         new("it gave null instead of a sequence; for no records give an empty one, []");
 }

@@ -2,7 +2,7 @@ using Workbook.Spark.Scheduling;
 
 namespace Workbook.Spark.Readers;
 
-/// <summary>What the functions of a site are called for.</summary>
+/// <summary>The kind of work that a site does.</summary>
 internal enum Work
 {
     /// <summary>A partition of a dataset is computed.</summary>
@@ -16,16 +16,18 @@ internal enum Work
 }
 
 /// <summary>
-/// The functions of one operation at work on one partition: how many records they have had, and
-/// what is said when one throws. What an accumulator is told while they run is told by this site.
+/// One operation's functions at work on one partition. A site counts their records and explains
+/// their failures. Accumulator updates are attributed to the site that is running.
 /// </summary>
-/// <param name="work">What they are called for.</param>
-/// <param name="number">The number of the dataset, shuffle or job that they are called for.</param>
-/// <param name="operation">What it is called: <c>map</c>, <c>reduceByKey</c>,
-/// <c>collect</c>.</param>
-/// <param name="rdd">The dataset that is computed; before a shuffle or in an action the one whose
-/// records are read.</param>
-/// <param name="partition">The partition of it.</param>
+/// <param name="work">The kind of work.</param>
+/// <param name="number">The number of the dataset, shuffle or job.</param>
+/// <param name="operation">
+/// The operation's name: <c>map</c>, <c>reduceByKey</c>, <c>collect</c>.
+/// </param>
+/// <param name="rdd">
+/// The dataset being computed, or the one that a shuffle or an action reads.
+/// </param>
+/// <param name="partition">The dataset's partition.</param>
 /// <param name="task">The task they run in.</param>
 internal sealed class Site(Work work, int number, string operation, Rdd rdd, int partition, TaskContext task)
 {
@@ -33,20 +35,18 @@ internal sealed class Site(Work work, int number, string operation, Rdd rdd, int
 
     public int Partition => partition;
 
-    /// <summary>
-    /// What tells this site from all others, in the order in which accumulators add up.
-    /// </summary>
+    /// <summary>Identifies the site. Accumulators add up in the order of these keys.</summary>
     public (Work Work, int Number, int Partition) Key => (work, number, partition);
 
-    /// <summary>How many records the function has had.</summary>
+    /// <summary>The number of records processed so far.</summary>
     public long Records { get; private set; }
 
     private string What => $"{operation} ({(work == Work.Dataset ? "" : "on ")}{rdd.Label})";
 
-    /// <summary>From here on it is this function that runs.</summary>
+    /// <summary>Marks this site as the one that is running.</summary>
     public void Begin() => task.Running = this;
 
-    /// <summary>The function has had these many more.</summary>
+    /// <summary>Counts processed records, and stops the task if it was cancelled.</summary>
     public void Had(int records)
     {
         Records += records;
@@ -54,14 +54,14 @@ internal sealed class Site(Work work, int number, string operation, Rdd rdd, int
     }
 
     /// <summary>
-    /// The partition has no more records: what was told by this site is the whole of it.
+    /// Marks the end of the partition, so this site's accumulator updates are complete.
     /// </summary>
     public void End() => task.Ended(this);
 
     /// <summary>Says where a function has failed.</summary>
-    /// <param name="at">The record's place in the batch that the function has not had yet.</param>
+    /// <param name="at">The record's index in the batch, which is not yet counted.</param>
     /// <param name="record">The record.</param>
-    /// <param name="exception">What the function has thrown.</param>
+    /// <param name="exception">The exception that the function threw.</param>
     public SparkException Failed(int at, object? record, Exception exception) =>
         new(
             $"The function of {What} failed at {Place(Records + at)}, {Shown(record)}: {SparkException.Of(exception)}.",
@@ -72,7 +72,7 @@ internal sealed class Site(Work work, int number, string operation, Rdd rdd, int
         };
 
     /// <summary>
-    /// Says where a function has failed that works on more than a record at a time.
+    /// Explains the failure of a function that works on several records at a time.
     /// </summary>
     public SparkException Failed(Exception exception) =>
         new($"The function of {What} failed in partition {partition}: {SparkException.Of(exception)}.", exception)
@@ -94,8 +94,8 @@ internal sealed class Site(Work work, int number, string operation, Rdd rdd, int
     }
 
     /// <summary>
-    /// Whether an exception is one to explain, and not one that says all already, or that the job
-    /// is to stop.
+    /// Whether the program's function threw the exception. Spark's own errors and cancellations
+    /// need no explanation.
     /// </summary>
     public bool IsOfTheFunction(Exception exception) => exception switch
     {
@@ -130,8 +130,8 @@ internal sealed class Site(Work work, int number, string operation, Rdd rdd, int
 }
 
 /// <summary>
-/// The records that a task has come to. Whatever is done with them, until the next ones are wanted,
-/// is the site's doing.
+/// Marks a site as running after each read, so failures and accumulator updates until the next read
+/// belong to it.
 /// </summary>
 internal sealed class AttendedReader<T>(Reader<T> source, Site site) : Reader<T>
 {

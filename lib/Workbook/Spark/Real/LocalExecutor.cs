@@ -5,7 +5,9 @@ using Workbook.Spark.Storage;
 
 namespace Workbook.Spark.Real;
 
-/// <summary>What tasks find on this machine, whichever thread they run on.</summary>
+/// <summary>
+/// The cached partitions, map outputs and checkpoints that this machine's threads share.
+/// </summary>
 internal sealed class LocalExecutor(SparkOptions options) : IExecutor
 {
     private readonly Lock _lock = new();

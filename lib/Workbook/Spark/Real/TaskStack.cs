@@ -3,25 +3,24 @@ using System.Runtime.ExceptionServices;
 namespace Workbook.Spark.Real;
 
 /// <summary>
-/// Room for tasks: a chain of readers goes as deep as the chain of narrow transformations.
+/// Provides stack space for tasks. Readers nest as deep as the chain of narrow transformations.
 /// </summary>
 internal static class TaskStack
 {
     /// <summary>
-    /// Enough for the longest chain that there may be (<see cref="Rdd.MostNarrowSteps"/>), several
-    /// times over.
+    /// Several times what the longest chain needs (<see cref="Rdd.MostNarrowSteps"/>).
     /// </summary>
     public const int Bytes = 64 * 1024 * 1024;
 
-    /// <summary>So many fit in any stack that a program may be called on.</summary>
+    /// <summary>A chain of this length fits on any thread's stack.</summary>
     private const int StepsAnywhere = 200;
 
     /// <summary>
-    /// Runs a task here where that is sure to fit, and on a thread with room enough while this one
-    /// waits where it is not; a browser has one thread only.
+    /// Runs a short chain on this thread, and a long one on a thread with a large stack. A browser
+    /// has only one thread.
     /// </summary>
-    /// <param name="narrowSteps">How long the chain is.</param>
-    /// <param name="task">The task; what it throws comes out here.</param>
+    /// <param name="narrowSteps">The length of the chain.</param>
+    /// <param name="task">The task. Its exception is thrown again here.</param>
     public static T Run<T>(int narrowSteps, Func<T> task)
     {
         if (narrowSteps <= StepsAnywhere || OperatingSystem.IsBrowser()) return task();

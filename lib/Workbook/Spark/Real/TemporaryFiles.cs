@@ -3,8 +3,8 @@ using Workbook.Spark.Storage;
 namespace Workbook.Spark.Real;
 
 /// <summary>
-/// Files of contexts on this machine: partitions on disk, and checkpoints. A file goes when nobody
-/// can read it any more, at the latest when the process ends.
+/// The files for partitions on disk and checkpoints on this machine. A file is deleted when its
+/// block is garbage, or when the process ends.
 /// </summary>
 internal static class TemporaryFiles
 {
@@ -34,8 +34,7 @@ internal static class TemporaryFiles
     }
 
     /// <summary>
-    /// Removes a folder and what can be removed of its files: one that is in use, or is written
-    /// just now, never stops the end of a process.
+    /// Removes a folder as far as possible. A file in use must not stop the process from ending.
     /// </summary>
     internal static void Clear(string folder)
     {

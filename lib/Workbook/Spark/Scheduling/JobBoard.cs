@@ -3,21 +3,19 @@ namespace Workbook.Spark.Scheduling;
 /// <summary>A task: one partition of one stage.</summary>
 internal readonly record struct StageTask(Stage Stage, int Partition)
 {
-    // Stages are the same when they are one object, and their numbers nearly tell them apart; tasks
-    // are looked up with every message.
+    // Tasks are looked up with every message, so the hash uses only two numbers.
     public override int GetHashCode() => Stage is null ? 0 : Stage.Number * 65_599 + Partition;
 
     public override string ToString() => $"{Stage}, partition {Partition}";
 }
 
 /// <summary>
-/// What of a job is done, what runs, and what can run (§5.1). It decides which tasks there are,
-/// never where or when one runs, so the same board serves the threads of this machine and the
-/// driver of the simulated cluster. What was lost is no special case: what is asked for is looked
-/// at from the action backwards, and whatever is missing at that moment is a task again.
+/// Tracks which tasks of a job are done, running and ready (§5.1). It never decides where or when a
+/// task runs, so it serves both local threads and the simulated driver. Recovery is no special
+/// case: the board walks back from the action, and anything missing becomes a task again.
 /// </summary>
-/// <param name="job">What is asked for.</param>
-/// <param name="tracker">Which shuffles' blocks there are.</param>
+/// <param name="job">The job to run.</param>
+/// <param name="tracker">The map outputs that exist.</param>
 /// <param name="isKept">Whether all partitions of a dataset are kept, or checkpointed, at this
 /// moment.</param>
 internal sealed class JobBoard(SparkJob job, MapOutputTracker tracker, Func<Rdd, bool> isKept)
@@ -30,7 +28,7 @@ internal sealed class JobBoard(SparkJob job, MapOutputTracker tracker, Func<Rdd,
 
     public SparkJob Job => job;
 
-    /// <summary>All stages of the lineage. One whose results are kept never runs.</summary>
+    /// <summary>All stages of the lineage. A stage whose results are kept never runs.</summary>
     public IReadOnlyList<Stage> Stages { get; } = Stage.Of(job);
 
     public bool IsFinished => _results.Count == Stages[^1].Partitions.Count;
@@ -46,9 +44,8 @@ internal sealed class JobBoard(SparkJob job, MapOutputTracker tracker, Func<Rdd,
             : _results.ContainsKey(task.Partition);
 
     /// <summary>
-    /// The tasks that can start now: all that they fetch is there, and they are neither done nor
-    /// running. Early stages first. Each is looked for when the one before it has been dealt with:
-    /// whoever starts one need not wait for thousands.
+    /// The tasks that can start now, earliest stage first: their inputs exist, and they are neither
+    /// done nor running. The sequence is lazy, so taking one task does not list thousands.
     /// </summary>
     public IEnumerable<StageTask> Ready()
     {
@@ -71,8 +68,7 @@ internal sealed class JobBoard(SparkJob job, MapOutputTracker tracker, Func<Rdd,
 
     /// <summary>A task is done.</summary>
     /// <param name="task">The task.</param>
-    /// <param name="holder">The machine that it ran on, and that holds what it wrote for a
-    /// shuffle.</param>
+    /// <param name="holder">The machine that ran the task, and holds its map output.</param>
     /// <param name="result">A result for the program, in the last stage.</param>
     public void Done(StageTask task, string holder, object? result)
     {
@@ -82,8 +78,7 @@ internal sealed class JobBoard(SparkJob job, MapOutputTracker tracker, Func<Rdd,
     }
 
     /// <summary>
-    /// The shuffles that are whole and that nobody will fetch from any more, unless something is
-    /// lost.
+    /// The complete shuffles that no task will fetch again, unless something is lost.
     /// </summary>
     public IEnumerable<WideDependency> Unneeded()
     {
@@ -91,11 +86,11 @@ internal sealed class JobBoard(SparkJob job, MapOutputTracker tracker, Func<Rdd,
         return tracker.Whole.Where(shuffle => !needed.Contains(shuffle)).ToList();
     }
 
-    /// <summary>
-    /// Walks back from the action to where it finds what is there, as whoever fetches would.
-    /// </summary>
-    /// <returns>The stages without which the action cannot be, and that have all they need; and the
-    /// shuffles that these and those after them need.</returns>
+    /// <summary>Walks back from the action until it reaches data that exists.</summary>
+    /// <returns>
+    /// The needed stages that have all their inputs, and the shuffles that they and later stages
+    /// need.
+    /// </returns>
     private (List<Stage> CanRun, HashSet<WideDependency> Needed) Look()
     {
         var canRun = new List<Stage>();
@@ -110,8 +105,8 @@ internal sealed class JobBoard(SparkJob job, MapOutputTracker tracker, Func<Rdd,
             if (missing.Count == 0) canRun.Add(stage);
             foreach (var shuffle in needs)
             {
-                // Not only what was missing when the stage was asked: what was lost since must be
-                // made again too.
+                // Check every shuffle, not only the missing ones, because one may have been lost
+                // since.
                 if (needed.Add(shuffle) && !tracker.IsWhole(shuffle)) waiting.Push(_stageOf[shuffle]);
             }
         }
@@ -120,9 +115,9 @@ internal sealed class JobBoard(SparkJob job, MapOutputTracker tracker, Func<Rdd,
     }
 
     /// <summary>
-    /// What a stage needs, and what of that was not there when it was asked. It is found anew only
-    /// when something has come that the stage waits for: until then it cannot run whatever else is
-    /// kept or lost, and a loop's last stage would be asked after each of all the others.
+    /// The shuffles that a stage needs, and those that were missing. The answer is cached until a
+    /// missing shuffle completes, because the stage cannot run before that. Otherwise a loop's last
+    /// stage would be examined after every other stage.
     /// </summary>
     private (IReadOnlyList<WideDependency> Needs, IReadOnlyList<WideDependency> Missing) NeedsOf(Stage stage)
     {

@@ -1,8 +1,8 @@
 namespace Workbook.Spark.Scheduling;
 
 /// <summary>
-/// Who holds what the map tasks of each shuffle have made. The driver's own knowledge: a holder may
-/// have died since.
+/// The driver's record of which machine holds each map task's output. A holder may have crashed
+/// since.
 /// </summary>
 internal sealed class MapOutputTracker
 {
@@ -12,7 +12,7 @@ internal sealed class MapOutputTracker
 
     public void Lost(WideDependency shuffle, int map) => Of(shuffle)[map] = null;
 
-    /// <summary>What a machine has of a shuffle is of no use.</summary>
+    /// <summary>Forgets one machine's outputs of a shuffle.</summary>
     public void Lost(WideDependency shuffle, string holder)
     {
         var holders = Of(shuffle);
@@ -22,7 +22,7 @@ internal sealed class MapOutputTracker
         }
     }
 
-    /// <summary>A machine is gone, and all that it held.</summary>
+    /// <summary>Forgets all outputs of a lost machine.</summary>
     public void Lost(string holder)
     {
         foreach (var shuffle in _holders.Keys) Lost(shuffle, holder);
@@ -33,7 +33,7 @@ internal sealed class MapOutputTracker
     public bool IsWhole(WideDependency shuffle) =>
         _holders.TryGetValue(shuffle, out var holders) && !holders.Contains(null);
 
-    /// <summary>The shuffles of which all blocks are there.</summary>
+    /// <summary>The shuffles whose map outputs all exist.</summary>
     public IEnumerable<WideDependency> Whole => _holders.Keys.Where(IsWhole);
 
     public void Forget(WideDependency shuffle) => _holders.Remove(shuffle);

@@ -3,7 +3,7 @@ using Workbook.Spark.Readers;
 
 namespace Workbook.Spark.Scheduling;
 
-/// <summary>What an action asks for: a function of each of some partitions of a dataset.</summary>
+/// <summary>The job of an action: a function to run on some partitions of a dataset.</summary>
 internal abstract class SparkJob(string action, Rdd rdd, IReadOnlyList<int> partitions)
 {
     /// <summary>The number of the job in its context, from 0.</summary>
@@ -18,7 +18,9 @@ internal abstract class SparkJob(string action, Rdd rdd, IReadOnlyList<int> part
 
     public abstract object? Run(int partition, TaskContext task);
 
-    /// <summary>How many bytes go to the program for a partition, when it runs elsewhere.</summary>
+    /// <summary>
+    /// The size of a partition's result in bytes, for its transfer to the driver.
+    /// </summary>
     public abstract long BytesOf(object? result);
 }
 
@@ -44,18 +46,17 @@ internal sealed class SparkJob<T, TResult>(
     };
 }
 
-/// <summary>What runs jobs: the threads of this machine, or the simulated cluster.</summary>
+/// <summary>Runs jobs, on this machine's threads or on the simulated cluster.</summary>
 internal interface IEngine
 {
     /// <summary>Runs a job to its end.</summary>
-    /// <returns>A result for each partition that was asked for, in that order, and what it
-    /// cost.</returns>
+    /// <returns>One result per requested partition, in order, and the job's report.</returns>
     (IReadOnlyList<object?> Results, JobReport Report) Run(SparkJob job);
 
-    /// <summary>How many partitions of a dataset are kept.</summary>
+    /// <summary>The number of a dataset's partitions that are kept.</summary>
     int KeptPartitions(Rdd rdd);
 
-    /// <summary>Throws away what is kept of a dataset.</summary>
+    /// <summary>Drops a dataset's kept partitions.</summary>
     void Forget(Rdd rdd);
 
     bool HasCheckpoint(Rdd rdd, int partition);

@@ -1,15 +1,15 @@
 namespace Workbook.Spark.Scheduling;
 
 /// <summary>
-/// Narrow transformations that run in one task for each partition, up to a shuffle or to the action
-/// (§5.1, Figure 5). It is planned from the lineage alone: whether it has to run, and after which
-/// others, depends on what is kept at that moment.
+/// A chain of narrow transformations that ends in a shuffle or the action, and runs as one task per
+/// partition (§5.1, Figure 5). Stages are planned from the lineage alone. Cached data decides later
+/// which of them must run.
 /// </summary>
 internal sealed class Stage
 {
     /// <summary>
-    /// What it may fetch from, when that cannot depend on what is kept because nothing in it is
-    /// ever kept: most stages of a long loop.
+    /// The shuffles that it needs, if none of its datasets is ever kept. That is true of most
+    /// stages in a long loop.
     /// </summary>
     private readonly IReadOnlyList<WideDependency>? _needs;
 
@@ -21,7 +21,9 @@ internal sealed class Stage
             _needs = MayNeed;
     }
 
-    /// <summary>Its number in the job, from 0; stages that it may need have smaller ones.</summary>
+    /// <summary>
+    /// Its number in the job, from 0. The stages that it depends on have smaller numbers.
+    /// </summary>
     public int Number { get; private set; }
 
     /// <summary>The dataset that its tasks compute.</summary>
@@ -66,15 +68,13 @@ internal sealed class Stage
     }
 
     /// <summary>Cuts a job's lineage at its shuffles.</summary>
-    /// <returns>All stages, those that others may need first; the last one is the
-    /// action's.</returns>
+    /// <returns>All stages, each after those it depends on. The last is the action's.</returns>
     public static IReadOnlyList<Stage> Of(SparkJob job)
     {
         var stages = new List<Stage>();
         var planned = new HashSet<WideDependency>(ReferenceEqualityComparer.Instance);
 
-        // A loop of a thousand rounds is a chain of a thousand stages: deeper than a recursion
-        // should go.
+        // A loop of a thousand rounds has a thousand stages, which is too deep for recursion.
         var waiting = new Stack<Stage>([new Stage(job.Rdd, null, [.. job.Partitions.Distinct()])]);
         while (waiting.TryPeek(out var next))
         {

@@ -6,8 +6,7 @@ using Workbook.Spark.Storage;
 namespace Workbook.Spark.Scheduling;
 
 /// <summary>
-/// One attempt at a task, while it runs: where it runs, what it has done, and what accumulators
-/// were told.
+/// One running attempt at a task: its machine, its metrics and its accumulator updates.
 /// </summary>
 internal sealed class TaskContext(IExecutor executor, CancellationToken cancel)
 {
@@ -21,13 +20,12 @@ internal sealed class TaskContext(IExecutor executor, CancellationToken cancel)
     private readonly Dictionary<(Accumulator Accumulator, Site Site), object> _told = [];
 
     /// <summary>
-    /// The task that this thread is at; null outside of tasks, where actions may be called.
+    /// The task that this thread is running. Null outside tasks, where actions may be called.
     /// </summary>
     public static TaskContext? Current => s_current;
 
     /// <summary>
-    /// Whether this is the code of a task, though on a thread or in a continuation that a function
-    /// of it has started.
+    /// Whether this code belongs to a task, even on a thread or continuation that the task started.
     /// </summary>
     public static bool IsInside => Inside.Value;
 
@@ -37,15 +35,13 @@ internal sealed class TaskContext(IExecutor executor, CancellationToken cancel)
 
     public TaskMetrics Metrics { get; } = new();
 
-    /// <summary>
-    /// Which broadcast values its functions have read, and how many bytes each has.
-    /// </summary>
+    /// <summary>The broadcast values that its functions have read, with their sizes.</summary>
     public HashSet<(int Broadcast, long Bytes)> Broadcasts { get; } = [];
 
-    /// <summary>Whose function runs now.</summary>
+    /// <summary>The site whose function is running.</summary>
     public Site Running { get; set; } = null!;
 
-    /// <summary>A new function of a dataset at work on a partition.</summary>
+    /// <summary>Creates the site that computes a partition of a dataset.</summary>
     public Site At(Rdd rdd, int partition)
     {
         var site = new Site(Work.Dataset, rdd.Id, rdd.Operation, rdd, partition, this);
@@ -54,7 +50,7 @@ internal sealed class TaskContext(IExecutor executor, CancellationToken cancel)
     }
 
     /// <summary>
-    /// What the task does with the records of a partition once they are computed.
+    /// Creates and starts the site of a shuffle or an action, which consumes a partition.
     /// </summary>
     public Site At(Work work, int number, string operation, Rdd rdd, int partition)
     {
@@ -66,8 +62,8 @@ internal sealed class TaskContext(IExecutor executor, CancellationToken cancel)
     public void Ended(Site site) => _ended.Add(site);
 
     /// <summary>
-    /// Runs the task's work on this thread, where texts are made of numbers as no country does, so
-    /// that results are the same in each.
+    /// Runs the task on this thread in the invariant culture, so that results are the same in every
+    /// country.
     /// </summary>
     public TResult Run<TResult>(Func<TaskContext, TResult> work)
     {
@@ -89,19 +85,16 @@ internal sealed class TaskContext(IExecutor executor, CancellationToken cancel)
         }
     }
 
-    /// <summary>
-    /// The time that the functions would have taken on a machine of the simulated cluster, beside
-    /// the cost of any record.
-    /// </summary>
+    /// <summary>The extra time that the functions declare for the simulated cluster.</summary>
     public TimeSpan TimeOfFunctions() =>
         _sites.Aggregate(TimeSpan.Zero, (sum, site) => sum + (site.Records * site.Rdd.TimePerRecord));
 
-    /// <summary>What an accumulator was told by the function that runs, so far.</summary>
+    /// <summary>The running function's updates to an accumulator so far.</summary>
     public T? Told<T>(Accumulator accumulator) where T : class => _told.GetValueOrDefault((accumulator, Running)) as T;
 
     public void Tell(Accumulator accumulator, object sum) => _told[(accumulator, Running)] = sum;
 
-    /// <summary>The task has succeeded: what accumulators were told counts now.</summary>
+    /// <summary>Commits the accumulator updates after the task has succeeded.</summary>
     public void Commit()
     {
         foreach (var ((accumulator, site), sum) in _told) accumulator.Commit(site, sum, _ended.Contains(site));
@@ -109,17 +102,17 @@ internal sealed class TaskContext(IExecutor executor, CancellationToken cancel)
 }
 
 /// <summary>
-/// What a task finds on the machine it runs on: this one, or a worker of the simulated cluster.
+/// A task's access to the data on its machine, which is this one or a simulated worker.
 /// </summary>
 internal interface IExecutor
 {
     /// <summary>
-    /// What the map tasks of a shuffle have made, in the order of the parent's partitions.
+    /// The outputs of a shuffle's map tasks, in the order of the parent's partitions.
     /// </summary>
-    /// <exception cref="FetchFailedException">One of them is not there.</exception>
+    /// <exception cref="FetchFailedException">An output is missing.</exception>
     IReadOnlyList<MapOutput> Fetch(WideDependency shuffle, int partition);
 
-    /// <summary>A partition that was kept; null when it was not, or is no longer.</summary>
+    /// <summary>A kept partition. Null if it was never kept, or was evicted.</summary>
     Block? Kept(Rdd rdd, int partition);
 
     /// <summary>Keeps a partition as the dataset's storage level says, if there is room.</summary>
@@ -130,13 +123,12 @@ internal interface IExecutor
 
     bool HasCheckpoint(Rdd rdd, int partition);
 
-    /// <summary>Writes a partition where no failure reaches it.</summary>
+    /// <summary>Writes a partition to stable storage.</summary>
     void Checkpoint(Rdd rdd, int partition, Block block);
 }
 
 /// <summary>
-/// A task wants a block of a shuffle that is not there: its map task must run (again) before the
-/// task can.
+/// A task needs a shuffle block that is missing. The block's map task must run (again) first.
 /// </summary>
 internal sealed class FetchFailedException(WideDependency shuffle, int map)
     : Exception($"Block {map} of shuffle {shuffle.Shuffle} is not there.")

@@ -1,8 +1,6 @@
 namespace Workbook.Spark.Scheduling;
 
-/// <summary>
-/// What a task has read, made and computed. The same for every run of the same task.
-/// </summary>
+/// <summary>The amounts that a task has read, written and computed.</summary>
 public sealed record TaskMetrics
 {
     /// <summary>
@@ -28,15 +26,15 @@ public sealed record TaskMetrics
     /// <summary>Bytes of checkpoints written.</summary>
     public long CheckpointBytes { get; internal set; }
 
-    /// <summary>How many partitions were found kept.</summary>
+    /// <summary>The number of partitions found in the cache.</summary>
     public int KeptFound { get; internal set; }
 
     /// <summary>
-    /// Which partitions of which datasets (by <see cref="Rdd.Id"/>) were computed.
+    /// The partitions that were computed, each with its dataset's <see cref="Rdd.Id"/>.
     /// </summary>
     public IReadOnlyList<(int Rdd, int Partition)> Computed => Partitions;
 
-    /// <summary>How many records went through all functions together.</summary>
+    /// <summary>The records that went through functions, counted once per function.</summary>
     public long Records { get; internal set; }
 
     internal List<(int Rdd, int Partition)> Partitions { get; } = [];

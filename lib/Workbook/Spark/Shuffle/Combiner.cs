@@ -17,8 +17,8 @@ internal sealed record Aggregator<TValue, TCombined>(
     bool CombinesBeforeShuffle = true);
 
 /// <summary>
-/// Holds one combined value per key. Keys come out in the order in which they first arrived, because
-/// a dictionary keeps that order while nothing is removed. So no result depends on hash codes.
+/// Holds one combined value per key. Keys come out in the order in which they first arrived.
+/// A dictionary keeps that order while nothing is removed. So no result depends on hash codes.
 /// </summary>
 internal sealed class Combiner<TKey, TCombined>(int capacity = 0)
 {
@@ -49,8 +49,8 @@ internal sealed class Combiner<TKey, TCombined>(int capacity = 0)
     }
 
     /// <summary>
-    /// .NET hashes a plain struct by its first field only, and a long by the xor of its halves. Many
-    /// keys would then collide.
+    /// .NET hashes a plain struct by its first field only, and a long by the xor of its halves.
+    /// Many keys would then collide.
     /// </summary>
     private sealed class ByAllFields : IEqualityComparer<TKey>
     {

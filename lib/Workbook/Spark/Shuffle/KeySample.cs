@@ -4,7 +4,7 @@ using Workbook.Spark.Readers;
 namespace Workbook.Spark.Shuffle;
 
 /// <summary>
-/// Keys drawn evenly from a dataset, to cut their order into ranges of about the same size.
+/// Samples a dataset's keys evenly, so that they can be cut into ranges of similar size.
 /// </summary>
 internal static class KeySample
 {
@@ -17,7 +17,7 @@ internal static class KeySample
         var samples = pairs.Context.Run(
             "sample for sortByKey", pairs, all, (reader, site) => Reservoir(reader, site.Partition, each));
 
-        // A large partition's keys stand for more records than a small one's do.
+        // Take more keys from a large partition than from a small one.
         var most = samples.Max(sample => sample.Seen);
         return
         [
@@ -30,8 +30,8 @@ internal static class KeySample
     }
 
     /// <summary>
-    /// A key for each of a number of places, each record as likely to be there as any other
-    /// (Vitter's algorithm R).
+    /// Draws up to <paramref name="places"/> keys, each record with the same probability (reservoir
+    /// sampling, Vitter's algorithm R).
     /// </summary>
     private static (TKey[] Keys, long Seen) Reservoir<TKey, TValue>(
         Reader<(TKey Key, TValue Value)> reader, int partition, int places)
@@ -54,8 +54,8 @@ internal static class KeySample
 }
 
 /// <summary>
-/// Keys' own order and that order turned round; texts by their code units, in no country's order.
-/// One object each, so that partitioners by them can be equal.
+/// The natural order of keys, and its reverse. Strings compare by code unit, in every culture. Each
+/// order is a single object, so that partitioners can be equal.
 /// </summary>
 internal sealed class KeyOrder<TKey> : IComparer<TKey>
 {

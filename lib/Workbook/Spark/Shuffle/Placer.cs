@@ -3,10 +3,10 @@ using Workbook.Spark.Readers;
 namespace Workbook.Spark.Shuffle;
 
 /// <summary>
-/// Where the records of a map task go, batch by batch. A key that has no place is looked for only
-/// once there is one.
+/// Finds the partition of each record in a map task's batches. After a failure, it looks for the
+/// record that caused it.
 /// </summary>
-/// <param name="partitioner">Where a key goes.</param>
+/// <param name="partitioner">Assigns keys to partitions.</param>
 /// <param name="site">Counts the records, and explains failures.</param>
 internal sealed class Placer<TKey, TValue>(Partitioner partitioner, Site site)
 {
@@ -15,8 +15,9 @@ internal sealed class Placer<TKey, TValue>(Partitioner partitioner, Site site)
     public int Partitions => partitioner.Partitions;
 
     /// <summary>The partition of each record's key.</summary>
-    /// <exception cref="SparkException">A key has none: it is null, or of a type that the
-    /// partitioner is not for.</exception>
+    /// <exception cref="SparkException">
+    /// A key is null, or has the wrong type for the partitioner.
+    /// </exception>
     public ReadOnlySpan<int> Place(ReadOnlySpan<(TKey Key, TValue Value)> batch)
     {
         try

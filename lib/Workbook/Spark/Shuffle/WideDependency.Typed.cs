@@ -5,10 +5,12 @@ using Workbook.Spark.Scheduling;
 namespace Workbook.Spark.Shuffle;
 
 /// <summary>A shuffle of pairs.</summary>
-/// <param name="Operation">The transformation that it is for.</param>
-/// <param name="Pairs">The dataset before it.</param>
-/// <param name="By">Where a key goes.</param>
-/// <param name="Aggregator">How values are combined; null sends every record as it is.</param>
+/// <param name="Operation">The transformation that needs the shuffle.</param>
+/// <param name="Pairs">The parent dataset.</param>
+/// <param name="By">Assigns keys to partitions.</param>
+/// <param name="Aggregator">
+/// Combines the values of a key. If null, every record is sent unchanged.
+/// </param>
 internal sealed record WideDependency<TKey, TValue, TCombined>(
     string Operation,
     Rdd<(TKey Key, TValue Value)> Pairs,
@@ -59,18 +61,17 @@ internal sealed record WideDependency<TKey, TValue, TCombined>(
 }
 
 /// <summary>
-/// What one map task of a shuffle leaves on its machine: a block of records for each partition
-/// after the shuffle.
+/// The output that a map task leaves on its machine: one block per partition after the shuffle.
 /// </summary>
 internal abstract class MapOutput(long[] bytes)
 {
-    /// <summary>How many bytes the block for a partition has, written out.</summary>
+    /// <summary>The size of a partition's block, in bytes.</summary>
     public long Bytes(int partition) => bytes[partition];
 
-    /// <summary>All of them together.</summary>
+    /// <summary>The size of all blocks, in bytes.</summary>
     public long TotalBytes => bytes.Sum();
 
-    /// <summary>How many records the block for a partition has.</summary>
+    /// <summary>The number of records in a partition's block.</summary>
     public abstract int Records(int partition);
 }
 

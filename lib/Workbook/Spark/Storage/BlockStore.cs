@@ -1,6 +1,6 @@
 namespace Workbook.Spark.Storage;
 
-/// <summary>What came of keeping a partition.</summary>
+/// <summary>The place where a partition was stored.</summary>
 internal enum Placement
 {
     /// <summary>It is in memory.</summary>
@@ -9,29 +9,30 @@ internal enum Placement
     /// <summary>It is on the local disk.</summary>
     OnDisk,
 
-    /// <summary>There was no room, and it may not be on disk.</summary>
+    /// <summary>It did not fit, and its storage level does not allow the disk.</summary>
     Nowhere,
 }
 
 /// <summary>
-/// The kept partitions of one machine, within a bound of bytes. What goes when there is no room is
-/// §5.3's rule: a partition of the dataset that was used longest ago, but not of the dataset that
-/// room is wanted for, since that one's partitions will all be wanted again, and one would push out
-/// the other in turn. Nothing goes when room could not be made even so.
+/// The kept partitions of one machine, within a memory limit. Eviction follows §5.3: it takes a
+/// partition of the least recently used dataset, but never of the dataset that needs the room.
+/// Otherwise that dataset's partitions would evict each other in turn. Nothing is evicted if the
+/// new partition still would not fit.
 /// </summary>
-/// <param name="memory">The bound.</param>
-/// <param name="evictsOthers">§5.3's rule; off, the partition that was used longest ago goes,
-/// whosever it is.</param>
+/// <param name="memory">The limit, in bytes.</param>
+/// <param name="evictsOthers">
+/// Whether §5.3's rule is on. If not, the least recently used partition of any dataset is evicted.
+/// </param>
 /// <param name="toDisk">Puts a partition on the local disk.</param>
 internal sealed class BlockStore(long memory, bool evictsOthers, Func<Block, Block> toDisk)
 {
     private readonly Dictionary<Rdd, Shelf> _shelves = [];
     private long _clock;
 
-    /// <summary>How many bytes are in memory.</summary>
+    /// <summary>The bytes in memory.</summary>
     public long Bytes { get; private set; }
 
-    /// <summary>How many partitions were thrown out of memory.</summary>
+    /// <summary>The number of partitions evicted from memory.</summary>
     public int Evictions { get; private set; }
 
     /// <summary>A kept partition and whether it is on disk; null when it is not there.</summary>
@@ -96,8 +97,7 @@ internal sealed class BlockStore(long memory, bool evictsOthers, Func<Block, Blo
     }
 
     /// <summary>
-    /// The partition that was used longest ago of the dataset that was used longest ago and is
-    /// another one.
+    /// The least recently used partition of the least recently used other dataset.
     /// </summary>
     private (Shelf Shelf, int Partition) Others(Shelf wanting)
     {
@@ -122,7 +122,7 @@ internal sealed class BlockStore(long memory, bool evictsOthers, Func<Block, Blo
         Evictions++;
     }
 
-    /// <summary>What is kept of a dataset.</summary>
+    /// <summary>The kept partitions of one dataset.</summary>
     private sealed class Shelf(Rdd rdd)
     {
         public Rdd Rdd => rdd;
@@ -130,12 +130,12 @@ internal sealed class BlockStore(long memory, bool evictsOthers, Func<Block, Blo
         public Dictionary<int, Kept> Blocks { get; } = [];
 
         /// <summary>
-        /// Those that take memory, however little: one of no bytes is not worth throwing out.
+        /// The partitions that take memory. Evicting an empty one would free nothing.
         /// </summary>
         public IEnumerable<KeyValuePair<int, Kept>> InMemory =>
             Blocks.Where(each => !each.Value.IsOnDisk && each.Value.Block.Bytes > 0);
 
-        /// <summary>How many bytes of it are in memory.</summary>
+        /// <summary>The dataset's bytes in memory.</summary>
         public long Bytes { get; set; }
 
         public long Used { get; set; }

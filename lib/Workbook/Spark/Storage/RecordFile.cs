@@ -10,8 +10,8 @@ using Workbook.Data;
 namespace Workbook.Spark.Storage;
 
 /// <summary>
-/// The records of a partition on disk, as a JSON array. A record comes back as it was, or writing it
-/// fails with a sentence that says why.
+/// The records of a partition on disk, as a JSON array. A record comes back as it was, or writing
+/// it fails with a sentence that says why.
 /// </summary>
 internal static class RecordFile
 {

@@ -60,7 +60,7 @@ public sealed class LearningTests
     }
 
     [Fact]
-    public void With_a_place_to_begin_there_is_no_job_but_one_a_round()
+    public void Given_start_values_only_one_job_runs_per_round()
     {
         var spark = SparkInputs.Context();
         var steps = LogisticRegression.Run(Points.OfTwoClasses(spark, 100, dimensions: 2), 3, start: [0, 0]);
@@ -97,7 +97,7 @@ public sealed class LearningTests
     }
 
     [Fact]
-    public void A_line_that_is_no_point_and_too_few_points_are_told()
+    public void A_malformed_point_and_too_few_points_are_reported()
     {
         var spark = SparkInputs.Context();
         Assert.EndsWith(

@@ -32,7 +32,7 @@ public sealed class ClusterResultTests
     }
 
     [Fact]
-    public void It_does_so_with_little_memory_and_with_a_network_that_loses_and_doubles_messages()
+    public void Results_survive_little_memory_and_lost_or_duplicated_messages()
     {
         var network = new NetworkOptions { Loss = 0.05, Duplication = 0.05, Reordering = 0.1 };
         foreach (var (name, run) in ClusterPrograms.All)
@@ -44,7 +44,7 @@ public sealed class ClusterResultTests
     }
 
     [Fact]
-    public void It_does_so_whichever_workers_crash_and_whenever_they_do()
+    public void Results_survive_any_crashes_of_workers()
     {
         var lost = 0;
         for (var seed = 0UL; seed < 54; seed++)
@@ -93,7 +93,7 @@ public sealed class ClusterResultTests
     });
 
     [Fact]
-    public void It_is_the_failure_of_one_machine_that_is_told()
+    public void A_cluster_reports_the_same_failure_as_one_machine()
     {
         for (var seed = 0UL; seed < 10; seed++)
         {

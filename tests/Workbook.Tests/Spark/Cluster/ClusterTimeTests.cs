@@ -4,11 +4,11 @@ using Workbook.Spark.Cluster;
 
 namespace Workbook.Tests.Spark.Cluster;
 
-/// <summary>How long things take, where tasks run, and what a cluster refuses.</summary>
+/// <summary>The durations and the placement of tasks, and the options that a cluster refuses.</summary>
 public sealed class ClusterTimeTests
 {
     [Fact]
-    public void What_is_kept_makes_later_rounds_faster_than_the_first()
+    public void Caching_makes_later_rounds_faster_than_the_first()
     {
         var spark = ClusterPrograms.Context(new SparkCluster(4, seed: 7, new ClusterOptions { Scale = 1_000 }));
         var numbers = spark.Range(0, 40_000, 8).Map(number => number + 1).Cache();

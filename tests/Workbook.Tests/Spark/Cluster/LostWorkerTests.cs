@@ -4,7 +4,7 @@ using Workbook.Spark.Cluster;
 
 namespace Workbook.Tests.Spark.Cluster;
 
-/// <summary>What is computed again when a worker is lost, and what is said when all are.</summary>
+/// <summary>Recovery after a worker is lost, and the error after all are lost.</summary>
 public sealed class LostWorkerTests
 {
     private static readonly ClusterOptions Slow = new() { TaskStartup = 100.Milliseconds(), LostAfter = 1.Seconds() };

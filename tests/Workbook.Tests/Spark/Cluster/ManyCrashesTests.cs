@@ -8,7 +8,7 @@ namespace Workbook.Tests.Spark.Cluster;
 public sealed class ManyCrashesTests
 {
     [Fact]
-    public void A_crash_every_half_second_is_got_over()
+    public void A_job_survives_a_crash_every_half_second()
     {
         var expected = ClusterPrograms.Ranks(ClusterPrograms.Local());
         for (var seed = 0UL; seed < (ulong)Seeds.Count(20); seed++)
@@ -26,7 +26,7 @@ public sealed class ManyCrashesTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public void Where_more_is_lost_than_is_made_a_job_ends_with_a_sentence_unless_it_has_checkpoints(
+    public void A_job_that_loses_more_than_it_computes_fails_unless_it_has_checkpoints(
         bool isCheckpointed)
     {
         for (var seed = 0UL; seed < 3; seed++)

@@ -4,7 +4,7 @@ using Workbook.Spark.Cluster;
 
 namespace Workbook.Tests.Spark.Cluster;
 
-/// <summary>What comes of a job while machines cannot reach each other.</summary>
+/// <summary>Jobs while machines cannot reach each other.</summary>
 public sealed class NetworkCutTests
 {
     private static readonly ClusterOptions Slow = new()

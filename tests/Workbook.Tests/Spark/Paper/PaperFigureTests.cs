@@ -25,7 +25,7 @@ public sealed class PaperFigureTests
     /// PaperMachines must be set anew.
     /// </summary>
     [Fact]
-    public void What_was_calibrated_comes_out() => Assert.All(
+    public void The_calibrated_bars_match_the_paper() => Assert.All(
         [
             Seven.Value[Regression, "Hadoop", Later], Seven.Value[Regression, "Spark", First],
             Seven.Value["k-means", "Spark", Later], Ten.Value["", "Spark, partitioned alike", "30 machines"],
@@ -124,7 +124,7 @@ public sealed class PaperFigureTests
     public void Figure_12_is_within_a_fifth_of_the_papers() => Near(Twelve.Value, 5, 0.8, 1.2);
 
     [Fact]
-    public void Each_part_that_has_no_memory_costs_as_much_as_the_one_before()
+    public void The_time_grows_linearly_as_memory_shrinks()
     {
         var times = Twelve.Value.Numbers.Select(bar => bar.Ours).ToList();
         for (var at = 0; at < 5; at++) Assert.InRange(times[at], 0.85 * OnLine(at), 1.15 * OnLine(at));

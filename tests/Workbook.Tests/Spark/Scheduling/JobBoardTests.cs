@@ -4,7 +4,7 @@ using Workbook.Spark.Scheduling;
 
 namespace Workbook.Tests.Spark.Scheduling;
 
-/// <summary>Which tasks there are after something was lost, whoever would run them.</summary>
+/// <summary>The tasks that become ready after a loss, on any engine.</summary>
 public sealed class JobBoardTests
 {
     /// <summary>
@@ -12,7 +12,7 @@ public sealed class JobBoardTests
     /// the first one is asked for by the second alone.
     /// </summary>
     [Fact]
-    public void What_is_lost_is_made_again_though_others_wait_for_something_else()
+    public void A_lost_map_output_is_computed_again_while_a_stage_waits_for_another()
     {
         var tracker = new MapOutputTracker();
         var board = Board(tracker);
@@ -30,12 +30,9 @@ public sealed class JobBoardTests
         Assert.True(board.IsFinished);
     }
 
-    /// <summary>
-    /// Whatever is lost whenever, there is always something to do, and once nothing is lost any
-    /// more the job ends.
-    /// </summary>
+    /// <summary>After any loss some task is ready, and the job ends once the losses stop.</summary>
     [Fact]
-    public void A_job_is_never_at_its_wits_end()
+    public void An_unfinished_job_always_has_a_task_to_run()
     {
         for (var seed = 0UL; seed < (ulong)Seeds.Count(200); seed++)
         {

@@ -2,7 +2,7 @@ using Workbook.Spark;
 
 namespace Workbook.Tests.Spark.Scheduling;
 
-/// <summary>Where lineages are cut, which stages are skipped, and what is moved.</summary>
+/// <summary>Stage boundaries, skipped stages and shuffled records.</summary>
 public sealed class StagePlanTests
 {
     [Fact]
@@ -38,7 +38,7 @@ public sealed class StagePlanTests
     }
 
     [Fact]
-    public void What_two_branches_need_is_computed_once_for_both()
+    public void A_shuffle_that_two_branches_need_runs_once()
     {
         var spark = SparkInputs.Context();
         var sums = spark.Range(0, 100, 3).Map(number => (Key: number % 7, Value: number)).ReduceByKey((a, b) => a + b);
@@ -109,7 +109,7 @@ public sealed class StagePlanTests
     }
 
     [Fact]
-    public void Only_the_side_that_is_not_there_is_moved()
+    public void A_join_shuffles_only_the_side_without_the_partitioner()
     {
         var spark = SparkInputs.Context();
         var left = spark.Range(0, 100, 3)

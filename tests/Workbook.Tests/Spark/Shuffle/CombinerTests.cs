@@ -5,7 +5,7 @@ namespace Workbook.Tests.Spark.Shuffle;
 
 public sealed class CombinerTests
 {
-    /// <summary>.NET's dictionary keeps this order without promising it. Results depend on it.</summary>
+    /// <summary>Results depend on this order, which .NET keeps but does not promise.</summary>
     [Fact]
     public void Keys_come_out_in_the_order_in_which_they_first_arrived()
     {

@@ -13,7 +13,7 @@ public sealed class BlockStoreTests
     private readonly List<long> _written = [];
 
     [Fact]
-    public void What_fits_stays_and_counts()
+    public void A_partition_that_fits_is_kept_and_counted()
     {
         var store = Store(memory: 100);
         var rdd = Kept();
@@ -37,7 +37,7 @@ public sealed class BlockStoreTests
     }
 
     [Fact]
-    public void The_dataset_that_was_used_longest_ago_gives_its_partition_that_was_used_longest_ago()
+    public void Eviction_takes_the_oldest_partition_of_the_least_recently_used_dataset()
     {
         var store = Store(memory: 80);
         var (first, second, third) = (Kept(), Kept(), Kept());
@@ -52,7 +52,7 @@ public sealed class BlockStoreTests
     }
 
     [Fact]
-    public void Nothing_goes_when_it_would_not_help()
+    public void Nothing_is_evicted_for_a_partition_that_cannot_fit()
     {
         var store = Store(memory: 100);
         var (mine, other) = (Kept(), Kept());
@@ -65,7 +65,7 @@ public sealed class BlockStoreTests
     }
 
     [Fact]
-    public void Without_the_rule_the_partition_that_was_used_longest_ago_goes_whosever_it_is()
+    public void Without_the_rule_the_oldest_partition_of_any_dataset_is_evicted()
     {
         var store = Store(memory: 80, evictsOthers: false);
         var (first, second) = (Kept(), Kept());
@@ -77,7 +77,7 @@ public sealed class BlockStoreTests
     }
 
     [Fact]
-    public void What_is_thrown_out_goes_to_disk_if_it_may_be_there()
+    public void An_evicted_partition_goes_to_disk_if_its_level_allows()
     {
         var store = Store(memory: 80);
         var (first, second, third) = (Kept(StorageLevel.MemoryAndDisk), Kept(), Kept(StorageLevel.DiskOnly));
@@ -103,7 +103,7 @@ public sealed class BlockStoreTests
     }
 
     [Fact]
-    public void What_is_kept_again_or_forgotten_takes_no_room_any_more()
+    public void A_replaced_or_forgotten_partition_frees_its_memory()
     {
         var store = Store(memory: 100);
         var (first, second) = (Kept(), Kept());
