@@ -1,7 +1,6 @@
 using System.Numerics;
 using System.Text;
 using Workbook.Data;
-using Workbook.Parts;
 
 namespace Workbook.Tests.Data;
 
