@@ -6,7 +6,6 @@ using System.Numerics;
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using System.Text;
-using Workbook.Parts;
 
 namespace Workbook.Data;
 
@@ -84,7 +83,7 @@ internal static class RecordHash
         };
     }
 
-    /// <summary>Compiles <c>Add(Add(count, Part(key.A)), Part(key.B))…</c> over all fields.</summary>
+    /// <summary>Compiles <c>Add(Add(count, Part(key.A)), Part(key.B))…</c>.</summary>
     private static Func<T, ulong> Fields<T>()
     {
         var (key, fields) = (Expression.Parameter(typeof(T)), RecordType.FieldsOf(typeof(T)));
@@ -99,7 +98,7 @@ internal static class RecordHash
         return Expression.Lambda<Func<T, ulong>>(hash, key).Compile();
     }
 
-    /// <summary>The reason why .NET does not compare a type field by field. Null if it does.</summary>
+    /// <summary>The reason why a type is not compared field by field, or null.</summary>
     private static string? WhyNotByFields(Type type)
     {
         if (type.IsArray || RecordType.Is(type, typeof(ImmutableArray<>)))
@@ -116,7 +115,7 @@ internal static class RecordHash
             : "an object without an Equals of its own equals only itself";
     }
 
-    /// <summary>Whether the compiler wrote the Equals of a record and of all its base types.</summary>
+    /// <summary>Whether the compiler wrote the Equals of a record and of its bases.</summary>
     private static bool IsPlainRecord(Type type) =>
         type.GetMethod("PrintMembers", RecordType.Declared, [typeof(StringBuilder)]) is not null
         && type.GetMethod(nameof(Equals), RecordType.Declared, [type])

@@ -1,12 +1,11 @@
 using System.Diagnostics.CodeAnalysis;
 using Workbook.Data;
-using Workbook.Parts;
 
 namespace Workbook.Spark;
 
 /// <summary>
-/// Which partition a key belongs to. Two datasets with equal partitioners have a key in partitions
-/// of the same number, so that they can be joined without moving a record (§3.2.2, §5.1).
+/// Assigns each key to a partition. Two datasets with equal partitioners have each key in the same
+/// partition number, so a join moves no records (§3.2.2, §5.1).
 /// </summary>
 public abstract class Partitioner
 {
@@ -17,7 +16,7 @@ public abstract class Partitioner
         Partitions = partitions;
     }
 
-    /// <summary>How many partitions there are.</summary>
+    /// <summary>The number of partitions.</summary>
     public int Partitions { get; }
 
     /// <summary>The partition of a key, from 0.</summary>
@@ -31,13 +30,12 @@ public abstract class Partitioner
         for (var at = 0; at < records.Length; at++) places[at] = PartitionOf(records[at].Key);
     }
 
-    /// <summary>
-    /// A partitioner by a function of the reader's own, which is only ever equal to itself.
-    /// </summary>
-    /// <param name="partitions">How many partitions there are.</param>
-    /// <param name="place">The partition of a key, from 0; one that is too large or negative stops
-    /// the job.</param>
-    /// <param name="name">What it is called in pictures.</param>
+    /// <summary>Creates a partitioner from your own function. It equals only itself.</summary>
+    /// <param name="partitions">The number of partitions.</param>
+    /// <param name="place">
+    /// Returns a key's partition, from 0. A number out of range fails the job.
+    /// </param>
+    /// <param name="name">The partitioner's name in pictures.</param>
     public static Partitioner By<TKey>(int partitions, Func<TKey, int> place, string name = "custom")
     {
         ArgumentNullException.ThrowIfNull(place);
@@ -63,8 +61,8 @@ public abstract class Partitioner
 }
 
 /// <summary>
-/// By a hash of the key that is the same in every process: keys spread evenly, and their order is
-/// lost.
+/// Partitions by a hash of the key that is the same in every process. Keys spread evenly and lose
+/// their order.
 /// </summary>
 public sealed class HashPartitioner(int partitions) : Partitioner(partitions), IEquatable<HashPartitioner>
 {

@@ -2,7 +2,7 @@ using Workbook.Spark.Lineage;
 
 namespace Workbook.Spark;
 
-/// <content>Where lineages begin.</content>
+/// <content>The sources, at which lineages begin.</content>
 public sealed partial class SparkContext
 {
     /// <summary>
@@ -10,17 +10,18 @@ public sealed partial class SparkContext
     /// and each action reads the input again unless a dataset derived from it is cached.
     /// </summary>
     /// <param name="path">The file or folder. UTF-8; lines end in LF or CR LF.</param>
-    /// <param name="partitions">How many partitions at least. A part of a file has at most 64
-    /// MB.</param>
+    /// <param name="partitions">
+    /// The minimum number of partitions. A partition has at most 64 MB.
+    /// </param>
     /// <exception cref="SparkException">There is no such file.</exception>
     public Rdd<string> TextFile(string path, int? partitions = null)
     {
         ArgumentException.ThrowIfNullOrEmpty(path);
-        return new Real.TextFileRdd(this, Real.TextFiles.Cut(path, Checked(partitions)));
+        return new Real.TextFileRdd(this, Real.TextFileRdd.Cut(path, Checked(partitions)));
     }
 
     /// <summary>
-    /// Records that the program has, cut into partitions as evenly as can be, in order.
+    /// Cuts a collection into partitions of nearly equal size, and keeps its order.
     /// </summary>
     public Rdd<T> Parallelize<T>(IEnumerable<T> records, int? partitions = null)
     {
@@ -49,13 +50,14 @@ public sealed partial class SparkContext
     }
 
     /// <summary>
-    /// Records that a function makes, a sequence for each partition. It must give the same sequence
-    /// for the same number, each time.
+    /// Creates a dataset from a function that returns each partition's records. The function must
+    /// be deterministic.
     /// </summary>
-    /// <param name="partitions">How many partitions.</param>
+    /// <param name="partitions">The number of partitions.</param>
     /// <param name="generate">The records of a partition.</param>
-    /// <param name="bytes">How many bytes a partition would have on disk, for the simulated
-    /// cluster; without a number it costs no reading.</param>
+    /// <param name="bytes">
+    /// A partition's size on disk, for the simulated cluster. By default, reading it costs nothing.
+    /// </param>
     public Rdd<T> Generate<T>(int partitions, Func<int, IEnumerable<T>> generate, long bytes = 0)
     {
         ArgumentNullException.ThrowIfNull(generate);

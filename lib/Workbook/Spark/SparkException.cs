@@ -7,7 +7,7 @@ namespace Workbook.Spark;
 public sealed class SparkException(string message, Exception? inner = null) : Exception(message, inner)
 {
     /// <summary>
-    /// The partition whose task failed; null when the failure is of no partition.
+    /// The partition whose task failed. Null if the failure did not happen in a task.
     /// </summary>
     public int? Partition { get; init; }
 
@@ -16,6 +16,9 @@ public sealed class SparkException(string message, Exception? inner = null) : Ex
     /// there is none.
     /// </summary>
     public long? Record { get; init; }
+
+    /// <summary>Creates the exception for a file or folder that cannot be used.</summary>
+    internal static SparkException Refusal(string sentence, Exception? cause) => new(sentence, cause);
 
     /// <summary>
     /// An exception as the end of a sentence: on one line, without its full stop.

@@ -3,7 +3,7 @@ using Workbook.Spark;
 
 namespace Workbook.Tests.Spark;
 
-/// <summary>What is said, and where, when a program or its input is wrong.</summary>
+/// <summary>The error messages for a wrong program or wrong input.</summary>
 public sealed class BadInputTests
 {
     private static readonly Dictionary<string, (Func<SparkContext, object?> Ask, string Says)> Refused = new()
@@ -28,7 +28,7 @@ public sealed class BadInputTests
                 "groupByKey on dataset 1: Values of type int[] cannot be keys: an array equals only itself, not another with the same items. "
                 + "Map the keys to a number, a text, or a tuple or record of these first."),
         ["distinct objects"] = (spark => spark.Parallelize<object>([1], 1).Distinct(),
-            "reduceByKey on dataset 1: Values of type object cannot be keys: any type may stand there, each with an equality of its own. "
+            "reduceByKey on dataset 1: Values of type object cannot be keys: its values may be of any type, each with its own Equals. "
             + "Map the keys to a number, a text, or a tuple or record of these first."),
         ["a type that no disk takes"] =
             (spark => spark.Parallelize<Func<int>>([() => 1], 1).Persist(StorageLevel.DiskOnly), "Func<int>"),
@@ -36,7 +36,7 @@ public sealed class BadInputTests
             .Map(number => (Key: new Unordered(number), Value: 1))
             .SortByKey(partitions: 3),
             "Keys of type Unordered cannot be sorted (At least one object must implement IComparable): sort by a number, a text, or a tuple of these."),
-        ["a file that is not there"] = (spark => spark.TextFile("no such file"), "There is no file no such file."),
+        ["a file that is not there"] = (spark => spark.TextFile("no such file"), "There is no input file no such"),
         ["take less than nothing"] = (spark => Pairs(spark).Take(-1), "Take cannot give -1 records."),
         ["no job yet"] = (spark => spark.LastJob,
             "No job has run yet: transformations compute nothing. Call an action, such as Count."),
@@ -111,7 +111,7 @@ public sealed class BadInputTests
 
     [Theory]
     [MemberData(nameof(RefusedNames))]
-    public void What_cannot_be_is_refused_in_a_sentence(string name) =>
+    public void Bad_input_is_refused_in_a_sentence(string name) =>
         Assert.Contains(
             Refused[name].Says,
             Assert.Throws<SparkException>(() => Refused[name].Ask(SparkInputs.Context())).Message,
@@ -140,7 +140,7 @@ public sealed class BadInputTests
     }
 
     [Fact]
-    public void A_null_key_is_named_with_its_record_whoever_wants_it()
+    public void Every_shuffle_names_the_record_with_a_null_key()
     {
         var pairs = SparkInputs.Context().Generate(
             2, partition => Enumerable.Range(0, 1400)

@@ -1,13 +1,14 @@
 using System.Diagnostics;
 using System.Runtime.ExceptionServices;
+using Workbook.Data;
 using Workbook.Spark.Scheduling;
 using Workbook.Spark.Shuffle;
 
 namespace Workbook.Spark.Real;
 
 /// <summary>
-/// Runs jobs on the threads of this machine. Which thread runs a task, and when, changes nothing: a
-/// task's records depend on its partition alone, and blocks are fetched in the order of partitions.
+/// Runs jobs on this machine's threads. Results do not depend on the threads, because a task's
+/// records depend only on its partition, and blocks are fetched in partition order.
 /// </summary>
 internal sealed class LocalEngine(SparkContext context) : IEngine
 {
@@ -45,8 +46,8 @@ internal sealed class LocalEngine(SparkContext context) : IEngine
     }
 
     /// <summary>
-    /// In a method of its own: a browser's runtime that makes a method faster while it loops in a
-    /// <c>finally</c> loses the method's variables.
+    /// This is a separate method because the browser's runtime loses a method's variables if it
+    /// optimizes a loop inside a <c>finally</c>.
     /// </summary>
     private void RemoveShuffles(JobBoard board)
     {
@@ -62,7 +63,7 @@ internal sealed class LocalEngine(SparkContext context) : IEngine
         _executor.Remove(shuffle);
     }
 
-    /// <summary>One job: threads that each take the next task while there is one.</summary>
+    /// <summary>One running job. Each thread takes the next task until none is left.</summary>
     private sealed class JobRun(LocalEngine engine, JobBoard board, CancellationToken cancel)
     {
         private readonly object _lock = new();
@@ -77,21 +78,7 @@ internal sealed class LocalEngine(SparkContext context) : IEngine
         {
             using var stop = _stop;
             using var wake = stop.Token.Register(Wake);
-            if (OperatingSystem.IsBrowser())
-            {
-                // It has this thread only. A task never waits for one that runs, since none does.
-                Work("thread 1");
-            }
-            else
-            {
-                var workers = Enumerable.Range(1, threads)
-                    .Select(
-                        number => new Thread(() => Work($"thread {number}"), TaskStack.Bytes) { IsBackground = true })
-                    .ToList();
-                foreach (var worker in workers) worker.Start();
-                foreach (var worker in workers) worker.Join();
-            }
-
+            AllCores.Run(threads, Work, cancel, TaskStack.Bytes);
             cancel.ThrowIfCancellationRequested();
             if (_failure is { } failure) ExceptionDispatchInfo.Throw(failure.Cause);
         }
@@ -101,24 +88,14 @@ internal sealed class LocalEngine(SparkContext context) : IEngine
             lock (_lock) Monitor.PulseAll(_lock);
         }
 
-        private void Work(string thread)
+        private void Work(int worker, CancellationToken anotherFailed)
         {
-            try
-            {
-                while (Take() is { } task) Attempt(task, thread);
-            }
-            catch (Exception e)
-            {
-                // It would end the process if it left the thread. No task comes before this one, so
-                // nothing takes its place.
-                lock (_lock) _failure = (default, e);
-                _stop.Cancel();
-            }
+            using var stop = anotherFailed.Register(_stop.Cancel);
+            while (Take() is { } task) Attempt(task, $"thread {worker + 1}");
         }
 
         /// <summary>
-        /// The next task; waits while what could be next must wait itself. Null when the job is
-        /// over.
+        /// Waits until a task is ready, and returns it. Null when the job is over.
         /// </summary>
         private StageTask? Take()
         {
@@ -157,8 +134,8 @@ internal sealed class LocalEngine(SparkContext context) : IEngine
             }
             catch (FetchFailedException)
             {
-                // Something that was kept was thrown out since the task could start. The board sees
-                // that when it is asked again.
+                // A cached partition was evicted after the task became ready. The board notices
+                // that at its next look.
                 lock (_lock)
                 {
                     board.Abandon(task);
@@ -188,13 +165,12 @@ internal sealed class LocalEngine(SparkContext context) : IEngine
         }
 
         /// <summary>
-        /// Whether one thread alone would have come to a task before another one. Of two that fail
-        /// it is the first one that counts, so that it is always the same failure that is told;
-        /// once no task runs that comes before the one that failed, the others are stopped.
+        /// Whether a single thread would run a task before another. The job reports the earliest
+        /// failure, so the error is always the same. It stops the other tasks once no earlier task
+        /// is running.
         /// </summary>
         private static bool IsBefore(StageTask task, StageTask other) =>
-            other.Stage is not null
-            && (task.Stage.Number, task.Partition).CompareTo((other.Stage.Number, other.Partition)) < 0;
+            (task.Stage.Number, task.Partition).CompareTo((other.Stage.Number, other.Partition)) < 0;
 
         private void Done(StageTask task, object? result, TaskContext context, TaskReport report)
         {

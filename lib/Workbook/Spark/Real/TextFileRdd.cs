@@ -1,20 +1,74 @@
+using System.Text;
+using Workbook.Data;
 using Workbook.Spark.Readers;
 using Workbook.Spark.Scheduling;
 
 namespace Workbook.Spark.Real;
 
-/// <summary>The lines of text files, read anew whenever a partition is computed.</summary>
-internal sealed class TextFileRdd(SparkContext context, IReadOnlyList<TextPart> parts)
-    : Rdd<string>(context, "textFile", parts.Count)
+/// <summary>The lines of text files. Each partition is one split, read again on each use.</summary>
+internal sealed class TextFileRdd(SparkContext context, IReadOnlyList<Split> splits)
+    : Rdd<string>(context, "textFile", splits.Count)
 {
+    /// <summary>The size of an HDFS block at the time of the paper.</summary>
+    private const long LargestSplit = 64L << 20;
+
+    private static readonly TextInput Input = new(SparkException.Refusal);
+
+    /// <summary>Cuts a file, or all files of a folder, into splits of about the same size.</summary>
+    /// <param name="path">The file or folder.</param>
+    /// <param name="partitions">The minimum number of splits, if there are that many bytes.</param>
+    /// <exception cref="SparkException">There is no such file, or it cannot be read.</exception>
+    public static IReadOnlyList<Split> Cut(string path, int partitions)
+    {
+        var files = Files(path).Select(name => (Name: name, Length: Input.LengthOf(name))).ToList();
+        var total = Math.Max(1, files.Sum(file => file.Length));
+        return
+        [
+            .. from file in files
+               let share = ((file.Length * partitions) + total - 1) / total
+               let fewest = Math.Max(1, (file.Length + LargestSplit - 1) / LargestSplit)
+               let count = Math.Clamp(share, fewest, Math.Max(1, file.Length))
+               from index in Enumerable.Range(0, (int)count)
+               let offset = file.Length * index / count
+               select new Split(file.Name, offset, (file.Length * (index + 1) / count) - offset),
+        ];
+    }
+
     internal override Reader<string> Compute(int partition, TaskContext task)
     {
         task.Metrics.SourceBytes += SourceBytes(partition);
-        return new LineReader(parts[partition], task.At(this, partition));
+        return new SequenceReader<string>(() => Lines(splits[partition]), task.At(this, partition));
     }
 
-    internal override long SourceBytes(int partition) => parts[partition].To - parts[partition].From;
+    internal override long SourceBytes(int partition) => splits[partition].Length;
 
     internal override string PlaceOf(int partition, long record) =>
-        $"line {TextFiles.LinesBefore(parts[partition]) + record + 1} of {parts[partition].File}";
+        $"line {Input.LinesBefore(splits[partition]) + record + 1} of {splits[partition].File}";
+
+    private static IEnumerable<string> Lines(Split split)
+    {
+        using var lines = Input.Lines(split);
+        while (lines.MoveNext())
+        {
+            // Some editors put a byte order mark before the first line.
+            var line = Encoding.UTF8.GetString(lines.Current.Span);
+            yield return lines.Offset == 0 && line.StartsWith('\uFEFF') ? line[1..] : line;
+        }
+    }
+
+    private static List<string> Files(string path)
+    {
+        if (!Directory.Exists(path)) return [path];
+        try
+        {
+            var files = Directory.GetFiles(path).Where(file => !Path.GetFileName(file).StartsWith('.')).ToList();
+            return files.Count > 0
+                ? [.. files.Order(StringComparer.Ordinal)]
+                : throw new SparkException($"The folder {path} has no files to read.");
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            throw new SparkException($"{path} cannot be read: {e.Message.TrimEnd('.')}.", e);
+        }
+    }
 }

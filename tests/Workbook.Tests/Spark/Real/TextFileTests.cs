@@ -95,7 +95,7 @@ public sealed class TextFileTests : IDisposable
         Assert.Equal(1, lines.Count());
         File.Delete(file);
         Assert.StartsWith(
-            $"{file} cannot be read: ",
+            $"There is no input file {file} ",
             Assert.Throws<SparkException>(() => lines.Count()).Message,
             StringComparison.Ordinal);
     }
@@ -105,8 +105,8 @@ public sealed class TextFileTests : IDisposable
     {
         var file = Path.Combine(_folder, "large");
         using (var stream = File.Create(file)) stream.SetLength(200L << 20);
-        Assert.Equal(4, TextFiles.Cut(file, 1).Count);
-        Assert.Equal(9, TextFiles.Cut(file, 9).Count);
+        Assert.Equal(4, TextFileRdd.Cut(file, 1).Count);
+        Assert.Equal(9, TextFileRdd.Cut(file, 9).Count);
     }
 
     private string Write(string name, string text)

@@ -4,7 +4,7 @@ using Workbook.Spark.Storage;
 
 namespace Workbook.Tests.Spark.Real;
 
-/// <summary>What is written to folders: all of it, or nothing.</summary>
+/// <summary>An output folder is written completely, or not at all.</summary>
 public sealed class TextOutputTests : IDisposable
 {
     private readonly string _folder = Directory.CreateTempSubdirectory("workbook-output-").FullName;
@@ -36,7 +36,7 @@ public sealed class TextOutputTests : IDisposable
         var file = Path.Combine(_folder, "file");
         File.WriteAllText(file, "mine");
         Assert.Contains(
-            "is a file: name another folder",
+            "is a file; name another folder",
             Assert.Throws<SparkException>(() => numbers.SaveAsTextFile(file)).Message,
             StringComparison.Ordinal);
         Assert.Equal("mine", File.ReadAllText(file));
