@@ -128,7 +128,7 @@ internal static class Csr
         return links[..count];
     }
 
-    /// <summary>The milliseconds of each round, and the ranks. A page without a rank has NaN.</summary>
+    /// <summary>The milliseconds per round, and the ranks. A missing rank is NaN.</summary>
     public static (List<double> Milliseconds, double[] Ranks) Ranks(long[] links, int nodes, int rounds)
     {
         var (targets, starts) = (Array.ConvertAll(links, link => (int)link), new int[nodes + 1]);

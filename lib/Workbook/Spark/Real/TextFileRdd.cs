@@ -14,7 +14,7 @@ internal sealed class TextFileRdd(SparkContext context, IReadOnlyList<Split> spl
 
     private static readonly TextInput Input = new(SparkException.Refusal);
 
-    /// <summary>Cuts a file, or all files of a folder, into splits of about the same size.</summary>
+    /// <summary>Cuts a file, or all files of a folder, into splits of similar size.</summary>
     /// <param name="path">The file or folder.</param>
     /// <param name="partitions">The minimum number of splits, if there are that many bytes.</param>
     /// <exception cref="SparkException">There is no such file, or it cannot be read.</exception>

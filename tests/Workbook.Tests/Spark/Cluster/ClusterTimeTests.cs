@@ -4,7 +4,7 @@ using Workbook.Spark.Cluster;
 
 namespace Workbook.Tests.Spark.Cluster;
 
-/// <summary>The durations and the placement of tasks, and the options that a cluster refuses.</summary>
+/// <summary>The duration and placement of tasks, and options that a cluster refuses.</summary>
 public sealed class ClusterTimeTests
 {
     [Fact]
