@@ -1,8 +1,11 @@
+using System.Diagnostics.CodeAnalysis;
+using Workbook.Data;
+
 namespace Workbook.Spark;
 
 /// <summary>
-/// Which partition a key belongs to. Two datasets with equal partitioners have a key in partitions
-/// of the same number, so that they can be joined without moving a record (§3.2.2, §5.1).
+/// Assigns each key to a partition. Two datasets with equal partitioners have each key in the same
+/// partition number, so a join moves no records (§3.2.2, §5.1).
 /// </summary>
 public abstract class Partitioner
 {
@@ -13,7 +16,7 @@ public abstract class Partitioner
         Partitions = partitions;
     }
 
-    /// <summary>How many partitions there are.</summary>
+    /// <summary>The number of partitions.</summary>
     public int Partitions { get; }
 
     /// <summary>The partition of a key, from 0.</summary>
@@ -27,13 +30,12 @@ public abstract class Partitioner
         for (var at = 0; at < records.Length; at++) places[at] = PartitionOf(records[at].Key);
     }
 
-    /// <summary>
-    /// A partitioner by a function of the reader's own, which is only ever equal to itself.
-    /// </summary>
-    /// <param name="partitions">How many partitions there are.</param>
-    /// <param name="place">The partition of a key, from 0; one that is too large or negative stops
-    /// the job.</param>
-    /// <param name="name">What it is called in pictures.</param>
+    /// <summary>Creates a partitioner from your own function. It equals only itself.</summary>
+    /// <param name="partitions">The number of partitions.</param>
+    /// <param name="place">
+    /// Returns a key's partition, from 0. A number out of range fails the job.
+    /// </param>
+    /// <param name="name">The partitioner's name in pictures.</param>
     public static Partitioner By<TKey>(int partitions, Func<TKey, int> place, string name = "custom")
     {
         ArgumentNullException.ThrowIfNull(place);
@@ -44,10 +46,10 @@ public abstract class Partitioner
     {
         public override int PartitionOf<TKey>(TKey key)
         {
-            if (key is null) throw new ArgumentNullException(null, "a key is null");
+            if (key is null) throw RecordHash.NullKey();
             if (key is not T its)
                 throw new SparkException(
-                    $"The partitioner {name} is for keys of type {Records.TypeNames.Of(typeof(T))}; the key '{key}' is none.");
+                    $"The partitioner {name} is for keys of type {TypeNames.Of(typeof(T))}; the key '{key}' is none.");
             var partition = place(its);
             if ((uint)partition < (uint)Partitions) return partition;
             throw new SparkException(
@@ -55,5 +57,34 @@ public abstract class Partitioner
         }
 
         public override string ToString() => $"{name}({Partitions})";
+    }
+}
+
+/// <summary>
+/// Partitions by a hash of the key that is the same in every process. Keys spread evenly and lose
+/// their order.
+/// </summary>
+public sealed class HashPartitioner(int partitions) : Partitioner(partitions), IEquatable<HashPartitioner>
+{
+    /// <inheritdoc/>
+    public override int PartitionOf<TKey>(TKey key) => StableHash.Bucket(RecordHash.Of(key), Partitions);
+
+    /// <inheritdoc/>
+    public bool Equals([NotNullWhen(true)] HashPartitioner? other) => other?.Partitions == Partitions;
+
+    /// <inheritdoc/>
+    public override bool Equals(object? obj) => Equals(obj as HashPartitioner);
+
+    /// <inheritdoc/>
+    public override int GetHashCode() => Partitions;
+
+    /// <inheritdoc/>
+    public override string ToString() => $"hash({Partitions})";
+
+    internal override void Place<TKey, TValue>(ReadOnlySpan<(TKey Key, TValue Value)> records, Span<int> places)
+    {
+        var partitions = Partitions;
+        for (var at = 0; at < records.Length; at++)
+            places[at] = StableHash.Bucket(RecordHash.Of(records[at].Key), partitions);
     }
 }

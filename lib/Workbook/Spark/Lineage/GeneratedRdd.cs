@@ -1,3 +1,4 @@
+using Workbook.Data;
 using Workbook.Spark.Readers;
 using Workbook.Spark.Scheduling;
 
@@ -17,7 +18,7 @@ internal sealed class GeneratedRdd<T>(
     internal override long SourceBytes(int partition) => bytes(partition);
 }
 
-/// <summary>Records that the program has.</summary>
+/// <summary>Records from a collection in the program: <c>parallelize</c>.</summary>
 internal sealed class CollectionRdd<T>(SparkContext context, T[] records, int partitions)
     : Rdd<T>(context, "parallelize", partitions)
 {
@@ -31,7 +32,7 @@ internal sealed class CollectionRdd<T>(SparkContext context, T[] records, int pa
 
     internal override long SourceBytes(int partition)
     {
-        if (_bytes[partition] == 0) _bytes[partition] = Storage.Block<T>.SizeOf(Part(partition).Span);
+        if (_bytes[partition] == 0) _bytes[partition] = RecordSize.Of(Part(partition).Span);
         return _bytes[partition];
     }
 

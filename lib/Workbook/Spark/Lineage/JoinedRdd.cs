@@ -6,15 +6,16 @@ using Workbook.Spark.Shuffle;
 namespace Workbook.Spark.Lineage;
 
 /// <summary>
-/// Two datasets whose keys have the same places, partition by partition: the right one is held in a
-/// table while the left one streams by.
+/// Joins two datasets with the same partitioner, partition by partition. The right side is held in
+/// a table while the left side streams by.
 /// </summary>
-/// <param name="left">The left one; its order is kept.</param>
-/// <param name="right">The right one, partitioned as the left one is.</param>
+/// <param name="left">The left side. Its order is kept.</param>
+/// <param name="right">The right side, partitioned like the left.</param>
 /// <param name="operation">The transformation.</param>
-/// <param name="pair">A pair of values; called with no right value for a left record without one,
-/// if those are wanted.</param>
-/// <param name="wantsAllOfLeft">Whether a left record without a right one is in the result.</param>
+/// <param name="pair">
+/// Builds a result from two values. Its flag is false if the left record has no match.
+/// </param>
+/// <param name="wantsAllOfLeft">Whether left records without a match are in the result.</param>
 internal sealed class JoinedRdd<TKey, TLeft, TRight, TResult>(
     Rdd<(TKey Key, TLeft Value)> left,
     Rdd<(TKey Key, TRight Value)> right,
@@ -26,7 +27,7 @@ internal sealed class JoinedRdd<TKey, TLeft, TRight, TResult>(
 {
     internal override Reader<(TKey Key, TResult Value)> Compute(int partition, TaskContext task)
     {
-        var table = new KeyTable<TKey, int>();
+        var table = new Combiner<TKey, int>();
         var chain = new RecordList<(TRight Value, int Next)>();
         using (var rights = right.Read(partition, task))
         {
@@ -34,8 +35,7 @@ internal sealed class JoinedRdd<TKey, TLeft, TRight, TResult>(
             {
                 foreach (ref readonly var record in batch)
                 {
-                    // A key's values are a chain from the last one to the first; they are given in
-                    // that order turned round.
+                    // A key's values form a linked list, last value first. AddAll reverses it.
                     ref var last = ref table.At(record.Key, out _);
                     chain.Add((record.Value, last));
                     last = checked((int)chain.Count);
@@ -57,7 +57,7 @@ internal sealed class JoinedRdd<TKey, TLeft, TRight, TResult>(
 
     private sealed class Joiner(
         Reader<(TKey Key, TLeft Value)> lefts,
-        KeyTable<TKey, int> table,
+        Combiner<TKey, int> table,
         (TRight Value, int Next)[] values,
         Site site,
         Func<TLeft, TRight?, bool, TResult> pair,
@@ -70,8 +70,8 @@ internal sealed class JoinedRdd<TKey, TLeft, TRight, TResult>(
         private int _at;
 
         /// <summary>
-        /// A key may have many records on both sides: left ones are taken one by one, until there
-        /// is a batch.
+        /// Joins left records one by one until a batch is full, because a key may have many
+        /// matches.
         /// </summary>
         public override bool Read(out ReadOnlySpan<(TKey Key, TResult Value)> batch)
         {
@@ -85,11 +85,7 @@ internal sealed class JoinedRdd<TKey, TLeft, TRight, TResult>(
             return batch.Length > 0;
         }
 
-        public override void Dispose()
-        {
-            lefts.Dispose();
-            table.Dispose();
-        }
+        public override void Dispose() => lefts.Dispose();
 
         private bool Refill()
         {
@@ -112,8 +108,7 @@ internal sealed class JoinedRdd<TKey, TLeft, TRight, TResult>(
             while (_at < _count && _made.Count < Reader.BatchSize)
             {
                 ref readonly var record = ref _lefts[_at++];
-                var entry = table.Find(record.Key);
-                if (entry >= 0) AddAll(record.Key, record.Value, table.Entries[entry].Value);
+                if (table.TryGet(record.Key, out var last)) AddAll(record.Key, record.Value, last);
                 else if (wantsAllOfLeft) _made.Add((record.Key, pair(record.Value, default, false)));
             }
         }
@@ -133,8 +128,8 @@ internal sealed class JoinedRdd<TKey, TLeft, TRight, TResult>(
 }
 
 /// <summary>
-/// The values of each key in two datasets whose keys have the same places: <c>cogroup</c>. Keys of
-/// the left one come first.
+/// Groups the values of two datasets with the same partitioner by key: <c>cogroup</c>. The left
+/// side's keys come first.
 /// </summary>
 internal sealed class CoGroupedRdd<TKey, TLeft, TRight>(
     Rdd<(TKey Key, TLeft Value)> left, Rdd<(TKey Key, TRight Value)> right)
@@ -150,12 +145,12 @@ internal sealed class CoGroupedRdd<TKey, TLeft, TRight>(
     {
         var lefts = GroupedRdd<TKey, TLeft>.Group([Drained(left, partition, task)]);
         var rights = GroupedRdd<TKey, TRight>.Group([Drained(right, partition, task)]);
-        using var table = new KeyTable<TKey, (ImmutableArray<TLeft> Left, ImmutableArray<TRight> Right)>();
+        var table = new Combiner<TKey, (ImmutableArray<TLeft> Left, ImmutableArray<TRight> Right)>();
         foreach (var (key, values) in lefts) table.At(key, out _) = (values, []);
         foreach (var (key, values) in rights)
         {
-            ref var both = ref table.At(key, out var isNew);
-            both = (isNew ? [] : both.Left, values);
+            ref var both = ref table.At(key, out var isKnown);
+            both = (isKnown ? both.Left : [], values);
         }
 
         return new ArrayReader<(TKey Key, (ImmutableArray<TLeft> Left, ImmutableArray<TRight> Right) Value)>(

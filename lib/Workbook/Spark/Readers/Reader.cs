@@ -1,16 +1,14 @@
 namespace Workbook.Spark.Readers;
 
 /// <summary>
-/// The records of one partition, batch by batch. A chain of narrow transformations is a chain of
-/// readers, so that records stream through all of it (§2.2) and only as many as a batch holds are
-/// in memory; and what a record costs is a turn of a loop, not a virtual call for every
-/// transformation.
+/// Reads the records of one partition in batches. A chain of narrow transformations is a chain of
+/// readers, so records stream through it (§2.2), and each reader holds only one batch. Batches also
+/// save a virtual call per record and transformation.
 /// </summary>
 internal abstract class Reader<T> : IDisposable
 {
     /// <summary>
-    /// The next records, at least 1 and at most <see cref="Reader.BatchSize"/>. They stand in the
-    /// reader's buffer until the next call.
+    /// Reads from 1 to <see cref="Reader.BatchSize"/> records. They are valid until the next call.
     /// </summary>
     /// <returns>False when there are no more.</returns>
     public abstract bool Read(out ReadOnlySpan<T> batch);
@@ -28,8 +26,9 @@ internal abstract class Reader<T> : IDisposable
     }
 
     /// <summary>The records one at a time, for a function that takes a sequence.</summary>
-    /// <param name="site">The function: it goes on to run whenever it has been given a
-    /// record.</param>
+    /// <param name="site">
+    /// The function that consumes the records. It is marked as running after each read.
+    /// </param>
     public IEnumerable<T> AsEnumerable(Site site)
     {
         var records = new T[Reader.BatchSize];
@@ -47,8 +46,48 @@ internal abstract class Reader<T> : IDisposable
 internal static class Reader
 {
     /// <summary>
-    /// How many records a batch holds at most: enough to forget the call, few enough to stay in the
-    /// processor's nearest cache.
+    /// The largest batch: large enough to make the call cheap, and small enough for the processor's
+    /// cache.
     /// </summary>
     public const int BatchSize = 1024;
+}
+
+/// <summary>Reads records that are already in memory, as slices of their array.</summary>
+internal sealed class ArrayReader<T>(ReadOnlyMemory<T> records) : Reader<T>
+{
+    private int _at;
+
+    public override bool Read(out ReadOnlySpan<T> batch)
+    {
+        var length = Math.Min(Reader.BatchSize, records.Length - _at);
+        batch = records.Span.Slice(_at, length);
+        _at += length;
+        return length > 0;
+    }
+}
+
+/// <summary>Reads several readers in turn. It opens each one when the previous one ends.</summary>
+internal sealed class ConcatReader<T>(IEnumerable<Reader<T>> readers) : Reader<T>
+{
+    private readonly IEnumerator<Reader<T>> _readers = readers.GetEnumerator();
+    private Reader<T>? _open;
+
+    public override bool Read(out ReadOnlySpan<T> batch)
+    {
+        while (true)
+        {
+            if (_open is not null && _open.Read(out batch)) return true;
+            _open?.Dispose();
+            _open = _readers.MoveNext() ? _readers.Current : null;
+            if (_open is not null) continue;
+            batch = default;
+            return false;
+        }
+    }
+
+    public override void Dispose()
+    {
+        _open?.Dispose();
+        _readers.Dispose();
+    }
 }
