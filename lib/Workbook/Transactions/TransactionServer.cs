@@ -34,6 +34,9 @@ internal sealed partial class TransactionServer(
         public SortedDictionary<string, Cell> Writes { get; } = new(StringComparer.Ordinal);
 
         public Instant LastHeard { get; set; }
+
+        /// <summary>Whether a yes vote is in the log, or on its way there.</summary>
+        public bool IsPromised { get; set; }
     }
 
     /// <summary>The committed records.</summary>
@@ -182,12 +185,8 @@ internal sealed partial class TransactionServer(
         while (_open.GetValueOrDefault(name) == work)
         {
             await Sleep(options.IdleTimeout);
-            if (_open.GetValueOrDefault(name) == work
-                && !_promised.ContainsKey(name)
-                && Now - work.LastHeard >= options.IdleTimeout)
-            {
-                Forget(name);
-            }
+            var isIdle = !work.IsPromised && Now - work.LastHeard >= options.IdleTimeout;
+            if (isIdle && _open.GetValueOrDefault(name) == work) Forget(name);
         }
     }
 
@@ -204,7 +203,7 @@ internal sealed partial class TransactionServer(
             return false;
         var promised = new Promised(
             name, work.Writes, [.. Held.Where(held => held.Holder == name).Select(held => held.Key)]);
-        work.LastHeard = Now;
+        work.IsPromised = true;
 
         // Two-phase locking: no lock is released before the transaction ends (§9.5.3).
         Believe(_isRuleOff || promised.Writes.Keys.All(promised.Locks.Contains));

@@ -28,6 +28,28 @@ public sealed class TransactionClientTests
     }
 
     [Fact]
+    public void A_server_keeps_its_locks_while_its_yes_vote_is_slow_to_replicate()
+    {
+        var options = new TransactionOptions
+        {
+            IdleTimeout = 20.Milliseconds(),
+            RetryAfter = 200.Milliseconds(),
+            Patience = 2.Seconds(),
+        };
+        var bank = new TransactionCluster(replicas: 3, options: options).RunFor(1.Seconds());
+        NodeId[] group = ["A1", "A2", "A3"];
+        foreach (var from in group)
+        {
+            foreach (var to in group.Except([from])) bank.Run.Network.Slow(from, to, 30.Milliseconds());
+        }
+
+        bank.Do("c1", client => client.Run("add", transaction => transaction.Add("x", 1)));
+        bank.Run.RunUntil(() => bank.Promises > 0, 1.Seconds());
+
+        Assert.Equal((1, "x"), (bank.Promises, Assert.Single(bank.Held).Key));
+    }
+
+    [Fact]
     public void A_transaction_that_was_not_committed_is_an_error()
     {
         var bank = new TransactionCluster().Crash("B");
