@@ -54,10 +54,10 @@ internal sealed class ProgramText(
 
     private void WriteHead()
     {
-        var name = Path.GetFileName(options.Output);
+        var name = Path.GetFileName(options.Output).ReplaceLineEndings(" ");
         var kept = cells.Where(cell => cell.IsKept).ToList();
         Put($"""
-            // {Path.GetFileName(notebook.Path)} as a program, made by `workbook export`.
+            // {Path.GetFileName(notebook.Path).ReplaceLineEndings(" ")} as a program, made by `workbook export`.
             // Run it with: dotnet run {name}
             // Pictures open in the browser at the end; `dotnet run {name} -- --no-browser` only says where they are.
 
@@ -104,7 +104,7 @@ internal sealed class ProgramText(
             return;
         }
 
-        Put($"// Left out: {cell.Reason}\n", null);
+        Put($"// Left out: {cell.Reason!.ReplaceLineEndings(" ")}\n", null);
         foreach (var line in cell.Cell.Source.TrimEnd().Split('\n')) Put($"//     {line}".TrimEnd() + "\n", null);
         Put("\n", null);
     }

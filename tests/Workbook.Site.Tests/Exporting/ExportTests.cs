@@ -175,6 +175,18 @@ public sealed class ExportTests : IDisposable
         Assert.Equal("42\n", await Exports.RunProgramAsync(_folder, program.Text));
     }
 
+    /// <summary>No editor shows a cell's metadata, so no reader would notice such code.</summary>
+    [Fact]
+    public async Task A_line_break_in_the_name_of_a_language_smuggles_no_code_into_the_program()
+    {
+        var notebook = Sketch.Of(_folder.Path, "1");
+        notebook = notebook with { Cells = [notebook.Cells[0] with { Language = "x\nConsole.Beep();//" }] };
+
+        var program = await Exports.ExportAsync(_folder, withEcosystem: false, notebook);
+
+        Assert.StartsWith("// ", Assert.Single(program.Text.Split('\n'), line => line.Contains("Beep")));
+    }
+
     [Fact]
     public async Task A_library_without_a_project_is_reported_and_its_cells_are_left_out()
     {
