@@ -11,7 +11,7 @@ public sealed record Notebook(string Path, IReadOnlyList<Cell> Cells)
     /// <summary>The same notebook, in which cells tagged <c>own-machine</c> run, too.</summary>
     public Notebook OnOwnMachine() => this with
     {
-        Cells = [.. Cells.Select(cell => cell with { Tags = [.. cell.Tags.Except([CellTag.OwnMachine])] })],
+        Cells = [.. Cells.Select(cell => cell.Without(CellTag.OwnMachine))],
     };
 
     /// <summary>
@@ -73,5 +73,9 @@ public sealed record Cell(string Id, CellKind Kind, string Source, IReadOnlyList
             : Has(CellTag.OwnMachine) ? "This cell is for your own machine: add --own-machine to include it." : null;
 
     /// <summary>Whether it has one of these tags. Older tools write <c>remove_cell</c>.</summary>
-    internal bool Has(params string[] tags) => Tags.Any(tag => tags.Contains(tag.Replace('_', '-')));
+    internal bool Has(params string[] tags) => Tags.Any(tag => tags.Contains(Spelled(tag)));
+
+    internal Cell Without(string tag) => this with { Tags = [.. Tags.Where(other => Spelled(other) != tag)] };
+
+    private static string Spelled(string tag) => tag.Replace('_', '-');
 }

@@ -88,6 +88,7 @@ public sealed class OrdinaryNotebookTests
 
         Assert.Equal([Succeeded, NotRun, NotRun, Succeeded, NotRun, Failed], run.Outcomes());
         Assert.Equal("x = 4;", notebook.OnOwnMachine().CellsToRun()[4].Source);
+        Assert.Null(new Notebook("n", [Code("m", "", "own_machine")]).OnOwnMachine().Cells[0].WhyNotRun);
         Assert.Equal("This cell is written in F#, and only C# runs here.", run.Cells[1].Reason);
         Assert.Equal("x is 1", run.Cells[3].Error().Message);
         Assert.Equal("\n\nvar x = 1;", ExportedCell.Of(notebook, false).Single(cell => cell.IsKept).Cell.Source);
