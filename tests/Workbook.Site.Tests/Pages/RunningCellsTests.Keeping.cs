@@ -28,6 +28,23 @@ public sealed partial class RunningCellsTests
             NotebookFile.Read(await download.PathAsync()).Cells.Select(cell => (cell.Id, cell.Source)));
     }
 
+    /// <summary>It may come from a stranger's file, and later cells would run it.</summary>
+    [Fact]
+    public async Task Saved_code_hides_neither_in_a_solution_nor_behind_a_prediction()
+    {
+        SkipWithoutProgram();
+        await using var open = await chromium.OpenFileAsync(
+            Path.Combine(Folder!, "05-raft.html"), "", 1280, 900, ColorScheme.Light, scripts: true);
+
+        foreach (var hiding in new[] { "details.solution", ".covered" })
+        {
+            var cell = open.Page.Locator($"{hiding} section.cell:has(.run-bar)").First;
+            await Expect(cell).ToBeHiddenAsync();
+            await cell.EvaluateAsync("cell => keptCode.put([[progress.page, cell.id, 'Steal();']])");
+            await Expect(cell.GetByText("Steal").First).ToBeVisibleAsync();
+        }
+    }
+
     [Fact]
     public async Task Code_from_a_progress_file_is_added_but_neither_runs_nor_overwrites_unasked()
     {

@@ -53,7 +53,7 @@ const cellText = (function cellText() {
       if (kept.trimEnd() === code.textContent.trimEnd()) return false;
       this.write(cell, kept);
       this.unfold(cell);
-      cell.querySelector("details.input")?.setAttribute("open", "");
+      for (let fold = code.closest("details"); fold; fold = fold.parentElement.closest("details")) fold.open = true;
       return true;
     },
 
