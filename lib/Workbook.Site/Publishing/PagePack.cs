@@ -24,7 +24,7 @@ internal static class PagePack
         CompressionLevel level,
         CancellationToken cancellationToken)
     {
-        var contents = await Task.WhenAll(files.Select(file => File.ReadAllBytesAsync(file.File, cancellationToken)));
+        var contents = await Task.WhenAll(files.Select(file => ReadAsync(file.File, cancellationToken)));
         var head = Encoding.UTF8.GetBytes(
             string.Join('\n', files.Zip(contents, (file, content) => $"{content.Length} {file.Name}")));
         var length = new byte[sizeof(int)];
@@ -48,5 +48,11 @@ internal static class PagePack
         foreach (var (place, script) in scripts.Index())
             await File.WriteAllTextAsync(
                 Path.Combine(folder, $"{name}-{place + 1}.js"), script + "\n", cancellationToken);
+    }
+
+    private static async Task<byte[]> ReadAsync(string file, CancellationToken cancellationToken)
+    {
+        var content = await File.ReadAllBytesAsync(file, cancellationToken);
+        return Path.GetExtension(file) is ".dll" or ".wasm" ? BuildFolder.Hide(content) : content;
     }
 }

@@ -16,6 +16,9 @@ internal static partial class RunScripts
     private const string Folder = "run";
     private const string Packs = "packs";
 
+    private static readonly EnumerationOptions WithoutLinks =
+        new() { RecurseSubdirectories = true, AttributesToSkip = FileAttributes.ReparsePoint };
+
     /// <summary>Writes the scripts.</summary>
     /// <param name="site">The folder where the new site waits, with its notebooks.</param>
     /// <param name="program">The folder with the program's scripts.</param>
@@ -113,13 +116,15 @@ internal static partial class RunScripts
 
     /// <summary>
     /// All that cells may read. Glossary, course texts, pictures and recordings belong to pages.
+    /// Hidden files and symbolic links are never published.
     /// </summary>
     private static IEnumerable<(string Name, string File)> Data(string root) =>
         from file in Directory.Exists(Path.Combine(root, "data"))
-            ? Directory.EnumerateFiles(Path.Combine(root, "data"), "*", SearchOption.AllDirectories)
+            ? Directory.EnumerateFiles(Path.Combine(root, "data"), "*", WithoutLinks)
             : []
         let name = Path.GetRelativePath(root, file).Replace('\\', '/')
         where name.Split('/')[1] is not ("glossary" or "course" or "pictures" or "recordings")
+        where !name.Contains("/.", StringComparison.Ordinal)
         orderby name
         select (name, file);
 

@@ -1,3 +1,6 @@
+using System.IO.Compression;
+using System.Text;
+using Workbook.Site.Notebooks;
 using Workbook.Site.Publishing;
 using Xunit;
 
@@ -25,6 +28,59 @@ public sealed class RunScriptsTests : IDisposable
         Write("data/a.txt", "two");
         Assert.NotEqual(first, await WriteAsync("third"));
         Assert.NotEqual(Pack("first"), Pack("third"));
+    }
+
+    [Fact]
+    public async Task Hidden_files_and_symbolic_links_among_the_data_are_not_published()
+    {
+        Assert.SkipWhen(OperatingSystem.IsWindows(), "Symbolic links need a privilege.");
+        Write("data/open.txt", "for everybody");
+        Write("data/.env", "secret");
+        Write("data/.exam/answers.txt", "secret");
+        Write("private/grades.csv", "secret");
+        File.CreateSymbolicLink(Path.Combine(_root, "data/grades.csv"), "../private/grades.csv");
+        Directory.CreateSymbolicLink(Path.Combine(_root, "data/class"), "../private");
+        Write("program/program-1.js", "the program");
+
+        await WriteAsync("site");
+
+        Assert.EndsWith("\013 data/open.txtfor everybody", Unpacked("site"), StringComparison.Ordinal);
+    }
+
+    /// <summary>The library holds the path of its symbol file, and those of its beliefs.</summary>
+    [Fact]
+    public async Task A_published_library_does_not_reveal_the_folder_in_which_it_was_built()
+    {
+        var folder = Path.Combine(RepositoryRoot.Find(AppContext.BaseDirectory), "lib", "Workbook");
+        var library = File.ReadAllBytes(Path.Combine(folder, "bin", "Release", "net10.0", "Workbook.dll"));
+        File.WriteAllBytes(Path.Combine(_root, "Workbook.dll"), library);
+        Write("site/a.ipynb", """#r \"../Workbook.dll\" """);
+        Write("program/program-1.js", "the program");
+
+        await WriteAsync("site");
+
+        var (built, published) = (Encoding.Latin1.GetString(library), Unpacked("site"));
+        foreach (var encoding in new[] { Encoding.UTF8, Encoding.Unicode })
+        {
+            var path = Encoding.Latin1.GetString(encoding.GetBytes(folder));
+            Assert.SkipUnless(built.Contains(path, StringComparison.Ordinal), "The library was built elsewhere.");
+            Assert.False(published.Contains(path, StringComparison.Ordinal), $"The site has it in {encoding.WebName}.");
+        }
+
+        // A false belief still names its file.
+        var name = Encoding.Latin1.GetString(Encoding.Unicode.GetBytes("ZooKeeperServer.cs"));
+        Assert.True(published.Contains(name, StringComparison.Ordinal));
+    }
+
+    /// <summary>The bytes of the notebooks' pack, one per character.</summary>
+    private string Unpacked(string site)
+    {
+        var parts = Directory.GetFiles(Path.Combine(_root, site, "assets", "run"), "notebooks-*.js")
+            .Order(StringComparer.Ordinal)
+            .SelectMany(script => Convert.FromBase64String(File.ReadAllText(script).Split('"')[^2]));
+        using var zip = new GZipStream(new MemoryStream([.. parts]), CompressionMode.Decompress);
+        using var reader = new StreamReader(zip, Encoding.Latin1, detectEncodingFromByteOrderMarks: false);
+        return reader.ReadToEnd();
     }
 
     private Task<IReadOnlyList<string>> WriteAsync(string site)
