@@ -4,7 +4,7 @@ using System.Text;
 
 namespace Workbook.Site.Pages;
 
-/// <summary>The map as a standalone picture, for the repository's README.</summary>
+/// <summary>The map as a standalone picture, for the README of the notebooks.</summary>
 public static class CourseMapPicture
 {
     private const int Part = 190, Row = 38, Head = 34, LongestTitle = 20;

@@ -73,7 +73,7 @@ public sealed class CourseMapTests
             .Select(stop => stop.Card.Name));
     }
 
-    /// <summary>README.md shows it.</summary>
+    /// <summary>notebooks/README.md shows it.</summary>
     [Fact]
     public void The_picture_of_the_map_is_that_of_the_notebooks()
     {

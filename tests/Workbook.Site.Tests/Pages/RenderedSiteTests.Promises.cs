@@ -10,7 +10,7 @@ using Xunit;
 namespace Workbook.Site.Tests.Pages;
 
 /// <summary>
-/// The promises that README.md, the first page and the start page make about the site. These tests
+/// The promises that the READMEs, the first page and the start page make of the site. These tests
 /// act as a reader would, from the site's folder and without a network. They do not depend on how a
 /// page is built.
 /// </summary>
@@ -23,7 +23,9 @@ public sealed partial class RenderedSiteTests
 
     private static readonly string Root = RepositoryRoot.Find(AppContext.BaseDirectory);
 
-    [GeneratedRegex(@"\(notebooks/([^)]+)\.ipynb\)")]
+    private static string Guide => File.ReadAllText(Path.Combine(Root, "notebooks", "README.md"));
+
+    [GeneratedRegex(@"\[notebook\]\(([^)]+)\.ipynb\)")]
     private static partial Regex Notebooks();
 
     [GeneratedRegex(@"`chromium (?<options>--headless[^`]*) --print-to-pdf=\S+ site/(?<page>\S+)`")]
@@ -66,7 +68,8 @@ public sealed partial class RenderedSiteTests
             "() => [...document.querySelectorAll('main svg path')].map(line => getComputedStyle(line).stroke).join()";
         await using var open = await VisitAsync("index.html");
         var main = open.Page.Locator("main");
-        foreach (Match notebook in Notebooks().Matches(File.ReadAllText(Path.Combine(Root, "README.md"))))
+        Assert.Matches(Notebooks(), Guide);
+        foreach (Match notebook in Notebooks().Matches(Guide))
             await Assertions.Expect(main.Locator($"a[href='{notebook.Groups[1].Value}.html']").Last).ToBeVisibleAsync();
 
         var raft = main.Locator("a[href='05-raft.html']").First;
@@ -179,13 +182,13 @@ public sealed partial class RenderedSiteTests
         await Assertions.Expect(open.Page.Locator("main")).ToContainTextAsync("Continue where you left off");
     }
 
-    /// <summary>README.md has the command.</summary>
+    /// <summary>notebooks/README.md has the command.</summary>
     [Fact]
     public async Task A_lecture_prints_as_a_handout()
     {
         Assert.SkipUnless(File.Exists(SiteInBrowser.Chromium), "There is no browser.");
         using var folder = new TemporaryFolder();
-        var command = PrintCommand().Match(File.ReadAllText(Path.Combine(Root, "README.md")));
+        var command = PrintCommand().Match(Guide);
         Assert.True(command.Success);
         var file = Path.Combine(folder.Path, "lecture.pdf");
         string[] arguments =

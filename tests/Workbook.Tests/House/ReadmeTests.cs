@@ -1,5 +1,7 @@
 using System.Text.RegularExpressions;
 using Workbook.MapReduce.Cluster;
+using Workbook.Parts;
+using Workbook.Raft;
 using Workbook.Sim;
 
 namespace Workbook.Tests.House;
@@ -10,20 +12,58 @@ public sealed partial class ReadmeTests
     public void The_picture_is_the_run_that_notebook_00_draws()
     {
         var cluster = new MapReduceCluster(MapReduceScenes.Count, MapReduceScenes.ThreeInputs, seed: 7);
-        var drawn = cluster.RunFor(0.5.Seconds()).Crash("w2").RunToEnd().SpaceTime().ToSvg() + "\n";
-        var file = Repository.FullPath("data/pictures/one-crash.svg");
-        if (Environment.GetEnvironmentVariable("WORKBOOK_ACCEPT") == "1") File.WriteAllText(file, drawn);
-        Assert.True(drawn == File.ReadAllText(file),
-            "data/pictures/one-crash.svg is not what the library draws; WORKBOOK_ACCEPT=1 dotnet test accepts it.");
+        AssertPicture("one-crash.svg", cluster.RunFor(0.5.Seconds()).Crash("w2").RunToEnd().SpaceTime().ToSvg());
     }
 
     [Fact]
-    public void Every_link_of_README_leads_somewhere() => Complaints.None(
-        Links().Matches(File.ReadAllText(Repository.FullPath("README.md"))).Select(link => link.Groups[1].Value)
-            .Where(target => !target.Contains("://"))
-            .Where(target => !Path.Exists(Repository.FullPath(target.Split('#')[0])))
-            .Select(target => $"README.md leads to {target}, and there is no such file or folder."));
+    public void The_picture_that_moves_is_the_election_on_the_first_page()
+    {
+        var film = StageFilm.Of(new ElectionStage());
+
+        Assert.Matches("leads term 1.* crashes .* leads term 2", film);
+        AssertPicture("election.svg", film);
+    }
+
+    [Fact]
+    public void Every_link_of_a_README_leads_somewhere() => Complaints.None(
+        from readme in Repository.Files
+        where Repository.Name(readme) == "README.md"
+        from link in Links().Matches(Code().Replace(Repository.Text(readme), ""))
+        let target = link.Groups[1].Value
+        where !target.Contains("://") && !LeadsSomewhere(readme, target.Split('#'))
+        select $"{readme} leads to {target}, and there is no such file, folder or heading.");
+
+    [Fact]
+    public void The_table_of_lectures_has_every_notebook() => Complaints.None(
+        from notebook in Repository.Under("notebooks", ".ipynb")
+        where !Repository.Text("notebooks/README.md").Contains($"[notebook]({Repository.Name(notebook)})")
+        select $"{notebook} is not in the table of lectures: add a row to notebooks/README.md.");
+
+    private static bool LeadsSomewhere(string readme, string[] target)
+    {
+        var path = Repository.FullPath(target[0] == "" ? readme : Path.Combine(Repository.Folder(readme), target[0]));
+        if (target is not [_, var anchor] || !path.EndsWith(".md", StringComparison.Ordinal)) return Path.Exists(path);
+        return File.Exists(path) && File.ReadLines(path).Any(line => line.StartsWith('#') && Anchor(line) == anchor);
+    }
+
+    /// <summary>GitHub drops a heading's punctuation, and joins its words with hyphens.</summary>
+    private static string Anchor(string heading) =>
+        Punctuation().Replace(heading, "").Trim().Replace(' ', '-').ToLowerInvariant();
+
+    private static void AssertPicture(string name, string drawn)
+    {
+        var file = Repository.FullPath($"data/pictures/{name}");
+        if (Environment.GetEnvironmentVariable("WORKBOOK_ACCEPT") == "1") File.WriteAllText(file, drawn + "\n");
+        Assert.True(drawn + "\n" == File.ReadAllText(file),
+            $"data/pictures/{name} is not what the library draws; WORKBOOK_ACCEPT=1 dotnet test accepts it.");
+    }
 
     [GeneratedRegex(@"\]\(([^)]+)\)")]
     private static partial Regex Links();
+
+    [GeneratedRegex(@"(?s)```.*?```|`[^`\n]+`")]
+    private static partial Regex Code();
+
+    [GeneratedRegex(@"[^\w -]")]
+    private static partial Regex Punctuation();
 }

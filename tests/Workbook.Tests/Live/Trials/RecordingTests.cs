@@ -122,12 +122,12 @@ public sealed class RecordingTests
         Assert.StartsWith("line 2: ", Assert.Throws<HistoryFormatException>(() => Parse(line)).Message);
 
     [Fact]
-    public void The_example_of_the_top_README_is_the_code_that_is_compiled()
+    public void The_example_of_the_README_is_the_code_that_is_compiled()
     {
         var source = Repository.Text("tests/Workbook.Tests/Live/Trials/ShopTests.cs");
         var example = Regex.Replace(source, "namespace .*\n\n//.*\npublic abstract ", "public ");
 
-        Assert.Contains($"```csharp\n{example}```", Repository.Text("README.md"));
+        Assert.Contains($"```csharp\n{example}```", Repository.Text("lib/Workbook/Live/Trials/README.md"));
     }
 
     private static Recording Parse(string lines) => Recording.Parse($"recorded 2026-01-31\n{lines}");

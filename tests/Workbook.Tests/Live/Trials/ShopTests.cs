@@ -2,7 +2,7 @@ using Workbook.Live.Trials;
 
 namespace Workbook.Tests.Live.Trials;
 
-// This is the example of the top README. It is abstract because the shop is the reader's own.
+// This is the example in the README of trials. It is abstract because the shop is the reader's.
 public abstract class ShopTests
 {
     [Fact]
