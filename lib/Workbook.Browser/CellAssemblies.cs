@@ -1,31 +1,19 @@
 using System.Collections.Immutable;
 using System.Reflection;
 using System.Reflection.Metadata;
-using System.Runtime.Loader;
 using Microsoft.CodeAnalysis;
 
 namespace Workbook.Browser;
 
 /// <summary>
-/// Keeps assemblies in memory. The compiler needs them because its references would otherwise be
-/// files. The runtime asks for them when a cell calls another cell or the library. They have their
-/// own load context, so that a stack trace shows only their frames.
+/// Gives the compiler the assemblies that the runtime has in memory. Its references would otherwise
+/// be files.
 /// </summary>
-internal sealed class CellAssemblies : MetadataReferenceResolver
+internal sealed class CellAssemblies(LoadedAssemblies loaded) : MetadataReferenceResolver
 {
-    private readonly AssemblyLoadContext _context = new("cells");
-    private readonly Dictionary<string, Assembly> _loaded = new(StringComparer.OrdinalIgnoreCase);
     private readonly Dictionary<Assembly, PortableExecutableReference> _references = [];
 
-    internal CellAssemblies() => _context.Resolving += (_, name) => _loaded.GetValueOrDefault(name.Name!);
-
     public override bool ResolveMissingAssemblies => true;
-
-    internal Assembly Load(byte[] image)
-    {
-        var assembly = _context.LoadFromStream(new MemoryStream(image));
-        return _loaded[assembly.GetName().Name!] = assembly;
-    }
 
     /// <summary>
     /// A reference for the compiler, made from the bytes that the runtime has loaded.
@@ -44,15 +32,14 @@ internal sealed class CellAssemblies : MetadataReferenceResolver
     /// </summary>
     public override ImmutableArray<PortableExecutableReference> ResolveReference(
         string reference, string? baseFilePath, MetadataReferenceProperties properties) =>
-        _loaded.TryGetValue(Path.GetFileNameWithoutExtension(reference), out var found) ? [Reference(found)] : [];
+        loaded.Find(Path.GetFileNameWithoutExtension(reference)) is { } found ? [Reference(found)] : [];
 
     public override PortableExecutableReference? ResolveMissingAssembly(
         MetadataReference definition, AssemblyIdentity referenceIdentity)
     {
         try
         {
-            return Reference(
-                _loaded.GetValueOrDefault(referenceIdentity.Name) ?? Assembly.Load(referenceIdentity.Name));
+            return Reference(loaded.Find(referenceIdentity.Name) ?? Assembly.Load(referenceIdentity.Name));
         }
         catch (FileNotFoundException)
         {

@@ -41,19 +41,20 @@ internal sealed class CellEngine
 
     private static readonly CSharpParseOptions Script = new(LanguageVersion.Latest, kind: SourceCodeKind.Script);
 
-    private readonly CellAssemblies _assemblies;
+    private readonly LoadedAssemblies _assemblies;
     private readonly CSharpCompilationOptions _options;
     private readonly MetadataReference[] _platform;
     private readonly object?[] _state = new object?[MostCells];
     private int _count;
 
-    internal CellEngine(CellAssemblies assemblies)
+    internal CellEngine(LoadedAssemblies assemblies)
     {
         _assemblies = assemblies;
-        _platform = [.. Platform.Select(name => _assemblies.Reference(Assembly.Load(name)))];
+        var references = new CellAssemblies(assemblies);
+        _platform = [.. Platform.Select(name => references.Reference(Assembly.Load(name)))];
         _options = new CSharpCompilationOptions(
             OutputKind.DynamicallyLinkedLibrary, usings: Imports, optimizationLevel: OptimizationLevel.Release,
-            concurrentBuild: false, metadataReferenceResolver: _assemblies,
+            concurrentBuild: false, metadataReferenceResolver: references,
             nullableContextOptions: NullableContextOptions.Disable);
     }
 

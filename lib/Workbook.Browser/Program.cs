@@ -1,4 +1,6 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Runtime.InteropServices.JavaScript;
+using System.Runtime.Loader;
 using System.Runtime.Versioning;
 
 [assembly: SupportedOSPlatform("browser")]
@@ -6,25 +8,17 @@ using System.Runtime.Versioning;
 namespace Workbook.Browser;
 
 /// <summary>
-/// The interface to the web worker (<c>worker.js</c>), in both directions. All state lives as long
-/// as the worker does.
+/// The interface to the web worker (<c>run-worker.js</c>), in both directions. All state lives as
+/// long as the worker does.
 /// </summary>
 public static partial class Program
 {
-    private static readonly CellAssemblies Assemblies = new();
-
-    /// <summary>
-    /// The compiler starts with the first cell, because a stage does not need it.
-    /// </summary>
-    private static readonly Lazy<CellEngine> Engine = new(() => new CellEngine(Assemblies));
-
-    private static readonly Lazy<PageRun> Page = new(() => new PageRun(Engine.Value));
-    private static readonly Lazy<CellHelp> Help = new(() => new CellHelp(Engine.Value));
+    private static readonly LoadedAssemblies Assemblies = new();
 
     /// <summary>The questions that a page can ask beside running cells, by topic.</summary>
     private static readonly Dictionary<string, Func<string, string>> Topics = new()
     {
-        ["editor"] = question => Help.Value.Answer(question),
+        ["editor"] = question => Compiler.Answer(question),
     };
 
     private static async Task Main()
@@ -38,8 +32,17 @@ public static partial class Program
         Directory.SetCurrentDirectory(PageRun.Folder);
     }
 
-    /// <summary>Loads a library that cells name by <c>#r</c>.</summary>
+    /// <summary>Adds an assembly that only cells need. .NET starts without those.</summary>
     [JSExport]
+    internal static void Add(byte[] assembly) => AssemblyLoadContext.Default.LoadFromStream(new MemoryStream(assembly));
+
+    /// <summary>Loads a library that cells name by <c>#r</c>.</summary>
+    /// <remarks>
+    /// The library lists its own types to read a record, and that fails if the trimmer has removed
+    /// the base class of any of them.
+    /// </remarks>
+    [JSExport]
+    [DynamicDependency(DynamicallyAccessedMemberTypes.All, typeof(DelegatingHandler))]
     internal static void Load(byte[] library)
     {
         if (Assemblies.Load(library).GetType("Workbook.Parts.LiveStages") is not { } type) return;
@@ -68,7 +71,7 @@ public static partial class Program
     /// <param name="sources">The code of all cells, as the reader has it now.</param>
     /// <returns>Whether it came to its end.</returns>
     [JSExport]
-    internal static Task<bool> Run(int cell, string[] sources) => Page.Value.RunAsync(cell, sources);
+    internal static Task<bool> Run(int cell, string[] sources) => Compiler.Page.RunAsync(cell, sources);
 
     /// <summary>A cell begins: the one that was asked for, or one that it needs.</summary>
     [JSImport("begin", "page")]
@@ -88,4 +91,18 @@ public static partial class Program
     /// <param name="message">One sentence.</param>
     [JSImport("mark", "page")]
     internal static partial void Mark(int cell, int line, string message);
+
+    /// <summary>
+    /// The parts that need Roslyn. They have their own class, because stages run before Roslyn has
+    /// arrived, and the runtime never looks again for an assembly that it has missed once.
+    /// </summary>
+    private static class Compiler
+    {
+        private static readonly CellEngine Engine = new(Assemblies);
+        private static readonly Lazy<CellHelp> Help = new(() => new CellHelp(Engine));
+
+        internal static PageRun Page { get; } = new(Engine);
+
+        internal static string Answer(string question) => Help.Value.Answer(question);
+    }
 }

@@ -84,7 +84,7 @@ public static class SiteAssets
         ["workbook.js"] = Script(Scripts),
         ["editor.css"] = string.Join('\n', CodeLines("style/editor.css")),
         ["editor.js"] = Script(EditorScripts),
-        ["run-worker.js"] = Script(["run-worker"]),
+        ["run-worker.js"] = Script(["run-packs", "run-worker"]),
     };
 
     /// <summary>

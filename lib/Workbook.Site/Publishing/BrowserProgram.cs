@@ -30,6 +30,20 @@ internal sealed partial class BrowserProgram(string root, string kept)
     private static readonly TimeSpan RetryAfter = TimeSpan.FromHours(1);
     private static readonly TimeSpan Outlives = TimeSpan.FromDays(30);
 
+    /// <summary>The environment of <c>dotnet publish</c>, its compiler and its trimmer.</summary>
+    private static readonly Dictionary<string, string> Settings = new()
+    {
+        // A compiler that stayed behind would outlive the render.
+        ["UseSharedCompilation"] = "false",
+        // These processes are short and share the cores with notebooks. Profiling their code and
+        // collecting their garbage on all cores costs more than it saves.
+        ["DOTNET_TieredPGO"] = "0",
+        ["DOTNET_EnableWriteXorExecute"] = "0",
+        ["DOTNET_gcServer"] = "0",
+        ["DOTNET_gcConcurrent"] = "0",
+        ["DOTNET_GCgen0size"] = "4000000",
+    };
+
     private readonly string _project = Path.Combine(root, "lib", "Workbook.Browser", "Workbook.Browser.csproj");
 
     /// <summary>The program, which is made now when this machine has none yet.</summary>
@@ -81,21 +95,25 @@ internal sealed partial class BrowserProgram(string root, string kept)
     private string Key()
     {
         var folder = Path.GetDirectoryName(_project)!;
-        var project = XDocument.Load(_project);
         var sources = Includes("Compile").Select(pattern => Path.GetFullPath(pattern, folder))
             .SelectMany(
                 pattern => Directory.EnumerateFiles(Path.GetDirectoryName(pattern)!, Path.GetFileName(pattern)));
         var files = sources.Append(_project).Order(StringComparer.Ordinal).Select(File.ReadAllText);
+        var packages = Includes("PackageReference");
         var versions = XDocument.Load(Path.Combine(root, "Directory.Packages.props"))
             .Descendants("PackageVersion")
-            .Where(package => Includes("PackageReference").Contains(package.Attribute("Include")?.Value))
+            .Where(package => packages.Contains(package.Attribute("Include")?.Value ?? ""))
             .Select(package => package.ToString());
         return TextHash.Of(
             string.Join('\n', files.Concat(versions).Append(Environment.Version.ToString())))[..16];
-
-        IEnumerable<string> Includes(string element) =>
-            project.Descendants(element).SelectMany(item => item.Attribute("Include")?.Value.Split(';') ?? []);
     }
+
+    /// <summary>The project's items of one kind.</summary>
+    private List<string> Includes(string element) =>
+    [
+        .. XDocument.Load(_project).Descendants(element)
+            .SelectMany(item => item.Attribute("Include")?.Value.Split(';') ?? []),
+    ];
 
     /// <summary>
     /// Publishes into a folder <c>site</c> of the scratch folder, and leaves nothing anywhere else.
@@ -106,8 +124,7 @@ internal sealed partial class BrowserProgram(string root, string kept)
         var start = DotNet.Command(
             root, "publish", _project, "-c", "Release", $"-p:BaseIntermediateOutputPath={scratch}/obj/",
             $"-p:OutputPath={scratch}/bin/", $"-p:PublishDir={scratch}/site/");
-        // A compiler that stayed behind would outlive the render.
-        start.Environment["UseSharedCompilation"] = "false";
+        foreach (var (name, value) in Settings) start.Environment[name] = value;
         using var process = Process.Start(start)!;
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         limit.CancelAfter(Patience);
@@ -137,18 +154,26 @@ internal sealed partial class BrowserProgram(string root, string kept)
     [GeneratedRegex(@"\berror (\w+: [^\r\n]*?)(?: \[[^\]\r\n]*\])?\s*$", RegexOptions.Multiline)]
     private static partial Regex Error();
 
-    private static async Task PackAsync(string published, string packed, CancellationToken cancellationToken)
+    /// <summary>
+    /// Writes two packs: <c>runtime</c> is enough for a stage, and <c>compiler</c> has the rest.
+    /// </summary>
+    private async Task PackAsync(string published, string packed, CancellationToken cancellationToken)
     {
-        var files = Directory.EnumerateFiles(published)
-            .Where(file => Path.GetExtension(file) is ".js" or ".wasm")
-            .Order(StringComparer.Ordinal);
+        var onlyForCells = Includes("OnlyForCells");
+        var packs = Directory.EnumerateFiles(published)
+            .Where(file => Path.GetExtension(file) is ".js" or ".wasm" or ".dll")
+            .Order(StringComparer.Ordinal)
+            .Select(file => (Name: Path.GetFileName(file), File: file))
+            .GroupBy(file => onlyForCells.Any(start => file.Name.StartsWith(start, StringComparison.Ordinal))
+                ? "compiler"
+                : "runtime");
         Directory.CreateDirectory(packed);
-        var scripts = await PagePack.PackAsync(
-            "program",
-            [.. files.Select(file => (Path.GetFileName(file), file))],
-            CompressionLevel.SmallestSize,
-            cancellationToken);
-        await PagePack.WriteAsync(packed, "program", scripts, cancellationToken);
+        foreach (var pack in packs)
+        {
+            var scripts = await PagePack.PackAsync(
+                pack.Key, [.. pack], CompressionLevel.SmallestSize, cancellationToken);
+            await PagePack.WriteAsync(packed, scripts, cancellationToken);
+        }
     }
 
     private void DeleteOld()

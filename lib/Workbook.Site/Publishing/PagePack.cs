@@ -41,12 +41,18 @@ internal static class PagePack
             .Select((part, place) => $"workbookFiles(\"{name}\", {place}, \"{Convert.ToBase64String(part)}\");")];
     }
 
-    /// <summary>Writes them as <c>name-1.js</c>, <c>name-2.js</c>, … into a folder.</summary>
+    /// <summary>
+    /// Writes each script into a folder, under the name of its pack: <c>name-1.js</c>,
+    /// <c>name-2.js</c>, …
+    /// </summary>
     public static async Task WriteAsync(
-        string folder, string name, IReadOnlyList<string> scripts, CancellationToken cancellationToken)
+        string folder, IReadOnlyList<string> scripts, CancellationToken cancellationToken)
     {
-        foreach (var (place, script) in scripts.Index())
-            await File.WriteAllTextAsync(
-                Path.Combine(folder, $"{name}-{place + 1}.js"), script + "\n", cancellationToken);
+        foreach (var pack in scripts.GroupBy(script => script[..script.IndexOf(',')].Split('"')[1]))
+        {
+            foreach (var (place, script) in pack.Index())
+                await File.WriteAllTextAsync(
+                    Path.Combine(folder, $"{pack.Key}-{place + 1}.js"), script + "\n", cancellationToken);
+        }
     }
 }

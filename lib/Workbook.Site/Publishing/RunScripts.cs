@@ -9,7 +9,7 @@ namespace Workbook.Site.Publishing;
 
 /// <summary>
 /// Writes the scripts that pages need to run cells: the program, and the notebooks' libraries and
-/// data.
+/// data. A stage, a cell and the editor each load only some of them (<c>runner.js</c>).
 /// </summary>
 internal static partial class RunScripts
 {
@@ -34,7 +34,7 @@ internal static partial class RunScripts
         foreach (var file in Directory.EnumerateFiles(program))
             File.Copy(file, Path.Combine(folder, Path.GetFileName(file)));
         var scripts = await PackAsync([.. Libraries(site, root)], [.. Data(root)], cache, cancellationToken);
-        await PagePack.WriteAsync(folder, "notebooks", scripts, cancellationToken);
+        await PagePack.WriteAsync(folder, scripts, cancellationToken);
         return
         [
             .. Directory.EnumerateFiles(folder)
@@ -76,8 +76,12 @@ internal static partial class RunScripts
         try
         {
             var summaries = documentation.Select(file => WriteSummaries(file.File, scratch.FullName));
-            var scripts = await PagePack.PackAsync(
-                "notebooks", [.. libraries, .. data, .. summaries], CompressionLevel.Optimal, cancellationToken);
+            List<string> scripts =
+            [
+                .. await PagePack.PackAsync("library", libraries, CompressionLevel.Optimal, cancellationToken),
+                .. await PagePack.PackAsync("data", data, CompressionLevel.Optimal, cancellationToken),
+                .. await PagePack.PackAsync("summaries", [.. summaries], CompressionLevel.Optimal, cancellationToken),
+            ];
             cache.Write(Packs, key, string.Join('\n', scripts));
             return scripts;
         }

@@ -25,7 +25,10 @@ public sealed partial class RenderedSiteTests
         Assert.DoesNotMatch("<h2|The problem|<div class=\"input\">", article[..StageData().Match(article).Index]);
     });
 
-    /// <summary>One page asks for all stages, so that .NET starts only once.</summary>
+    /// <summary>
+    /// One page asks for all stages, so that .NET starts only once. No cell has run there, so a
+    /// stage or a close-up fails if it calls an assembly that only cells get.
+    /// </summary>
     [Fact]
     public async Task Every_challenge_of_every_lecture_can_be_met_in_the_browser()
     {
@@ -37,6 +40,7 @@ public sealed partial class RenderedSiteTests
             async stages => {
               const unmet = [];
               for (const data of stages.map(text => JSON.parse(text))) {
+                await workbookPage.ask('close-up', {{TheStage}}.question.call({ data }, data.script, data.pace));
                 for (const [place, [goal, , , solution]] of data.challenges.entries()) {
                   const isMet = reel => reel.met.some(([, met]) => met === place);
                   let reel = { end: solution.moves.at(-1)[0] - 1, met: [] };

@@ -13,7 +13,7 @@ public sealed class RunScriptsTests : IDisposable
     public async Task The_files_that_notebooks_read_are_packed_once_per_version()
     {
         Write("data/a.txt", "one");
-        Write("program/program-1.js", "the program");
+        Write("program/runtime-1.js", "the program");
         var first = await WriteAsync("first");
         var packs = Path.Combine(_root, "cache", "packs");
         var packed = Assert.Single(Directory.GetFiles(packs));
@@ -39,7 +39,7 @@ public sealed class RunScriptsTests : IDisposable
             TestContext.Current.CancellationToken);
     }
 
-    private string Pack(string site) => File.ReadAllText(Path.Combine(_root, site, "assets", "run", "notebooks-1.js"));
+    private string Pack(string site) => File.ReadAllText(Path.Combine(_root, site, "assets", "run", "data-1.js"));
 
     private void Write(string path, string text)
     {

@@ -1,54 +1,76 @@
 // The worker, which runs .NET from packed files. It is started from its text, because a page opened
 // from a file can't load a worker's file.
-async function runWorker() {
-  // Don't use `onmessage`: .NET mistakes a worker with that handler for one of its own threads, and
-  // waits forever.
-  const packs = await new Promise(done => addEventListener("message", ({ data }) => done(data), { once: true }));
-  const [program, notebooks] = await Promise.all([unpack(packs.program), unpack(packs.notebooks)]);
+function newRunWorker() {
+  return new Worker(URL.createObjectURL(new Blob([`(${runWorker})()`], { type: "text/javascript" })));
+}
 
-  // A blob's address can't be the base of other addresses, so scripts get a made-up base. Nothing
-  // is ever fetched from it.
-  const script = name => URL.createObjectURL(new Blob(
-    [new TextDecoder().decode(program.get(name)).replaceAll("import.meta.url", '"http://packed/dotnet.js"')], { type: "text/javascript" }));
-  const { dotnet } = await import(script("dotnet.js"));
-  const runtime = await dotnet.withResourceLoader((kind, name) => kind === "dotnetjs"
-    ? script(name)
-    : Promise.resolve(new Response(program.get(name), { headers: { "content-type": kind === "dotnetwasm" ? "application/wasm" : "application/octet-stream" } }))).create();
-  program.clear();
+function runWorker() {
   const tell = what => (...values) => postMessage([what, ...values]);
-  runtime.setModuleImports("page", { begin: tell("begin"), show: tell("show"), mark: tell("mark") });
-  await runtime.runMain();
-  const { Program } = (await runtime.getAssemblyExports("Workbook.Browser.dll")).Workbook.Browser;
-  for (const [name, content] of notebooks) (name.startsWith("lib/") ? Program.Load(content) : Program.Write(name, content));
-  notebooks.clear();
+  const fail = what => error => tell(what)(String(error.message ?? error));
 
-  onmessage = async ({ data: { cell, sources, topic, question } }) => {
-    if (topic) return answer(topic, question);
-    try {
-      postMessage(["end", await Program.Run(cell, sources)]);
-    } catch (error) {
-      // Reports errors that end the runtime itself, such as running out of memory.
-      postMessage(["break", String(error.message ?? error)]);
-    }
-  };
-  postMessage(["ready"]);
+  // Don't use `onmessage` yet: .NET mistakes a worker with that handler for one of its own threads,
+  // and waits forever.
+  addEventListener("message", ({ data }) => start(...data).then(listen).catch(fail("break")), { once: true });
 
-  function answer(topic, question) {
-    try {
-      postMessage(["answer", Program.Ask(topic, question)]);
-    } catch (error) {
-      postMessage(["refusal", String(error.message ?? error)]);
+  async function start(runtimePack, libraryPack) {
+    const [files, library] = await Promise.all([unpack(runtimePack), unpack(libraryPack)]);
+
+    // A blob's address can't be the base of other addresses, so scripts get a made-up base. Nothing
+    // is ever fetched from it.
+    const script = name => URL.createObjectURL(new Blob(
+      [new TextDecoder().decode(files.get(name)).replaceAll("import.meta.url", '"http://packed/dotnet.js"')], { type: "text/javascript" }));
+    const { dotnet } = await import(script("dotnet.js"));
+    const runtime = await dotnet
+      // The assemblies that only cells need come later.
+      .withOnConfigLoaded(({ resources }) => { resources.assembly = resources.assembly.filter(({ name }) => files.has(name)); })
+      .withResourceLoader((kind, name) => kind === "dotnetjs"
+        ? script(name)
+        : Promise.resolve(new Response(files.get(name), { headers: { "content-type": kind === "dotnetwasm" ? "application/wasm" : "application/octet-stream" } })))
+      .create();
+    files.clear();
+    runtime.setModuleImports("page", { begin: tell("begin"), show: tell("show"), mark: tell("mark") });
+    await runtime.runMain();
+    const { Program } = (await runtime.getAssemblyExports("Workbook.Browser.dll")).Workbook.Browser;
+    add(Program, library);
+    library.clear();
+    return Program;
+  }
+
+  function add(program, files) {
+    for (const [name, content] of files) {
+      if (name.startsWith("lib/")) program.Load(content);
+      else if (name.includes("/")) program.Write(name, content);
+      else program.Add(content);
     }
   }
 
-  // The length of a list of files, the list, and all their bytes.
-  async function unpack(pack) {
-    const all = await new Response(pack.stream().pipeThrough(new DecompressionStream("gzip"))).arrayBuffer();
+  // Cells and questions wait for the packs that were sent before them.
+  function listen(program) {
+    let added = Promise.resolve();
+    onmessage = ({ data: { pack, cell, sources, topic, question } }) => {
+      if (pack) added = added.then(() => unpack(pack)).then(files => add(program, files));
+      else if (topic) added.then(() => program.Ask(topic, question)).then(tell("answer"), fail("refusal"));
+      // A break is an error that ends the runtime itself, such as running out of memory.
+      else added.then(() => program.Run(cell, sources)).then(tell("end"), fail("break"));
+    };
+    postMessage(["ready"]);
+  }
+
+  // A pack holds the length of a list of files, the list, and all their bytes.
+  async function unpack(parts) {
+    const all = await new Response(new Blob(parts.map(decode)).stream().pipeThrough(new DecompressionStream("gzip"))).arrayBuffer();
     const length = new DataView(all).getInt32(0, true);
     let at = 4 + length;
-    return new Map(new TextDecoder().decode(new Uint8Array(all, 4, length)).split("\n").map(line => {
+    return new Map(new TextDecoder().decode(new Uint8Array(all, 4, length)).split("\n").filter(Boolean).map(line => {
       const [size, name] = [parseInt(line), line.slice(line.indexOf(" ") + 1)];
       return [name, new Uint8Array(all, (at += size) - size, size)];
     }));
+  }
+
+  function decode(text) {
+    if (Uint8Array.fromBase64) return Uint8Array.fromBase64(text);
+    const letters = atob(text), bytes = new Uint8Array(letters.length);
+    for (let place = 0; place < bytes.length; place++) bytes[place] = letters.charCodeAt(place);
+    return bytes;
   }
 }

@@ -1,33 +1,23 @@
-// .NET for this page's cells. It loads when the first cell is run, and runs one cell at a time.
+// .NET for this page's stages and cells. Each of them loads only the packs that it needs, when it
+// first needs them. One cell runs at a time.
 const runner = (function runner() {
   const scripts = document.querySelector("meta[name=workbook-runner]")?.content.split(" ") ?? [];
   const isPossible = scripts.length > 0 && ["WebAssembly", "Worker", "DecompressionStream"].every(name => name in window);
-  let packs = null, worker = null, ready = null, hear = null, turn = 0;
-  const questions = [];
+  const forStages = ["runtime", "library"], forCells = ["compiler", "data"];
+  let loader = null, worker = null, ready = null, hear = null, turn = 0, hasCompiler = false;
+  const questions = [], sent = new Set();
 
-  // Uses script files, because a page opened from a file can load nothing else. From a server, the
-  // browser caches them for the whole site.
-  function fetchPacks(tell) {
-    return packs ??= new Promise((done, failed) => {
-      const parts = { program: [], notebooks: [] };
-      let come = 0;
-      window.workbookFiles = (name, part, text) => {
-        parts[name][part] = new Blob([Uint8Array.fromBase64?.(text) ?? Uint8Array.from(atob(text), letter => letter.charCodeAt(0))]);
-        tell(++come / scripts.length);
-        if (come === scripts.length) done({ program: new Blob(parts.program), notebooks: new Blob(parts.notebooks) });
-      };
-      const load = src => loadScript(src).catch(() => failed(new Error(`${src.split("?")[0]} could not be loaded.`)));
-      load(assetAddress("run-worker.js")).then(isLoaded => isLoaded && scripts.forEach(load));
-    }).catch(error => {
-      packs = null;
-      throw error;
-    });
+  async function fetchPacks(names, tell) {
+    await (loader ??= loadScript(assetAddress("run-worker.js")).catch(() => {
+      loader = null;
+      throw new Error("run-worker.js could not be loaded.");
+    }));
+    await runPacks.fetch(scripts, names, tell);
   }
 
-  function start(tell) {
-    return ready ??= fetchPacks(tell).then(files => new Promise((done, failed) => {
-      const address = URL.createObjectURL(new Blob([`(${runWorker})().catch(error => postMessage(["break", String(error.message ?? error)]))`], { type: "text/javascript" }));
-      worker = new Worker(address);
+  function boot() {
+    return ready ??= fetchPacks(forStages).then(() => new Promise((done, failed) => {
+      worker = newRunWorker();
       worker.onerror = event => failed(new Error(event.message));
       worker.onmessage = ({ data: [what, ...values] }) => {
         if (what === "ready") done();
@@ -36,22 +26,37 @@ const runner = (function runner() {
         else if (what === "break" && !hear) failed(new Error(values[0]));
         else hear?.(what, ...values);
       };
-      worker.postMessage(files);
+      worker.postMessage(forStages.map(runPacks.get));
     })).catch(error => {
       end();
       throw error;
     });
   }
 
+  // .NET starts while the other packs are still on their way.
+  async function start(more, tell) {
+    hasCompiler ||= more.length > 0;
+    await Promise.all([boot(), fetchPacks([...forStages, ...more], tell)]);
+    // Stop may have replaced the worker meanwhile.
+    await boot();
+    for (const name of more.filter(name => !sent.has(name))) {
+      sent.add(name);
+      worker.postMessage({ pack: runPacks.get(name) });
+    }
+  }
+
   function end() {
     worker?.terminate();
     worker = ready = hear = null;
+    sent.clear();
     for (const { failed } of questions.splice(0)) failed(new Error("Stopping a cell also stopped this run. Try again."));
   }
 
   return {
     isPossible,
-    hasStarted: () => ready !== null,
+
+    // True once a cell or the editor has asked for the compiler.
+    hasStarted: () => hasCompiler,
 
     // A running cell has the worker to itself.
     isBusy: () => hear !== null,
@@ -59,7 +64,7 @@ const runner = (function runner() {
     // Asks .NET a question that needs no cell to run. `tell` receives the share of the files that
     // has loaded.
     async ask(topic, question, tell) {
-      await start(tell);
+      await start(topic === "editor" ? [...forCells, "summaries"] : [], tell);
       return new Promise((done, failed) => {
         questions.push({ done, failed });
         worker.postMessage({ topic, question });
@@ -71,7 +76,7 @@ const runner = (function runner() {
     // sends nothing more.
     async run(cell, sources, listen) {
       const mine = ++turn;
-      await start(share => listen("load", share));
+      await start(forCells, share => listen("load", share));
       return new Promise((done, failed) => {
         if (mine !== turn) return;
         hear = (what, ...values) => {
@@ -90,7 +95,7 @@ const runner = (function runner() {
       turn++;
       if (!hear) return;
       end();
-      start(() => {}).catch(() => {});
+      start(forCells).catch(() => {});
     },
   };
 })();

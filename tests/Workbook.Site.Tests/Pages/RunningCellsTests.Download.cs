@@ -1,0 +1,69 @@
+using Microsoft.Playwright;
+using Xunit;
+
+namespace Workbook.Site.Tests.Pages;
+
+/// <summary>The files that a page fetches, and the code that they must hold.</summary>
+public sealed partial class RunningCellsTests
+{
+    [Fact]
+    public async Task A_stage_answers_without_the_compiler_and_a_cell_fetches_only_the_rest()
+    {
+        SkipWithoutProgram();
+        await using var open = await chromium.OpenFileAsync(
+            Path.Combine(Folder!, "05-raft.html"), "", 1280, 900, ColorScheme.Light, scripts: true);
+        Assert.Empty(await FetchedAsync(open.Page));
+
+        await open.Page.ClickAsync(".wb-stage button:has-text('get two leaders into one term')");
+        await open.Page.WaitForFunctionAsync(
+            "document.querySelector('.wb-stage').stage.isLive", null, new() { Timeout = Patience.Timeout });
+        var forStage = await FetchedAsync(open.Page);
+        Assert.Equal(["library", "runtime"], PacksOf(forStage));
+        Assert.InRange(forStage.Sum(file => file.Length), 1, 9_700_000);
+
+        var cell = await CellOnPage.FindAsync(open.Page, "new RaftCluster(servers: 5, seed: 7)");
+        await cell.Run.ClickAsync();
+        await Assertions.Expect(cell.Status).ToContainTextAsync("Ran in", new() { Timeout = Patience.Timeout });
+        var forCell = await FetchedAsync(open.Page);
+        Assert.Equal(["compiler", "data", "library", "runtime"], PacksOf(forCell));
+        Assert.InRange(forCell.Sum(file => file.Length), 1, 14_250_000);
+        Assert.Empty(open.Complaints);
+    }
+
+    /// <summary>The library uses reflection here, and the trimmer sees none of its calls.</summary>
+    [Theory]
+    [InlineData("01-mapreduce.html", "count.Run(years, reducers: reducers)", """
+        count.Run(years, reducers: 2).Lines().Any(line => line.StartsWith("salt ")) ? "salt is counted" : "no salt"
+        """, "salt is counted")]
+    [InlineData("05-raft.html", "new RaftCluster(servers: 5, seed: 7)", """
+        typeof(RaftCluster).Assembly.GetTypes().Contains(typeof(RaftCluster)) ? "all types load" : "no types"
+        """, "all types load")]
+    [InlineData("15-spark.html", "lines.Collect()", """
+        record Town(string Name, int Zone);
+        var sums = spark.Parallelize(Enumerable.Range(1, 10)).Map(number => (new Town("Ys", number % 2), number))
+            .ReduceByKey((left, right) => left + right).Persist(StorageLevel.DiskOnly);
+        var saved = sums.Map(sum => (sum.Key, Twice: 2 * sum.Value)).Checkpoint();
+        saved.Count();
+        string.Join(", ", saved.Collect().Select(sum => $"{sum.Key.Name}{sum.Key.Zone}={sum.Twice}").Order())
+        """, "Ys0=60, Ys1=50")]
+    public async Task Jobs_and_records_survive_trimming(string page, string published, string code, string result)
+    {
+        SkipWithoutProgram();
+        await using var open = await chromium.OpenFileAsync(
+            Path.Combine(Folder!, page), "", 1280, 900, ColorScheme.Light, scripts: true);
+        var cell = await CellOnPage.FindAsync(open.Page, published);
+        await cell.WriteAsync(code);
+        await cell.Run.ClickAsync();
+        await Assertions.Expect(cell.Output).ToHaveTextAsync(result, Patience);
+    }
+
+    private static async Task<List<FileInfo>> FetchedAsync(IPage page) =>
+    [
+        .. (await page.EvaluateAsync<string[]>("[...document.scripts].map(script => script.src)"))
+            .Where(address => address.Contains("/assets/run/", StringComparison.Ordinal))
+            .Select(address => new FileInfo(new Uri(address.Split('?')[0]).LocalPath)),
+    ];
+
+    private static IEnumerable<string> PacksOf(List<FileInfo> files) =>
+        files.Select(file => file.Name.Split('-')[0]).Distinct().Order(StringComparer.Ordinal);
+}
