@@ -20,25 +20,7 @@ public sealed class ExportCommandTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
-    public async Task Dotnet_runs_what_is_written()
-    {
-        var (exitCode, output, errors) = await ExportAsync(_notebook, "-o", _folder.Path);
-        Assert.Equal((0, "dotnet run n.cs\n", ""), (exitCode, output, errors));
-
-        using var run = Start("dotnet", "run", "n.cs", "--", "--no-browser");
-        var (said, complaints) = (run.StandardOutput.ReadToEndAsync(), run.StandardError.ReadToEndAsync());
-        await run.WaitForExitAsync();
-
-        var lines = (await said).ReplaceLineEndings("\n");
-        Assert.True(run.ExitCode == 0, lines + await complaints);
-        Assert.StartsWith("it runs\n(HTML, on the page)\n1 picture: ", lines);
-        var page = lines.Split('\n')[2]["1 picture: ".Length..^" (open it in a browser)".Length];
-        Assert.Contains("<p>a picture</p>", File.ReadAllText(page));
-        Directory.Delete(Path.GetDirectoryName(page)!, recursive: true);
-    }
-
-    [Fact]
-    public async Task A_file_that_is_there_already_is_kept_unless_force_is_given()
+    public async Task Only_force_overwrites_a_different_file_and_dotnet_runs_what_is_written()
     {
         var target = _folder.Write("n.cs", "// my own");
 
@@ -50,8 +32,19 @@ public sealed class ExportCommandTests : IDisposable
             refused.Errors);
         Assert.Equal("// my own", File.ReadAllText(target));
 
-        Assert.Equal(0, (await ExportAsync(_notebook, "--force")).ExitCode);
-        Assert.Equal(0, (await ExportAsync(_notebook)).ExitCode);
+        Assert.Equal((0, "dotnet run n.cs\n", ""), await ExportAsync(_notebook, "--force"));
+        Assert.Equal((0, "dotnet run n.cs\n", ""), await ExportAsync(_notebook, "-o", _folder.Path));
+
+        using var run = Start("dotnet", "run", "n.cs", "--", "--no-browser");
+        var (said, complaints) = (run.StandardOutput.ReadToEndAsync(), run.StandardError.ReadToEndAsync());
+        await run.WaitForExitAsync();
+
+        var lines = (await said).ReplaceLineEndings("\n");
+        Assert.True(run.ExitCode == 0, lines + await complaints);
+        Assert.StartsWith("it runs\n(HTML, on the page)\n1 picture: ", lines);
+        var page = lines.Split('\n')[2]["1 picture: ".Length..^" (open it in a browser)".Length];
+        Assert.Contains("<p>a picture</p>", File.ReadAllText(page));
+        Directory.Delete(Path.GetDirectoryName(page)!, recursive: true);
     }
 
     [Theory]

@@ -35,11 +35,11 @@ public sealed partial class InterruptTests : IDisposable
     {
         Assert.SkipUnless(OperatingSystem.IsLinux(), "Uses Unix signals and looks into /proc.");
         var version = 0;
-        Write(version);
+        Write(version, running: 0);
         Assert.Equal(0, (await CommandLine.RunAsync(_repository.Root, "render")).ExitCode);
         foreach (var (signal, wait) in Stops.SelectMany(stop => stop.Waits.Select(wait => (stop.Signal, wait))))
         {
-            Write(++version);
+            Write(++version, running: 2);
             var mark = Guid.NewGuid().ToString();
             using var program = CommandLine.Start(_repository.Root, mark, "render", "--report", "report.json");
             var end = CommandLine.EndAsync(program);
@@ -57,7 +57,7 @@ public sealed partial class InterruptTests : IDisposable
         }
 
         // The next render cleans up any leftovers.
-        Write(++version);
+        Write(++version, running: 0);
         Assert.Equal(0, (await CommandLine.RunAsync(_repository.Root, "render")).ExitCode);
         Assert.Equal([version, version, version], AssertWhole(upTo: version));
         Assert.Empty(Directory.GetFileSystemEntries(_repository.Root, ".site.*"));
@@ -114,13 +114,14 @@ public sealed partial class InterruptTests : IDisposable
     private string Report() => File.ReadAllText(Path.Combine(_repository.Root, "report.json"));
 
     /// <summary>
-    /// Two notebooks run at a time; the third one has nothing to run, and is ready at once.
+    /// The first notebooks have a cell to run; the others have none, and are ready at once.
     /// </summary>
-    private void Write(int version)
+    private void Write(int version, int running)
     {
-        foreach (var name in Names[..2])
+        foreach (var name in Names[..running])
             _repository.Add(name, (Text($"# {name}"), null), (Code("a", $"\"version {version} of {name}\""), null));
-        _repository.Add(Names[2], (Text($"# {Names[2]}\n\nThis is version {version} of {Names[2]}."), null));
+        foreach (var name in Names[running..])
+            _repository.Add(name, (Text($"# {name}\n\nThis is version {version} of {name}."), null));
     }
 
     /// <summary>All pages and notebooks are there, to their ends, and all of one version.</summary>

@@ -33,22 +33,6 @@ public sealed class RenderCommandTests : IDisposable
     }
 
     [Fact]
-    public async Task A_cell_that_throws_is_named_and_ends_with_exit_code_1()
-    {
-        _repository.Add(
-            "01-real",
-            (Text("# Real"), null),
-            (Code("boom", "throw new InvalidOperationException(\"<script>no\");"), null),
-            (Code("after", "6 * 7"), null));
-
-        var (exitCode, lines, errors) = await RunAsync("render");
-
-        Assert.Equal((1, "1 notebooks, 2 cells, 1 failed"), (exitCode, lines[^1]));
-        Assert.StartsWith("01-real.ipynb, cell 1: InvalidOperationException: <script>no", errors);
-        Assert.Contains("&lt;script&gt;no", _repository.ReadSite("01-real.html"));
-    }
-
-    [Fact]
     public async Task A_command_that_cannot_start_ends_with_one_sentence_and_exit_code_2()
     {
         _repository.Write("notebooks/01-one.ipynb", NotebookFile.Format(Notebook("01-one").Item1));

@@ -54,6 +54,7 @@ public sealed class RenderReportTests : IDisposable
                     "02-ill.ipynb, cell 2: The cell ended the process with Environment.Exit(0).",
                 ], failures[..2]);
             Assert.Equal(string.Join('\n', failures) + "\n", errors);
+            Assert.Contains("&lt;no&gt;", _repository.ReadSite("02-ill.html"));
             Assert.Equal(
                 """{"notebooks":3,"unchanged":N,"cells":4,"succeeded":1,"failed":2,"skipped":0,"notRun":1,"failures":3}"""
                     .Replace("N", isUnchanged ? "1" : "0", StringComparison.Ordinal),
@@ -114,7 +115,7 @@ public sealed class RenderReportTests : IDisposable
     [Fact]
     public async Task Limits_given_on_the_command_line_hold()
     {
-        _repository.Add("01-slow", (Code("slow", "await Task.Delay(-1);"), null));
+        _repository.Add("01-slow", (Code("slow", "await Task.Delay(-1);"), null), (Code("never", "1"), null));
         _repository.Add(
             "02-large",
             (Code("large", "var all = new List<byte[]>(); while (true) all.Add(new byte[1 << 20]);"), null));
@@ -128,7 +129,7 @@ public sealed class RenderReportTests : IDisposable
             errors,
             StringComparison.Ordinal);
         Assert.Contains("02-large.ipynb, cell 1: ", errors, StringComparison.Ordinal);
-        Assert.EndsWith("2 notebooks, 2 cells, 2 failed\n", output, StringComparison.Ordinal);
+        Assert.EndsWith("2 notebooks, 3 cells, 2 failed\n", output, StringComparison.Ordinal);
     }
 
     [Fact]

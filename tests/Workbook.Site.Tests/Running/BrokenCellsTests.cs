@@ -89,21 +89,11 @@ public sealed class BrokenCellsTests : IDisposable
     {
         var options = new RunOptions { CellTimeout = TimeSpan.FromSeconds(3) };
 
-        var run = await Sketch.RunAsync(_folder.Path, options, "Console.WriteLine(\"on\"); while (true) { }", "1");
+        var run = await Sketch.RunAsync(
+            _folder.Path, options, "Console.WriteLine(\"on\"); while (true) System.Threading.Thread.Sleep(50);", "1");
 
         Assert.Equal([CellOutcome.Failed, CellOutcome.NotRun], run.Outcomes());
         Assert.Equal("on\n!TimeLimit: The cell was stopped: it ran longer than 3 s.!", run.Cells[0].Text());
-    }
-
-    [Fact]
-    public async Task A_notebook_that_takes_too_long_in_all_is_stopped()
-    {
-        var options = new RunOptions { NotebookTimeout = TimeSpan.FromSeconds(1.5) };
-
-        var run = await Sketch.RunAsync(_folder.Path, options, "await Task.Delay(-1);", "1");
-
-        Assert.Equal([CellOutcome.Failed, CellOutcome.NotRun], run.Outcomes());
-        Assert.Equal("The cell was stopped: the notebook ran longer than 1.5 s.", run.Cells[0].Reason);
     }
 
     [Fact]
@@ -170,20 +160,24 @@ public sealed class BrokenCellsTests : IDisposable
     [Fact]
     public async Task Processes_that_cells_started_end_with_the_notebook()
     {
-        Assert.SkipWhen(OperatingSystem.IsWindows(), "Uses the Unix shell.");
+        Assert.SkipUnless(OperatingSystem.IsLinux(), "Uses the Unix shell and looks into /proc.");
 
-        // One child in the process group, one that has left it, one whose parent is gone.
+        // One child in the process group, one that has left it, one whose parent is gone. The
+        // last one has no parent, and its own session and environment: only its descent can tell.
         var run = await Sketch.RunAsync(_folder.Path, """
             using System.Diagnostics;
             Process.Start("sleep", "1000").Id.ToString()
             """, """
             var shell = Process.Start(new ProcessStartInfo("sh", ["-c", "setsid sleep 1001 > /dev/null & echo $!; sh -c 'sleep 1002 > /dev/null & echo $!'"]) { RedirectStandardOutput = true });
             shell.StandardOutput.ReadToEnd()
+            """, """
+            var loose = Process.Start(new ProcessStartInfo("sh", ["-c", "env -i setsid sh -c 'sleep 1003 > /dev/null & echo $!'"]) { RedirectStandardOutput = true });
+            loose.StandardOutput.ReadToEnd()
             """);
 
         var ids = string.Concat(run.Cells.Select(cell => cell.Text()))
             .Split(['[', ']', '\n'], StringSplitOptions.RemoveEmptyEntries).Select(int.Parse).ToList();
-        Assert.Equal(3, ids.Count);
+        Assert.Equal(4, ids.Count);
         Assert.All(ids, id => Assert.False(IsAlive(id), $"process {id} lives on"));
     }
 

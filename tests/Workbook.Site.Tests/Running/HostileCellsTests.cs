@@ -13,7 +13,6 @@ public sealed class HostileCellsTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Theory]
-    [InlineData("Environment.Exit(0);", "The cell ended the process with Environment.Exit(0).")]
     [InlineData(
         "[System.Runtime.InteropServices.DllImport(\"libc\")] static extern void _exit(int code);\n_exit(0);",
         "The process ended with exit code 0.")]
@@ -34,24 +33,18 @@ public sealed class HostileCellsTests : IDisposable
     }
 
     [Fact]
-    public async Task A_null_pointer_is_an_exception_like_others()
-    {
-        var run = await Sketch.RunAsync(_folder.Path, "System.Runtime.InteropServices.Marshal.ReadByte(0)", "1");
-
-        Assert.Equal([CellOutcome.Failed, CellOutcome.Succeeded], run.Outcomes());
-        Assert.StartsWith("AccessViolationException: ", run.Cells[0].Reason, StringComparison.Ordinal);
-    }
-
-    [Fact]
-    public async Task Output_without_lines_is_cut_too_wherever_it_comes_from()
+    public async Task Output_without_lines_and_values_without_number_are_cut_and_counted()
     {
         Assert.SkipUnless(OperatingSystem.IsLinux(), "Uses the Unix shell.");
 
         var run = await Sketch.RunAsync(
             _folder.Path,
+            new RunOptions { DisplayLimit = 10 },
             "var block = new string('x', 1 << 16);\nfor (var i = 0; i < 100 << 4; i++) Console.Error.Write(block);",
             "System.Diagnostics.Process.Start(\"sh\", [\"-c\", \"head -c 20000000 /dev/zero | tr '\\\\0' 'y'\"]).WaitForExit();",
-            "Console.Write(\"on\")");
+            "Console.Write(\"on\")",
+            "for (var i = 0; i < 500; i++) display(\"v\");\nConsole.WriteLine(\"after\");\n\"last\"",
+            "\"next\"");
 
         Assert.Equal(0, run.Failed);
         var text = Assert.IsType<StreamOutput>(run.Cells[0].Outputs[0]);
@@ -64,58 +57,32 @@ public sealed class HostileCellsTests : IDisposable
             Assert.IsType<StreamOutput>(run.Cells[1].Outputs[1]).Text,
             StringComparison.Ordinal);
         Assert.Equal("on", run.Cells[2].Text());
-    }
-
-    [Fact]
-    public async Task Values_without_number_are_cut_and_counted()
-    {
-        var options = new RunOptions { DisplayLimit = 10 };
-
-        var run = await Sketch.RunAsync(
-            _folder.Path,
-            options,
-            "for (var i = 0; i < 500; i++) display(\"v\");\nConsole.WriteLine(\"after\");\n\"last\"",
-            "\"next\"");
-
         Assert.Equal(
             string.Concat(Enumerable.Repeat("[v]", 10))
                 + "491 shown values of 494 bytes left out: one cell may show 10 values and 64 MiB\nafter\n",
-            run.Cells[0].Text());
-        Assert.Equal("[next]", run.Cells[1].Text());
+            run.Cells[3].Text());
+        Assert.Equal("[next]", run.Cells[4].Text());
     }
 
     [Fact]
-    public async Task Text_that_no_encoding_can_hold_comes_through_mended()
+    public async Task Text_that_no_encoding_can_hold_is_mended_and_a_null_pointer_is_an_exception()
     {
         var run = await Sketch.RunAsync(
             _folder.Path,
             "Console.Write(\"a\\ud800b\\0c\\u001b[31md\");",
             "\"x\\udc00y\"",
             "throw new Exception(\"lone \\ud83d half\");",
+            "System.Runtime.InteropServices.Marshal.ReadByte(0)",
             "1");
 
         Assert.Equal(
-            [CellOutcome.Succeeded, CellOutcome.Succeeded, CellOutcome.Failed, CellOutcome.Succeeded], run.Outcomes());
+            [CellOutcome.Succeeded, CellOutcome.Succeeded, CellOutcome.Failed, CellOutcome.Failed,
+                CellOutcome.Succeeded],
+            run.Outcomes());
         Assert.Equal("a\uFFFDb\0c\u001b[31md", run.Cells[0].Text());
         Assert.Equal("[x\uFFFDy]", run.Cells[1].Text());
         Assert.Equal("lone \uFFFD half", run.Cells[2].Error().Message);
-    }
-
-    [Fact]
-    public async Task A_program_that_cut_itself_loose_and_forgot_where_it_came_from_ends_too()
-    {
-        Assert.SkipUnless(OperatingSystem.IsLinux(), "Looks into /proc.");
-
-        // Its parent is gone, its session and its environment are its own: only that it descends
-        // from the notebook's process can tell.
-        var run = await Sketch.RunAsync(_folder.Path, """
-            var shell = System.Diagnostics.Process.Start(new System.Diagnostics.ProcessStartInfo(
-                "sh", ["-c", "env -i setsid sh -c 'sleep 1003 > /dev/null & echo $!'"]) { RedirectStandardOutput = true });
-            shell.StandardOutput.ReadToEnd()
-            """);
-
-        var id = int.Parse(run.Cells[0].Text().Trim('[', ']', '\n'));
-        Assert.False(IsAlive(id), $"process {id} lives on");
+        Assert.StartsWith("AccessViolationException: ", run.Cells[3].Reason, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -180,9 +147,6 @@ public sealed class HostileCellsTests : IDisposable
             Assert.True(reached.IsCompletedSuccessfully);
         }
     }
-
-    private static bool IsAlive(int id) => File.Exists($"/proc/{id}/stat")
-        && !File.ReadAllText($"/proc/{id}/stat").Contains(") Z ", StringComparison.Ordinal);
 
     private static string CommandLineOf(int id)
     {

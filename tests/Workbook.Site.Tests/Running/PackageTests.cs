@@ -29,20 +29,18 @@ public sealed class PackageTests : IDisposable
             "2.1.0",
             "namespace Acme { public static class Above { public static string Text => \"above \" + Below.Text; } }",
             ("Acme.Below", "1.0.0"));
-        string[] sources =
-        [
+
+        var run = await Sketch.RunAsync(
+            _folder.Path,
+            _options,
             "#r \"nuget: Acme.Above, 2.1.0\"\nusing Acme;\nAbove.Text",
             "#r \"nuget:Acme.Below\"\nBelow.Text",
-            "Above.Text",
-        ];
-
-        var run = await Sketch.RunAsync(_folder.Path, _options, sources);
+            "Above.Text");
 
         Assert.Equal(["[above below]", "[below]", "[above below]"], run.Cells.Select(cell => cell.Text()));
         // Once known, no source is asked again.
         Directory.Delete(Path.Combine(_folder.Path, "feed"), recursive: true);
-        var again = await Sketch.RunAsync(_folder.Path, _options, sources[0]);
-        Assert.Equal("[above below]", again.Cells[0].Text());
+        Assert.Null(await ProblemAsync(_options, "Acme.Above, 2.1.0"));
     }
 
     [Fact]
@@ -123,43 +121,30 @@ public sealed class PackageTests : IDisposable
     }
 
     [Fact]
-    public async Task A_package_that_holds_no_library_is_skipped_and_spoils_nothing()
+    public async Task A_wrong_directive_fails_a_package_without_a_library_is_skipped_and_neither_spoils_anything()
     {
-        var feed = new TestFeed(_folder);
-        feed.AddBroken("Acme.Garbled", "1.0.0");
-
-        var run = await Sketch.RunAsync(
-            _folder.Path,
-            _options,
-            "1",
-            "#r \"nuget: Acme.Garbled, 1.0.0\"\nusing Acme;\nvar one = Garbled.One;",
-            "one + 1",
-            "6 * 7");
-
-        Assert.Equal(
-            [CellOutcome.Succeeded, CellOutcome.Skipped, CellOutcome.Skipped, CellOutcome.Succeeded], run.Outcomes());
-        Assert.Equal(
-            "Acme.Garbled 1.0.0 was restored, but Acme.Garbled.dll in it is not a .NET library that can be loaded.",
-            run.Cells[1].Reason);
-    }
-
-    [Fact]
-    public async Task A_directive_that_cannot_be_understood_is_the_authors_mistake()
-    {
+        new TestFeed(_folder).AddBroken("Acme.Garbled", "1.0.0");
         string[] texts =
         [
             "nuget:", "nuget: , 1.0", "nuget: Two Words, 1.0", "nuget: ../up, 1.0", "nuget: Acme, one",
             "nuget: Acme, 1.0, 2.0", "nuget: Acme, 1.0\\<x>",
         ];
+        string[] garbled = ["1", "#r \"nuget: Acme.Garbled, 1.0.0\"\nusing Acme;\nvar n = Garbled.One;", "n + 1", "42"];
 
-        var run = await Sketch.RunAsync(_folder.Path, _options, [.. texts.Select(text => $"\n#r \"{text}\"\n1"), "2"]);
+        var run = await Sketch.RunAsync(
+            _folder.Path, _options, [.. texts.Select(text => $"\n#r \"{text}\"\n1"), .. garbled]);
 
         Assert.Equal(
             texts.Select(text =>
                 $"Directive: “{text}” is not a valid package reference; write it as #r \"nuget: Name, "
                     + "Version\". (line 2)"),
             run.Cells.Take(texts.Length).Select(cell => cell.Reason));
-        Assert.Equal(CellOutcome.Succeeded, run.Cells[^1].Outcome);
+        Assert.Equal(
+            [CellOutcome.Succeeded, CellOutcome.Skipped, CellOutcome.Skipped, CellOutcome.Succeeded],
+            run.Outcomes()[texts.Length..]);
+        Assert.Equal(
+            "Acme.Garbled 1.0.0 was restored, but Acme.Garbled.dll in it is not a .NET library that can be loaded.",
+            run.Cells[texts.Length + 1].Reason);
     }
 
     [Theory]

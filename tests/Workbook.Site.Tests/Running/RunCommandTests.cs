@@ -13,24 +13,21 @@ public sealed class RunCommandTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
-    public async Task A_notebook_whose_cells_succeed_is_printed_and_exits_with_0()
+    public async Task A_notebook_whose_cells_succeed_is_printed_with_its_later_updates_and_exits_with_0()
     {
-        var file = Write("1 + 1", "Console.WriteLine(\"[red]not markup[/]\");");
+        var file = Write(
+            "1 + 1",
+            "Console.WriteLine(\"[red]not markup[/]\");",
+            "var shown = display(1); display(2);",
+            "shown.Update(3);");
 
         var (exitCode, output, _) = await RunAsync("run", file);
 
         Assert.Equal(0, exitCode);
         Assert.Matches(
-            @"^✓ 1 \d+\.\d\d s  1 \+ 1\n    2\n✓ 2 \d+\.\d\d s  Console.*\n    \[red\]not markup\[/\]\nodd “name”: 2 cells, 0 failed, \d+\.\d\d s\n$",
-            output);
-    }
-
-    [Fact]
-    public async Task A_display_that_a_later_cell_updates_is_printed_again()
-    {
-        var (_, output, _) = await RunAsync("run", Write("var shown = display(1); display(2);", "shown.Update(3);"));
-
-        Assert.Contains("shown.Update(3);\n↻ 1 updated later\n    3\nodd", output);
+            @"^✓ 1 \d+\.\d\d s  1 \+ 1\n    2\n✓ 2 \d+\.\d\d s  Console.*\n    \[red\]not markup\[/\]\n✓ 3 ", output);
+        Assert.Contains("shown.Update(3);\n↻ 3 updated later\n    3\nodd", output);
+        Assert.Matches(@"\nodd “name”: 4 cells, 0 failed, \d+\.\d\d s\n$", output);
     }
 
     [Fact]

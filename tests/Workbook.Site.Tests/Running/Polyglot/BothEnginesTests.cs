@@ -13,6 +13,19 @@ public sealed class BothEnginesTests
 {
     private static readonly RunOptions Options = new() { CellTimeout = TimeSpan.FromMinutes(5), WithPlainText = true };
 
+    /// <summary>Cells that update displays, and code that scripts lack.</summary>
+    private static readonly (string Source, string Shown)[] Cells =
+    [
+        ("var early = display(\"0 %\");", "[100 %]"),
+        ("early.Update(\"100 %\"); HTML(\"a\").Display().Update(HTML(\"<b>z</b>\"));", "[<b>z</b>]"),
+        ("namespace Bank { class Account { } }", "can't declare a namespace: remove it"),
+        ("namespace Bank;\nclass Account { }", "can't declare a namespace: remove it"),
+        ("static class Sums { public static int Twice(this int n) => 2 * n; }", "remove the class"),
+        ("static class Sums { extension(int n) { public int Twice => 2 * n; } }", "as a static method"),
+        ("static int Twice(this int n) => 2 * n;\n21.Twice()", "[42]"),
+        ("using var text = new System.IO.StringWriter();", "write `using (var …)"),
+    ];
+
     [Fact]
     public async Task A_lecture_shows_the_same()
     {
@@ -26,33 +39,18 @@ public sealed class BothEnginesTests
         Assert.Equal(0, ours.Failed);
     }
 
-    [Theory]
-    [InlineData("own")]
-    [InlineData("polyglot")]
-    public async Task Displays_are_updated_and_code_that_scripts_lack_gets_advice(string name)
+    [Fact]
+    public async Task Our_engine_updates_displays_and_gives_advice()
     {
-        (string Source, string Shown)[] cells =
-        [
-            ("var early = display(\"0 %\");", "[100 %]"),
-            ("early.Update(\"100 %\"); HTML(\"a\").Display().Update(HTML(\"<b>z</b>\"));", "[<b>z</b>]"),
-            ("namespace Bank { class Account { } }", "can't declare a namespace: remove it"),
-            ("namespace Bank;\nclass Account { }", "can't declare a namespace: remove it"),
-            ("static class Sums { public static int Twice(this int n) => 2 * n; }", "remove the class"),
-            ("static class Sums { extension(int n) { public int Twice => 2 * n; } }", "as a static method"),
-            ("static int Twice(this int n) => 2 * n;\n21.Twice()", "[42]"),
-            ("using var text = new System.IO.StringWriter();", "write `using (var …)"),
-        ];
         using var folder = new TemporaryFolder();
-        var engine = name == "own" ? NotebookEngine.Own : await PolyglotAsync();
-        var notebook = Sketch.Of(folder.Path, [.. cells.Select(cell => cell.Source)]);
 
-        var run = await engine.Run(notebook, Options, null, TestContext.Current.CancellationToken);
+        var run = await Sketch.RunAsync(folder.Path, Options, [.. Cells.Select(cell => cell.Source)]);
 
-        Assert.All(cells.Zip(run.Cells), cell => Assert.Contains(cell.First.Shown, cell.Second.Text()));
+        Assert.All(Cells.Zip(run.Cells), cell => Assert.Contains(cell.First.Shown, cell.Second.Text()));
     }
 
     [Fact]
-    public async Task A_package_has_been_restored_for_the_kernel_too()
+    public async Task The_kernel_updates_displays_gives_advice_and_gets_its_packages_restored()
     {
         using var folder = new TemporaryFolder();
         var feed = new TestFeed(folder);
@@ -65,9 +63,12 @@ public sealed class BothEnginesTests
             ("Acme.Below", "1.0.0"));
         var sketch = Sketch.Of(
             folder.Path,
-            "#r \"nuget: Acme.Above, 2.1.0\"\nusing Acme;\nAbove.Text",
-            "Below.Text",
-            "Console.ReadLine() is null");
+            [
+                .. Cells.Select(cell => cell.Source),
+                "#r \"nuget: Acme.Above, 2.1.0\"\nusing Acme;\nAbove.Text",
+                "Below.Text",
+                "Console.ReadLine() is null",
+            ]);
         var polyglot = await PolyglotAsync();
 
         var run = await polyglot.Run(
@@ -76,7 +77,8 @@ public sealed class BothEnginesTests
             null,
             TestContext.Current.CancellationToken);
 
-        Assert.Equal(["[above below]", "[below]", "[True]"], run.Cells.Select(cell => cell.Text()));
+        Assert.All(Cells.Zip(run.Cells), cell => Assert.Contains(cell.First.Shown, cell.Second.Text()));
+        Assert.Equal(["[above below]", "[below]", "[True]"], run.Cells.Skip(Cells.Length).Select(cell => cell.Text()));
     }
 
     private static async Task<NotebookEngine> PolyglotAsync()
