@@ -8,24 +8,16 @@ namespace Workbook.Site.Tests.Pages;
 /// </summary>
 public sealed class AccessibilityTests(SiteInBrowser site)
 {
-    private static readonly string[] Names =
-    [
-        "index.html",
-        "01-mapreduce.html",
-        "03-pictures.html",
-        "05-studying.html",
-    ];
-
-    public static TheoryData<string, ColorScheme, int> Views =>
-        [.. from name in Names
-            from view in new[] { (ColorScheme.Light, 1280), (ColorScheme.Dark, 390) }
-            select (name, view.Item1, view.Item2)];
-
+    /// <summary>
+    /// This page has failed and skipped cells, which the real site lacks. All other pages are
+    /// checked there, by <see cref="RenderedSiteTests"/>.
+    /// </summary>
     [Theory]
-    [MemberData(nameof(Views))]
-    public async Task A_page_breaks_no_rule_of_axe_in_light_or_in_dark(string name, ColorScheme scheme, int width)
+    [InlineData(ColorScheme.Light, 1280)]
+    [InlineData(ColorScheme.Dark, 390)]
+    public async Task No_kind_of_block_breaks_a_rule_of_axe_in_light_or_in_dark(ColorScheme scheme, int width)
     {
-        await using var open = await site.OpenAsync(name, width, scheme: scheme);
+        await using var open = await site.OpenAsync(BrowserTests.Everything, width, scheme: scheme);
         await ShowAllAsync(open);
 
         Assert.Empty(await PageAccess.ViolationsAsync(open.Page));
@@ -56,7 +48,7 @@ public sealed class AccessibilityTests(SiteInBrowser site)
 
     [Theory]
     [InlineData("index.html", 1280)]
-    [InlineData("01-mapreduce.html", 1280)]
+    [InlineData(BrowserTests.Everything, 1280)]
     [InlineData("05-studying.html", 1280)]
     [InlineData("05-studying.html", 390)]
     public async Task The_keyboard_reaches_everything_and_one_sees_where_it_is(string name, int width)

@@ -5,19 +5,27 @@ namespace Workbook.Site.Tests.Pages;
 
 public sealed class BrowserTests(SiteInBrowser site)
 {
+    /// <summary>The lecture with every kind of block, figures included.</summary>
+    internal const string Everything = "04-everything.html";
+
     private static readonly string[] PageNames =
-        ["index.html", "00-start.html", "01-mapreduce.html", "02-<b>&\"'.html", "03-pictures.html", "05-studying.html"];
+    [
+        "index.html", "00-start.html", "02-<b>&\"'.html", "03-pictures.html", "03-replays.html", Everything,
+        "05-studying.html",
+    ];
 
     public static TheoryData<string> AllPages => [.. PageNames];
 
     [Theory]
     [MemberData(nameof(AllPages))]
-    public async Task A_page_opens_without_complaint_and_asks_nobody_else_for_anything(string name)
+    public async Task A_page_fits_a_phone_opens_without_complaint_and_asks_nobody_else_for_anything(string name)
     {
-        await using var open = await site.OpenAsync(name);
+        await using var open = await site.OpenAsync(name, width: 390, height: 844);
+        Assert.Equal(0, await open.Page.EvaluateAsync<int>("document.documentElement.scrollWidth - innerWidth"));
+
         await open.Page.EvaluateAsync("scrollTo(0, document.body.scrollHeight)");
         await open.Page.WaitForLoadStateAsync(LoadState.NetworkIdle);
-        if (!site.HasPlotly && (name is "01-mapreduce.html" or "03-pictures.html" or "05-studying.html"))
+        if (!site.HasPlotly && (name is Everything or "03-pictures.html"))
             Assert.Skip("npm could not fetch plotly.js, so this page links to a public copy.");
 
         Assert.Empty(open.Complaints);
@@ -25,7 +33,7 @@ public sealed class BrowserTests(SiteInBrowser site)
     }
 
     [Fact]
-    public async Task A_figure_is_drawn_at_the_height_that_was_kept_free_for_it()
+    public async Task A_figure_fills_its_place_takes_the_colours_of_the_theme_and_shares_its_plotly()
     {
         await using var open = await WithFigureAsync();
         var plot = open.Page.Locator("figure.figure .plot");
@@ -37,12 +45,12 @@ public sealed class BrowserTests(SiteInBrowser site)
         Assert.Equal(
             "Tasks finished over time, with and without backup tasks.", await plot.GetAttributeAsync("aria-label"));
         Assert.Contains("</script>", await plot.Locator(".legend").TextContentAsync());
-    }
 
-    [Fact]
-    public async Task A_figure_takes_the_colours_of_the_theme()
-    {
-        await using var open = await WithFigureAsync();
+        // HTML that draws for itself uses the plotly.js of the page.
+        await open.Page.WaitForSelectorAsync(
+            "#own-plot .scatterlayer .trace", new() { State = WaitForSelectorState.Attached });
+        Assert.Empty(open.RequestsElsewhere);
+
         var title = open.Page.Locator(".plot .gtitle");
         var light = await title.EvaluateAsync<string>("text => getComputedStyle(text).fill");
         await open.Page.ClickAsync("[data-theme-choice=dark]");
@@ -55,22 +63,12 @@ public sealed class BrowserTests(SiteInBrowser site)
         Assert.Empty(open.Complaints);
     }
 
-    [Fact]
-    public async Task HTML_that_draws_for_itself_uses_the_plotly_of_the_page()
-    {
-        await using var open = await WithFigureAsync();
-        await open.Page.WaitForSelectorAsync(
-            "#own-plot .scatterlayer .trace", new() { State = WaitForSelectorState.Attached });
-
-        Assert.Empty(open.RequestsElsewhere);
-    }
-
     [Theory]
     [InlineData(1400)]
     [InlineData(390)]
     public async Task Nothing_moves_while_a_page_loads(int width)
     {
-        await using var open = await site.OpenAsync(width: width, height: 6000);
+        await using var open = await site.OpenAsync(Everything, width, height: 6000);
         if (site.HasPlotly) await open.Page.WaitForSelectorAsync("figure.figure .plot[data-drawn]");
         var moved = await open.Page.EvaluateAsync<string[]>("""
             () => new Promise(done => {
@@ -109,16 +107,6 @@ public sealed class BrowserTests(SiteInBrowser site)
         await using var dark = await site.OpenAsync("00-start.html", scheme: ColorScheme.Dark);
 
         Assert.NotEqual(await Ground(light.Page), await Ground(dark.Page));
-    }
-
-    [Theory]
-    [MemberData(nameof(AllPages))]
-    public async Task No_page_scrolls_sideways_on_a_phone(string name)
-    {
-        await using var open = await site.OpenAsync(name, width: 390, height: 844);
-        var overflow = await open.Page.EvaluateAsync<int>("document.documentElement.scrollWidth - innerWidth");
-
-        Assert.Equal(0, overflow);
     }
 
     [Fact]
@@ -226,7 +214,7 @@ public sealed class BrowserTests(SiteInBrowser site)
     [InlineData(ColorScheme.Dark)]
     public async Task All_text_has_the_contrast_that_WCAG_AA_asks_for(ColorScheme scheme)
     {
-        await using var open = await site.OpenAsync(scheme: scheme);
+        await using var open = await site.OpenAsync(Everything, scheme: scheme);
         await open.Page.EvaluateAsync("document.querySelectorAll('details').forEach(fold => { fold.open = true })");
         var weak = await open.Page.EvaluateAsync<string[]>(Contrast.Script);
 
@@ -235,9 +223,10 @@ public sealed class BrowserTests(SiteInBrowser site)
 
     private async Task<OpenPage> WithFigureAsync()
     {
-        var open = await site.OpenAsync();
+        var open = await site.OpenAsync(Everything);
         Assert.SkipUnless(site.HasPlotly, "npm could not fetch plotly.js, and these tests use no network.");
-        await open.Page.EvaluateAsync("document.querySelector('figure.figure').scrollIntoView()");
+        await open.Page.EvaluateAsync(
+            "document.querySelector('figure.figure').scrollIntoView({ behavior: 'instant' })");
         await open.Page.WaitForSelectorAsync("figure.figure .plot[data-drawn]");
         return open;
     }

@@ -36,7 +36,7 @@ public sealed class FigureBrowserTests(SiteInBrowser site)
     [Theory]
     [InlineData(1280)]
     [InlineData(390)]
-    public async Task The_buttons_of_an_animation_do_not_lie_on_its_slider(int width)
+    public async Task The_buttons_of_an_animation_do_not_lie_on_its_slider_and_its_long_title_is_not_cut(int width)
     {
         await using var open = await DrawnAsync("moving", width);
 
@@ -56,6 +56,12 @@ public sealed class FigureBrowserTests(SiteInBrowser site)
                 $"The button at {button[0]}, {button[1]} lies on the slider, which ends at {slider[3]}.");
             Assert.InRange(button[3], plot[1], plot[3]);
         }
+
+        var edges = await open.Page.EvaluateAsync<double[]>("""
+            () => ['.gtitle', '.main-svg'].map(name => document.querySelector('#cell-moving ' + name).getBoundingClientRect()).flatMap(box => [box.left, box.right])
+            """);
+        Assert.InRange(edges[0], edges[2], edges[3]);
+        Assert.InRange(edges[1], edges[0] + 100, edges[3]);
     }
 
     [Theory]
@@ -76,17 +82,6 @@ public sealed class FigureBrowserTests(SiteInBrowser site)
         Assert.All(before, height => Assert.InRange(height, 200, 2000));
         Assert.Equal(before, await drawn.Page.EvaluateAsync<int[]>(heights));
         Assert.Empty(await drawn.Page.EvaluateAsync<string[]>(SmallLabels));
-    }
-
-    [Fact]
-    public async Task On_a_phone_a_long_title_is_smaller_and_not_cut()
-    {
-        await using var open = await DrawnAsync("moving", 390);
-        var edges = await open.Page.EvaluateAsync<double[]>("""
-            () => ['.gtitle', '.main-svg'].map(name => document.querySelector('#cell-moving ' + name).getBoundingClientRect()).flatMap(box => [box.left, box.right])
-            """);
-        Assert.InRange(edges[0], edges[2], edges[3]);
-        Assert.InRange(edges[1], edges[0] + 100, edges[3]);
     }
 
     private async Task<OpenPage> DrawnAsync(string cell, int width = 1280)

@@ -27,16 +27,23 @@ internal static class Pictures
             "Vote once", ("rule on", on.Recorder.ToReplay("on")), ("rule off", off.Recorder.ToReplay("off")));
     }
 
-    public static (Cell, CellRun?)[] Page() =>
+    /// <summary>Replays have a page of their own, which does not load plotly.js.</summary>
+    public static (Cell, CellRun?)[] Replays() =>
     [
         (
             Samples.Text(
-                "# Pictures\n\nWhat the library draws. [Step 42](#replay-a-toy-election-42), [its twin's](#replay-a-toy-election-2-7)."),
+                "# Replays\n\nRuns to step through. [Step 42](#replay-a-toy-election-42), [its twin's](#replay-a-toy-election-2-7)."),
             null),
         (Samples.Text("## Runs"), null),
         Shown("replay", Election()),
         Shown("pair", Pair()),
         Shown("twin", Election()),
+    ];
+
+    public static (Cell, CellRun?)[] Page() =>
+    [
+        (Samples.Text("# Pictures\n\nThe library draws these."), null),
+        Shown("pair", Pair()),
         Shown("curves", Curves()),
         Shown("diagram", new SpaceTimeDiagram("A message", ["s1", "s2", "s3", "s4", "s5"], [new(
             "s1", "s5", 1.Milliseconds(), 3.Milliseconds(), "hello")])),

@@ -142,10 +142,12 @@ public sealed partial class RenderedSiteTests(SiteInBrowser site)
     private static async Task<bool> DrawAllAsync(OpenPage open)
     {
         var count = await open.Page.Locator("figure.figure").CountAsync();
-        // Before plotly.js is there, nobody would draw.
+        // Before plotly.js is there, nobody would draw. It takes a second to load, so a page
+        // without a figure, and without a cell that draws for itself, does not ask for it.
         await open.Page.EvaluateAsync("""
             async () => {
-              await window.workbookPlotly;
+              const asks = [...document.querySelectorAll('main script')].some(script => script.text.includes('workbookPlotly'));
+              if (asks || document.querySelector('figure.figure')) await window.workbookPlotly;
               await new Promise(done => setTimeout(done));
               dispatchEvent(new Event('beforeprint'));
             }

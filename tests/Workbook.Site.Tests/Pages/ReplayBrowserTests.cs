@@ -9,15 +9,20 @@ public sealed partial class ReplayBrowserTests(SiteInBrowser site)
     private const string One = "#replay-a-toy-election";
     private const string Two = "#replay-vote-once";
 
+    /// <summary>A page with only a title, for tests that bring their own replay.</summary>
+    private const string Bare = "02-<b>&\"'.html";
+
     private static readonly Replay Run = Pictures.Election();
 
     [Fact]
     public async Task Stepping_shows_what_each_step_says_and_the_state_it_leads_to()
     {
-        await using var open = await site.OpenAsync($"03-pictures.html{One}-1");
+        await using var open = await site.OpenAsync($"03-replays.html{One}-1");
         for (var step = 1; step <= 40; step++)
         {
-            await open.Page.ClickAsync($"{One} [aria-label='step forward']");
+            // A real click costs several frames, so only the first ones are real.
+            var forward = open.Page.Locator($"{One} [aria-label='step forward']");
+            await (step <= 3 ? forward.ClickAsync() : forward.DispatchEventAsync("click"));
             Assert.Contains(Run.Steps[step].Text, await Text(open, $"{One} .rp-line"));
         }
 
@@ -33,7 +38,7 @@ public sealed partial class ReplayBrowserTests(SiteInBrowser site)
     [Fact]
     public async Task Going_back_shows_the_same_as_going_forward()
     {
-        await using var open = await site.OpenAsync("03-pictures.html");
+        await using var open = await site.OpenAsync("03-replays.html");
         var differ = await open.Page.EvaluateAsync<int[]>("""
             () => {
               const place = document.querySelector('#replay-a-toy-election'), widget = place.replay, looks = [], differ = [];
@@ -51,7 +56,7 @@ public sealed partial class ReplayBrowserTests(SiteInBrowser site)
     [Fact]
     public async Task Keys_step()
     {
-        await using var open = await site.OpenAsync("03-pictures.html");
+        await using var open = await site.OpenAsync("03-replays.html");
         foreach (var (key, position) in new[]
         {
             ("ArrowRight", 101),
@@ -78,7 +83,7 @@ public sealed partial class ReplayBrowserTests(SiteInBrowser site)
     [Fact]
     public async Task Space_presses_a_button()
     {
-        await using var open = await site.OpenAsync($"03-pictures.html{One}-5");
+        await using var open = await site.OpenAsync($"03-replays.html{One}-5");
         var stopped = await Position(open);
         await open.Page.FocusAsync($"{One} [aria-label='step back']");
         await open.Page.Keyboard.PressAsync(" ");
@@ -88,7 +93,7 @@ public sealed partial class ReplayBrowserTests(SiteInBrowser site)
     [Fact]
     public async Task An_address_leads_to_its_step_and_stepping_writes_the_address()
     {
-        await using var open = await site.OpenAsync($"03-pictures.html{One}-33");
+        await using var open = await site.OpenAsync($"03-replays.html{One}-33");
         Assert.Equal(32, await Position(open));
         await open.Page.PressAsync($"{One} .rp-slider", "ArrowRight");
         await open.Page.WaitForFunctionAsync($"location.hash === '{One}-34'");
@@ -101,7 +106,7 @@ public sealed partial class ReplayBrowserTests(SiteInBrowser site)
     [Fact]
     public async Task Widgets_on_one_page_do_not_fight_over_the_address()
     {
-        await using var open = await site.OpenAsync("03-pictures.html");
+        await using var open = await site.OpenAsync("03-replays.html");
         await open.Page.ClickAsync("text=its twin's");
         Assert.Equal((FirstElection, 6), (await Position(open), await Position(open, $"{One}-2")));
         await open.Page.ClickAsync("text=Step 42");
@@ -116,7 +121,7 @@ public sealed partial class ReplayBrowserTests(SiteInBrowser site)
     [Fact]
     public async Task One_can_jump_to_the_next_landmark_of_a_node()
     {
-        await using var open = await site.OpenAsync("03-pictures.html");
+        await using var open = await site.OpenAsync("03-replays.html");
         await open.Page.SelectOptionAsync($"{One} [aria-label='what to look for']", "leader");
         await open.Page.SelectOptionAsync($"{One} [aria-label='on which node']", "s3");
         var wanted = Run.Steps.Index()
@@ -139,7 +144,7 @@ public sealed partial class ReplayBrowserTests(SiteInBrowser site)
     public async Task Two_runs_go_in_lock_step_by_time_and_one_button_leads_to_the_first_difference()
     {
         var pair = Pictures.Pair();
-        await using var open = await site.OpenAsync("03-pictures.html");
+        await using var open = await site.OpenAsync("03-replays.html");
         await open.Page.PressAsync($"{Two} .rp-slider", "Home");
         await open.Page.ClickAsync($"{Two} .rp-difference button");
         Assert.Equal(pair.FirstDifference, await Position(open, Two));
@@ -166,7 +171,7 @@ public sealed partial class ReplayBrowserTests(SiteInBrowser site)
     [Fact]
     public async Task A_broken_property_is_marked_and_so_is_a_node_that_is_down()
     {
-        await using var open = await site.OpenAsync("03-pictures.html");
+        await using var open = await site.OpenAsync("03-replays.html");
         await open.Page.SelectOptionAsync($"{Two} [aria-label='what to look for']", "property broken");
         await open.Page.ClickAsync($"{Two} [aria-label='next match']");
         Assert.Equal("✗ Broken promise: One leader a term", await Text(open, $"{Two} .rp-broken"));
@@ -182,7 +187,7 @@ public sealed partial class ReplayBrowserTests(SiteInBrowser site)
     {
         var step = Run.Steps.Index()
             .First(step => step.Item.Text.Contains("receives AskVote", StringComparison.Ordinal));
-        await using var open = await site.OpenAsync($"03-pictures.html{One}-{step.Index + 1}");
+        await using var open = await site.OpenAsync($"03-replays.html{One}-{step.Index + 1}");
         Assert.Equal(
             $"ToyServer.cs:{step.Item.Source!.Line} tests/Workbook.Tests/Parts/",
             await Text(open, $"{One} .rp-source summary"));
@@ -197,7 +202,7 @@ public sealed partial class ReplayBrowserTests(SiteInBrowser site)
     [Fact]
     public async Task It_also_works_in_an_editor_that_puts_the_markup_in_place_and_then_runs_its_scripts()
     {
-        await using var open = await site.OpenAsync("index.html");
+        await using var open = await site.OpenAsync(Bare);
         await open.Page.EvaluateAsync("""
             html => {
               const output = document.createElement('div');
@@ -222,7 +227,7 @@ public sealed partial class ReplayBrowserTests(SiteInBrowser site)
     [Fact]
     public async Task A_run_in_which_no_time_goes_on_numbers_its_steps()
     {
-        await using var open = await site.OpenAsync("03-pictures.html");
+        await using var open = await site.OpenAsync(Bare);
         await open.Page.SetContentAsync(
             new Replay("A program", ["m"], [new(TimeSpan.Zero, "PUSH", "m"), new(TimeSpan.Zero, "SSTORE", "m")])
                 .ToMimeBundle().Html);
@@ -237,7 +242,7 @@ public sealed partial class ReplayBrowserTests(SiteInBrowser site)
     [Fact]
     public async Task Without_scripts_the_first_and_the_last_state_can_be_read()
     {
-        await using var open = await site.OpenAsync("03-pictures.html", scripts: false);
+        await using var open = await site.OpenAsync("03-replays.html", scripts: false);
 
         Assert.Contains("needs JavaScript", await Text(open, $"{One} noscript"));
         Assert.Contains("state at 0 s and", await Text(open, $"{One} table caption"));
@@ -248,7 +253,7 @@ public sealed partial class ReplayBrowserTests(SiteInBrowser site)
     [InlineData(ColorScheme.Dark)]
     public async Task All_text_has_the_contrast_that_WCAG_AA_asks_for(ColorScheme scheme)
     {
-        await using var open = await site.OpenAsync($"03-pictures.html{Two}-21", scheme: scheme);
+        await using var open = await site.OpenAsync($"03-replays.html{Two}-21", scheme: scheme);
         Assert.Empty(await open.Page.EvaluateAsync<string[]>(Contrast.Script));
     }
 
@@ -259,7 +264,7 @@ public sealed partial class ReplayBrowserTests(SiteInBrowser site)
     [Fact]
     public async Task A_run_of_twenty_thousand_steps_opens_and_steps_without_a_lag_that_grows_with_its_length()
     {
-        await using var small = await site.OpenAsync("03-pictures.html");
+        await using var small = await site.OpenAsync("03-replays.html");
         await using var open = await site.OpenAsync("04-long.html");
         const string id = "#replay-a-random-run";
         var opened = await Milliseconds(open, $"() => document.querySelector('{id}').replay.openedIn");

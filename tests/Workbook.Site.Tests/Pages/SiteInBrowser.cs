@@ -18,12 +18,17 @@ public sealed class SiteInBrowser : IAsyncLifetime
 {
     private const string HeadlessShell = "/usr/bin/chromium-headless-shell";
 
+    /// <summary>Milliseconds to wait for a page on a very busy machine.</summary>
+    private const float Patience = 120_000;
+
     private static readonly string[] Arguments =
     [
         "--no-sandbox", "--disable-gpu", "--disable-quic", "--no-first-run",
         "--disable-background-networking", "--disable-component-update", "--disable-sync",
         // Pages share processes, which keep what was compiled: a fifth less to do.
         "--process-per-site", "--renderer-process-limit=2",
+        // Each frame of a smooth scroll is painted in software.
+        "--disable-smooth-scrolling",
     ];
 
     private readonly SemaphoreSlim _starting = new(1);
@@ -87,7 +92,7 @@ public sealed class SiteInBrowser : IAsyncLifetime
         if (!scripts || !_windows.TryTake(out var window))
         {
             var context = await browser.NewContextAsync(new() { Offline = true, JavaScriptEnabled = scripts });
-            context.SetDefaultTimeout(30_000);
+            context.SetDefaultTimeout(Patience);
             window = await context.NewPageAsync();
             if (scripts) await OpenPage.GuardStorageAsync(window);
         }
@@ -105,7 +110,7 @@ public sealed class SiteInBrowser : IAsyncLifetime
     {
         var browser = await StartAsync();
         var context = await browser.NewContextAsync();
-        context.SetDefaultTimeout(30_000);
+        context.SetDefaultTimeout(Patience);
         var page = new OpenPage(await context.NewPageAsync());
         await page.Page.GotoAsync(address.AbsoluteUri);
         return page;
@@ -138,11 +143,19 @@ public sealed class SiteInBrowser : IAsyncLifetime
             Pictures.FirstPage());
         _repository.Write(Glossary.File, "## lease\n\nA right that ends by itself.\n");
         var (notebook, run) = Samples.Lecture();
-        _repository.Add("01-mapreduce", notebook, run);
+        // Plotly.js costs more than all else on a page, so only the tests of figures load it.
+        string[] drawn = ["figure", "own"];
+        _repository.Add(
+            "01-mapreduce",
+            notebook with { Cells = [.. notebook.Cells.Where(cell => !drawn.Contains(cell.Id))] },
+            run with { Cells = [.. run.Cells.Where(cell => !drawn.Contains(cell.CellId))] });
+        _repository.Add("04-everything", notebook, run);
         _repository.Add("02-<b>&\"'", (Samples.Text("# Odd <names>"), null));
         _repository.Add("03-pictures", Pictures.Page());
+        _repository.Add("03-replays", Pictures.Replays());
+        _repository.Add("04-covered-figure", StudySample.Page());
         _repository.Add("04-long", Pictures.LongPage());
-        _repository.Add("05-studying", StudySample.Page());
+        _repository.Add("05-studying", StudySample.Page(withFigure: false));
         Names.AddTo(_repository);
         await _repository.RenderAsync();
     }

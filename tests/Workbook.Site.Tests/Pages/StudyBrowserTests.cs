@@ -7,6 +7,7 @@ namespace Workbook.Site.Tests.Pages;
 public sealed class StudyBrowserTests(SiteInBrowser site)
 {
     private const string Study = "05-studying.html";
+    private const string WithFigure = "04-covered-figure.html";
 
     [Fact]
     public async Task Results_are_covered_until_the_reader_has_picked()
@@ -124,14 +125,14 @@ public sealed class StudyBrowserTests(SiteInBrowser site)
     }
 
     [Theory]
-    [InlineData("cell-result")]
-    [InlineData("figure")]
-    [InlineData("in-between")]
-    [InlineData("after-guess")]
-    [InlineData("figure-4")]
-    public async Task A_link_into_what_is_covered_shows_it(string place)
+    [InlineData(Study, "cell-result")]
+    [InlineData(Study, "in-between")]
+    [InlineData(Study, "after-guess")]
+    [InlineData(WithFigure, "figure")]
+    [InlineData(WithFigure, "figure-4")]
+    public async Task A_link_into_what_is_covered_shows_it(string page, string place)
     {
-        await using var open = await site.OpenAsync($"{Study}#{place}");
+        await using var open = await site.OpenAsync($"{page}#{place}");
 
         Assert.True(await open.Page.Locator("#cell-result .output.console").IsVisibleAsync());
         Assert.False(await open.Page.Locator("#cell-missing .output").IsVisibleAsync());
@@ -140,7 +141,7 @@ public sealed class StudyBrowserTests(SiteInBrowser site)
     [Fact]
     public async Task A_figure_that_was_covered_is_drawn_as_wide_as_its_place()
     {
-        Assert.SkipUnless(await site.OpenAsync(Study) is var open && site.HasPlotly,
+        Assert.SkipUnless(await site.OpenAsync(WithFigure) is var open && site.HasPlotly,
             "npm could not fetch plotly.js, and these tests use no network.");
         await using var page = open;
         await open.Page.ClickAsync("#cell-guess .choice:has([value='2'])");

@@ -9,7 +9,10 @@ namespace Workbook.Site.Tests.Pages;
 /// </summary>
 internal static class StudySample
 {
-    public static (Cell, CellRun?)[] Page() =>
+    /// <param name="withFigure">
+    /// Whether the first result has a figure. A browser needs a second to load plotly.js for it.
+    /// </param>
+    public static (Cell, CellRun?)[] Page(bool withFigure = true) =>
     [
         (Text("# Studying"), null),
         (Text($"## Choices\n\n{Paragraphs(6)}"), null),
@@ -30,7 +33,9 @@ internal static class StudySample
             """, answer: 2), null),
         (Code("result", "count.Run()"), Ran(
             "result", new StreamOutput(false, "counted twice\n"),
-            Shown(("application/vnd.plotly.v1+json", FigureJson), ("text/plain", "Tasks finished over time.")))),
+            withFigure
+                ? Shown(("application/vnd.plotly.v1+json", FigureJson), ("text/plain", "Tasks finished over time."))
+                : Shown(("text/html", "<p>Tasks finished over time.</p>")))),
         (Text("Twice, because both finish.\n\n### In between\n\nThis stands below a lower heading."), null),
         (Code("later", "count.Again()"), Ran("later", new StreamOutput(false, "once more\n"))),
         (Text($"## Own words\n\n{Paragraphs(6)}"), null),
