@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Numerics;
 
 namespace Workbook.Tests.Parts.Keys;
@@ -14,6 +15,9 @@ internal static class SlowCurve
     public static readonly (BigInteger X, BigInteger Y) G = (
         Number("79be667ef9dcbbac55a06295ce870b07029bfcdb2dce28d959f2815b16f81798"),
         Number("483ada7726a3c4655da4fbfc0e1108a8fd17b448a68554199c47d08ffb10d4b8"));
+
+    /// <summary>Tests multiply the same few points again and again.</summary>
+    private static readonly ConcurrentDictionary<(BigInteger, BigInteger), (BigInteger, BigInteger)?> Doubles = [];
 
     public static BigInteger Number(string hexadecimal) => Number(Convert.FromHexString(hexadecimal));
 
@@ -70,11 +74,14 @@ internal static class SlowCurve
     public static (BigInteger X, BigInteger Y)? Multiply(BigInteger factor, (BigInteger X, BigInteger Y)? point)
     {
         (BigInteger X, BigInteger Y)? sum = null;
-        for (; factor > 0; factor >>= 1, point = Add(point, point))
+        for (; factor > 0; factor >>= 1, point = Double(point))
         {
             if (!factor.IsEven) sum = Add(sum, point);
         }
 
         return sum;
     }
+
+    private static (BigInteger X, BigInteger Y)? Double((BigInteger X, BigInteger Y)? point) =>
+        point is { } finite ? Doubles.GetOrAdd(finite, known => Add(known, known)) : null;
 }

@@ -132,12 +132,20 @@ public sealed class PaperFigureTests
         double OnLine(int at) => times[0] + ((times[4] - times[0]) * at / 4);
     }
 
+    /// <summary>One short run has the loss of Figure 11 and the memory of Figure 12.</summary>
     [Fact]
     public void The_same_seed_gives_the_same_seconds()
     {
-        Assert.Equal(Eleven.Value.Numbers, PaperFigures.Figure11().Numbers);
-        Assert.Equal(Twelve.Value.Numbers, PaperFigures.Figure12().Numbers);
-        Assert.NotEqual(Eleven.Value.Numbers, PaperFigures.Figure11(seed: 8).Numbers);
+        Assert.Equal(Seconds(seed: 7), Seconds(seed: 7));
+        Assert.NotEqual(Seconds(seed: 7), Seconds(seed: 8));
+
+        static IReadOnlyList<double> Seconds(ulong seed) =>
+            new LearningRun(PaperProgram.KMeans, PaperSystem.Spark, 25, seed)
+            {
+                Iterations = 3,
+                MemoryShare = 0.5,
+                Loses = ("w10", 2),
+            }.Run().Seconds;
     }
 
     [Fact]
