@@ -58,6 +58,19 @@ public sealed partial class TidyTests
             where line.Text.Length > WidestComment && Comment().IsMatch(line.Text)
             select $"{file}({line.Number}) is {line.Text.Length} characters wide; {WidestComment} is the most for a comment.");
 
+    /// <summary>The build checks all other rules of <c>.editorconfig</c>'s style.</summary>
+    [Fact]
+    public void Using_lines_are_sorted_with_System_first() =>
+        Complaints.None(
+            from file in Sources
+            let names = Repository.Lines(file).Select(line => line.Text)
+                .TakeWhile(line => !line.StartsWith("namespace ", StringComparison.Ordinal))
+                .Select(line => Using().Match(line).Groups["name"].Value).Where(name => name.Length > 0).ToList()
+            let sorted = names.OrderBy(name => name.Split('.')[0] != "System")
+                .ThenBy(name => name, StringComparer.OrdinalIgnoreCase)
+            where !names.SequenceEqual(sorted)
+            select $"{file} has its using lines out of order: run `dotnet format`.");
+
     [Fact]
     public void Nothing_is_left_for_later() =>
         NoLine(Written.Where(file => !file.StartsWith("notebooks/", StringComparison.Ordinal)),
@@ -141,6 +154,9 @@ public sealed partial class TidyTests
     /// <summary>A comment in prose. References and examples of code can't be wrapped.</summary>
     [GeneratedRegex(@"^\s*//(?!.*(;|  |=>|\) \{|cref=|<code>))")]
     private static partial Regex Comment();
+
+    [GeneratedRegex(@"^using (?<name>[\w.]+);$")]
+    private static partial Regex Using();
 
     // The patterns are written so that they do not find themselves.
     [GeneratedRegex(@"\b(TO[D]O|FIX[M]E|HA[C]K|XX[X])\b")]
