@@ -133,7 +133,7 @@ internal static class WordCountBenchmark
     };
 }
 
-/// <summary>How long something took.</summary>
+/// <summary>The time that something took.</summary>
 /// <param name="Seconds">By the clock.</param>
 /// <param name="ProcessorSeconds">Of all processors' time: on a machine that others use too, the
 /// steadier of the two.</param>
