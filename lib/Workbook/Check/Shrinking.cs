@@ -15,7 +15,8 @@ internal sealed class Shrinking
         (_property, _smallest, _replays) = (failing.Property, failing, replays);
     }
 
-    private Schedule Schedule => _smallest.Run.Schedule;
+    // The failing run may have a trace, but nobody reads the traces of the tries.
+    private Schedule Schedule => _smallest.Run.Schedule with { Trace = TraceLimit.Off };
 
     // A list of choices fits only this exact run. In a smaller run they would mean something else.
     private Func<Schedule, SceneRun>? Again => _smallest.Run.Chosen is null ? _smallest.WithSchedule : null;
@@ -121,7 +122,7 @@ internal sealed class Shrinking
         var sent = new Dictionary<(NodeId, NodeId), int>();
         var places = new Dictionary<long, int>();
         var arrived = new List<(NodeId, NodeId, int)>();
-        foreach (var record in again(Schedule with { Trace = TraceLimit.Whole }).Run.Trace.Records)
+        foreach (var record in again(Schedule with { Trace = TraceLimit.WithoutStates }).Run.Trace.Records)
         {
             if (record.Kind == TraceKind.Sent)
             {

@@ -94,9 +94,10 @@ public sealed record LabOutcome(LabTest Test, int Runs, int Failed)
     {
         if (!failed.Failure!.CanBeRepeated) return failed;
         var isDrawn = draws(failed.Failure.Kind);
-        var again = LabRunner.Play(
-            test,
-            new BenchSetting(failed.Seed) { Trace = isDrawn ? TraceLimit.Whole : TraceLimit.Off, Figure3 = figure3 });
+
+        // Shrinking ends with a run that keeps the states. This one is drawn only if it differs.
+        var trace = isDrawn ? TraceLimit.WithoutStates : TraceLimit.Off;
+        var again = LabRunner.Play(test, new BenchSetting(failed.Seed) { Trace = trace, Figure3 = figure3 });
         if (again.Sentence != failed.Sentence && failed.Failure.Kind != "Standstill")
             return again.Otherwise(failed.Sentence!);
         return again.Failure?.Kind == "Standstill" || !isDrawn ? again : again.Shrunk();

@@ -65,6 +65,12 @@ public readonly record struct TraceLimit(int Most)
     /// <summary>The whole run.</summary>
     public static readonly TraceLimit Whole = new(int.MaxValue);
 
+    /// <summary>
+    /// All records, but not the nodes' states for a replay. Those are kept only with
+    /// <see cref="Whole"/>, and cost more than the run itself.
+    /// </summary>
+    internal static readonly TraceLimit WithoutStates = new(int.MaxValue - 1);
+
     /// <summary>The newest records only, in memory that does not grow.</summary>
     public static TraceLimit Newest(int records) => records > 0
         ? new(records)

@@ -50,6 +50,23 @@ public sealed class ShrinkTests
     }
 
     [Fact]
+    public void Of_all_the_replays_of_a_traced_run_only_the_last_keeps_what_a_picture_needs()
+    {
+        var failing = Explore.Seeds(20, schedule => SmallScenes.Forgetful(schedule)).Violations[0];
+        List<TraceLimit?> traces = [];
+        Shrink.Run(Again(failing.Schedule with { Trace = TraceLimit.Whole }));
+
+        Assert.Equal(TraceLimit.Whole, traces[^1]);
+        Assert.DoesNotContain(TraceLimit.Whole, traces[1..^1]);
+
+        SceneRun Again(Schedule schedule)
+        {
+            traces.Add(schedule.Trace);
+            return SmallScenes.Forgetful(schedule) with { WithSchedule = Again };
+        }
+    }
+
+    [Fact]
     public void Counting_failures_does_not_shrink_a_run()
     {
         var plays = 0;
