@@ -50,10 +50,9 @@ public static class RaftPictures
     internal static ReplayRecorder Record(
         Simulation run, Func<Process, IEnumerable<(string Field, ReplayView View)>>? more = null)
     {
-        // Each step shows the whole logs again, and few entries are new, so their cells are reused.
-        var cells = new Dictionary<LogEntry, LogCell>(ReferenceEqualityComparer.Instance);
+        var logs = new LogViews();
         return new ReplayRecorder(
-            run, process => more is null ? Fields(process, cells) : [.. Fields(process, cells), .. more(process)])
+            run, process => more is null ? Fields(process, logs) : [.. Fields(process, logs), .. more(process)])
             .Landmark("election", "role", "candidate")
             .Landmark("leader", "role", "leader")
             .Landmark("commit", "commitIndex");
@@ -68,8 +67,7 @@ public static class RaftPictures
     }
 
     /// <summary>The fields that a replay shows for a server.</summary>
-    private static IEnumerable<(string Field, ReplayView View)> Fields(
-        Process process, Dictionary<LogEntry, LogCell> cells)
+    private static IEnumerable<(string Field, ReplayView View)> Fields(Process process, LogViews logs)
     {
         if (process is not Replica { Raft: RaftServer server, Service: var service }) yield break;
         yield return ("role", ReplayView.Text(
@@ -80,16 +78,12 @@ public static class RaftPictures
             yield return ("votes", ReplayView.List(server.Votes.Select(voter => voter.Name).Order()));
         yield return ("commitIndex", server.CommitIndex);
         yield return ("lastApplied", server.LastApplied);
-        yield return (
-            "log", ReplayView.Log(server.Log.Entries.Select(Known), server.CommitIndex, server.Log.FirstIndex));
+        yield return ("log", logs.Of(server, entry => Cell(entry, service)));
         if (server.Role != Role.Leader) yield break;
         yield return ("followers", ReplayView.Table(
             server.Followers.Select(follower => follower.Id.Name),
             ("nextIndex", server.Followers.Select(follower => follower.NextIndex)),
             ("matchIndex", server.Followers.Select(follower => follower.MatchIndex))));
-
-        LogCell Known(LogEntry entry) =>
-            cells.TryGetValue(entry, out var cell) ? cell : cells[entry] = Cell(entry, service);
     }
 
     private static LogCell Cell(LogEntry entry, ReplicatedService service) =>

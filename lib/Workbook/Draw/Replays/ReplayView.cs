@@ -99,7 +99,7 @@ internal sealed record ReplayLog(LogCell[] Cells, long Committed, long First) : 
     private const int Spoken = 8;
 
     public bool Equals(ReplayLog? other) => other is not null && Committed == other.Committed && First == other.First
-        && Cells.AsSpan().SequenceEqual(other.Cells);
+        && (Cells == other.Cells || Cells.AsSpan().SequenceEqual(other.Cells));
 
     public override int GetHashCode() => Cells.Length;
 
