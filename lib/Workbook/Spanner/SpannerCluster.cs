@@ -258,7 +258,7 @@ public sealed class SpannerCluster : Cluster<SpannerCluster>
     {
         foreach (var client in Clients)
         {
-            if (Run[client].Process is SpannerClient { IsBusy: true }) return $"{client} is still waiting";
+            if (Run[client].Process is SpannerClient { IsBusy: true }) return $"{client.Name} is still waiting";
         }
 
         if (Groups.Any(group => Leading(group) is null)) return "a group has no leader";
@@ -267,7 +267,16 @@ public sealed class SpannerCluster : Cluster<SpannerCluster>
             .FirstOrDefault();
     }
 
-    private SpannerServer? Leading(string group) => Servers(group).FirstOrDefault(server => server.Life > 0);
+    // A scene that waits asks this after every event, so it is a plain loop.
+    private SpannerServer? Leading(string group)
+    {
+        foreach (var node in _members[group])
+        {
+            if (Run[node].Process is Replica { Service: SpannerServer { Life: > 0 } server }) return server;
+        }
+
+        return null;
+    }
 
     private IEnumerable<SpannerServer> Servers(string group) =>
         _members[group].Select(node => Run[node].Process)
