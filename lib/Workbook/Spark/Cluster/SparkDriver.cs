@@ -10,6 +10,8 @@ namespace Workbook.Spark.Cluster;
 internal sealed class SparkDriver(SparkCluster cluster, MapOutputTracker tracker, KeptBlocks kept) : Process
 {
     private readonly List<WorkerState> _workers = [.. cluster.Workers.Select(name => new WorkerState(name))];
+    private readonly Dictionary<string, int> _places =
+        cluster.Workers.Index().ToDictionary(worker => worker.Item, worker => worker.Index);
     private readonly Dictionary<long, Attempt> _running = [];
     private readonly SilentPairs _silent = new(cluster.Options.LostAfter);
     private ClusterJob? _job;
@@ -64,7 +66,7 @@ internal sealed class SparkDriver(SparkCluster cluster, MapOutputTracker tracker
         switch (message)
         {
             case Heartbeat heartbeat:
-                Hear(_workers.First(worker => worker.Name == from.Node.Name), heartbeat.Session);
+                Hear(_workers[_places[from.Node.Name]], heartbeat.Session);
                 break;
             case Report report:
                 from.Reply(new Noted());
@@ -190,15 +192,16 @@ internal sealed class SparkDriver(SparkCluster cluster, MapOutputTracker tracker
         {
             if (!_workers.Any(IsFree)) break;
             if (TaskInputs.Of(task, kept, tracker) is not { } inputs) continue;
-            var readers = _workers.Where(worker => IsOfUse(worker) && !OutOfReach(worker, inputs).Any()).ToList();
-            if (readers.Count == 0)
+            bool CanRead(WorkerState worker) => IsOfUse(worker) && !OutOfReach(worker, inputs).Any();
+            var readers = _workers.Where(CanRead);
+            if (!readers.Any())
             {
                 GiveUp(inputs);
                 isAnyGivenUp = true;
                 continue;
             }
 
-            var near = Near(inputs).Where(readers.Contains).ToList();
+            var near = Near(inputs).Where(CanRead).ToList();
             var left = job.ReadySince(task, Now) + Options.LocalityWait - Now;
             if (Freest(near) is { } worker
                 || ((near.Count == 0 || left <= TimeSpan.Zero) && (worker = Freest(readers)) is not null))
@@ -256,10 +259,13 @@ internal sealed class SparkDriver(SparkCluster cluster, MapOutputTracker tracker
         var holders = inputs.Kept.Count > 0
             ? inputs.Kept.SelectMany(input => input.Holders)
             : inputs.Sources.Concat(inputs.Checkpoints).SelectMany(input => cluster.Storage.Holders(input.Partition));
-        var counts = holders.GroupBy(holder => holder).ToDictionary(holder => holder.Key, holder => holder.Count());
+        var counts = holders.CountBy(holder => _places[holder]).ToList();
         if (counts.Count == 0) return [];
-        var most = counts.Values.Max();
-        return _workers.Where(worker => counts.GetValueOrDefault(worker.Name) == most);
+        var most = counts.Max(count => count.Value);
+        return counts.Where(count => count.Value == most)
+            .Select(count => count.Key)
+            .Order()
+            .Select(place => _workers[place]);
     }
 
     private void Launch(ClusterJob job, StageTask task, TaskInputs inputs, WorkerState worker)

@@ -46,7 +46,7 @@ internal sealed record LearningRun(PaperProgram Program, PaperSystem System, int
 
     private (IReadOnlyList<double> Seconds, IReadOnlyList<JobReport> Jobs) OnSpark()
     {
-        var cluster = new SparkCluster(Machines, Seed, PaperMachines.Spark);
+        var cluster = PaperMachines.Cluster(Machines, Seed, PaperMachines.Spark);
         if (Loses is { } lost) cluster.CrashInJob(lost.Worker, lost.Iteration - 1, TimeSpan.Zero);
         var spark = new SparkContext(
             cluster, new SparkOptions { Memory = (long)(MemoryShare * KeptBytes() / Machines) });
@@ -59,7 +59,7 @@ internal sealed record LearningRun(PaperProgram Program, PaperSystem System, int
 
     private (IReadOnlyList<double> Seconds, IReadOnlyList<JobReport> Jobs) OnHadoop(ClusterOptions machines)
     {
-        var spark = new SparkContext(new SparkCluster(Machines, Seed, machines));
+        var spark = new SparkContext(PaperMachines.Cluster(Machines, Seed, machines));
         return ([.. Iterate(spark, Iterations, cache: false).Select(each => each.Elapsed.TotalSeconds)], spark.Jobs);
     }
 
@@ -69,7 +69,7 @@ internal sealed record LearningRun(PaperProgram Program, PaperSystem System, int
     /// </summary>
     private (IReadOnlyList<double> Seconds, IReadOnlyList<JobReport> Jobs) OnHadoopBinMem()
     {
-        var conversion = new SparkContext(new SparkCluster(Machines, Seed, PaperMachines.Hadoop));
+        var conversion = new SparkContext(PaperMachines.Cluster(Machines, Seed, PaperMachines.Hadoop));
         _ = Input(conversion, Drawn).Map(point => point)
             .Costing(PaperMachines.Replicated(PaperMachines.PartBytes / PointsAPart))
             .Count();

@@ -56,6 +56,10 @@ public static class PaperMachines
     /// </summary>
     public static TimeSpan SparkStartup { get; } = 27.Seconds();
 
+    /// <summary>A figure's cluster. It keeps no trace, because only times are read.</summary>
+    internal static SparkCluster Cluster(int machines, ulong seed, ClusterOptions options) =>
+        new(machines, Schedule.Times(seed) with { Trace = TraceLimit.Off }, options);
+
     /// <summary>
     /// The tasks of §6.1 and §6.3: 100 GB in 400 parts, so that each of 400 cores has one.
     /// </summary>

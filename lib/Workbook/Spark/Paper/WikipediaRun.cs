@@ -67,7 +67,7 @@ internal sealed record WikipediaRun(int Machines, ulong Seed)
 
     private SparkContext Context(ClusterOptions machines) =>
         new(
-            new SparkCluster(Machines, Seed, machines with { Scale = Scale }),
+            PaperMachines.Cluster(Machines, Seed, machines with { Scale = Scale }),
             new SparkOptions { Partitions = Parts, Memory = Memory });
 
     /// <summary>
