@@ -73,12 +73,14 @@ internal static class RenderCommand
         // program at once.
         await Task.Yield();
         ReportFile? report = null;
+        var interrupted = "Interrupted; the site is unchanged.";
         try
         {
             report = arguments.GetValue(Report) is { } file ? ReportFile.Begin(file) : null;
             var options = Options(arguments) with
             {
                 Engine = await EngineOption.FindAsync(arguments.GetValue(Engine)!, cancellationToken),
+                Reader = new WaitingReader(Invite),
             };
             var renderer = new SiteRenderer(options);
             var result = await RenderScreen.ShowAsync(
@@ -106,9 +108,15 @@ internal static class RenderCommand
         }
         catch (OperationCanceledException)
         {
-            await Console.Error.WriteLineAsync("Interrupted; the site is unchanged.");
-            report?.Abandon(RenderOutcome.Interrupted, "Interrupted; the site is unchanged.");
+            await Console.Error.WriteLineAsync(interrupted);
+            report?.Abandon(RenderOutcome.Interrupted, interrupted);
             return Interrupted;
+        }
+
+        void Invite(string page)
+        {
+            interrupted = "Interrupted; the site is unfinished. Render again to finish it.";
+            RenderScreen.Say($"Open {page} now. Each lecture appears there as soon as it is ready.");
         }
     }
 

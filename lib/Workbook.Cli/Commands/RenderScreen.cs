@@ -13,6 +13,13 @@ internal static class RenderScreen
     public static Task<RenderResult> ShowAsync(Func<IProgress<RenderProgress>, Task<RenderResult>> render) =>
         Console.IsOutputRedirected ? render(new Lines()) : WithBarsAsync(render);
 
+    /// <summary>Writes a line during a render. On a terminal, it appears above the bars.</summary>
+    public static void Say(string line)
+    {
+        if (Console.IsOutputRedirected) Console.WriteLine(Harmless(line));
+        else AnsiConsole.WriteLine(Harmless(line));
+    }
+
     private static Task<RenderResult> WithBarsAsync(Func<IProgress<RenderProgress>, Task<RenderResult>> render) =>
         AnsiConsole.Progress()
             .Columns(

@@ -97,6 +97,9 @@ public static class SiteAssets
     /// </summary>
     public static string LiveScript { get; } = Read("live.js");
 
+    /// <summary>The script that pages contain until the site's first render has ended.</summary>
+    internal static string UnfinishedScript { get; } = Read("unfinished.js");
+
     /// <summary>
     /// The script that covers the answers to open predictions. Each page contains it, too.
     /// </summary>

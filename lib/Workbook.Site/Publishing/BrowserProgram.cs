@@ -32,6 +32,9 @@ internal sealed partial class BrowserProgram(string root, string kept)
 
     private readonly string _project = Path.Combine(root, "lib", "Workbook.Browser", "Workbook.Browser.csproj");
 
+    /// <summary>Whether the repository has such a program.</summary>
+    public bool Exists => File.Exists(_project);
+
     /// <summary>The program, which is made now when this machine has none yet.</summary>
     public async Task<PublishedProgram> FindAsync(CancellationToken cancellationToken)
     {

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Text.Json;
 using Workbook.Site.Layout;
 using Workbook.Site.Notebooks;
@@ -16,6 +17,7 @@ internal sealed class LectureSource(
     private const string Runs = "runs";
     private const string Facts = "facts";
 
+    private readonly ConcurrentDictionary<NotebookText, Task<LectureCard>> _cards = new();
     private readonly RunOptions _limits = options.Limits with { WithPlainText = true };
 
     /// <summary>
@@ -53,6 +55,22 @@ internal sealed class LectureSource(
         }
     }
 
+    /// <summary>A notebook that has not run yet: it has only its card.</summary>
+    public async Task<RenderedLecture> WaitingAsync(NotebookText text, CancellationToken cancellationToken)
+    {
+        var card = LectureReader.CardOfBroken(Path.GetFileNameWithoutExtension(text.File));
+        try
+        {
+            card = await CardAsync(text, cancellationToken);
+        }
+        catch (NotebookException)
+        {
+            // Its run reports the reason. Until then, only its name is known.
+        }
+
+        return new RenderedLecture(text.File, card, null, null, [], false, TimeSpan.Zero);
+    }
+
     /// <summary>Runs a notebook. Failures are reported in the result, not thrown.</summary>
     public async Task<RenderedLecture> RunAsync(
         NotebookText text, IProgress<CellProgress> progress, CancellationToken cancellationToken)
@@ -66,7 +84,7 @@ internal sealed class LectureSource(
                     $"{Path.GetFileName(file)} would take the place of {place}; give the notebook another name.");
             var key = keys.Of(text);
             var notebook = text.Read();
-            var card = await pages.ReadCardAsync(notebook, cancellationToken);
+            var card = await CardAsync(text, cancellationToken);
             var result = paths.Hide(await runNotebook(notebook, _limits, progress, cancellationToken));
             result = new Recordings(options.Root).FillIn(notebook, result);
             card = LectureReader.WithRun(card, result);
@@ -115,17 +133,7 @@ internal sealed class LectureSource(
             return null;
         }
 
-        var card = LectureReader.CardOfBroken(Path.GetFileNameWithoutExtension(file));
-        try
-        {
-            card = await pages.ReadCardAsync(text.Read(), cancellationToken);
-        }
-        catch (NotebookException)
-        {
-            // It was readable when its page was made; until it is rendered again only its name is
-            // known.
-        }
-
+        var card = (await WaitingAsync(text, cancellationToken)).Card;
         var hasFigure = File.Exists(Path.Combine(folder.Path, PlotlyScript.Local.Source));
         var facts = FactsFile.Read(folder.Path, card.Name);
         return new RenderedLecture(file, card with { HasFigure = hasFigure }, null, null, [], true, TimeSpan.Zero)
@@ -135,6 +143,10 @@ internal sealed class LectureSource(
             Mentions = facts.Mentions,
         };
     }
+
+    /// <summary>Reads a card only once, because a bad text takes the whole time limit.</summary>
+    private Task<LectureCard> CardAsync(NotebookText text, CancellationToken cancellationToken) =>
+        _cards.GetOrAdd(text, _ => pages.ReadCardAsync(text.Read(), cancellationToken));
 
     /// <summary>
     /// One sentence per failed cell. Only code cells are counted, as in stack traces and

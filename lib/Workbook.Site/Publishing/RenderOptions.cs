@@ -44,9 +44,23 @@ public sealed record RenderOptions
     /// <summary>The processor time that laying out one page may take; a second is usual.</summary>
     public TimeSpan PageTimeout { get; init; } = TimeSpan.FromSeconds(30);
 
+    /// <summary>
+    /// The reader who waits for the site. If there is one and no site exists yet, each page is
+    /// written as soon as it is ready. Null when nobody waits.
+    /// </summary>
+    public WaitingReader? Reader { get; init; }
+
     /// <summary>Hides paths for the repository around a folder, or else for that folder.</summary>
     public static PrivatePaths PathsAround(string folder) => new(RepositoryRoot.Around(folder) ?? folder);
 }
+
+/// <summary>A person who reads the course while its first render goes on.</summary>
+/// <param name="Invite">Receives the full path of the first page, before any notebook runs.</param>
+/// <param name="Wants">
+/// Returns the name of the notebook that should run next; null, or any other name, keeps the
+/// reading order. It is called on any thread.
+/// </param>
+public sealed record WaitingReader(Action<string>? Invite = null, Func<string?>? Wants = null);
 
 /// <summary>The progress of a render.</summary>
 /// <param name="Name">The notebook.</param>

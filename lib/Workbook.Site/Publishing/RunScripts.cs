@@ -44,6 +44,13 @@ internal static partial class RunScripts
         ];
     }
 
+    /// <summary>Deletes the scripts that an interrupted render has left in a site.</summary>
+    public static void Delete(string site)
+    {
+        var folder = Path.Combine(site, "assets", Folder);
+        if (Directory.Exists(folder)) Directory.Delete(folder, recursive: true);
+    }
+
     /// <summary>
     /// Writes each notebook once more, as a script. A page puts its reader's code into the notebook
     /// that it offers for download, and a page that was opened from a file can load only scripts.

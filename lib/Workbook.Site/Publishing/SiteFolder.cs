@@ -17,6 +17,9 @@ public sealed class SiteFolder : IDisposable
     /// <summary>The file that marks a folder as one of our sites.</summary>
     public const string Marker = ".workbook-site";
 
+    /// <summary>The file that marks a site as one whose first render has not ended.</summary>
+    internal const string Unfinished = ".workbook-unfinished";
+
     private readonly FileStream _lock;
     private readonly string _old;
 
@@ -29,8 +32,18 @@ public sealed class SiteFolder : IDisposable
     /// <summary>Full path of the folder that the new site is built in.</summary>
     public string Staging { get; }
 
-    /// <summary>Whether a site is there already.</summary>
-    public bool IsPublished => File.Exists(System.IO.Path.Combine(Path, Marker));
+    /// <summary>Whether a whole site is there already.</summary>
+    public bool IsPublished => IsWhole(Path);
+
+    /// <summary>Whether a folder holds a whole site.</summary>
+    internal static bool IsWhole(string folder) =>
+        File.Exists(System.IO.Path.Combine(folder, Marker)) && !File.Exists(System.IO.Path.Combine(folder, Unfinished));
+
+    /// <summary>Whether a folder is missing, empty, or has one of our marks.</summary>
+    private static bool IsOurs(string folder) =>
+        !Directory.Exists(folder) || !Directory.EnumerateFileSystemEntries(folder).Any()
+        || File.Exists(System.IO.Path.Combine(folder, Marker))
+        || File.Exists(System.IO.Path.Combine(folder, Unfinished));
 
     /// <summary>Locks a folder for a new site, and cleans up after an interrupted render.</summary>
     /// <param name="path">The site's folder. If it exists, it must be empty or hold a site.</param>
@@ -83,6 +96,16 @@ public sealed class SiteFolder : IDisposable
         {
             // The next attempt to read it reports the reason.
         }
+    }
+
+    /// <summary>Prepares the site's own folder for the pages of <see cref="EarlySite"/>.</summary>
+    internal void BeginUnfinished()
+    {
+        Directory.CreateDirectory(Path);
+        // This mark comes first, so that a killed render never leaves a site that seems whole.
+        File.WriteAllText(System.IO.Path.Combine(Path, Unfinished), "Run `workbook render` to finish this site.\n");
+        foreach (var file in new DirectoryInfo(Staging).EnumerateFiles())
+            file.CopyTo(System.IO.Path.Combine(Path, file.Name), overwrite: true);
     }
 
     /// <summary>Puts the new site in the old one's place.</summary>
@@ -154,7 +177,7 @@ public sealed class SiteFolder : IDisposable
             throw new SiteException(
                 $"{Path} is where a disk is mounted, and can't be replaced as a whole; give --output a folder inside it.");
         if (!Directory.Exists(Path) && File.Exists(System.IO.Path.Combine(_old, Marker))) Directory.Move(_old, Path);
-        if (Directory.Exists(Path) && !IsPublished && Directory.EnumerateFileSystemEntries(Path).Any())
+        if (!IsOurs(Path))
             throw new SiteException(
                 $"{Path} holds files that are not a workbook site and would be lost; give --output an empty or a new folder.");
         DeleteSite(_old);
@@ -183,7 +206,7 @@ public sealed class SiteFolder : IDisposable
     private static void DeleteSite(string folder)
     {
         if (!Directory.Exists(folder)) return;
-        if (!File.Exists(System.IO.Path.Combine(folder, Marker)) && Directory.EnumerateFileSystemEntries(folder).Any())
+        if (!IsOurs(folder))
             throw new SiteException(
                 $"{folder} is in the way and was not created by workbook; move it elsewhere, then try again.");
 

@@ -36,7 +36,7 @@ internal sealed partial class SiteLinks(string root, string site)
             if (problem is not null) failures.Add($"{lecture}.ipynb: the link “{link.Written}” {problem}.");
         }
 
-        if (html != page.Html) File.WriteAllText(Path.Combine(site, lecture + ".html"), html);
+        if (html != page.Html) PageWriter.WriteFile(Path.Combine(site, lecture + ".html"), html);
         return failures;
     }
 

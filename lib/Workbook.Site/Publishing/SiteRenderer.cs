@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using System.Globalization;
 using Workbook.Site.Layout;
 using Workbook.Site.Notebooks;
@@ -33,7 +32,7 @@ public sealed class SiteRenderer
         _program = new BrowserProgram(_options.Root, Path.Combine(kept, "browser"));
     }
 
-    /// <summary>Renders. The site on disk is the old one until the new one is whole.</summary>
+    /// <summary>Renders. An old site stays on disk until the new one is whole.</summary>
     /// <param name="progress">Receives each notebook's progress, on any thread.</param>
     /// <param name="cancellationToken">Ends the render and keeps the old site.</param>
     /// <exception cref="SiteException">There is nothing to render, or the site's folder can't be
@@ -45,39 +44,33 @@ public sealed class SiteRenderer
         var notebooks = FindNotebooks();
         var asked = Asked(notebooks);
         using var folder = SiteFolder.Open(_options.Output ?? Path.Combine(_options.Root, "site"));
-        // Only the very first render has to fetch and build these two.
+        // Only the very first render has to fetch this, and to build the browser program.
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         var miniSearch = _scripts.FindAsync(PinnedScript.MiniSearch, stop.Token);
-        var program = Task.Run(() => FindProgramAsync(stop.Token), CancellationToken.None);
+        var program = Task.FromResult(new PublishedProgram(null, null));
         IReadOnlyList<RenderedLecture> lectures;
         IReadOnlyList<string> linked;
         bool isRemote, lacksMathJax;
         try
         {
-            lectures = await GetLecturesAsync(folder, notebooks, asked, progress, cancellationToken);
+            var course = await CourseRun.BeginAsync(_source, folder, notebooks, asked, cancellationToken);
+            var (pages, early) = await PrepareAsync(folder, course, cancellationToken);
+            program = early?.AddProgramAsync(FindProgramAsync, stop.Token)
+                ?? Task.Run(() => FindProgramAsync(stop.Token), CancellationToken.None);
+            lectures = await course.RunAsync(_options, _times, early, progress, cancellationToken);
             var hasFigure = lectures.Any(lecture => lecture.Card.HasFigure);
             var plotly = hasFigure ? await _scripts.FindAsync(PinnedScript.Plotly, cancellationToken) : null;
             isRemote = hasFigure && plotly is null;
-            if (!program.IsCompleted)
-            {
-                progress?.Report(new RenderProgress("pages", 0, 0, "building the browser runtime, once", null)
-                {
-                    Ended = asked.Length,
-                    Total = asked.Length,
-                });
-            }
-
-            var scripts = new SiteScripts(plotly, await miniSearch, await program);
-            var texts = await CourseTexts.ReadAsync(_options.Root, _pages, _cache, cancellationToken);
-            var writer = new SiteWriter(folder, _cache, _pages, scripts, _options.Root, texts);
-            lectures = await writer.WriteAsync(texts.InReadingOrder(lectures), cancellationToken);
+            if (!program.IsCompleted && _program.Exists) progress?.Report(WaitingForProgram(asked.Length));
+            var writer = new SiteWriter(folder, pages, new SiteScripts(plotly, await miniSearch, await program));
+            lectures = await writer.WriteAsync(pages.Texts.InReadingOrder(lectures), cancellationToken);
             linked = writer.Links.Files;
             lacksMathJax = writer.HasFormula && !await AddMathJaxAsync(folder, cancellationToken);
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
-            throw new SiteException(
-                $"The new site could not be written ({SiteFolder.Reason(error)}); the old one is kept.", error);
+            var next = folder.IsPublished ? "the old one is kept" : "correct that, then render again";
+            throw new SiteException($"The new site could not be written ({SiteFolder.Reason(error)}); {next}.", error);
         }
         finally
         {
@@ -96,6 +89,22 @@ public sealed class SiteRenderer
             LinkedFiles = linked,
         };
     }
+
+    /// <summary>Reads the course's texts, and begins an early site if a reader waits.</summary>
+    private async Task<(PageWriter Pages, EarlySite? Early)> PrepareAsync(
+        SiteFolder folder, CourseRun course, CancellationToken cancellationToken)
+    {
+        var first = _options.Reader is null || folder.IsPublished || course.IsDone ? null : EarlySite.Begin(folder);
+        if (first is not null) _options.Reader?.Invite?.Invoke(first);
+        var texts = await CourseTexts.ReadAsync(_options.Root, _pages, _cache, cancellationToken);
+        var pages = new PageWriter(folder.Staging, _cache, _pages, new(_options.Root, Guid.NewGuid()), texts);
+        if (first is null) return (pages, null);
+        var lectures = texts.InReadingOrder(await course.PreviewAsync(cancellationToken));
+        return (pages, new EarlySite(pages with { Folder = folder.Path }, _scripts, lectures, _program.Exists));
+    }
+
+    private static RenderProgress WaitingForProgram(int notebooks) =>
+        new("pages", 0, 0, "building the browser runtime, once", null) { Ended = notebooks, Total = notebooks };
 
     private async Task<PublishedProgram> FindProgramAsync(CancellationToken cancellationToken)
     {
@@ -140,55 +149,6 @@ public sealed class SiteRenderer
         name.EndsWith(".ipynb", StringComparison.Ordinal) ? Path.GetFileNameWithoutExtension(name) : name;
 
     private NotebookResult Result(RenderedLecture lecture) => lecture.Result(_options.TellsCells);
-
-    /// <summary>
-    /// Runs the requested notebooks that have changed. Of the other notebooks, includes those that
-    /// already have a page.
-    /// </summary>
-    private async Task<IReadOnlyList<RenderedLecture>> GetLecturesAsync(
-        SiteFolder folder,
-        string[] notebooks,
-        string[] asked,
-        IProgress<RenderProgress>? progress,
-        CancellationToken cancellationToken)
-    {
-        var lectures = new ConcurrentDictionary<string, RenderedLecture>(StringComparer.Ordinal);
-        var isAsked = asked.ToHashSet(StringComparer.Ordinal);
-        var parallel = new ParallelOptions
-        {
-            MaxDegreeOfParallelism = Math.Max(1, _options.Jobs),
-            CancellationToken = cancellationToken,
-        };
-        var texts = notebooks.ToDictionary(file => file, file => new NotebookText(file), StringComparer.Ordinal);
-        await Parallel.ForEachAsync(texts.Values, cancellationToken, async (text, cancelled) =>
-        {
-            var lecture = _source.Remembered(text);
-            if (lecture is not null || isAsked.Contains(text.File)) folder.Copy(text);
-            else lecture = await _source.PublishedAsync(text, folder, cancelled);
-            if (lecture is not null) lectures[text.File] = lecture;
-        });
-        var toRun = LongestFirst(asked.Where(file => !lectures.ContainsKey(file)));
-        var news = new RenderNews(
-            new RenderPace(toRun, asked.Length - toRun.Count, _options.Jobs, TimeProvider.System), progress);
-        news.Unchanged(asked.Where(lectures.ContainsKey).Select(file => Result(lectures[file])));
-        await Parallel.ForEachAsync(toRun, parallel, async (notebook, cancelled) =>
-        {
-            news.Begin(notebook.Name);
-            var lecture = await _source.RunAsync(texts[notebook.File], news.Of(notebook.Name), cancelled);
-            _times.Keep(notebook.Name, news.End(Result(lecture)));
-            lectures[notebook.File] = lecture;
-        });
-        return notebooks.Where(lectures.ContainsKey).Select(file => lectures[file]).ToArray();
-    }
-
-    /// <summary>
-    /// The longest notebooks start first, so that all workers end at about the same time. An
-    /// unknown one counts as long.
-    /// </summary>
-    private List<(string File, string Name, TimeSpan? Expected)> LongestFirst(IEnumerable<string> files) =>
-        [.. files.Select(file => (File: file, Name: Path.GetFileNameWithoutExtension(file)))
-            .Select(notebook => (notebook.File, notebook.Name, Expected: _times.Of(notebook.Name)))
-            .OrderByDescending(notebook => notebook.Expected ?? TimeSpan.MaxValue)];
 }
 
 /// <summary>

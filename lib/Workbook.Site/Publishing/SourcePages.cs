@@ -25,6 +25,9 @@ internal sealed partial class SourcePages(SourceTree sources, PageProcess proces
     [GeneratedRegex("""href="source/([^"#]+)\.html#""")]
     private static partial Regex Links();
 
+    /// <summary>The pages that the links found so far lead to, relative to the site.</summary>
+    public IEnumerable<string> Pages => _users.Keys.Select(PageOf);
+
     /// <summary>Finds the links of a page that has been laid out.</summary>
     public void Use(LectureCard card, string html)
     {
@@ -55,12 +58,14 @@ internal sealed partial class SourcePages(SourceTree sources, PageProcess proces
             var content =
                 $"source {path} {site.AssetVersion} {string.Join('\n', cards.Select(card => card.Name + " " + card.Title))}\n{code}";
             pages[place] = await write(
-                SourcePlace.Folder + path + ".html",
+                PageOf(path),
                 content,
                 () => LayOutAsync(new LayOutSource(path, code, bare, cards, sources), cancelled));
         });
         return [.. pages.SelectMany(page => page.Search)];
     }
+
+    private static string PageOf(string path) => SourcePlace.Folder + path + ".html";
 
     /// <summary>A file that can't be read as C# is shown as plain text.</summary>
     private async Task<LaidOutPage> LayOutAsync(LayOutSource asked, CancellationToken cancellationToken)

@@ -96,6 +96,7 @@ public sealed partial class InterruptTests : IDisposable
         _repository.Add(
             "02-long", (Code("long", "System.IO.File.WriteAllText(\"../begun\", \"\");\nwhile (true) { }"), null));
         using var program = CommandLine.Start(_repository.Root, "", "render", "--jobs", "2", "--report", "report.json");
+        Assert.StartsWith("Open ", await program.StandardOutput.ReadLineAsync(TestContext.Current.CancellationToken));
         Assert.StartsWith(
             "[1/2] 01-one  1 cells, ",
             await program.StandardOutput.ReadLineAsync(TestContext.Current.CancellationToken));
@@ -106,7 +107,7 @@ public sealed partial class InterruptTests : IDisposable
         CommandLine.Signal(program, "INT");
         var (exitCode, _, errors) = await CommandLine.EndAsync(program);
 
-        Assert.Equal((130, "Interrupted; the site is unchanged.\n"), (exitCode, errors));
+        Assert.Equal((130, "Interrupted; the site is unfinished. Render again to finish it.\n"), (exitCode, errors));
         Assert.Contains("\"outcome\": \"interrupted\"", Report(), StringComparison.Ordinal);
         Assert.Contains("\"name\": \"01-one\"", Report(), StringComparison.Ordinal);
     }

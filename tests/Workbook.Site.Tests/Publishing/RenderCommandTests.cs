@@ -29,7 +29,8 @@ public sealed class RenderCommandTests : IDisposable
         Assert.Equal((0, "1 notebooks, 2 cells, 0 failed"), (exitCode, lines[^1]));
         Assert.Contains("5050", _repository.ReadSite("01-real.html"));
         Assert.Contains("&lt;b&gt;hello&lt;/b&gt;", _repository.ReadSite("01-real.html"));
-        Assert.StartsWith("[1/1] 01-real  2 cells, ", lines[0]);
+        Assert.StartsWith($"Open {Path.Combine(_repository.Site, "index.html")} now.", lines[0]);
+        Assert.StartsWith("[1/1] 01-real  2 cells, ", lines[1]);
     }
 
     [Fact]

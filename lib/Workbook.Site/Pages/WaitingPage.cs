@@ -1,0 +1,54 @@
+using System.Net;
+
+namespace Workbook.Site.Pages;
+
+/// <summary>
+/// The HTML that only an unfinished site has. It is plain text, because it must be there before
+/// Razor has started.
+/// </summary>
+internal static class WaitingPage
+{
+    private const string Refresh = """<meta name="workbook-waiting"><meta http-equiv="refresh" content="2">""";
+
+    /// <summary>The script that tells the reader of an early page what does not work yet.</summary>
+    public static string Note { get; } = $"<script>{SiteAssets.UnfinishedScript}</script>\n";
+
+    /// <summary>The page in the place of the site's first page.</summary>
+    public static string First => Of(CoursePage.First.Href, SiteMap.Title);
+
+    /// <summary>Whether a page only waits for the real one.</summary>
+    public static bool IsOne(string html) => html.Contains(Refresh, StringComparison.Ordinal);
+
+    /// <summary>A page that reloads itself until the real one has taken its place.</summary>
+    /// <param name="page">Its address, relative to the site's folder.</param>
+    /// <param name="title">Its title, as plain text.</param>
+    public static string Of(string page, string title)
+    {
+        var up = string.Concat(Enumerable.Repeat("../", page.AsSpan().Count('/')));
+        var first = CoursePage.First.Href;
+        return $"""
+            <!DOCTYPE html>
+            <html lang="en">
+            <head>
+            <meta charset="utf-8">
+            <meta name="viewport" content="width=device-width, initial-scale=1">
+            {Refresh}
+            <title>{WebUtility.HtmlEncode(title)}</title>
+            <script>{SiteAssets.ThemeScript}</script>
+            <link rel="stylesheet" href="{up}assets/workbook.css">
+            </head>
+            <body>
+            <div class="prose" role="main" style="max-width:40rem;margin:15vh auto;padding:0 1.25rem">
+            <h1>{WebUtility.HtmlEncode(title)}</h1>
+            <p>This page is not ready yet, because the notebooks are running for the first time.
+            It will load by itself.</p>
+            <p>If you have stopped <code>render</code> or <code>serve</code>, start it again.
+            It continues where it stopped.</p>
+            {(page == first ? "" : $"<p><a href=\"{up}{first}\">Go to the first page</a></p>")}
+            </div>
+            </body>
+            </html>
+
+            """;
+    }
+}

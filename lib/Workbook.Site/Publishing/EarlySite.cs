@@ -1,0 +1,158 @@
+using Workbook.Site.Layout;
+using Workbook.Site.Pages;
+
+namespace Workbook.Site.Publishing;
+
+/// <summary>
+/// The site during its first render. Each lecture appears in the site's own folder as soon as it
+/// has run, and the other pages say that they are coming. The whole site later replaces all of it.
+/// </summary>
+/// <remarks>
+/// A page is laid out with all that is known about the site so far. After the first few lectures
+/// this no longer changes, so the whole site finds the page in the cache.
+/// </remarks>
+internal sealed class EarlySite
+{
+    private readonly Lock _lock = new();
+    private readonly Dictionary<string, Task<bool>> _scripts = new(StringComparer.Ordinal);
+    private readonly TaskCompletionSource _opened = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly List<string> _written = [];
+    private readonly PageWriter _writer;
+    private readonly ScriptStore _store;
+    private readonly RenderedLecture[] _lectures;
+    private readonly bool _runsCells;
+    private IReadOnlyList<string> _runner = [];
+
+    /// <summary>Gives each lecture a page that waits for it.</summary>
+    /// <param name="writer">Writes pages into the folder that <see cref="Begin"/> prepared.</param>
+    /// <param name="store">The third-party scripts.</param>
+    /// <param name="lectures">All lectures in reading order, whether they have run or not.</param>
+    /// <param name="runsCells">Whether a browser program will come.</param>
+    public EarlySite(PageWriter writer, ScriptStore store, IEnumerable<RenderedLecture> lectures, bool runsCells)
+    {
+        (_writer, _store, _runsCells) = (writer with { Note = WaitingPage.Note }, store, runsCells);
+        _lectures = [.. lectures];
+        Announce(runsCells ? "coming" : "none");
+        foreach (var lecture in _lectures) Wait(lecture.Card.Name + ".html", lecture.Card.Title);
+    }
+
+    /// <summary>The lectures, in reading order.</summary>
+    public IReadOnlyList<RenderedLecture> Lectures => _lectures;
+
+    /// <summary>Writes a first page that waits, and returns its full path.</summary>
+    public static string Begin(SiteFolder folder)
+    {
+        folder.BeginUnfinished();
+        foreach (var (name, text) in SiteAssets.Files)
+            PageWriter.WriteFile(Path.Combine(folder.Path, "assets", name), text);
+        var first = Path.Combine(folder.Path, CoursePage.First.Href);
+        if (!File.Exists(first)) PageWriter.WriteFile(first, WaitingPage.First);
+        return first;
+    }
+
+    /// <summary>Writes a lecture that has run. The first lecture brings the first page.</summary>
+    public async Task AddAsync(RenderedLecture lecture, CancellationToken cancellationToken)
+    {
+        var place = Array.FindIndex(_lectures, known => known.File == lecture.File);
+        _lectures[place] = lecture;
+        RenderedLecture[] lectures = [.. _lectures];
+        var hasPlotly = lectures.Any(known => known.Card.HasFigure)
+            && await AddAsync(PinnedScript.Plotly, cancellationToken);
+        var site = _writer.MapOf(lectures, hasPlotly, _runsCells);
+        foreach (var extra in site.Course) Wait(extra.Href, extra.Title);
+        if (place == 0) await WriteFirstPageAsync(site, lectures, cancellationToken);
+        var (_, page) = await _writer.WriteAsync(site, lecture, cancellationToken);
+        var sources = new SourcePages(_writer.Sources, _writer.Process);
+        sources.Use(lecture.Card, page.Html);
+        lock (_lock)
+        {
+            // The whole site reports broken links. Here, their targets may still come.
+            new SiteLinks(_writer.Sources.Root, _writer.Folder).Follow(lecture.Card.Name, page);
+            foreach (var source in sources.Pages) Wait(source, Path.GetFileNameWithoutExtension(source));
+        }
+
+        Written(lecture.Card.Name + ".html");
+        if (page.Html.Contains(PinnedScript.MathJax.Meta, StringComparison.Ordinal))
+            await AddAsync(PinnedScript.MathJax, cancellationToken);
+        if (place == 0) _opened.SetResult();
+    }
+
+    /// <summary>
+    /// Builds the browser program, but only when the first lecture can be read, because the build
+    /// takes a whole core. Then gives it to all pages.
+    /// </summary>
+    public async Task<PublishedProgram> AddProgramAsync(
+        Func<CancellationToken, Task<PublishedProgram>> find, CancellationToken cancellationToken)
+    {
+        await _opened.Task.WaitAsync(cancellationToken);
+        var program = await find(cancellationToken);
+        RunScripts.Delete(_writer.Folder);
+        var runner = program.Folder is null ? [] : await RunScripts.WriteAsync(
+            _writer.Folder, program.Folder, _writer.Sources.Root, _writer.Cache, cancellationToken);
+        if (runner.Count > 0) RunScripts.WriteNotebooks(_writer.Folder);
+        lock (_lock)
+        {
+            _runner = runner;
+            _written.ForEach(AddRunner);
+        }
+
+        Announce(runner.Count > 0 ? "ready" : "none");
+        return program;
+    }
+
+    /// <summary>The first page has no failures yet, because their numbers would be wrong.</summary>
+    private async Task WriteFirstPageAsync(
+        SiteMap site, RenderedLecture[] lectures, CancellationToken cancellationToken)
+    {
+        var facts = lectures.Select(lecture =>
+            new LectureFacts([.. lecture.Facts.Where(fact => fact.Kind == CourseFact.Opening)], []));
+        var asked = new LayOutCoursePage(CoursePage.First, site, [.. facts], _writer.Texts.Map, null);
+        if (await _writer.Process.AskAsync(asked, cancellationToken) is not PageIsLaidOut { Page: var page }) return;
+        await _writer.WriteAsync(CoursePage.First.Href, null, () => Task.FromResult(page));
+        Written(CoursePage.First.Href);
+    }
+
+    private void Written(string page)
+    {
+        lock (_lock)
+        {
+            _written.Add(page);
+            AddRunner(page);
+        }
+    }
+
+    private void AddRunner(string page)
+    {
+        if (_runner.Count == 0) return;
+        var file = Path.Combine(_writer.Folder, page);
+        PageWriter.WriteFile(file, File.ReadAllText(file).Replace(
+            PageWriter.RunnerElement([]), PageWriter.RunnerElement(_runner), StringComparison.Ordinal));
+    }
+
+    /// <summary>Copies a script into the site, once. Returns false when it is missing.</summary>
+    private Task<bool> AddAsync(PinnedScript script, CancellationToken cancellationToken)
+    {
+        lock (_lock) return _scripts.GetValueOrDefault(script.Name) ?? (_scripts[script.Name] = CopyAsync());
+
+        async Task<bool> CopyAsync()
+        {
+            if (await _store.FindAsync(script, cancellationToken) is not { } file) return false;
+            File.Copy(file, Path.Combine(_writer.Folder, "assets", script.Name), overwrite: true);
+            return true;
+        }
+    }
+
+    /// <summary>Tells open pages about the browser program; see <c>unfinished.js</c>.</summary>
+    private void Announce(string runner) => PageWriter.WriteFile(
+        Path.Combine(_writer.Folder, "assets", "unfinished.js"), $"document.currentScript.runner = \"{runner}\";");
+
+    /// <summary>A page from an interrupted render stays readable until its new one comes.</summary>
+    private void Wait(string page, string title)
+    {
+        var file = Path.Combine(_writer.Folder, page);
+        lock (_lock)
+        {
+            if (!File.Exists(file)) PageWriter.WriteFile(file, WaitingPage.Of(page, title));
+        }
+    }
+}

@@ -1,0 +1,166 @@
+using System.Collections.Concurrent;
+using System.Threading.Channels;
+using Workbook.Site.Pages;
+using Workbook.Site.Publishing;
+using Xunit;
+using static Workbook.Site.Tests.Pages.Samples;
+
+namespace Workbook.Site.Tests.Publishing;
+
+/// <summary>A first render, as a reader sees it. Each notebook waits for the test.</summary>
+public sealed class EarlySiteTests : IDisposable
+{
+    private static readonly string[] Names = ["01-one", "02-two", "03-three"];
+
+    private readonly SmallRepository _repository = new();
+    private readonly CancellationTokenSource _stop = new(TimeSpan.FromMinutes(10));
+    private readonly Channel<TaskCompletionSource> _waiting = Channel.CreateUnbounded<TaskCompletionSource>();
+    private readonly ConcurrentQueue<string> _invitations = new();
+
+    public EarlySiteTests() => Write("old");
+
+    public void Dispose()
+    {
+        _stop.Dispose();
+        _repository.Dispose();
+    }
+
+    [Fact]
+    public async Task A_lecture_can_be_read_while_the_next_one_runs()
+    {
+        var render = RenderAsync();
+        var first = await NextAsync();
+        Assert.Equal([Path.Combine(_repository.Site, "index.html")], _invitations);
+        Assert.Equal([false, false, false, false], Ready());
+
+        first.SetResult();
+        var second = await NextAsync();
+
+        Assert.Equal([true, true, false, false], Ready());
+        Assert.Contains("old text of 01-one", _repository.ReadSite("01-one.html"));
+        Assert.Contains("Title of 03-three", _repository.ReadSite("01-one.html"));
+        Assert.EndsWith(WaitingPage.Note, _repository.ReadSite("01-one.html"));
+        await FinishAsync(second, render);
+        Assert.Equal(Names, _repository.Order);
+    }
+
+    [Fact]
+    public async Task The_finished_site_is_the_same_and_no_lecture_was_laid_out_twice()
+    {
+        var render = RenderAsync();
+        await FinishAsync(await NextAsync(), render);
+        var early = Files();
+        var layouts = Directory.GetFiles(Path.Combine(_repository.Root, ".workbook", "cache", "pages"));
+
+        await _repository.RenderAsync(options => options with { IgnoresCache = true });
+
+        Assert.Equal(Files(), early);
+        Assert.Equal(Names.Length + 1, layouts.Length);
+    }
+
+    [Fact]
+    public async Task An_older_site_stays_until_the_new_one_is_whole()
+    {
+        var render = RenderAsync();
+        await FinishAsync(await NextAsync(), render);
+        var old = Files();
+        _invitations.Clear();
+        Write("new");
+
+        render = RenderAsync();
+        (await NextAsync()).SetResult();
+        var second = await NextAsync();
+
+        Assert.Equal(old, Files());
+        Assert.Empty(_invitations);
+        await FinishAsync(second, render);
+        Assert.Contains("new text of 01-one", _repository.ReadSite("01-one.html"));
+    }
+
+    [Fact]
+    public async Task No_waiting_page_of_an_interrupted_render_survives_the_next_one()
+    {
+        var render = RenderAsync();
+        (await NextAsync()).SetResult();
+        await NextAsync();
+        await _stop.CancelAsync();
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => render);
+        Assert.Equal([true, true, false, false], Ready());
+
+        _repository.Gate = _ => Task.CompletedTask;
+        await _repository.RenderAsync(options => options with { Only = ["03-three"], Reader = new() });
+
+        Assert.Equal(["01-one", "02-two", "03-three"], _repository.Order);
+        Assert.False(File.Exists(Path.Combine(_repository.Site, "02-two.html")));
+        Assert.Contains("old text of 01-one", _repository.ReadSite("01-one.html"));
+        Assert.DoesNotContain(Files(), file => file.Contains(WaitingPage.Note, StringComparison.Ordinal));
+        Assert.Empty(Directory.GetFiles(_repository.Site, "*unfinished*", SearchOption.AllDirectories));
+    }
+
+    [Fact]
+    public async Task The_browser_program_is_built_after_the_first_lecture_and_reaches_all_pages()
+    {
+        using var folder = SiteFolder.Open(_repository.Site);
+        EarlySite.Begin(folder);
+        var cache = new ContentCache(Path.Combine(_repository.Root, "cache"), ignoresOldEntries: false);
+        var texts = new CourseTexts(CourseText.None, CourseText.None, CourseText.None, null);
+        var writer = new PageWriter(
+            folder.Path, cache, new(TimeSpan.FromMinutes(1)), new(_repository.Root, Guid.NewGuid()), texts);
+        var lectures = Array.ConvertAll(Names, name => new RenderedLecture(
+            name, LectureReader.CardOfBroken(name), null, () => Notebook(name), [], false, TimeSpan.Zero));
+        var site = new EarlySite(writer, new ScriptStore(_repository.Root), lectures, runsCells: true);
+        var program = Path.GetDirectoryName(_repository.Write("program/program-1.js", "the program"));
+
+        var added = site.AddProgramAsync(_ =>
+        {
+            Assert.Equal([true, true, false, false], Ready());
+            Assert.DoesNotContain("<meta name=\"workbook-runner\"", _repository.ReadSite("01-one.html"));
+            return Task.FromResult(new PublishedProgram(program, null));
+        }, _stop.Token);
+        await site.AddAsync(lectures[0], _stop.Token);
+        await added;
+        await site.AddAsync(lectures[1], _stop.Token);
+
+        Assert.All((string[])["index.html", "01-one.html", "02-two.html"], page => Assert.Matches(
+            "<meta name=\"workbook-runner\" content=\"[^\"]*assets/run/program-1.js", _repository.ReadSite(page)));
+        Assert.Contains("ready", _repository.ReadSite("assets/unfinished.js"));
+    }
+
+    private void Write(string version)
+    {
+        foreach (var name in Names)
+            _repository.Add(name, (Text($"# Title of {name}\n\n{version} text of {name}"), null));
+    }
+
+    private Task<RenderResult> RenderAsync()
+    {
+        _repository.Gate = cancelled =>
+        {
+            var gate = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+            _waiting.Writer.TryWrite(gate);
+            return gate.Task.WaitAsync(cancelled);
+        };
+        return _repository.RenderAsync(
+            options => options with { Jobs = 1, Reader = new(_invitations.Enqueue) }, null, _stop.Token);
+    }
+
+    /// <summary>Waits for the next notebook. The one before it has its page by then.</summary>
+    private async Task<TaskCompletionSource> NextAsync() => await _waiting.Reader.ReadAsync(_stop.Token);
+
+    private async Task FinishAsync(TaskCompletionSource gate, Task render)
+    {
+        _repository.Gate = _ => Task.CompletedTask;
+        gate.SetResult();
+        await render;
+    }
+
+    /// <summary>For the first page and each lecture: true when it no longer waits.</summary>
+    private bool[] Ready() =>
+        [.. Names.Prepend("index").Select(name => !WaitingPage.IsOne(_repository.ReadSite(name + ".html")))];
+
+    private string[] Files() =>
+    [
+        .. Directory.GetFiles(_repository.Site, "*", SearchOption.AllDirectories).Order(StringComparer.Ordinal)
+            .Select(file => $"{file}\n{File.ReadAllText(file)}"),
+    ];
+}
