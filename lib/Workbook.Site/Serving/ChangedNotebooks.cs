@@ -1,4 +1,5 @@
 using Workbook.Site.Notebooks;
+using Workbook.Site.Publishing;
 
 namespace Workbook.Site.Serving;
 
@@ -27,7 +28,8 @@ internal sealed class ChangedNotebooks
             }
             catch (NotebookException error)
             {
-                if (File.Exists(Path.Combine(site, name + ".html"))) _broken.Add(error.Message);
+                var hasPage = SiteFolder.IsWhole(site) && File.Exists(Path.Combine(site, name + ".html"));
+                if (hasPage) _broken.Add(error.Message);
                 else _toRender.Add(name);
             }
         }

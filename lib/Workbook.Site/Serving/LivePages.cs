@@ -42,19 +42,18 @@ internal sealed class LivePages(string folder, PageNews news, CancellationToken 
     private async Task WritePageAsync(HttpContext context, string path)
     {
         var page = await ReadAsync(path);
-        var isWaiting = page is null && path == "/index.html";
-        if (page is null && !isWaiting)
+        if (page is null && path != "/index.html")
         {
             context.Response.StatusCode = StatusCodes.Status404NotFound;
             await WriteAsync(context, "text/plain", $"There is no page {path}.\n");
             return;
         }
 
-        page ??=
-            "<!DOCTYPE html>\n<html lang=\"en\">\n<head><title>Workbook</title></head>\n<body><p>The notebooks "
-                + "are running for the first time. This page will reload when they finish.</p></body>\n</html>\n";
+        page ??= WaitingPage.First;
+        if (WaitingPage.IsOne(page) && path != "/index.html") news.Wanted = Path.GetFileNameWithoutExtension(path);
         var script =
-            $"<script defer src=\"{ScriptPath}\" data-page=\"{WebUtility.HtmlEncode(path)}\" data-version=\"{(isWaiting ? "" : VersionOf(page))}\"></script>\n";
+            $"<script defer src=\"{ScriptPath}\" data-page=\"{WebUtility.HtmlEncode(path)}\" "
+                + $"data-version=\"{VersionOf(page)}\"></script>\n";
         var end = page.LastIndexOf("</body>", StringComparison.Ordinal);
         await WriteAsync(context, "text/html", end < 0 ? page + script : page.Insert(end, script));
     }
@@ -110,7 +109,12 @@ internal sealed class LivePages(string folder, PageNews news, CancellationToken 
         }
     }
 
-    private static string VersionOf(string page) => TextHash.Of(page)[..16];
+    /// <summary>
+    /// A page that waits has no version. An early page has that of the finished one if only its
+    /// note differs, so that its reader is not interrupted.
+    /// </summary>
+    private static string VersionOf(string page) =>
+        WaitingPage.IsOne(page) ? "" : TextHash.Of(page.Replace(WaitingPage.Note, "", StringComparison.Ordinal))[..16];
 
     private static async Task WriteAsync(HttpContext context, string type, string text)
     {
@@ -149,6 +153,9 @@ internal sealed class PageNews
 
     /// <summary>The errors of the last render; null when there were none.</summary>
     internal string? Notice { get; private set; }
+
+    /// <summary>The name of the last page that was asked for before it was ready.</summary>
+    internal string? Wanted { get; set; }
 
     /// <summary>Completes when there is something new.</summary>
     internal Task Next => Volatile.Read(ref _next).Task;

@@ -113,7 +113,8 @@ public sealed class SiteServer : IAsyncDisposable
         {
             if (notebooks.ToRender.Count > 0 || notebooks.Broken.Count == 0)
             {
-                var options = _options.Render with { Only = notebooks.ToRender };
+                var reader = new WaitingReader(Wants: () => _news.Wanted);
+                var options = _options.Render with { Only = notebooks.ToRender, Reader = reader };
                 result = await new SiteRenderer(options, _run).RenderAsync(null, cancellationToken);
                 notices.AddRange(result.Notebooks.SelectMany(notebook => notebook.Failures));
             }
