@@ -44,7 +44,7 @@ public sealed class RunScriptsTests : IDisposable
 
         await WriteAsync("site");
 
-        Assert.EndsWith("\013 data/open.txtfor everybody", Unpacked("site"), StringComparison.Ordinal);
+        Assert.EndsWith("\013 data/open.txtfor everybody", Unpacked("data"), StringComparison.Ordinal);
     }
 
     /// <summary>The library holds the path of its symbol file, and those of its beliefs.</summary>
@@ -59,7 +59,7 @@ public sealed class RunScriptsTests : IDisposable
 
         await WriteAsync("site");
 
-        var (built, published) = (Encoding.Latin1.GetString(library), Unpacked("site"));
+        var (built, published) = (Encoding.Latin1.GetString(library), Unpacked("library"));
         foreach (var encoding in new[] { Encoding.UTF8, Encoding.Unicode })
         {
             var path = Encoding.Latin1.GetString(encoding.GetBytes(folder));
@@ -72,10 +72,10 @@ public sealed class RunScriptsTests : IDisposable
         Assert.True(published.Contains(name, StringComparison.Ordinal));
     }
 
-    /// <summary>The bytes of the notebooks' pack, one per character.</summary>
-    private string Unpacked(string site)
+    /// <summary>The bytes of one of the site's packs, one per character.</summary>
+    private string Unpacked(string pack)
     {
-        var parts = Directory.GetFiles(Path.Combine(_root, site, "assets", "run"), "notebooks-*.js")
+        var parts = Directory.GetFiles(Path.Combine(_root, "site", "assets", "run"), $"{pack}-*.js")
             .Order(StringComparer.Ordinal)
             .SelectMany(script => Convert.FromBase64String(File.ReadAllText(script).Split('"')[^2]));
         using var zip = new GZipStream(new MemoryStream([.. parts]), CompressionMode.Decompress);
