@@ -15,6 +15,12 @@ internal static class FunctionNames
     /// <summary>Several reads and writes at once, of several objects: no model has it.</summary>
     public const string Transaction = "txn";
 
+    /// <summary>Whether the function reads a register or a key.</summary>
+    public static bool IsRead(string function) => function is Read or Get;
+
+    /// <summary>Whether the function replaces the value of a register or a key.</summary>
+    public static bool IsWrite(string function) => function is Write or Put;
+
     private static readonly FrozenDictionary<string, string> OtherNames = new Dictionary<string, string>
     {
         ["compare-and-set"] = CompareAndSet,

@@ -99,8 +99,8 @@ public sealed record Recording(
     {
         foreach (var (number, call) in History.Operations.OrderBy(call => call.Invoked).Index())
         {
-            var isWrite = call.Function is "write" or "put";
-            if (!isWrite && call.Function is not ("read" or "get"))
+            var isWrite = FunctionNames.IsWrite(call.Function);
+            if (!isWrite && !FunctionNames.IsRead(call.Function))
             {
                 throw new InvalidOperationException(
                     $"JudgeCausal knows only reads and writes: judge {call} with JudgeLinearizable.");

@@ -97,7 +97,7 @@ public sealed class TrialClient
         }
         catch (Exception exception)
         {
-            if (function is "read" or "get" || IsRefusal(exception)) recorded.Fail();
+            if (FunctionNames.IsRead(function) || IsRefusal(exception)) recorded.Fail();
             else recorded.GiveUp();
             await Failed(exception);
             return null;

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Runtime.CompilerServices;
+using Workbook.Check;
 
 namespace Workbook.Live.Trials;
 
@@ -17,12 +18,12 @@ internal sealed class TrialHttp() : DelegatingHandler(new HttpClientHandler { Us
     public static async Task<string?> Checked(string function, Func<Task<string?>> call)
     {
         var last = LastStatus.Value = new();
-        var isRead = function is "read" or "get";
+        var isRead = FunctionNames.IsRead(function);
         try
         {
             var result = await call();
             if (isRead && last.Value == HttpStatusCode.NotFound) return result is "" ? null : result;
-            return (int?)last.Value is { } status && status >= (isRead || function is "write" or "put" ? 400 : 500)
+            return (int?)last.Value is { } status && status >= (isRead || FunctionNames.IsWrite(function) ? 400 : 500)
                 ? throw new HttpRequestException($"The server answered with status {status}.", null, last.Value)
                 : result;
         }

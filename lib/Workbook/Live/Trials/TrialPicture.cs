@@ -81,7 +81,7 @@ internal static class TrialPicture
             var after = core.FindLast(call => call.Client == step.Session)?.Invoked ?? -1;
             core.AddRange(calls.Where(call => call.Invoked > after && call.Outcome != Outcome.Failed
                 && call.Client == step.Session.Split('/')[0]
-                && step.IsPut == call.Function is "write" or "put"
+                && step.IsPut == FunctionNames.IsWrite(call.Function)
                 && step.Values.Contains((call.Key ?? "x", step.IsPut ? call.Argument : call.Result))).Take(1));
         }
 
