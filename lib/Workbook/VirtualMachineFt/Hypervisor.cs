@@ -100,7 +100,7 @@ public sealed partial class Hypervisor(
     private void Join(FtRole role, int pair, NodeId peer, Cpu guest)
     {
         // Each pair has its own flag on the disk, so a pair's number is never used again.
-        Believe(pair > Pair || _isRuleOff);
+        Believe(_isRuleOff || pair > Pair);
         (Role, Pair, _peer, Guest, _heard) = (role, pair, peer, guest, Now);
         _charged = guest.Executed;
         _tapes.Add(new Tape(pair, Self, guest));
@@ -231,10 +231,10 @@ public sealed partial class Hypervisor(
 
     private void GoLive()
     {
-        Believe(Role is FtRole.Primary or FtRole.Backup || _isRuleOff);
+        Believe(_isRuleOff || Role is FtRole.Primary or FtRole.Backup);
         if (Role == FtRole.Backup)
         {
-            Believe(HasReplayedAllInput || _isRuleOff);
+            Believe(_isRuleOff || HasReplayedAllInput);
             foreach (var client in clients) Send(client, new Advertise());
             if (Guest!.Busy is { } operation && rules.ReissueDisk) Do(operation);
         }

@@ -40,7 +40,7 @@ public sealed record WorkerSettings(
 public class DataWorker(WorkerSettings settings) : MapReduceWorker(settings.Coordinator)
 {
     private readonly HashSet<int> _mapsDone = [];
-    private readonly bool _someRuleIsOff = settings.Rules != MapReduceRules.All;
+    private readonly bool _isRuleOff = settings.Rules != MapReduceRules.All;
     private JobDescription _description = null!;
     private Job _job = null!;
     private IGlobalFiles _files = null!;
@@ -96,7 +96,7 @@ public class DataWorker(WorkerSettings settings) : MapReduceWorker(settings.Coor
         if (await Gather(order) is not { } segments) return;
 
         // A missing or duplicate segment would silently change the result.
-        Believe(_someRuleIsOff || segments.Count == _description.Splits.Count);
+        Believe(_isRuleOff || segments.Count == _description.Splits.Count);
         Send(Coordinator, new ReduceHasInput(order.Reduce, order.Attempt, Session));
         await Work(settings.Costs.Reduce * settings.Slowness);
         var result = await Compute(() => _job.RunReduceTask(segments));

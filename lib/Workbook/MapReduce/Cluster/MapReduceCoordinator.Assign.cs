@@ -46,8 +46,8 @@ public sealed partial class MapReduceCoordinator
 
     private void HandOut(TaskKind kind, int task, WaitingSlot slot, bool isLocal)
     {
-        Believe(_someRuleIsOff || !Board(kind).IsCompleted(task));
-        Believe(_someRuleIsOff || slot.Worker.Current[(int)kind]?.Outcome != AttemptOutcome.Running);
+        Believe(_isRuleOff || !Board(kind).IsCompleted(task));
+        Believe(_isRuleOff || slot.Worker.Current[(int)kind]?.Outcome != AttemptOutcome.Running);
         var isBackup = Board(kind).Running[task].Count > 0;
         var attempt = new TaskAttempt(_attempts.Count, kind, task, slot.Worker.Node, slot.Worker.Session, Now)
         {

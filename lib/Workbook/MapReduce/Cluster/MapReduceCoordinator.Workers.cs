@@ -77,7 +77,7 @@ public sealed partial class MapReduceCoordinator
         for (var map = 0; map < _maps.Count; map++)
         {
             if (_madeBy[map] is not { } attempt || IsAlive(attempt)) continue;
-            Believe(_someRuleIsOff || _maps.IsCompleted(map));
+            Believe(_isRuleOff || _maps.IsCompleted(map));
             attempt.Outcome = AttemptOutcome.OutputLost;
             if (!Rules.RerunCompletedMaps) continue;
             _madeBy[map] = null;

@@ -44,7 +44,7 @@ public sealed record CoordinatorSettings(JobDescription Description)
 public sealed partial class MapReduceCoordinator : Process
 {
     private readonly CoordinatorSettings _settings;
-    private readonly bool _someRuleIsOff;
+    private readonly bool _isRuleOff;
     private readonly TaskBoard _maps;
     private readonly TaskBoard _reduces;
     private readonly FinishedMaps _outputs = new();
@@ -57,7 +57,7 @@ public sealed partial class MapReduceCoordinator : Process
     public MapReduceCoordinator(CoordinatorSettings settings)
     {
         _settings = settings;
-        _someRuleIsOff = settings.Rules != MapReduceRules.All;
+        _isRuleOff = settings.Rules != MapReduceRules.All;
         _maps = new TaskBoard(
             TaskKind.Map, settings.Description.Splits.Count, settings.Rules.Locality ? settings.Replicas : []);
         _madeBy = new TaskAttempt?[settings.Description.Splits.Count];
@@ -173,7 +173,7 @@ public sealed partial class MapReduceCoordinator : Process
         if (isFirst)
         {
             // Reducers need exactly one output of each map task (§3.3).
-            Believe(_someRuleIsOff || _madeBy[finished.Map] is null);
+            Believe(_isRuleOff || _madeBy[finished.Map] is null);
             _madeBy[finished.Map] = attempt;
             _maps.Complete(finished.Map);
         }
@@ -238,7 +238,7 @@ public sealed partial class MapReduceCoordinator : Process
 
     private void Finish(string how)
     {
-        Believe(_someRuleIsOff || !Ended.IsCompleted);
+        Believe(_isRuleOff || !Ended.IsCompleted);
         Became(how);
         Finished?.Invoke();
         _ended.SetResult();
@@ -252,7 +252,7 @@ public sealed partial class MapReduceCoordinator : Process
     private void End(TaskAttempt attempt, AttemptOutcome outcome)
     {
         // A presumed-dead worker may still report, but a report is final.
-        Believe(_someRuleIsOff || !attempt.IsReported);
+        Believe(_isRuleOff || !attempt.IsReported);
         attempt.Outcome = outcome;
         attempt.End = Now;
         Board(attempt.Kind).End(attempt);
