@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
@@ -27,13 +28,19 @@ internal sealed class MessageFormat(string key)
     private readonly byte[] _key = Encoding.UTF8.GetBytes(key);
     private readonly string _session = Guid.NewGuid().ToString("N");
 
-    /// <summary>Reads a request; null when it is malformed or not signed with the key.</summary>
+    /// <summary>Signatures of earlier requests. Only the key's holder can add one.</summary>
+    private readonly ConcurrentDictionary<string, bool> _seen = new(StringComparer.Ordinal);
+
+    /// <summary>
+    /// Reads a request; null when it is malformed, is not signed with the key, or has come before.
+    /// </summary>
     internal JupyterRequest? Read(ZmqPeer peer, byte[][] frames)
     {
         var route = frames.TakeWhile(frame => !frame.AsSpan().SequenceEqual(Delimiter)).ToArray();
         if (frames[route.Length..] is not [_, var signature, var header, var parent, var metadata, var content, ..])
             return null;
         if (!CryptographicOperations.FixedTimeEquals(signature, Sign([header, parent, metadata, content]))) return null;
+        if (_key.Length > 0 && !_seen.TryAdd(Encoding.ASCII.GetString(signature), true)) return null;
         try
         {
             var type = (string?)JsonNode.Parse(header)?["msg_type"];

@@ -10,6 +10,9 @@ namespace Workbook.Site.Jupyter;
 /// </summary>
 internal sealed class ZmqSocket : IAsyncDisposable
 {
+    /// <summary>Any local program can connect, and each connection holds memory.</summary>
+    private const int MostPeers = 32;
+
     private static readonly TimeSpan AcceptAgainAfter = TimeSpan.FromMilliseconds(100);
 
     private readonly Socket _listener;
@@ -51,9 +54,12 @@ internal sealed class ZmqSocket : IAsyncDisposable
             {
                 var socket = await _listener.AcceptAsync();
                 if (socket.LocalEndPoint is IPEndPoint) socket.NoDelay = true;
-                _ = Task.Run(() => ServeAsync(socket, type, receive));
+                var peer = new ZmqPeer(new NetworkStream(socket, ownsSocket: true));
+                if (_peers.Count < MostPeers && _peers.TryAdd(peer, true))
+                    _ = Task.Run(() => ServeAsync(peer, type, receive));
+                else peer.Dispose();
             }
-            catch (Exception error) when (error is SocketException or ObjectDisposedException)
+            catch (Exception error) when (error is SocketException or IOException or ObjectDisposedException)
             {
                 // A caller hung up at once, the system is out of handles, or this socket is closed.
                 await Task.Delay(AcceptAgainAfter);
@@ -61,10 +67,8 @@ internal sealed class ZmqSocket : IAsyncDisposable
         }
     }
 
-    private async Task ServeAsync(Socket socket, string type, Action<ZmqPeer, byte[][]> receive)
+    private async Task ServeAsync(ZmqPeer peer, string type, Action<ZmqPeer, byte[][]> receive)
     {
-        using var peer = new ZmqPeer(new NetworkStream(socket, ownsSocket: true));
-        _peers[peer] = true;
         try
         {
             await peer.GreetAsync(type);
@@ -77,6 +81,7 @@ internal sealed class ZmqSocket : IAsyncDisposable
         finally
         {
             _peers.TryRemove(peer, out _);
+            peer.Dispose();
         }
     }
 }

@@ -1,4 +1,5 @@
 """The kernel, as Jupyter's own client sees it. KernelTests.cs installs the kernel and runs this."""
+import contextlib
 import os
 import socket
 import unittest
@@ -159,6 +160,22 @@ class Kernel(jupyter_kernel_test.KernelTests):
                     while stranger.recv(4096):
                         pass
         self.assertEqual("0", self.value("intruders"))
+
+    def test_a_replayed_request_runs_only_once(self):
+        self.run_cell("var runs = 0;")
+        session = self.kc.session
+        overheard = session.serialize(session.msg("execute_request", {"code": "runs++;"}))
+        for _ in range(3):
+            self.kc.shell_channel.socket.send_multipart(overheard)
+        self.kc.get_shell_msg(timeout=PATIENCE)
+        self.assertEqual("1", self.value("runs"))
+
+    def test_a_crowd_of_strangers_is_turned_away_and_the_editor_stays(self):
+        with contextlib.ExitStack() as crowd:
+            address = (self.km.ip, self.km.shell_port)
+            strangers = [crowd.enter_context(socket.create_connection(address, PATIENCE)) for _ in range(100)]
+            self.assertLess(sum(1 for stranger in strangers if stranger.recv(1)), 32)
+            self.assertEqual("2", self.value("1 + 1"))
 
 
 # After the kernel has died, every further test would wait in vain.
