@@ -1,6 +1,6 @@
-using System.Globalization;
 using Workbook.Check;
 using Workbook.Draw;
+using Workbook.Site.Notebooks;
 
 namespace Workbook.Cli.Commands;
 
@@ -69,7 +69,8 @@ internal sealed record HistoryAnswer(Verdict Verdict, string Text, IDisplay Pict
     {
         var verdict = history.IsLinearizable(model, limits);
         var (operations, clients) = (history.Operations.Count, history.Clients.Count);
-        var what = $"{Count(operations, "operation")} of {Count(clients, "client")}, model {verdict.Model?.Name}";
+        var what =
+            $"{Plural.Of(operations, "operation")} of {Plural.Of(clients, "client")}, model {verdict.Model?.Name}";
         return new(
             verdict.Verdict,
             Said(verdict.ToString(), what) + Hint(isStartKnown ? null : verdict.PossibleStart(limits)),
@@ -84,7 +85,7 @@ internal sealed record HistoryAnswer(Verdict Verdict, string Text, IDisplay Pict
     {
         var (verdict, sessions) =
             (history.IsCausal(), history.Operations.Select(step => step.Session).Distinct().Count());
-        var what = $"{Count(history.Operations.Count, "operation")} of {Count(sessions, "session")}, {Causal}";
+        var what = $"{Plural.Of(history.Operations.Count, "operation")} of {Plural.Of(sessions, "session")}, {Causal}";
         var said = verdict.Verdict == Verdict.Yes ? "yes"
             : $"no: {verdict.Headline} ({verdict.Anomaly})\n{verdict.Reason}";
         return new(verdict.Verdict, Said(said, what), verdict) { Smallest = () => $"{history.Smallest()}\n" };
@@ -101,7 +102,7 @@ internal sealed record HistoryAnswer(Verdict Verdict, string Text, IDisplay Pict
             var clients = history.Transactions.Select(transaction => transaction.Client).Distinct().Count();
             var said = Said(
                 verdict.Verdict == Verdict.No ? $"no: {Anomaly(verdict)}" : verdict.ToString(),
-                $"{Count(history.Transactions.Count, "transaction")} of {Count(clients, "client")}, {level ?? Serializable}");
+                $"{Plural.Of(history.Transactions.Count, "transaction")} of {Plural.Of(clients, "client")}, {level ?? Serializable}");
             // A user who names no level probably expects strict serializability, so mention it if
             // it fails.
             if (level is null
@@ -153,7 +154,4 @@ internal sealed record HistoryAnswer(Verdict Verdict, string Text, IDisplay Pict
 
     private static string Said(string verdict, string what) =>
         (verdict.Split(": ", 2) is [var word, var text] ? $"{word} ({what})\n{text}" : $"{verdict} ({what})").TrimEnd();
-
-    private static string Count(int count, string noun) =>
-        string.Create(CultureInfo.InvariantCulture, $"{count:N0} {noun}{(count == 1 ? "" : "s")}");
 }

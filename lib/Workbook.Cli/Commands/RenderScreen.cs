@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Globalization;
 using Spectre.Console;
+using Workbook.Site.Notebooks;
 using Workbook.Site.Publishing;
 
 namespace Workbook.Cli.Commands;
@@ -67,7 +68,8 @@ internal static class RenderScreen
         {
             if (news.Result is { } result)
                 Console.WriteLine(
-                    $"[{news.Ended}/{news.Total}] {Harmless(result.Name)}  {result.Cells} cells, {Ending(result)}{Left(news)}");
+                    $"[{news.Ended}/{news.Total}] {Harmless(result.Name)}  {Plural.Of(result.Cells, "cell")}, "
+                    + $"{Ending(result)}{Left(news)}");
         }
     }
 

@@ -46,7 +46,8 @@ internal sealed class RunTranscript(IAnsiConsole console, PrivatePaths paths)
         var skipped = counts.GetValueOrDefault(CellOutcome.Skipped);
         var notRun = counts.GetValueOrDefault(CellOutcome.NotRun);
         console.WriteLine(
-            $"{notebook.Name}: {run.Cells.Count} cells, {run.Failed} failed{(skipped > 0 ? $", {skipped} skipped" : "")}"
+            $"{notebook.Name}: {Plural.Of(run.Cells.Count, "cell")}, {run.Failed} failed"
+            + $"{(skipped > 0 ? $", {skipped} skipped" : "")}"
             + $"{(notRun > 0 ? $", {notRun} not run" : "")}, {Seconds(run.Elapsed)}");
     }
 

@@ -91,7 +91,8 @@ internal static class ServeCommand
         foreach (var notebook in news.Result?.Notebooks ?? [])
         {
             if (!notebook.FromCache)
-                Console.WriteLine($"{notebook.Name}  {notebook.Cells} cells, {notebook.Elapsed.TotalSeconds:0.0} s");
+                Console.WriteLine(
+                    $"{notebook.Name}  {Plural.Of(notebook.Cells, "cell")}, {notebook.Elapsed.TotalSeconds:0.0} s");
         }
 
         if (news.Notice is { } notice) Console.Error.WriteLine(notice);

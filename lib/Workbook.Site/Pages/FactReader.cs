@@ -43,10 +43,6 @@ internal static class FactReader
         return (found, [.. complaints.Distinct()]);
     }
 
-    /// <summary><c>1 rule</c>, <c>2 rules</c>.</summary>
-    public static string Counted(int count, string noun) =>
-        $"{count.ToString("N0", CultureInfo.InvariantCulture)} {noun}{(count == 1 ? "" : "s")}";
-
     /// <summary>One member's text; empty when it has none, or nothing can be read.</summary>
     public static string Member(string json, string name)
     {

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text.Json;
+using Workbook.Site.Notebooks;
 
 namespace Workbook.Site.Pages;
 
@@ -56,8 +57,8 @@ public sealed record MistakeEntry(
     string Id, CoursePart About, IReadOnlyList<RuleEntry> Rules, IReadOnlyList<RuleEntry> Examples)
 {
     /// <summary>Its extent in words: <c>5 rules in 3 systems</c>.</summary>
-    public string Counted => $"{FactReader.Counted(Rules.Count, "rule")} in "
-        + FactReader.Counted(Rules.DistinctBy(rule => rule.System).Count(), "system");
+    public string Counted => $"{Plural.Of(Rules.Count, "rule")} in "
+        + Plural.Of(Rules.DistinctBy(rule => rule.System).Count(), "system");
 }
 
 /// <summary>The rules of one system.</summary>

@@ -129,5 +129,6 @@ public sealed record RenderResult(string Site, IReadOnlyList<NotebookResult> Not
 
     /// <summary>The last line of a render: <c>2 notebooks, 61 cells, 0 failed</c>.</summary>
     public string Summary =>
-        $"{Notebooks.Count} notebooks, {Notebooks.Sum(notebook => notebook.Cells)} cells, {Failed} failed";
+        $"{Plural.Of(Notebooks.Count, "notebook")}, {Plural.Of(Notebooks.Sum(notebook => notebook.Cells), "cell")}, "
+        + $"{Failed} failed";
 }

@@ -98,7 +98,7 @@ public sealed partial class InterruptTests : IDisposable
         using var program = CommandLine.Start(_repository.Root, "", "render", "--jobs", "2", "--report", "report.json");
         Assert.StartsWith("Open ", await program.StandardOutput.ReadLineAsync(TestContext.Current.CancellationToken));
         Assert.StartsWith(
-            "[1/2] 01-one  1 cells, ",
+            "[1/2] 01-one  1 cell, ",
             await program.StandardOutput.ReadLineAsync(TestContext.Current.CancellationToken));
         Assert.Contains("\"outcome\": \"unfinished\"", Report(), StringComparison.Ordinal);
         while (!File.Exists(Path.Combine(_repository.Root, "begun")))

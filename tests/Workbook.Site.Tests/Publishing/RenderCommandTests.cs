@@ -26,7 +26,7 @@ public sealed class RenderCommandTests : IDisposable
         var (exitCode, lines, errors) = await RunAsync("render");
 
         Assert.Equal("", errors);
-        Assert.Equal((0, "1 notebooks, 2 cells, 0 failed"), (exitCode, lines[^1]));
+        Assert.Equal((0, "1 notebook, 2 cells, 0 failed"), (exitCode, lines[^1]));
         Assert.Contains("5050", _repository.ReadSite("01-real.html"));
         Assert.Contains("&lt;b&gt;hello&lt;/b&gt;", _repository.ReadSite("01-real.html"));
         Assert.StartsWith($"Open {Path.Combine(_repository.Site, "index.html")} now.", lines[0]);

@@ -69,7 +69,7 @@ public sealed partial class SiteFaultsTests : IDisposable
 
         var result = await _repository.RenderAsync();
 
-        Assert.Equal("3 notebooks, 1 cells, 2 failed", result.Summary);
+        Assert.Equal("3 notebooks, 1 cell, 2 failed", result.Summary);
         Assert.Equal(
             "notebooks/02-circle.ipynb can't be read: Too many levels of symbolic links in 'notebooks/02-circle.ipynb'.",
             Assert.Single(result.Notebooks[1].Failures));
@@ -89,7 +89,7 @@ public sealed partial class SiteFaultsTests : IDisposable
 
         var result = await _repository.RenderAsync();
 
-        Assert.Equal("4 notebooks, 1 cells, 3 failed", result.Summary);
+        Assert.Equal("4 notebooks, 1 cell, 3 failed", result.Summary);
         Assert.Equal(
             new[] { "02-empty", "03-pipe", "04-device" }
                 .Select(name => $"notebooks/{name}.ipynb is empty; write a notebook there, or delete it."),

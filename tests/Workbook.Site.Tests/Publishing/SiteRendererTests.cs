@@ -149,7 +149,7 @@ public sealed class SiteRendererTests : IDisposable
 
         var result = await _repository.RenderAsync(options => options with { Only = ["02-two"] });
 
-        Assert.Equal("1 notebooks, 1 cells, 0 failed", result.Summary);
+        Assert.Equal("1 notebook, 1 cell, 0 failed", result.Summary);
         Assert.Contains(">Two, changed <", _repository.ReadSite("02-two.html"));
         Assert.Contains(">One <", _repository.ReadSite("01-one.html"));
         Assert.Contains("01-one.html", _repository.ReadSite("index.html"));

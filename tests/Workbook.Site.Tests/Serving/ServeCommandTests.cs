@@ -21,8 +21,8 @@ public sealed class ServeCommandTests : IDisposable
         var errors = program.StandardError.ReadToEndAsync();
 
         var address = (await program.StandardOutput.ReadLineAsync())!.Split(' ')[0];
-        Assert.StartsWith("01-real  1 cells, ", await program.StandardOutput.ReadLineAsync());
-        Assert.Equal("1 notebooks, 1 cells, 0 failed", await program.StandardOutput.ReadLineAsync());
+        Assert.StartsWith("01-real  1 cell, ", await program.StandardOutput.ReadLineAsync());
+        Assert.Equal("1 notebook, 1 cell, 0 failed", await program.StandardOutput.ReadLineAsync());
         using var browser = new HttpClient();
         Assert.Contains("5050", await browser.GetStringAsync($"{address}01-real.html"));
 

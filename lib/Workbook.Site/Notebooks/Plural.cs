@@ -1,0 +1,11 @@
+using System.Globalization;
+
+namespace Workbook.Site.Notebooks;
+
+/// <summary>Counts things in English.</summary>
+public static class Plural
+{
+    /// <summary>A number with a regular noun: <c>1 cell</c>, <c>1,200 cells</c>.</summary>
+    public static string Of(int count, string noun) =>
+        string.Create(CultureInfo.InvariantCulture, $"{count:N0} {noun}{(count == 1 ? "" : "s")}");
+}
