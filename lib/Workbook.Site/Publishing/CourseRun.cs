@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Workbook.Site.Running;
 
 namespace Workbook.Site.Publishing;
 
@@ -80,13 +81,15 @@ internal sealed class CourseRun
             MaxDegreeOfParallelism = Math.Max(1, options.Jobs),
             CancellationToken = cancellationToken,
         };
+        await using var warm = new WarmProcesses(toRun.Count - parallel.MaxDegreeOfParallelism);
         await Parallel.ForEachAsync(WantedFirst(files, options.Reader), parallel, async (file, cancelled) =>
         {
             if (!_lectures.TryGetValue(file, out var lecture))
             {
                 var name = NameOf(file);
                 news.Begin(name);
-                lecture = await _source.RunAsync(_texts.First(text => text.File == file), news.Of(name), cancelled);
+                var text = _texts.First(text => text.File == file);
+                lecture = await _source.RunAsync(text, warm, news.Of(name), cancelled);
                 times.Keep(name, news.End(lecture.Result(options.TellsCells)));
                 _lectures[file] = lecture;
             }

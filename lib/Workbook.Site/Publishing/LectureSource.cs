@@ -18,7 +18,6 @@ internal sealed class LectureSource(
     private const string Facts = "facts";
 
     private readonly ConcurrentDictionary<NotebookText, Task<LectureCard>> _cards = new();
-    private readonly RunOptions _limits = options.Limits with { WithPlainText = true };
 
     /// <summary>
     /// The cache for cards of runs with skipped cells. It lasts one day, because the missing
@@ -73,7 +72,7 @@ internal sealed class LectureSource(
 
     /// <summary>Runs a notebook. Failures are reported in the result, not thrown.</summary>
     public async Task<RenderedLecture> RunAsync(
-        NotebookText text, IProgress<CellProgress> progress, CancellationToken cancellationToken)
+        NotebookText text, WarmProcesses warm, IProgress<CellProgress> progress, CancellationToken cancellationToken)
     {
         var file = text.File;
         var paths = new PrivatePaths(options.Root);
@@ -85,7 +84,8 @@ internal sealed class LectureSource(
             var key = keys.Of(text);
             var notebook = text.Read();
             var card = await CardAsync(text, cancellationToken);
-            var result = paths.Hide(await runNotebook(notebook, _limits, progress, cancellationToken));
+            var limits = options.Limits with { WithPlainText = true, Warm = warm };
+            var result = paths.Hide(await runNotebook(notebook, limits, progress, cancellationToken));
             result = new Recordings(options.Root).FillIn(notebook, result);
             card = LectureReader.WithRun(card, result);
             var facts = CourseFact.Of(notebook, result);

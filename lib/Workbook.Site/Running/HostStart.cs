@@ -75,8 +75,7 @@ internal static class HostStart
         {
             // Most layout code runs only a few times, so compiling it quickly first saves a third
             // of the time.
-            info.Environment["DOTNET_TieredCompilation"] = "1";
-            info.Environment["DOTNET_TieredPGO"] = "0";
+            info.Environment["DOTNET_TC_QuickJit"] = "1";
             // Only a method that was called 1024 times is worth compiling again.
             info.Environment["DOTNET_TC_CallCountThreshold"] = "400";
         }

@@ -50,4 +50,7 @@ public sealed record RunOptions
     /// The folder that remembers restored packages; null for the user's own cache folder.
     /// </summary>
     public string? PackageCacheFolder { get; init; }
+
+    /// <summary>The processes that earlier notebooks hand on; null for a new process.</summary>
+    internal WarmProcesses? Warm { get; init; }
 }

@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Collections.Concurrent;
 using System.Reflection;
+using System.Runtime.Loader;
 using System.Text;
 using System.Text.Encodings.Web;
 using System.Text.Json;
@@ -28,6 +29,7 @@ public static class RecordText
     private static readonly ConcurrentDictionary<Type, bool> AreRecords = [];
     private static readonly ConcurrentDictionary<Type, Shape> Shapes = [];
     private static readonly ConcurrentDictionary<(Type Place, string Name), Type> Named = [];
+    private static readonly ConcurrentDictionary<(Assembly, Assembly), ILookup<string, Type>> Types = [];
 
     // Running a cell again defines its records again, and their names must then mean the new types.
     static RecordText() => AppDomain.CurrentDomain.AssemblyLoad += (_, _) => Named.Clear();
@@ -96,13 +98,25 @@ public static class RecordText
     /// </summary>
     private static Type Find(Type place, string name)
     {
-        var home = place.Assembly.GetName().Name;
-        return AppDomain.CurrentDomain.GetAssemblies().Reverse()
-            .Where(assembly => assembly == place.Assembly
-                || assembly.GetReferencedAssemblies().Any(used => used.Name == home))
-            .SelectMany(assembly => assembly.GetTypes())
-            .FirstOrDefault(type => type.Name == name && !type.IsAbstract && place.IsAssignableFrom(type))
+        Assembly[] newestFirst = [.. AppDomain.CurrentDomain.GetAssemblies().Reverse()];
+        // The cells of earlier notebooks in this process have another load context.
+        var notebook = newestFirst.Where(IsCell).Select(AssemblyLoadContext.GetLoadContext).FirstOrDefault();
+        return newestFirst
+            .Where(assembly => !IsCell(assembly) || AssemblyLoadContext.GetLoadContext(assembly) == notebook)
+            .OrderByDescending(IsCell)
+            .SelectMany(assembly => Types.GetOrAdd((assembly, place.Assembly), TypesByName)[name])
+            .FirstOrDefault(type => !type.IsAbstract && place.IsAssignableFrom(type))
             ?? throw new JsonException();
+
+        static bool IsCell(Assembly assembly) => !assembly.IsDynamic && assembly.FullName!.StartsWith('ℛ');
+    }
+
+    /// <summary>The types of an assembly, if any of them can derive from a type at home.</summary>
+    private static ILookup<string, Type> TypesByName((Assembly Searched, Assembly Home) pair)
+    {
+        var (searched, home) = (pair.Searched, pair.Home.GetName().Name);
+        var isNear = searched == pair.Home || searched.GetReferencedAssemblies().Any(used => used.Name == home);
+        return (isNear ? searched.GetTypes() : []).ToLookup(type => type.Name);
     }
 
     private static bool IsRecord(Type type) => AreRecords.GetOrAdd(type, static type =>

@@ -53,6 +53,20 @@ public sealed partial class FenceTests
         Assert.Equal(Exempt, down);
     }
 
+    /// <summary>
+    /// Notebooks share the library in one process, so a run must leave no setting behind in it.
+    /// Caches may stay, and so may the numbers of temporary files and a benchmark's result.
+    /// </summary>
+    [Fact]
+    public void No_static_field_can_be_changed() =>
+        Complaints.None(
+            from type in typeof(Workbook.Sim.Simulation).Assembly.GetTypes()
+            where !type.FullName!.Contains('<')
+            from field in type.GetFields(BindingFlags.Static | BindingFlags.Public | BindingFlags.NonPublic)
+            where field is { IsInitOnly: false, IsLiteral: false } && !field.IsDefined(typeof(ThreadStaticAttribute))
+            where type.Name is not ("TemporaryFiles" or "TemporaryOutput" or "BusyWork")
+            select $"{type}.{field.Name} is static and not readonly.");
+
     [Fact]
     public void No_source_and_no_project_lifts_the_fence_for_itself() =>
         Complaints.None(

@@ -20,6 +20,7 @@ internal sealed class NotebookReferences : MetadataReferenceResolver
     private readonly List<string> _nativeFolders = [];
     private readonly Dictionary<string, string> _restored = new(StringComparer.OrdinalIgnoreCase);
     private readonly InteractiveAssemblyLoader _loader;
+    private readonly Assembly[] _earlier = [.. SideEffects.Loaded];
 
     /// <param name="folder">The notebook's folder.</param>
     /// <param name="loader">Loads the assemblies that cells name.</param>
@@ -71,7 +72,7 @@ internal sealed class NotebookReferences : MetadataReferenceResolver
         // only has to name something.
         _packages.Contains(reference)
             ? [MetadataReference.CreateFromFile(typeof(object).Assembly.Location, properties)]
-            : _files.ResolveReference(reference, NotebookSources.FileOrNull(baseFilePath), properties);
+            : Reuse(_files.ResolveReference(reference, NotebookSources.FileOrNull(baseFilePath), properties));
 
     public override PortableExecutableReference? ResolveMissingAssembly(
         MetadataReference definition, AssemblyIdentity referenceIdentity) =>
@@ -80,6 +81,22 @@ internal sealed class NotebookReferences : MetadataReferenceResolver
     public override bool Equals(object? other) => ReferenceEquals(this, other);
 
     public override int GetHashCode() => System.Runtime.CompilerServices.RuntimeHelpers.GetHashCode(this);
+
+    /// <summary>
+    /// Uses the very same library if an earlier notebook of this process has loaded it, because its
+    /// methods are compiled already.
+    /// </summary>
+    private ImmutableArray<PortableExecutableReference> Reuse(ImmutableArray<PortableExecutableReference> found)
+    {
+        foreach (var loaded in _earlier.Where(loaded => found.Any(file => IsFileOf(loaded, file))))
+            _loader.RegisterDependency(loaded);
+        return found;
+    }
+
+    private static bool IsFileOf(Assembly loaded, PortableExecutableReference file) =>
+        file.FilePath == loaded.Location
+        && file.GetMetadata() is AssemblyMetadata metadata
+        && metadata.GetModules()[0].GetModuleVersionId() == loaded.ManifestModule.ModuleVersionId;
 
     /// <summary>
     /// Resolves an assembly when a package was built against an older version than the restored

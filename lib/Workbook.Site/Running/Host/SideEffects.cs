@@ -1,0 +1,83 @@
+using System.Reflection;
+using System.Reflection.Metadata;
+using System.Runtime.Loader;
+
+namespace Workbook.Site.Running.Host;
+
+/// <summary>
+/// Decides whether the cells that have run could have changed their process for a later notebook.
+/// It reads the names that their compiled code uses. A name is suspect unless it is listed here.
+/// </summary>
+internal static class SideEffects
+{
+    /// <summary>The one library that is known to have no static settings.</summary>
+    private const string Library = "Workbook";
+
+    /// <summary>Roslyn begins the name of each cell's assembly with this letter.</summary>
+    private const char CellMark = 'ℛ';
+
+    private static readonly HashSet<string> HarmlessNamespaces =
+    [
+        "", "System", "System.Buffers.Binary", "System.Collections", "System.Collections.Concurrent",
+        "System.Collections.Generic", "System.Collections.Immutable", "System.Diagnostics.CodeAnalysis", "System.Linq",
+        "System.Numerics", "System.Runtime.CompilerServices", "System.Security.Cryptography",
+        "System.Security.Cryptography.X509Certificates", "System.Text", "System.Text.RegularExpressions",
+        "System.Threading.Tasks", "Microsoft.AspNetCore.Html", typeof(CellFunctions).Namespace!,
+    ];
+
+    /// <summary>Other types that cells often use, or that the compiler adds.</summary>
+    private static readonly HashSet<string> HarmlessTypes =
+    [
+        "CollectionsMarshal", "DebuggerBrowsableState", "File", "Interlocked", "MemoryMarshal", "Path",
+        "SecurityAction", "Stopwatch", "TextWriter",
+    ];
+
+    /// <summary>
+    /// The exceptions within the harmless namespaces, as beginnings of <c>Type.Member</c>. They
+    /// change a setting of the process, or start work that can outlast the notebook.
+    /// </summary>
+    private static readonly string[] SuspectMembers =
+    [
+        "Activator.", "AppContext.", "AppDomain.", "Console.Set", "Console.Open", "Console.add_", "Console.set_",
+        "CryptoConfig.", "Encoding.Register", "Environment.Set", "Environment.set_", "GC.", "Task.Delay", "Task.Run",
+        "Task.Start", "Task.Yield", "TaskFactory.", "TaskScheduler.", "TimeProvider.", "Type.Invoke",
+    ];
+
+    /// <summary>The compiled cells, and the libraries that they have loaded.</summary>
+    internal static IEnumerable<Assembly> Loaded => AssemblyLoadContext.All
+        .Where(context => context != AssemblyLoadContext.Default)
+        .SelectMany(context => context.Assemblies);
+
+    /// <summary>The first suspect library or name; null when there is none.</summary>
+    internal static string? FirstSuspect() => Loaded
+        .Select(assembly => assembly.GetName().Name switch
+        {
+            Library => null,
+            [CellMark, ..] => FirstSuspectIn(assembly),
+            var other => other ?? "",
+        })
+        .FirstOrDefault(suspect => suspect is not null);
+
+    /// <summary>The first suspect name in a compiled cell; null when there is none.</summary>
+    internal static unsafe string? FirstSuspectIn(Assembly cell)
+    {
+        if (!cell.TryGetRawMetadata(out var start, out var length)) return cell.FullName;
+        var code = new MetadataReader(start, length);
+        var types = from type in code.TypeReferences.Select(code.GetTypeReference)
+                    let name = code.GetString(type.Name)
+                    where !IsHarmless(code.GetString(type.Namespace)) && !HarmlessTypes.Contains(name)
+                    where !name.EndsWith(nameof(Attribute), StringComparison.Ordinal)
+                    select name;
+        var members = from member in code.MemberReferences.Select(code.GetMemberReference)
+                      where member.Parent.Kind == HandleKind.TypeReference
+                      let type = code.GetTypeReference((TypeReferenceHandle)member.Parent)
+                      let name = $"{code.GetString(type.Name)}.{code.GetString(member.Name)}"
+                      where SuspectMembers.Any(suspect => name.StartsWith(suspect, StringComparison.Ordinal))
+                      select name;
+        return types.Concat(members).FirstOrDefault();
+    }
+
+    /// <summary>The library's <c>Live</c> part opens real ports, which would stay open.</summary>
+    private static bool IsHarmless(string space) =>
+        HarmlessNamespaces.Contains(space) || (space.Split('.') is [Library, ..] and not [_, "Live" or "Site", ..]);
+}

@@ -1,0 +1,95 @@
+using System.Reflection;
+using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.CSharp.Scripting;
+using Microsoft.CodeAnalysis.Scripting;
+using Microsoft.DotNet.Interactive.Formatting;
+using Workbook.Site.Notebooks;
+using Workbook.Site.Running;
+using Workbook.Site.Running.Host;
+using Workbook.Site.Tests.Exporting;
+using Xunit;
+
+namespace Workbook.Site.Tests.Running;
+
+/// <summary>A notebook can't tell a process that others have used from a new one.</summary>
+public sealed class WarmProcessTests : IAsyncDisposable
+{
+    private static readonly string Library =
+        $"#r \"{Exports.Library}\"\nusing Workbook.Parts; using Workbook.ShardedKeyValue;";
+
+    private readonly TemporaryFolder _folder = new();
+    private readonly WarmProcesses _warm = new(wanted: 10);
+
+    public async ValueTask DisposeAsync()
+    {
+        await _warm.DisposeAsync();
+        _folder.Dispose();
+    }
+
+    [Fact]
+    public async Task A_process_serves_notebooks_until_a_notebook_leaves_a_trace()
+    {
+        const string parse = """RecordText.Parse<ControllerRequest>("[\"Query\",3]").ToString()""";
+        var (first, process) = await RunAsync(
+            Library, "var secret = 1; record Query(long Mine) : ControllerRequest;", parse);
+        var (second, same) = await RunAsync(Library, parse, "secret");
+        var (_, sameAgain) = await RunAsync("""Environment.SetEnvironmentVariable("TRACE", "left");""");
+        var (last, other) = await RunAsync("""Environment.GetEnvironmentVariable("TRACE") ?? "none" """);
+
+        Assert.Contains("mine 3", first[2].Text());
+        Assert.Equal([process, process], [same, sameAgain]);
+        Assert.Contains("num 3", second[1].Text());
+        Assert.Contains("'secret' does not exist", second[2].Error().Message);
+        Assert.NotEqual(process, other);
+        Assert.Equal("[none]", last[0].Text());
+    }
+
+    [Fact]
+    public async Task A_library_other_than_ours_ends_its_process_because_it_may_keep_state()
+    {
+        TestLibrary.Compile(
+            Path.Combine(_folder.Path, "counter.dll"), "public static class Counter { public static int Calls; }");
+
+        var (cells, _) = await RunAsync("#r \"counter.dll\"\n++Counter.Calls");
+
+        Assert.Equal("[1]", cells[0].Text());
+        Assert.Null(_warm.Take());
+    }
+
+    [Theory]
+    [InlineData("record R(int N); new { Sum = new[] { new R(1) }.Sum(r => r.N) }.ToString()", null)]
+    [InlineData("async Task<int> F() => await Task.FromResult(1); Console.WriteLine($\"{await F()}\");", null)]
+    [InlineData("_ = Task.Run(() => 1);", "Task.Run")]
+    [InlineData("_ = Task.Delay(9).ContinueWith(_ => Console.Write(1));", "Task.Delay")]
+    [InlineData("new Task<int>(() => 1).Start();", "Task.Start")]
+    [InlineData("Console.SetIn(null);", "TextReader")]
+    [InlineData("Environment.CurrentDirectory = \"/\";", "Environment.set_CurrentDirectory")]
+    [InlineData("System.IO.Directory.SetCurrentDirectory(\"/\");", "Directory")]
+    [InlineData("new System.Threading.Thread(() => { }).Start();", "Thread")]
+    [InlineData("System.Globalization.CultureInfo.DefaultThreadCurrentCulture = null;", "CultureInfo")]
+    [InlineData("Microsoft.DotNet.Interactive.Formatting.Formatter.ListExpansionLimit = 1;", "Formatter")]
+    [InlineData("AppContext.SetSwitch(\"x\", true);", "AppContext.SetSwitch")]
+    [InlineData("typeof(string).GetField(\"Empty\").SetValue(null, \"x\");", "FieldInfo")]
+    public void Code_that_could_outlast_its_notebook_is_suspect(string cell, string? suspect)
+    {
+        var options = ScriptOptions.Default
+            .AddImports(CellLanguage.Imports)
+            .AddReferences(typeof(Enumerable).Assembly, typeof(Formatter).Assembly)
+            .WithOptimizationLevel(OptimizationLevel.Debug);
+        using var image = new MemoryStream();
+        var compiled = CSharpScript.Create(cell, options).GetCompilation().Emit(image);
+        Assert.True(compiled.Success, string.Join('\n', compiled.Diagnostics));
+
+        var found = SideEffects.FirstSuspectIn(Assembly.Load(image.ToArray()));
+
+        if (suspect is null) Assert.Null(found);
+        else Assert.StartsWith(suspect, found);
+    }
+
+    private async Task<(IReadOnlyList<CellRun> Cells, string Process)> RunAsync(params string[] sources)
+    {
+        var options = new RunOptions { Warm = _warm, WithPlainText = true };
+        var run = await Sketch.RunAsync(_folder.Path, options, [.. sources, "Environment.ProcessId"]);
+        return (run.Cells, run.Cells[^1].Text());
+    }
+}
