@@ -63,7 +63,7 @@ internal sealed class CellHelp(CellEngine engine)
         return new JsonObject
         {
             ["colours"] = new JsonArray(
-                [.. CellColours.Of(model).Select(part => new JsonArray(part.Span.Start, part.Span.End, part.Colour))]),
+                [.. CodeColours.Of(model).Select(part => new JsonArray(part.Span.Start, part.Span.End, part.Colour))]),
             ["problems"] = new JsonArray([.. problems.Select(problem => new JsonObject
             {
                 ["from"] = problem.Location.SourceSpan.Start,
@@ -85,14 +85,14 @@ internal sealed class CellHelp(CellEngine engine)
             ["areHeads"] = heads is not null,
             ["names"] = string.Join('\n', _offered.Select(offer => offer.Name)),
             ["colours"] = string.Concat(
-                _offered.Select(offer => offer.Symbol is null ? "k" : CellColours.Of(offer.Symbol) ?? "v")),
+                _offered.Select(offer => offer.Symbol is null ? "k" : CodeColours.Of(offer.Symbol) ?? "v")),
         };
     }
 
     private JsonObject? Name(SemanticModel model, int position)
     {
         var token = model.SyntaxTree.GetRoot().FindToken(position);
-        return token.Span.Contains(position) ? About(CellColours.SymbolOf(token, model)) : null;
+        return token.Span.Contains(position) ? About(CodeColours.SymbolOf(token, model)) : null;
     }
 
     private JsonObject? About(ISymbol? symbol) => symbol is null || SymbolText.Of(symbol) is not { } head

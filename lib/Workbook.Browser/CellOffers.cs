@@ -1,6 +1,7 @@
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp;
 using Microsoft.CodeAnalysis.CSharp.Syntax;
+using Workbook.Site.Pages;
 
 namespace Workbook.Browser;
 
@@ -55,8 +56,8 @@ internal sealed class CellOffers(SemanticModel model)
     {
         if (position == 0) return false;
         var token = _root.FindToken(position - 1);
-        if (!token.Span.Contains(position - 1)) return CellColours.IsComment(_root.FindTrivia(position - 1));
-        return CellColours.IsText(token) || token.IsKind(SyntaxKind.NumericLiteralToken)
+        if (!token.Span.Contains(position - 1)) return CodeColours.IsComment(_root.FindTrivia(position - 1));
+        return CodeColours.IsText(token) || token.IsKind(SyntaxKind.NumericLiteralToken)
             || (token.IsKind(SyntaxKind.IdentifierToken) && token.Parent is not SimpleNameSyntax);
     }
 

@@ -121,7 +121,6 @@ internal sealed class PageHost
     private void Enter(SourceTree tree)
     {
         if (_tree == tree) return;
-        _sources?.Dispose();
         (_tree, _links, _sources) = (tree, new SourceLinks(tree.Root), new SourceReader(tree.Root));
     }
 }

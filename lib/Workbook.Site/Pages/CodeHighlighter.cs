@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
 using System.Text;
 using Microsoft.CodeAnalysis;
-using Microsoft.CodeAnalysis.Classification;
 using Microsoft.CodeAnalysis.CSharp;
 using Microsoft.CodeAnalysis.CSharp.Syntax;
 using Microsoft.CodeAnalysis.Scripting;
@@ -11,16 +10,15 @@ using Workbook.Site.Notebooks;
 namespace Workbook.Site.Pages;
 
 /// <summary>
-/// C# script as HTML in colours, by Roslyn's own classifier. A notebook's cells are classified as
-/// one script, so that a type or variable of an earlier cell is known in a later one, and so are
-/// the libraries that a cell names with <c>#r</c>.
+/// C# script as HTML in colours. A notebook's cells are compiled as one script, so that a type or
+/// variable of an earlier cell is known in a later one, and so are the libraries that a cell names
+/// with <c>#r</c>.
 /// </summary>
-internal sealed class CodeHighlighter : IDisposable
+internal sealed class CodeHighlighter
 {
     private static readonly CSharpParseOptions Script = new(LanguageVersion.Preview, kind: SourceCodeKind.Script);
 
-    private readonly AdhocWorkspace _workspace = new();
-    private readonly Project _project;
+    private readonly CSharpCompilation _empty;
     private readonly SymbolTable? _symbols;
 
     /// <summary>
@@ -41,9 +39,7 @@ internal sealed class CodeHighlighter : IDisposable
             OutputKind.DynamicallyLinkedLibrary,
             usings: CellLanguage.Imports,
             metadataReferenceResolver: ScriptMetadataResolver.Default.WithBaseDirectory(folder));
-        _project = _workspace.AddProject(ProjectInfo.Create(
-            ProjectId.CreateNewId(), VersionStamp.Default, "Cells", "Cells", LanguageNames.CSharp,
-            compilationOptions: options, parseOptions: Script, metadataReferences: PlatformLibraries.All));
+        _empty = CSharpCompilation.Create("Cells", [], PlatformLibraries.All, options);
         _symbols = symbols;
     }
 
@@ -62,7 +58,7 @@ internal sealed class CodeHighlighter : IDisposable
             .Concat<SyntaxNode>(roots.SelectMany(root => root.Usings));
         _opening = string.Concat(openings.Select(line => $"{line}\n").Distinct(StringComparer.Ordinal));
         var (html, compilation) = Paint(cells, runs);
-        _names = compilation is null ? null : new SymbolNames(compilation);
+        _names = new SymbolNames(compilation);
         return html;
     }
 
@@ -73,9 +69,7 @@ internal sealed class CodeHighlighter : IDisposable
     public SymbolMark? Find(string name) =>
         _names?.Find(name) is { } found ? _symbols?.Mark(found.Symbol, found.Library) : null;
 
-    public void Dispose() => _workspace.Dispose();
-
-    private (IReadOnlyList<string> Html, Compilation? Compilation) Paint(
+    private (IReadOnlyList<string> Html, Compilation Compilation) Paint(
         IReadOnlyList<string> cells, IReadOnlyList<CellRun?>? runs)
     {
         var script = new StringBuilder(_opening);
@@ -86,17 +80,15 @@ internal sealed class CodeHighlighter : IDisposable
             script.Append(cell).Append(EndsInExpression(cell) ? "\n;\n" : "\n");
         }
 
-        var text = SourceText.From(script.ToString());
-        var document = _project.AddDocument("cells.csx", text).WithSourceCodeKind(SourceCodeKind.Script);
-        var spans = Classifier.GetClassifiedSpansAsync(document, new TextSpan(0, text.Length))
-            .GetAwaiter()
-            .GetResult()
+        var text = script.ToString();
+        var tree = CSharpSyntaxTree.ParseText(text, Script);
+        var model = _empty.AddSyntaxTrees(tree).GetSemanticModel(tree);
+        var spans = CodeColours.Of(tree.GetRoot(), name => CodeColours.Of(CodeColours.SymbolOf(name, model)) ?? "")
             .ToArray();
-        var model = _symbols is null ? null : document.GetSemanticModelAsync().GetAwaiter().GetResult();
-        var marks = model is null ? null : _symbols!.Marks(model);
+        var marks = _symbols?.Marks(model);
         var html = parts.Select((part, index) => CodePainter.Paint(
-            script.ToString(), part, spans, marks, model is null ? null : Knobs.In(model, part, runs?[index])));
-        return (html.ToArray(), model?.Compilation);
+            text, part, spans, marks, marks is null ? null : Knobs.In(model, part, runs?[index])));
+        return (html.ToArray(), model.Compilation);
     }
 
     /// <summary>

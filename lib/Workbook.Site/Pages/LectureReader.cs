@@ -103,7 +103,7 @@ public static class LectureReader
         var ids = new PageIds();
         var symbols = new SymbolTable(sources);
         var search = new SearchRecords(card.Href, card.Title);
-        using var highlighter = new CodeHighlighter(Path.GetDirectoryName(Path.GetFullPath(notebook.Path))!, symbols);
+        var highlighter = new CodeHighlighter(Path.GetDirectoryName(Path.GetFullPath(notebook.Path))!, symbols);
         var links = new PageLinks(lectures.ToHashSet(StringComparer.Ordinal));
         var markdown = new MarkdownText(ids, highlighter, links, search, words?.For(card.Name));
         var shared = new SharedParts();

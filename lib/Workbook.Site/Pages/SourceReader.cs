@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using System.Text.RegularExpressions;
 using Microsoft.CodeAnalysis;
-using Microsoft.CodeAnalysis.Classification;
 using Microsoft.CodeAnalysis.CSharp;
 using Microsoft.CodeAnalysis.CSharp.Syntax;
 using Microsoft.CodeAnalysis.Text;
@@ -13,7 +12,7 @@ namespace Workbook.Site.Pages;
 /// Makes pages of source files, on any thread. A project's files are compiled together, once, so
 /// that names from other files are known.
 /// </summary>
-internal sealed partial class SourceReader : IDisposable
+internal sealed partial class SourceReader
 {
     /// <summary>The namespaces that the SDK imports into each file of a project.</summary>
     private const string Imports = """
@@ -22,8 +21,7 @@ internal sealed partial class SourceReader : IDisposable
         """;
 
     private readonly string _root;
-    private readonly AdhocWorkspace _workspace = new();
-    private readonly ConcurrentDictionary<string, Lazy<Project>> _projects = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, Lazy<Compilation>> _projects = new(StringComparer.Ordinal);
 
     /// <param name="root">The repository's folder.</param>
     public SourceReader(string root) => _root = root;
@@ -38,15 +36,11 @@ internal sealed partial class SourceReader : IDisposable
     public SourcePage Read(string path, string code)
     {
         var text = Text(code);
-        var document = DocumentOf(path, text);
-        var all = new TextSpan(0, text.Length);
-        var spans = Classifier.GetClassifiedSpansAsync(document, all).GetAwaiter().GetResult();
-        var lines = CodePainter.Paint(text, all, spans, isByLine: true).Split('\n');
-        return new SourcePage(
-            path, lines, Types(path, document.GetSyntaxRootAsync().GetAwaiter().GetResult()!).ToArray());
+        var model = ModelOf(path, text);
+        var spans = CodeColours.Of(model.SyntaxTree.GetRoot(), new SourceColours(model).Of);
+        var lines = CodePainter.Paint(text, new TextSpan(0, text.Length), spans, isByLine: true);
+        return new SourcePage(path, lines.Split('\n'), [.. Types(path, model.SyntaxTree.GetRoot())]);
     }
-
-    public void Dispose() => _workspace.Dispose();
 
     private static IEnumerable<SearchRecord> Types(string path, SyntaxNode root)
     {
@@ -81,50 +75,38 @@ internal sealed partial class SourceReader : IDisposable
 
     private static string Text(string code) => code.ReplaceLineEndings("\n").TrimEnd('\n');
 
-    private Document DocumentOf(string path, string text)
+    private static SyntaxTree Parse(string path, string code) =>
+        CSharpSyntaxTree.ParseText(Text(code), new CSharpParseOptions(LanguageVersion.Preview), path);
+
+    private SemanticModel ModelOf(string path, string text)
     {
         var project = ProjectOf(Path.GetDirectoryName(path) ?? "");
         var full = Path.Combine(_root, path);
-        var document = project.Documents.FirstOrDefault(document => document.FilePath == full)
-            ?? project.AddDocument(path, SourceText.From(text));
+        var known = project.SyntaxTrees.FirstOrDefault(tree => tree.FilePath == full);
+        if (known?.ToString() == text) return project.GetSemanticModel(known);
 
-        // If the file has changed since then, its project is analysed again, for this file only.
-        return document.GetTextAsync().GetAwaiter().GetResult().ToString() == text
-            ? document
-            : document.WithText(SourceText.From(text));
+        // The file has changed since the project was read, or belongs to none.
+        var tree = Parse(full, text);
+        return (known is null ? project.AddSyntaxTrees(tree) : project.ReplaceSyntaxTree(known, tree))
+            .GetSemanticModel(tree);
     }
 
     /// <summary>The nearest project upwards; where there is none, one without files.</summary>
-    private Project ProjectOf(string folder)
+    private Compilation ProjectOf(string folder)
     {
         var full = Path.Combine(_root, folder);
         var file = Directory.EnumerateFiles(full, "*.csproj").FirstOrDefault();
         if (file is null && folder.Length > 0) return ProjectOf(Path.GetDirectoryName(folder) ?? "");
-        return _projects.GetOrAdd(full, _ => new Lazy<Project>(() => Open(full, file))).Value;
+        return _projects.GetOrAdd(full, _ => new Lazy<Compilation>(() => Open(full, file))).Value;
     }
 
-    private Project Open(string folder, string? file)
+    private static CSharpCompilation Open(string folder, string? file)
     {
-        var id = ProjectId.CreateNewId();
-        var documents = new List<DocumentInfo> { Document("Imports.cs", null, Imports) };
-        var references = PlatformLibraries.All.ToList();
-        if (file is not null)
-        {
-            documents.AddRange(
-                Sources(folder).Select(source => Document(Path.GetFileName(source), source, File.ReadAllText(source))));
-            references.AddRange(OthersBeside(folder, Path.GetFileNameWithoutExtension(file) + ".dll").Select(
-                library => MetadataReference.CreateFromFile(library)));
-        }
-
-        return _workspace.AddProject(ProjectInfo.Create(
-            id, VersionStamp.Default, "Source", "Source", LanguageNames.CSharp,
-            compilationOptions: new CSharpCompilationOptions(OutputKind.DynamicallyLinkedLibrary, allowUnsafe: true),
-            parseOptions: new CSharpParseOptions(
-                LanguageVersion.Preview), documents: documents, metadataReferences: references));
-
-        DocumentInfo Document(string name, string? path, string code) => DocumentInfo.Create(
-            DocumentId.CreateNewId(id), name, filePath: path,
-            loader: TextLoader.From(TextAndVersion.Create(SourceText.From(Text(code)), VersionStamp.Default)));
+        var project = CSharpCompilation.Create("Source", [Parse("", Imports)], PlatformLibraries.All);
+        return file is null ? project : project
+            .AddSyntaxTrees(Sources(folder).Select(source => Parse(source, File.ReadAllText(source))))
+            .AddReferences(OthersBeside(folder, Path.GetFileNameWithoutExtension(file) + ".dll")
+                .Select(library => MetadataReference.CreateFromFile(library)));
     }
 
     private static IEnumerable<string> Sources(string folder) =>

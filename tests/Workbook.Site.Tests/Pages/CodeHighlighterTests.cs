@@ -3,11 +3,16 @@ using Xunit;
 
 namespace Workbook.Site.Tests.Pages;
 
-public sealed class CodeHighlighterTests : IDisposable
+public sealed class CodeHighlighterTests
 {
     private readonly CodeHighlighter _highlighter = new(AppContext.BaseDirectory);
 
-    public void Dispose() => _highlighter.Dispose();
+    [Theory]
+    [InlineData(@"""a\n""", 1)]
+    [InlineData(@"$""\t{1}\\""", 2)]
+    [InlineData(@"@""a\n""", 0)]
+    public void Escapes_stand_out_where_a_backslash_is_one(string code, int escapes) =>
+        Assert.Equal(escapes, _highlighter.ToHtml(code).AsSpan().Count("class=\"e\""));
 
     [Fact]
     public void Keywords_strings_numbers_and_comments_get_their_colours() =>

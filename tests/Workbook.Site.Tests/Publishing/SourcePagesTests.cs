@@ -55,6 +55,21 @@ public sealed class SourcePagesTests : IDisposable
     }
 
     [Fact]
+    public void A_name_before_a_dot_is_a_type_or_a_property_as_the_project_declares_it()
+    {
+        _repository.Write("lib/P.csproj", "<Project />");
+        _repository.Write("lib/Base.cs", "class Base { protected string Disk => \"\"; } static class Words;");
+
+        var page = new SourceReader(_repository.Root).Read(
+            "lib/Heir.cs", "class Heir : Base { object M() => Words.Of(Disk.Length, Math.Abs(1)); }");
+
+        var colours = System.Text.RegularExpressions.Regex.Matches(page.Lines[0], "\"([tmp])\">(\\w+)");
+        Assert.Equal(
+            "t Heir, t Base, m M, t Words, m Of, p Disk, p Length, t Math, m Abs",
+            string.Join(", ", colours.Select(match => $"{match.Groups[1]} {match.Groups[2]}")));
+    }
+
+    [Fact]
     public async Task A_link_of_a_cells_own_HTML_shows_no_file_but_sources()
     {
         _repository.Write("data/secret.txt", "not for readers");

@@ -53,23 +53,29 @@ public sealed class SpoiltPagesTests : IDisposable
     public async Task A_source_that_cannot_be_read_as_code_is_shown_as_text()
     {
         _repository.Write("lib/Deep.cs", $"class Deep {{ {DeepType} }}\n// <end>\n");
-        _repository.Write("lib/Long.cs", $"class Long {{ object o = 1{Repeat(".ToString()", 3000)}; }}\n");
         _repository.Write("lib/Good.cs", "class Good;\n");
-        _repository.Add(
-            "01-links",
-            (Text("# Links\n\n[deep](../lib/Deep.cs), [long](../lib/Long.cs), [good](../lib/Good.cs#L1)"), null));
+        _repository.Add("01-links", (Text("# Links\n\n[deep](../lib/Deep.cs), [good](../lib/Good.cs#L1)"), null));
 
-        var result = await _repository.RenderAsync(options => options with { PageTimeout = TimeSpan.FromSeconds(5) });
+        var result = await _repository.RenderAsync();
 
         Assert.Equal(0, result.Failed);
         Assert.Contains(
             $"This file is shown without syntax colours: {TooDeep}.", _repository.ReadSite("source/lib/Deep.cs.html"));
         Assert.Contains(
             "<span class=\"l\" id=\"L2\">// &lt;end&gt;\n</span>", _repository.ReadSite("source/lib/Deep.cs.html"));
-        Assert.Contains(
-            "This file is shown without syntax colours: that takes more than 5 s.",
-            _repository.ReadSite("source/lib/Long.cs.html"));
         Assert.Contains("<span class=\"k\">class</span>", _repository.ReadSite("source/lib/Good.cs.html"));
+    }
+
+    [Fact]
+    public async Task A_cell_that_takes_too_long_to_colour_fails_its_page()
+    {
+        // The compiler tries every overload of each Sum with every overload of the others.
+        var cell = $"{Repeat("new[] { 1 }.Sum(n => ", 12)}n{Repeat(")", 12)}";
+        _repository.Add("01-long", (Code("a", cell), Ran("a")));
+
+        var result = await _repository.RenderAsync(options => options with { PageTimeout = TimeSpan.FromSeconds(3) });
+
+        Assert.Contains("that takes more than 3 s", Assert.Single(result.Notebooks[0].Failures));
     }
 
     [Theory]

@@ -1,0 +1,106 @@
+using System.Text.RegularExpressions;
+using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.CSharp;
+using Microsoft.CodeAnalysis.CSharp.Syntax;
+using Microsoft.CodeAnalysis.Text;
+
+namespace Workbook.Site.Pages;
+
+/// <summary>
+/// The colours of C#, on pages and in their editor. A colour is the first letter of its kind:
+/// keyword, string, escape, number, comment, directive, type, method or property.
+/// </summary>
+/// <remarks>
+/// Roslyn's own classifier is too large to send to a browser, and takes seconds to start.
+/// </remarks>
+internal static partial class CodeColours
+{
+    /// <summary>The coloured parts of some code, in order. The compiler binds each name.</summary>
+    internal static IEnumerable<(TextSpan Span, string Colour)> Of(SemanticModel model) =>
+        Of(model.SyntaxTree.GetRoot(), name => Of(SymbolOf(name, model)));
+
+    /// <summary>The same, with a function that colours the names.</summary>
+    internal static IEnumerable<(TextSpan Span, string Colour)> Of(
+        SyntaxNode code, Func<SyntaxToken, string?> ofName) =>
+        from token in code.DescendantTokens()
+        from part in Of(token.LeadingTrivia).Concat(Parts(token, ofName)).Concat(Of(token.TrailingTrivia))
+        where !part.Span.IsEmpty
+        select part;
+
+    /// <summary>Fields get no colour, because a script's variables are fields.</summary>
+    internal static string? Of(ISymbol? symbol) => symbol switch
+    {
+        IMethodSymbol { MethodKind: MethodKind.Constructor } or ITypeSymbol => "t",
+        IMethodSymbol => "m",
+        IPropertySymbol or IEventSymbol or IFieldSymbol { IsConst: true } => "p",
+        _ => null,
+    };
+
+    /// <summary>
+    /// The symbol that a name declares or refers to. In wrong code, it is the compiler's best
+    /// guess.
+    /// </summary>
+    internal static ISymbol? SymbolOf(SyntaxToken name, SemanticModel model)
+    {
+        if (!name.IsKind(SyntaxKind.IdentifierToken) || name.Parent is not { } node) return null;
+        if (model.GetDeclaredSymbol(node) is { } declared) return declared;
+        var found = model.GetSymbolInfo(node);
+        return found.Symbol ?? found.CandidateSymbols.FirstOrDefault();
+    }
+
+    internal static bool IsComment(SyntaxTrivia trivia) => trivia.Kind() is SyntaxKind.SingleLineCommentTrivia
+        or SyntaxKind.MultiLineCommentTrivia or SyntaxKind.SingleLineDocumentationCommentTrivia
+        or SyntaxKind.MultiLineDocumentationCommentTrivia;
+
+    internal static bool IsText(SyntaxToken token) => token.Kind() is SyntaxKind.StringLiteralToken
+        or SyntaxKind.CharacterLiteralToken or SyntaxKind.SingleLineRawStringLiteralToken
+        or SyntaxKind.MultiLineRawStringLiteralToken or SyntaxKind.InterpolatedStringStartToken
+        or SyntaxKind.InterpolatedVerbatimStringStartToken or SyntaxKind.InterpolatedStringTextToken
+        or SyntaxKind.InterpolatedStringEndToken or SyntaxKind.InterpolatedRawStringEndToken
+        or SyntaxKind.InterpolatedSingleLineRawStringStartToken or SyntaxKind.InterpolatedMultiLineRawStringStartToken
+        or SyntaxKind.Utf8StringLiteralToken;
+
+    [GeneratedRegex(@"\\(u[0-9a-fA-F]{4}|.)")]
+    private static partial Regex Escapes();
+
+    private static IEnumerable<(TextSpan Span, string Colour)> Of(SyntaxTriviaList around) =>
+        around.SelectMany(trivia =>
+            trivia.IsDirective ? Of(trivia.GetStructure()!, _ => null)
+            : IsComment(trivia) ? [(new(trivia.FullSpan.Start, trivia.ToFullString().TrimEnd().Length), "c")]
+            : []);
+
+    private static IEnumerable<(TextSpan Span, string Colour)> Parts(
+        SyntaxToken token, Func<SyntaxToken, string?> ofName)
+    {
+        if (Of(token, ofName) is not { } colour) yield break;
+        var start = token.SpanStart;
+        foreach (var escape in HasEscapes(token) ? Escapes().Matches(token.Text) : Enumerable.Empty<Match>())
+        {
+            var span = new TextSpan(token.SpanStart + escape.Index, escape.Length);
+            yield return (TextSpan.FromBounds(start, span.Start), colour);
+            yield return (span, "e");
+            start = span.End;
+        }
+
+        yield return (TextSpan.FromBounds(start, token.Span.End), colour);
+    }
+
+    private static bool HasEscapes(SyntaxToken token) => token.Parent switch
+    {
+        InterpolatedStringTextSyntax { Parent: InterpolatedStringExpressionSyntax whole } =>
+            whole.StringStartToken.IsKind(SyntaxKind.InterpolatedStringStartToken),
+        LiteralExpressionSyntax => !token.IsVerbatimStringLiteral()
+            && token.Kind() is SyntaxKind.StringLiteralToken or SyntaxKind.CharacterLiteralToken,
+        _ => false,
+    };
+
+    private static string? Of(SyntaxToken token, Func<SyntaxToken, string?> ofName) => token switch
+    {
+        _ when IsText(token) => "s",
+        { Parent: DirectiveTriviaSyntax } => "d",
+        { Parent: IdentifierNameSyntax, Text: "var" or "nameof" } => "k",
+        _ when token.IsKeyword() => "k",
+        _ when token.IsKind(SyntaxKind.NumericLiteralToken) => "n",
+        _ => token.IsKind(SyntaxKind.IdentifierToken) ? ofName(token) : null,
+    };
+}
