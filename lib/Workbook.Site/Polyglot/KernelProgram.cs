@@ -61,23 +61,8 @@ internal static class KernelProgram
 
     private static async Task BuildAsync(string folder, CancellationToken cancellationToken)
     {
-        var info = new ProcessStartInfo(DotNet.Path) { WorkingDirectory = folder, RedirectStandardOutput = true };
-        foreach (var argument in (string[])[
-            "build",
-            "-c",
-            "Release",
-            "-nodeReuse:false",
-            "-nologo",
-            "-v:quiet",
-            "-clp:NoSummary",
-            "-p:UseSharedCompilation=false",
-        ])
-        {
-            info.ArgumentList.Add(argument);
-        }
-
-        info.Environment["DOTNET_CLI_UI_LANGUAGE"] = "en";
-        info.Environment["DOTNET_CLI_TELEMETRY_OPTOUT"] = "1";
+        var info = DotNet.Command(folder, "build", "-c", "Release", "-clp:NoSummary");
+        info.RedirectStandardError = false;
         using var build = Process.Start(info)!;
         try
         {

@@ -30,20 +30,6 @@ internal sealed partial class BrowserProgram(string root, string kept)
     private static readonly TimeSpan RetryAfter = TimeSpan.FromHours(1);
     private static readonly TimeSpan Outlives = TimeSpan.FromDays(30);
 
-    /// <summary>The environment of <c>dotnet publish</c>, its compiler and its trimmer.</summary>
-    private static readonly Dictionary<string, string> Settings = new()
-    {
-        // A compiler that stayed behind would outlive the render.
-        ["UseSharedCompilation"] = "false",
-        // These processes are short and share the cores with notebooks. Profiling their code and
-        // collecting their garbage on all cores costs more than it saves.
-        ["DOTNET_TieredPGO"] = "0",
-        ["DOTNET_EnableWriteXorExecute"] = "0",
-        ["DOTNET_gcServer"] = "0",
-        ["DOTNET_gcConcurrent"] = "0",
-        ["DOTNET_GCgen0size"] = "4000000",
-    };
-
     private readonly string _project = Path.Combine(root, "lib", "Workbook.Browser", "Workbook.Browser.csproj");
 
     /// <summary>Whether the repository has such a program.</summary>
@@ -127,7 +113,6 @@ internal sealed partial class BrowserProgram(string root, string kept)
         var start = DotNet.Command(
             root, "publish", _project, "-c", "Release", $"-p:BaseIntermediateOutputPath={scratch}/obj/",
             $"-p:OutputPath={scratch}/bin/", $"-p:PublishDir={scratch}/site/");
-        foreach (var (name, value) in Settings) start.Environment[name] = value;
         using var process = Process.Start(start)!;
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         limit.CancelAfter(Patience);

@@ -9,6 +9,24 @@ namespace Workbook.Site.Running;
 /// </summary>
 internal static class DotNet
 {
+    private static readonly Dictionary<string, string> Settings = new()
+    {
+        ["DOTNET_CLI_UI_LANGUAGE"] = "en",
+        ["DOTNET_CLI_TELEMETRY_OPTOUT"] = "1",
+        ["NUGET_ENABLE_ENHANCED_HTTP_RETRY"] = "true",
+        ["NUGET_ENHANCED_MAX_NETWORK_TRY_COUNT"] = "2",
+        ["NUGET_ENHANCED_NETWORK_RETRY_DELAY_MILLISECONDS"] = "200",
+        // A compiler that stayed behind would outlive this program.
+        ["UseSharedCompilation"] = "false",
+        // These processes are short and share the cores with notebooks. Profiling their code and
+        // collecting their garbage on all cores costs more than it saves.
+        ["DOTNET_TieredPGO"] = "0",
+        ["DOTNET_EnableWriteXorExecute"] = "0",
+        ["DOTNET_gcServer"] = "0",
+        ["DOTNET_gcConcurrent"] = "0",
+        ["DOTNET_GCgen0size"] = "4000000",
+    };
+
     internal static string Path { get; } = Find();
 
     /// <summary>
@@ -22,11 +40,7 @@ internal static class DotNet
             RedirectStandardOutput = true,
             RedirectStandardError = true,
         };
-        info.Environment["DOTNET_CLI_UI_LANGUAGE"] = "en";
-        info.Environment["DOTNET_CLI_TELEMETRY_OPTOUT"] = "1";
-        info.Environment["NUGET_ENABLE_ENHANCED_HTTP_RETRY"] = "true";
-        info.Environment["NUGET_ENHANCED_MAX_NETWORK_TRY_COUNT"] = "2";
-        info.Environment["NUGET_ENHANCED_NETWORK_RETRY_DELAY_MILLISECONDS"] = "200";
+        foreach (var (name, value) in Settings) info.Environment[name] = value;
         return info;
     }
 

@@ -31,6 +31,10 @@ public static class RecordText
     private static readonly ConcurrentDictionary<(Type Place, string Name), Type> Named = [];
     private static readonly ConcurrentDictionary<(Assembly, Assembly), ILookup<string, Type>> Types = [];
 
+    /// <summary>JSON's writer asks for 4 KB at a time, which is too much for each line.</summary>
+    [ThreadStatic]
+    private static ArrayBufferWriter<byte>? s_spare;
+
     // Running a cell again defines its records again, and their names must then mean the new types.
     static RecordText() => AppDomain.CurrentDomain.AssemblyLoad += (_, _) => Named.Clear();
 
@@ -39,7 +43,8 @@ public static class RecordText
     /// <exception cref="ArgumentException">Some member would not come back as it was.</exception>
     public static string Of(object record)
     {
-        var line = new ArrayBufferWriter<byte>(128);
+        // A getter may write a record, too, so the buffer is taken away while it is in use.
+        (var line, s_spare) = (s_spare ?? new ArrayBufferWriter<byte>(), null);
         using (var json = new Utf8JsonWriter(
             line, new JsonWriterOptions { Encoder = Options.Encoder, SkipValidation = true }))
         {
@@ -47,7 +52,10 @@ public static class RecordText
             else JsonSerializer.Serialize(json, record, record.GetType(), Options);
         }
 
-        return Encoding.UTF8.GetString(line.WrittenSpan);
+        var text = Encoding.UTF8.GetString(line.WrittenSpan);
+        line.ResetWrittenCount();
+        s_spare = line;
+        return text;
     }
 
     /// <summary>Parses a line back into a record.</summary>

@@ -1,3 +1,5 @@
+using System.Runtime.CompilerServices;
+
 namespace Workbook.Sim;
 
 /// <summary>An event that is planned for a point in virtual time.</summary>
@@ -63,6 +65,7 @@ internal sealed class EventQueue
         /// </summary>
         public bool IsDead => Event.IsCancelled || Event.Place != Turn;
 
+        [MethodImpl(MethodImplOptions.AggressiveInlining)]
         public bool IsBefore(in Entry other) => Ticks < other.Ticks || (Ticks == other.Ticks && Turn < other.Turn);
     }
 

@@ -159,10 +159,12 @@ public sealed class BrowserTests(SiteInBrowser site)
         }
 
         await open.Page.SetViewportSizeAsync(390, 844);
-        var (text, copy) =
-            (await code.BoundingBoxAsync(), await open.Page.Locator("#cell-words .copy").BoundingBoxAsync());
-        Assert.True(copy!.Y >= text!.Y + text.Height,
-            $"The button stands at {copy.Y}, and the code ends at {text.Y + text.Height}.");
+        // Both are measured in one step, because the page still moves after its width has changed.
+        var gap = await code.EvaluateAsync<double>("""
+            code => document.querySelector('#cell-words .copy').getBoundingClientRect().top
+              - code.getBoundingClientRect().bottom
+            """);
+        Assert.True(gap >= 0, $"The button covers {-gap} px of the code.");
     }
 
     [Fact]
