@@ -65,8 +65,9 @@ internal static partial class CodeColours
 
     private static IEnumerable<(TextSpan Span, string Colour)> Of(SyntaxTriviaList around) =>
         around.SelectMany(trivia =>
-            trivia.IsDirective ? Of(trivia.GetStructure()!, _ => null)
-            : IsComment(trivia) ? [(new(trivia.FullSpan.Start, trivia.ToFullString().TrimEnd().Length), "c")]
+            IsComment(trivia) ? [(new(trivia.FullSpan.Start, trivia.ToFullString().TrimEnd().Length), "c")]
+            // Directives, and code that the parser has skipped, such as a late `using`.
+            : trivia.GetStructure() is { } inner ? Of(inner, _ => null)
             : []);
 
     private static IEnumerable<(TextSpan Span, string Colour)> Parts(

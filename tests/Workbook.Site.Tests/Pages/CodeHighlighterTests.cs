@@ -28,6 +28,10 @@ public sealed class CodeHighlighterTests
                 ["record Node(string Name);\nvar first = new Node(\"s1\");\nfirst", "Node second = first;"])[1]);
 
     [Fact]
+    public void A_later_cell_may_begin_with_using() =>
+        Assert.Equal("<span class=\"k\">using</span> System.IO;", _highlighter.ToHtml(["F();", "using System.IO;"])[1]);
+
+    [Fact]
     public void Directives_are_coloured_and_their_libraries_known() =>
         Assert.Equal(
             "<span class=\"d\">#</span><span class=\"d\">r</span> <span class=\"s\">&quot;Workbook.Site.dll&quot;</span>\n"
