@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Text.RegularExpressions;
 using Microsoft.Playwright;
 using Xunit;
@@ -54,6 +55,25 @@ public sealed partial class RenderedSiteTests
               return unmet;
             }
             """, stages.ToArray()));
+    }
+
+    /// <summary>
+    /// Adds the seconds from a click to its answer, the start of .NET included, to the file that
+    /// WORKBOOK_TIMES names. No time fails this test.
+    /// </summary>
+    [Fact(Explicit = true)]
+    public async Task The_first_click_is_answered_and_timed()
+    {
+        await using var open = await VisitLiveAsync("00-start.html");
+        await PressAsync(open, "More");
+        // No recording has this run.
+        await PressAsync(open, "Another seed");
+        var waited = Stopwatch.StartNew();
+
+        await open.Page.WaitForFunctionAsync($"{TheStage}.script.seed === '5'");
+
+        if (Environment.GetEnvironmentVariable("WORKBOOK_TIMES") is { } file)
+            File.AppendAllText(file, $"live-answer {waited.Elapsed.TotalSeconds}\n");
     }
 
     [Fact]
