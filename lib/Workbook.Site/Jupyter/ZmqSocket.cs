@@ -14,6 +14,7 @@ internal sealed class ZmqSocket : IAsyncDisposable
     private const int MostPeers = 32;
 
     private static readonly TimeSpan AcceptAgainAfter = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan LongestGreeting = TimeSpan.FromSeconds(30);
 
     private readonly Socket _listener;
     private readonly ConcurrentDictionary<ZmqPeer, bool> _peers = [];
@@ -71,12 +72,13 @@ internal sealed class ZmqSocket : IAsyncDisposable
     {
         try
         {
-            await peer.GreetAsync(type);
+            await peer.GreetAsync(type).WaitAsync(LongestGreeting);
             while (true) receive(peer, await peer.ReceiveAsync());
         }
-        catch (Exception error) when (error is IOException or InvalidDataException or ObjectDisposedException)
+        catch (Exception error) when (
+            error is IOException or InvalidDataException or ObjectDisposedException or TimeoutException)
         {
-            // The peer has left, or speaks another protocol.
+            // The peer has left, says nothing, or speaks another protocol.
         }
         finally
         {
