@@ -60,7 +60,7 @@ internal static partial class CodeColours
         or SyntaxKind.InterpolatedSingleLineRawStringStartToken or SyntaxKind.InterpolatedMultiLineRawStringStartToken
         or SyntaxKind.Utf8StringLiteralToken;
 
-    [GeneratedRegex(@"\\(u[0-9a-fA-F]{4}|.)")]
+    [GeneratedRegex(@"\\(u[0-9a-fA-F]{4}|\p{Cs}{2}|.)")]
     private static partial Regex Escapes();
 
     private static IEnumerable<(TextSpan Span, string Colour)> Of(SyntaxTriviaList around) =>

@@ -40,6 +40,7 @@ public sealed class CodeHighlighterTests
 
     [Theory]
     [InlineData("")]
+    [InlineData("\"C:\\😀\"")]
     [InlineData("this is { not C# \"at all")]
     [InlineData("#!csharp\n<script>")]
     public void Anything_can_be_coloured_and_nothing_is_lost(string code)
