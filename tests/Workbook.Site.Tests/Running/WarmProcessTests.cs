@@ -56,12 +56,35 @@ public sealed class WarmProcessTests : IAsyncDisposable
         Assert.Null(_warm.Take());
     }
 
+    [Fact]
+    public async Task A_lab_solution_that_never_ends_ends_its_process()
+    {
+        var (cells, _) = await RunAsync(Library, """
+            using Workbook.Labs; using Workbook.Raft; using Workbook.Sim;
+            class Sleeper : RaftPeer
+            {
+                protected override void Start() => new TaskCompletionSource().Task.Wait();
+                protected override void Receive(Message message, Sender from) { }
+                public override (long Term, bool IsLeader) GetState() => default;
+                public override (long Index, long Term, bool IsLeader) Start(string command) => default;
+            }
+            Lab2.TestInitialElection(0, _ => new Sleeper()).ToString()
+            """);
+
+        Assert.Contains("has not come back from its own code", cells[1].Text());
+        Assert.Null(_warm.Take());
+    }
+
     [Theory]
     [InlineData("record R(int N); new { Sum = new[] { new R(1) }.Sum(r => r.N) }.ToString()", null)]
     [InlineData("async Task<int> F() => await Task.FromResult(1); Console.WriteLine($\"{await F()}\");", null)]
     [InlineData("_ = Task.Run(() => 1);", "Task.Run")]
     [InlineData("_ = Task.Delay(9).ContinueWith(_ => Console.Write(1));", "Task.Delay")]
     [InlineData("new Task<int>(() => 1).Start();", "Task.Start")]
+    [InlineData("_ = Task<int>.Factory.StartNew(() => 1);", "TaskFactory.StartNew")]
+    [InlineData("class Log { ~Log() => Console.Write(1); } new Log()", "Object.Finalize")]
+    [InlineData("Workbook.Raft.RaftRules.Table.Add(\"Mine\", \"\", \"\", () => \"\");", "RuleTable.Add")]
+    [InlineData("new Workbook.ZooKeeper.Real.ZooKeeperNode(new(\"zk\"))", "ZooKeeperNode.")]
     [InlineData("Console.SetIn(null);", "TextReader")]
     [InlineData("Environment.CurrentDirectory = \"/\";", "Environment.set_CurrentDirectory")]
     [InlineData("System.IO.Directory.SetCurrentDirectory(\"/\");", "Directory")]
@@ -75,6 +98,7 @@ public sealed class WarmProcessTests : IAsyncDisposable
         var options = ScriptOptions.Default
             .AddImports(CellLanguage.Imports)
             .AddReferences(typeof(Enumerable).Assembly, typeof(Formatter).Assembly)
+            .AddReferences(Exports.Library)
             .WithOptimizationLevel(OptimizationLevel.Debug);
         using var image = new MemoryStream();
         var compiled = CSharpScript.Create(cell, options).GetCompilation().Emit(image);

@@ -1,4 +1,5 @@
 using System.Reflection;
+using System.Runtime.CompilerServices;
 using System.Text.RegularExpressions;
 using System.Xml.Linq;
 
@@ -66,6 +67,22 @@ public sealed partial class FenceTests
             where field is { IsInitOnly: false, IsLiteral: false } && !field.IsDefined(typeof(ThreadStaticAttribute))
             where type.Name is not ("TemporaryFiles" or "TemporaryOutput" or "BusyWork")
             select $"{type}.{field.Name} is static and not readonly.");
+
+    /// <summary>
+    /// The same holds for objects that all notebooks get. A notebook that adds to a table of rules
+    /// keeps its process to itself (<c>SideEffects</c> in Workbook.Site).
+    /// </summary>
+    [Fact]
+    public void No_shared_object_can_be_changed() =>
+        Complaints.None(
+            from type in typeof(Workbook.Sim.Simulation).Assembly.GetExportedTypes()
+            from shared in type.GetProperties(BindingFlags.Static | BindingFlags.Public)
+            where shared.GetMethod!.IsDefined(typeof(CompilerGeneratedAttribute))
+            where shared.PropertyType.Name != "RuleTable`1"
+            from change in shared.PropertyType.GetMethods(BindingFlags.Instance | BindingFlags.Public)
+            where Regex.IsMatch(change.Name, "^(set_|Set|Add|Insert|Remove|Clear)") && change.ReturnType == typeof(void)
+            where !change.ReturnParameter.GetRequiredCustomModifiers().Contains(typeof(IsExternalInit))
+            select $"{change.Name} changes {type.Name}.{shared.Name} for everybody.");
 
     [Fact]
     public void No_source_and_no_project_lifts_the_fence_for_itself() =>

@@ -16,6 +16,9 @@ internal static class SideEffects
     /// <summary>Roslyn begins the name of each cell's assembly with this letter.</summary>
     private const char CellMark = 'ℛ';
 
+    /// <summary>The library sets this switch when it abandons a solution that never ends.</summary>
+    private const string AbandonedThread = "Workbook.Labs.HasAbandonedThread";
+
     private static readonly HashSet<string> HarmlessNamespaces =
     [
         "", "System", "System.Buffers.Binary", "System.Collections", "System.Collections.Concurrent",
@@ -39,8 +42,9 @@ internal static class SideEffects
     private static readonly string[] SuspectMembers =
     [
         "Activator.", "AppContext.", "AppDomain.", "Console.Set", "Console.Open", "Console.add_", "Console.set_",
-        "CryptoConfig.", "Encoding.Register", "Environment.Set", "Environment.set_", "GC.", "Task.Delay", "Task.Run",
-        "Task.Start", "Task.Yield", "TaskFactory.", "TaskScheduler.", "TimeProvider.", "Type.Invoke",
+        "CryptoConfig.", "Encoding.Register", "Environment.Set", "Environment.set_", "GC.", "Object.Finalize",
+        "Task.Delay", "Task.Run", "Task.Start", "Task.Yield", "TaskFactory.", "TaskScheduler.", "TimeProvider.",
+        "Type.Invoke", "CoordinatorNode.", "JobCatalog.With", "RuleTable.Add", "WorkerNode.", "ZooKeeperNode.",
     ];
 
     /// <summary>The compiled cells, and the libraries that they have loaded.</summary>
@@ -56,6 +60,7 @@ internal static class SideEffects
             [CellMark, ..] => FirstSuspectIn(assembly),
             var other => other ?? "",
         })
+        .Append(AppContext.TryGetSwitch(AbandonedThread, out _) ? AbandonedThread : null)
         .FirstOrDefault(suspect => suspect is not null);
 
     /// <summary>The first suspect name in a compiled cell; null when there is none.</summary>
@@ -69,12 +74,22 @@ internal static class SideEffects
                     where !name.EndsWith(nameof(Attribute), StringComparison.Ordinal)
                     select name;
         var members = from member in code.MemberReferences.Select(code.GetMemberReference)
-                      where member.Parent.Kind == HandleKind.TypeReference
-                      let type = code.GetTypeReference((TypeReferenceHandle)member.Parent)
-                      let name = $"{code.GetString(type.Name)}.{code.GetString(member.Name)}"
+                      let name = $"{NameOf(member.Parent, code)}.{code.GetString(member.Name)}"
                       where SuspectMembers.Any(suspect => name.StartsWith(suspect, StringComparison.Ordinal))
                       select name;
         return types.Concat(members).FirstOrDefault();
+    }
+
+    /// <summary>The name of another assembly's type, without its type arguments.</summary>
+    private static string NameOf(EntityHandle type, MetadataReader code)
+    {
+        if (type.Kind == HandleKind.TypeReference)
+            return code.GetString(code.GetTypeReference((TypeReferenceHandle)type).Name).Split('`')[0];
+        if (type.Kind != HandleKind.TypeSpecification) return "";
+        var signature = code.GetBlobReader(code.GetTypeSpecification((TypeSpecificationHandle)type).Signature);
+        if (signature.ReadSignatureTypeCode() != SignatureTypeCode.GenericTypeInstance) return "";
+        signature.ReadSignatureTypeCode();
+        return NameOf(signature.ReadTypeHandle(), code);
     }
 
     /// <summary>The library's <c>Live</c> part opens real ports, which would stay open.</summary>
