@@ -65,8 +65,8 @@ public sealed record RuleFinding(string Rule, string Source, string Prevents)
     /// <summary>The scene with the rule on; null where it is not known.</summary>
     internal Func<Schedule, SceneRun>? WithRule { get; init; }
 
-    /// <summary>The stories that are staged by hand, by the name of their rule.</summary>
-    internal Func<string, Story?>? Staged { get; init; }
+    /// <summary>The rule's story, if one is staged by hand.</summary>
+    internal Story? Staged { get; init; }
 
     internal Cure? Cure { get; init; }
 
@@ -76,7 +76,7 @@ public sealed record RuleFinding(string Rule, string Source, string Prevents)
     /// </summary>
     public Story? Story()
     {
-        if (Staged?.Invoke(Rule) is { } staged) return staged;
+        if (Staged is not null) return Staged;
         if (Found is not { Violations: [var first, ..] }) return null;
         var run = IsShrunk ? Found.Smallest! : _without!(first.Schedule with { Trace = TraceLimit.Whole });
         var withRule = WithRule?.Invoke(run.Run.Schedule);

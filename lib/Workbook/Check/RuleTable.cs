@@ -172,10 +172,12 @@ public sealed class RuleTable<TRules>(
 
     private RuleFinding Row(Rule<TRules> rule, int seeds)
     {
+        var story = Staged(rule.Name);
         var row = new RuleFinding(rule.Name, rule.Source, rule.Prevents)
         {
-            IsShrunk = isShrunk,
-            Staged = Staged,
+            // A staged story takes the smallest run's place, and a seed is the shorter repetition.
+            IsShrunk = isShrunk && story is null,
+            Staged = story,
             Cure = _cures.GetValueOrDefault(rule.Name),
             WithRule = schedule => rule.Scene!(schedule, true),
         };

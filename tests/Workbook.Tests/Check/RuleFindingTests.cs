@@ -135,6 +135,9 @@ public sealed partial class RuleFindingTests
         ];
         var lines = rows.Select(row => row.Repeat).OfType<string>().ToList();
 
+        // A rule with a staged story is not shrunk, so a plain seed repeats its run.
+        Assert.Contains(rows, row => row is { Staged: not null, Repeat: not null });
+        Assert.All(rows.Where(row => row.Staged is not null), row => Assert.DoesNotContain("\"", row.Repeat ?? ""));
         Assert.True(lines.Count > 15, string.Join('\n', lines));
         Assert.All(lines, line =>
         {
