@@ -83,7 +83,12 @@ public static partial class Lab2
         // The labs only warn here, because a real machine may be slow for a while. A virtual one is
         // not.
         if (bench.CheckTerms() is var later && later != term)
-            bench.Fail("Needless election", $"the term went from {term} to {later}, although nothing has failed.");
+        {
+            bench.Fail("Needless election",
+                $"the term went from {term} to {later}, although nothing has failed. "
+                    + "Does the leader send heartbeats, and does each heartbeat reset a follower's timer?");
+        }
+
         await bench.CheckOneLeader();
     }
 

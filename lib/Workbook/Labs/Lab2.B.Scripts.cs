@@ -38,8 +38,7 @@ public static partial class Lab2
 
         var second = await bench.CheckOneLeader();
         bench.Disconnect(bench.After(second, 1), bench.After(second, 2));
-        var (index, _, isLeader) = bench.Start(second, "104");
-        if (!isLeader) bench.Fail("Start refused", $"{second} leads, and Start(“104”) says that it does not.");
+        var (index, _) = StartOnLeader(bench, second, "104");
         if (index != 4)
             bench.Fail("Wrong index", $"Start(“104”) on {second} gave index {index}; it is the fourth command.");
         await bench.Sleep(2 * Bench.ElectionTimeout);
@@ -78,14 +77,21 @@ public static partial class Lab2
         await bench.One("107", 3, retry: true);
     }
 
+    /// <summary>Gives a command to a server that has just said that it leads.</summary>
+    private static (long Index, long Term) StartOnLeader(RaftBench bench, NodeId leader, string command)
+    {
+        var (index, term, isLeader) = bench.Start(leader, command);
+        if (!isLeader) bench.Fail("Start refused", $"{leader} leads, and Start(“{command}”) says that it does not.");
+        return (index, term);
+    }
+
     private static async Task FailNoAgree(RaftBench bench)
     {
         await bench.One("10", 5, retry: false);
         var leader = await bench.CheckOneLeader();
         NodeId[] others = [bench.After(leader, 1), bench.After(leader, 2), bench.After(leader, 3)];
         bench.Disconnect(others);
-        var (index, _, isLeader) = bench.Start(leader, "20");
-        if (!isLeader) bench.Fail("Start refused", $"{leader} leads, and Start(“20”) says that it does not.");
+        var (index, _) = StartOnLeader(bench, leader, "20");
         if (index != 2)
             bench.Fail("Wrong index", $"Start(“20”) on {leader} gave index {index}; it is the second command.");
         await bench.Sleep(2 * Bench.ElectionTimeout);
@@ -95,8 +101,7 @@ public static partial class Lab2
         // index 2.
         bench.Connect(others);
         var second = await bench.CheckOneLeader();
-        (index, _, isLeader) = bench.Start(second, "30");
-        if (!isLeader) bench.Fail("Start refused", $"{second} leads, and Start(“30”) says that it does not.");
+        (index, _) = StartOnLeader(bench, second, "30");
         if (index is < 2 or > 3)
             bench.Fail("Wrong index", $"Start(“30”) on {second} gave index {index}; it can be 2 or 3.");
         await bench.One("1000", 5, retry: true);
@@ -111,8 +116,7 @@ public static partial class Lab2
         {
             if (attempt > 0) await bench.Sleep(3.Seconds());
             var leader = await bench.CheckOneLeader();
-            var (_, term, isLeader) = bench.Start(leader, "1");
-            if (!isLeader) continue;
+            var (_, term) = StartOnLeader(bench, leader, "1");
             string[] commands = [.. Enumerable.Range(100, 5).Select(number => $"{number} of attempt {attempt}")];
             var started = commands.Select(command => bench.Start(leader, command)).ToList();
             if (started.Any(start => start.Term != term || !start.IsLeader)) continue;

@@ -89,8 +89,7 @@ public static partial class Lab2
             if (attempt > 0) await bench.Sleep(3.Seconds());
             var leader = await bench.CheckOneLeader();
             var before = bench.Traffic.Requests;
-            var (first, term, isLeader) = bench.Start(leader, "1");
-            if (!isLeader) continue;
+            var (first, term) = StartOnLeader(bench, leader, "1");
             string[] commands = [.. Enumerable.Range(0, Commands + 1).Select(_ => bench.AnyCommand())];
             var started = commands.Select(command => bench.Start(leader, command)).ToList();
             if (started.Any(start => start.Term != term || !start.IsLeader)) continue;

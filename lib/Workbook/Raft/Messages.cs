@@ -6,7 +6,11 @@ namespace Workbook.Raft;
 /// A message between the Raft servers of one group. Any other message that a replica receives is
 /// for the service above Raft.
 /// </summary>
-public abstract record RaftMessage : Message;
+public abstract record RaftMessage : Message
+{
+    /// <summary>The sender's term. Every request and every reply carries one (§5.1).</summary>
+    public abstract long Term { get; init; }
+}
 
 /// <summary>The purpose of a log entry.</summary>
 public enum EntryKind

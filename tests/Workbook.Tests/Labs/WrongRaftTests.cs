@@ -33,6 +33,12 @@ public sealed class WrongRaftTests
             throw new FormatException("later");
         })).Sentence);
 
+    [Theory]
+    [InlineData("TestConcurrentStarts")]
+    [InlineData("TestCount")]
+    public void A_leader_that_takes_no_commands_is_not_blamed_for_elections(string test) =>
+        Assert.Contains("leads, and Start(“1”) says that it does not", Play(test, all => new OnlyElects(all)).Sentence);
+
     [Fact]
     public void A_Raft_that_throws_in_its_constructor_is_quoted() =>
         Assert.Contains(
@@ -241,4 +247,9 @@ public sealed class WrongRaftTests
             .Run(Whole with { Patience = patience ?? Whole.Patience });
 
     private static string After(string? sentence) => Regex.Replace(sentence ?? "", @"^At \d+\.\d{3} s: ", "");
+
+    private sealed class OnlyElects(IReadOnlyList<NodeId> servers) : SmallRaft(servers)
+    {
+        public override (long Index, long Term, bool IsLeader) Start(string command) => (0, 0, false);
+    }
 }
