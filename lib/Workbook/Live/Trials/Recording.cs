@@ -57,7 +57,8 @@ public sealed record Recording(
     public TrialVerdict JudgeLinearizable(Model? model = null)
     {
         var found = History.IsLinearizable(model);
-        return new(this, TrialEvidence.Of(History, Mishaps), "linearizable", found.Verdict, found.Reason)
+        var reason = MissedWrite(found.Cycle) + found.Reason;
+        return new(this, TrialEvidence.Of(History, Mishaps), "linearizable", found.Verdict, reason)
         {
             Linearizability = found,
         };
@@ -90,6 +91,18 @@ public sealed record Recording(
     public override string ToString() =>
         $"{Words.Count(History.Operations.Count, "call")}, {Words.Count(Transactions.Transactions.Count, "transaction")}"
         + $" and {Words.Count(Mishaps.Count, "fault")}, recorded on {Date:O}";
+
+    /// <summary>
+    /// Tells the most common mistake of a server without the course's notation; empty for others.
+    /// </summary>
+    private static string MissedWrite(IReadOnlyList<Constraint> cycle) =>
+        cycle.Count == 2
+        && cycle.FirstOrDefault(step => step.Because == Because.Time) is { First: var write, Second: var read }
+        && FunctionNames.IsWrite(write.Function)
+        && FunctionNames.IsRead(read.Function)
+            ? $"The write of {write.Key ?? "x"} = {write.Argument} was acknowledged, but a later read returned "
+                + $"{(read.Result is null ? "nothing" : $"the older value {read.Result}")}. "
+            : "";
 
     /// <summary>
     /// A write without an answer may happen at any later time or never. So it gets a session of its

@@ -22,10 +22,10 @@ public sealed record FaultEvidence(Mishap Fault, int Calls, int Answers, int Rea
         _ => null,
     };
 
-    /// <summary><c>While r1 was down: 3 calls, 0 answers. Since it began, …</c></summary>
+    /// <summary><c>While r1 was down: 3 calls, 0 answers. Since …</c></summary>
     public override string ToString() =>
         $"While {Fault}: {Words.Count(Calls, "call")}, {Words.Count(Answers, "answer")}. "
-        + $"Since it began, {Words.Count(Reads, "call")} returned a value.";
+        + $"Since that fault began, {Words.Count(Reads, "call")} returned a value.";
 }
 
 /// <summary>

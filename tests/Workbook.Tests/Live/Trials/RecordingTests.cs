@@ -28,7 +28,7 @@ public sealed class RecordingTests
     }
 
     [Theory]
-    [InlineData("fault 10-20 s down", "While s was down: 0 calls, 0 answers. Since it began, 1 call returned a value.")]
+    [InlineData("fault 10-20 s down", "down: 0 calls, 0 answers. Since that fault began, 1 call returned a value.")]
     [InlineData("fault 10-20 s paused\ncall c2 9-15 failed read x", "While s was paused: 1 call, 0 answers.")]
     [InlineData("fault 10- \"a → b\" cut", "While a → b was cut: 1 call, 1 answer.")]
     public void A_yes_says_how_many_answers_came_during_each_fault(string lines, string evidence)
@@ -38,6 +38,20 @@ public sealed class RecordingTests
         Assert.Equal(Verdict.Yes, verdict.Verdict);
         Assert.Contains(evidence, verdict.ToString());
     }
+
+    [Theory]
+    [InlineData("call c2 30-31 ok read x", "x = 1 was acknowledged, but a later read returned nothing. ")]
+    [InlineData("call c2 5-6 ok write x 2\n" + Read, "x = 2 was acknowledged, but a later read returned the older")]
+    public void A_lost_write_is_told_without_notation_first(string lines, string words) =>
+        Assert.StartsWith($"The write of {words}", Parse(Written + lines).JudgeLinearizable().Reason);
+
+    [Theory]
+    [InlineData("[1, 2]", Verdict.Yes)]
+    [InlineData("[2]", Verdict.No)]
+    public void A_set_shows_a_lost_element_as_the_guide_says(string all, Verdict expected) => Assert.Equal(
+        expected,
+        Parse($"call c1 1-2 ok add s 1\ncall c1 3-4 ok add s 2\ncall c1 5-6 ok read s = \"{all}\"")
+            .JudgeLinearizable(Model.Set).Verdict);
 
     [Fact]
     public void A_long_history_is_drawn_as_its_core_with_the_fault()
