@@ -101,6 +101,21 @@ public sealed partial class RenderedSiteTests
     }
 
     [Fact]
+    public async Task On_paper_a_stage_is_measured_anew_and_its_rings_cover_no_names()
+    {
+        await using var open = await VisitAsync("05-raft.html");
+
+        var width = await open.Page.EvaluateAsync<int>(
+            $"dispatchEvent(new Event('beforeprint')); {TheStage}.picture.width");
+        await open.Page.EmulateMediaAsync(new() { Media = Media.Print });
+
+        Assert.InRange(width, 500, 640);
+        Assert.Equal("-1", await open.Page.EvaluateAsync<string>(
+            "getComputedStyle(document.querySelector('.sg-disc'), '::before').zIndex"));
+        Assert.Equal(0, await open.Page.Locator(".wb-stage button:not(.sg-disc):visible").CountAsync());
+    }
+
+    [Fact]
     public async Task A_hasty_move_does_not_spoil_the_scene_that_a_challenge_sets()
     {
         await using var open = await VisitLiveAsync("06-debugging.html");

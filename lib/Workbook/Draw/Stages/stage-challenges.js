@@ -75,7 +75,7 @@ class Challenges {
       setText(challenge.button, (this.isDone(challenge) ? "✓ " : "") + challenge.goal);
     }
     const invitation = stage.canLive ? stage.data.invitation
-      : "This is a recording: press the blue button when it waits. On the course site, you can touch everything.";
+      : "This is a recording: press the blue button when it waits. On the finished site, you can touch everything.";
     this.task.replaceChildren(
       tag("b", {}, current ? `Can you ${current.goal}?` : "Try it"), ` ${current?.hint ?? invitation} `);
     showButtons(this.help, current ? [["Show me", () => stage.begin(current.solution)]] : [], stage.controls.play);

@@ -32,6 +32,13 @@ class Picture {
     this.root = tag("div", { class: "sg-picture" }, this.below, ...rows, this.above);
     // A later frame, because measuring may change the very size that is observed.
     new ResizeObserver(() => requestAnimationFrame(() => this.measure())).observe(this.root);
+    // No observer runs while a page is printed, so the picture gets a width that fits the paper.
+    const fit = width => () => {
+      stage.root.style.width = width;
+      this.measure();
+    };
+    addEventListener("beforeprint", fit("640px"));
+    addEventListener("afterprint", fit(""));
   }
 
   zone(text) {

@@ -74,7 +74,7 @@ class Stage {
     const { cue } = this;
     if (cue && !this.pending && isSameMove(move, cue[1]) && (this.waitsForCue || !this.canLive)) return this.obey(cue);
     if (!this.canLive)
-      return this.tell({ sentence: "That move is not in this recording. On the course site, it is live." });
+      return this.tell({ sentence: "That move is not in this recording. On the finished site, it is live." });
     // A hasty move must not spoil the scene that a challenge is still setting.
     if (this.handOver) this.seek(this.handOver);
     if (this.handOver || this.pending?.from === 0 || (this.tape.isOver && this.now >= this.tape.end)) return;
@@ -252,7 +252,7 @@ class Stage {
     const { tape, pending, broken, now } = this, [small, sentence] = tape.linesAt(now), isAtEnd = now >= tape.end;
     if (pending && !this.isLive) {
       const progress = pending.loaded < 1 ? `: ${Math.round(100 * pending.loaded)} %` : "…";
-      return { small: pending.move && this.describe(pending.move),
+      return { mood: pending.move ? undefined : "loading", small: pending.move && this.describe(pending.move),
         sentence: `The real system is loading into this page${progress}` };
     }
     const resume = this.isPlaying || !this.isLive ? [] : [["Time is paused: let it run", () => this.play(true)]];
