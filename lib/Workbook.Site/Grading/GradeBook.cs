@@ -77,8 +77,13 @@ public sealed partial class GradeBook(GradeSettings settings, IEnumerable<Studen
         var rows = _students.Select(student =>
             $"<th scope=\"row\"><a href=\"{PageOf(student)}\">{HtmlEncode(student.Student)}</a></th>"
             + string.Concat(settings.Parts.Select(part => PartScore(student, part)))
+            + Score(student.Tests.Count == 0 ? null : student.Passed(settings), _tests.Count)
             + $"<td class=\"words\">{HtmlEncode($"{student.Problem} {student.Rule?.Sentence}".Trim())}</td>");
-        string[] header = ["Student", .. settings.Parts.Select(part => part.Name), "Problem or likely missing rule"];
+        string[] header =
+        [
+            "Student", .. settings.Parts.Select(part => $"Tests of {part.Name}"), "All tests",
+            "Problem or likely missing rule",
+        ];
         var perfect = _students.Count(student => student.Passed(settings) == _tests.Count);
         return Document(
             $"Grades for lab {settings.Lab}",
