@@ -61,15 +61,20 @@ internal static class RenderScreen
         _ => Seconds(result.Elapsed),
     };
 
+    /// <summary>The first failure comes at once. The list of all may be minutes away.</summary>
+    private static string Why(NotebookResult result) =>
+        result.Failures is [var first, ..] ? $": {Harmless(first)}" : "";
+
     /// <summary>For logs and pipes.</summary>
     private sealed class Lines : IProgress<RenderProgress>
     {
         public void Report(RenderProgress news)
         {
+            if (news is { Result: null, Note: { } note } && news.Ended == news.Total) Say($"Still {note}.");
             if (news.Result is { } result)
                 Console.WriteLine(
                     $"[{news.Ended}/{news.Total}] {Harmless(result.Name)}  {Plural.Of(result.Cells, "cell")}, "
-                    + $"{Ending(result)}{Left(news)}");
+                    + $"{Ending(result)}{Left(news)}{Why(result)}");
         }
     }
 
@@ -100,7 +105,9 @@ internal static class RenderScreen
                 { Note: { } note } => $"{Name(news.Name)} [grey]{Markup.Escape(Harmless(note))}[/]",
                 _ => Name(news.Name),
             };
-            if (news.Result is not null) bar.StopTask();
+            if (news.Result is null) return;
+            bar.StopTask();
+            if (news.Result.Failures is [var first, ..]) Say(first);
         }
 
         private static string Name(string name) => Markup.Escape(Harmless(name));
