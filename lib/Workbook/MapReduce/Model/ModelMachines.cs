@@ -35,7 +35,9 @@ internal sealed class ModelMachines
     private readonly List<ModelMachine> _machines = [];
     private readonly Dictionary<NodeId, ModelMachine> _machinesById = [];
     private readonly Rng _random;
-    private bool _someDied;
+
+    /// <summary>The machine last seen with each map's output; null until a worker dies.</summary>
+    private ModelMachine?[]? _holders;
 
     public ModelMachines(ClusterModel model, Workload workload, ulong seed)
     {
@@ -65,10 +67,16 @@ internal sealed class ModelMachines
     public ModelMachine this[NodeId id] => _machinesById[id];
 
     /// <summary>
-    /// Whether the map's output still exists. A run asks ten million times, so we skip the lookup
-    /// until a worker has died.
+    /// Whether the map's output still exists. A run asks sixty million times, so it avoids looking
+    /// the machine up by its name.
     /// </summary>
-    public bool Holds(MapOutput output) => !_someDied || this[output.Worker].Session == output.Session;
+    public bool Holds(MapOutput output)
+    {
+        if (_holders is null) return true;
+        ref var holder = ref _holders[output.Map];
+        if (holder is null || holder.Id != output.Worker) holder = this[output.Worker];
+        return holder.Session == output.Session;
+    }
 
     public ModelMachine Any() => _random.Pick(_machines);
 
@@ -129,7 +137,7 @@ internal sealed class ModelMachines
 
     private void Kill(int count)
     {
-        _someDied = true;
+        _holders = new ModelMachine?[Workload.Maps];
         var victims = _machines.ToArray();
         _random.Shuffle(victims.AsSpan());
         foreach (var victim in victims.Take(count)) Simulation.Crash(victim.Id).Restart(victim.Id);

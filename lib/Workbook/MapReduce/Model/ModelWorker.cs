@@ -1,3 +1,4 @@
+using System.Collections;
 using Workbook.MapReduce.Cluster;
 using Workbook.Sim;
 
@@ -70,7 +71,7 @@ internal sealed class ModelWorker(ModelMachines machines, NodeId coordinator) : 
 
     private async Task<bool> Shuffle()
     {
-        var has = new bool[Workload.Maps];
+        var has = new BitArray(Workload.Maps);
         var missing = Workload.Maps;
         var known = 0;
         var lists = new Queue<ArraySegment<MapOutput>>();
@@ -98,7 +99,7 @@ internal sealed class ModelWorker(ModelMachines machines, NodeId coordinator) : 
     /// Picks up to one batch of available segments that this task lacks, and marks them as fetched.
     /// Returns their number, and puts their workers into <c>_sources</c>.
     /// </summary>
-    private int NextBatch(Queue<ArraySegment<MapOutput>> lists, ref int place, bool[] has)
+    private int NextBatch(Queue<ArraySegment<MapOutput>> lists, ref int place, BitArray has)
     {
         var found = 0;
         while (found < BatchSegments && lists.TryPeek(out var list))
