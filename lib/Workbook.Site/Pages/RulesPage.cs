@@ -181,8 +181,8 @@ public sealed record RulesPage(IReadOnlyList<SystemRules> Systems, IReadOnlyList
 
     private static string Size(long events, JsonElement rule) => string.Join(", ", new[]
     {
-        events == 1 ? "1 event" : $"{Number(events)} events",
-        rule.Number("faults") switch { null or 0 => "", 1 => "1 fault", { } many => $"{Number(many)} faults" },
+        Plural.Of(events, "event"),
+        rule.Number("faults") switch { null or 0 => "", { } faults => Plural.Of(faults, "fault") },
         rule.Is("shrunk") ? "" : "not shrunk",
     }.Where(part => part.Length > 0));
 

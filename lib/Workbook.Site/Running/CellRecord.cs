@@ -112,7 +112,7 @@ internal sealed class CellRecord(RunOptions options)
         if (_withheld.Values > 0)
         {
             yield return (_withheldAt,
-                $"{_withheld.Values:N0} shown value{(_withheld.Values == 1 ? "" : "s")} of {ByteSize.Text(_withheld.Bytes)} left out: "
+                $"{Plural.Of(_withheld.Values, "shown value")} of {ByteSize.Text(_withheld.Bytes)} left out: "
                     + $"one cell may show {options.DisplayLimit:N0} values and {ByteSize.Text(options.DisplayLimitBytes)}");
         }
     }
