@@ -13,7 +13,6 @@ namespace Workbook.Site.Running;
 internal sealed class HostProcess<TRequest, TReport> : IAsyncDisposable
     where TReport : class
 {
-    private static readonly TimeSpan LongestStart = TimeSpan.FromSeconds(30);
     private readonly Process _process;
     private readonly string _mark;
     private ProcessTree? _killed;
@@ -92,7 +91,7 @@ internal sealed class HostProcess<TRequest, TReport> : IAsyncDisposable
     internal async Task ReadyAsync(CancellationToken cancellationToken)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        limit.CancelAfter(LongestStart);
+        limit.CancelAfter(HostStart.Longest);
         try
         {
             if (await Reports.ReadAsync(limit.Token) is Ready) return;
@@ -176,7 +175,7 @@ internal sealed class HostProcess<TRequest, TReport> : IAsyncDisposable
         NamedPipeServerStream server, Process process, CancellationToken cancellationToken)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        limit.CancelAfter(LongestStart);
+        limit.CancelAfter(HostStart.Longest);
         var exit = process.WaitForExitAsync(limit.Token);
         var connection = server.WaitForConnectionAsync(limit.Token);
         var first = await Task.WhenAny(connection, exit);
