@@ -28,7 +28,8 @@ public sealed class RecordingTests
     }
 
     [Theory]
-    [InlineData("fault 10-20 s down", "down: 0 calls, 0 answers. Since that fault began, 1 call returned a value.")]
+    [InlineData("fault 10-20 s down",
+        "While s was down: 0 calls, 0 answers. Since that fault began, 1 call returned a value.")]
     [InlineData("fault 10-20 s paused\ncall c2 9-15 failed read x", "While s was paused: 1 call, 0 answers.")]
     [InlineData("fault 10- \"a → b\" cut", "While a → b was cut: 1 call, 1 answer.")]
     public void A_yes_says_how_many_answers_came_during_each_fault(string lines, string evidence)
