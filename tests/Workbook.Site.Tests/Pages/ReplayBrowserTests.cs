@@ -107,9 +107,9 @@ public sealed partial class ReplayBrowserTests(SiteInBrowser site)
     public async Task Widgets_on_one_page_do_not_fight_over_the_address()
     {
         await using var open = await site.OpenAsync("03-replays.html");
-        await open.Page.ClickAsync("text=its twin's");
+        await open.JumpAsync("text=its twin's");
         Assert.Equal((FirstElection, 6), (await Position(open), await Position(open, $"{One}-2")));
-        await open.Page.ClickAsync("text=Step 42");
+        await open.JumpAsync("text=Step 42");
         Assert.Equal((41, 6), (await Position(open), await Position(open, $"{One}-2")));
         var difference = Pictures.Pair().FirstDifference;
         Assert.Equal(difference, await Position(open, Two));

@@ -208,6 +208,14 @@ public sealed class OpenPage : IAsyncDisposable
     /// <summary>Clicks a link to another page, and waits until that page has been loaded.</summary>
     public Task FollowAsync(string link) => LeaveAsync(() => Page.ClickAsync(link));
 
+    /// <summary>Clicks a link within the page, and waits until the page has reacted.</summary>
+    public async Task JumpAsync(string link)
+    {
+        await Page.EvaluateAsync("() => { window.jump = new Promise(done => addEventListener('hashchange', done)); }");
+        await Page.ClickAsync(link);
+        await Page.EvaluateAsync("jump.then(() => {})");
+    }
+
     /// <summary>
     /// Does something that leads to another address, and waits until that has been loaded. The page
     /// itself is asked, because a wait for Playwright's event can begin too late to hear it.
@@ -238,14 +246,18 @@ public sealed class OpenPage : IAsyncDisposable
 
     /// <summary>
     /// On a busy machine, Chromium now and then gives a file that has just been opened a storage
-    /// that is empty and keeps nothing. Such a page lacks our mark, and is loaded again.
+    /// that is empty and keeps nothing. Such a page lacks our mark, and is loaded again. It must
+    /// then go to the place in its address, and not back to its top.
     /// </summary>
     internal static async Task GuardStorageAsync(IPage window)
     {
         await ClearStorageAsync(window);
         await window.AddInitScriptAsync("""
             try {
-              if (location.protocol === 'file:' && !localStorage.getItem('test.mark')) location.reload();
+              if (location.protocol === 'file:' && !localStorage.getItem('test.mark')) {
+                history.scrollRestoration = 'manual';
+                location.reload();
+              }
             } catch { /* the test forbids storage */ }
             """);
     }
