@@ -22,7 +22,6 @@ internal sealed partial class CellChain(string folder, IReadOnlyList<ExportedCel
     internal void Bind()
     {
         var own = ((Type[])[typeof(CellFunctions), typeof(IHtmlContent)]).Select(type => type.Assembly.Location);
-        // The same objects for all cells, so that each library is read once.
         var references = Framework.References.Concat(own.Select(Framework.Reference)).ToList();
         CSharpCompilation? previous = null;
         foreach (var cell in cells.Where(cell => cell.IsKept))
@@ -46,6 +45,8 @@ internal sealed partial class CellChain(string folder, IReadOnlyList<ExportedCel
             }
 
             (cell.Script, previous) = (script, script);
+            // The next cell inherits them.
+            references.Clear();
         }
     }
 
