@@ -29,9 +29,13 @@ internal sealed class PageHost
     /// </summary>
     internal void Serve(MessagePipe<PageReport, PageRequest> pipe)
     {
-        // A request for a card is followed by one for a page, once the notebook has run.
-        _ = Task.Run(WarmUpAsync);
-        while (pipe.Receive() is { } request) _ = Task.Run(async () => pipe.Send(await AnswerAsync(request)));
+        Task? warm = null;
+        while (pipe.Receive() is { } request)
+        {
+            // A request for a card is followed by one for a page, once the notebook has run.
+            if (request is ReadCard) warm ??= Task.Run(WarmUpAsync);
+            _ = Task.Run(async () => pipe.Send(await AnswerAsync(request)));
+        }
     }
 
     private static async Task WarmUpAsync()

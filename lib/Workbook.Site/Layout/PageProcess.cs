@@ -28,11 +28,12 @@ internal sealed class PageProcess(TimeSpan timeout)
     private const int Idleness = 20;
 
     /// <summary>
-    /// Each process holds the whole compiler in memory, so their number is limited.
+    /// Each process holds the whole compiler in memory, and reads all sources for itself. So their
+    /// number is limited, and one core is left to the program and its notebooks.
     /// </summary>
     private const int Most = 4;
 
-    private static readonly SemaphoreSlim Turn = new(Math.Min(Environment.ProcessorCount, Most));
+    private static readonly SemaphoreSlim Turn = new(Math.Clamp(Environment.ProcessorCount - 1, 1, Most));
     private static readonly ConcurrentStack<HostProcess<PageRequest, PageReport>> Waiting = new();
 
     /// <summary>A notebook's card, as far as its text determines it.</summary>

@@ -76,7 +76,7 @@ internal sealed partial class SourceReader
     private static string Text(string code) => code.ReplaceLineEndings("\n").TrimEnd('\n');
 
     private static SyntaxTree Parse(string path, string code) =>
-        CSharpSyntaxTree.ParseText(Text(code), new CSharpParseOptions(LanguageVersion.Preview), path);
+        CSharpSyntaxTree.ParseText(Text(code), new(LanguageVersion.Preview, DocumentationMode.None), path);
 
     private SemanticModel ModelOf(string path, string text)
     {
