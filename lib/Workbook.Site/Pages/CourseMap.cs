@@ -72,12 +72,23 @@ public sealed record CourseMap(IReadOnlyList<MapPart> Parts)
     /// Puts the lectures in reading order. A lecture from another year has that year instead of a
     /// number, so it moves behind the lecture above it on the map.
     /// </summary>
-    internal static List<LectureCard> ReadingOrder(IReadOnlyList<LectureCard> lectures, CourseText text)
+    internal static List<LectureCard> ReadingOrder(IReadOnlyList<LectureCard> lectures, CourseText text) =>
+        MovedBehindThoseAbove(lectures, text, card => card.Number is { Length: 4 });
+
+    /// <summary>
+    /// Puts the lectures in the order in which a student needs them. The site lists the labs last,
+    /// but each belongs behind the lecture above it on the map.
+    /// </summary>
+    internal static List<LectureCard> StudyOrder(IReadOnlyList<LectureCard> lectures, CourseText text) =>
+        MovedBehindThoseAbove(lectures, text, card => card.Number is null or { Length: 4 });
+
+    private static List<LectureCard> MovedBehindThoseAbove(
+        IReadOnlyList<LectureCard> lectures, CourseText text, Func<LectureCard, bool> moves)
     {
         var order = lectures.ToList();
         foreach (var (above, stop) in Of(lectures, text).Parts.SelectMany(part => part.Stops.Zip(part.Stops.Skip(1))))
         {
-            if (stop.Card.Number is not { Length: 4 }) continue;
+            if (!moves(stop.Card)) continue;
             order.Remove(stop.Card);
             order.Insert(order.IndexOf(above.Card) + 1, stop.Card);
         }

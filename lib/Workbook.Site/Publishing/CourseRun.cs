@@ -58,7 +58,7 @@ internal sealed class CourseRun
     }
 
     /// <summary>
-    /// Runs the notebooks, and returns all lectures. An early site gets them in reading order.
+    /// Runs the notebooks, and returns all lectures. An early site gets them in its own order.
     /// Otherwise the longest start first, so that all workers end at about the same time; an
     /// unknown one counts as long.
     /// </summary>
@@ -69,7 +69,7 @@ internal sealed class CourseRun
         IProgress<RenderProgress>? progress,
         CancellationToken cancellationToken)
     {
-        var files = early?.Lectures.Select(lecture => lecture.File).ToList()
+        var files = early?.Wanted.ToList()
             ?? [.. _asked.OrderByDescending(file => times.Of(NameOf(file)) ?? TimeSpan.MaxValue)];
         var toRun = files.Where(file => !_lectures.ContainsKey(file))
             .Select(file => (file, NameOf(file), times.Of(NameOf(file)))).ToList();

@@ -36,8 +36,10 @@ internal sealed class EarlySite
         foreach (var lecture in _lectures) Wait(lecture.Card.Name + ".html", lecture.Card.Title);
     }
 
-    /// <summary>The lectures, in reading order.</summary>
-    public IReadOnlyList<RenderedLecture> Lectures => _lectures;
+    /// <summary>The notebooks' files, in the order in which a reader will want them.</summary>
+    public IEnumerable<string> Wanted =>
+        from card in CourseMap.StudyOrder([.. _lectures.Select(lecture => lecture.Card)], _writer.Texts.Map)
+        select _lectures.First(lecture => lecture.Card == card).File;
 
     /// <summary>Writes a first page that waits, and returns its full path.</summary>
     public static string Begin(SiteFolder folder)

@@ -35,6 +35,12 @@ public sealed class CourseMapTests
             .Select(lecture => lecture.Name));
 
     [Fact]
+    public void A_student_needs_a_lab_right_behind_the_lecture_above_it() => Assert.Equal(
+        ["00-start", "01-mapreduce", "lab-2-raft", "05-raft", "2020-craq"],
+        CourseMap.StudyOrder(Lectures, CourseText.Parse("## One\n\n- 01\n- lab-2\n- 05\n- 2020-craq\n"))
+            .Select(lecture => lecture.Name));
+
+    [Fact]
     public async Task The_first_page_explains_each_part_and_adds_up_the_hours_without_the_labs()
     {
         var site = new SiteMap([.. Lectures.Select(lecture => lecture with { Minutes = 45 })], "", null);
