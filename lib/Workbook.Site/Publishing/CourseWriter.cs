@@ -27,6 +27,9 @@ internal sealed class CourseWriter(IReadOnlyList<RenderedLecture> lectures, Cour
         .. texts.Glossary is not null ? [CoursePage.Glossary] : Array.Empty<CoursePage>(),
     ];
 
+    /// <summary>Whether all pages that were written could be laid out.</summary>
+    public bool IsWhole { get; private set; } = true;
+
     /// <summary>The threads through the lectures that there are.</summary>
     public IReadOnlyList<CourseThread> Threads =>
         CourseThread.Of(texts.Threads, [.. lectures.Select(lecture => lecture.Card)]);
@@ -60,6 +63,7 @@ internal sealed class CourseWriter(IReadOnlyList<RenderedLecture> lectures, Cour
             var asked = new LayOutCoursePage(page, site, facts, text, glossary) { Mistakes = mistakes };
             var written = await write(page.Href, content, () => LayOutAsync(asked, cancellationToken));
             found.AddRange(written.Search);
+            IsWhole &= written.IsWhole;
         }
 
         return found;

@@ -48,24 +48,42 @@ public sealed class SiteRenderer
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         var miniSearch = _scripts.FindAsync(PinnedScript.MiniSearch, stop.Token);
         var program = Task.FromResult(new PublishedProgram(null, null));
-        IReadOnlyList<RenderedLecture> lectures;
-        IReadOnlyList<string> linked;
-        bool isRemote, lacksMathJax;
         try
         {
+            var stamp = new SiteStamp(_options.Root, folder.Path, _cache);
             var course = await CourseRun.BeginAsync(_source, folder, notebooks, asked, cancellationToken);
             var (pages, early) = await PrepareAsync(folder, course, cancellationToken);
             program = early?.AddProgramAsync(FindProgramAsync, stop.Token)
                 ?? Task.Run(() => FindProgramAsync(stop.Token), CancellationToken.None);
-            lectures = await course.RunAsync(_options, _times, early, progress, cancellationToken);
+            var lectures = pages.Texts.InReadingOrder(
+                await course.RunAsync(_options, _times, early, progress, cancellationToken));
+            if (stamp.LinkedFilesIfCurrent(lectures) is { } linked)
+                return new RenderResult(folder.Path, Results(lectures, asked), false) { LinkedFiles = linked };
+
             var hasFigure = lectures.Any(lecture => lecture.Card.HasFigure);
             var plotly = hasFigure ? await _scripts.FindAsync(PinnedScript.Plotly, cancellationToken) : null;
-            isRemote = hasFigure && plotly is null;
             if (!program.IsCompleted && _program.Exists) progress?.Report(WaitingForProgram(asked.Length));
-            var writer = new SiteWriter(folder, pages, new SiteScripts(plotly, await miniSearch, await program));
-            lectures = await writer.WriteAsync(pages.Texts.InReadingOrder(lectures), cancellationToken);
-            linked = writer.Links.Files;
-            lacksMathJax = writer.HasFormula && !await AddMathJaxAsync(folder, cancellationToken);
+            var scripts = new SiteScripts(plotly, await miniSearch, await program);
+            var writer = new SiteWriter(folder, pages, scripts);
+            lectures = await writer.WriteAsync(lectures, cancellationToken);
+            var result = new RenderResult(folder.Path, Results(lectures, asked), hasFigure && plotly is null)
+            {
+                WhyNoRunner = scripts.Program.Problem,
+                UsesRemoteMathJax = writer.HasFormula && !await AddMathJaxAsync(folder, cancellationToken),
+                LinkedFiles = writer.Links.Files,
+            };
+            cancellationToken.ThrowIfCancellationRequested();
+            folder.Publish();
+            // The next render tries again whatever is missing.
+            if (result is { UsesRemotePlotly: false, UsesRemoteMathJax: false, WhyNoRunner: null }
+                && scripts.MiniSearch is not null
+                && writer.IsFlawless)
+            {
+                stamp.Keep(lectures, result.LinkedFiles);
+            }
+
+            _cache.DeleteUnused();
+            return result;
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
@@ -77,17 +95,6 @@ public sealed class SiteRenderer
             await stop.CancelAsync();
             await ((Task)program).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
-
-        cancellationToken.ThrowIfCancellationRequested();
-        var results = lectures.Where(lecture => asked.Contains(lecture.File)).Select(Result).ToArray();
-        folder.Publish();
-        _cache.DeleteUnused();
-        return new RenderResult(folder.Path, results, isRemote)
-        {
-            WhyNoRunner = (await program).Problem,
-            UsesRemoteMathJax = lacksMathJax,
-            LinkedFiles = linked,
-        };
     }
 
     /// <summary>Reads the course's texts, and begins an early site if a reader waits.</summary>
@@ -148,7 +155,8 @@ public sealed class SiteRenderer
     private static string NameOf(string name) =>
         name.EndsWith(".ipynb", StringComparison.Ordinal) ? Path.GetFileNameWithoutExtension(name) : name;
 
-    private NotebookResult Result(RenderedLecture lecture) => lecture.Result(_options.TellsCells);
+    private NotebookResult[] Results(IEnumerable<RenderedLecture> lectures, string[] asked) =>
+        [.. from lecture in lectures where asked.Contains(lecture.File) select lecture.Result(_options.TellsCells)];
 }
 
 /// <summary>

@@ -23,6 +23,9 @@ internal sealed class SiteWriter(SiteFolder folder, PageWriter writer, SiteScrip
     /// <summary>Whether a written page needs MathJax.</summary>
     public bool HasFormula { get; private set; }
 
+    /// <summary>Whether all pages could be laid out, and no link is broken.</summary>
+    public bool IsFlawless { get; private set; }
+
     /// <summary>The links of the written pages.</summary>
     public SiteLinks Links { get; } = new(writer.Sources.Root, folder.Staging);
 
@@ -64,7 +67,9 @@ internal sealed class SiteWriter(SiteFolder folder, PageWriter writer, SiteScrip
             pages.SelectMany(page => page.Search).Concat(others.SelectMany(found => found)), engine);
         await File.WriteAllTextAsync(Path.Combine(folder.Staging, SearchIndex.File), index, cancellationToken);
         HasFormula = pages.Any(page => page.Html.Contains(PinnedScript.MathJax.Meta, StringComparison.Ordinal));
-        return [.. written.Zip(pages, (lecture, page) => lecture.And(Links.Follow(lecture.Card.Name, page)))];
+        written = [.. written.Zip(pages, (lecture, page) => lecture.And(Links.Follow(lecture.Card.Name, page)))];
+        IsFlawless = course.IsWhole && written.All(lecture => lecture.Failures.Count == 0);
+        return written;
     }
 
     private void WriteAssets(bool keepsPages)

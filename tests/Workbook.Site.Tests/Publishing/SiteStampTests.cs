@@ -1,0 +1,38 @@
+using Xunit;
+using static Workbook.Site.Tests.Pages.Samples;
+
+namespace Workbook.Site.Tests.Publishing;
+
+public sealed class SiteStampTests : IDisposable
+{
+    private readonly SmallRepository _repository = new();
+
+    public void Dispose() => _repository.Dispose();
+
+    [Fact]
+    public async Task A_site_is_left_alone_until_a_file_of_it_or_of_the_repository_changes()
+    {
+        _repository.Add("01-one", (Text("# One\n\n[notes](notes.txt)"), null));
+        var notes = _repository.Write("notebooks/notes.txt", "old");
+        var page = Path.Combine(_repository.Site, "01-one.html");
+        await _repository.RenderAsync();
+        Assert.SkipUnless(Directory.GetFiles(_repository.Site + "/assets", "minisearch*") is [_], "No npm here.");
+        var written = File.GetLastWriteTimeUtc(page);
+
+        var again = await _repository.RenderAsync();
+        Assert.Equal(written, File.GetLastWriteTimeUtc(page));
+        Assert.Equal([notes], again.LinkedFiles);
+
+        File.WriteAllText(notes, "new");
+        await _repository.RenderAsync();
+        Assert.Equal("new", _repository.ReadSite("files/notebooks/notes.txt"));
+
+        File.Delete(page);
+        await _repository.RenderAsync();
+        Assert.True(File.Exists(page));
+
+        File.Delete(notes);
+        Assert.Equal(1, (await _repository.RenderAsync()).Failed);
+        Assert.Equal(1, (await _repository.RenderAsync()).Failed);
+    }
+}
