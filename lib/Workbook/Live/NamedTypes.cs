@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Reflection;
 using System.Text.Json;
 using System.Text.Json.Serialization;
@@ -10,37 +11,45 @@ namespace Workbook.Live;
 /// <c>["Workbook.Raft.RequestVote", {…}]</c>. Only types of the given assemblies are accepted, so a
 /// sender can't make a node build any other type.
 /// </summary>
-internal sealed class NamedTypes : JsonConverterFactory
+internal sealed class NamedTypes(IEnumerable<Assembly> assemblies) : JsonConverterFactory
 {
-    private readonly HashSet<Assembly> _assemblies;
-    private readonly Dictionary<string, Type> _byName = new(StringComparer.Ordinal);
-
-    public NamedTypes(IEnumerable<Assembly> assemblies)
-    {
-        _assemblies = [typeof(Message).Assembly, .. assemblies];
-        foreach (var type in _assemblies.SelectMany(assembly => assembly.GetTypes()))
-        {
-            if (!type.IsAbstract && !type.ContainsGenericParameters) _byName.TryAdd(type.FullName!, type);
-        }
-    }
+    private readonly List<Assembly> _assemblies = [.. assemblies.Prepend(typeof(Message).Assembly).Distinct()];
+    private readonly ConcurrentDictionary<string, Type> _byName = new(StringComparer.Ordinal);
 
     public override bool CanConvert(Type type) => type.IsAbstract && _assemblies.Contains(type.Assembly);
 
     /// <summary>The concrete types that fit a declared type.</summary>
-    public IEnumerable<Type> For(Type place) => _byName.Values.Where(place.IsAssignableFrom);
+    public IEnumerable<Type> For(Type place) => _assemblies.SelectMany(assembly => assembly.GetTypes())
+        .Where(type => place.IsAssignableFrom(type) && Named(type.FullName) == type);
 
     public override JsonConverter CreateConverter(Type type, JsonSerializerOptions options) =>
         (JsonConverter)Activator.CreateInstance(typeof(Converter<>).MakeGenericType(type), this)!;
 
-    private string NameOf(Type type) => _byName.GetValueOrDefault(type.FullName!) == type
+    private string NameOf(Type type) => Named(type.FullName) == type
         ? type.FullName!
         : throw new NotSupportedException(
             $"nobody would know the type {type}; name its assembly when the node starts (MessagesFrom).");
 
     private Type Find(string? name, Type place) =>
-        _byName.TryGetValue(name!, out var type) && place.IsAssignableFrom(type)
+        Named(name) is { } type && place.IsAssignableFrom(type)
             ? type
             : throw new JsonException($"“{name}” is no {place.Name}.");
+
+    /// <summary>
+    /// The concrete type of a name; null when there is none. Types are loaded one by one, because
+    /// loading all of them would delay each node's start.
+    /// </summary>
+    private Type? Named(string? name)
+    {
+        // With brackets or commas, a name could make the runtime load another assembly.
+        if (string.IsNullOrEmpty(name) || name.AsSpan().ContainsAny("[],*&\\")) return null;
+        if (_byName.TryGetValue(name, out var known)) return known;
+        var found = _assemblies.Select(assembly => assembly.GetType(name)).FirstOrDefault(type =>
+            type is { IsAbstract: false, ContainsGenericParameters: false }
+            && type.FullName == name
+            && _assemblies.Contains(type.Assembly));
+        return found is null ? null : _byName[name] = found;
+    }
 
     private sealed class Converter<T>(NamedTypes types) : JsonConverter<T> where T : class
     {

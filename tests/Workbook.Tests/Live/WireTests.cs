@@ -55,6 +55,8 @@ public sealed class WireTests : IAsyncLifetime
             ([.. GoodHello, .. Json("""["System.IO.FileInfo",{}]""")], "“System.IO.FileInfo” is no Message"),
         ["a type that is no message"] =
             ([.. GoodHello, .. Json($$"""["{{typeof(Hello).FullName}}",{}]""")], "Hello” is no Message"),
+        ["a type name that names another assembly"] =
+            ([.. GoodHello, .. Json("""["X`1[[System.Uri, System]]",{}]""")], "System]]” is no Message"),
         ["no type"] = ([.. GoodHello, .. Json("{}")], "what is no message known here"),
         ["nothing"] = ([.. GoodHello, .. Json("null")], "no message"),
         ["deep nesting"] = ([.. GoodHello, .. Json(new string('[', 100_000))], "what is no message known here"),
