@@ -115,7 +115,7 @@ internal sealed partial class SpannerServer(
             if (rules.AdvanceWhenIdle && _logged < read.At)
                 await Ask<Advanced>(group, new Advance(read.At), options.RetryAfter, () => _logged < read.At);
             else
-                await Sleep(options.Often);
+                await Sleep(_logged < read.At ? options.RetryAfter : options.Often);
         }
 
         if (_logged < read.At)

@@ -1,4 +1,5 @@
 using System.Numerics;
+using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using System.Text;
 
@@ -62,6 +63,8 @@ public static class Keccak256
         }
     }
 
+    // A trie calls this millions of times, often before the runtime has noticed that it is hot.
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     private static void Round(Span<ulong> a)
     {
         var (c0, c1, c2) = (a[0] ^ a[5] ^ a[10] ^ a[15] ^ a[20], a[1] ^ a[6] ^ a[11] ^ a[16] ^ a[21],

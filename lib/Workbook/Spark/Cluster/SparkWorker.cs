@@ -175,8 +175,9 @@ internal sealed class SparkWorker(SparkCluster cluster, SparkOptions spark) : Pr
         var changes = new List<KeptChange>();
         foreach (var rdd in _kept.Datasets.Union(_told.Keys).ToList())
         {
-            var now = _kept.Partitions(rdd).ToHashSet();
             var before = _told.GetValueOrDefault(rdd) ?? [];
+            if (before.Count == _kept.Count(rdd) && before.IsSupersetOf(_kept.Partitions(rdd))) continue;
+            var now = _kept.Partitions(rdd).ToHashSet();
             changes.AddRange(before.Except(now).Order().Select(partition => new KeptChange(rdd, partition, false)));
             changes.AddRange(now.Except(before).Order().Select(partition => new KeptChange(rdd, partition, true)));
             _told[rdd] = now;
