@@ -25,6 +25,9 @@ internal static class DotNet
         ["DOTNET_gcServer"] = "0",
         ["DOTNET_gcConcurrent"] = "0",
         ["DOTNET_GCgen0size"] = "4000000",
+        // Only their hottest methods are worth compiling again, but those at once.
+        ["DOTNET_TC_CallCountThreshold"] = "2000",
+        ["DOTNET_TC_CallCountingDelayMs"] = "0",
     };
 
     internal static string Path { get; } = Find();

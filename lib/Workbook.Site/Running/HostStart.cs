@@ -79,8 +79,8 @@ internal static class HostStart
             // Most layout code runs only a few times, so compiling it quickly first saves a third
             // of the time.
             info.Environment["DOTNET_TC_QuickJit"] = "1";
-            // Only a method that was called 1024 times is worth compiling again.
-            info.Environment["DOTNET_TC_CallCountThreshold"] = "400";
+            // Only a method that was called 4096 times is worth compiling again.
+            info.Environment["DOTNET_TC_CallCountThreshold"] = "1000";
         }
 
         info.Environment[HeapLimitVariable] = options.MemoryLimitBytes.ToString("X", CultureInfo.InvariantCulture);
