@@ -15,12 +15,16 @@
   note.append(text, reload, close);
   document.body.append(style, note);
 
+  let hiding;
   // The page never reloads by itself, because its reader may be in the middle of something.
   function say(sentence, offersReload) {
     if (text.textContent === sentence) return;
     text.textContent = sentence;
     reload.hidden = !offersReload;
     note.hidden = false;
+    // A note that asks for nothing must not go on covering the page's buttons.
+    clearTimeout(hiding);
+    if (!offersReload) hiding = setTimeout(close.onclick, 10000);
   }
 
   // A page opened from a file can load only scripts. The whole site does not have this one.

@@ -41,7 +41,7 @@ internal static class WaitingPage
             <div class="prose" role="main" style="max-width:40rem;margin:15vh auto;padding:0 1.25rem">
             <h1>{WebUtility.HtmlEncode(title)}</h1>
             <p>This page is not ready yet, because the notebooks are running for the first time.
-            It will load by itself. The lectures come in order and the labs last, within a few minutes.
+            It will load by itself. The lectures and labs come in order, within a few minutes.
             <code>workbook serve</code> makes the page that you ask for first.</p>
             <p>If you have stopped <code>render</code> or <code>serve</code>, start it again.
             It continues where it stopped.</p>
