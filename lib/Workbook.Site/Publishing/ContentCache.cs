@@ -61,7 +61,8 @@ internal sealed class ContentCache(string folder, bool ignoresOldEntries)
     {
         if (!Directory.Exists(folder)) return;
         var oldest = DateTime.UtcNow - KeptUnused;
-        foreach (var file in new DirectoryInfo(folder).EnumerateFiles("*", SearchOption.AllDirectories))
+        var readable = new EnumerationOptions { RecurseSubdirectories = true };
+        foreach (var file in new DirectoryInfo(folder).EnumerateFiles("*", readable))
         {
             if (file.LastWriteTimeUtc < oldest) TryDelete(file.FullName);
         }

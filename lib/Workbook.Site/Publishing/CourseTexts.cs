@@ -17,6 +17,9 @@ internal sealed record CourseTexts(CourseText Map, CourseText Mistakes, CourseTe
 {
     private const string Kept = "texts";
 
+    /// <summary>Changes whenever a text does, or the reason why it can't be read.</summary>
+    public string Version => $"{Map.Version} {Mistakes.Version} {Threads.Version} {Glossary?.Version}";
+
     /// <summary>Sorts lectures by <see cref="CourseMap.ReadingOrder"/>.</summary>
     public IReadOnlyList<RenderedLecture> InReadingOrder(IReadOnlyList<RenderedLecture> lectures)
     {

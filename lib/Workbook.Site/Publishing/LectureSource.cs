@@ -31,14 +31,16 @@ internal sealed class LectureSource(
         try
         {
             var key = keys.Of(text);
+            var lasting = cache.Read(Cards, key);
             if (cache.Find(Runs, key) is not { } run || cache.Read(Facts, key) is not { } facts
-                || (cache.Read(Cards, key) ?? cache.Read(CardsOfToday, key)) is not { } card)
+                || (lasting ?? cache.Read(CardsOfToday, key)) is not { } card)
             {
                 return null;
             }
 
             return new RenderedLecture(
-                text.File, JsonSerializer.Deserialize(card, CacheJson.Default.LectureCard)!, key,
+                text.File, JsonSerializer.Deserialize(card, CacheJson.Default.LectureCard)!,
+                KeyOfPage(key, hasSkipped: lasting is null),
                 () => (text.Read(), JsonSerializer.Deserialize(run(), CacheJson.Default.NotebookRun)!),
                 [], true, TimeSpan.Zero)
             {
@@ -104,7 +106,8 @@ internal sealed class LectureSource(
             var hasSkipped = result.Cells.Any(cell => cell.Outcome == CellOutcome.Skipped);
             cache.Write(
                 hasSkipped ? CardsOfToday : Cards, key, JsonSerializer.Serialize(card, CacheJson.Default.LectureCard));
-            return new RenderedLecture(file, card, key, () => (notebook, result), [], false, result.Elapsed)
+            return new RenderedLecture(
+                file, card, KeyOfPage(key, hasSkipped), () => (notebook, result), [], false, result.Elapsed)
             {
                 Facts = facts,
             };
@@ -143,6 +146,9 @@ internal sealed class LectureSource(
             Mentions = facts.Mentions,
         };
     }
+
+    /// <summary>A page with skipped cells lasts no longer than its run.</summary>
+    private static string KeyOfPage(string key, bool hasSkipped) => hasSkipped ? $"{key} {CardsOfToday}" : key;
 
     /// <summary>Reads a card only once, because a bad text takes the whole time limit.</summary>
     private Task<LectureCard> CardAsync(NotebookText text, CancellationToken cancellationToken) =>

@@ -8,8 +8,8 @@ namespace Workbook.Site.Publishing;
 /// </summary>
 /// <param name="File">The notebook's path.</param>
 /// <param name="Card">Its card.</param>
-/// <param name="Key">The key its run is kept under; null when it may not be kept, because it
-/// failed.</param>
+/// <param name="Key">Stands for its run in the keys of pages; null when the run may not be kept,
+/// because it failed.</param>
 /// <param name="Content">Reads the notebook and its run; null for a notebook that could not be read
 /// or is not read.</param>
 /// <param name="Failures">One sentence per failure.</param>

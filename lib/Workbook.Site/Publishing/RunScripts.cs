@@ -24,8 +24,7 @@ internal static partial class RunScripts
     /// <param name="program">The folder with the program's scripts.</param>
     /// <param name="root">The repository's folder.</param>
     /// <param name="cache">
-    /// Keeps the packed libraries and data, because packing is the slowest step of an unchanged
-    /// render.
+    /// Keeps the packed libraries and data, because packing takes longer than a short notebook.
     /// </param>
     /// <param name="cancellationToken">Ends the writing.</param>
     /// <returns>Their addresses, each with a version, so that a browser fetches again what has

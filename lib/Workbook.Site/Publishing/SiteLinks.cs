@@ -7,8 +7,8 @@ using Workbook.Site.Pages;
 namespace Workbook.Site.Publishing;
 
 /// <summary>
-/// Checks the links of lectures, and copies their pictures and files into the site. Every render
-/// does this, also for cached pages, because a target can change while the page does not.
+/// Checks the links of lectures, and copies their pictures and files into the site. This includes
+/// cached pages, because a target can change while the page does not.
 /// </summary>
 /// <param name="root">The repository's folder.</param>
 /// <param name="site">The folder of the new site, with all its pages.</param>

@@ -57,7 +57,7 @@ public sealed class SiteRenderer
                 ?? Task.Run(() => FindProgramAsync(stop.Token), CancellationToken.None);
             var lectures = pages.Texts.InReadingOrder(
                 await course.RunAsync(_options, _times, early, progress, cancellationToken));
-            if (stamp.LinkedFilesIfCurrent(lectures) is { } linked)
+            if (stamp.LinkedFilesIfCurrent(lectures, pages.Texts) is { } linked)
                 return new RenderResult(folder.Path, Results(lectures, asked), false) { LinkedFiles = linked };
 
             var hasFigure = lectures.Any(lecture => lecture.Card.HasFigure);
@@ -79,7 +79,7 @@ public sealed class SiteRenderer
                 && scripts.MiniSearch is not null
                 && writer.IsFlawless)
             {
-                stamp.Keep(lectures, result.LinkedFiles);
+                stamp.Keep(lectures, pages.Texts, result.LinkedFiles);
             }
 
             _cache.DeleteUnused();

@@ -5,7 +5,7 @@ namespace Workbook.Site.Publishing;
 
 /// <summary>
 /// Tells whether a render would only write the published site again. It compares the lectures'
-/// keys, and the length and time of each file of the repository and of the site.
+/// keys, the course's texts, and the length and time of each file of the repository and the site.
 /// </summary>
 /// <param name="root">The repository's folder.</param>
 /// <param name="site">The folder of the published site.</param>
@@ -18,37 +18,41 @@ internal sealed class SiteStamp(string root, string site, ContentCache cache)
     private readonly string _repository = FilesIn(root, except: site);
 
     /// <summary>The files that the site's pages link to; null unless the site is current.</summary>
-    public IReadOnlyList<string>? LinkedFilesIfCurrent(IReadOnlyList<RenderedLecture> lectures) =>
-        KeyOf(lectures) is { } key
+    public IReadOnlyList<string>? LinkedFilesIfCurrent(IReadOnlyList<RenderedLecture> lectures, CourseTexts texts) =>
+        lectures.All(lecture => lecture.FromCache) && KeyOf(lectures, texts) is { } key
             ? cache.Read(Stamps, key)?.Split('\0', StringSplitOptions.RemoveEmptyEntries)
             : null;
 
     /// <summary>Notes that the published site is current, and lacks nothing.</summary>
-    public void Keep(IReadOnlyList<RenderedLecture> lectures, IReadOnlyList<string> linkedFiles)
+    public void Keep(IReadOnlyList<RenderedLecture> lectures, CourseTexts texts, IReadOnlyList<string> linkedFiles)
     {
-        if (KeyOf(lectures) is { } key) cache.Write(Stamps, key, string.Join('\0', linkedFiles));
+        if (KeyOf(lectures, texts) is { } key) cache.Write(Stamps, key, string.Join('\0', linkedFiles));
     }
 
-    private string? KeyOf(IReadOnlyList<RenderedLecture> lectures) =>
+    private string? KeyOf(IReadOnlyList<RenderedLecture> lectures, CourseTexts texts) =>
         lectures.Any(lecture => lecture.Key is null) || !SiteFolder.IsWhole(site)
             ? null
             : TextHash.Of(string.Join(
-                ' ', [_repository, FilesIn(site), .. lectures.Select(lecture => lecture.Key).Order()]));
+                ' ', [_repository, FilesIn(site), texts.Version, .. lectures.Select(lecture => lecture.Key)]));
 
-    /// <summary>Leaves out hidden files, and <c>obj</c>, which each build touches.</summary>
+    /// <summary>Leaves out hidden files, and a project's <c>obj</c>, which builds touch.</summary>
     private static string FilesIn(string folder, string? except = null)
     {
         var files = new FileSystemEnumerable<string>(
             folder,
             (ref file) => $"{file.ToFullPath()} {file.Attributes:D} {file.Length} {file.LastWriteTimeUtc.Ticks}",
-            new EnumerationOptions { RecurseSubdirectories = true, AttributesToSkip = FileAttributes.Hidden })
+            new EnumerationOptions { RecurseSubdirectories = true, AttributesToSkip = FileAttributes.None })
         {
-            ShouldIncludePredicate = (ref file) => !file.IsDirectory || IsLink(file),
+            ShouldIncludePredicate = (ref file) =>
+                file.FileName is not ['.', ..] && (!file.IsDirectory || IsLink(file)),
             ShouldRecursePredicate = (ref inner) =>
-                !IsLink(inner) && inner.FileName is not "obj" && inner.ToFullPath() != except,
+                inner.FileName is not ['.', ..] && !IsLink(inner) && !IsBuilt(inner) && inner.ToFullPath() != except,
         };
         return TextHash.Of(string.Join('\n', files.Order(StringComparer.Ordinal)));
-
-        static bool IsLink(FileSystemEntry entry) => entry.Attributes.HasFlag(FileAttributes.ReparsePoint);
     }
+
+    private static bool IsLink(FileSystemEntry entry) => entry.Attributes.HasFlag(FileAttributes.ReparsePoint);
+
+    private static bool IsBuilt(FileSystemEntry folder) =>
+        folder.FileName is "obj" && Directory.EnumerateFiles(folder.Directory.ToString(), "*.csproj").Any();
 }

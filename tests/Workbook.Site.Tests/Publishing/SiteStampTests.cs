@@ -1,3 +1,4 @@
+using Workbook.Site.Notebooks;
 using Xunit;
 using static Workbook.Site.Tests.Pages.Samples;
 
@@ -34,5 +35,35 @@ public sealed class SiteStampTests : IDisposable
         File.Delete(notes);
         Assert.Equal(1, (await _repository.RenderAsync()).Failed);
         Assert.Equal(1, (await _repository.RenderAsync()).Failed);
+    }
+
+    [Fact]
+    public async Task A_text_behind_a_symbolic_link_is_followed()
+    {
+        _repository.Add("01-one", (Text("# One"), null));
+        var map = _repository.Write(".elsewhere/map.md", "## Old part\n\n- 01\n");
+        Directory.CreateSymbolicLink(Path.Combine(_repository.Root, "data", "course"), Path.GetDirectoryName(map)!);
+        await _repository.RenderAsync();
+
+        File.WriteAllText(map, "## New part\n\n- 01\n");
+        await _repository.RenderAsync();
+
+        Assert.Contains("New part", _repository.ReadSite("index.html"));
+    }
+
+    [Fact]
+    public async Task A_cell_that_was_skipped_yesterday_shows_the_result_of_today()
+    {
+        var cell = Code("x", "1");
+        _repository.Add("01-one", (cell, new CellRun("x", CellOutcome.Skipped, "No package here.", [], TimeSpan.Zero)));
+        await _repository.RenderAsync();
+        Assert.Contains("No package here.", _repository.ReadSite("01-one.html"));
+        var cache = Path.Combine(_repository.Root, ".workbook", "cache");
+        Directory.Delete(Assert.Single(Directory.GetDirectories(cache, "cards-*")), recursive: true);
+
+        _repository.Add("01-one", (cell, new CellRun("x", CellOutcome.Succeeded, null, [], TimeSpan.Zero)));
+        await _repository.RenderAsync();
+
+        Assert.DoesNotContain("No package here.", _repository.ReadSite("01-one.html"));
     }
 }
