@@ -13,6 +13,9 @@ namespace Workbook.Live;
 /// </summary>
 internal sealed class NamedTypes(IEnumerable<Assembly> assemblies) : JsonConverterFactory
 {
+    /// <summary>Parsing a name takes many times its length in memory.</summary>
+    private const int LongestName = 1024;
+
     private readonly List<Assembly> _assemblies = [.. assemblies.Prepend(typeof(Message).Assembly).Distinct()];
     private readonly ConcurrentDictionary<string, Type> _byName = new(StringComparer.Ordinal);
 
@@ -42,7 +45,7 @@ internal sealed class NamedTypes(IEnumerable<Assembly> assemblies) : JsonConvert
     private Type? Named(string? name)
     {
         // With brackets or commas, a name could make the runtime load another assembly.
-        if (string.IsNullOrEmpty(name) || name.AsSpan().ContainsAny("[],*&\\")) return null;
+        if (name is not { Length: > 0 and <= LongestName } || name.AsSpan().ContainsAny("[],*&\\")) return null;
         if (_byName.TryGetValue(name, out var known)) return known;
         var found = _assemblies.Select(assembly => assembly.GetType(name)).FirstOrDefault(type =>
             type is { IsAbstract: false, ContainsGenericParameters: false }
