@@ -40,6 +40,9 @@ internal static partial class NotebookRules
     /// </summary>
     public const string Library = "#r \"../lib/Workbook/bin/Release/net10.0/Workbook.dll\"";
 
+    /// <summary>The first line of a solution's code, because editors show no tags.</summary>
+    public const string SolutionLine = "// Solution";
+
     /// <summary>One sentence for each rule that a notebook breaks.</summary>
     public static IEnumerable<string> Broken(string path)
     {
@@ -169,7 +172,9 @@ internal static partial class NotebookRules
         if (lines.FirstOrDefault(line => line.TrimStart().StartsWith("#!", StringComparison.Ordinal)) is { } magic)
             yield return $"Cell {cell.Id} holds “{magic.Trim()}”: cells are plain C#, which every host runs.";
         if (cell.Language is { } language) yield return $"Cell {cell.Id} is written in {language}; only C# runs.";
-        var told = lines.Count(line => line.Trim().Length > 0 && !Preparation().IsMatch(line));
+        if (cell.Tags.Contains(CellTag.Solution) && lines[0] != SolutionLine)
+            yield return $"Cell {cell.Id} is a solution: begin it with the line “{SolutionLine}”.";
+        var told = lines.Count(line => line.Trim() is not ("" or SolutionLine) && !Preparation().IsMatch(line));
         var isWhole = cell.Source.Contains("#:sdk ", StringComparison.Ordinal)
             || (cell.Tags.Contains(CellTag.Exercise) && cell.Source.Contains("class ", StringComparison.Ordinal));
         var most = isWhole ? LongestClass : LongestCell;
