@@ -8,7 +8,7 @@
   const reload = make("button", { type: "button", textContent: "Reload", onclick: () => location.reload() });
   const close = make("button", { type: "button", textContent: "Hide", onclick: () => { note.hidden = true; } });
   const style = make("style", { textContent: `
-    #unfinished { position: fixed; left: 1rem; right: 1rem; bottom: 1rem; z-index: 999; width: fit-content; margin: auto; padding: .5rem .9rem;
+    #unfinished { position: fixed; left: 1rem; right: 1rem; top: 4rem; z-index: 999; width: fit-content; margin: auto; padding: .5rem .9rem;
       border: 1px solid var(--accent); border-radius: .4rem; font: 14px/1.5 system-ui, sans-serif; color: var(--text); background: var(--accent-soft); }
     #unfinished button { margin-left: .5rem; padding: .2rem; border: 0; font: inherit; color: var(--accent); background: none; text-decoration: underline; cursor: pointer; }
     @media print { #unfinished { display: none; } }` });
@@ -30,7 +30,7 @@
   // A page opened from a file can load only scripts. The whole site does not have this one.
   function look() {
     const state = make("script", { src: `assets/unfinished.js?${Date.now()}` });
-    state.onerror = () => say("Reload this page to see the finished site.", true);
+    state.onerror = () => say("Reload this page to see the finished site. Your edits are kept.", true);
     state.onload = () => {
       if (state.runner === "ready" && !hasRunner) say("Reload this page to run its cells and stages.", true);
       else if (state.runner === "coming" && !hasRunner) say("The site is not finished yet. Stages are recordings for now, and cells can't run.", false);

@@ -41,9 +41,8 @@ internal static class WaitingPage
             <div class="prose" role="main" style="max-width:40rem;margin:15vh auto;padding:0 1.25rem">
             <h1>{WebUtility.HtmlEncode(title)}</h1>
             <p>This page is not ready yet, because the notebooks are running for the first time.
-            It will load by itself. The lectures and labs come in order, within a few minutes.
-            <code>workbook serve</code> makes the page that you ask for first.</p>
-            <p>If you have stopped <code>render</code> or <code>serve</code>, start it again.
+            It will load by itself. The lectures and labs come in order, within a few minutes.</p>
+            <p>If you have stopped the command that makes the site, start it again.
             It continues where it stopped.</p>
             {(page == first ? "" : $"<p><a href=\"{up}{first}\">Go to the first page</a></p>")}
             </div>

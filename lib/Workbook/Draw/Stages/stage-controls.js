@@ -1,7 +1,7 @@
 // Everything between the picture and the challenges: sentences, offers, and the row of controls.
 function clockText(ticks) {
   const ms = ticks / ticksPerMs;
-  if (ms > 0 && ms < 1) return `${(1000 * ms).toFixed(0)} µs`;
+  if (ms > 0 && ms < 0.9995) return `${(1000 * ms).toFixed(0)} µs`;
   if (ms < 1000) return `${ms.toFixed(ms > 0 && ms < 100 ? 1 : 0)} ms`;
   return ms < 120000 ? `${(ms / 1000).toFixed(2)} s` : `${(ms / 60000).toFixed(0)} min`;
 }
