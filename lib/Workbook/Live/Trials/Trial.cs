@@ -201,6 +201,7 @@ public sealed partial class Trial : IAsyncDisposable
             try
             {
                 if (await condition().WaitAsync(2.Seconds())) return;
+                last = null;
             }
             catch (Exception refusal)
             {

@@ -12,6 +12,7 @@ public sealed partial class TrialNode
     private const string Script = """umask 077; exec </dev/null >>"$2" 2>&1; eval "$1"; exit $?""";
 
     private readonly Trial _trial;
+    private readonly string _temporary;
     private readonly Lock _gate = new();
     private readonly Dictionary<string, (Socket Reserved, TrialAddress Address)> _ports = [];
     private Program? _shell;
@@ -23,6 +24,7 @@ public sealed partial class TrialNode
         if (name.Length == 0 || !name.All(letter => char.IsLetterOrDigit(letter) || letter is '-' or '_'))
             throw new ArgumentException($"“{id}” cannot name a node: use letters, digits, - and _.");
         (Id, _trial, Folder) = (id, trial, folder.Add(name));
+        _temporary = folder.Add($"{name}.tmp");
     }
 
     /// <summary>The node's name.</summary>
@@ -72,6 +74,8 @@ public sealed partial class TrialNode
         start.ArgumentList.Add(Log);
         start.WorkingDirectory = Folder;
         start.Environment[TrialFolder.Mark] = Folder;
+        // A program that is killed can't remove its temporary files.
+        start.Environment["TMPDIR"] = _temporary;
         start.Environment["PATH"] = string.Join(':', TrialProgram.Folders());
         _shell = Program.Start(start)!;
         _ = Watch(_shell);

@@ -35,6 +35,19 @@ public sealed class LeftoverTests
         Assert.False(Directory.Exists(Path.GetDirectoryName(trial["s1"].Folder)));
     }
 
+    [Fact]
+    public async Task The_temporary_files_of_a_node_go_with_the_trial()
+    {
+        await using var trial = TinyServer.NewTrial();
+        var node = trial.Add("s", _ => "mktemp; sleep 900");
+        await trial.RunUntil(() => Task.FromResult(File.Exists(node.LastWords)), TinyServer.Patience);
+        var file = node.LastWords;
+
+        await trial.DisposeAsync();
+
+        Assert.False(File.Exists(file));
+    }
+
     /// <summary>The test starts itself again, as the process to be killed.</summary>
     [Fact]
     public async Task A_killed_process_leaves_no_server_and_no_folder()

@@ -26,8 +26,11 @@ public abstract class ShopTests
             }
         });
         await trial.RunFor(answers: 50);
-        trial.Crash("shop").Restart("shop");
-        await trial.RunFor(answers: 50);
+        for (var crash = 0; crash < 5; crash++)
+        {
+            trial.Crash("shop").Restart("shop");
+            await trial.RunFor(answers: 50);
+        }
 
         trial.JudgeLinearizable().AssertYes();
     }

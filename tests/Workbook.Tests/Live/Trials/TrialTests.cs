@@ -27,6 +27,19 @@ public sealed class TrialTests
     }
 
     [Fact]
+    public async Task A_timeout_does_not_blame_an_error_that_has_passed()
+    {
+        await using var trial = new Trial();
+        var tries = 0;
+
+        var error = await Assert.ThrowsAsync<TimeoutException>(() => trial.RunUntil(
+            () => ++tries == 1 ? throw new IOException("starting") : Task.FromResult(false), 200.Milliseconds()));
+
+        // A very busy machine has time for only one try.
+        Assert.Equal(tries == 1, error.Message.Contains("starting", StringComparison.Ordinal));
+    }
+
+    [Fact]
     public async Task A_paused_node_answers_only_after_it_is_resumed()
     {
         await using var trial = TinyServer.NewTrial();
