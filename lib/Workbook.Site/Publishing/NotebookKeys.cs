@@ -18,6 +18,8 @@ namespace Workbook.Site.Publishing;
 /// </remarks>
 internal sealed partial class NotebookKeys(string root, string engine = "")
 {
+    private const long Huge = 64 << 20;
+
     /// <summary>
     /// Folders that are not inputs: the output of builds and renders, and the texts about the
     /// course, which only pages need.
@@ -30,6 +32,10 @@ internal sealed partial class NotebookKeys(string root, string engine = "")
     /// <summary>A string literal, escaped as in a notebook's JSON.</summary>
     [GeneratedRegex("""\\"([^"\\\r\n]{1,300})(?=\\")""")]
     private static partial Regex Literals();
+
+    /// <summary>A script's directive that names another file.</summary>
+    [GeneratedRegex("""^\s*#(?:load|r)\s+"([^"\r\n]+)""", RegexOptions.Multiline)]
+    private static partial Regex Directives();
 
     /// <summary>The key of one notebook.</summary>
     /// <exception cref="NotebookException">The notebook can't be read.</exception>
@@ -47,7 +53,7 @@ internal sealed partial class NotebookKeys(string root, string engine = "")
             HashOf(Path.Combine(root, "data")),
         };
         var json = Encoding.UTF8.GetString(notebook.Bytes);
-        parts.AddRange(Named(json, folder).Select(path => path + " " + HashOf(path)));
+        parts.AddRange(WithLoaded([.. Named(json, folder)]).Select(path => path + " " + HashOf(path)));
         parts.AddRange(OutsideCell.AvailableServers(json));
         return TextHash.Of(string.Join('\n', parts));
     }
@@ -59,6 +65,21 @@ internal sealed partial class NotebookKeys(string root, string engine = "")
             .Select(literal => PathOf(literal, folder))
             .OfType<string>()
             .Order(StringComparer.Ordinal);
+
+    /// <summary>Adds the files that scripts among the paths load, at any depth.</summary>
+    private List<string> WithLoaded(List<string> paths)
+    {
+        for (var next = 0; next < paths.Count; next++)
+        {
+            var script = new FileInfo(paths[next]);
+            if (script is not { Extension: ".csx" or ".cs", Exists: true, Length: > 0 and < Huge }) continue;
+            var loaded = Directives().Matches(File.ReadAllText(script.FullName))
+                .Select(match => PathOf(match.Groups[1].Value, script.DirectoryName!));
+            paths.AddRange([.. loaded.OfType<string>().Except(paths)]);
+        }
+
+        return paths;
+    }
 
     private string? PathOf(string literal, string folder)
     {
@@ -101,9 +122,8 @@ internal sealed partial class NotebookKeys(string root, string engine = "")
     /// </summary>
     private string HashOfFile(string file)
     {
-        const long huge = 64 << 20;
         var info = new FileInfo(file);
-        if (info.Length is 0 or > huge || !IsHere(file)) return $"{info.Length} {info.LastWriteTimeUtc.Ticks}";
+        if (info.Length is 0 or > Huge || !IsHere(file)) return $"{info.Length} {info.LastWriteTimeUtc.Ticks}";
         using var stream = new FileStream(file, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
         return Convert.ToHexStringLower(SHA256.HashData(stream));
     }

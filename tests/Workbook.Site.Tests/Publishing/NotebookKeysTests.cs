@@ -16,10 +16,13 @@ public sealed class NotebookKeysTests : IDisposable
         _repository.Write("lib/Raft/RaftServer.cs", "one");
         _repository.Write("lib/Raft/bin/Output.cs", "one");
         _repository.Write("notebooks/words.txt", "one");
+        _repository.Write("notebooks/outer.csx", "#load \"more/inner.csx\"");
+        _repository.Write("notebooks/more/inner.csx", "#load \"../outer.csx\"");
         _repository.Write("notebooks/unused.txt", "one");
         _repository.Write("data/known/answers.txt", "one");
         _notebook = _repository.Add("01-one", (Code("a", """
             #r "../lib/bin/Library.dll"
+            #load "outer.csx"
             Count("words.txt"); Count("../lib/Raft"); Say("a \"quoted\" word", '"', "../nowhere/at/all");
             """), Ran("a")));
     }
@@ -33,6 +36,7 @@ public sealed class NotebookKeysTests : IDisposable
     [InlineData("lib/Raft/New.cs")]
     [InlineData("notebooks/words.txt")]
     [InlineData("data/known/answers.txt")]
+    [InlineData("notebooks/more/inner.csx")]
     [InlineData("data/new.txt")]
     [InlineData("notebooks/01-one.ipynb")]
     public void The_key_changes_with_all_that_the_notebook_depends_on(string path)
