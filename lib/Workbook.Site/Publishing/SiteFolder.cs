@@ -184,7 +184,7 @@ public sealed class SiteFolder : IDisposable
         DeleteSite(Staging);
         Directory.CreateDirectory(Staging);
         File.WriteAllText(System.IO.Path.Combine(Staging, Marker),
-            "This folder is made by `workbook render`, which replaces all of it.\n");
+            "`workbook render` replaces the pages and notebooks here, and the folders assets, files and source.\n");
     }
 
     private void PublishInTwoSteps()
@@ -203,18 +203,40 @@ public sealed class SiteFolder : IDisposable
         DeleteSite(_old);
     }
 
-    private static void DeleteSite(string folder)
+    private void DeleteSite(string folder)
     {
         if (!Directory.Exists(folder)) return;
         if (!IsOurs(folder))
             throw new SiteException(
                 $"{folder} is in the way and was not created by workbook; move it elsewhere, then try again.");
 
+        var site = new DirectoryInfo(folder);
+        KeepAdditions(site);
         // The marker is deleted last, so a half-deleted folder is still recognized as ours after a
         // power failure.
-        var site = new DirectoryInfo(folder);
         foreach (var inner in site.EnumerateDirectories()) inner.Delete(recursive: true);
         foreach (var file in site.EnumerateFiles().Where(file => file.Name != Marker)) file.Delete();
         site.Delete(recursive: true);
     }
+
+    /// <summary>
+    /// Moves what somebody has added to a replaced site into the published one, such as
+    /// <c>.git</c> or <c>CNAME</c>.
+    /// </summary>
+    private void KeepAdditions(DirectoryInfo replaced)
+    {
+        if (!Directory.Exists(Path)) return;
+        foreach (var entry in replaced.GetFileSystemInfos().Where(entry => !IsRendered(entry)))
+        {
+            var place = System.IO.Path.Combine(Path, entry.Name);
+            // This moves files and links, too.
+            if (!System.IO.Path.Exists(place)) Directory.Move(entry.FullName, place);
+        }
+    }
+
+    /// <summary>A file that <see cref="PageWriter"/> has not finished is named by a GUID.</summary>
+    private static bool IsRendered(FileSystemInfo entry) =>
+        entry.Name is Marker or Unfinished or "assets" or "files" or "source"
+        || entry.Extension is ".html" or ".ipynb"
+        || Guid.TryParseExact(entry.Name, "n", out _);
 }

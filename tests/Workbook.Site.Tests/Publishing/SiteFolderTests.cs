@@ -23,6 +23,23 @@ public sealed class SiteFolderTests : IDisposable
         Assert.Equal([Site], Directory.GetFileSystemEntries(_parent));
     }
 
+    [Theory]
+    [InlineData("site")]
+    [InlineData(".site.new")]
+    public void What_somebody_has_added_outlasts_a_render_and_one_that_was_killed_after_the_exchange(string folder)
+    {
+        Publish(("index.html", "old"));
+        CopyMarkerTo(folder);
+        Directory.CreateDirectory(Path.Combine(_parent, folder, ".git"));
+        string[] added = [".git/HEAD", "CNAME", "raft.pdf"];
+        foreach (var name in added) File.WriteAllText(Path.Combine(_parent, folder, name), "mine");
+
+        Publish(("index.html", "new"));
+
+        Assert.All(added, name => Assert.Equal("mine", File.ReadAllText(Path.Combine(Site, name))));
+        Assert.Equal([Site], Directory.GetFileSystemEntries(_parent));
+    }
+
     [Fact]
     public void A_render_that_ends_before_publishing_leaves_the_old_site_and_nothing_else()
     {
