@@ -10,6 +10,23 @@ public sealed class StudyBrowserTests(SiteInBrowser site)
     private const string WithFigure = "04-covered-figure.html";
 
     [Fact]
+    public async Task Only_paper_marks_the_right_choice_before_a_guess()
+    {
+        const string marked = """
+            [...document.querySelectorAll('#cell-guess .choice')]
+              .filter(choice => getComputedStyle(choice.querySelector('.mark'), '::after').content.includes('correct'))
+              .map(choice => choice.querySelector('input').value)
+            """;
+        await using var open = await site.OpenAsync("05-studying.html");
+        Assert.Empty(await open.Page.EvaluateAsync<string[]>(marked));
+
+        await open.Page.EmulateMediaAsync(new() { Media = Microsoft.Playwright.Media.Print });
+
+        var answer = await open.Page.GetAttributeAsync("#cell-guess", "data-answer");
+        Assert.Equal(answer, Assert.Single(await open.Page.EvaluateAsync<string[]>(marked)));
+    }
+
+    [Fact]
     public async Task Results_are_covered_until_the_reader_has_picked()
     {
         await using var open = await site.OpenAsync(Study);
