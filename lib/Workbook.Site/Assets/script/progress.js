@@ -53,8 +53,8 @@
     const course = document.querySelector(".course");
     if (!course) return;
     course.querySelector(".course-bar").value = percent;
-    course.querySelector(".course-said").textContent = done > 0 ? `You have completed ${percent} % of the course.` : "You haven't started yet.";
     const lecture = lectures.find(lecture => lecture.name === state.last?.lecture);
+    course.querySelector(".course-said").textContent = done > 0 || lecture ? `You have completed ${percent} % of the course.` : "You haven't started yet.";
     const link = course.querySelector(".go-on");
     const { section, title } = lecture ? state.last : {};
     link.href = (lecture ?? lectures[0]).link.getAttribute("href") + (section ? `#${encodeURIComponent(section)}` : "");
