@@ -1,4 +1,6 @@
 using Workbook.Site.Notebooks;
+using Workbook.Site.Pages;
+using Workbook.Site.Sources;
 
 namespace Workbook.Site.Publishing;
 
@@ -236,7 +238,8 @@ public sealed class SiteFolder : IDisposable
 
     /// <summary>A file that <see cref="PageWriter"/> has not finished is named by a GUID.</summary>
     private static bool IsRendered(FileSystemInfo entry) =>
-        entry.Name is Marker or Unfinished or "assets" or "files" or "source"
+        entry.Name is Marker or Unfinished or "assets"
+        || $"{entry.Name}/" is PageLinks.Files or SourcePlace.Folder
         || entry.Extension is ".html" or ".ipynb"
         || Guid.TryParseExact(entry.Name, "n", out _);
 }

@@ -61,7 +61,7 @@ public sealed class SiteStampTests : IDisposable
         var cache = Path.Combine(_repository.Root, ".workbook", "cache");
         Directory.Delete(Assert.Single(Directory.GetDirectories(cache, "cards-*")), recursive: true);
 
-        _repository.Add("01-one", (cell, new CellRun("x", CellOutcome.Succeeded, null, [], TimeSpan.Zero)));
+        _repository.Add("01-one", (cell, Ran("x")));
         await _repository.RenderAsync();
 
         Assert.DoesNotContain("No package here.", _repository.ReadSite("01-one.html"));

@@ -12,7 +12,6 @@ public sealed partial class TrialNode
     private const string Script = """umask 077; exec </dev/null >>"$2" 2>&1; eval "$1"; exit $?""";
 
     private readonly Trial _trial;
-    private readonly string _temporary;
     private readonly Lock _gate = new();
     private readonly Dictionary<string, (Socket Reserved, TrialAddress Address)> _ports = [];
     private Program? _shell;
@@ -24,7 +23,7 @@ public sealed partial class TrialNode
         if (name.Length == 0 || !name.All(letter => char.IsLetterOrDigit(letter) || letter is '-' or '_'))
             throw new ArgumentException($"“{id}” cannot name a node: use letters, digits, - and _.");
         (Id, _trial, Folder) = (id, trial, folder.Add(name));
-        _temporary = folder.Add($"{name}.tmp");
+        folder.Add(Path.GetFileName(Temporary));
     }
 
     /// <summary>The node's name.</summary>
@@ -51,6 +50,8 @@ public sealed partial class TrialNode
 
     private string Log => $"{Folder}.log";
 
+    private string Temporary => $"{Folder}.tmp";
+
     /// <summary>
     /// The port on 127.0.0.1 where the program must listen. It is reserved for the whole trial, so
     /// the program must set SO_REUSEADDR, as nearly all servers do.
@@ -75,7 +76,7 @@ public sealed partial class TrialNode
         start.WorkingDirectory = Folder;
         start.Environment[TrialFolder.Mark] = Folder;
         // A program that is killed can't remove its temporary files.
-        start.Environment["TMPDIR"] = _temporary;
+        start.Environment["TMPDIR"] = Temporary;
         start.Environment["PATH"] = string.Join(':', TrialProgram.Folders());
         _shell = Program.Start(start)!;
         _ = Watch(_shell);
