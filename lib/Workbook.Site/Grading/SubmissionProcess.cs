@@ -42,7 +42,7 @@ internal sealed class SubmissionProcess : IAsyncDisposable
         _request = request;
         _process = Process.Start(sandbox.StartInfo(options))!;
         _reports = new BufferedStream(_process.StandardOutput.BaseStream);
-        _errors = new NativeOutput(_process.StandardError, Guid.NewGuid().ToString(), _ => { });
+        _errors = new NativeOutput(_process.StandardError.BaseStream, Guid.NewGuid().ToString(), _ => { });
         _limits = new RunLimits(() => ProcessTree.Of(_process), options, stop);
         _exceeded = _limits.ForCell();
     }

@@ -1,14 +1,14 @@
 using System.Text;
+using Workbook.Site.Running;
 
 namespace Workbook.Site.Polyglot;
 
 /// <summary>Reads lines that may be of any length without ever holding more than a limit.</summary>
-internal sealed class KernelLines(TextReader reader, int longest)
+internal sealed class KernelLines(Stream stream, int longest)
 {
-    private readonly char[] _buffer = new char[1 << 16];
+    private readonly PipeText _pipe = new(stream);
     private readonly StringBuilder _line = new();
-    private int _at;
-    private int _count;
+    private ReadOnlyMemory<char> _unread;
 
     /// <summary>The number of lines that exceeded the limit, and were dropped.</summary>
     internal int Lost { get; private set; }
@@ -19,14 +19,11 @@ internal sealed class KernelLines(TextReader reader, int longest)
         var isLost = false;
         while (true)
         {
-            if (_at == _count)
-            {
-                (_at, _count) = (0, await reader.ReadAsync(_buffer));
-                if (_count == 0) return _line.Length == 0 ? null : Take();
-            }
+            if (_unread.IsEmpty) _unread = await _pipe.ReadAsync();
+            if (_unread.IsEmpty) return _line.Length == 0 ? null : Take();
 
-            var end = _buffer.AsSpan(_at, _count - _at).IndexOf('\n');
-            var length = end < 0 ? _count - _at : end;
+            var end = _unread.Span.IndexOf('\n');
+            var length = end < 0 ? _unread.Length : end;
             if (_line.Length + length > longest)
             {
                 isLost = true;
@@ -34,10 +31,10 @@ internal sealed class KernelLines(TextReader reader, int longest)
             }
             else if (!isLost)
             {
-                _line.Append(_buffer, _at, length);
+                _line.Append(_unread[..length]);
             }
 
-            _at += end < 0 ? length : length + 1;
+            _unread = _unread[(end < 0 ? length : length + 1)..];
             if (end < 0) continue;
             if (!isLost) return Take();
             Lost++;

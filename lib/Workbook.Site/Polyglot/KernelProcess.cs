@@ -29,8 +29,9 @@ internal sealed class KernelProcess : IAsyncDisposable
         (_process, _mark) = (process, mark);
         // JSON escapes make a text longer: some letters take six characters.
         _lines = new KernelLines(
-            process.StandardOutput, (int)Math.Min(int.MaxValue / 4, (2 * options.DisplayLimitBytes) + (1 << 20)));
-        Errors = new NativeOutput(process.StandardError, mark, text =>
+            process.StandardOutput.BaseStream,
+            (int)Math.Min(int.MaxValue / 4, (2 * options.DisplayLimitBytes) + (1 << 20)));
+        Errors = new NativeOutput(process.StandardError.BaseStream, mark, text =>
         {
             if (_isReady) printError(text);
             else if (_beforeReady.Length < LongestExcuse) _beforeReady.Append(text);
@@ -139,16 +140,13 @@ internal sealed class KernelProcess : IAsyncDisposable
 
     private static ProcessStartInfo StartInfo(string program, string folder, string mark, RunOptions options)
     {
-        var utf8 = new UTF8Encoding(false);
         var info = new ProcessStartInfo(DotNet.Path)
         {
             WorkingDirectory = folder,
             RedirectStandardInput = true,
             RedirectStandardOutput = true,
             RedirectStandardError = true,
-            StandardInputEncoding = utf8,
-            StandardOutputEncoding = utf8,
-            StandardErrorEncoding = utf8,
+            StandardInputEncoding = new UTF8Encoding(false),
         };
         info.ArgumentList.Add("exec");
         info.ArgumentList.Add(program);

@@ -24,8 +24,8 @@ internal sealed class HostProcess<TRequest, TReport> : IAsyncDisposable
         _process = process;
         _mark = mark;
         _pipe = pipe;
-        Output = new NativeOutput(process.StandardOutput, mark, text => print(false, text));
-        Errors = new NativeOutput(process.StandardError, mark, text => print(true, text));
+        Output = new NativeOutput(process.StandardOutput.BaseStream, mark, text => print(false, text));
+        Errors = new NativeOutput(process.StandardError.BaseStream, mark, text => print(true, text));
         new Thread(ReadReports) { IsBackground = true, Name = "notebook reports" }.Start();
     }
 

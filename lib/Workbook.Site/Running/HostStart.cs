@@ -58,8 +58,6 @@ internal static class HostStart
             RedirectStandardInput = true,
             RedirectStandardOutput = true,
             RedirectStandardError = true,
-            StandardOutputEncoding = System.Text.Encoding.UTF8,
-            StandardErrorEncoding = System.Text.Encoding.UTF8,
         };
         foreach (var argument in (string[])[
             "exec",

@@ -20,14 +20,14 @@ internal sealed class NativeOutput
     private readonly Action<string> _print;
     private bool _dying;
 
-    /// <param name="reader">The stream.</param>
+    /// <param name="stream">The stream.</param>
     /// <param name="mark">The process writes a line of this at the end of each cell.</param>
     /// <param name="print">Takes what is written, about a line at a time.</param>
-    internal NativeOutput(StreamReader reader, string mark, Action<string> print)
+    internal NativeOutput(Stream stream, string mark, Action<string> print)
     {
         _mark = mark + "\n";
         _print = print;
-        Ended = Task.Run(() => ReadAsync(reader));
+        Ended = Task.Run(() => ReadAsync(new PipeText(stream)));
     }
 
     /// <summary>Completes when nobody can write to the stream any more.</summary>
@@ -39,12 +39,11 @@ internal sealed class NativeOutput
     /// <summary>Waits until all that a cell has written has been read.</summary>
     internal Task ReachMarkAsync(TimeSpan atMost) => _marks.WaitAsync(atMost);
 
-    private async Task ReadAsync(StreamReader reader)
+    private async Task ReadAsync(PipeText pipe)
     {
-        var buffer = new char[4096];
         try
         {
-            for (int count; (count = await reader.ReadAsync(buffer)) > 0;) Take(buffer.AsSpan(0, count));
+            while (await pipe.ReadAsync() is { IsEmpty: false } text) Take(text.Span);
         }
         catch (Exception error) when (error is IOException or ObjectDisposedException)
         {

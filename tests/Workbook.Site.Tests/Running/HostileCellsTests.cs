@@ -133,9 +133,9 @@ public sealed class HostileCellsTests : IDisposable
         for (var before = (8 << 10) - mark.Length - 2; before <= (8 << 10) + 1; before++)
         {
             var printed = 0;
-            using var reader = new StreamReader(new MemoryStream(
-                [.. Enumerable.Repeat((byte)'x', before), .. System.Text.Encoding.ASCII.GetBytes(mark + "\n")]));
-            var output = new NativeOutput(reader, mark, text =>
+            using var stream = new MemoryStream(
+                [.. Enumerable.Repeat((byte)'x', before), .. System.Text.Encoding.ASCII.GetBytes(mark + "\n")]);
+            var output = new NativeOutput(stream, mark, text =>
             {
                 Assert.DoesNotContain("w", text, StringComparison.Ordinal);
                 printed += text.Length;
