@@ -3,7 +3,6 @@ using Microsoft.AspNetCore.Html;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp;
 using Microsoft.CodeAnalysis.CSharp.Syntax;
-using Microsoft.CodeAnalysis.Scripting;
 using Workbook.Site.Notebooks;
 using Workbook.Site.Running.Host;
 
@@ -17,12 +16,12 @@ internal sealed partial class CellChain(string folder, IReadOnlyList<ExportedCel
 {
     private static readonly CSharpParseOptions Parsing = new(LanguageVersion.Latest, kind: SourceCodeKind.Script);
 
-    private readonly MetadataReferenceResolver _files = ScriptMetadataResolver.Default.WithBaseDirectory(folder);
+    private readonly MetadataReferenceResolver _files = AssemblyFiles.ResolverIn(folder);
 
     internal void Bind()
     {
         var own = ((Type[])[typeof(CellFunctions), typeof(IHtmlContent)]).Select(type => type.Assembly.Location);
-        var references = Framework.References.Concat(own.Select(Framework.Reference)).ToList();
+        var references = AssemblyFiles.Runtime.Concat(own.Select(AssemblyFiles.Reference)).ToList();
         CSharpCompilation? previous = null;
         foreach (var cell in cells.Where(cell => cell.IsKept))
         {
@@ -36,7 +35,7 @@ internal sealed partial class CellChain(string folder, IReadOnlyList<ExportedCel
                 continue;
             }
 
-            references.AddRange(cell.PackageFiles.Select(Framework.Reference));
+            references.AddRange(cell.PackageFiles.Select(AssemblyFiles.Reference));
             var script = Compile(tree, references, previous);
             if (FirstError(script.GetDiagnostics()) is { } error)
             {

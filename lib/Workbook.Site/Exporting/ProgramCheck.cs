@@ -1,5 +1,6 @@
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp;
+using Workbook.Site.Notebooks;
 
 namespace Workbook.Site.Exporting;
 
@@ -13,13 +14,9 @@ internal static class ProgramCheck
     /// <returns>
     /// Whether something was left out, so that the program must be written again.
     /// </returns>
-    internal static bool Blame(
-        string text, ProgramText program, LibraryProjects libraries, IReadOnlyList<ExportedCell> cells)
+    internal static bool Blame(IReadOnlyList<Diagnostic> all, ProgramText program, IReadOnlyList<ExportedCell> cells)
     {
-        var errors = Compile(
-            text, libraries.Files.Concat(cells.Where(cell => cell.IsKept).SelectMany(cell => cell.PackageFiles)))
-            .Where(diagnostic => diagnostic.Severity == DiagnosticSeverity.Error && diagnostic.Location.IsInSource)
-            .ToList();
+        var errors = all.Where(error => error.Location.IsInSource).ToList();
         // A missing namespace causes errors in every cell, so it is handled first.
         var usings = errors.Select(error => program.Origin(LineOf(error)).Using).OfType<string>().ToList();
         usings.ForEach(program.LeaveOut);
@@ -39,17 +36,17 @@ internal static class ProgramCheck
         return false;
     }
 
-    /// <summary>The compiler's diagnostics for a program.</summary>
-    internal static IReadOnlyList<Diagnostic> Compile(string text, IEnumerable<string> libraries)
+    /// <summary>The compiler's errors in a program.</summary>
+    internal static IReadOnlyList<Diagnostic> Errors(string text, IEnumerable<string> libraries)
     {
         // With this feature the compiler passes over `#:` directives, which are for `dotnet run`.
         var parsing = new CSharpParseOptions(LanguageVersion.Latest).WithFeatures([new("FileBasedProgram", "true")]);
-        var references = Framework.References.Concat(libraries.Distinct().Select(Framework.Reference));
-        return CSharpCompilation.Create(
+        var compilation = CSharpCompilation.Create(
             "program",
             [CSharpSyntaxTree.ParseText(text, parsing)],
-            references,
-            new CSharpCompilationOptions(OutputKind.ConsoleApplication)).GetDiagnostics();
+            AssemblyFiles.Runtime.Concat(libraries.Distinct().Select(AssemblyFiles.Reference)),
+            new CSharpCompilationOptions(OutputKind.ConsoleApplication));
+        return [.. compilation.GetDiagnostics().Where(found => found.Severity == DiagnosticSeverity.Error)];
     }
 
     private static int LineOf(Diagnostic error) => error.Location.GetLineSpan().StartLinePosition.Line;

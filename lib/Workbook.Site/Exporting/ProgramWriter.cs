@@ -19,11 +19,18 @@ internal static class ProgramWriter
         foreach (var cell in cells.Where(cell => cell.IsKept)) CellCode.Write(cell);
 
         var program = new ProgramText(notebook, cells, libraries, options);
-        var text = program.Write();
         // Each round leaves out at least one cell or one `using`.
-        while (ProgramCheck.Blame(text, program, libraries, cells)) text = program.Write();
-        return new ExportedProgram(
-            text, [.. libraries.Notices, .. cells.Where(cell => !cell.IsKept).Select(cell => cell.Notice)]);
+        while (true)
+        {
+            var text = program.Write();
+            var packages = cells.Where(cell => cell.IsKept).SelectMany(cell => cell.PackageFiles);
+            var errors = ProgramCheck.Errors(text, libraries.Files.Concat(packages));
+            if (ProgramCheck.Blame(errors, program, cells)) continue;
+            var notices = libraries.Notices.Concat(cells.Where(cell => !cell.IsKept).Select(cell => cell.Notice));
+            if (CellChain.FirstError(errors) is { } left)
+                notices = notices.Append($"the program is written, but {left}.");
+            return new ExportedProgram(text, [.. notices]);
+        }
     }
 
     /// <summary>
@@ -66,5 +73,7 @@ public sealed record ExportOptions
 
 /// <summary>A notebook as a program.</summary>
 /// <param name="Text">The program's source, lines ended by <c>\n</c>.</param>
-/// <param name="Notices">One sentence for each cell that is left out.</param>
+/// <param name="Notices">
+/// One sentence for each cell that is left out, and one if the rest still does not compile.
+/// </param>
 public sealed record ExportedProgram(string Text, IReadOnlyList<string> Notices);

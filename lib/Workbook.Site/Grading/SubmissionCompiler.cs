@@ -5,7 +5,7 @@ using Microsoft.CodeAnalysis.CSharp;
 using Microsoft.CodeAnalysis.CSharp.Syntax;
 using Microsoft.CodeAnalysis.Emit;
 using Microsoft.CodeAnalysis.Text;
-using Workbook.Site.Exporting;
+using Workbook.Site.Notebooks;
 using Workbook.Site.Running.Host;
 
 namespace Workbook.Site.Grading;
@@ -48,9 +48,9 @@ internal static class SubmissionCompiler
                 [.. request.Settings.Classes()],
                 library.Imports.Append($"static {typeof(CellFunctions).FullName}")),
             [
-                .. Framework.References,
-                Framework.Reference(library.Assembly.Location),
-                Framework.Reference(typeof(CellFunctions).Assembly.Location),
+                .. AssemblyFiles.Runtime,
+                AssemblyFiles.Reference(library.Assembly.Location),
+                AssemblyFiles.Reference(typeof(CellFunctions).Assembly.Location),
             ],
             new(OutputKind.DynamicallyLinkedLibrary, deterministic: true, concurrentBuild: false));
         compilation = compilation.SyntaxTrees.Aggregate(compilation, WithoutUnknownImports);

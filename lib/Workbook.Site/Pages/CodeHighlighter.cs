@@ -1,9 +1,7 @@
-using System.Collections.Immutable;
 using System.Text;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp;
 using Microsoft.CodeAnalysis.CSharp.Syntax;
-using Microsoft.CodeAnalysis.Scripting;
 using Microsoft.CodeAnalysis.Text;
 using Workbook.Site.Notebooks;
 
@@ -38,8 +36,8 @@ internal sealed class CodeHighlighter
         var options = new CSharpCompilationOptions(
             OutputKind.DynamicallyLinkedLibrary,
             usings: CellLanguage.Imports,
-            metadataReferenceResolver: ScriptMetadataResolver.Default.WithBaseDirectory(folder));
-        _empty = CSharpCompilation.Create("Cells", [], PlatformLibraries.All, options);
+            metadataReferenceResolver: AssemblyFiles.ResolverIn(folder));
+        _empty = CSharpCompilation.Create("Cells", [], AssemblyFiles.Runtime, options);
         _symbols = symbols;
     }
 
@@ -98,23 +96,4 @@ internal sealed class CodeHighlighter
     private static bool EndsInExpression(string cell) =>
         CSharpSyntaxTree.ParseText(cell, Script).GetCompilationUnitRoot().Members.LastOrDefault() is
             GlobalStatementSyntax { Statement: ExpressionStatementSyntax { SemicolonToken.IsMissing: true } };
-}
-
-/// <summary>
-/// The platform's libraries, as references for code to be coloured; read once per process.
-/// </summary>
-internal static class PlatformLibraries
-{
-    public static ImmutableArray<MetadataReference> All { get; } = Read();
-
-    private static ImmutableArray<MetadataReference> Read()
-    {
-        var platform = AppContext.GetData("TRUSTED_PLATFORM_ASSEMBLIES") as string ?? "";
-        return
-        [
-            .. platform.Split(Path.PathSeparator, StringSplitOptions.RemoveEmptyEntries)
-                .Where(file => Path.GetFileName(file).StartsWith("System.", StringComparison.Ordinal))
-                .Select(file => MetadataReference.CreateFromFile(file)),
-        ];
-    }
 }

@@ -4,6 +4,7 @@ using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp;
 using Microsoft.CodeAnalysis.CSharp.Syntax;
 using Microsoft.CodeAnalysis.Text;
+using Workbook.Site.Notebooks;
 using Workbook.Site.Sources;
 
 namespace Workbook.Site.Pages;
@@ -102,7 +103,7 @@ internal sealed partial class SourceReader
 
     private static CSharpCompilation Open(string folder, string? file)
     {
-        var project = CSharpCompilation.Create("Source", [Parse("", Imports)], PlatformLibraries.All);
+        var project = CSharpCompilation.Create("Source", [Parse("", Imports)], AssemblyFiles.Runtime);
         return file is null ? project : project
             .AddSyntaxTrees(Sources(folder).Select(source => Parse(source, File.ReadAllText(source))))
             .AddReferences(OthersBeside(folder, Path.GetFileNameWithoutExtension(file) + ".dll")

@@ -1,6 +1,7 @@
 using System.Text.RegularExpressions;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp.Syntax;
+using Workbook.Site.Notebooks;
 
 namespace Workbook.Site.Pages;
 
@@ -16,9 +17,7 @@ internal sealed partial class SymbolNames
     /// <param name="compilation">The cells.</param>
     public SymbolNames(Compilation compilation)
     {
-        var platform = PlatformLibraries.All.OfType<PortableExecutableReference>()
-            .Select(reference => reference.FilePath)
-            .ToHashSet();
+        var platform = AssemblyFiles.Runtime.Select(reference => reference.FilePath).ToHashSet();
         _types = compilation.SourceModule.ReferencedAssemblySymbols
             .Select(
                 assembly => (Assembly: assembly, Library: SymbolTable.LibraryOf(assembly.GlobalNamespace, compilation)))

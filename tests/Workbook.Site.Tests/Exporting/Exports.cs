@@ -34,11 +34,6 @@ internal static class Exports
         return NotebookExporter.ExportAsync(notebook, options, TestContext.Current.CancellationToken);
     }
 
-    /// <summary>The compiler's errors in a program.</summary>
-    internal static IEnumerable<string> Errors(string program) => ProgramCheck.Compile(program, [Library])
-        .Where(diagnostic => diagnostic.Severity == DiagnosticSeverity.Error)
-        .Select(diagnostic => diagnostic.ToString());
-
     /// <summary>
     /// Exports a sketch of which nothing may be left out, runs it, and gives what it prints.
     /// </summary>
@@ -68,7 +63,7 @@ internal static class Programs
         var compilation = CSharpCompilation.Create(
             Path.GetFileNameWithoutExtension(path),
             [CSharpSyntaxTree.ParseText(source, parsing, cancellationToken: TestContext.Current.CancellationToken)],
-            Framework.References.Concat(libraries.Select(Framework.Reference)),
+            AssemblyFiles.Runtime.Concat(libraries.Select(AssemblyFiles.Reference)),
             new CSharpCompilationOptions(OutputKind.ConsoleApplication));
         var result = compilation.Emit(path, cancellationToken: TestContext.Current.CancellationToken);
         Assert.True(result.Success, string.Join('\n', result.Diagnostics));

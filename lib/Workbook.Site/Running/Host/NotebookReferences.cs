@@ -5,6 +5,7 @@ using System.Runtime.Loader;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.Scripting;
 using Microsoft.CodeAnalysis.Scripting.Hosting;
+using Workbook.Site.Notebooks;
 using Workbook.Site.Running.Packages;
 
 namespace Workbook.Site.Running.Host;
@@ -15,7 +16,7 @@ namespace Workbook.Site.Running.Host;
 /// </summary>
 internal sealed class NotebookReferences : MetadataReferenceResolver
 {
-    private readonly ScriptMetadataResolver _files;
+    private readonly MetadataReferenceResolver _files;
     private readonly HashSet<string> _packages = [];
     private readonly List<string> _nativeFolders = [];
     private readonly Dictionary<string, string> _restored = new(StringComparer.OrdinalIgnoreCase);
@@ -26,7 +27,7 @@ internal sealed class NotebookReferences : MetadataReferenceResolver
     /// <param name="loader">Loads the assemblies that cells name.</param>
     internal NotebookReferences(string folder, InteractiveAssemblyLoader loader)
     {
-        _files = ScriptMetadataResolver.Default.WithBaseDirectory(folder);
+        _files = AssemblyFiles.ResolverIn(folder);
         _loader = loader;
         AppDomain.CurrentDomain.AssemblyResolve += (_, wanted) => FindRestored(new AssemblyName(wanted.Name));
         AppDomain.CurrentDomain.AssemblyLoad += (_, loaded) => FindNativesFor(loaded.LoadedAssembly);
@@ -71,7 +72,7 @@ internal sealed class NotebookReferences : MetadataReferenceResolver
         // The packages' assemblies are among the options' references already; the directive itself
         // only has to name something.
         _packages.Contains(reference)
-            ? [MetadataReference.CreateFromFile(typeof(object).Assembly.Location, properties)]
+            ? [AssemblyFiles.Reference(typeof(object).Assembly.Location).WithProperties(properties)]
             : Reuse(_files.ResolveReference(reference, NotebookSources.FileOrNull(baseFilePath), properties));
 
     public override PortableExecutableReference? ResolveMissingAssembly(

@@ -1,0 +1,61 @@
+using System.Collections.Concurrent;
+using System.Collections.Immutable;
+using System.Runtime.InteropServices;
+using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.Scripting;
+
+namespace Workbook.Site.Notebooks;
+
+/// <summary>
+/// Assemblies as references for the compiler. Those of .NET and of this program have 90 MB, so they
+/// are mapped into memory, once per process. Others are read, because a build may replace them.
+/// </summary>
+internal static class AssemblyFiles
+{
+    /// <summary>The files of .NET and of this program, by assembly name.</summary>
+    private static readonly Dictionary<string, string> Own =
+        ((string)AppContext.GetData("TRUSTED_PLATFORM_ASSEMBLIES")!)
+            .Split(Path.PathSeparator, StringSplitOptions.RemoveEmptyEntries)
+            .DistinctBy(Path.GetFileNameWithoutExtension, StringComparer.OrdinalIgnoreCase)
+            .ToDictionary(file => Path.GetFileNameWithoutExtension(file), StringComparer.OrdinalIgnoreCase);
+
+    private static readonly ConcurrentDictionary<string, PortableExecutableReference> Mapped = new();
+
+    /// <summary>The runtime's assemblies, without those of ASP.NET Core.</summary>
+    internal static IEnumerable<PortableExecutableReference> Runtime => Own.Values
+        .Where(file => file.StartsWith(RuntimeEnvironment.GetRuntimeDirectory(), StringComparison.OrdinalIgnoreCase))
+        .Select(Reference);
+
+    internal static PortableExecutableReference Reference(string file) =>
+        Own.GetValueOrDefault(Path.GetFileNameWithoutExtension(file)) == file
+            ? Mapped.GetOrAdd(file, _ => AssemblyMetadata.CreateFromFile(file).GetReference(filePath: file))
+            : MetadataReference.CreateFromFile(file);
+
+    /// <summary>Resolves <c>#r</c> as in any script. A path starts at the folder.</summary>
+    internal static MetadataReferenceResolver ResolverIn(string folder) =>
+        new Resolver(ScriptMetadataResolver.Default.WithBaseDirectory(folder));
+
+    private sealed class Resolver(ScriptMetadataResolver others) : MetadataReferenceResolver
+    {
+        /// <summary>Roslyn's alias for an assembly that only other assemblies have named.</summary>
+        private const string Implicit = "<implicit>";
+
+        public override bool ResolveMissingAssemblies => true;
+
+        public override ImmutableArray<PortableExecutableReference> ResolveReference(
+            string reference, string? baseFilePath, MetadataReferenceProperties properties) =>
+            Own.TryGetValue(reference, out var file)
+                ? [Reference(file).WithProperties(properties)]
+                : others.ResolveReference(reference, baseFilePath, properties);
+
+        public override PortableExecutableReference? ResolveMissingAssembly(
+            MetadataReference definition, AssemblyIdentity referenceIdentity) =>
+            Own.TryGetValue(referenceIdentity.Name, out var file)
+                ? Reference(file).WithAliases([Implicit])
+                : others.ResolveMissingAssembly(definition, referenceIdentity);
+
+        public override bool Equals(object? other) => ReferenceEquals(this, other);
+
+        public override int GetHashCode() => others.GetHashCode();
+    }
+}
