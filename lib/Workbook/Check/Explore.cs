@@ -229,7 +229,9 @@ public static partial class Explore
     {
         if (count == 0) return;
         var failures = new ConcurrentDictionary<int, Exception>();
-        Parallel.ForEach(Partitioner.Create(0, count, Math.Clamp(count / 64, 1, 100)), (range, loop) =>
+        // Without a limit, the loop takes every pool thread, and the program's other work waits.
+        var cores = new ParallelOptions { MaxDegreeOfParallelism = Environment.ProcessorCount };
+        Parallel.ForEach(Partitioner.Create(0, count, Math.Clamp(count / 64, 1, 100)), cores, range =>
         {
             for (var number = range.Item1; number < range.Item2 && failures.IsEmpty; number++)
             {
