@@ -87,13 +87,12 @@ public sealed class BrokenCellsTests : IDisposable
     [Fact]
     public async Task A_cell_that_never_ends_is_stopped_at_its_limit()
     {
-        var options = new RunOptions { CellTimeout = TimeSpan.FromSeconds(3) };
+        var options = new RunOptions { CellTimeout = TimeSpan.FromSeconds(1) };
 
-        var run = await Sketch.RunAsync(
-            _folder.Path, options, "Console.WriteLine(\"on\"); while (true) System.Threading.Thread.Sleep(50);", "1");
+        var run = await Sketch.RunAsync(_folder.Path, options, "while (true) System.Threading.Thread.Sleep(50);", "1");
 
         Assert.Equal([CellOutcome.Failed, CellOutcome.NotRun], run.Outcomes());
-        Assert.Equal("on\n!TimeLimit: The cell was stopped: it ran longer than 3 s.!", run.Cells[0].Text());
+        Assert.Equal("!TimeLimit: The cell was stopped: it ran longer than 1 s.!", run.Cells[0].Text());
     }
 
     [Fact]
@@ -123,6 +122,7 @@ public sealed class BrokenCellsTests : IDisposable
         var options = new RunOptions { MemoryLimitBytes = 300 << 20 };
 
         var run = await Sketch.RunAsync(_folder.Path, options, "1", """
+            Console.WriteLine("said before");
             while (true)
             {
                 var block = System.Runtime.InteropServices.Marshal.AllocHGlobal(1 << 20);
@@ -133,6 +133,7 @@ public sealed class BrokenCellsTests : IDisposable
 
         Assert.Equal(Deadly, run.Outcomes());
         Assert.Equal("The cell was stopped: its process held more than 300 MiB of memory.", run.Cells[1].Reason);
+        Assert.StartsWith("said before\n", run.Cells[1].Text());
     }
 
     [Fact]

@@ -10,11 +10,6 @@ namespace Workbook.Tests.MapReduce.Live;
 public static class LabApps
 {
     /// <summary>
-    /// Far more than another worker needs to come; only a test that fails waits so long.
-    /// </summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);
-
-    /// <summary>
     /// Lab: mtiming. The first map of each worker ends when another worker's has begun.
     /// </summary>
     public static Job MapTiming(string folder) => Counting(
@@ -52,7 +47,7 @@ public static class LabApps
         }),
         word =>
         {
-            if (word == "gate") LabNotes.Wait(() => new LabNotes(folder).Has("open"), Patience);
+            if (word == "gate") LabNotes.Wait(() => new LabNotes(folder).Has("open"), LabJob.Patience);
             Thread.Sleep(5);
         });
 
@@ -86,7 +81,8 @@ public static class LabApps
         var me = $"{Environment.ProcessId}";
         if (notes.All().Contains($"begin {me}")) return;
         notes.Add($"begin {me}");
-        LabNotes.Wait(() => notes.All().Any(note => note.StartsWith("begin ") && note != $"begin {me}"), Patience);
+        LabNotes.Wait(
+            () => notes.All().Any(note => note.StartsWith("begin ") && note != $"begin {me}"), LabJob.Patience);
         notes.Add($"end {me}");
     }
 }

@@ -74,13 +74,13 @@ public sealed class LabTests
         for (var kill = 0; kill < 8; kill++)
         {
             await Task.Delay(random.Next(50, 500));
-            var workers = job.Cluster.WorkerIds;
-            job.Cluster.Kill(workers[random.Next(workers.Count)]);
+            var restarts = job.Cluster.Restarts;
+            job.Cluster.Kill(random.Pick(job.Cluster.WorkerIds));
+            Assert.True(LabNotes.Wait(() => job.Cluster.Restarts > restarts, LabJob.Patience), job.Log);
         }
 
         // Until here the word "gate" could not be reduced, so all these died during the job.
         Assert.False(job.Cluster.Ended.IsCompleted, job.Log);
-        Assert.InRange(job.Cluster.Restarts, 4, 8);
         job.Notes.IsFirst("open");
         await job.EndsLike(LabApps.NoCrash);
         Assert.True(job.Notes.All().Count > 10, "no map ran again");
