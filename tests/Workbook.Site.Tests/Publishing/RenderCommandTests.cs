@@ -1,5 +1,5 @@
-using System.Diagnostics;
 using Workbook.Site.Notebooks;
+using Workbook.Site.Tests.Running;
 using Xunit;
 using static Workbook.Site.Tests.Pages.Samples;
 
@@ -49,21 +49,7 @@ public sealed class RenderCommandTests : IDisposable
 
     private async Task<(int ExitCode, string[] Lines, string Errors)> RunAsync(params string[] arguments)
     {
-        var start = new ProcessStartInfo(Environment.ProcessPath!.EndsWith("dotnet", StringComparison.Ordinal)
-            ? Environment.ProcessPath
-            : "dotnet")
-        {
-            WorkingDirectory = _repository.Root,
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
-        };
-        start.ArgumentList.Add(Path.Combine(AppContext.BaseDirectory, "Workbook.Cli.dll"));
-        foreach (var argument in arguments) start.ArgumentList.Add(argument);
-        using var program = Process.Start(start)!;
-        var output = program.StandardOutput.ReadToEndAsync();
-        var errors = program.StandardError.ReadToEndAsync();
-        await program.WaitForExitAsync();
-        return (
-            program.ExitCode, (await output).Split('\n', StringSplitOptions.RemoveEmptyEntries), (await errors).Trim());
+        var (exitCode, output, errors) = await CommandLine.RunAsync(_repository.Root, arguments);
+        return (exitCode, output.Split('\n', StringSplitOptions.RemoveEmptyEntries), errors.Trim());
     }
 }

@@ -1,4 +1,5 @@
 using Workbook.Site.Notebooks;
+using Workbook.Site.Pages;
 using Workbook.Site.Publishing;
 using Workbook.Site.Running;
 
@@ -9,8 +10,8 @@ namespace Workbook.Site.Tests.Publishing;
 /// </summary>
 internal sealed class SmallRepository : IDisposable
 {
-    /// <summary>Kept from one test to the next, so that npm is asked once.</summary>
-    private static readonly string Scripts = Path.Combine(Path.GetTempPath(), "workbook-scripts");
+    /// <summary>The real repository's scripts, so that no test's render has to ask npm.</summary>
+    private static readonly string Scripts = FetchScripts();
 
     private readonly Dictionary<string, NotebookRun> _runs = new(StringComparer.Ordinal);
     private readonly List<string> _order = [];
@@ -74,6 +75,14 @@ internal sealed class SmallRepository : IDisposable
     }
 
     public void Dispose() => Directory.Delete(Root, recursive: true);
+
+    private static string FetchScripts()
+    {
+        var folder = Path.Combine(RepositoryRoot.Find(AppContext.BaseDirectory), ".workbook", "scripts");
+        Task.WaitAll(((PinnedScript[])[PinnedScript.Plotly, PinnedScript.MiniSearch])
+            .Select(script => new ScriptStore(folder).FindAsync(script, CancellationToken.None)));
+        return folder;
+    }
 
     private async Task<NotebookRun> RunAsync(
         Notebook notebook, RunOptions options, IProgress<CellProgress>? progress, CancellationToken cancellationToken)

@@ -62,11 +62,12 @@ public sealed class RunCommandTests : IDisposable
     public async Task When_the_program_is_interrupted_or_killed_its_notebook_ends_too(string signal, int exitCode)
     {
         Assert.SkipWhen(OperatingSystem.IsWindows(), "Uses Unix signals.");
-        using var program = Start("run", Write("Environment.ProcessId", "while (true) { }"));
+        var file = Write("Environment.ProcessId", "while (true) { }");
+        using var program = CommandLine.Start(_folder.Path, "", "run", file);
         Assert.StartsWith("✓ 1", await program.StandardOutput.ReadLineAsync(), StringComparison.Ordinal);
         using var host = Process.GetProcessById(int.Parse((await program.StandardOutput.ReadLineAsync())!));
 
-        using var kill = Process.Start("kill", ["-" + signal, program.Id.ToString()]);
+        CommandLine.Signal(program, signal);
         await program.WaitForExitAsync();
         await host.WaitForExitAsync();
 
@@ -76,31 +77,6 @@ public sealed class RunCommandTests : IDisposable
     private string Write(params string[] sources) =>
         _folder.Write("odd “name”.ipynb", NotebookFile.Format(Sketch.Of(_folder.Path, sources)));
 
-    private static async Task<(int ExitCode, string Output, string Error)> RunAsync(params string[] arguments)
-    {
-        using var process = Start(arguments);
-        var output = process.StandardOutput.ReadToEndAsync();
-        var error = process.StandardError.ReadToEndAsync();
-        await process.WaitForExitAsync();
-        return (process.ExitCode, (await output).ReplaceLineEndings("\n"), (await error).ReplaceLineEndings("\n"));
-    }
-
-    private static Process Start(params string[] arguments)
-    {
-        // A shell starts what runs in its background with interrupts ignored, and that is
-        // inherited: whoever tests an interrupt must undo it.
-        string[] command = OperatingSystem.IsLinux() ? ["env", "--default-signal=INT", "dotnet"] : ["dotnet"];
-        var info = new ProcessStartInfo(command[0]) { RedirectStandardOutput = true, RedirectStandardError = true };
-        foreach (var argument in (string[])[
-            .. command[1..],
-            "exec",
-            Path.Combine(AppContext.BaseDirectory, "Workbook.Cli.dll"),
-            .. arguments,
-        ])
-        {
-            info.ArgumentList.Add(argument);
-        }
-
-        return Process.Start(info)!;
-    }
+    private Task<(int ExitCode, string Output, string Errors)> RunAsync(params string[] arguments) =>
+        CommandLine.RunAsync(_folder.Path, arguments);
 }

@@ -1,5 +1,5 @@
-using System.Diagnostics;
 using Workbook.Site.Tests.Publishing;
+using Workbook.Site.Tests.Running;
 using Xunit;
 using static Workbook.Site.Tests.Pages.Samples;
 
@@ -17,7 +17,7 @@ public sealed class ServeCommandTests : IDisposable
     {
         Assert.SkipUnless(OperatingSystem.IsLinux(), "Signals are sent with a program that is on Linux.");
         _repository.Add("01-real", (Text("# Real"), null), (Code("sum", "Enumerable.Range(1, 100).Sum()"), null));
-        using var program = Start("serve", "--port", "0");
+        using var program = CommandLine.Start(_repository.Root, "", "serve", "--port", "0");
         var errors = program.StandardError.ReadToEndAsync();
 
         var address = (await program.StandardOutput.ReadLineAsync())!.Split(' ')[0];
@@ -26,7 +26,7 @@ public sealed class ServeCommandTests : IDisposable
         using var browser = new HttpClient();
         Assert.Contains("5050", await browser.GetStringAsync($"{address}01-real.html"));
 
-        using var interrupt = Process.Start("kill", ["-INT", program.Id.ToString()]);
+        CommandLine.Signal(program, "INT");
         await program.WaitForExitAsync();
         Assert.Equal((0, ""), (program.ExitCode, await errors));
     }
@@ -37,35 +37,10 @@ public sealed class ServeCommandTests : IDisposable
     public async Task A_failure_to_serve_is_reported(string sentence, params string[] arguments)
     {
         File.Delete(Path.Combine(_repository.Root, "Workbook.sln"));
-        using var program = Start(["serve", .. arguments]);
-        var errors = await program.StandardError.ReadToEndAsync();
-        await program.WaitForExitAsync();
 
-        Assert.NotEqual(0, program.ExitCode);
+        var (exitCode, _, errors) = await CommandLine.RunAsync(_repository.Root, ["serve", .. arguments]);
+
+        Assert.NotEqual(0, exitCode);
         Assert.Contains(sentence, errors);
-    }
-
-    private Process Start(params string[] arguments)
-    {
-        // A shell starts what runs in its background with interrupts ignored, and that is
-        // inherited: whoever tests an interrupt must undo it.
-        string[] command = OperatingSystem.IsLinux() ? ["env", "--default-signal=INT", "dotnet"] : ["dotnet"];
-        var info = new ProcessStartInfo(command[0])
-        {
-            WorkingDirectory = _repository.Root,
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
-        };
-        foreach (var argument in (string[])[
-            .. command[1..],
-            "exec",
-            Path.Combine(AppContext.BaseDirectory, "Workbook.Cli.dll"),
-            .. arguments,
-        ])
-        {
-            info.ArgumentList.Add(argument);
-        }
-
-        return Process.Start(info)!;
     }
 }
