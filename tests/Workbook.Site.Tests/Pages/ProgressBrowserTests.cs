@@ -65,6 +65,17 @@ public sealed class ProgressBrowserTests(SiteInBrowser site)
     }
 
     [Fact]
+    public async Task A_reader_who_can_continue_is_not_told_that_they_have_not_started()
+    {
+        await using var open = await site.OpenAsync("index.html");
+
+        await open.Page.EvaluateAsync("progress.update(state => { state.last = { lecture: '05-studying' }; })");
+
+        Assert.StartsWith("Continue", await open.Page.TextContentAsync(".go-on"));
+        Assert.Equal("You have completed 0 % of the course.", await open.Page.TextContentAsync(".course-said"));
+    }
+
+    [Fact]
     public async Task Progress_is_saved_to_a_file_forgotten_and_added_again()
     {
         await using var open = await site.OpenAsync(Study);
