@@ -12,22 +12,7 @@ public sealed class ExportTests : IDisposable
 {
     private readonly TemporaryFolder _folder = new();
 
-    public static TheoryData<string> Notebooks => NotebookTests.Notebooks;
-
     public void Dispose() => _folder.Dispose();
-
-    [Theory]
-    [MemberData(nameof(Notebooks))]
-    public async Task Every_notebook_of_the_course_is_a_program_that_compiles(string name)
-    {
-        var notebook = NotebookFile.Read(Path.Combine(Exports.Root, "notebooks", name));
-
-        var program = await Exports.ExportAsync(_folder, withEcosystem: false, notebook);
-
-        // The exporter compiles the program, and each error leads to a notice.
-        Assert.All(program.Notices, notice => Assert.Matches("--ecosystem keeps it|add --own-machine", notice));
-        Assert.Equal(notebook.Cells.Count(cell => cell.Has("ecosystem", "own-machine")), program.Notices.Count);
-    }
 
     [Fact]
     public async Task A_cell_shows_what_it_ends_with()

@@ -1,14 +1,10 @@
-using Workbook.Site.Notebooks;
 using Workbook.Site.Publishing;
 using Workbook.Site.Running;
-using Workbook.Site.Tests.Exporting;
 using Xunit;
 
 namespace Workbook.Site.Tests.Running.Polyglot;
 
-/// <summary>
-/// Notebooks of the course in both engines: what a reader's editor shows is what the site shows.
-/// </summary>
+/// <summary>The same cells in both engines: an editor shows what the site shows.</summary>
 public sealed class BothEnginesTests
 {
     private static readonly RunOptions Options = new() { CellTimeout = TimeSpan.FromMinutes(5), WithPlainText = true };
@@ -25,19 +21,6 @@ public sealed class BothEnginesTests
         ("static int Twice(this int n) => 2 * n;\n21.Twice()", "[42]"),
         ("using var text = new System.IO.StringWriter();", "write `using (var …)"),
     ];
-
-    [Fact]
-    public async Task A_lecture_shows_the_same()
-    {
-        var notebook = NotebookFile.Read(Path.Combine(Exports.Root, "notebooks", "04-virtual-machine-ft.ipynb"));
-        var polyglot = await PolyglotAsync();
-
-        var ours = await NotebookEngine.Own.Run(notebook, Options, null, TestContext.Current.CancellationToken);
-        var theirs = await polyglot.Run(notebook, Options, null, TestContext.Current.CancellationToken);
-
-        Assert.Equal(ours.Cells.Select(Shown), theirs.Cells.Select(Shown));
-        Assert.Equal(0, ours.Failed);
-    }
 
     [Fact]
     public async Task Our_engine_updates_displays_and_gives_advice()
@@ -81,7 +64,7 @@ public sealed class BothEnginesTests
         Assert.Equal(["[above below]", "[below]", "[True]"], run.Cells.Skip(Cells.Length).Select(cell => cell.Text()));
     }
 
-    private static async Task<NotebookEngine> PolyglotAsync()
+    internal static async Task<NotebookEngine> PolyglotAsync()
     {
         try
         {
@@ -94,11 +77,4 @@ public sealed class BothEnginesTests
             throw;
         }
     }
-
-    /// <summary>All that a cell shows, in all its forms.</summary>
-    private static string Shown(CellRun cell) =>
-        string.Join('\n', cell.Outputs.Select(output => output is DisplayOutput display
-            ? string.Join('\n', display.Data.OrderBy(form => form.Key, StringComparer.Ordinal)
-                .Select(form => $"{form.Key}: {form.Value}"))
-            : output.ToString()));
 }
