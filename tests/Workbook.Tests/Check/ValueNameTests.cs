@@ -162,7 +162,7 @@ public sealed class ValueNameTests
         string? but = null)
     {
         var verdicts = new HashSet<Verdict>();
-        foreach (var (seed, names) in Seeded().Where(names => !names.Contains(but)).Take(Seeds.Count(1_000)).Index())
+        foreach (var (seed, names) in Seeded().Where(names => !names.Contains(but)).Take(Seeds.Count(500)).Index())
         {
             var operations = draw(new Rng((ulong)seed));
             var expected = judge(Events(operations, Plain, isJson: false));

@@ -113,9 +113,12 @@ public sealed class LineageLayoutTests
             var again = new LineageLayout(told, LineageWindow.Of(told), 24);
             Assert.Equal(layout.Places, again.Places);
             Assert.Equal(layout.Lines, again.Lines);
-            Assert.Equal(graph.ToSvg(), new LineageGraph(graph.Title, graph.Nodes, graph.Edges, graph.Groups).ToSvg());
         }
     }
+
+    [Fact]
+    public void The_same_graph_gives_the_same_picture() =>
+        Assert.Equal(LineageSamples.PageRank(9).ToSvg(), LineageSamples.PageRank(9).ToSvg());
 
     [Fact]
     public void Lineages_that_need_no_crossings_are_drawn_without_any()

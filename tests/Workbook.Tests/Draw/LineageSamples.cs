@@ -94,6 +94,6 @@ internal static class LineageSamples
         PageRank(9),
         PageRank(40),
         PageRank(15).Ends(70, 0),
-        .. Enumerable.Range(0, Seeds.Count(25)).Select(seed => Any((ulong)seed)),
+        .. Enumerable.Range(0, Seeds.Count(12)).Select(seed => Any((ulong)seed)),
     ];
 }

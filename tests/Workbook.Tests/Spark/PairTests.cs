@@ -19,7 +19,7 @@ public sealed class PairTests
     [InlineData(5)]
     public void Each_transformation_gives_what_linq_gives_for_keys_of_each_type(int? partitions)
     {
-        foreach (var (records, parts, seed) in SparkInputs.Pairs(12))
+        foreach (var (records, parts, seed) in SparkInputs.Pairs())
         {
             Compare(records, parts, seed, partitions, key => key);
             Compare(records, parts, seed, partitions, key => $"key {key}");

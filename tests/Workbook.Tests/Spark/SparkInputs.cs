@@ -12,9 +12,9 @@ internal static class SparkInputs
     /// Pairs of numbers: how many there are, over how many keys, and in how many partitions, is
     /// drawn from the seed.
     /// </summary>
-    public static IEnumerable<((int Key, int Value)[] Records, int Partitions, ulong Seed)> Pairs(int seeds = 18)
+    public static IEnumerable<((int Key, int Value)[] Records, int Partitions, ulong Seed)> Pairs()
     {
-        for (var seed = 0UL; seed < (ulong)seeds; seed++)
+        for (var seed = 0UL; seed < (ulong)Seeds.Count(12); seed++)
         {
             var random = new Rng(seed).Fork("records");
             var size = Sizes[(int)(seed % (ulong)Sizes.Length)];

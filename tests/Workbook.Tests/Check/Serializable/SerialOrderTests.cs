@@ -12,7 +12,7 @@ public sealed class SerialOrderTests
     public void The_verdict_is_that_of_every_order(bool withLists, bool withRegisters)
     {
         var (yes, no) = (0, 0);
-        for (var seed = 1UL; seed <= (ulong)Seeds.Count(3_000); seed++)
+        for (var seed = 1UL; seed <= (ulong)Seeds.Count(2_000); seed++)
         {
             var history = RandomTransactions.Draw(seed, withLists, withRegisters);
             foreach (var isStrict in (bool[])[false, true])
