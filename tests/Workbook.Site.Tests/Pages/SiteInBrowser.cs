@@ -29,6 +29,9 @@ public sealed class SiteInBrowser : IAsyncLifetime
         "--process-per-site", "--renderer-process-limit=2",
         // Each frame of a smooth scroll is painted in software.
         "--disable-smooth-scrolling",
+        // A window keeps its frame from page to page, which saves another fifth. This replaces
+        // Playwright's own list, whose one entry follows.
+        "--enable-features=RenderDocument:level/crashed-frame,CDPScreenshotNewSurface",
     ];
 
     private readonly SemaphoreSlim _starting = new(1);

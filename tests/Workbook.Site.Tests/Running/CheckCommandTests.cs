@@ -41,7 +41,7 @@ public sealed class CheckCommandTests : IDisposable
             .Append("                  |-read() = -1-|");
 
         var (exitCode, output, _) =
-            await RunAsync("check", _folder.Write("hard.txt", string.Join('\n', rows)), "--timeout", "2s");
+            await RunAsync("check", _folder.Write("hard.txt", string.Join('\n', rows)), "--timeout", "300ms");
 
         Assert.Equal(2, exitCode);
         Assert.StartsWith("unknown (41 operations of 41 clients, model counter)\n", output, StringComparison.Ordinal);

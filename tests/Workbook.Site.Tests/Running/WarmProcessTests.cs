@@ -96,6 +96,7 @@ public sealed class WarmProcessTests : IAsyncDisposable
     public void Code_that_could_outlast_its_notebook_is_suspect(string cell, string? suspect)
     {
         var options = ScriptOptions.Default
+            .WithMetadataResolver(AssemblyFiles.ResolverIn(_folder.Path))
             .AddImports(CellLanguage.Imports)
             .AddReferences(typeof(Enumerable).Assembly, typeof(Formatter).Assembly)
             .AddReferences(Exports.Library)
