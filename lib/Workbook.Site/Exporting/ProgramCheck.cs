@@ -18,9 +18,8 @@ internal static class ProgramCheck
     {
         var errors = all.Where(error => error.Location.IsInSource).ToList();
         // A missing namespace causes errors in every cell, so it is handled first.
-        var usings = errors.Select(error => program.Origin(LineOf(error)).Using).OfType<string>().ToList();
-        usings.ForEach(program.LeaveOut);
-        if (usings.Count > 0) return true;
+        var usings = errors.Select(error => program.Origin(LineOf(error)).Using).OfType<string>();
+        if (usings.Count(program.LeaveOut) > 0) return true;
         // The first broken cell may cause the errors in later ones.
         foreach (var error in errors.OrderBy(LineOf))
         {

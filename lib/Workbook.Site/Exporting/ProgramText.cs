@@ -50,7 +50,8 @@ internal sealed class ProgramText(
     /// <summary>
     /// Takes a <c>using</c> out whose namespace is in a library that the program can't have.
     /// </summary>
-    internal void LeaveOut(string directive) => _noUsings.Add(directive);
+    /// <returns>False when that was tried before.</returns>
+    internal bool LeaveOut(string directive) => _noUsings.Add(directive);
 
     private void WriteHead()
     {

@@ -13,8 +13,8 @@ public static class NotebookExporter
     private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(2);
 
     /// <summary>
-    /// Makes the program. A cell that can't be part of it becomes a comment, with the reason, so
-    /// that the rest compiles.
+    /// Makes the program. A cell that can't be part of it becomes a comment, with the reason. A
+    /// notice says so, and another one if the rest still does not compile.
     /// </summary>
     /// <param name="notebook">The notebook.</param>
     /// <param name="options">The program's path, and the cells to include.</param>

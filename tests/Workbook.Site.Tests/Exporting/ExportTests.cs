@@ -160,6 +160,16 @@ public sealed class ExportTests : IDisposable
         Assert.Equal("42\n", await Exports.RunProgramAsync(_folder, program.Text));
     }
 
+    [Theory]
+    [InlineData("enum System { Gfs, Raft }")]
+    [InlineData("record Workbook(int Pages);")]
+    public async Task A_type_that_hides_a_namespace_of_the_program_gets_a_notice(string source)
+    {
+        var program = await Exports.ExportAsync(_folder, source, "6 * 7");
+
+        Assert.Contains(program.Notices, notice => notice.Contains("does not compile", StringComparison.Ordinal));
+    }
+
     /// <summary>No editor shows a cell's metadata, so no reader would notice such code.</summary>
     [Fact]
     public async Task A_line_break_in_the_name_of_a_language_smuggles_no_code_into_the_program()
