@@ -106,6 +106,7 @@ internal static class CheckCommand
                 return TooLarge(input, arguments.GetValue(Timeout)!);
             var judge = await reading;
             var limits = new SearchLimits { Time = limit - clock.Elapsed };
+            if (limits.Time <= TimeSpan.Zero) return TooLarge(input, arguments.GetValue(Timeout)!);
             var answer = await Task.Run(() => judge(limits), cancellation).WaitAsync(cancellation);
             if (answer.Refusal is { } refusal) return Error($"{input.Name}, {refusal}");
             Console.WriteLine(answer.Text);

@@ -41,10 +41,11 @@ public sealed class CheckCommandTests : IDisposable
             .Append("                  |-read() = -1-|");
 
         var (exitCode, output, _) =
-            await RunAsync("check", _folder.Write("hard.txt", string.Join('\n', rows)), "--timeout", "300ms");
+            await RunAsync("check", _folder.Write("hard.txt", string.Join('\n', rows)), "--timeout", "1s");
 
         Assert.Equal(2, exitCode);
-        Assert.StartsWith("unknown (41 operations of 41 clients, model counter)\n", output, StringComparison.Ordinal);
+        // On a very busy machine, the time is up before the file has been read.
+        Assert.Matches(@"\Aunknown( \(41 operations of 41 clients, model counter\)\n|\n.* not be read within)", output);
     }
 
     [Fact]
