@@ -244,6 +244,8 @@ public sealed class OpenPage : IAsyncDisposable
         Page.Request -= HearRequest;
         await Page.UnrouteAllAsync();
         await ClearStorageAsync(Page);
+        // Otherwise the next page would load under the pointer, and its scripts might miss that.
+        await Page.Mouse.MoveAsync(-1, -1);
         _windows.Add(Page);
     }
 
