@@ -1,7 +1,6 @@
 using System.Text.Json.Nodes;
 using Workbook.Site.Notebooks;
 using Workbook.Site.Publishing;
-using Workbook.Site.Running;
 using Workbook.Site.Tests.Exporting;
 using Workbook.Site.Tests.House;
 using Workbook.Site.Tests.Jupyter;
@@ -42,7 +41,7 @@ public sealed class WholeLectureTests
     public async Task A_lecture_shows_the_same_in_both_engines()
     {
         var notebook = NotebookFile.Read(PathOf("04-virtual-machine-ft.ipynb"));
-        var options = new RunOptions { CellTimeout = TimeSpan.FromMinutes(5), WithPlainText = true };
+        var options = BothEnginesTests.Options;
         var polyglot = await BothEnginesTests.PolyglotAsync();
 
         var ours = await NotebookEngine.Own.Run(notebook, options, null, TestContext.Current.CancellationToken);

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
+using Workbook.Tests.Live;
 using Workbook.ZooKeeper;
 using Workbook.ZooKeeper.Real;
 
@@ -93,7 +94,12 @@ public sealed class RealServerTests : IAsyncLifetime
     [Fact]
     public async Task A_client_is_not_given_a_session_that_began_at_another_server()
     {
-        var ports = FreePorts(3);
+        using Socket first = LiveCluster.DeadPort(out _), second = LiveCluster.DeadPort(out _),
+            third = LiveCluster.DeadPort(out _);
+        Socket[] held = [first, second, third];
+        var ports = Array.ConvertAll(held, socket => ((IPEndPoint)socket.LocalEndPoint!).Port);
+        // Only Linux lets a server listen on a port that is still held against others.
+        if (!OperatingSystem.IsLinux()) Array.ForEach(held, socket => socket.Dispose());
         var group = ports.Select(port => new ZooKeeperNode(new(Path.Combine(_folder, $"{port}"))
         {
             ClientPort = 0,
@@ -146,15 +152,6 @@ public sealed class RealServerTests : IAsyncLifetime
                 RedirectStandardOutput = true,
                 RedirectStandardError = true,
             });
-    }
-
-    private static int[] FreePorts(int count)
-    {
-        var listeners = Enumerable.Range(0, count).Select(_ => new TcpListener(IPAddress.Loopback, 0)).ToList();
-        listeners.ForEach(listener => listener.Start());
-        int[] ports = [.. listeners.Select(listener => ((IPEndPoint)listener.LocalEndpoint).Port)];
-        listeners.ForEach(listener => listener.Dispose());
-        return ports;
     }
 
     /// <summary>The least client that there can be.</summary>

@@ -7,7 +7,12 @@ namespace Workbook.Site.Tests.Running.Polyglot;
 /// <summary>The same cells in both engines: an editor shows what the site shows.</summary>
 public sealed class BothEnginesTests
 {
-    private static readonly RunOptions Options = new() { CellTimeout = TimeSpan.FromMinutes(5), WithPlainText = true };
+    internal static readonly RunOptions Options = new()
+    {
+        StartTimeout = TimeSpan.FromMinutes(5),
+        CellTimeout = TimeSpan.FromMinutes(5),
+        WithPlainText = true,
+    };
 
     /// <summary>Cells that update displays, and code that scripts lack.</summary>
     private static readonly (string Source, string Shown)[] Cells =
