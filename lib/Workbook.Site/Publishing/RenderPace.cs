@@ -88,7 +88,7 @@ internal sealed class RenderPace
     private static TimeSpan? Left(Course course, TimeSpan elapsed, TimeSpan? usual) => course switch
     {
         { Expected: { } expected } when expected > elapsed => expected - elapsed,
-        { Done: > 0 } => elapsed * (course.Count - course.Done) / course.Done,
+        { IsUnderWay: true } => elapsed * (course.Count - course.Done) / course.Done,
         _ when usual > elapsed => usual - elapsed,
         { Expected: not null } => TimeSpan.Zero,
         _ => usual is null ? null : TimeSpan.Zero,
@@ -104,7 +104,7 @@ internal sealed class RenderPace
         {
             if (course.Took is { } took)
                 known.Add(took);
-            else if (course is { Start: { } start, Done: > 0 })
+            else if (course is { Start: { } start, IsUnderWay: true })
                 known.Add(_clock.GetElapsedTime(start) * course.Count / course.Done);
         }
 
@@ -119,5 +119,8 @@ internal sealed class RenderPace
         public int Done { get; set; }
         public int Count { get; set; }
         public TimeSpan? Took { get; set; }
+
+        /// <summary>The first cell also waits for its process, so a few cells say little.</summary>
+        public bool IsUnderWay => Done > 0 && 5 * Done >= Count;
     }
 }

@@ -62,6 +62,21 @@ public sealed class RenderPaceTests
     }
 
     [Fact]
+    public void A_slow_first_cell_does_not_promise_minutes()
+    {
+        var pace = Pace(1, ("first", null), ("last", null));
+        pace.Begin("first");
+        _clock.Now += TimeSpan.FromSeconds(6);
+        pace.End("first");
+
+        pace.Begin("last");
+        _clock.Now += TimeSpan.FromSeconds(2);
+        pace.Advance("last", 1, 42);
+
+        Assert.Equal(4, pace.Left()!.Value.TotalSeconds);
+    }
+
+    [Fact]
     public void When_all_have_ended_nothing_is_left()
     {
         var pace = Pace(int.MaxValue, ("one", 8));
