@@ -145,5 +145,16 @@ public sealed class RecordingTests
         Assert.Contains($"```csharp\n{example}```", Repository.Text("lib/Workbook/Live/Trials/README.md"));
     }
 
+    [Fact]
+    public void The_set_of_the_README_is_the_code_that_is_compiled()
+    {
+        var source = Repository.Text("tests/Workbook.Tests/Live/Trials/SetExample.cs");
+        var body = string.Concat(Regex.Matches(source, "(?m)^ {8}.*").Select(line => line.Value.Trim()));
+        var guide = Repository.Lines("lib/Workbook/Live/Trials/README.md").Select(line => line.Text.Trim());
+
+        Assert.Contains("Model.Set", body);
+        Assert.Contains(body, string.Concat(guide));
+    }
+
     private static Recording Parse(string lines) => Recording.Parse($"recorded 2026-01-31\n{lines}");
 }
