@@ -4,7 +4,7 @@ using Workbook.Labs;
 namespace Workbook.Tests.Labs;
 
 /// <summary>
-/// Lab 3 by the names of its tests, on the library's store, each from 20 seeds, with the
+/// Lab 3 by the names of its tests, on the library's store, each from 30 seeds, with the
 /// properties of Figure 3 watched besides. A test that fails prints what it saw, and the line that
 /// repeats it.
 /// </summary>
@@ -96,7 +96,7 @@ public sealed class Lab3Tests
     private static void IsPassed(
         LabPart<LabStore> part, string[]? sometimes = null, [CallerMemberName] string test = "")
     {
-        var report = part.Test(test).Explore(Seeds.Count(20), Figure3Watch.Required);
+        var report = part.Test(test).Explore(Seeds.Count(30), Figure3Watch.Required);
         Assert.True(report.Passed, report.ToString());
         Assert.All(sometimes ?? [], met => Assert.True(
             report[test].Met.ContainsKey(met), $"No run of {test} came across {met}: it has shown nothing."));

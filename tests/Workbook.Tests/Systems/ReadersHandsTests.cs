@@ -51,7 +51,7 @@ public sealed class ReadersHandsTests
     public void Each_machine_reboots_at_any_time(string system)
     {
         var handled = Handled(system);
-        Survives(system, Math.Max(handled.Nodes.Count, Seeds.Count(12)), schedule =>
+        Survives(system, Math.Max(handled.Nodes.Count, Seeds.Count(20)), schedule =>
         {
             var random = new Rng(schedule.Seed).Fork("hands");
             var (_, begins, ends) = random.Pick(handled.Requests);
@@ -124,7 +124,7 @@ public sealed class ReadersHandsTests
     {
         var handled = Handled(system);
         Survives(
-            system, Seeds.Count(12), schedule => (schedule.Seed, hands(handled, new Rng(schedule.Seed).Fork("hands"))));
+            system, Seeds.Count(20), schedule => (schedule.Seed, hands(handled, new Rng(schedule.Seed).Fork("hands"))));
     }
 
     private static void Survives(
