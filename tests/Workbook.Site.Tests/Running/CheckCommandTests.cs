@@ -41,11 +41,10 @@ public sealed class CheckCommandTests : IDisposable
             .Append("                  |-read() = -1-|");
 
         var (exitCode, output, _) =
-            await RunAsync("check", _folder.Write("hard.txt", string.Join('\n', rows)), "--timeout", "1s");
+            await RunAsync("check", _folder.Write("hard.txt", string.Join('\n', rows)), "--timeout", "2s");
 
         Assert.Equal(2, exitCode);
-        // On a very busy machine, the time is up before the file has been read.
-        Assert.Matches(@"\Aunknown( \(41 operations of 41 clients, model counter\)\n|\n.* not be read within)", output);
+        Assert.StartsWith("unknown (41 operations of 41 clients, model counter)\n", output, StringComparison.Ordinal);
     }
 
     [Fact]
