@@ -35,12 +35,15 @@ public sealed class ExportCommandTests : IDisposable
         Assert.Equal((0, "dotnet run n.cs\n", ""), await ExportAsync(_notebook, "--force"));
         Assert.Equal((0, "dotnet run n.cs\n", ""), await ExportAsync(_notebook, "-o", _folder.Path));
 
-        using var run = Start("dotnet", "run", "n.cs", "--", "--no-browser");
-        var (said, complaints) = (run.StandardOutput.ReadToEndAsync(), run.StandardError.ReadToEndAsync());
-        await run.WaitForExitAsync();
+        using var run = Process.Start(new ProcessStartInfo("dotnet", ["run", "n.cs", "--", "--no-browser"])
+        {
+            WorkingDirectory = _folder.Path,
+            RedirectStandardOutput = true,
+            RedirectStandardError = true,
+        })!;
+        var (exitCode, lines, complaints) = await CommandLine.EndAsync(run);
 
-        var lines = (await said).ReplaceLineEndings("\n");
-        Assert.True(run.ExitCode == 0, lines + await complaints);
+        Assert.True(exitCode == 0, lines + complaints);
         Assert.StartsWith("it runs\n(HTML, on the page)\n1 picture: ", lines);
         var page = lines.Split('\n')[2]["1 picture: ".Length..^" (open it in a browser)".Length];
         Assert.Contains("<p>a picture</p>", File.ReadAllText(page));
@@ -86,24 +89,6 @@ public sealed class ExportCommandTests : IDisposable
         return _folder.Write($"{name}.ipynb", NotebookFile.Format(cells));
     }
 
-    private async Task<(int ExitCode, string Output, string Errors)> ExportAsync(params string[] arguments)
-    {
-        using var process = Start(
-            "dotnet", ["exec", Path.Combine(AppContext.BaseDirectory, "Workbook.Cli.dll"), "export", .. arguments]);
-        var (output, errors) = (process.StandardOutput.ReadToEndAsync(), process.StandardError.ReadToEndAsync());
-        await process.WaitForExitAsync();
-        return (process.ExitCode, (await output).ReplaceLineEndings("\n"), (await errors).ReplaceLineEndings("\n"));
-    }
-
-    private Process Start(string program, params string[] arguments)
-    {
-        var info = new ProcessStartInfo(program)
-        {
-            WorkingDirectory = _folder.Path,
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
-        };
-        foreach (var argument in arguments) info.ArgumentList.Add(argument);
-        return Process.Start(info)!;
-    }
+    private Task<(int ExitCode, string Output, string Errors)> ExportAsync(params string[] arguments) =>
+        CommandLine.RunAsync(_folder.Path, ["export", .. arguments]);
 }

@@ -2,6 +2,7 @@ using Workbook.Site.Notebooks;
 using Workbook.Site.Pages;
 using Workbook.Site.Publishing;
 using Workbook.Site.Running;
+using Workbook.Site.Tests.Exporting;
 
 namespace Workbook.Site.Tests.Publishing;
 
@@ -78,7 +79,7 @@ internal sealed class SmallRepository : IDisposable
 
     private static string FetchScripts()
     {
-        var folder = Path.Combine(RepositoryRoot.Find(AppContext.BaseDirectory), ".workbook", "scripts");
+        var folder = Path.Combine(Exports.Root, ".workbook", "scripts");
         Task.WaitAll(((PinnedScript[])[PinnedScript.Plotly, PinnedScript.MiniSearch])
             .Select(script => new ScriptStore(folder).FindAsync(script, CancellationToken.None)));
         return folder;

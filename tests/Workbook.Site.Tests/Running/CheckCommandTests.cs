@@ -195,10 +195,7 @@ public sealed class CheckCommandTests : IDisposable
     {
         using var process = Start(arguments);
         process.StandardInput.Close();
-        var output = process.StandardOutput.ReadToEndAsync();
-        var error = process.StandardError.ReadToEndAsync();
-        await process.WaitForExitAsync();
-        return (process.ExitCode, (await output).ReplaceLineEndings("\n"), (await error).ReplaceLineEndings("\n"));
+        return await CommandLine.EndAsync(process);
     }
 
     private static Process Start(params string[] arguments)
