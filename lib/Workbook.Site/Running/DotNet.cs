@@ -16,8 +16,6 @@ internal static class DotNet
         ["NUGET_ENABLE_ENHANCED_HTTP_RETRY"] = "true",
         ["NUGET_ENHANCED_MAX_NETWORK_TRY_COUNT"] = "2",
         ["NUGET_ENHANCED_NETWORK_RETRY_DELAY_MILLISECONDS"] = "200",
-        // A compiler that stayed behind would outlive this program.
-        ["UseSharedCompilation"] = "false",
         // These processes are short and share the cores with notebooks. Profiling their code and
         // collecting their garbage on all cores costs more than it saves.
         ["DOTNET_TieredPGO"] = "0",
