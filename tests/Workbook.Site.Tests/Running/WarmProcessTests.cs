@@ -56,6 +56,51 @@ public sealed class WarmProcessTests : IAsyncDisposable
         Assert.Null(_warm.Take());
     }
 
+    /// <summary>
+    /// The package was built against an older version of its dependency, so the script loader
+    /// refuses that one, and we load it ourselves.
+    /// </summary>
+    [Fact]
+    public async Task Each_notebook_has_its_own_copy_of_a_harmless_package_and_of_its_dependency()
+    {
+        string Below(int version) => TestLibrary.CompileStrong(
+            Path.Combine(_folder.Path, "made", $"v{version}", "Acme.Base.dll"), $$"""
+            [assembly: System.Reflection.AssemblyVersion("{{version}}.0.0.0")]
+            public static class Below { public static int Calls; }
+            """);
+        var above = TestLibrary.CompileStrong(Path.Combine(_folder.Path, "made", "NBitcoin.dll"), """
+            namespace NBitcoin;
+            public static class Above { static int calls; public static string Call() => $"{++calls} {++Below.Calls}"; }
+            """, Below(1));
+        var feed = new TestFeed(_folder);
+        feed.Pack("Acme.Base", "2.0.0", Below(2));
+        feed.Pack("NBitcoin", "0.0.1", above, ("Acme.Base", "1.0.0"));
+        const string call = "#r \"nuget: NBitcoin, 0.0.1\"\nNBitcoin.Above.Call()";
+
+        var (first, process) = await RunAsync(call, "NBitcoin.Above.Call()");
+        var (second, same) = await RunAsync(call, "Below.Calls");
+        var (last, sameAgain) = await RunAsync("""Type.GetType("Below, Acme.Base") is null""");
+
+        Assert.Equal([process, process], [same, sameAgain]);
+        Assert.Equal(
+            ["[1 1]", "[2 2]", "[1 1]", "[1]", "[True]"],
+            new[] { first[0], first[1], second[0], second[1], last[0] }.Select(cell => cell.Text()));
+    }
+
+    [Theory]
+    [InlineData("Acme.Unknown", "")]
+    [InlineData("NBitcoin", "_ = Task.Run(() => Counter.Calls);")]
+    public async Task An_unknown_package_ends_its_process_and_a_harmless_one_excuses_nothing_else(
+        string package, string code)
+    {
+        new TestFeed(_folder).Add(package, "0.0.1", "public static class Counter { public static int Calls; }");
+
+        var (cells, _) = await RunAsync($"#r \"nuget: {package}, 0.0.1\"\n{code}++Counter.Calls");
+
+        Assert.Equal("[1]", cells[0].Text());
+        Assert.Null(_warm.Take());
+    }
+
     [Fact]
     public async Task A_lab_solution_that_never_ends_ends_its_process()
     {
@@ -87,7 +132,7 @@ public sealed class WarmProcessTests : IAsyncDisposable
     [InlineData("new Workbook.ZooKeeper.Real.ZooKeeperNode(new(\"zk\"))", "ZooKeeperNode.")]
     [InlineData("Console.SetIn(null);", "TextReader")]
     [InlineData("Environment.CurrentDirectory = \"/\";", "Environment.set_CurrentDirectory")]
-    [InlineData("System.IO.Directory.SetCurrentDirectory(\"/\");", "Directory")]
+    [InlineData("System.IO.Directory.SetCurrentDirectory(\"/\");", "Directory.SetCurrentDirectory")]
     [InlineData("new System.Threading.Thread(() => { }).Start();", "Thread")]
     [InlineData("System.Globalization.CultureInfo.DefaultThreadCurrentCulture = null;", "CultureInfo")]
     [InlineData("Microsoft.DotNet.Interactive.Formatting.Formatter.ListExpansionLimit = 1;", "Formatter")]
@@ -105,7 +150,7 @@ public sealed class WarmProcessTests : IAsyncDisposable
         var compiled = CSharpScript.Create(cell, options).GetCompilation().Emit(image);
         Assert.True(compiled.Success, string.Join('\n', compiled.Diagnostics));
 
-        var found = SideEffects.FirstSuspectIn(Assembly.Load(image.ToArray()));
+        var found = SideEffects.FirstSuspectIn(Assembly.Load(image.ToArray()), _ => false);
 
         if (suspect is null) Assert.Null(found);
         else Assert.StartsWith(suspect, found);
@@ -113,7 +158,12 @@ public sealed class WarmProcessTests : IAsyncDisposable
 
     private async Task<(IReadOnlyList<CellRun> Cells, string Process)> RunAsync(params string[] sources)
     {
-        var options = new RunOptions { Warm = _warm, WithPlainText = true };
+        var options = new RunOptions
+        {
+            Warm = _warm,
+            WithPlainText = true,
+            PackageCacheFolder = Path.Combine(_folder.Path, "cache"),
+        };
         var run = await Sketch.RunAsync(_folder.Path, options, [.. sources, "Environment.ProcessId"]);
         return (run.Cells, run.Cells[^1].Text());
     }

@@ -21,7 +21,8 @@ internal sealed class NotebookReferences : MetadataReferenceResolver
     private readonly List<string> _nativeFolders = [];
     private readonly Dictionary<string, string> _restored = new(StringComparer.OrdinalIgnoreCase);
     private readonly InteractiveAssemblyLoader _loader;
-    private readonly Assembly[] _earlier = [.. SideEffects.Loaded];
+    private readonly AssemblyLoadContext _context = new("restored packages");
+    private readonly Assembly[] _earlier = [.. Loaded];
 
     /// <param name="folder">The notebook's folder.</param>
     /// <param name="loader">Loads the assemblies that cells name.</param>
@@ -29,11 +30,32 @@ internal sealed class NotebookReferences : MetadataReferenceResolver
     {
         _files = AssemblyFiles.ResolverIn(folder);
         _loader = loader;
-        AppDomain.CurrentDomain.AssemblyResolve += (_, wanted) => FindRestored(new AssemblyName(wanted.Name));
-        AppDomain.CurrentDomain.AssemblyLoad += (_, loaded) => FindNativesFor(loaded.LoadedAssembly);
+        AppDomain.CurrentDomain.AssemblyResolve += FindRestored;
+        AppDomain.CurrentDomain.AssemblyLoad += FindNatives;
     }
 
     public override bool ResolveMissingAssemblies => _files.ResolveMissingAssemblies;
+
+    /// <summary>The packages that this notebook's cells have named.</summary>
+    internal IEnumerable<PackageDirective> Packages =>
+        _packages.Select(PackageDirective.Parse).OfType<PackageDirective>();
+
+    /// <summary>This notebook's compiled cells, and the libraries that they have loaded.</summary>
+    internal IEnumerable<Assembly> Own => Loaded.Except(_earlier);
+
+    private static IEnumerable<Assembly> Loaded => AssemblyLoadContext.All
+        .Where(context => context != AssemblyLoadContext.Default)
+        .SelectMany(context => context.Assemblies);
+
+    /// <summary>Whether the assembly of that name comes from this notebook's packages.</summary>
+    internal bool IsRestored(string name) => _restored.ContainsKey(name);
+
+    /// <summary>Keeps this notebook's packages from the later notebooks of the process.</summary>
+    internal void StopResolving()
+    {
+        AppDomain.CurrentDomain.AssemblyResolve -= FindRestored;
+        AppDomain.CurrentDomain.AssemblyLoad -= FindNatives;
+    }
 
     internal ScriptOptions Add(RestoredPackages packages, ScriptOptions options)
     {
@@ -84,12 +106,13 @@ internal sealed class NotebookReferences : MetadataReferenceResolver
     public override int GetHashCode() => System.Runtime.CompilerServices.RuntimeHelpers.GetHashCode(this);
 
     /// <summary>
-    /// Uses the very same library if an earlier notebook of this process has loaded it, because its
-    /// methods are compiled already.
+    /// Uses the very same <c>Workbook.dll</c> if an earlier notebook of this process has loaded it,
+    /// because its methods are compiled already. Other libraries may keep state.
     /// </summary>
     private ImmutableArray<PortableExecutableReference> Reuse(ImmutableArray<PortableExecutableReference> found)
     {
-        foreach (var loaded in _earlier.Where(loaded => found.Any(file => IsFileOf(loaded, file))))
+        var libraries = _earlier.Where(loaded => loaded.GetName().Name == SideEffects.Library);
+        foreach (var loaded in libraries.Where(loaded => found.Any(file => IsFileOf(loaded, file))))
             _loader.RegisterDependency(loaded);
         return found;
     }
@@ -104,8 +127,9 @@ internal sealed class NotebookReferences : MetadataReferenceResolver
     /// one. The script loader demands the exact version of a strongly named assembly, but a program
     /// and .NET Interactive accept the newer one.
     /// </summary>
-    private Assembly? FindRestored(AssemblyName wanted)
+    private Assembly? FindRestored(object? sender, ResolveEventArgs asked)
     {
+        var wanted = new AssemblyName(asked.Name);
         if (wanted.Name is not { } name
             || !_restored.TryGetValue(name, out var path)
             || AssemblyName.GetAssemblyName(path).Version < wanted.Version)
@@ -113,9 +137,9 @@ internal sealed class NotebookReferences : MetadataReferenceResolver
             return null;
         }
 
-        var assembly = AppDomain.CurrentDomain.GetAssemblies()
-            .FirstOrDefault(loaded => !loaded.IsDynamic && loaded.Location == path)
-            ?? AssemblyLoadContext.Default.LoadFromAssemblyPath(path);
+        // In the default context, later notebooks would find it, too.
+        var assembly = Own.FirstOrDefault(loaded => !loaded.IsDynamic && loaded.Location == path)
+            ?? _context.LoadFromAssemblyPath(path);
         _loader.RegisterDependency(assembly);
         return assembly;
     }
@@ -124,9 +148,10 @@ internal sealed class NotebookReferences : MetadataReferenceResolver
     /// Packages keep native libraries apart from the assemblies that call them, where the loader
     /// does not look.
     /// </summary>
-    private void FindNativesFor(Assembly assembly)
+    private void FindNatives(object? sender, AssemblyLoadEventArgs loaded)
     {
-        if (AssemblyLoadContext.GetLoadContext(assembly) is { } context && context != AssemblyLoadContext.Default)
+        var context = AssemblyLoadContext.GetLoadContext(loaded.LoadedAssembly);
+        if (context is not null && context != AssemblyLoadContext.Default)
         {
             context.ResolvingUnmanagedDll -= FindNative;
             context.ResolvingUnmanagedDll += FindNative;

@@ -1,6 +1,5 @@
 using System.Reflection;
 using System.Reflection.Metadata;
-using System.Runtime.Loader;
 
 namespace Workbook.Site.Running.Host;
 
@@ -11,13 +10,23 @@ namespace Workbook.Site.Running.Host;
 internal static class SideEffects
 {
     /// <summary>The one library that is known to have no static settings.</summary>
-    private const string Library = "Workbook";
+    internal const string Library = "Workbook";
 
     /// <summary>Roslyn begins the name of each cell's assembly with this letter.</summary>
     private const char CellMark = 'ℛ';
 
     /// <summary>The library sets this switch when it abandons a solution that never ends.</summary>
     private const string AbandonedThread = "Workbook.Labs.HasAbandonedThread";
+
+    /// <summary>
+    /// The course's packages that keep their state in their own static fields. Each notebook loads
+    /// its own copy of a package, so the next notebook can't see that state.
+    /// </summary>
+    private static readonly HashSet<string> HarmlessPackages = new(StringComparer.OrdinalIgnoreCase)
+    {
+        "Azure.Storage.Blobs", "NBitcoin", "Nethereum.Signer", "Npgsql", "Plotly.NET", "Plotly.NET.CSharp",
+        "Polly.Core", "XPlot.Plotly",
+    };
 
     private static readonly HashSet<string> HarmlessNamespaces =
     [
@@ -31,8 +40,8 @@ internal static class SideEffects
     /// <summary>Other types that cells often use, or that the compiler adds.</summary>
     private static readonly HashSet<string> HarmlessTypes =
     [
-        "CollectionsMarshal", "DebuggerBrowsableState", "File", "Interlocked", "MemoryMarshal", "Path",
-        "SecurityAction", "Stopwatch", "TextWriter",
+        "CancellationToken", "CollectionsMarshal", "DbDataSource", "DebuggerBrowsableState", "Directory", "File",
+        "Interlocked", "IsolationLevel", "MemoryMarshal", "Path", "SecurityAction", "Stopwatch", "TextWriter",
     ];
 
     /// <summary>
@@ -42,29 +51,28 @@ internal static class SideEffects
     private static readonly string[] SuspectMembers =
     [
         "Activator.", "AppContext.", "AppDomain.", "Console.Set", "Console.Open", "Console.add_", "Console.set_",
-        "CryptoConfig.", "Encoding.Register", "Environment.Set", "Environment.set_", "GC.", "Object.Finalize",
-        "Task.Delay", "Task.Run", "Task.Start", "Task.Yield", "TaskFactory.", "TaskScheduler.", "TimeProvider.",
-        "Type.Invoke", "CoordinatorNode.", "JobCatalog.With", "RuleTable.Add", "WorkerNode.", "ZooKeeperNode.",
+        "CryptoConfig.", "Directory.Set", "Encoding.Register", "Environment.Set", "Environment.set_", "GC.",
+        "Object.Finalize", "Task.Delay", "Task.Run", "Task.Start", "Task.Yield", "TaskFactory.", "TaskScheduler.",
+        "TimeProvider.", "Type.Invoke",
+        "CoordinatorNode.", "JobCatalog.With", "RuleTable.Add", "WorkerNode.", "ZooKeeperNode.",
     ];
 
-    /// <summary>The compiled cells, and the libraries that they have loaded.</summary>
-    internal static IEnumerable<Assembly> Loaded => AssemblyLoadContext.All
-        .Where(context => context != AssemblyLoadContext.Default)
-        .SelectMany(context => context.Assemblies);
-
-    /// <summary>The first suspect library or name; null when there is none.</summary>
-    internal static string? FirstSuspect() => Loaded
-        .Select(assembly => assembly.GetName().Name switch
+    /// <summary>A notebook's first suspect package, library or name; null for none.</summary>
+    internal static string? FirstSuspect(NotebookReferences notebook) => notebook.Packages
+        .Select(package => HarmlessPackages.Contains(package.Name) ? null : package.Name)
+        .Concat(notebook.Own.Select(assembly => (assembly.GetName().Name ?? "") switch
         {
             Library => null,
-            [CellMark, ..] => FirstSuspectIn(assembly),
-            var other => other ?? "",
-        })
+            [CellMark, ..] => FirstSuspectIn(assembly, notebook.IsRestored),
+            var other => notebook.IsRestored(other) ? null : other,
+        }))
         .Append(AppContext.TryGetSwitch(AbandonedThread, out _) ? AbandonedThread : null)
         .FirstOrDefault(suspect => suspect is not null);
 
     /// <summary>The first suspect name in a compiled cell; null when there is none.</summary>
-    internal static unsafe string? FirstSuspectIn(Assembly cell)
+    /// <param name="cell">The compiled cell.</param>
+    /// <param name="isHarmless">Says whether all types of the named assembly are harmless.</param>
+    internal static unsafe string? FirstSuspectIn(Assembly cell, Func<string, bool> isHarmless)
     {
         if (!cell.TryGetRawMetadata(out var start, out var length)) return cell.FullName;
         var code = new MetadataReader(start, length);
@@ -72,6 +80,7 @@ internal static class SideEffects
                     let name = code.GetString(type.Name)
                     where !IsHarmless(code.GetString(type.Namespace)) && !HarmlessTypes.Contains(name)
                     where !name.EndsWith(nameof(Attribute), StringComparison.Ordinal)
+                    where !isHarmless(AssemblyOf(type, code))
                     select name;
         var members = from member in code.MemberReferences.Select(code.GetMemberReference)
                       let name = $"{NameOf(member.Parent, code)}.{code.GetString(member.Name)}"
@@ -79,6 +88,11 @@ internal static class SideEffects
                       select name;
         return types.Concat(members).FirstOrDefault();
     }
+
+    private static string AssemblyOf(TypeReference type, MetadataReader code) =>
+        type.ResolutionScope.Kind == HandleKind.AssemblyReference
+            ? code.GetString(code.GetAssemblyReference((AssemblyReferenceHandle)type.ResolutionScope).Name)
+            : "";
 
     /// <summary>The name of another assembly's type, without its type arguments.</summary>
     private static string NameOf(EntityHandle type, MetadataReader code)
