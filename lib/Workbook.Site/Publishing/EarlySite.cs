@@ -9,7 +9,8 @@ namespace Workbook.Site.Publishing;
 /// </summary>
 /// <remarks>
 /// A page is laid out with all that is known about the site so far. After the first few lectures
-/// this no longer changes, so the whole site finds the page in the cache.
+/// this no longer changes, so the whole site finds the page in the cache. A source file gets its
+/// page with the first lecture that links to it, and most files have only that one.
 /// </remarks>
 internal sealed class EarlySite
 {
@@ -70,6 +71,7 @@ internal sealed class EarlySite
         {
             // The whole site reports broken links. Here, their targets may still come.
             new SiteLinks(_writer.Sources.Root, _writer.Folder).Follow(lecture.Card.Name, page);
+            sources.LeaveOutThoseIn(_writer.Folder);
             foreach (var source in sources.Pages) Wait(source, Path.GetFileNameWithoutExtension(source));
         }
 
@@ -77,6 +79,8 @@ internal sealed class EarlySite
         if (page.Html.Contains(PinnedScript.MathJax.Meta, StringComparison.Ordinal))
             await AddAsync(PinnedScript.MathJax, cancellationToken);
         if (place == 0) _opened.SetResult();
+        // The note speaks of cells, and a source has none.
+        await sources.WriteAsync(site, (_writer with { Note = "" }).WriteAsync, cancellationToken);
     }
 
     /// <summary>

@@ -39,6 +39,13 @@ internal sealed partial class SourcePages(SourceTree sources, PageProcess proces
         }
     }
 
+    /// <summary>Forgets the files that have a page in a site's folder already.</summary>
+    public void LeaveOutThoseIn(string site)
+    {
+        foreach (var path in _users.Keys.Where(path => File.Exists(Path.Combine(site, PageOf(path)))))
+            _users.TryRemove(path, out _);
+    }
+
     /// <summary>Writes the pages, and returns their search records.</summary>
     /// <param name="site">The information about the whole site.</param>
     /// <param name="write">Writes a page, from the cache if possible.</param>

@@ -45,6 +45,22 @@ public sealed class EarlySiteTests : IDisposable
     }
 
     [Fact]
+    public async Task A_source_comes_with_its_first_lecture_and_finally_names_all_its_lectures()
+    {
+        const string source = "source/lib/Shared.cs.html";
+        _repository.Write("lib/Shared.cs", "class Shared;");
+        var link = (Code("c", "1"), Ran("c", Shown(("text/html", $"<a href=\"{source}#L1\">Shared</a>"))));
+        foreach (var name in Names[..2]) _repository.Add(name, (Text($"# Title of {name}"), null), link);
+        var render = RenderAsync();
+        (await NextAsync()).SetResult();
+        var second = await NextAsync();
+
+        Assert.Contains("<span class=\"k\">class</span>", _repository.ReadSite(source));
+        await FinishAsync(second, render);
+        Assert.All(Names[..2], name => Assert.Contains($"Title of {name}", _repository.ReadSite(source)));
+    }
+
+    [Fact]
     public async Task The_finished_site_is_the_same_and_no_lecture_was_laid_out_twice()
     {
         var render = RenderAsync();
