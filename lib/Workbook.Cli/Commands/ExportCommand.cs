@@ -10,6 +10,7 @@ namespace Workbook.Cli.Commands;
 /// </summary>
 internal static class ExportCommand
 {
+    private const int DoesNotCompile = 1;
     private const int BadInput = 2;
     private const int Interrupted = 130;
 
@@ -27,7 +28,11 @@ internal static class ExportCommand
             new Option<bool>("--own-machine") { Description = "Keep the cells that start real servers." };
         var force = new Option<bool>("--force") { Description = "Overwrite an existing file." };
         var command = new Command("export",
-            "Export a notebook as a program for `dotnet run NAME.cs`.") { file, output, ecosystem, ownMachine, force };
+            "Export a notebook as a program for `dotnet run NAME.cs`. "
+            + "Exit code: 0 written, 1 written but it does not compile, 2 not written, 130 interrupted.")
+        {
+            file, output, ecosystem, ownMachine, force,
+        };
         command.SetAction((parsed, cancellationToken) => ExportAsync(
             parsed.GetRequiredValue(file),
             parsed.GetValue(output),
@@ -56,6 +61,7 @@ internal static class ExportCommand
             Write(target, program.Text, force);
             foreach (var notice in program.Notices)
                 await Console.Error.WriteLineAsync($"{Path.GetFileName(file)}: {notice}");
+            if (!program.Compiles) return DoesNotCompile;
             Console.WriteLine($"dotnet run {Path.GetRelativePath(Environment.CurrentDirectory, target)}");
             return 0;
         }

@@ -27,9 +27,9 @@ internal static class ProgramWriter
             var errors = ProgramCheck.Errors(text, libraries.Files.Concat(packages));
             if (ProgramCheck.Blame(errors, program, cells)) continue;
             var notices = libraries.Notices.Concat(cells.Where(cell => !cell.IsKept).Select(cell => cell.Notice));
-            if (CellChain.FirstError(errors) is { } left)
-                notices = notices.Append($"the program is written, but {left}.");
-            return new ExportedProgram(text, [.. notices]);
+            return CellChain.FirstError(errors) is { } left
+                ? new ExportedProgram(text, [.. notices, $"the program is written, but {left}."], Compiles: false)
+                : new ExportedProgram(text, [.. notices], Compiles: true);
         }
     }
 
@@ -76,4 +76,5 @@ public sealed record ExportOptions
 /// <param name="Notices">
 /// One sentence for each cell that is left out, and one if the rest still does not compile.
 /// </param>
-public sealed record ExportedProgram(string Text, IReadOnlyList<string> Notices);
+/// <param name="Compiles">Whether the program compiles.</param>
+public sealed record ExportedProgram(string Text, IReadOnlyList<string> Notices, bool Compiles);

@@ -79,6 +79,16 @@ public sealed class ExportCommandTests : IDisposable
     }
 
     [Fact]
+    public async Task A_program_that_does_not_compile_is_written_but_the_command_fails()
+    {
+        var (exitCode, output, errors) = await ExportAsync(Write("hides", "enum System { Gfs, Raft }"));
+
+        Assert.Equal((1, ""), (exitCode, output));
+        Assert.Contains("the program is written, but", errors);
+        Assert.Contains("enum System", File.ReadAllText(Path.Combine(_folder.Path, "hides.cs")));
+    }
+
+    [Fact]
     public async Task A_program_must_end_in_cs() =>
         Assert.Contains(
             "does not end in .cs", (await ExportAsync(_notebook, "-o", Path.Combine(_folder.Path, "n.txt"))).Errors);

@@ -86,17 +86,12 @@ internal static class Programs
     internal static async Task<(int ExitCode, string Output, string Errors)> RunAsync(
         string program, string folder, params string[] arguments)
     {
-        var info = new ProcessStartInfo("dotnet")
+        using var process = Process.Start(new ProcessStartInfo("dotnet", ["exec", program, .. arguments])
         {
             WorkingDirectory = folder,
             RedirectStandardOutput = true,
             RedirectStandardError = true,
-        };
-        foreach (var argument in (string[])["exec", program, .. arguments]) info.ArgumentList.Add(argument);
-        using var process = Process.Start(info)!;
-        var output = process.StandardOutput.ReadToEndAsync();
-        var errors = process.StandardError.ReadToEndAsync();
-        await process.WaitForExitAsync();
-        return (process.ExitCode, (await output).ReplaceLineEndings("\n"), await errors);
+        })!;
+        return await CommandLine.EndAsync(process);
     }
 }
