@@ -79,10 +79,10 @@ public static class SiteAssets
     /// </summary>
     public static IReadOnlyDictionary<string, string> Files { get; } = new Dictionary<string, string>
     {
-        ["workbook.css"] = string.Join('\n', Styles.SelectMany(name => CodeLines($"style/{name}.css"))),
-        ["course.css"] = string.Join('\n', CourseStyles.SelectMany(name => CodeLines($"style/{name}.css"))),
+        ["workbook.css"] = Style(Styles),
+        ["course.css"] = Style(CourseStyles),
         ["workbook.js"] = Script(Scripts),
-        ["editor.css"] = string.Join('\n', CodeLines("style/editor.css")),
+        ["editor.css"] = Style(["editor"]),
         ["editor.js"] = Script(EditorScripts),
         ["run-worker.js"] = Script(["run-packs", "run-worker"]),
     };
@@ -108,6 +108,12 @@ public static class SiteAssets
     /// <summary>Changes whenever one of the files does.</summary>
     public static string Version { get; } =
         Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(string.Concat(Files.Values))))[..10];
+
+    /// <summary>A browser needs no spaces inside a rule's braces either.</summary>
+    private static string Style(string[] parts) =>
+        string.Join('\n', parts.SelectMany(name => CodeLines($"style/{name}.css")))
+            .Replace(" { ", "{", StringComparison.Ordinal)
+            .Replace("; }", "}", StringComparison.Ordinal);
 
     private static string Script(string[] parts) =>
         "\"use strict\";\n\n" + string.Join('\n', parts.SelectMany(name => CodeLines($"script/{name}.js")));
