@@ -1,4 +1,6 @@
+using System.Text;
 using System.Text.RegularExpressions;
+using Microsoft.Playwright;
 using Xunit;
 
 namespace Workbook.Site.Tests.Pages;
@@ -37,6 +39,34 @@ public sealed partial class RenderedSiteTests
         Assert.Contains("using Npgsql;\n", await open.Page.EvaluateAsync<string>("cellText.sources().join()"));
         await cell.Locator(".setup summary").ClickAsync();
         Assert.Matches(setup, await cell.InnerTextAsync());
+    }
+
+    [Fact]
+    public async Task A_handout_reveals_no_folder_and_the_page_keeps_its_links()
+    {
+        await using var open = await VisitAsync("lab-1-mapreduce.html");
+        var links = open.Page.Locator("a[href^='source/']");
+        var before = await links.CountAsync();
+
+        var handout = Encoding.Latin1.GetString(await open.Page.PdfAsync());
+
+        Assert.Contains("/URI (https://", handout);
+        Assert.DoesNotContain("file://", handout);
+        Assert.NotEqual(0, before);
+        await Assertions.Expect(links).ToHaveCountAsync(before);
+    }
+
+    [Fact]
+    public async Task A_handout_has_the_code_that_is_not_folded()
+    {
+        await using var open = await VisitAsync("05-raft.html");
+        await open.Page.EvaluateAsync("dispatchEvent(new Event('beforeprint'))");
+        await open.Page.EmulateMediaAsync(new() { Media = Media.Print });
+
+        var text = await open.Page.InnerTextAsync("article");
+
+        Assert.Contains("var cluster = new RaftCluster(", text);
+        Assert.DoesNotMatch("ElectionStage|Show the code|Setup:", text);
     }
 
     [Fact]

@@ -15,6 +15,15 @@
     button.previousElementSibling.focus();
     button.remove();
   });
-  // Paper cannot be unfolded. The story of a rule is printed only if the reader has opened it.
-  addEventListener("beforeprint", () => document.querySelectorAll("details:not(.solution, .wb-rule, .rule)").forEach(fold => { fold.open = true; }));
+  addEventListener("beforeprint", () => {
+    // Paper cannot be unfolded. Solutions, a picture's code and a rule's story are printed only if the reader has opened them.
+    for (const fold of document.querySelectorAll("details:not(.solution, .input, .wb-rule, .rule)")) fold.open = true;
+    if (location.protocol !== "file:") return;
+    // In a PDF, a link to another file would reveal the author's folders, and no student could follow it.
+    for (const link of document.querySelectorAll("a[href]:not([href^='#'], [href*='://'])")) {
+      const href = link.getAttribute("href");
+      link.removeAttribute("href");
+      addEventListener("afterprint", () => link.setAttribute("href", href), { once: true });
+    }
+  });
 })();
