@@ -79,21 +79,30 @@ public sealed class WarmProcessTests : IAsyncDisposable
 
         var (first, process) = await RunAsync(call, "NBitcoin.Above.Call()");
         var (second, same) = await RunAsync(call, "Below.Calls");
-        var (last, sameAgain) = await RunAsync("""Type.GetType("Below, Acme.Base") is null""");
+        var (last, sameAgain) = await RunAsync(
+            """Type.GetType("Below, Acme.Base") is null""", $"#r \"{Restored("Acme.Base.dll")}\"\nBelow.Calls");
 
         Assert.Equal([process, process], [same, sameAgain]);
         Assert.Equal(
-            ["[1 1]", "[2 2]", "[1 1]", "[1]", "[True]"],
-            new[] { first[0], first[1], second[0], second[1], last[0] }.Select(cell => cell.Text()));
+            ["[1 1]", "[2 2]", "[1 1]", "[1]", "[True]", "[0]"],
+            new[] { first, second, last }.SelectMany(cells => cells.Take(2)).Select(cell => cell.Text()));
+
+        string Restored(string name) =>
+            Directory.GetFiles(Path.Combine(_folder.Path, "restored"), name, SearchOption.AllDirectories).Single();
     }
 
     [Theory]
     [InlineData("Acme.Unknown", "")]
     [InlineData("NBitcoin", "_ = Task.Run(() => Counter.Calls);")]
+    [InlineData("NBitcoin", "Counter.CountAsync();")]
+    [InlineData("NBitcoin", "new NBitcoin.Protocol.NodeServer();")]
     public async Task An_unknown_package_ends_its_process_and_a_harmless_one_excuses_nothing_else(
         string package, string code)
     {
-        new TestFeed(_folder).Add(package, "0.0.1", "public static class Counter { public static int Calls; }");
+        new TestFeed(_folder).Add(package, "0.0.1", """
+            public static class Counter { public static int Calls; public static void CountAsync() { } }
+            namespace NBitcoin.Protocol { public class NodeServer; }
+            """);
 
         var (cells, _) = await RunAsync($"#r \"nuget: {package}, 0.0.1\"\n{code}++Counter.Calls");
 
@@ -150,7 +159,7 @@ public sealed class WarmProcessTests : IAsyncDisposable
         var compiled = CSharpScript.Create(cell, options).GetCompilation().Emit(image);
         Assert.True(compiled.Success, string.Join('\n', compiled.Diagnostics));
 
-        var found = SideEffects.FirstSuspectIn(Assembly.Load(image.ToArray()), _ => false);
+        var found = SideEffects.FirstSuspectIn(Assembly.Load(image.ToArray()));
 
         if (suspect is null) Assert.Null(found);
         else Assert.StartsWith(suspect, found);

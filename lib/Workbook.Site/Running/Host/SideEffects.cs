@@ -19,8 +19,8 @@ internal static class SideEffects
     private const string AbandonedThread = "Workbook.Labs.HasAbandonedThread";
 
     /// <summary>
-    /// The course's packages that keep their state in their own static fields. Each notebook loads
-    /// its own copy of a package, so the next notebook can't see that state.
+    /// Packages of the course that may be loaded. Each notebook loads its own copy, so the next one
+    /// can't see their static fields. Their names are judged like all others.
     /// </summary>
     private static readonly HashSet<string> HarmlessPackages = new(StringComparer.OrdinalIgnoreCase)
     {
@@ -35,18 +35,25 @@ internal static class SideEffects
         "System.Numerics", "System.Runtime.CompilerServices", "System.Security.Cryptography",
         "System.Security.Cryptography.X509Certificates", "System.Text", "System.Text.RegularExpressions",
         "System.Threading.Tasks", "Microsoft.AspNetCore.Html", typeof(CellFunctions).Namespace!,
+        // The parts of those packages that the course uses.
+        "Azure", "Azure.Storage.Blobs", "Azure.Storage.Blobs.Models", "Azure.Storage.Blobs.Specialized", "DynamicObj",
+        "Microsoft.FSharp.Collections", "Microsoft.FSharp.Core", "NBitcoin", "NBitcoin.Policy", "Nethereum.Signer",
+        "Newtonsoft.Json", "Newtonsoft.Json.Linq", "Plotly.NET", "Plotly.NET.CSharp", "Plotly.NET.LayoutObjects",
+        "Plotly.NET.TraceObjects", "Polly", "Polly.Retry", "XPlot.Plotly",
     ];
 
     /// <summary>Other types that cells often use, or that the compiler adds.</summary>
     private static readonly HashSet<string> HarmlessTypes =
     [
         "CancellationToken", "CollectionsMarshal", "DbDataSource", "DebuggerBrowsableState", "Directory", "File",
-        "Interlocked", "IsolationLevel", "MemoryMarshal", "Path", "SecurityAction", "Stopwatch", "TextWriter",
+        "Interlocked", "IsolationLevel", "MemoryMarshal", "NpgsqlDataSource", "Path", "SecurityAction", "Stopwatch",
+        "TextWriter",
     ];
 
     /// <summary>
     /// The exceptions within the harmless namespaces, as beginnings of <c>Type.Member</c>. They
-    /// change a setting of the process, or start work that can outlast the notebook.
+    /// change a setting of the process, or start work that can outlast the notebook. So does each
+    /// member whose name ends in <c>Async</c>, if nobody awaits it.
     /// </summary>
     private static readonly string[] SuspectMembers =
     [
@@ -63,16 +70,14 @@ internal static class SideEffects
         .Concat(notebook.Own.Select(assembly => (assembly.GetName().Name ?? "") switch
         {
             Library => null,
-            [CellMark, ..] => FirstSuspectIn(assembly, notebook.IsRestored),
+            [CellMark, ..] => FirstSuspectIn(assembly),
             var other => notebook.IsRestored(other) ? null : other,
         }))
         .Append(AppContext.TryGetSwitch(AbandonedThread, out _) ? AbandonedThread : null)
         .FirstOrDefault(suspect => suspect is not null);
 
     /// <summary>The first suspect name in a compiled cell; null when there is none.</summary>
-    /// <param name="cell">The compiled cell.</param>
-    /// <param name="isHarmless">Says whether all types of the named assembly are harmless.</param>
-    internal static unsafe string? FirstSuspectIn(Assembly cell, Func<string, bool> isHarmless)
+    internal static unsafe string? FirstSuspectIn(Assembly cell)
     {
         if (!cell.TryGetRawMetadata(out var start, out var length)) return cell.FullName;
         var code = new MetadataReader(start, length);
@@ -80,19 +85,14 @@ internal static class SideEffects
                     let name = code.GetString(type.Name)
                     where !IsHarmless(code.GetString(type.Namespace)) && !HarmlessTypes.Contains(name)
                     where !name.EndsWith(nameof(Attribute), StringComparison.Ordinal)
-                    where !isHarmless(AssemblyOf(type, code))
                     select name;
         var members = from member in code.MemberReferences.Select(code.GetMemberReference)
                       let name = $"{NameOf(member.Parent, code)}.{code.GetString(member.Name)}"
-                      where SuspectMembers.Any(suspect => name.StartsWith(suspect, StringComparison.Ordinal))
+                      where name.EndsWith("Async", StringComparison.Ordinal)
+                          || SuspectMembers.Any(suspect => name.StartsWith(suspect, StringComparison.Ordinal))
                       select name;
         return types.Concat(members).FirstOrDefault();
     }
-
-    private static string AssemblyOf(TypeReference type, MetadataReader code) =>
-        type.ResolutionScope.Kind == HandleKind.AssemblyReference
-            ? code.GetString(code.GetAssemblyReference((AssemblyReferenceHandle)type.ResolutionScope).Name)
-            : "";
 
     /// <summary>The name of another assembly's type, without its type arguments.</summary>
     private static string NameOf(EntityHandle type, MetadataReader code)
