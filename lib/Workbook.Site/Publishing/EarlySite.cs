@@ -10,7 +10,7 @@ namespace Workbook.Site.Publishing;
 /// <remarks>
 /// A page is laid out with all that is known about the site so far. After the first few lectures
 /// this no longer changes, so the whole site finds the page in the cache. A source file gets its
-/// page with the first lecture that links to it, and most files have only that one.
+/// page with the first lecture that links to it. The page is laid out again only if others do, too.
 /// </remarks>
 internal sealed class EarlySite
 {
@@ -18,6 +18,7 @@ internal sealed class EarlySite
     private readonly Dictionary<string, Task<bool>> _scripts = new(StringComparer.Ordinal);
     private readonly TaskCompletionSource _opened = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly List<string> _written = [];
+    private readonly HashSet<string> _sources = [];
     private readonly PageWriter _writer;
     private readonly ScriptStore _store;
     private readonly RenderedLecture[] _lectures;
@@ -71,7 +72,8 @@ internal sealed class EarlySite
         {
             // The whole site reports broken links. Here, their targets may still come.
             new SiteLinks(_writer.Sources.Root, _writer.Folder).Follow(lecture.Card.Name, page);
-            sources.LeaveOutThoseIn(_writer.Folder);
+            sources.LeaveOut(_sources);
+            _sources.UnionWith(sources.Pages);
             foreach (var source in sources.Pages) Wait(source, Path.GetFileNameWithoutExtension(source));
         }
 

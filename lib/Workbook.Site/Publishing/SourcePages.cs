@@ -39,11 +39,10 @@ internal sealed partial class SourcePages(SourceTree sources, PageProcess proces
         }
     }
 
-    /// <summary>Forgets the files that have a page in a site's folder already.</summary>
-    public void LeaveOutThoseIn(string site)
+    /// <summary>Forgets the files whose pages are among the given ones.</summary>
+    public void LeaveOut(IReadOnlySet<string> pages)
     {
-        foreach (var path in _users.Keys.Where(path => File.Exists(Path.Combine(site, PageOf(path)))))
-            _users.TryRemove(path, out _);
+        foreach (var path in _users.Keys.Where(path => pages.Contains(PageOf(path)))) _users.TryRemove(path, out _);
     }
 
     /// <summary>Writes the pages, and returns their search records.</summary>

@@ -52,11 +52,18 @@ public sealed class EarlySiteTests : IDisposable
         var link = (Code("c", "1"), Ran("c", Shown(("text/html", $"<a href=\"{source}#L1\">Shared</a>"))));
         foreach (var name in Names[..2]) _repository.Add(name, (Text($"# Title of {name}"), null), link);
         var render = RenderAsync();
-        (await NextAsync()).SetResult();
-        var second = await NextAsync();
+        var first = await NextAsync();
+        // An interrupted render may have left this.
+        _repository.Write($"site/{source}", WaitingPage.Of(source, "Shared"));
 
-        Assert.Contains("<span class=\"k\">class</span>", _repository.ReadSite(source));
-        await FinishAsync(second, render);
+        first.SetResult();
+        (await NextAsync()).SetResult();
+        var third = await NextAsync();
+
+        var early = _repository.ReadSite(source);
+        Assert.Contains("Title of 01-one", early);
+        Assert.DoesNotContain(WaitingPage.Note, early);
+        await FinishAsync(third, render);
         Assert.All(Names[..2], name => Assert.Contains($"Title of {name}", _repository.ReadSite(source)));
     }
 
