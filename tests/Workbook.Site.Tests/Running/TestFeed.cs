@@ -5,6 +5,10 @@ namespace Workbook.Site.Tests.Running;
 /// <summary>
 /// A package source that is a folder, the only one that a notebook's folder knows.
 /// </summary>
+/// <remarks>
+/// All tests restore into one folder if <c>NUGET_PACKAGES</c> names it. So two packages with
+/// different code need different names or versions.
+/// </remarks>
 internal sealed class TestFeed
 {
     private readonly TemporaryFolder _folder;
@@ -25,6 +29,12 @@ internal sealed class TestFeed
             </configuration>
             """);
     }
+
+    /// <summary>The folder that packages are restored into.</summary>
+    internal string Restored =>
+        Environment.GetEnvironmentVariable("NUGET_PACKAGES") is { Length: > 0 } shared
+            ? shared
+            : Path.Combine(_folder.Path, "restored");
 
     /// <summary>Puts a package of one library into the source.</summary>
     internal void Add(string name, string version, string source, (string Name, string Version)? dependency = null)

@@ -64,7 +64,7 @@ public sealed class WarmProcessTests : IAsyncDisposable
     public async Task Each_notebook_has_its_own_copy_of_a_harmless_package_and_of_its_dependency()
     {
         string Below(int version) => TestLibrary.CompileStrong(
-            Path.Combine(_folder.Path, "made", $"v{version}", "Acme.Base.dll"), $$"""
+            Path.Combine(_folder.Path, "made", $"v{version}", "Acme.Tally.dll"), $$"""
             [assembly: System.Reflection.AssemblyVersion("{{version}}.0.0.0")]
             public static class Below { public static int Calls; }
             """);
@@ -73,22 +73,20 @@ public sealed class WarmProcessTests : IAsyncDisposable
             public static class Above { static int calls; public static string Call() => $"{++calls} {++Below.Calls}"; }
             """, Below(1));
         var feed = new TestFeed(_folder);
-        feed.Pack("Acme.Base", "2.0.0", Below(2));
-        feed.Pack("NBitcoin", "0.0.1", above, ("Acme.Base", "1.0.0"));
-        const string call = "#r \"nuget: NBitcoin, 0.0.1\"\nNBitcoin.Above.Call()";
+        feed.Pack("Acme.Tally", "2.0.0", Below(2));
+        feed.Pack("NBitcoin", "0.0.1-calls", above, ("Acme.Tally", "1.0.0"));
+        var restored = Path.Combine(feed.Restored, "acme.tally", "2.0.0", "lib", "net8.0", "Acme.Tally.dll");
+        const string call = "#r \"nuget: NBitcoin, 0.0.1-calls\"\nNBitcoin.Above.Call()";
 
         var (first, process) = await RunAsync(call, "NBitcoin.Above.Call()");
         var (second, same) = await RunAsync(call, "Below.Calls");
         var (last, sameAgain) = await RunAsync(
-            """Type.GetType("Below, Acme.Base") is null""", $"#r \"{Restored("Acme.Base.dll")}\"\nBelow.Calls");
+            """Type.GetType("Below, Acme.Tally") is null""", $"#r \"{restored}\"\nBelow.Calls");
 
         Assert.Equal([process, process], [same, sameAgain]);
         Assert.Equal(
             ["[1 1]", "[2 2]", "[1 1]", "[1]", "[True]", "[0]"],
             new[] { first, second, last }.SelectMany(cells => cells.Take(2)).Select(cell => cell.Text()));
-
-        string Restored(string name) =>
-            Directory.GetFiles(Path.Combine(_folder.Path, "restored"), name, SearchOption.AllDirectories).Single();
     }
 
     [Theory]
@@ -99,12 +97,12 @@ public sealed class WarmProcessTests : IAsyncDisposable
     public async Task An_unknown_package_ends_its_process_and_a_harmless_one_excuses_nothing_else(
         string package, string code)
     {
-        new TestFeed(_folder).Add(package, "0.0.1", """
+        new TestFeed(_folder).Add(package, "0.0.1-names", """
             public static class Counter { public static int Calls; public static void CountAsync() { } }
             namespace NBitcoin.Protocol { public class NodeServer; }
             """);
 
-        var (cells, _) = await RunAsync($"#r \"nuget: {package}, 0.0.1\"\n{code}++Counter.Calls");
+        var (cells, _) = await RunAsync($"#r \"nuget: {package}, 0.0.1-names\"\n{code}++Counter.Calls");
 
         Assert.Equal("[1]", cells[0].Text());
         Assert.Null(_warm.Take());
