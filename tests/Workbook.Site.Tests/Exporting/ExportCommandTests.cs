@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Workbook.Site.Notebooks;
 using Workbook.Site.Tests.Running;
 using Xunit;
@@ -35,13 +34,8 @@ public sealed class ExportCommandTests : IDisposable
         Assert.Equal((0, "dotnet run n.cs\n", ""), await ExportAsync(_notebook, "--force"));
         Assert.Equal((0, "dotnet run n.cs\n", ""), await ExportAsync(_notebook, "-o", _folder.Path));
 
-        using var run = Process.Start(new ProcessStartInfo("dotnet", ["run", "n.cs", "--", "--no-browser"])
-        {
-            WorkingDirectory = _folder.Path,
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
-        })!;
-        var (exitCode, lines, complaints) = await CommandLine.EndAsync(run);
+        var (exitCode, lines, complaints) =
+            await Programs.DotNetAsync(_folder.Path, "run", "n.cs", "--", "--no-browser");
 
         Assert.True(exitCode == 0, lines + complaints);
         Assert.StartsWith("it runs\n(HTML, on the page)\n1 picture: ", lines);

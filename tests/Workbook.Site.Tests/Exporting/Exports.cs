@@ -47,13 +47,13 @@ internal static class Exports
     internal static async Task<string> RunProgramAsync(TemporaryFolder folder, string program)
     {
         var file = Programs.Compile(Path.Combine(folder.Path, "run", "sketch.dll"), program, Library);
-        var (exitCode, output, errors) = await Programs.RunAsync(file, folder.Path, "--no-browser");
+        var (exitCode, output, errors) = await Programs.DotNetAsync(folder.Path, "exec", file, "--no-browser");
         Assert.True(exitCode == 0, $"{errors}\n{program}");
         return output;
     }
 }
 
-/// <summary>Compiles small programs and runs them with <c>dotnet exec</c>.</summary>
+/// <summary>Compiles small programs and runs them with <c>dotnet</c>.</summary>
 internal static class Programs
 {
     internal static string Compile(string path, string source, params string[] libraries)
@@ -83,10 +83,10 @@ internal static class Programs
         return path;
     }
 
-    internal static async Task<(int ExitCode, string Output, string Errors)> RunAsync(
-        string program, string folder, params string[] arguments)
+    internal static async Task<(int ExitCode, string Output, string Errors)> DotNetAsync(
+        string folder, params string[] arguments)
     {
-        using var process = Process.Start(new ProcessStartInfo("dotnet", ["exec", program, .. arguments])
+        using var process = Process.Start(new ProcessStartInfo("dotnet", arguments)
         {
             WorkingDirectory = folder,
             RedirectStandardOutput = true,
