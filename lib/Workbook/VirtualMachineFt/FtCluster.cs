@@ -191,7 +191,7 @@ public sealed class FtCluster : Cluster<FtCluster>
 
     private static IEnumerable<ClientOperation> OperationsOf(NodeId client) =>
     [
-        new(client, "ask", async process => $"{await ((FtClient)process).Request()}"),
+        new(client, "ask", async process => (await ((FtClient)process).Request()).ToString()),
         new(client, "ask the same again", async process =>
             await ((FtClient)process).Repeat() is { } answer ? $"{answer}" : "it has not asked anything yet")
         {

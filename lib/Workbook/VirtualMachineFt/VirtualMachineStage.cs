@@ -46,7 +46,7 @@ public sealed class VirtualMachineStage() : SystemStage<FtCluster, FtRules>(FtRu
 
     protected internal override IEnumerable<ClientOperation> Buttons =>
         from client in (NodeId[])["c1", "c2"]
-        select new ClientOperation(client, "add 1", async process => $"{await ((FtClient)process).Request()}");
+        select new ClientOperation(client, "add 1", async process => (await ((FtClient)process).Request()).ToString());
 
     protected internal override IEnumerable<Challenge> Challenges =>
     [
