@@ -7,8 +7,8 @@ using Workbook.Site.Running.Host;
 namespace Workbook.Site;
 
 /// <summary>
-/// The process in which cells run, or the one in which pages are laid out. It lives as long as the
-/// pipe to the program that started it.
+/// The process in which one notebook's cells run, or the one in which pages are laid out. It lives
+/// as long as the pipe to the program that started it.
 /// </summary>
 internal static class HostProgram
 {
@@ -66,16 +66,13 @@ internal static class HostProgram
     /// </summary>
     private static void RunCells(MessagePipe<HostReport, HostRequest> pipe, string mark)
     {
+        if (pipe.Receive() is not StartNotebook start) return;
         Interruption.ProtectProcess();
-        HostSession? session = null;
-        AppDomain.CurrentDomain.ProcessExit += (_, _) => session?.Leave(new ProcessExits(Environment.ExitCode));
+        var session = new HostSession(pipe, start, mark);
+        AppDomain.CurrentDomain.ProcessExit += (_, _) => session.Leave(new ProcessExits(Environment.ExitCode));
         AppDomain.CurrentDomain.UnhandledException += (_, thrown) =>
-            session?.Leave(new ProcessFails(CellErrors.From(
+            session.Leave(new ProcessFails(CellErrors.From(
                 thrown.ExceptionObject as Exception ?? new InvalidOperationException("not an exception"))));
-        while (pipe.Receive() is { } request)
-        {
-            if (request is StartNotebook start) session = new HostSession(pipe, start, mark);
-            else session?.Take(request);
-        }
+        while (pipe.Receive() is { } request) session.Take(request);
     }
 }

@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using Workbook.Site.Running;
 
 namespace Workbook.Site.Publishing;
 
@@ -81,7 +80,6 @@ internal sealed class CourseRun
             MaxDegreeOfParallelism = Math.Max(1, options.Jobs),
             CancellationToken = cancellationToken,
         };
-        await using var warm = new WarmProcesses(toRun.Count - parallel.MaxDegreeOfParallelism);
         await Parallel.ForEachAsync(WantedFirst(files, options.Reader), parallel, async (file, cancelled) =>
         {
             if (!_lectures.TryGetValue(file, out var lecture))
@@ -89,7 +87,7 @@ internal sealed class CourseRun
                 var name = NameOf(file);
                 news.Begin(name);
                 var text = _texts.First(text => text.File == file);
-                lecture = await _source.RunAsync(text, warm, news.Of(name), cancelled);
+                lecture = await _source.RunAsync(text, news.Of(name), cancelled);
                 times.Keep(name, news.End(lecture.Result(options.TellsCells)));
                 _lectures[file] = lecture;
             }

@@ -74,7 +74,7 @@ internal sealed class LectureSource(
 
     /// <summary>Runs a notebook. Failures are reported in the result, not thrown.</summary>
     public async Task<RenderedLecture> RunAsync(
-        NotebookText text, WarmProcesses warm, IProgress<CellProgress> progress, CancellationToken cancellationToken)
+        NotebookText text, IProgress<CellProgress> progress, CancellationToken cancellationToken)
     {
         var file = text.File;
         var paths = new PrivatePaths(options.Root);
@@ -86,7 +86,7 @@ internal sealed class LectureSource(
             var key = keys.Of(text);
             var notebook = text.Read();
             var card = await CardAsync(text, cancellationToken);
-            var limits = options.Limits with { WithPlainText = true, Warm = warm };
+            var limits = options.Limits with { WithPlainText = true };
             var result = paths.Hide(await runNotebook(notebook, limits, progress, cancellationToken));
             result = new Recordings(options.Root).FillIn(notebook, result);
             card = LectureReader.WithRun(card, result);

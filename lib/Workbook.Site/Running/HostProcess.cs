@@ -70,7 +70,7 @@ internal sealed class HostProcess<TRequest, TReport> : IAsyncDisposable
                 ?? throw new InvalidOperationException("the process was not started");
             // A cell that reads the console gets end of input, and does not wait forever.
             process.StandardInput.Close();
-            await ConnectAsync(server, process, cancellationToken);
+            await ConnectAsync(server, process, options.StartTimeout, cancellationToken);
             return new(process, name, new(server, json.Request, json.Report), print);
         }
         catch (Exception error)
@@ -88,16 +88,21 @@ internal sealed class HostProcess<TRequest, TReport> : IAsyncDisposable
     /// <summary>
     /// Waits until the process is ready, so that startup does not count as the first cell's time.
     /// </summary>
-    internal async Task ReadyAsync(CancellationToken cancellationToken)
+    internal async Task ReadyAsync(TimeSpan atMost, CancellationToken cancellationToken)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        limit.CancelAfter(HostStart.Longest);
+        limit.CancelAfter(atMost);
         try
         {
             if (await Reports.ReadAsync(limit.Token) is Ready) return;
         }
-        catch (Exception error) when (error is ChannelClosedException || !cancellationToken.IsCancellationRequested)
+        catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
+            throw new InvalidOperationException($"The process that runs cells could not be started: {TooSlow(atMost)}");
+        }
+        catch (ChannelClosedException)
+        {
+            // The process has died, and its last words say why.
         }
 
         throw new InvalidOperationException($"The process that runs cells did not become ready. {Errors.LastWords}"
@@ -172,10 +177,10 @@ internal sealed class HostProcess<TRequest, TReport> : IAsyncDisposable
     }
 
     private static async Task ConnectAsync(
-        NamedPipeServerStream server, Process process, CancellationToken cancellationToken)
+        NamedPipeServerStream server, Process process, TimeSpan atMost, CancellationToken cancellationToken)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        limit.CancelAfter(HostStart.Longest);
+        limit.CancelAfter(atMost);
         var exit = process.WaitForExitAsync(limit.Token);
         var connection = server.WaitForConnectionAsync(limit.Token);
         var first = await Task.WhenAny(connection, exit);
@@ -183,9 +188,12 @@ internal sealed class HostProcess<TRequest, TReport> : IAsyncDisposable
         if (first == connection && connection.IsCompletedSuccessfully) return;
         var said = process.HasExited
             ? await process.StandardError.ReadToEndAsync(cancellationToken)
-            : "it did not answer";
+            : TooSlow(atMost);
         throw new InvalidOperationException($"The process that runs cells could not be started: {said.Trim()}");
     }
+
+    private static string TooSlow(TimeSpan limit) =>
+        $"it took longer than {Durations.Seconds(limit)}; on a busy machine, give a longer --timeout.";
 
     private static NamedPipeServerStream Listen(string name)
     {

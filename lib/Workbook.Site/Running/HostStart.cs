@@ -30,9 +30,6 @@ internal static class HostStart
     /// </summary>
     internal static readonly string[] PrivateEnvironment = [HeapLimitVariable];
 
-    /// <summary>The time that a process gets to connect, and again to become ready.</summary>
-    internal static readonly TimeSpan Longest = TimeSpan.FromSeconds(30);
-
     /// <summary>
     /// Tunes the runtime for a process that runs cells. The other settings are in the project file.
     /// </summary>

@@ -60,10 +60,6 @@ internal sealed class RunLimits : IDisposable
         _ => null,
     };
 
-    /// <summary>Whether no program runs, and the process holds little memory.</summary>
-    internal bool HasRoomForAnother() =>
-        _tree() is { Count: 1 } tree && tree.Bytes < _options.MemoryLimitBytes / 3;
-
     public void Dispose()
     {
         _look.Dispose();

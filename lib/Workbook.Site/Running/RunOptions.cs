@@ -6,10 +6,8 @@ public sealed record RunOptions
     /// <summary>The time limit for one cell, not counting the restore of its packages.</summary>
     public TimeSpan CellTimeout { get; init; } = TimeSpan.FromSeconds(60);
 
-    /// <summary>
-    /// The time that .NET Interactive may take to start. Our own runner has a fixed limit.
-    /// </summary>
-    public TimeSpan StartTimeout { get; init; } = TimeSpan.FromSeconds(60);
+    /// <summary>The time that the notebook's process may take to start.</summary>
+    public TimeSpan StartTimeout { get; init; } = TimeSpan.FromMinutes(2);
 
     /// <summary>
     /// The time limit for the whole notebook; null when only its cells have limits.
@@ -50,7 +48,4 @@ public sealed record RunOptions
     /// The folder that remembers restored packages; null for the user's own cache folder.
     /// </summary>
     public string? PackageCacheFolder { get; init; }
-
-    /// <summary>The processes that earlier notebooks hand on; null for a new process.</summary>
-    internal WarmProcesses? Warm { get; init; }
 }

@@ -170,8 +170,6 @@ internal static class LabRunner
                     _stage.Stop();
                     _work.GiveUp(_index, bench, isSlow);
                     lock (LeftBehind) LeftBehind.Add(_thread);
-                    // A render then knows that no other notebook may use this process.
-                    AppContext.SetSwitch("Workbook.Labs.HasAbandonedThread", true);
                     return;
                 }
             }

@@ -21,8 +21,6 @@ internal sealed class NotebookReferences : MetadataReferenceResolver
     private readonly List<string> _nativeFolders = [];
     private readonly Dictionary<string, string> _restored = new(StringComparer.OrdinalIgnoreCase);
     private readonly InteractiveAssemblyLoader _loader;
-    private readonly AssemblyLoadContext _context = new("restored packages");
-    private readonly Assembly[] _earlier = [.. Loaded];
 
     /// <param name="folder">The notebook's folder.</param>
     /// <param name="loader">Loads the assemblies that cells name.</param>
@@ -35,27 +33,6 @@ internal sealed class NotebookReferences : MetadataReferenceResolver
     }
 
     public override bool ResolveMissingAssemblies => _files.ResolveMissingAssemblies;
-
-    /// <summary>The packages that this notebook's cells have named.</summary>
-    internal IEnumerable<PackageDirective> Packages =>
-        _packages.Select(PackageDirective.Parse).OfType<PackageDirective>();
-
-    /// <summary>This notebook's compiled cells, and the libraries that they have loaded.</summary>
-    internal IEnumerable<Assembly> Own => Loaded.Except(_earlier);
-
-    private static IEnumerable<Assembly> Loaded => AssemblyLoadContext.All
-        .Where(context => context != AssemblyLoadContext.Default)
-        .SelectMany(context => context.Assemblies);
-
-    /// <summary>Whether the assembly of that name comes from this notebook's packages.</summary>
-    internal bool IsRestored(string name) => _restored.ContainsKey(name);
-
-    /// <summary>Keeps this notebook's packages from the later notebooks of the process.</summary>
-    internal void StopResolving()
-    {
-        AppDomain.CurrentDomain.AssemblyResolve -= FindRestored;
-        AppDomain.CurrentDomain.AssemblyLoad -= FindNatives;
-    }
 
     internal ScriptOptions Add(RestoredPackages packages, ScriptOptions options)
     {
@@ -95,7 +72,7 @@ internal sealed class NotebookReferences : MetadataReferenceResolver
         // only has to name something.
         _packages.Contains(reference)
             ? [AssemblyFiles.Reference(typeof(object).Assembly.Location).WithProperties(properties)]
-            : Reuse(_files.ResolveReference(reference, NotebookSources.FileOrNull(baseFilePath), properties));
+            : _files.ResolveReference(reference, NotebookSources.FileOrNull(baseFilePath), properties);
 
     public override PortableExecutableReference? ResolveMissingAssembly(
         MetadataReference definition, AssemblyIdentity referenceIdentity) =>
@@ -104,23 +81,6 @@ internal sealed class NotebookReferences : MetadataReferenceResolver
     public override bool Equals(object? other) => ReferenceEquals(this, other);
 
     public override int GetHashCode() => System.Runtime.CompilerServices.RuntimeHelpers.GetHashCode(this);
-
-    /// <summary>
-    /// Uses the very same <c>Workbook.dll</c> if an earlier notebook of this process has loaded it,
-    /// because its methods are compiled already. Other libraries may keep state.
-    /// </summary>
-    private ImmutableArray<PortableExecutableReference> Reuse(ImmutableArray<PortableExecutableReference> found)
-    {
-        var libraries = _earlier.Where(loaded => loaded.GetName().Name == SideEffects.Library);
-        foreach (var loaded in libraries.Where(loaded => found.Any(file => IsFileOf(loaded, file))))
-            _loader.RegisterDependency(loaded);
-        return found;
-    }
-
-    private static bool IsFileOf(Assembly loaded, PortableExecutableReference file) =>
-        file.FilePath == loaded.Location
-        && file.GetMetadata() is AssemblyMetadata metadata
-        && metadata.GetModules()[0].GetModuleVersionId() == loaded.ManifestModule.ModuleVersionId;
 
     /// <summary>
     /// Resolves an assembly when a package was built against an older version than the restored
@@ -137,9 +97,9 @@ internal sealed class NotebookReferences : MetadataReferenceResolver
             return null;
         }
 
-        // In the default context, later notebooks would find it, too.
-        var assembly = Own.FirstOrDefault(loaded => !loaded.IsDynamic && loaded.Location == path)
-            ?? _context.LoadFromAssemblyPath(path);
+        var assembly = AppDomain.CurrentDomain.GetAssemblies()
+            .FirstOrDefault(loaded => !loaded.IsDynamic && loaded.Location == path)
+            ?? AssemblyLoadContext.Default.LoadFromAssemblyPath(path);
         _loader.RegisterDependency(assembly);
         return assembly;
     }
