@@ -28,12 +28,17 @@ internal static class AssemblyFiles
 
     internal static PortableExecutableReference Reference(string file) =>
         Own.GetValueOrDefault(Path.GetFileNameWithoutExtension(file)) == file
-            ? Mapped.GetOrAdd(file, _ => AssemblyMetadata.CreateFromFile(file).GetReference(filePath: file))
+            ? Mapped.GetOrAdd(file, Map)
             : MetadataReference.CreateFromFile(file);
 
     /// <summary>Resolves <c>#r</c> as in any script. A path starts at the folder.</summary>
     internal static MetadataReferenceResolver ResolverIn(string folder) =>
         new Resolver(ScriptMetadataResolver.Default.WithBaseDirectory(folder));
+
+    /// <summary>On Windows, a build may move the file aside only if deletion is shared.</summary>
+    private static PortableExecutableReference Map(string file) => AssemblyMetadata
+        .CreateFromStream(File.Open(file, FileMode.Open, FileAccess.Read, FileShare.Read | FileShare.Delete))
+        .GetReference(filePath: file);
 
     private sealed class Resolver(ScriptMetadataResolver others) : MetadataReferenceResolver
     {

@@ -80,10 +80,12 @@ internal static class SourceLines
         // A notebook's assembly has no file.
         if (assembly.IsDynamic || !File.Exists(assembly.Location)) return null;
         using var image = new PEReader(File.OpenRead(assembly.Location));
-        return image.TryOpenAssociatedPortablePdb(
-            assembly.Location, path => File.Exists(path) ? File.OpenRead(path) : null, out var symbols, out _)
+        return image.TryOpenAssociatedPortablePdb(assembly.Location, Copy, out var symbols, out _)
             ? symbols!.GetMetadataReader()
             : null;
+
+        // The reader keeps its stream, and on Windows an open file would block the next build.
+        static Stream? Copy(string path) => File.Exists(path) ? new MemoryStream(File.ReadAllBytes(path)) : null;
     }
 
     private static ReplaySource? Find(MetadataReader reader, MethodBase method, string name)

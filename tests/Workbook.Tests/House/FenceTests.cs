@@ -14,6 +14,7 @@ public sealed partial class FenceTests
     private const string Project = "lib/Workbook/Workbook.csproj";
     private const string Bans = "lib/Workbook/BannedSymbols.txt";
     private const string Rule = "RS0030";
+    private const string Error = $"dotnet_diagnostic.{Rule}.severity = error";
 
     /// <summary>
     /// Sections of .editorconfig in which the fence is down: what runs for real, what spreads whole
@@ -27,7 +28,7 @@ public sealed partial class FenceTests
     ];
 
     [Fact]
-    public void The_analyzer_reads_the_bans_and_a_warning_is_an_error()
+    public void The_analyzer_reads_the_bans_and_its_warning_is_an_error()
     {
         var project = XDocument.Parse(Repository.Text(Project));
         Assert.Contains(
@@ -36,8 +37,7 @@ public sealed partial class FenceTests
         Assert.Contains(
             project.Descendants("AdditionalFiles"), item => (string?)item.Attribute("Include") == "BannedSymbols.txt");
 
-        var everywhere = XDocument.Parse(Repository.Text("Directory.Build.props"));
-        Assert.Equal("true", everywhere.Descendants("TreatWarningsAsErrors").Single().Value);
+        Assert.Contains($"[lib/Workbook/**.cs]\n{Error}\n", Repository.Text(".editorconfig"));
     }
 
     [Fact]
@@ -48,14 +48,14 @@ public sealed partial class FenceTests
         foreach (var (_, line) in Repository.Lines(".editorconfig"))
         {
             if (line.StartsWith('[')) section = line.Trim('[', ']');
-            else if (line.Contains(Rule, StringComparison.Ordinal)) down.Add(section);
+            else if (line.Contains(Rule, StringComparison.Ordinal) && line != Error) down.Add(section);
         }
 
         Assert.Equal(Exempt, down);
     }
 
     /// <summary>
-    /// Notebooks share the library in one process, so a run must leave no setting behind in it.
+    /// The same seed gives the same run only if no earlier run has left a setting in the library.
     /// Caches may stay, and so may the numbers of temporary files and a benchmark's result.
     /// </summary>
     [Fact]
@@ -69,8 +69,8 @@ public sealed partial class FenceTests
             select $"{type}.{field.Name} is static and not readonly.");
 
     /// <summary>
-    /// The same holds for objects that all notebooks get. A notebook that adds to a table of rules
-    /// keeps its process to itself (<c>SideEffects</c> in Workbook.Site).
+    /// The same holds for objects that all runs get. Only a table of rules can grow, because a
+    /// reader may add a rule.
     /// </summary>
     [Fact]
     public void No_shared_object_can_be_changed() =>
