@@ -57,7 +57,7 @@ internal static class GalleryForms
         var texts = new Dictionary<string, string>();
         foreach (var formatter in formatters)
         {
-            using var writer = new StringWriter(CultureInfo.InvariantCulture);
+            using var writer = new StringWriter(CultureInfo.InvariantCulture) { NewLine = "\n" };
             if (Property(formatter, "MimeType") is string mimeType
                 && formatter.GetType().GetMethod("Format")?.Invoke(formatter, [value, writer]) is true)
             {

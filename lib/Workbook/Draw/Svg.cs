@@ -97,14 +97,19 @@ internal static class Svg
         var (width, height) = ((int)size.Width, (int)size.Height);
         var style = string.Create(CultureInfo.InvariantCulture,
             $"display:block;width:100%;min-width:{(int)(Least * width)}px;max-width:{width}px;height:auto");
-        return Element("svg", new XAttribute("class", cssClass), new XAttribute("viewBox", $"0 0 {width} {height}"),
+        return Markup(Element("svg",
+            new XAttribute("class", cssClass), new XAttribute("viewBox", $"0 0 {width} {height}"),
             new XAttribute(
                 "role", "img"), new XAttribute("aria-labelledby", $"{id}-t {id}-d"), new XAttribute("style", style),
             Element("title", new XAttribute("id", $"{id}-t"), Printable(title)),
             Element("desc", new XAttribute("id", $"{id}-d"), Printable(alt)),
             Element("style", Resource.Style(sheet, cssClass)),
-            Rect($"{cssClass}-paper", 0, 0, size.Width, size.Height), content).ToString(SaveOptions.DisableFormatting);
+            Rect($"{cssClass}-paper", 0, 0, size.Width, size.Height), content));
     }
+
+    /// <summary>An element's text, with the same line ends on every platform.</summary>
+    public static string Markup(XElement element) =>
+        element.ToString(SaveOptions.DisableFormatting).ReplaceLineEndings("\n");
 
     /// <summary>
     /// XML has no way to write most control characters; they become a visible sign.

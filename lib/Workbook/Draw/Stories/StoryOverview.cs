@@ -19,7 +19,7 @@ internal static class StoryOverview
         var svg = XElement.Parse(Joined(story).ToSvg());
         svg.SetElementValue(Svg.Namespace + "desc", Svg.Printable(story.ToString()));
         svg.Elements().Descendants(Svg.Namespace + "title").Remove();
-        return MimeBundle.Later(svg.ToString(SaveOptions.DisableFormatting));
+        return MimeBundle.Later(Svg.Markup(svg));
     }
 
     /// <summary>

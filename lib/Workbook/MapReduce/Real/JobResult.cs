@@ -1,4 +1,3 @@
-using System.Text;
 using Workbook.Draw;
 
 namespace Workbook.MapReduce;
@@ -60,14 +59,12 @@ public sealed record JobResult(
     public override string ToString()
     {
         var maps = Tasks.Count(task => task.Kind == TaskKind.Map);
-        return new StringBuilder()
-            .AppendLine($"{Files.Count} output files in {Folder}")
-            .AppendLine(
-                $"{maps} map tasks: {Maps.BytesIn:N0} bytes, {Maps.RecordsIn:N0} lines in; {Maps.RecordsOut:N0} pairs, {Maps.BytesOut:N0} bytes out")
-            .AppendLine(
-                $"{Files.Count} reduce tasks: {Reduces.RecordsIn:N0} values of {Reduces.Keys:N0} keys in; {Reduces.RecordsOut:N0} lines, {Reduces.BytesOut:N0} bytes out")
-            .Append($"{Elapsed.TotalSeconds:0.00} s on {Workers} cores, {MegabytesPerSecond:0} MB/s")
-            .ToString();
+        return $"""
+            {Files.Count} output files in {Folder}
+            {maps} map tasks: {Maps.BytesIn:N0} bytes, {Maps.RecordsIn:N0} lines in; {Maps.RecordsOut:N0} pairs, {Maps.BytesOut:N0} bytes out
+            {Files.Count} reduce tasks: {Reduces.RecordsIn:N0} values of {Reduces.Keys:N0} keys in; {Reduces.RecordsOut:N0} lines, {Reduces.BytesOut:N0} bytes out
+            {Elapsed.TotalSeconds:0.00} s on {Workers} cores, {MegabytesPerSecond:0} MB/s
+            """;
     }
 
     private TaskCounters Total(TaskKind kind) =>

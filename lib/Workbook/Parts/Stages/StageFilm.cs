@@ -94,12 +94,12 @@ internal sealed class StageFilm
         ];
         var style = Resource.Style("film.css", "wb-film")
             + Text($"\n.wb-film {{ --length: {_clock[Run.Now]:0.#}s; }}\n") + string.Join('\n', _keyframes);
-        return Svg.Element("svg",
+        return Svg.Markup(Svg.Element("svg",
             new XAttribute("class", "wb-film"), new XAttribute("role", "img"),
             Svg.Attribute("width", Width), Svg.Attribute("height", Height),
             new XAttribute("viewBox", Text($"0 0 {Width} {Height}")),
             Svg.Title(string.Join(' ', Run.Lines.Select(line => line.Text))),
-            Svg.Element("style", style), content).ToString(SaveOptions.DisableFormatting);
+            Svg.Element("style", style), content));
     }
 
     private (double X, double Y) Place(Node machine)
