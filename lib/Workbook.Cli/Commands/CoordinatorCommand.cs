@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Workbook.Data;
 using Workbook.MapReduce.Real;
 
 namespace Workbook.Cli.Commands;
@@ -39,7 +40,7 @@ internal static class CoordinatorCommand
         "--backup-after", "How long a task runs before an idle worker runs it too.", Standard.BackupAfter);
     private static readonly Argument<string[]> Files = new("files")
     {
-        Description = "The input files.",
+        Description = "The input files. A name may contain the wildcards * and ?.",
         Arity = ArgumentArity.OneOrMore,
     };
 
@@ -88,7 +89,10 @@ internal static class CoordinatorCommand
     }
 
     private static CoordinatorNodeOptions Options(ParseResult arguments) =>
-        new(arguments.GetRequiredValue(App), arguments.GetRequiredValue(Files), arguments.GetRequiredValue(Output))
+        new(
+            arguments.GetRequiredValue(App),
+            Wildcards.Expand(arguments.GetRequiredValue(Files)),
+            arguments.GetRequiredValue(Output))
         {
             Reducers = arguments.GetValue(Reducers),
             Port = arguments.GetValue(Port),

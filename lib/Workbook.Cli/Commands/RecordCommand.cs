@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Workbook.Data;
 using Workbook.Site.Notebooks;
 using Workbook.Site.Publishing;
 using Workbook.Site.Running;
@@ -18,7 +19,7 @@ internal static class RecordCommand
             "record", "Save the results of cells that need a server or a package in data/recordings.") { files };
         limits.AddTo(command);
         command.SetAction((parsed, cancellationToken) =>
-            RecordAsync(parsed.GetRequiredValue(files), limits.Read(parsed), cancellationToken));
+            RecordAsync(Wildcards.Expand(parsed.GetRequiredValue(files)), limits.Read(parsed), cancellationToken));
         return command;
     }
 

@@ -1,4 +1,5 @@
 using System.Text;
+using Workbook.Live;
 using Workbook.Site.Publishing;
 
 namespace Workbook.Cli.Commands;
@@ -63,7 +64,7 @@ internal sealed class ResultFile : IDisposable
             _file!.Write(Encoding.UTF8.GetBytes(text));
             _file.Flush(flushToDisk: true);
             Close();
-            File.Move(_temporary, _path, overwrite: true);
+            Renames.MoveFile(_temporary, _path);
             return true;
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)

@@ -15,8 +15,8 @@ public sealed partial class LayerTests
     {
         ["Sim"] = [],
         ["Draw"] = [],
-        // Files, bytes and threads for lectures 1 and 15, and the stable hash.
-        ["Data"] = [],
+        // Files, bytes and threads for lectures 1 and 15, and the stable hash. Live renames files.
+        ["Data"] = ["Live"],
         // The result of an exploration draws itself in a cell.
         ["Check"] = ["Sim", "Draw"],
         ["Parts"] = ["Sim", "Check", "Draw"],

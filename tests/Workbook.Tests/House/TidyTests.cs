@@ -20,6 +20,8 @@ public sealed partial class TidyTests
     /// <summary>Characters of a line of comment; GitHub shows no more on a laptop.</summary>
     private const int WidestComment = 100;
 
+    private const string Renames = "lib/Workbook/Live/Renames.cs";
+
     private static readonly string[] Texts =
     [
         ".cs", ".razor", ".js", ".css", ".csproj", ".props", ".targets", ".json", ".md", ".txt", ".ipynb", ".sh",
@@ -76,9 +78,18 @@ public sealed partial class TidyTests
         NoLine(Written.Where(file => !file.StartsWith("notebooks/", StringComparison.Ordinal)),
             LeftForLater(), "do it, or say in the README that it is left out");
 
+    /// <summary>A virus scanner closes its files unannounced, so a rename sleeps.</summary>
     [Fact]
     public void Nothing_in_the_libraries_sleeps_a_thread() =>
-        NoLine(Repository.Under("lib", ".cs"), Sleep(), "wait for what is awaited instead");
+        NoLine(Repository.Under("lib", ".cs").Except([Renames]), Sleep(), "wait for what is awaited instead");
+
+    [Fact]
+    public void Every_rename_waits_for_a_file_that_Windows_has_locked() =>
+        NoLine(Repository.Under("lib", ".cs").Except([Renames]), Rename(), $"use {Renames}");
+
+    [Fact]
+    public void No_text_of_the_libraries_ends_its_lines_as_the_platform_does() =>
+        NoLine(Repository.Under("lib", ".cs", ".razor"), PlatformLineEnd(), "end lines with \\n everywhere");
 
     [Fact]
     public void No_file_knows_the_machine_it_was_written_on() =>
@@ -179,6 +190,13 @@ public sealed partial class TidyTests
 
     [GeneratedRegex(@"\bThread\.Sleep\b")]
     private static partial Regex Sleep();
+
+    [GeneratedRegex(@"\b(File|Directory)\.(Move|Replace)\(")]
+    private static partial Regex Rename();
+
+    [GeneratedRegex(
+        @"Environment\.NewLine|\.AppendLine\(|WriteAllLines|ReplaceLineEndings\(\)|SaveOptions\.\w+\)(?!\.Replace)")]
+    private static partial Regex PlatformLineEnd();
 
     [GeneratedRegex(@"(?<![\w.~*])/(?:work|root|tmp|home)/")]
     private static partial Regex MachinePath();

@@ -1,4 +1,5 @@
 using Workbook.Data;
+using Workbook.Live;
 using Workbook.MapReduce.Cluster;
 
 namespace Workbook.MapReduce.Real;
@@ -36,7 +37,7 @@ public sealed class GlobalFilesInFolder(JobFolders folders) : IGlobalFiles
 
     /// <inheritdoc cref="Create"/>
     public void Rename(string file, string newName) =>
-        Try(file, () => File.Move(Unfinished(file), Path.Combine(folders.Output, Plain(newName)), overwrite: true));
+        Try(file, () => Renames.MoveFile(Unfinished(file), Path.Combine(folders.Output, Plain(newName))));
 
     private string Unfinished(string file) => Path.Combine(folders.Unfinished, Plain(file));
 

@@ -1,4 +1,5 @@
 using Microsoft.Win32.SafeHandles;
+using Workbook.Data;
 
 namespace Workbook.MapReduce;
 
@@ -81,7 +82,7 @@ public abstract partial class Job
                 StreamMap(Console.OpenStandardInput(), output, name ?? "stdin");
                 break;
             case ["map", ..]:
-                foreach (var file in arguments.Skip(1))
+                foreach (var file in Wildcards.Expand(arguments.Skip(1)))
                 {
                     if (!File.Exists(file))
                         throw new MapReduceException($"There is no input file '{file}': name files, not folders.");

@@ -1,0 +1,42 @@
+namespace Workbook.Live;
+
+/// <summary>
+/// Renames files and folders. Windows refuses a rename while another program has a file open, and
+/// virus scanners open each new file for a moment. So a refusal there is retried for three seconds.
+/// </summary>
+/// <remarks>Workbook.Site compiles this file, too.</remarks>
+internal static class Renames
+{
+    private const int AccessDenied = unchecked((int)0x80070005);
+    private const int SharingViolation = unchecked((int)0x80070020);
+    private const int Retries = 30;
+
+    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);
+
+    /// <summary>Gives a file another name, and replaces any file of that name.</summary>
+    public static void MoveFile(string from, string to) => Retry(() => File.Move(from, to, overwrite: true));
+
+    /// <summary>Gives a folder, a file or a link another name, which must be free.</summary>
+    public static void MoveFolder(string from, string to) => Retry(() => Directory.Move(from, to));
+
+    /// <summary>Whether Windows may have refused because another program uses a file.</summary>
+    public static bool IsInUse(Exception error) =>
+        OperatingSystem.IsWindows() && error.HResult is AccessDenied or SharingViolation;
+
+    /// <summary>Repeats a change of the file system while Windows refuses it.</summary>
+    public static void Retry(Action change)
+    {
+        for (var retry = 0; ; retry++)
+        {
+            try
+            {
+                change();
+                return;
+            }
+            catch (Exception error) when (retry < Retries && IsInUse(error))
+            {
+                Thread.Sleep(Pause);
+            }
+        }
+    }
+}

@@ -1,0 +1,39 @@
+using Workbook.Live;
+
+namespace Workbook.Tests.Live;
+
+public sealed class RenamesTests : IDisposable
+{
+    private readonly string _folder = Directory.CreateTempSubdirectory("workbook-").FullName;
+
+    public void Dispose() => Directory.Delete(_folder, recursive: true);
+
+    [Fact]
+    public void A_rename_outlasts_a_program_that_has_the_file_open()
+    {
+        Assert.SkipUnless(OperatingSystem.IsWindows(), "Only Windows locks a file that is open.");
+        var (fresh, old) = (Path.Combine(_folder, "new"), Path.Combine(_folder, "old"));
+        File.WriteAllText(fresh, "new");
+        using var scanner = File.Create(old);
+        var tries = 0;
+
+        Renames.Retry(() =>
+        {
+            if (++tries == 3) scanner.Dispose();
+            File.Move(fresh, old, overwrite: true);
+        });
+
+        Assert.Equal((3, "new"), (tries, File.ReadAllText(old)));
+    }
+
+    [Fact]
+    public void A_missing_file_is_reported_without_a_retry()
+    {
+        var tries = 0;
+
+        Assert.Throws<FileNotFoundException>(() =>
+            Renames.Retry(() => File.Move(Path.Combine(_folder, $"missing-{++tries}"), Path.Combine(_folder, "to"))));
+
+        Assert.Equal(1, tries);
+    }
+}
