@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.CommandLine.Parsing;
 using Workbook.Site.Grading;
 using Workbook.Site.Notebooks;
+using Workbook.Site.Running;
 
 namespace Workbook.Cli.Commands;
 
@@ -46,7 +47,7 @@ internal sealed class GradeCommand
     };
 
     private readonly Option<int> _jobs = Number(
-        "--jobs", "How many submissions run at once.", most: 1024, usual: Environment.ProcessorCount);
+        "--jobs", "How many submissions run at once.", most: 1024, usual: Parallelism.Jobs());
 
     private readonly Option<Shard?> _shard = new("--shard")
     {

@@ -48,13 +48,23 @@ internal sealed class LimitOptions
         command.Add(_memory);
     }
 
-    /// <summary>The limits that a command line asks for.</summary>
-    public RunOptions Read(ParseResult arguments) => new()
+    /// <summary>
+    /// The limits that a command line asks for. A machine that needs longer for a cell also needs
+    /// longer to start a process and to restore its packages.
+    /// </summary>
+    public RunOptions Read(ParseResult arguments)
     {
-        CellTimeout = arguments.GetValue(_cell),
-        NotebookTimeout = arguments.GetResult(_notebook) is { Implicit: false } ? arguments.GetValue(_notebook) : null,
-        MemoryLimitBytes = arguments.GetValue(_memory),
-    };
+        var (usual, cell) = (new RunOptions(), arguments.GetValue(_cell));
+        return new()
+        {
+            CellTimeout = cell,
+            StartTimeout = cell > usual.StartTimeout ? cell : usual.StartTimeout,
+            RestoreTimeout = cell > usual.RestoreTimeout ? cell : usual.RestoreTimeout,
+            NotebookTimeout =
+                arguments.GetResult(_notebook) is { Implicit: false } ? arguments.GetValue(_notebook) : null,
+            MemoryLimitBytes = arguments.GetValue(_memory),
+        };
+    }
 
     internal static TimeSpan Time(ArgumentResult result)
     {

@@ -32,9 +32,9 @@ internal static class RenderCommand
 
     private static readonly Option<int> Jobs = new("--jobs", "-j")
     {
-        Description = "How many notebooks run at once. Default: one per core.",
+        Description = "How many notebooks run at once. Default: one per core, or fewer if memory is short.",
         HelpName = "N",
-        DefaultValueFactory = _ => Environment.ProcessorCount,
+        DefaultValueFactory = _ => Parallelism.Jobs(),
     };
 
     private static readonly Option<string?> Report = new("--report")
@@ -57,7 +57,7 @@ internal static class RenderCommand
         });
         var command = new Command(
             "render", "Run all notebooks and publish the course site. "
-            + "Exit code: 0 no cell or link failed, 1 some did, "
+            + "Exit code: 0 nothing failed, 1 a cell, a link or the build of the live parts failed, "
             + "2 the render could not start or write the site, 130 interrupted.")
         {
             Output, Only, NoCache, Engine, Jobs, Report,
@@ -85,16 +85,12 @@ internal static class RenderCommand
             var renderer = new SiteRenderer(options);
             var result = await RenderScreen.ShowAsync(
                 progress => renderer.RenderAsync(report?.Watch(progress) ?? progress, cancellationToken));
-            foreach (var failure in result.Notebooks.SelectMany(notebook => notebook.Failures))
+            foreach (var failure in result.Failures)
                 await Console.Error.WriteLineAsync(RenderScreen.Harmless(failure));
             if (result.UsesRemotePlotly)
                 Console.WriteLine("npm could not fetch plotly.js, so the pages load it from a public address.");
             if (result.UsesRemoteMathJax)
                 Console.WriteLine("npm could not fetch MathJax, so the pages load it from a public address.");
-            if (result.WhyNoRunner is { } why)
-                Console.WriteLine(
-                    "The pages can't run their cells, because the browser runtime could not be built: "
-                        + $"{RenderScreen.Harmless(why)}.");
             Console.WriteLine($"{Path.Combine(result.Site, "index.html")}");
             Console.WriteLine(result.Summary);
             report?.End(result);

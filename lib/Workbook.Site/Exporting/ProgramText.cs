@@ -87,6 +87,8 @@ internal sealed class ProgramText(
             Put($"{directive}\n", null, directive);
         Put($"""
 
+            // Results contain ✓ and arrows, which most code pages lack.
+            Console.OutputEncoding = new System.Text.UTF8Encoding(false);
             // Paths in cells start at the notebook's folder.
             Environment.CurrentDirectory = System.IO.Path.GetFullPath({Literal(FromOutput(Path.GetDirectoryName(notebook.Path)!))},
                 (string)AppContext.GetData("EntryPointFileDirectoryPath") ?? Environment.CurrentDirectory);

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Workbook.Live;
 using Workbook.Site.Notebooks;
 
 namespace Workbook.Site.Grading;
@@ -20,7 +21,7 @@ public sealed record ShardFile(
     {
         var path = Path.Combine(folder, $"shard-{Shard.Number}-of-{Shard.Count}.json");
         File.WriteAllBytes($"{path}.part", JsonSerializer.SerializeToUtf8Bytes(this, GradeJson.Default.ShardFile));
-        File.Move($"{path}.part", path, overwrite: true);
+        Renames.MoveFile($"{path}.part", path);
         return path;
     }
 

@@ -25,7 +25,7 @@ public static partial class SubmissionProgram
         OwnProcessGroup.Found();
         // This closes /proc/self/mem, through which plain file access could find the key.
         if (OperatingSystem.IsLinux()) _ = Control(SetDumpable, 0, 0, 0, 0);
-        var (input, output) = (Console.In, Console.OpenStandardOutput());
+        var (input, output) = (new StreamReader(Console.OpenStandardInput()), Console.OpenStandardOutput());
         // Without a request, the grader only wants to know that this process can start.
         if (input.ReadLine() is not { } line) return 0;
         var request = JsonSerializer.Deserialize(line, GradeJson.Default.GradeRequest)!;

@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.IO.Compression;
 using System.Text.RegularExpressions;
 using System.Xml.Linq;
+using Workbook.Live;
 using Workbook.Site.Notebooks;
 using Workbook.Site.Running;
 
@@ -24,10 +25,10 @@ internal sealed record PublishedProgram(string? Folder, string? Problem);
 /// </summary>
 /// <param name="root">The repository's folder.</param>
 /// <param name="kept">The folder that keeps it between renders.</param>
-internal sealed partial class BrowserProgram(string root, string kept)
+/// <param name="retries">Whether to build it although the last build has failed.</param>
+internal sealed partial class BrowserProgram(string root, string kept, bool retries)
 {
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(15);
-    private static readonly TimeSpan RetryAfter = TimeSpan.FromHours(1);
     private static readonly TimeSpan Outlives = TimeSpan.FromDays(30);
 
     private readonly string _project = Path.Combine(root, "lib", "Workbook.Browser", "Workbook.Browser.csproj");
@@ -50,7 +51,7 @@ internal sealed partial class BrowserProgram(string root, string kept)
             }
 
             var refusal = folder + ".failed";
-            if (File.Exists(refusal) && DateTime.UtcNow - File.GetLastWriteTimeUtc(refusal) < RetryAfter)
+            if (!retries && File.Exists(refusal))
                 return new(null, await File.ReadAllTextAsync(refusal, cancellationToken));
             Directory.CreateDirectory(scratch);
             if (await PublishAsync(scratch, cancellationToken) is { } problem)
@@ -62,7 +63,7 @@ internal sealed partial class BrowserProgram(string root, string kept)
             var packed = Path.Combine(scratch, "packed");
             await PackAsync(Path.Combine(scratch, "site", "wwwroot", "_framework"), packed, cancellationToken);
             DeleteOld();
-            Directory.Move(packed, folder);
+            Renames.MoveFolder(packed, folder);
             return new(folder, null);
         }
         catch (Exception error) when (error is IOException
@@ -110,9 +111,12 @@ internal sealed partial class BrowserProgram(string root, string kept)
     /// <returns>Null, or one sentence that says what went wrong.</returns>
     private async Task<string?> PublishAsync(string scratch, CancellationToken cancellationToken)
     {
+        // The SDK's publish misreads even an escaped apostrophe, so the paths are relative.
+        var folder = Path.GetDirectoryName(_project)!;
+        var relative = Path.GetRelativePath(folder, scratch);
         var start = DotNet.Command(
-            root, "publish", _project, "-c", "Release", $"-p:BaseIntermediateOutputPath={scratch}/obj/",
-            $"-p:OutputPath={scratch}/bin/", $"-p:PublishDir={scratch}/site/");
+            folder, "publish", "-c", "Release", DotNet.Property("BaseIntermediateOutputPath", $"{relative}/obj/"),
+            DotNet.Property("OutputPath", $"{relative}/bin/"), DotNet.Property("PublishDir", $"{relative}/site/"));
         using var process = Process.Start(start)!;
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         limit.CancelAfter(Patience);

@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json.Serialization;
+using Workbook.Live;
 using Workbook.Site.Layout;
 using Workbook.Site.Notebooks;
 using Workbook.Site.Pages;
@@ -48,7 +49,7 @@ internal sealed class ContentCache(string folder, bool ignoresOldEntries)
         {
             Directory.CreateDirectory(Path.GetDirectoryName(file)!);
             File.WriteAllText(unfinished, Hash(Encoding.UTF8.GetBytes(text)) + "\n" + text);
-            File.Move(unfinished, file, overwrite: true);
+            Renames.MoveFile(unfinished, file);
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Workbook.Live;
 using Workbook.Site.Layout;
 using Workbook.Site.Notebooks;
 using Workbook.Site.Pages;
@@ -90,7 +91,7 @@ internal sealed record PageWriter(
         var folder = Directory.CreateDirectory(Path.GetDirectoryName(path)!).FullName;
         var unfinished = Path.Combine(folder, $"{Guid.NewGuid():n}");
         File.WriteAllText(unfinished, text);
-        File.Move(unfinished, path, overwrite: true);
+        Renames.MoveFile(unfinished, path);
     }
 
     /// <summary>The element of <c>HeadView.razor</c> that names the runner's scripts.</summary>

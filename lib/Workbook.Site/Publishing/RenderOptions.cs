@@ -29,8 +29,14 @@ public sealed record RenderOptions
     /// <summary>Whether everything is run again even when nothing has changed.</summary>
     public bool IgnoresCache { get; init; }
 
+    /// <summary>
+    /// Whether the program that runs cells in pages is built again after a failed build. Without a
+    /// network that takes seconds, which a server should not add to each saved notebook.
+    /// </summary>
+    public bool RetriesBrowserProgram { get; init; } = true;
+
     /// <summary>The number of notebooks that run at once; at least 1.</summary>
-    public int Jobs { get; init; } = Environment.ProcessorCount;
+    public int Jobs { get; init; } = Parallelism.Jobs();
 
     /// <summary>Whether the result lists each cell, also those of cached notebooks.</summary>
     public bool TellsCells { get; init; }
@@ -124,8 +130,17 @@ public sealed record RenderResult(string Site, IReadOnlyList<NotebookResult> Not
     /// <summary>Full paths of the files that pages link to, even missing ones.</summary>
     public IReadOnlyList<string> LinkedFiles { get; init; } = [];
 
+    /// <summary>One sentence if the site lacks its live parts; otherwise null.</summary>
+    public string? RunnerFailure => WhyNoRunner is null ? null
+        : $"The pages have no live stages or cells, because .NET for the browser could not be built ({WhyNoRunner}); "
+            + "correct that, then render again.";
+
+    /// <summary>One sentence per failure: those of the notebooks, and that of the site.</summary>
+    public IReadOnlyList<string> Failures =>
+        [.. Notebooks.SelectMany(notebook => notebook.Failures).Append(RunnerFailure).OfType<string>()];
+
     /// <summary>The number of failures.</summary>
-    public int Failed => Notebooks.Sum(notebook => notebook.Failures.Count);
+    public int Failed => Failures.Count;
 
     /// <summary>The last line of a render: <c>2 notebooks, 61 cells, 0 failed</c>.</summary>
     public string Summary =>

@@ -13,7 +13,7 @@ public enum RenderOutcome
     /// <summary>No cell failed; the site is published.</summary>
     Succeeded,
 
-    /// <summary>Some cell or notebook failed; the site is published and shows it.</summary>
+    /// <summary>A cell, a notebook or the live parts failed; the published site shows it.</summary>
     Failed,
 
     /// <summary>
@@ -30,7 +30,9 @@ public enum RenderOutcome
 /// README describes its members.
 /// </summary>
 /// <param name="Outcome">The way the render ended.</param>
-/// <param name="Message">One sentence when it did not come to its end; otherwise null.</param>
+/// <param name="Message">
+/// One sentence when it did not come to its end, or the site lacks its live parts; otherwise null.
+/// </param>
 /// <param name="Site">The site's path in the repository; null when none was published.</param>
 /// <param name="Started">When it began, in UTC.</param>
 /// <param name="Seconds">Real time it took.</param>

@@ -45,7 +45,8 @@ public sealed class ReportFile
             _ended.AddRange(result.Notebooks);
         }
 
-        Write(Of(result.Failed == 0 ? RenderOutcome.Succeeded : RenderOutcome.Failed, null, result.Site));
+        var outcome = result.Failed == 0 ? RenderOutcome.Succeeded : RenderOutcome.Failed;
+        Write(Of(outcome, result.RunnerFailure, result.Site));
     }
 
     /// <summary>

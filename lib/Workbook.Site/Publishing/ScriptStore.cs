@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Formats.Tar;
 using System.IO.Compression;
 using System.Security.Cryptography;
+using Workbook.Live;
 using Workbook.Site.Pages;
 
 namespace Workbook.Site.Publishing;
@@ -36,7 +37,7 @@ internal sealed class ScriptStore(string folder)
                 : await DownloadAsync(script, scratch, cancellationToken);
             if (fetched is not null && IsRight(script, fetched))
             {
-                File.Move(fetched, file, overwrite: true);
+                Renames.MoveFile(fetched, file);
                 return file;
             }
 

@@ -1,3 +1,4 @@
+using Workbook.Live;
 using Workbook.Site.Notebooks;
 using Workbook.Site.Pages;
 using Workbook.Site.Sources;
@@ -111,20 +112,21 @@ public sealed class SiteFolder : IDisposable
     }
 
     /// <summary>Puts the new site in the old one's place.</summary>
-    /// <exception cref="SiteException">The file system refused; the old site is still
-    /// there.</exception>
+    /// <exception cref="SiteException">The file system refused.</exception>
     public void Publish()
     {
         try
         {
-            if (!Directory.Exists(Path)) Directory.Move(Staging, Path);
-            else if (FolderExchange.TryExchange(Staging, Path)) DeleteSite(Staging);
-            else PublishInTwoSteps();
+            if (FolderExchange.TryExchange(Staging, Path)) DeleteSite(Staging);
+            else if (TryRename()) DeleteSite(_old);
+            else ReplaceFileByFile();
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
             throw new SiteException(
-                $"The new site could not be put in place of {Path} ({Reason(error)}); the old one is kept.", error);
+                $"The new site could not be put in place of {Path} ({Reason(error)}); "
+                    + "close the programs that use that folder, then render again.",
+                error);
         }
     }
 
@@ -178,7 +180,8 @@ public sealed class SiteFolder : IDisposable
         if (DriveInfo.GetDrives().Any(disk => System.IO.Path.TrimEndingDirectorySeparator(disk.Name) == Path))
             throw new SiteException(
                 $"{Path} is where a disk is mounted, and can't be replaced as a whole; give --output a folder inside it.");
-        if (!Directory.Exists(Path) && File.Exists(System.IO.Path.Combine(_old, Marker))) Directory.Move(_old, Path);
+        if (!Directory.Exists(Path) && File.Exists(System.IO.Path.Combine(_old, Marker)))
+            Renames.MoveFolder(_old, Path);
         if (!IsOurs(Path))
             throw new SiteException(
                 $"{Path} holds files that are not a workbook site and would be lost; give --output an empty or a new folder.");
@@ -189,21 +192,53 @@ public sealed class SiteFolder : IDisposable
             "`workbook render` replaces the pages and notebooks here, and the folders assets, files and source.\n");
     }
 
-    private void PublishInTwoSteps()
+    /// <summary>Renames the old site, then the new one; false if Windows says "in use".</summary>
+    private bool TryRename()
     {
-        Directory.Move(Path, _old);
         try
         {
-            Directory.Move(Staging, Path);
+            if (Directory.Exists(Path)) Renames.MoveFolder(Path, _old);
+            Renames.MoveFolder(Staging, Path);
+            return true;
         }
-        catch
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
-            Directory.Move(_old, Path);
+            if (!Directory.Exists(Path) && Directory.Exists(_old)) Renames.MoveFolder(_old, Path);
+            if (Renames.IsInUse(error)) return false;
             throw;
         }
-
-        DeleteSite(_old);
     }
+
+    /// <summary>
+    /// Replaces the files of a folder that can't be renamed, for example because a terminal is in
+    /// it. Pages come after the files that they load, and old files go last, so each page works.
+    /// </summary>
+    internal void ReplaceFileByFile()
+    {
+        var fresh = RenderedFiles(Staging);
+        var stale = RenderedFiles(Directory.CreateDirectory(Path).FullName).Except(fresh).ToList();
+        foreach (var file in fresh.OrderBy(file => file.EndsWith(".html", StringComparison.Ordinal)))
+        {
+            var place = new FileInfo(System.IO.Path.Combine(Path, file));
+            place.Directory!.Create();
+            // The marker stays in the staging folder, too, so that the folder can be deleted.
+            if (file == Marker) File.Copy(System.IO.Path.Combine(Staging, file), place.FullName, overwrite: true);
+            else Renames.MoveFile(System.IO.Path.Combine(Staging, file), place.FullName);
+        }
+
+        foreach (var file in stale) Renames.Retry(() => File.Delete(System.IO.Path.Combine(Path, file)));
+    }
+
+    /// <summary>The files of a site that a render has made, relative to its folder.</summary>
+    private static List<string> RenderedFiles(string site) =>
+    [
+        .. from entry in new DirectoryInfo(site).EnumerateFileSystemInfos()
+           where IsRendered(entry)
+           from file in entry is DirectoryInfo { LinkTarget: null }
+               ? Directory.GetFiles(entry.FullName, "*", SearchOption.AllDirectories)
+               : [entry.FullName]
+           select System.IO.Path.GetRelativePath(site, file),
+    ];
 
     private void DeleteSite(string folder)
     {
@@ -216,9 +251,9 @@ public sealed class SiteFolder : IDisposable
         KeepAdditions(site);
         // The marker is deleted last, so a half-deleted folder is still recognized as ours after a
         // power failure.
-        foreach (var inner in site.EnumerateDirectories()) inner.Delete(recursive: true);
-        foreach (var file in site.EnumerateFiles().Where(file => file.Name != Marker)) file.Delete();
-        site.Delete(recursive: true);
+        foreach (var inner in site.EnumerateDirectories()) Renames.Retry(() => inner.Delete(recursive: true));
+        foreach (var file in site.EnumerateFiles().Where(file => file.Name != Marker)) Renames.Retry(file.Delete);
+        Renames.Retry(() => site.Delete(recursive: true));
     }
 
     /// <summary>
@@ -232,7 +267,7 @@ public sealed class SiteFolder : IDisposable
         {
             var place = System.IO.Path.Combine(Path, entry.Name);
             // This moves files and links, too.
-            if (!System.IO.Path.Exists(place)) Directory.Move(entry.FullName, place);
+            if (!System.IO.Path.Exists(place)) Renames.MoveFolder(entry.FullName, place);
         }
     }
 

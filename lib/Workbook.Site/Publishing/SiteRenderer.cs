@@ -29,7 +29,7 @@ public sealed class SiteRenderer
             _options, _cache, new NotebookKeys(_options.Root, options.Engine.Key), run ?? options.Engine.Run, _pages);
         _times = new RememberedTimes(new ContentCache(Path.Combine(kept, "cache"), ignoresOldEntries: false));
         _scripts = new ScriptStore(options.Scripts ?? Path.Combine(kept, "scripts"));
-        _program = new BrowserProgram(_options.Root, Path.Combine(kept, "browser"));
+        _program = new BrowserProgram(_options.Root, Path.Combine(kept, "browser"), options.RetriesBrowserProgram);
     }
 
     /// <summary>Renders. An old site stays on disk until the new one is whole.</summary>

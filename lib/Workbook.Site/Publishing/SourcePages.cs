@@ -31,13 +31,16 @@ internal sealed partial class SourcePages(SourceTree sources, PageProcess proces
     /// <summary>Finds the links of a page that has been laid out.</summary>
     public void Use(LectureCard card, string html)
     {
-        foreach (var path in Links().Matches(html)
-            .Select(match => Uri.UnescapeDataString(match.Groups[1].Value))
-            .Distinct(StringComparer.Ordinal))
-        {
-            if (IsSource(path)) _users.GetOrAdd(path, _ => new(StringComparer.Ordinal))[card.Name] = card;
-        }
+        foreach (var path in LinkedBy(html).Where(IsSource))
+            _users.GetOrAdd(path, _ => new(StringComparer.Ordinal))[card.Name] = card;
     }
+
+    /// <summary>The source files that a page links to, relative to the repository.</summary>
+    public static IEnumerable<string> LinkedBy(string html) =>
+        Links().Matches(html).Select(match => Uri.UnescapeDataString(match.Groups[1].Value)).Distinct();
+
+    /// <summary>The page of a source file, relative to the site.</summary>
+    public static string PageOf(string path) => SourcePlace.Folder + path + ".html";
 
     /// <summary>Forgets the files whose pages are among the given ones.</summary>
     public void LeaveOut(IReadOnlySet<string> pages)
@@ -70,8 +73,6 @@ internal sealed partial class SourcePages(SourceTree sources, PageProcess proces
         });
         return [.. pages.SelectMany(page => page.Search)];
     }
-
-    private static string PageOf(string path) => SourcePlace.Folder + path + ".html";
 
     /// <summary>A file that can't be read as C# is shown as plain text.</summary>
     private async Task<LaidOutPage> LayOutAsync(LayOutSource asked, CancellationToken cancellationToken)

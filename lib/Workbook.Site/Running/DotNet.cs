@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Runtime.InteropServices;
+using System.Text;
 
 namespace Workbook.Site.Running;
 
@@ -40,10 +41,18 @@ internal static class DotNet
             WorkingDirectory = folder,
             RedirectStandardOutput = true,
             RedirectStandardError = true,
+            StandardOutputEncoding = Encoding.UTF8,
         };
         foreach (var (name, value) in Settings) info.Environment[name] = value;
         return info;
     }
+
+    /// <summary>
+    /// An argument that sets a property of MSBuild. Unescaped, a comma or a semicolon would end the
+    /// value, and other signs would be read as variables or wildcards.
+    /// </summary>
+    internal static string Property(string name, string value) => $"-p:{name}=" + string.Concat(
+        value.Select(letter => "%$@;,'\"*?".Contains(letter) ? $"%{(int)letter:X2}" : $"{letter}"));
 
     private static string Find()
     {

@@ -114,9 +114,14 @@ public sealed class SiteServer : IAsyncDisposable
             if (notebooks.ToRender.Count > 0 || notebooks.Broken.Count == 0)
             {
                 var reader = new WaitingReader(Wants: () => _news.Wanted);
-                var options = _options.Render with { Only = notebooks.ToRender, Reader = reader };
+                var options = _options.Render with
+                {
+                    Only = notebooks.ToRender,
+                    Reader = reader,
+                    RetriesBrowserProgram = changes.Everything,
+                };
                 result = await new SiteRenderer(options, _run).RenderAsync(null, cancellationToken);
-                notices.AddRange(result.Notebooks.SelectMany(notebook => notebook.Failures));
+                notices.AddRange(result.Failures);
             }
         }
         catch (SiteException error)

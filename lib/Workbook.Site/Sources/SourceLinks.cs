@@ -73,7 +73,8 @@ internal sealed class SourceLinks
         for (var from = 0; from < parts.Length - 1; from++)
         {
             var path = string.Join('/', parts[from..]);
-            if (File.Exists(Path.Combine(_root, path))) return path;
+            // Path.Combine would drop the root before a path that begins with a drive, such as C:.
+            if (File.Exists(Path.Join(_root, path))) return path;
         }
 
         return null;

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Text.Json;
+using Workbook.Live;
 
 namespace Workbook.Site.Running.Packages;
 
@@ -96,7 +97,7 @@ internal sealed class PackageRestore(string notebookFolder, RunOptions options)
     private async Task<(int? ExitCode, string Output)> DotNetRestoreAsync(string folder, CancellationToken stop)
     {
         var info = DotNet.Command(
-            folder, "restore", RestoreProject.FileName, $"-p:RestoreRootConfigDirectory={notebookFolder}");
+            folder, "restore", RestoreProject.FileName, DotNet.Property("RestoreRootConfigDirectory", notebookFolder));
         // A restore needs no workloads, and ends before hot methods matter. That saves a fifth.
         info.Environment["MSBuildEnableWorkloadResolver"] = "false";
         info.Environment["DOTNET_TC_CallCountingDelayMs"] = "400";
@@ -138,7 +139,7 @@ internal sealed class PackageRestore(string notebookFolder, RunOptions options)
         Directory.CreateDirectory(_cacheFolder);
         var half = $"{file}.{Guid.NewGuid():N}";
         File.WriteAllBytes(half, JsonSerializer.SerializeToUtf8Bytes(restored, ProtocolJson.Default.RestoredPackages));
-        File.Move(half, file, overwrite: true);
+        Renames.MoveFile(half, file);
     }
 
     private static void Delete(string folder)

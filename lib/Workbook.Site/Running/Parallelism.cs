@@ -1,0 +1,22 @@
+namespace Workbook.Site.Running;
+
+/// <summary>The number of notebooks or submissions that this machine can run at once.</summary>
+public static class Parallelism
+{
+    /// <summary>Bytes for one process. A lecture's process holds 200 to 400 MB.</summary>
+    private const long PerJob = 400L << 20;
+
+    /// <summary>Bytes for the work beside them: layout, and the browser program's build.</summary>
+    private const long Reserve = 1200L << 20;
+
+    /// <summary>One job per core, or fewer if memory is short right now; at least 1.</summary>
+    public static int Jobs()
+    {
+        // The runtime measures the machine's memory only during a collection.
+        GC.Collect(0);
+        var memory = GC.GetGCMemoryInfo();
+        return Jobs(Environment.ProcessorCount, memory.TotalAvailableMemoryBytes - memory.MemoryLoadBytes);
+    }
+
+    internal static int Jobs(int cores, long freeBytes) => (int)Math.Clamp((freeBytes - Reserve) / PerJob, 1, cores);
+}
