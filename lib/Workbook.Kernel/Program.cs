@@ -1,3 +1,4 @@
+using System.Text;
 using Microsoft.AspNetCore.Html;
 using Microsoft.DotNet.Interactive;
 using Microsoft.DotNet.Interactive.Commands;
@@ -5,9 +6,10 @@ using Microsoft.DotNet.Interactive.Connection;
 using Microsoft.DotNet.Interactive.CSharp;
 using Microsoft.DotNet.Interactive.Formatting;
 
-// The standard streams carry commands and events. A cell that reads the console gets an empty
-// input, so it cannot swallow a command.
-var (output, input) = (Console.Out, Console.In);
+// The standard streams carry commands and events, in UTF-8 whatever the locale says. A cell that
+// reads the console gets an empty input, so it cannot swallow a command.
+var output = TextWriter.Synchronized(new StreamWriter(Console.OpenStandardOutput()) { AutoFlush = true });
+var input = new StreamReader(Console.OpenStandardInput(), Encoding.UTF8);
 Console.SetIn(TextReader.Null);
 
 // Show values as HTML, as VS Code does, and add plain text for terminals and screen readers.

@@ -25,6 +25,7 @@ public sealed class ExportTests : IDisposable
             ("Console.Write(\"x\");", "x"),
             ("Console.Write(\"x\")", "x"),
             ("return 7;", "7\n"),
+            ("\"✓ → 课程\"", "✓ → 课程\n"),
             ("new[] { 1, 2 }.Select(x => x * 2.5)", "[ 2.5, 5 ]\n"),
             ("Enumerable.Range(0, 30).ToList()",
                 "[ 0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, … (10 more) ]\n"),

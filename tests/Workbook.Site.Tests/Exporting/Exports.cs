@@ -86,12 +86,7 @@ internal static class Programs
     internal static async Task<(int ExitCode, string Output, string Errors)> DotNetAsync(
         string folder, params string[] arguments)
     {
-        using var process = Process.Start(new ProcessStartInfo("dotnet", arguments)
-        {
-            WorkingDirectory = folder,
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
-        })!;
+        using var process = Process.Start(CommandLine.DotNetInfo(folder, arguments))!;
         return await CommandLine.EndAsync(process);
     }
 }

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Text;
 using Workbook.Site.Tests.Running;
 using Xunit;
 
@@ -40,6 +41,7 @@ internal sealed class JupyterFolder : IDisposable
             WorkingDirectory = AppContext.BaseDirectory,
             RedirectStandardOutput = true,
             RedirectStandardError = true,
+            StandardOutputEncoding = Encoding.UTF8,
             Environment = { ["JUPYTER_DATA_DIR"] = _folder.Path, [CommandLine.Mark] = Mark },
         })!;
         return await CommandLine.EndAsync(process);

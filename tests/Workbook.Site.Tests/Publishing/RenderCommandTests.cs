@@ -1,3 +1,5 @@
+using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
 using Workbook.Site.Notebooks;
 using Workbook.Site.Tests.Running;
 using Xunit;
@@ -31,6 +33,63 @@ public sealed class RenderCommandTests : IDisposable
         Assert.Contains("&lt;b&gt;hello&lt;/b&gt;", _repository.ReadSite("01-real.html"));
         Assert.StartsWith($"Open {Path.Combine(_repository.Site, "index.html")} now.", lines[0]);
         Assert.StartsWith("[1/1] 01-real  2 cells, ", lines[1]);
+    }
+
+    [Fact]
+    public async Task A_notebook_cannot_print_into_the_page_of_the_next()
+    {
+        _repository.Add("01-a", (Code("leak", """
+            _ = Task.CompletedTask.ContinueWith(_ => { while (true) Console.Write("from " + "A"); });
+            """), null), (Code("a", "\"process \" + Environment.ProcessId"), null));
+        _repository.Add("02-b", (Code("b", "\"process \" + Environment.ProcessId"), null));
+
+        await RunAsync("render", "--jobs", "1");
+
+        var (first, second) = (_repository.ReadSite("01-a.html"), _repository.ReadSite("02-b.html"));
+        Assert.DoesNotContain("from A", second);
+        Assert.NotEqual(Regex.Match(first, @"process \d+").Value, Regex.Match(second, @"process \d+").Value);
+    }
+
+    [Fact]
+    public async Task A_site_without_its_live_parts_is_a_failure_and_the_next_render_tries_again()
+    {
+        _repository.Add("01-one", (Text("# One"), null));
+        _repository.Write("Directory.Packages.props", "<Project />");
+        _repository.Write("lib/Workbook.Browser/Workbook.Browser.csproj", """
+            <Project>
+              <Target Name="Restore" />
+              <Target Name="Publish"><Error Code="NU1301" Text="$([System.IO.File]::ReadAllText('why'))" /></Target>
+            </Project>
+            """);
+        foreach (var reason in (string[])["No network", "Still no network"])
+        {
+            _repository.Write("lib/Workbook.Browser/why", reason);
+
+            var (exitCode, lines, errors) = await RunAsync("render", "--report", "report.json");
+
+            Assert.Equal((1, "1 notebook, 0 cells, 1 failed"), (exitCode, lines[^1]));
+            Assert.StartsWith("The pages have no live stages or cells", errors);
+            Assert.Contains($"(NU1301: {reason})", errors);
+            var report = JsonNode.Parse(File.ReadAllText(Path.Combine(_repository.Root, "report.json")))!;
+            Assert.Equal(("failed", errors), ((string?)report["outcome"], (string?)report["message"]));
+        }
+    }
+
+    [Fact]
+    public async Task Commands_expand_wildcards_without_a_shell()
+    {
+        _repository.Write("data/a.txt", "raft");
+        _repository.Write("data/b.txt", "paxos");
+        _repository.Add("01-one", (Text("# One"), null));
+
+        var mapped = await RunAsync("node", "map", "--app", "wc", "data/*.txt");
+        var job = await RunAsync("node", "job", "--app", "wc", "--workers", "1", "--output", "out", "data/?.txt");
+        var recorded = await RunAsync("record", "notebooks/01-*");
+
+        Assert.Equal(["raft\t1", "paxos\t1"], mapped.Lines);
+        Assert.Equal(0, job.ExitCode);
+        Assert.Equal(2, Directory.GetFiles(Path.Combine(_repository.Root, "out")).SelectMany(File.ReadLines).Count());
+        Assert.Contains("01-one", recorded.Errors + string.Concat(recorded.Lines));
     }
 
     [Fact]

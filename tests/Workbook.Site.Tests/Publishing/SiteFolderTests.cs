@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Workbook.Site.Notebooks;
 using Workbook.Site.Publishing;
 using Xunit;
@@ -37,6 +38,46 @@ public sealed class SiteFolderTests : IDisposable
         Publish(("index.html", "new"));
 
         Assert.All(added, name => Assert.Equal("mine", File.ReadAllText(Path.Combine(Site, name))));
+        Assert.Equal([Site], Directory.GetFileSystemEntries(_parent));
+    }
+
+    /// <summary>Windows can't rename such a folder; other systems don't mind.</summary>
+    [Fact]
+    public async Task A_site_is_replaced_although_a_terminal_is_in_its_folder()
+    {
+        Publish(("index.html", "old"), ("gone.html", "old"));
+        using var terminal = Process.Start(new ProcessStartInfo(OperatingSystem.IsWindows() ? "cmd" : "sh")
+        {
+            WorkingDirectory = Site,
+            RedirectStandardInput = true,
+            RedirectStandardOutput = true,
+        })!;
+        terminal.StandardInput.WriteLine("echo here");
+        await terminal.StandardOutput.ReadLineAsync(TestContext.Current.CancellationToken);
+
+        Publish(("index.html", "new"), ("assets/a.css", "new"));
+
+        terminal.Kill();
+        await terminal.WaitForExitAsync(TestContext.Current.CancellationToken);
+        Assert.Equal(["assets/a.css", "index.html"], Pages());
+        Assert.Equal("new", File.ReadAllText(Path.Combine(Site, "index.html")));
+        Assert.Equal([Site], Directory.GetFileSystemEntries(_parent));
+    }
+
+    [Fact]
+    public void A_site_that_is_replaced_file_by_file_loses_its_old_files_and_keeps_what_somebody_has_added()
+    {
+        Publish(("index.html", "old"), ("gone.html", "old"), ("assets/run/gone.js", "old"), ("CNAME", "mine"));
+
+        using (var folder = Stage(("index.html", "new"), ("assets/a.css", "new")))
+        {
+            folder.BeginUnfinished();
+            folder.ReplaceFileByFile();
+            Assert.True(folder.IsPublished);
+        }
+
+        Assert.Equal(["CNAME", "assets/a.css", "index.html"], Pages());
+        Assert.Equal("new", File.ReadAllText(Path.Combine(Site, "index.html")));
         Assert.Equal([Site], Directory.GetFileSystemEntries(_parent));
     }
 
@@ -165,6 +206,7 @@ public sealed class SiteFolderTests : IDisposable
     {
         var real = Path.Combine(_parent, "real");
         Directory.CreateDirectory(real);
+        Assert.SkipWhen(OperatingSystem.IsWindows(), "Symbolic links need a privilege.");
         Directory.CreateSymbolicLink(Site, real);
 
         Publish(("index.html", "new"));
@@ -187,21 +229,27 @@ public sealed class SiteFolderTests : IDisposable
 
     private string[] Pages() =>
         Directory.GetFiles(Site, "*", SearchOption.AllDirectories)
-            .Select(file => Path.GetRelativePath(Site, file))
+            .Select(file => Path.GetRelativePath(Site, file).Replace('\\', '/'))
             .Where(file => file != SiteFolder.Marker)
             .Order(StringComparer.Ordinal)
             .ToArray();
 
     private void Publish(params (string Name, string Text)[] files)
     {
-        using var folder = SiteFolder.Open(Site);
+        using var folder = Stage(files);
+        folder.Publish();
+    }
+
+    private SiteFolder Stage(params (string Name, string Text)[] files)
+    {
+        var folder = SiteFolder.Open(Site);
         foreach (var (name, text) in files)
         {
             Directory.CreateDirectory(Path.GetDirectoryName(Path.Combine(folder.Staging, name))!);
             File.WriteAllText(Path.Combine(folder.Staging, name), text);
         }
 
-        folder.Publish();
+        return folder;
     }
 
     private void CopyMarkerTo(string name)

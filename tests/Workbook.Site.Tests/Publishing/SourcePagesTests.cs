@@ -70,16 +70,22 @@ public sealed class SourcePagesTests : IDisposable
     }
 
     [Fact]
-    public async Task A_link_of_a_cells_own_HTML_shows_no_file_but_sources()
+    public async Task A_link_of_a_cells_own_HTML_shows_no_file_but_sources_and_a_dead_link_is_a_failure()
     {
         _repository.Write("data/secret.txt", "not for readers");
         _repository.Add(
             "01-one", (Samples.Text("# One"), null), (Samples.Code("c", "1"), Samples.Ran("c", Samples.Shown(
                 ("text/html",
                     "<a href=\"source/data/secret.txt.html#L1\">x</a><a href=\"source/../../etc/passwd.cs.html#L1\">x</a>")))));
-        await _repository.RenderAsync();
+        var result = await _repository.RenderAsync();
 
         Assert.False(Directory.Exists(Path.Combine(_repository.Site, "source")));
+        Assert.Equal(
+            [
+                "01-one.ipynb: the link to the source secret.txt leads to no page.",
+                "01-one.ipynb: the link to the source passwd.cs leads to no page.",
+            ],
+            result.Failures);
     }
 
     [Fact]

@@ -148,17 +148,17 @@ public sealed class CheckCommandTests : IDisposable
     public async Task The_drawing_is_a_page_that_needs_nothing_else()
     {
         var page = Path.Combine(_folder.Path, "page.html");
-        await RunAsync("check", _folder.Write("<two>.txt", Linearizable), "--html", page);
+        await RunAsync("check", _folder.Write("&two.txt", Linearizable), "--html", page);
 
-        var (exitCode, _, error) = await RunAsync("check", _folder.Write("<two>.txt", NotLinearizable), "--html", page);
+        var (exitCode, _, error) = await RunAsync("check", _folder.Write("&two.txt", NotLinearizable), "--html", page);
 
         var html = await File.ReadAllTextAsync(page);
         Assert.Equal((1, ""), (exitCode, error));
         Assert.Contains("This history is not linearizable</title>", html, StringComparison.Ordinal);
-        Assert.Contains("&lt;two&gt;.txt</h1>", html, StringComparison.Ordinal);
+        Assert.Contains("&amp;two.txt</h1>", html, StringComparison.Ordinal);
         Assert.DoesNotMatch("(?i)https?://(?!www.w3.org/2000/svg)|<script|<link|src=", html);
         Assert.Equal(
-            ["<two>.txt", "page.html"],
+            ["&two.txt", "page.html"],
             Directory.EnumerateFiles(_folder.Path).Select(Path.GetFileName).Order(StringComparer.Ordinal));
     }
 
@@ -200,21 +200,8 @@ public sealed class CheckCommandTests : IDisposable
 
     private static Process Start(params string[] arguments)
     {
-        var info = new ProcessStartInfo("dotnet")
-        {
-            RedirectStandardInput = true,
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
-        };
-        foreach (var argument in (string[])[
-            "exec",
-            Path.Combine(AppContext.BaseDirectory, "Workbook.Cli.dll"),
-            .. arguments,
-        ])
-        {
-            info.ArgumentList.Add(argument);
-        }
-
+        var info = CommandLine.StartInfo(AppContext.BaseDirectory, arguments);
+        info.RedirectStandardInput = true;
         return Process.Start(info)!;
     }
 }

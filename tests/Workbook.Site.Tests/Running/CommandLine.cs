@@ -1,4 +1,6 @@
 using System.Diagnostics;
+using System.Text;
+using Workbook.Site.Running;
 
 namespace Workbook.Site.Tests.Running;
 
@@ -13,27 +15,31 @@ internal static class CommandLine
 
     internal static Process Start(string folder, string mark, params string[] arguments)
     {
-        // A shell starts what runs in its background with interrupts ignored, and that is
-        // inherited: whoever tests an interrupt must undo it.
-        string[] command = OperatingSystem.IsLinux() ? ["env", "--default-signal=INT", "dotnet"] : ["dotnet"];
-        var info = new ProcessStartInfo(command[0])
+        var info = StartInfo(folder, arguments);
+        info.Environment[Mark] = mark;
+        return Process.Start(info)!;
+    }
+
+    internal static ProcessStartInfo StartInfo(string folder, params string[] arguments) =>
+        DotNetInfo(folder, ["exec", Path.Combine(AppContext.BaseDirectory, "Workbook.Cli.dll"), .. arguments]);
+
+    /// <summary>
+    /// Any command of <c>dotnet</c>. It runs under a Latin-1 locale and is read as UTF-8, so each
+    /// test fails if a program leaves its encoding to the machine, as Windows would show.
+    /// </summary>
+    internal static ProcessStartInfo DotNetInfo(string folder, params string[] arguments)
+    {
+        // A shell starts its background jobs with interrupts ignored, and children inherit that.
+        string[] command = OperatingSystem.IsLinux() ? ["env", "--default-signal=INT", DotNet.Path] : [DotNet.Path];
+        return new(command[0], [.. command[1..], .. arguments])
         {
             WorkingDirectory = folder,
             RedirectStandardOutput = true,
             RedirectStandardError = true,
+            StandardOutputEncoding = Encoding.UTF8,
+            StandardErrorEncoding = Encoding.UTF8,
+            Environment = { ["LC_ALL"] = "en_US.ISO-8859-1" },
         };
-        foreach (var argument in (string[])[
-            .. command[1..],
-            "exec",
-            Path.Combine(AppContext.BaseDirectory, "Workbook.Cli.dll"),
-            .. arguments,
-        ])
-        {
-            info.ArgumentList.Add(argument);
-        }
-
-        info.Environment[Mark] = mark;
-        return Process.Start(info)!;
     }
 
     internal static async Task<(int ExitCode, string Output, string Errors)> RunAsync(

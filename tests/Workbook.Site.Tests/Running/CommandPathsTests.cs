@@ -60,9 +60,9 @@ public sealed class CommandPathsTests : IDisposable
         var ended = await Task.WhenAll(((string[])["render", $"run {_notebook}", $"check {_history}"])
             .Select(async command =>
             {
-                var program =
-                    $"dotnet exec '{Path.Combine(AppContext.BaseDirectory, "Workbook.Cli.dll")}' {command} > /dev/full";
-                using var shell = Process.Start(new ProcessStartInfo("sh", ["-c", program])
+                var program = Path.Combine(AppContext.BaseDirectory, "Workbook.Cli.dll");
+                string[] line = ["-c", $"dotnet exec \"$0\" {command} > /dev/full", program];
+                using var shell = Process.Start(new ProcessStartInfo("sh", line)
                 {
                     WorkingDirectory = _repository.Root,
                     RedirectStandardOutput = true,

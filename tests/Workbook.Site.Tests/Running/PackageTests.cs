@@ -44,6 +44,17 @@ public sealed class PackageTests : IDisposable
     }
 
     [Fact]
+    public async Task A_package_is_restored_for_a_folder_whose_name_is_full_of_signs()
+    {
+        var folder = Directory.CreateDirectory(Path.Combine(_folder.Path, "a,b;c=d %41 $(e) @(f) #g")).FullName;
+        new TestFeed(_folder).Add("Acme.Signs", "1.0.0", "public class Signs { public const string A = \"a\"; }");
+
+        var run = await Sketch.RunAsync(folder, _options, "#r \"nuget: Acme.Signs, 1.0.0\"\nSigns.A");
+
+        Assert.Equal("[a]", run.Cells[0].Text());
+    }
+
+    [Fact]
     public async Task A_package_takes_the_newer_version_of_what_it_was_built_against_strong_names_too()
     {
         string Below(int version) => TestLibrary.CompileStrong(
@@ -204,7 +215,7 @@ public sealed class PackageTests : IDisposable
             try
             {
                 return File.ReadAllText(Path.Combine(folder, "cmdline"))
-                    .Contains($"RestoreRootConfigDirectory={_folder.Path}", StringComparison.Ordinal);
+                    .Contains(DotNet.Property("RestoreRootConfigDirectory", _folder.Path), StringComparison.Ordinal);
             }
             catch (IOException)
             {

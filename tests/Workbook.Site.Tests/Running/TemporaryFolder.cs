@@ -3,8 +3,8 @@ namespace Workbook.Site.Tests.Running;
 /// <summary>A folder of its own for one test, with a name that breaks what is not quoted.</summary>
 internal sealed class TemporaryFolder : IDisposable
 {
-    internal string Path { get; } = Directory.CreateDirectory(
-        System.IO.Path.Combine(System.IO.Path.GetTempPath(), $"work & book “ünï” {Guid.NewGuid():N}"[..40])).FullName;
+    internal string Path { get; } = Directory.CreateDirectory(System.IO.Path.Combine(
+        System.IO.Path.GetTempPath(), $"O'Brien, 课程 & “ünï” {Guid.NewGuid():N}"[..40])).FullName;
 
     internal string Write(string name, string text)
     {

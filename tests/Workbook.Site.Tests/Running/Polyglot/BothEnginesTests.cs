@@ -24,6 +24,7 @@ public sealed class BothEnginesTests
         ("static class Sums { public static int Twice(this int n) => 2 * n; }", "remove the class"),
         ("static class Sums { extension(int n) { public int Twice => 2 * n; } }", "as a static method"),
         ("static int Twice(this int n) => 2 * n;\n21.Twice()", "[42]"),
+        ("\"✓ 课程\" + \"✓\".Length", "[✓ 课程1]"),
         ("using var text = new System.IO.StringWriter();", "write `using (var …)"),
     ];
 
