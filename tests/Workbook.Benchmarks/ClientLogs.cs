@@ -1,5 +1,4 @@
 using System.Globalization;
-using System.Text;
 using Workbook.Check;
 using Workbook.Sim;
 
@@ -141,17 +140,5 @@ internal static class ClientLogs
         }
 
         return new(operations);
-    }
-
-    /// <summary>
-    /// Writes a log for the program that runs Porcupine: process, type, function, key and value
-    /// between tabs.
-    /// </summary>
-    public static void Write(string file, List<LogLine> lines)
-    {
-        var text = new StringBuilder();
-        foreach (var (process, type, function, key, value) in lines)
-            text.Append(CultureInfo.InvariantCulture, $"{process}\t{type}\t{function}\t{key}\t{value}\n");
-        File.WriteAllText(file, text.ToString());
     }
 }

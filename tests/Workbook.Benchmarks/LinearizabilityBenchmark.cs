@@ -5,32 +5,22 @@ using Workbook.Check;
 namespace Workbook.Benchmarks;
 
 /// <summary>
-/// The linearizability checker and Porcupine (in Go) on the same histories, made from seeds:
-/// single-threaded and on all cores. For each set the sum of the best times of its histories, and
-/// the slowest of them. <c>linearizability [--porcupine FOLDER] [--runs 3]</c>; the folder holds
-/// Porcupine's Go sources, which are not ours to ship.
+/// The linearizability checker on histories that are made from seeds, on one core and on all. Each
+/// set gets the sum of its histories' best times, and the slowest of them.
+/// <c>linearizability [--runs 3] [--limit 60]</c>
 /// </summary>
 internal static class LinearizabilityBenchmark
 {
     private sealed record HistorySet(string Name, IReadOnlyList<List<LogLine>> Logs);
 
-    private readonly record struct Timing(string Verdict, TimeSpan Time, long Steps = 0, long Situations = 0);
+    private readonly record struct Timing(string Verdict, TimeSpan Time, long Steps, long Situations);
 
     public static int Run(string[] args)
     {
         var runs = int.Parse(Option(args, "--runs") ?? "3", CultureInfo.InvariantCulture);
         var limit = TimeSpan.FromSeconds(double.Parse(Option(args, "--limit") ?? "60", CultureInfo.InvariantCulture));
-        var folder = Directory.CreateTempSubdirectory("linearizability-").FullName;
-        try
-        {
-            var porcupine = Option(args, "--porcupine") is { } sources ? Porcupine.Build(folder, sources) : null;
-            foreach (var set in Sets()) Compare(set, porcupine, folder, runs, limit);
-            return 0;
-        }
-        finally
-        {
-            Directory.Delete(folder, recursive: true);
-        }
+        foreach (var set in Sets()) Measure(set, runs, limit);
+        return 0;
     }
 
     private static IEnumerable<HistorySet> Sets() =>
@@ -49,29 +39,14 @@ internal static class LinearizabilityBenchmark
     private static IEnumerable<T> Seeds<T>(int count, Func<ulong, T> make) =>
         Enumerable.Range(0, count).Select(seed => make((ulong)seed));
 
-    private static void Compare(HistorySet set, Porcupine? porcupine, string folder, int runs, TimeSpan limit)
+    private static void Measure(HistorySet set, int runs, TimeSpan limit)
     {
-        var files = set.Logs.Select((log, index) =>
-        {
-            var file = Path.Combine(folder, $"{index:000}.txt");
-            ClientLogs.Write(file, log);
-            return file;
-        }).ToList();
         var histories = set.Logs.Select(ClientLogs.ToHistory).ToList();
         Console.WriteLine(set.Name);
         foreach (var cores in new[] { 1, Environment.ProcessorCount })
         {
             WarmUp(histories, cores, limit);
-            var ours = histories.Select(history => Ours(history, cores, runs, limit)).ToList();
-            Print("Workbook", cores, ours);
-            if (porcupine?.Run(files, cores, runs, limit) is not { } theirs) continue;
-            Print("Porcupine", cores, [.. theirs.Select(timing => new Timing(timing.Verdict, timing.Time))]);
-            for (var index = 0; index < files.Count; index++)
-            {
-                if (theirs[index].Verdict is var verdict && verdict != ours[index].Verdict)
-                    Console.WriteLine(
-                        $"  history {index}: Workbook says {ours[index].Verdict}, Porcupine says {verdict}");
-            }
+            Print(cores, [.. histories.Select(history => Best(history, cores, runs, limit))]);
         }
     }
 
@@ -85,7 +60,7 @@ internal static class LinearizabilityBenchmark
         }
     }
 
-    private static Timing Ours(History history, int cores, int runs, TimeSpan limit)
+    private static Timing Best(History history, int cores, int runs, TimeSpan limit)
     {
         var limits = new SearchLimits { Time = limit, Workers = cores };
         var found = history.IsLinearizable(limits: limits);
@@ -101,7 +76,7 @@ internal static class LinearizabilityBenchmark
         return new(found.Verdict.ToString().ToLowerInvariant(), best, found.Steps, found.Situations);
     }
 
-    private static void Print(string name, int cores, IReadOnlyList<Timing> timings)
+    private static void Print(int cores, IReadOnlyList<Timing> timings)
     {
         var (sum, slowest) =
             (timings.Sum(timing => timing.Time.TotalMilliseconds), timings.MaxBy(timing => timing.Time));
@@ -110,7 +85,7 @@ internal static class LinearizabilityBenchmark
         var steps = slowest.Steps == 0 ? "" : string.Create(CultureInfo.InvariantCulture,
             $"; {timings.Sum(timing => timing.Steps):N0} steps, the slowest {slowest.Steps:N0} over {slowest.Situations:N0} situations, {slowest.Steps / slowest.Time.TotalSeconds / 1e6:N1} million a second");
         Console.WriteLine(string.Create(CultureInfo.InvariantCulture,
-            $"  {name,-10} {cores} {(cores == 1 ? "core, " : "cores,")} {sum,10:N2} ms in all, slowest {slowest.Time.TotalMilliseconds,9:N2} ms ({verdicts}){steps}"));
+            $"  {cores} {(cores == 1 ? "core, " : "cores,")} {sum,10:N2} ms in all, slowest {slowest.Time.TotalMilliseconds,9:N2} ms ({verdicts}){steps}"));
     }
 
     private static string? Option(string[] args, string name) =>
