@@ -28,6 +28,12 @@ internal static class RenderCommand
         Description = "Run every notebook again, even if it has not changed.",
     };
 
+    private static readonly Option<string?> Url = new("--url")
+    {
+        Description = "The address at which you will publish the site. Link previews and the sitemap need it.",
+        HelpName = "ADDRESS",
+    };
+
     private static readonly Option<string> Engine = EngineOption.Create();
 
     private static readonly Option<int> Jobs = new("--jobs", "-j")
@@ -60,7 +66,7 @@ internal static class RenderCommand
             + "Exit code: 0 no cell or link failed, 1 some did, "
             + "2 the render could not start or write the site, 130 interrupted.")
         {
-            Output, Only, NoCache, Engine, Jobs, Report,
+            Output, Url, Only, NoCache, Engine, Jobs, Report,
         };
         Limits.AddTo(command);
         command.SetAction(RenderAsync);
@@ -124,6 +130,7 @@ internal static class RenderCommand
     {
         Root = RepositoryRoot.Find(Environment.CurrentDirectory),
         Output = arguments.GetValue(Output),
+        Address = arguments.GetValue(Url) is { } url ? SiteAddress.Parse(url) : SiteAddress.Unknown,
         Only = arguments.GetValue(Only) ?? [],
         IgnoresCache = arguments.GetValue(NoCache),
         Jobs = arguments.GetValue(Jobs),

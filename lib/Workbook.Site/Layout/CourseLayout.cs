@@ -45,6 +45,9 @@ internal static class CourseLayout
             return new LaidOutPage(await PageRenderer.RenderAsync(site, threads), threads.Search, []);
         }
 
+        if (asked.Page == CoursePage.Licence)
+            return new LaidOutPage(await PageRenderer.RenderLicenceAsync(site), [], []);
+
         var glossary = GlossaryPage.Of(asked.Glossary!, mentions);
         return new LaidOutPage(await PageRenderer.RenderAsync(site, glossary), glossary.Search, []);
     }

@@ -117,7 +117,10 @@ internal sealed class PageHost
     private async Task<LaidOutPage> LayOutAsync(LayOutSource asked)
     {
         Enter(asked.Sources);
-        var page = _sources!.Read(asked.Path, asked.Code);
+        var page = SourcePlace.IsGuide(asked.Path)
+            ? GuideReader.Read(asked.Path, asked.Code, asked.Site.Lectures.Select(card => card.Name))
+            : Path.GetExtension(asked.Path) == ".cs" ? _sources!.Read(asked.Path, asked.Code)
+            : SourcePage.Plain(asked.Path, asked.Code, null);
         return new LaidOutPage(await PageRenderer.RenderSourceAsync(asked.Site, page, asked.Users), page.Search, []);
     }
 

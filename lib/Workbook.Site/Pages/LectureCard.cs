@@ -6,7 +6,7 @@ namespace Workbook.Site.Pages;
 /// <param name="Name">The notebook's file name without ending; its page is
 /// <c>Name.html</c>.</param>
 /// <param name="Title">Plain text of its first heading, or its name when it has none.</param>
-/// <param name="Summary">Plain text of its first paragraph; empty when it has none.</param>
+/// <param name="Summary">Plain text of its first paragraph of prose; empty without one.</param>
 /// <param name="CodeCells">The number of its code cells.</param>
 /// <param name="Failures">
 /// The number of cells that failed; an unreadable notebook counts as one failure.

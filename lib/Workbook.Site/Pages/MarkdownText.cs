@@ -199,7 +199,8 @@ internal sealed partial class MarkdownText
 
     /// <summary>
     /// The plain text of the first heading of level 1 and of the first paragraph, or how they
-    /// begin; null where there is none.
+    /// begin; null where there is none. A paragraph that is all in italics is a byline, such as a
+    /// paper's citation, and does not count.
     /// </summary>
     public static (string? Title, string? Summary) Opening(IEnumerable<string> cells)
     {
@@ -211,12 +212,16 @@ internal sealed partial class MarkdownText
                 .Where(heading => heading.Level == 1)
                 .Select(HeadingText)
                 .FirstOrDefault();
-            summary ??= document.OfType<ParagraphBlock>().Select(PlainText).FirstOrDefault(text => text.Length > 0);
+            summary ??= document.OfType<ParagraphBlock>().Where(IsProse).Select(PlainText).FirstOrDefault();
             if (title is not null && summary is not null) break;
         }
 
         return (title, summary is null ? null : Beginning(summary, LongestSummary));
     }
+
+    private static bool IsProse(ParagraphBlock paragraph) => paragraph.Inline!.Any(inline =>
+        inline is not (EmphasisInline { DelimiterCount: 1 } or LinkInline { IsImage: true })
+        && inline.Descendants().Prepend(inline).Any(part => TextOf(part).Any(char.IsLetterOrDigit)));
 
     /// <summary>The plain text of a heading, or how it begins.</summary>
     internal static string HeadingText(HeadingBlock heading) => Beginning(PlainText(heading), LongestHeading);

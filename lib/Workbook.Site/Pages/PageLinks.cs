@@ -27,6 +27,9 @@ internal sealed partial class PageLinks(IReadOnlySet<string> lectures)
     /// <summary>All links so far, except those to other sites.</summary>
     public IReadOnlyList<PageLink> All => [.. _links.Distinct()];
 
+    /// <summary>The folder in which relative addresses begin, from the repository's on.</summary>
+    public string Folder { get; init; } = "notebooks";
+
     /// <summary>The attachments of the current cell.</summary>
     public IReadOnlyDictionary<string, string>? Attachments { get; set; }
 
@@ -63,7 +66,9 @@ internal sealed partial class PageLinks(IReadOnlySet<string> lectures)
         if (steps is ["notebooks", var name] && IsPage(name))
             return new(url, $"{Uri.EscapeDataString(Path.GetFileNameWithoutExtension(name))}.html{section}");
         var file = string.Join('/', steps);
-        return steps is ["lib", ..] && Path.GetExtension(file) == ".cs"
+        if (SourcePlace.IsGuide(file))
+            return new(url, SourcePlace.PageOf(file) + (place.Length == 0 ? "#top" : section), file);
+        return (steps, Path.GetExtension(file)) is (["lib", ..], ".cs") or (_, ".sol")
             ? new(url, SourcePlace.PageOf(file) + (place.Length == 0 ? "#L1" : place), file)
             : new(url, Files + string.Join('/', steps.Select(Uri.EscapeDataString)) + place, file);
     }
@@ -78,10 +83,10 @@ internal sealed partial class PageLinks(IReadOnlySet<string> lectures)
     private static PageLink Refused(string url) => new($"…/{url.Split('/', '\\')[^1]}", "", Problem: Outside);
 
     /// <summary>The steps from the repository's folder; null when the path leaves it.</summary>
-    private static List<string>? Steps(string path)
+    private List<string>? Steps(string path)
     {
         if (path[0] is '/' or '\\') return null;
-        List<string> steps = ["notebooks"];
+        List<string> steps = [.. Folder.Split('/', StringSplitOptions.RemoveEmptyEntries)];
         foreach (var step in path.Split('/', '\\').Where(step => step is not ("" or ".")))
         {
             if (step != "..") steps.Add(step);

@@ -61,6 +61,21 @@ public static class PageRenderer
             [nameof(CourseDocument.Complaints)] = new[] { failure },
         });
 
+    /// <summary>The HTML document of the licence and the third-party notices.</summary>
+    /// <param name="site">The information about the whole site.</param>
+    internal static Task<string> RenderLicenceAsync(SiteMap site)
+    {
+        var (html, headings) = GuideReader.ReadLicence();
+        RenderFragment text = page => page.AddMarkupContent(0, $"<div class=\"prose licence\">{html}</div>");
+        return RenderAsync<CourseDocument>(new()
+        {
+            [nameof(CourseDocument.Site)] = site,
+            [nameof(CourseDocument.Page)] = CoursePage.Licence,
+            [nameof(CourseDocument.Contents)] = headings,
+            [nameof(CourseDocument.ChildContent)] = text,
+        });
+    }
+
     /// <summary>The HTML document of the atlas of failures.</summary>
     /// <param name="site">The information about the whole site.</param>
     /// <param name="page">The page's content.</param>

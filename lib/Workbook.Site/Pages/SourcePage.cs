@@ -12,8 +12,17 @@ public sealed record SourcePage(string Path, IReadOnlyList<string> Lines, IReadO
     /// <summary>One sentence about a problem with the page; null when there is none.</summary>
     public string? Notice { get; init; }
 
+    /// <summary>The text of a Markdown file, which takes the place of the lines.</summary>
+    public GuideText? Guide { get; init; }
+
+    /// <summary>The file's name, and a guide's title or the summary of the first type.</summary>
+    public string Description => string.Join(' ', Search
+        .Select(type => string.Join(' ', type.Text.Split([' ', '\n'], StringSplitOptions.RemoveEmptyEntries)))
+        .Where(summary => summary.Length > 0).Take(1)
+        .Prepend($"The {(Guide?.Title is { } title ? $"guide “{title}” in" : "file")} {Path} of the workbook."));
+
     /// <summary>The page of a file that is only text.</summary>
-    internal static SourcePage Plain(string path, string code, string notice) =>
+    internal static SourcePage Plain(string path, string code, string? notice) =>
         new(path, WebUtility.HtmlEncode(code.ReplaceLineEndings("\n").TrimEnd('\n')).Split('\n'), [])
         {
             Notice = notice,
@@ -29,3 +38,8 @@ public sealed record SourcePage(string Path, IReadOnlyList<string> Lines, IReadO
     internal string Base =>
         string.Concat(Enumerable.Repeat("../", SourcePlace.PageOf(Path).Count(character => character == '/')));
 }
+
+/// <summary>A Markdown file, ready to be laid out.</summary>
+/// <param name="Title">Plain text of its heading of level 1; null when it has none.</param>
+/// <param name="Html">Its HTML.</param>
+public sealed record GuideText(string? Title, string Html);

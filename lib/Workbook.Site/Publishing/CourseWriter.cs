@@ -5,8 +5,8 @@ using Workbook.Site.Pages;
 namespace Workbook.Site.Publishing;
 
 /// <summary>
-/// Writes the site's first page and the pages of the whole course: rules, figures, threads and
-/// glossary. Each page is cached under a key of all its inputs.
+/// Writes the site's first page and the pages of the whole course: rules, figures, threads,
+/// glossary and licence. Each page is cached under a key of all its inputs.
 /// </summary>
 /// <param name="lectures">The lectures, in reading order.</param>
 /// <param name="texts">The texts about the course.</param>
@@ -51,7 +51,7 @@ internal sealed class CourseWriter(IReadOnlyList<RenderedLecture> lectures, Cour
     {
         var found = new List<SearchRecord>();
         var cards = string.Join('\n', site.Lectures.Select(card => $"{card.Minutes} {card.Summary}"));
-        foreach (var page in Pages.Prepend(CoursePage.First))
+        foreach (var page in Pages.Prepend(CoursePage.First).Append(CoursePage.Licence))
         {
             var (kinds, text) = MadeOf(page);
             var glossary = page == CoursePage.Threads || page == CoursePage.Glossary ? texts.Glossary : null;

@@ -49,6 +49,7 @@ internal sealed class EarlySite
         folder.BeginUnfinished();
         foreach (var (name, text) in SiteAssets.Files)
             PageWriter.WriteFile(Path.Combine(folder.Path, "assets", name), text);
+        SitePictures.Write(folder.Path);
         var first = Path.Combine(folder.Path, CoursePage.First.Href);
         if (!File.Exists(first)) PageWriter.WriteFile(first, WaitingPage.First);
         return first;
@@ -63,7 +64,7 @@ internal sealed class EarlySite
         var hasPlotly = lectures.Any(known => known.Card.HasFigure)
             && await AddAsync(PinnedScript.Plotly, cancellationToken);
         var site = _writer.MapOf(lectures, hasPlotly, _runsCells);
-        foreach (var extra in site.Course) Wait(extra.Href, extra.Title);
+        foreach (var extra in site.Course.Append(CoursePage.Licence)) Wait(extra.Href, extra.Title);
         if (place == 0) await WriteFirstPageAsync(site, lectures, cancellationToken);
         var (_, page) = await _writer.WriteAsync(site, lecture, cancellationToken);
         var sources = new SourcePages(_writer.Sources, _writer.Process);

@@ -26,6 +26,9 @@ internal sealed record PageWriter(
     /// <summary>The scripts that run cells; none while they are missing.</summary>
     public IReadOnlyList<string> Runner { get; init; } = [];
 
+    /// <summary>The site's public address.</summary>
+    public SiteAddress Address { get; init; } = SiteAddress.Unknown;
+
     /// <summary>HTML that is added to the end of each page.</summary>
     public string Note { get; init; } = "";
 
@@ -113,6 +116,7 @@ internal sealed record PageWriter(
     private LaidOutPage Write(string name, LaidOutPage page)
     {
         var html = page.Html.Replace(RunnerElement([Blank]), RunnerElement(Runner), StringComparison.Ordinal) + Note;
+        html = Address.Locate(name, html);
         foreach (var (file, text) in page.Scripts.Append(new(name, html))) WriteFile(Path.Combine(Folder, file), text);
         return page with { Html = html };
     }

@@ -26,6 +26,9 @@ public sealed record RenderOptions
     /// </summary>
     public IReadOnlyList<string> Only { get; init; } = [];
 
+    /// <summary>The site's public address, for link previews and search engines.</summary>
+    public SiteAddress Address { get; init; } = SiteAddress.Unknown;
+
     /// <summary>Whether everything is run again even when nothing has changed.</summary>
     public bool IgnoresCache { get; init; }
 

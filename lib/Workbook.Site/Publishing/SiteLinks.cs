@@ -3,6 +3,7 @@ using System.Security.Cryptography;
 using System.Text.RegularExpressions;
 using Workbook.Site.Layout;
 using Workbook.Site.Pages;
+using Workbook.Site.Sources;
 
 namespace Workbook.Site.Publishing;
 
@@ -32,6 +33,7 @@ internal sealed partial class SiteLinks(string root, string site)
         foreach (var link in page.Links)
         {
             var problem = link.Problem ?? (link.File is null ? Aim(link, lecture, ref html)
+                : SourcePlace.IsGuide(link.File) ? Watch(link.File) ?? Aim(link, lecture, ref html)
                 : _files.TryGetValue(link.File, out var copy) ? copy.Problem : Refusal(root, link.File));
             if (problem is not null) failures.Add($"{lecture}.ipynb: the link “{link.Written}” {problem}.");
         }
@@ -59,6 +61,9 @@ internal sealed partial class SiteLinks(string root, string site)
         // A pipe has no length either, and reading it might never end.
         return new FileInfo(path).Length == 0 ? "leads to an empty file; fill it or remove the link" : null;
     }
+
+    /// <summary>Notes a file that gets a page, and says why it can't be published.</summary>
+    private string? Watch(string file) => (_files[file] = (null, Refusal(root, file))).Item2;
 
     private (string? Version, string? Problem) Copy(string file)
     {

@@ -50,7 +50,7 @@ public sealed class SiteRenderer
         var program = Task.FromResult(new PublishedProgram(null, null));
         try
         {
-            var stamp = new SiteStamp(_options.Root, folder.Path, _cache);
+            var stamp = new SiteStamp(_options.Root, folder.Path, _options.Address, _cache);
             var course = await CourseRun.BeginAsync(_source, folder, notebooks, asked, cancellationToken);
             var (pages, early) = await PrepareAsync(folder, course, cancellationToken);
             program = early?.AddProgramAsync(FindProgramAsync, stop.Token)
@@ -104,7 +104,10 @@ public sealed class SiteRenderer
         var first = _options.Reader is null || folder.IsPublished || course.IsDone ? null : EarlySite.Begin(folder);
         if (first is not null) _options.Reader?.Invite?.Invoke(first);
         var texts = await CourseTexts.ReadAsync(_options.Root, _pages, _cache, cancellationToken);
-        var pages = new PageWriter(folder.Staging, _cache, _pages, new(_options.Root, Guid.NewGuid()), texts);
+        var pages = new PageWriter(folder.Staging, _cache, _pages, new(_options.Root, Guid.NewGuid()), texts)
+        {
+            Address = _options.Address,
+        };
         if (first is null) return (pages, null);
         var lectures = texts.InReadingOrder(await course.PreviewAsync(cancellationToken));
         return (pages, new EarlySite(pages with { Folder = folder.Path }, _scripts, lectures, _program.Exists));

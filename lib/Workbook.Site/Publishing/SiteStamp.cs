@@ -9,8 +9,9 @@ namespace Workbook.Site.Publishing;
 /// </summary>
 /// <param name="root">The repository's folder.</param>
 /// <param name="site">The folder of the published site.</param>
+/// <param name="address">The site's public address.</param>
 /// <param name="cache">Keeps the stamps.</param>
-internal sealed class SiteStamp(string root, string site, ContentCache cache)
+internal sealed class SiteStamp(string root, string site, SiteAddress address, ContentCache cache)
 {
     private const string Stamps = "stamps";
 
@@ -33,7 +34,8 @@ internal sealed class SiteStamp(string root, string site, ContentCache cache)
         lectures.Any(lecture => lecture.Key is null) || !SiteFolder.IsWhole(site)
             ? null
             : TextHash.Of(string.Join(
-                ' ', [_repository, FilesIn(site), texts.Version, .. lectures.Select(lecture => lecture.Key)]));
+                ' ',
+                [_repository, FilesIn(site), address.Url, texts.Version, .. lectures.Select(lecture => lecture.Key)]));
 
     /// <summary>Leaves out hidden files, and a project's <c>obj</c>, which builds touch.</summary>
     private static string FilesIn(string folder, string? except = null)

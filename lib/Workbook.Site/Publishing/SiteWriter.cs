@@ -68,6 +68,8 @@ internal sealed class SiteWriter(SiteFolder folder, PageWriter writer, SiteScrip
         await File.WriteAllTextAsync(Path.Combine(folder.Staging, SearchIndex.File), index, cancellationToken);
         HasFormula = pages.Any(page => page.Html.Contains(PinnedScript.MathJax.Meta, StringComparison.Ordinal));
         written = [.. written.Zip(pages, (lecture, page) => lecture.And(Links.Follow(lecture.Card.Name, page)))];
+        SitePictures.Write(folder.Staging);
+        writer.Address.WriteHostFiles(folder.Staging);
         IsFlawless = course.IsWhole && written.All(lecture => lecture.Failures.Count == 0);
         return written;
     }
@@ -98,9 +100,8 @@ internal sealed class SiteWriter(SiteFolder folder, PageWriter writer, SiteScrip
                 File.Copy(Path.Combine(folder.Path, kept), Path.Combine(folder.Staging, kept));
         }
 
-        return new LaidOutPage(
-            await File.ReadAllTextAsync(Path.Combine(folder.Staging, name)),
-            [.. _published.Value[lecture.Card.Href]],
-            lecture.Mentions);
+        var html = writer.Address.Locate(name, await File.ReadAllTextAsync(Path.Combine(folder.Staging, name)));
+        await File.WriteAllTextAsync(Path.Combine(folder.Staging, name), html);
+        return new LaidOutPage(html, [.. _published.Value[lecture.Card.Href]], lecture.Mentions);
     }
 }

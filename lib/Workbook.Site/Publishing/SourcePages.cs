@@ -13,7 +13,7 @@ namespace Workbook.Site.Publishing;
 internal delegate Task<LaidOutPage> WritePage(string name, string? content, Func<Task<LaidOutPage>> layOut);
 
 /// <summary>
-/// The pages of source files: one for each file that some page of the site links to.
+/// The pages of source files and guides: one for each file that some page of the site links to.
 /// </summary>
 /// <param name="sources">The repository's sources.</param>
 /// <param name="process">Lays the pages out.</param>
@@ -54,7 +54,7 @@ internal sealed partial class SourcePages(SourceTree sources, PageProcess proces
     {
         var files = _users.OrderBy(entry => entry.Key, StringComparer.Ordinal).ToArray();
         var pages = new LaidOutPage[files.Length];
-        // A source's page needs no more of the site map than this.
+        // A source's page needs no more of the site map than this. A guide links to lectures.
         var bare = new SiteMap([], site.AssetVersion, null);
         await Parallel.ForAsync(0, files.Length, cancellationToken, async (place, cancelled) =>
         {
@@ -63,10 +63,11 @@ internal sealed partial class SourcePages(SourceTree sources, PageProcess proces
             var cards = users.Values.OrderBy(card => card.Name, StringComparer.Ordinal).ToArray();
             var content =
                 $"source {path} {site.AssetVersion} {string.Join('\n', cards.Select(card => card.Name + " " + card.Title))}\n{code}";
+            var map = SourcePlace.IsGuide(path) ? bare with { Lectures = site.Lectures } : bare;
             pages[place] = await write(
                 PageOf(path),
-                content,
-                () => LayOutAsync(new LayOutSource(path, code, bare, cards, sources), cancelled));
+                content + string.Concat(map.Lectures.Select(card => $"\0{card.Name}")),
+                () => LayOutAsync(new LayOutSource(path, code, map, cards, sources), cancelled));
         });
         return [.. pages.SelectMany(page => page.Search)];
     }
@@ -83,9 +84,9 @@ internal sealed partial class SourcePages(SourceTree sources, PageProcess proces
         return new LaidOutPage(await PageRenderer.RenderSourceAsync(asked.Site, plain, asked.Users), plain.Search, []);
     }
 
-    /// <summary>A page may hold any link; only C# of the repository is shown.</summary>
+    /// <summary>A page may hold any link; only C#, Solidity and guides are shown.</summary>
     private bool IsSource(string path) =>
-        path.EndsWith(".cs", StringComparison.Ordinal)
+        (Path.GetExtension(path) is ".cs" or ".sol" || SourcePlace.IsGuide(path))
         && !Path.IsPathRooted(path)
         && SiteLinks.Refusal(sources.Root, path) is null;
 }

@@ -105,6 +105,9 @@ internal sealed record SourcePlace(string Path, int Line)
     /// <summary>The address of the line on the site, relative to the site's folder.</summary>
     public string Href => $"{PageOf(Path)}#L{Line}";
 
+    /// <summary>Whether a file is Markdown, whose page shows its text and not its lines.</summary>
+    public static bool IsGuide(string path) => path.EndsWith(".md", StringComparison.OrdinalIgnoreCase);
+
     /// <summary>The address of a file's page, relative to the site's folder.</summary>
     public static string PageOf(string path) =>
         Folder + string.Join('/', path.Split('/').Select(Uri.EscapeDataString)) + ".html";

@@ -106,7 +106,7 @@ public sealed partial class PageTests
     [Theory]
     [InlineData("https://pdos.csail.mit.edu/6.824", "https://pdos.csail.mit.edu/6.824")]
     [InlineData("#two-functions", "#two-functions")]
-    [InlineData("../lib/Workbook/MapReduce/README.md", "files/lib/Workbook/MapReduce/README.md")]
+    [InlineData("../lib/Workbook/MapReduce/README.md", "source/lib/Workbook/MapReduce/README.md.html#top")]
     [InlineData("01-sample.ipynb", "01-sample.html")]
     [InlineData("01-sample.ipynb#t", "01-sample.html#t")]
     [InlineData("./01-sample.ipynb", "01-sample.html")]

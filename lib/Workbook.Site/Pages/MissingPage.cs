@@ -1,0 +1,67 @@
+using System.Net;
+
+namespace Workbook.Site.Pages;
+
+/// <summary>
+/// The page <c>404.html</c>. A host shows it under any wrong address, at any depth, so it loads
+/// no style and no script.
+/// </summary>
+internal static class MissingPage
+{
+    /// <summary>
+    /// Finds the site's folder: the nearest folder above the wrong address that has our licence.
+    /// </summary>
+    private static readonly string FindSite = $$"""
+        <script>
+        (async function () {
+          if (location.protocol === "file:") return;
+          for (let folder = new URL(".", location.href); ; folder = new URL("..", folder)) {
+            const answer = await fetch(new URL("{{CoursePage.Licence.Href}}", folder), { method: "HEAD" });
+            if (!answer.ok && folder.pathname !== "/") continue;
+            for (const link of document.links) link.href = new URL(link.getAttribute("href"), folder);
+            return;
+          }
+        })();
+        </script>
+        """;
+
+    /// <summary>The page's HTML.</summary>
+    /// <param name="address">The site's address with a final slash; null if unknown.</param>
+    public static string Of(string? address)
+    {
+        var (page, site) = (CoursePage.Missing, WebUtility.HtmlEncode(address ?? ""));
+        return $$"""
+            <!DOCTYPE html>
+            <html lang="en">
+            <head>
+            <meta charset="utf-8">
+            <meta name="viewport" content="width=device-width, initial-scale=1">
+            <title>{{page.Title}} · {{SiteMap.Title}}</title>
+            <meta name="description" content="{{page.Summary}}">
+            <meta name="robots" content="noindex">
+            <meta name="color-scheme" content="light dark">
+            <link rel="icon" href="data:,">
+            <script>{{SiteAssets.ThemeScript}}</script>
+            <style>
+            [data-theme=light] { color-scheme: light; }
+            [data-theme=dark] { color-scheme: dark; }
+            body { max-width: 40rem; margin: 15vh auto; padding: 0 1.25rem; background: Canvas; color: CanvasText; }
+            body { font: 1.06rem/1.65 system-ui, sans-serif; }
+            footer { margin-top: 4rem; font-size: 0.85rem; }
+            a + a { margin-left: 1rem; }
+            </style>
+            </head>
+            <body>
+            <main>
+            <h1>{{page.Title}}</h1>
+            <p>{{page.Summary}} The link may be old, or it may have a typo.</p>
+            <p><a href="{{site}}{{CoursePage.First.Href}}">Go to the first page of {{SiteMap.Title}}</a></p>
+            </main>
+            {{LicenceText.Foot(site)}}
+            {{(address is null ? FindSite : "")}}
+            </body>
+            </html>
+
+            """;
+    }
+}

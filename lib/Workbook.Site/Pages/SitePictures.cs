@@ -1,0 +1,22 @@
+namespace Workbook.Site.Pages;
+
+/// <summary>The pictures from <c>data/pictures</c> that every page names in its head.</summary>
+internal static class SitePictures
+{
+    /// <summary>The picture of a shared link, relative to the site's folder.</summary>
+    public const string Preview = "assets/preview.png";
+
+    /// <summary>The icon on a phone's home screen, relative to the site's folder.</summary>
+    public const string TouchIcon = "assets/touch-icon.png";
+
+    /// <summary>Writes both into a site that has its folder <c>assets</c>.</summary>
+    public static void Write(string site)
+    {
+        foreach (var picture in (string[])[Preview, TouchIcon])
+        {
+            using var source = typeof(SitePictures).Assembly.GetManifestResourceStream(Path.GetFileName(picture))!;
+            using var copy = File.Create(Path.Combine(site, picture));
+            source.CopyTo(copy);
+        }
+    }
+}

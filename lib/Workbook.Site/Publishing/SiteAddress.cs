@@ -1,0 +1,86 @@
+using System.Net;
+using System.Text.RegularExpressions;
+using System.Xml.Linq;
+using Workbook.Site.Notebooks;
+using Workbook.Site.Pages;
+using Workbook.Site.Sources;
+
+namespace Workbook.Site.Publishing;
+
+/// <summary>
+/// The public address of a site, and everything that depends on it. The address enters a page when
+/// the page is written, so cached and kept pages follow a change without a new layout.
+/// </summary>
+public sealed partial record SiteAddress
+{
+    /// <summary>The file that lists all pages for search engines.</summary>
+    internal const string Sitemap = "sitemap.xml";
+
+    /// <summary>The file that tells GitHub Pages to publish a branch as it is.</summary>
+    internal const string NoJekyll = ".nojekyll";
+
+    private SiteAddress(string? url) => Url = url;
+
+    /// <summary>The address of a site whose host is not known.</summary>
+    public static SiteAddress Unknown { get; } = new((string?)null);
+
+    /// <summary>The address of the site's folder, with a final slash; null if unknown.</summary>
+    public string? Url { get; }
+
+    /// <summary>Reads the address of a site's folder, or of its first page.</summary>
+    /// <exception cref="SiteException">The text is no such address.</exception>
+    public static SiteAddress Parse(string text)
+    {
+        // The message does not repeat the text, because that may hold a password.
+        if (!Uri.TryCreate(text, UriKind.Absolute, out var uri)
+            || uri is not { Scheme: "http" or "https", UserInfo: "", Query: "", Fragment: "" })
+        {
+            throw new SiteException(
+                "--url takes an address like https://example.org/course/, without a user name, a ? or a #.");
+        }
+
+        var folder = uri.Segments[^1] == CoursePage.First.Href ? new Uri(uri, ".") : uri;
+        return new(folder.AbsoluteUri.TrimEnd('/') + "/");
+    }
+
+    /// <summary>Puts the address into a page's head, in the place of any earlier one.</summary>
+    /// <param name="page">The page's file, relative to the site's folder, with slashes.</param>
+    /// <param name="html">The page.</param>
+    internal string Locate(string page, string html)
+    {
+        var site = WebUtility.HtmlEncode(Url) ?? string.Concat(Enumerable.Repeat("../", page.AsSpan().Count('/')));
+        var own = WebUtility.HtmlEncode(Of(page));
+        var links = Url is null
+            ? ""
+            : $"<link rel=\"canonical\" href=\"{own}\"><meta property=\"og:url\" content=\"{own}\">";
+        return Addresses().Replace(
+            html, _ => $"{links}<meta property=\"og:image\" content=\"{site}{SitePictures.Preview}\"", 1);
+    }
+
+    /// <summary>Adds the files for hosts and search engines to a site that has its pages.</summary>
+    internal void WriteHostFiles(string site)
+    {
+        if (Url is not null)
+        {
+            XNamespace sitemap = "http://www.sitemaps.org/schemas/sitemap/0.9";
+            var pages = Directory.EnumerateFiles(site, "*.html", SearchOption.AllDirectories)
+                .Select(file => Path.GetRelativePath(site, file).Replace(Path.DirectorySeparatorChar, '/'))
+                .Where(page => !page.Contains('/') || page.StartsWith(SourcePlace.Folder, StringComparison.Ordinal))
+                .Order(StringComparer.Ordinal)
+                .Select(page => new XElement(sitemap + "url", new XElement(sitemap + "loc", Of(page))));
+            new XElement(sitemap + "urlset", pages).Save(Path.Combine(site, Sitemap), SaveOptions.DisableFormatting);
+        }
+
+        // This page comes after the sitemap, which must not list it.
+        File.WriteAllText(Path.Combine(site, CoursePage.Missing.Href), MissingPage.Of(Url));
+        File.WriteAllText(Path.Combine(site, NoJekyll), "");
+    }
+
+    private string Of(string page) =>
+        page == CoursePage.First.Href ? $"{Url}" : Url + string.Join('/', page.Split('/').Select(Uri.EscapeDataString));
+
+    /// <summary>The picture of <c>SharingView.razor</c>, with the links that precede it.</summary>
+    [GeneratedRegex(
+        """(<link rel="canonical"[^>]*><meta property="og:url"[^>]*>)?<meta property="og:image" content="[^"]*\x22""")]
+    private static partial Regex Addresses();
+}

@@ -1,0 +1,74 @@
+using System.Text.RegularExpressions;
+using Xunit;
+using static Workbook.Site.Tests.Pages.Samples;
+
+namespace Workbook.Site.Tests.Publishing;
+
+/// <summary>A lecture's link to a guide or a contract leads to a page, not a raw file.</summary>
+public sealed class GuidePagesTests : IDisposable
+{
+    private const string Page = "source/lib/Raft/README.md.html";
+
+    private readonly SmallRepository _repository = new();
+
+    public void Dispose() => _repository.Dispose();
+
+    [Fact]
+    public async Task A_guide_is_laid_out_and_has_no_link_that_leads_nowhere()
+    {
+        _repository.Write("lib/Raft/Secret.md", "private");
+        _repository.Write("lib/Raft/README.md", """
+            # Raft
+
+            [above](#What's-next), [lecture](../../notebooks/01-a.ipynb#A), [web](https://example.org/x),
+            [`file`](Secret.md), [folder](..), [away](../../../x), ![a picture](log.png) <script>alert(1)</script>
+
+            ## What's next
+
+            | a | b |
+            | - | - |
+            | 1 | 2 |
+            """);
+        _repository.Add("01-a", (Text("# A\n\n[guide](../lib/Raft/README.md#whats-next)"), null));
+
+        var result = await _repository.RenderAsync();
+
+        Assert.Equal(0, result.Failed);
+        Assert.Contains($"href=\"{Page}#what-s-next\"", _repository.ReadSite("01-a.html"));
+        var text = _repository.ReadSite(Page).Split("<div class=\"prose\">")[1].Split("</main>")[0];
+        Assert.Equal(
+            ["#raft", "#what-s-next", "../../../01-a.html#a", "https://example.org/x", "#what-s-next"],
+            Regex.Matches(text, "(?:href|src)=\"([^\"]*)").Select(link => link.Groups[1].Value));
+        Assert.Contains("<code>file</code>, folder, away, a picture &lt;script&gt;", text);
+        Assert.Contains("<td>2</td>", text);
+        Assert.Single(Directory.GetFiles(_repository.Site, "*.md*", SearchOption.AllDirectories));
+        Assert.Equal([Path.Combine(_repository.Root, "lib", "Raft", "README.md")], result.LinkedFiles);
+    }
+
+    [Fact]
+    public async Task A_missing_guide_and_a_missing_section_of_a_guide_are_reported()
+    {
+        _repository.Write("notebooks/notes.md", "No heading.");
+        _repository.Add("01-a", (Text("[a](notes.md), [b](notes.md#gone), [c](gone.md)"), null));
+
+        var failures = (await _repository.RenderAsync()).Notebooks[0].Failures;
+
+        Assert.Collection(
+            failures,
+            failure => Assert.Contains("“notes.md#gone” leads to no section", failure),
+            failure => Assert.Contains("“gone.md” leads nowhere", failure));
+        Assert.Contains("notes.md</h1>", _repository.ReadSite("source/notebooks/notes.md.html"));
+    }
+
+    [Fact]
+    public async Task A_contract_is_shown_line_by_line()
+    {
+        _repository.Write("data/Bank.sol", "contract Bank {\n  mapping(address => uint) balance;\n}\n");
+        _repository.Add("01-a", (Text("[bank](../data/Bank.sol)"), null));
+
+        await _repository.RenderAsync();
+
+        Assert.Contains("href=\"source/data/Bank.sol.html#L1\"", _repository.ReadSite("01-a.html"));
+        Assert.Contains("\"L2\">  mapping(address =&gt; uint)", _repository.ReadSite("source/data/Bank.sol.html"));
+    }
+}
