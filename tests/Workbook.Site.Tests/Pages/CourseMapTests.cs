@@ -92,7 +92,7 @@ public sealed class CourseMapTests
         if (Environment.GetEnvironmentVariable("WORKBOOK_ACCEPT") == "1") File.WriteAllText(file, drawn);
 
         Assert.True(drawn == File.ReadAllText(file),
-            "data/pictures/course.svg is not the map of the notebooks that there are; WORKBOOK_ACCEPT=1 draws it anew.");
+            "data/pictures/course.svg is not the map of the notebooks; dotnet test -e WORKBOOK_ACCEPT=1 draws it anew.");
     }
 
     private static CourseMap Map(string text) => CourseMap.Of(Lectures, CourseText.Parse(text));

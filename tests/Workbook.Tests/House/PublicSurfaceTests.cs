@@ -31,7 +31,7 @@ public sealed class PublicSurfaceTests
                 The library's public surface differs from {Snapshot}, line {same + 1}:
                   written  {written.ElementAtOrDefault(same) ?? "(end)"}
                   library  {now.ElementAtOrDefault(same) ?? "(end)"}
-                Where that is meant: {Accept}=1 dotnet run --project tests/Workbook.Tests -- -class "*.PublicSurfaceTests"
+                Where that is meant: dotnet test -e {Accept}=1 --project tests/Workbook.Tests --filter-class "*SurfaceTests"
                 and commit what it writes.
                 """);
         }

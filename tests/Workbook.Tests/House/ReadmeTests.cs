@@ -55,7 +55,7 @@ public sealed partial class ReadmeTests
         var file = Repository.FullPath($"data/pictures/{name}");
         if (Environment.GetEnvironmentVariable("WORKBOOK_ACCEPT") == "1") File.WriteAllText(file, drawn + "\n");
         Assert.True(drawn + "\n" == File.ReadAllText(file),
-            $"data/pictures/{name} is not what the library draws; WORKBOOK_ACCEPT=1 dotnet test accepts it.");
+            $"data/pictures/{name} is not what the library draws; dotnet test -e WORKBOOK_ACCEPT=1 accepts it.");
     }
 
     [GeneratedRegex(@"\]\(([^)]+)\)")]

@@ -8,7 +8,7 @@ namespace Workbook.Tests.Labs;
 /// <summary>From the tests that fail to the rule that is missing.</summary>
 public sealed class DiagnosisTests
 {
-    private const string Stale = "data/labs/symptoms.tsv is not current. Run WORKBOOK_ACCEPT=1 dotnet test "
+    private const string Stale = "data/labs/symptoms.tsv is not current. Run dotnet test -e WORKBOOK_ACCEPT=1 "
         + "--project tests/Workbook.Tests --filter-class \"*DiagnosisTests\", and build again.";
 
     /// <summary>

@@ -36,8 +36,8 @@ public sealed class GoldenStoryTests
         var file = Repository.FullPath($"tests/Workbook.Tests/Systems/Stories/{name}.txt");
         if (Environment.GetEnvironmentVariable("WORKBOOK_ACCEPT") == "1") File.WriteAllText(file, told);
         Assert.True(File.Exists(file) && File.ReadAllText(file) == told, $"The story of {name} has changed. "
-            + "Run WORKBOOK_ACCEPT=1 dotnet test --project tests/Workbook.Tests --filter-class \"*GoldenStoryTests\", "
-            + "and read the diff.");
+            + "Run dotnet test -e WORKBOOK_ACCEPT=1 --project tests/Workbook.Tests "
+            + "--filter-class \"*GoldenStoryTests\", and read the diff.");
     }
 
     /// <summary>If messages arrive in the ring, one of them set off the fatal event.</summary>

@@ -88,7 +88,7 @@ internal sealed class StreamingReduce<TKey, TValue, TResult>(
             : (line.Slice(0, tab), line.Slice(tab + 1, line.Length - tab - 1));
         if (_lineKey.CompareTo(_key) < 0)
             throw new MapReduceException(
-                $"The input is not sorted by key, because line {_lines.LineNumber()} has {MapReduceException.Quote(_lineKey.Span)} after {MapReduceException.Quote(_key.Span)}: put `LC_ALL=C sort` between map and reduce.");
+                $"The input is not sorted by key, because line {_lines.LineNumber()} has {MapReduceException.Quote(_lineKey.Span)} after {MapReduceException.Quote(_key.Span)}: sort the lines by their bytes between map and reduce, as at the end of lecture 1.");
     }
 
     private void Write(TResult result)

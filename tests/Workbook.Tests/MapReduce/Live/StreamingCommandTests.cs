@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Text;
 using System.Text.Json.Nodes;
 using Workbook.Live;
 using Workbook.MapReduce;
@@ -19,6 +20,21 @@ public sealed class StreamingCommandTests : IDisposable
         var (code, output, errors) = await Shell(Block("01-mapreduce", "sh", "LC_ALL=C sort"));
         Assert.Equal((0, ""), (code, errors));
         Assert.Equal(HarbourCounts(), output.Split('\n')[..^1]);
+    }
+
+    [Fact]
+    public async Task The_PowerShell_form_of_that_pipeline_counts_the_same()
+    {
+        var program = OperatingSystem.IsWindows() ? "powershell" : "pwsh";
+        Assert.SkipWhen(
+            !OperatingSystem.IsWindows() && (await Shell("command -v pwsh")).Code != 0,
+            "There is no pwsh on the PATH; install PowerShell.");
+        var script = Convert.ToBase64String(Encoding.Unicode.GetBytes(Block("01-mapreduce", "powershell", "reduce")));
+
+        var (code, output, errors) = await Run(program, "-NoProfile", "-EncodedCommand", script);
+
+        Assert.True(code == 0, errors);
+        Assert.Equal(HarbourCounts(), output.ReplaceLineEndings("\n").Split('\n')[..^1]);
     }
 
     [Fact]
@@ -82,10 +98,15 @@ public sealed class StreamingCommandTests : IDisposable
             .Single(block => block.StartsWith($"{language}\n", StringComparison.Ordinal) && block.Contains(words))
             [language.Length..];
 
-    private static async Task<(int Code, string Output, string Errors)> Shell(string script)
+    private static Task<(int Code, string Output, string Errors)> Shell(string script)
     {
         Assert.SkipWhen(OperatingSystem.IsWindows(), "These commands need a Unix shell.");
-        var start = new ProcessStartInfo("sh", ["-c", $"workbook() {{ dotnet \"$program\" \"$@\"; }}\n{script}"])
+        return Run("sh", "-c", $"workbook() {{ dotnet \"$program\" \"$@\"; }}\n{script}");
+    }
+
+    private static async Task<(int Code, string Output, string Errors)> Run(string program, params string[] arguments)
+    {
+        var start = new ProcessStartInfo(program, arguments)
         {
             WorkingDirectory = Repository.Root,
             RedirectStandardOutput = true,
