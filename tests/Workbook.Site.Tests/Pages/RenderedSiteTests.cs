@@ -28,6 +28,7 @@ public sealed partial class RenderedSiteTests(SiteInBrowser site)
     public static TheoryData<string> AllPages =>
         Folder is null ? [""] : [.. Directory.EnumerateFiles(Folder, "*.html")
             .Select(file => Path.GetFileName(file))
+            .Except(["404.html"]) // It has none of the site's scripts; see MissingPageTests.
             .Order(StringComparer.Ordinal)];
 
     /// <summary>Both windows at once, so that two cores have something to do.</summary>

@@ -78,7 +78,8 @@ public sealed class EarlySiteTests : IDisposable
         await _repository.RenderAsync(options => options with { IgnoresCache = true });
 
         Assert.Equal(Files(), early);
-        Assert.Equal(Names.Length + 1, layouts.Length);
+        // The other two are the first page and the licence.
+        Assert.Equal(Names.Length + 2, layouts.Length);
     }
 
     [Fact]

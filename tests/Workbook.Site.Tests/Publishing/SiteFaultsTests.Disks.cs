@@ -15,7 +15,7 @@ public sealed partial class SiteFaultsTests
     {
         var disk = Directory.CreateDirectory(Path.Combine(_repository.Root, "disk")).FullName;
         Assert.SkipUnless(
-            OperatingSystem.IsLinux() && Run("mount", "-t", "tmpfs", "-o", "size=1m", "tmpfs", disk) == 0,
+            OperatingSystem.IsLinux() && Run("mount", "-t", "tmpfs", "-o", "size=2m", "tmpfs", disk) == 0,
             "Needs the right to mount a small disk.");
         try
         {
