@@ -195,7 +195,8 @@ public sealed partial class TidyTests
     private static partial Regex Rename();
 
     [GeneratedRegex(
-        @"Environment\.NewLine|\.AppendLine\(|WriteAllLines|ReplaceLineEndings\(\)|SaveOptions\.\w+\)(?!\.Replace)")]
+        @"Environment\.NewLine|\.AppendLine\(|WriteAllLines|ReplaceLineEndings\(\)"
+        + @"|ToString\(SaveOptions\.\w+\)(?!\.ReplaceLineEndings)")]
     private static partial Regex PlatformLineEnd();
 
     [GeneratedRegex(@"(?<![\w.~*])/(?:work|root|tmp|home)/")]
