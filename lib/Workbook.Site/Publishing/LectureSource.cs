@@ -138,7 +138,7 @@ internal sealed class LectureSource(
 
         var card = (await WaitingAsync(text, cancellationToken)).Card;
         var hasFigure = File.Exists(Path.Combine(folder.Path, PlotlyScript.Local.Source));
-        var facts = FactsFile.Read(folder.Path, card.Name);
+        var facts = new PublishedFacts(options.Root).Read(folder.Path, card.Name) ?? new([], []);
         return new RenderedLecture(file, card with { HasFigure = hasFigure }, null, null, [], true, TimeSpan.Zero)
         {
             KeepsPage = true,

@@ -16,6 +16,7 @@ public sealed class SiteRenderer
     private readonly ScriptStore _scripts;
     private readonly PageProcess _pages;
     private readonly BrowserProgram _program;
+    private readonly PublishedFacts _facts;
 
     /// <param name="options">The options of the render.</param>
     /// <param name="run">Runs one notebook; null for the engine that the options name.</param>
@@ -28,6 +29,7 @@ public sealed class SiteRenderer
         _source = new LectureSource(
             _options, _cache, new NotebookKeys(_options.Root, options.Engine.Key), run ?? options.Engine.Run, _pages);
         _times = new RememberedTimes(new ContentCache(Path.Combine(kept, "cache"), ignoresOldEntries: false));
+        _facts = new PublishedFacts(_options.Root);
         _scripts = new ScriptStore(options.Scripts ?? Path.Combine(kept, "scripts"));
         _program = new BrowserProgram(_options.Root, Path.Combine(kept, "browser"));
     }
@@ -44,6 +46,7 @@ public sealed class SiteRenderer
         var notebooks = FindNotebooks();
         var asked = Asked(notebooks);
         using var folder = SiteFolder.Open(_options.Output ?? Path.Combine(_options.Root, "site"));
+        asked = [.. notebooks.Where(file => asked.Contains(file) || _facts.AreLost(folder, file))];
         // Only the very first render has to fetch this, and to build the browser program.
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         var miniSearch = _scripts.FindAsync(PinnedScript.MiniSearch, stop.Token);
@@ -73,6 +76,7 @@ public sealed class SiteRenderer
                 LinkedFiles = writer.Links.Files,
             };
             cancellationToken.ThrowIfCancellationRequested();
+            _facts.Keep(folder.Staging, lectures);
             folder.Publish();
             // The next render tries again whatever is missing.
             if (result is { UsesRemotePlotly: false, UsesRemoteMathJax: false, WhyNoRunner: null }
@@ -124,7 +128,7 @@ public sealed class SiteRenderer
     private async Task<bool> AddMathJaxAsync(SiteFolder folder, CancellationToken cancellationToken)
     {
         if (await _scripts.FindAsync(PinnedScript.MathJax, cancellationToken) is not { } file) return false;
-        File.Copy(file, Path.Combine(folder.Staging, "assets", PinnedScript.MathJax.Name));
+        File.Copy(file, Path.Combine(folder.Staging, "assets", PinnedScript.MathJax.Name), overwrite: true);
         return true;
     }
 

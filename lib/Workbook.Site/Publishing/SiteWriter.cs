@@ -54,8 +54,7 @@ internal sealed class SiteWriter(SiteFolder folder, PageWriter writer, SiteScrip
             if (lectures[place].KeepsPage) pages[place] = await KeepPageAsync(lectures[place]);
             else (written[place], pages[place]) = await whole.WriteAsync(site, lectures[place], cancelled);
             sources.Use(lectures[place].Card, pages[place].Html);
-            new LectureFacts(lectures[place].Facts, pages[place].Mentions)
-                .Write(folder.Staging, lectures[place].Card.Name);
+            written[place] = written[place] with { Mentions = pages[place].Mentions };
         });
         if (site.Runner.Count > 0) RunScripts.WriteNotebooks(folder.Staging);
         IReadOnlyList<Mention>[] mentions = [.. pages.Select(page => page.Mentions)];

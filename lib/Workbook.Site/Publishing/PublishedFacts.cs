@@ -1,0 +1,69 @@
+using System.Text.Json;
+using Workbook.Site.Layout;
+using Workbook.Site.Notebooks;
+
+namespace Workbook.Site.Publishing;
+
+/// <summary>
+/// The facts that each published page was made with, in <c>.workbook/facts</c>. A render that keeps
+/// an old page needs them for the pages of the whole course. No reader does, so they are not in the
+/// site. Their key is the hash of the page, so they can't be mistaken for those of another site.
+/// </summary>
+/// <param name="root">The repository's folder.</param>
+internal sealed class PublishedFacts(string root)
+{
+    private readonly ContentCache _store = new(Path.Combine(root, ".workbook", "facts"), ignoresOldEntries: false);
+
+    /// <summary>The facts of a lecture's page in a site; null when they are unknown.</summary>
+    public LectureFacts? Read(string site, string lecture)
+    {
+        try
+        {
+            return Find(site, lecture) is { } json
+                && JsonSerializer.Deserialize(json(), CacheJson.Default.LectureFacts)
+                    is { Facts: not null, Mentions: not null } facts
+                ? facts
+                : null;
+        }
+        catch (JsonException)
+        {
+            return null;
+        }
+    }
+
+    /// <summary>
+    /// Whether a notebook has a published page whose facts are unknown, perhaps because another
+    /// machine made it. That page can't be kept, or the atlas would lose its rules.
+    /// </summary>
+    public bool AreLost(SiteFolder folder, string notebook)
+    {
+        var lecture = Path.GetFileNameWithoutExtension(notebook);
+        return folder.IsPublished && File.Exists(PageOf(folder.Path, lecture)) && Find(folder.Path, lecture) is null;
+    }
+
+    /// <summary>Keeps the facts of a site whose pages are complete.</summary>
+    public void Keep(string site, IEnumerable<RenderedLecture> lectures)
+    {
+        foreach (var lecture in lectures)
+        {
+            var json = JsonSerializer.Serialize(new(lecture.Facts, lecture.Mentions), CacheJson.Default.LectureFacts);
+            _store.Write("", TextHash.Of(File.ReadAllText(PageOf(site, lecture.Card.Name))), json);
+        }
+
+        _store.DeleteUnused();
+    }
+
+    private Func<string>? Find(string site, string lecture)
+    {
+        try
+        {
+            return _store.Find("", TextHash.Of(File.ReadAllText(PageOf(site, lecture))));
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            return null;
+        }
+    }
+
+    private static string PageOf(string site, string lecture) => Path.Combine(site, lecture + ".html");
+}
