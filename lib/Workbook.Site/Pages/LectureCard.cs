@@ -72,8 +72,8 @@ public sealed record PlotlyLink(string Source, string? Integrity);
 
 /// <summary>The information about the whole site that every page needs.</summary>
 /// <param name="Lectures">All lectures, in reading order.</param>
-/// <param name="AssetVersion">Changes when our style or script does, so that no browser shows a
-/// page with an old one.</param>
+/// <param name="AssetVersion">Changes when our style or script does, and with it their names in
+/// every page.</param>
 /// <param name="Plotly">The link to plotly.js; null when no page of the site has a figure.</param>
 public sealed record SiteMap(IReadOnlyList<LectureCard> Lectures, string AssetVersion, PlotlyLink? Plotly)
 {

@@ -9,7 +9,9 @@ namespace Workbook.Site.Pages;
 /// <param name="Path">The file inside the package.</param>
 /// <param name="Sha384">The hash of the file, as base 64, as browsers write it.</param>
 /// <param name="Name">The file's name on the site.</param>
-internal sealed record PinnedScript(string Package, string Version, string Path, string Sha384, string Name)
+/// <param name="Bytes">The file's size, for the progress of its download.</param>
+internal sealed record PinnedScript(
+    string Package, string Version, string Path, string Sha384, string Name, int Bytes)
 {
     /// <summary>
     /// Searches text, with ranking, prefixes and tolerance for typos. These would take more than a
@@ -20,7 +22,8 @@ internal sealed record PinnedScript(string Package, string Version, string Path,
         "7.2.0",
         "dist/umd/index.js",
         "KuHy7eg9MqWBVrMXJC0WN6q4d3+KBquZ3Htgex79A4REptrDvGOXfAgZ0VOJ1Mdx",
-        "minisearch-7.2.0.js");
+        "minisearch-7.2.0.js",
+        86_348);
 
     /// <summary>Draws the figures.</summary>
     public static PinnedScript Plotly { get; } = new(
@@ -28,7 +31,8 @@ internal sealed record PinnedScript(string Package, string Version, string Path,
         "4.1.2",
         "plotly.min.js",
         "hHv6D3tTUUBpp4tVv6t2Dc3oGuRhphmWOTKUR8jWyN0Pnon1g3iebKCNDNmKmxo8",
-        "plotly-4.1.2.min.js");
+        "plotly-4.1.2.min.js",
+        4_834_409);
 
     /// <summary>
     /// Typesets formulas, as it does in Jupyter. Version 3 has all its glyphs and extensions in one
@@ -39,14 +43,16 @@ internal sealed record PinnedScript(string Package, string Version, string Path,
         "3.2.2",
         "es5/tex-svg-full.js",
         "4kE/rQ11E8xT9QgrCBTyvenkuPfQo8rXYQvJZuMgxyPOoUfpatjQPlgdv6V5yhUK",
-        "mathjax-3.2.2.js");
+        "mathjax-3.2.2.js",
+        2_275_113);
 
     /// <summary>The address of a public copy.</summary>
     public string Remote { get; init; } = $"https://cdn.jsdelivr.net/npm/{Package}@{Version}/{Path}";
 
     /// <summary>The element with which a page asks for the script.</summary>
     public string Meta =>
-        $"<meta name=\"workbook-{Package}\" content=\"assets/{Name}\" data-remote=\"{Remote}\" data-integrity=\"sha384-{Sha384}\">";
+        $"<meta name=\"workbook-{Package}\" content=\"assets/{Name}#{Bytes}\" data-remote=\"{Remote}#{Bytes}\" "
+        + $"data-integrity=\"sha384-{Sha384}\">";
 }
 
 /// <summary>

@@ -12,7 +12,7 @@ namespace Workbook.Site.Pages;
 internal sealed partial class SharedParts
 {
     /// <summary>The site's folder for scripts that several pages load.</summary>
-    internal const string Folder = "assets/shared";
+    private const string Folder = "assets/shared";
 
     private readonly List<string> _all = [];
     private readonly Dictionary<string, string> _scripts = new(StringComparer.Ordinal);

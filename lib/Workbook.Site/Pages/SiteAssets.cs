@@ -1,11 +1,15 @@
-using System.Security.Cryptography;
-using System.Text;
+using System.Collections.Concurrent;
+using NUglify;
+using NUglify.Css;
+using NUglify.JavaScript;
+using Workbook.Site.Notebooks;
 
 namespace Workbook.Site.Pages;
 
 /// <summary>
 /// Our own style and scripts, which live as files in the folder Assets and travel inside the
-/// assembly.
+/// assembly. Their names on a site are made from the sources, so a process that only lays out pages
+/// minifies nothing.
 /// </summary>
 public static class SiteAssets
 {
@@ -25,6 +29,8 @@ public static class SiteAssets
         "foot",
         "predictions",
         "progress",
+        "downloads",
+        "editor",
         "narrow",
         "paper",
     ];
@@ -41,6 +47,10 @@ public static class SiteAssets
     private static readonly string[] Scripts =
     [
         "element",
+        "offline-names",
+        "offline",
+        "downloads",
+        "download-views",
         "code-store",
         "progress-store",
         "runner",
@@ -74,18 +84,53 @@ public static class SiteAssets
     /// <summary>The parts of the script that comes only when somebody edits a cell.</summary>
     private static readonly string[] EditorScripts = ["editor-text", "editor-help", "editor"];
 
-    /// <summary>
-    /// The files that every site holds under <c>assets/</c>: their names and texts.
-    /// </summary>
-    public static IReadOnlyDictionary<string, string> Files { get; } = new Dictionary<string, string>
+    /// <summary>The source of each file, by its name without the hash.</summary>
+    private static readonly Dictionary<string, string> Bundles = new()
     {
         ["workbook.css"] = Style(Styles),
         ["course.css"] = Style(CourseStyles),
         ["workbook.js"] = Script(Scripts),
-        ["editor.css"] = Style(["editor"]),
         ["editor.js"] = Script(EditorScripts),
-        ["run-worker.js"] = Script(["run-packs", "run-worker"]),
+        ["run-worker.js"] = Script(["run-worker"]),
     };
+
+    private static readonly ConcurrentDictionary<string, string> Minified = new(StringComparer.Ordinal);
+
+    /// <summary>Changes whenever one of the files does, and is part of their names.</summary>
+    public static string Version { get; } =
+        TextHash.Of(typeof(Uglify).Assembly.FullName + string.Concat(Bundles.Values))[..10];
+
+    /// <summary>
+    /// The styles and scripts that every site holds: their addresses, relative to the site's
+    /// folder, and their sources.
+    /// </summary>
+    public static IReadOnlyDictionary<string, string> Sources { get; } = Bundles
+        .Select(bundle => KeyValuePair.Create(Address(bundle.Key), bundle.Value))
+        // A browser looks for a new service worker under the old name, and lets it see only the
+        // pages in its own folder and below.
+        .Append(new("service-worker.js", Script(["offline-names", "service-worker"])))
+        .ToDictionary();
+
+    /// <summary>The site's icon, as an address that holds the picture itself.</summary>
+    public const string Icon = "data:image/svg+xml,%3Csvg xmlns='http://www.w3.org/2000/svg' viewBox='0 0 32 32'%3E"
+        + "%3Cg fill='none' stroke='%234a6fd0' stroke-width='2.5'%3E%3Cpath d='M16 6 6 25h20z'/%3E%3C/g%3E"
+        + "%3Cg fill='%234a6fd0'%3E%3Ccircle cx='16' cy='6' r='5'/%3E%3Ccircle cx='6' cy='25' r='5'/%3E"
+        + "%3Ccircle cx='26' cy='25' r='5'/%3E%3C/g%3E%3C/svg%3E";
+
+    /// <summary>The web manifest, with which a reader can put the site on a home screen.</summary>
+    public const string Manifest = $$"""
+        {
+          "name": "{{SiteMap.Title}}",
+          "short_name": "6.824",
+          "start_url": "./",
+          "display": "minimal-ui",
+          "icons": [{ "src": "{{Icon}}", "sizes": "any", "type": "image/svg+xml" }]
+        }
+
+        """;
+
+    /// <summary>The script that says when a page's style or script is missing.</summary>
+    public static string MissingScript { get; } = Read("missing.js");
 
     /// <summary>
     /// The script that sets the colours before the first paint. Each page contains it.
@@ -105,23 +150,41 @@ public static class SiteAssets
     /// </summary>
     public static string CoverScript { get; } = Read("covers.js");
 
-    /// <summary>Changes whenever one of the files does.</summary>
-    public static string Version { get; } =
-        Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(string.Concat(Files.Values))))[..10];
+    /// <summary>The address of a file such as <c>workbook.css</c>, with the hash in it.</summary>
+    public static string Address(string name) => $"assets/{name.Insert(name.LastIndexOf('.'), "." + Version)}";
 
-    /// <summary>A browser needs no spaces inside a rule's braces either.</summary>
-    private static string Style(string[] parts) =>
-        string.Join('\n', parts.SelectMany(name => CodeLines($"style/{name}.css")))
-            .Replace(" { ", "{", StringComparison.Ordinal)
-            .Replace("; }", "}", StringComparison.Ordinal);
+    /// <summary>The minified text of one of the <see cref="Sources"/>.</summary>
+    public static string Text(string address) => Minified.GetOrAdd(address, _ => Minify(address, Sources[address]));
+
+    /// <summary>
+    /// Removes comments and spaces, and rewrites nothing. NUglify's rewriting of scripts would save
+    /// another 4 KB after gzip, which is not worth the risk with syntax that is newer than NUglify.
+    /// </summary>
+    /// <exception cref="SiteException">NUglify can't read the text.</exception>
+    internal static string Minify(string name, string source)
+    {
+        try
+        {
+            var result = name.EndsWith(".css", StringComparison.Ordinal)
+                ? Uglify.Css(source, new CssSettings { ColorNames = CssColor.NoSwap, MinifyExpressions = false })
+                : Uglify.Js(source, new CodeSettings { MinifyCode = false });
+            if (result.Errors.FirstOrDefault() is not { } error) return result.Code;
+            var line = source.Split('\n').ElementAtOrDefault(error.StartLine - 1)?.Trim();
+            throw new SiteException(
+                $"NUglify can't read {name} ({error.Message}); correct this line in lib/Workbook.Site/Assets: {line}");
+        }
+        catch (NullReferenceException error)
+        {
+            // Some syntax errors crash NUglify's parser.
+            throw new SiteException(
+                $"NUglify can't read {name}; look for a syntax error in lib/Workbook.Site/Assets.", error);
+        }
+    }
+
+    private static string Style(string[] parts) => string.Join('\n', parts.Select(name => Read($"style/{name}.css")));
 
     private static string Script(string[] parts) =>
-        "\"use strict\";\n\n" + string.Join('\n', parts.SelectMany(name => CodeLines($"script/{name}.js")));
-
-    /// <summary>A file without indentation and comment lines, which no browser needs.</summary>
-    private static IEnumerable<string> CodeLines(string name) => Read(name)
-        .Split('\n', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries)
-        .Where(line => line is not (['/', '/', ' ', ..] or ['/', '*', .., '*', '/']));
+        "\"use strict\";\n" + string.Join('\n', parts.Select(name => Read($"script/{name}.js")));
 
     private static string Read(string name)
     {

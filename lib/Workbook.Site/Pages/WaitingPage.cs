@@ -35,7 +35,7 @@ internal static class WaitingPage
             {Refresh}
             <title>{WebUtility.HtmlEncode(title)}</title>
             <script>{SiteAssets.ThemeScript}</script>
-            <link rel="stylesheet" href="{up}assets/workbook.css">
+            <link rel="stylesheet" href="{up}{SiteAssets.Address("workbook.css")}">
             </head>
             <body style="display:block;min-height:0">
             <div class="prose" role="main" style="max-width:40rem;margin:15vh auto;padding:0 1.25rem">

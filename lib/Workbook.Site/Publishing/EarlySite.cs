@@ -47,8 +47,7 @@ internal sealed class EarlySite
     public static string Begin(SiteFolder folder)
     {
         folder.BeginUnfinished();
-        foreach (var (name, text) in SiteAssets.Files)
-            PageWriter.WriteFile(Path.Combine(folder.Path, "assets", name), text);
+        AssetFiles.WriteOwn(folder.Path, cache: null);
         var first = Path.Combine(folder.Path, CoursePage.First.Href);
         if (!File.Exists(first)) PageWriter.WriteFile(first, WaitingPage.First);
         return first;
@@ -97,7 +96,6 @@ internal sealed class EarlySite
         RunScripts.Delete(_writer.Folder);
         var runner = program.Folder is null ? [] : await RunScripts.WriteAsync(
             _writer.Folder, program.Folder, _writer.Sources.Root, _writer.Cache, cancellationToken);
-        if (runner.Count > 0) RunScripts.WriteNotebooks(_writer.Folder);
         lock (_lock)
         {
             _runner = runner;

@@ -7,7 +7,7 @@ namespace Workbook.Site.Publishing;
 /// <summary>
 /// Packs files into scripts, because a page opened from a file can load nothing else. A pack holds
 /// the length of its index, the index (a line with length and name per file), and the files' bytes.
-/// It is compressed and cut into parts, so that a page can show its progress.
+/// It is compressed and cut into parts, so that a broken download keeps the parts that are whole.
 /// </summary>
 internal static class PagePack
 {
@@ -41,19 +41,18 @@ internal static class PagePack
             .Select((part, place) => $"workbookFiles(\"{name}\", {place}, \"{Convert.ToBase64String(part)}\");")];
     }
 
-    /// <summary>
-    /// Writes each script into a folder, under the name of its pack: <c>name-1.js</c>,
-    /// <c>name-2.js</c>, …
-    /// </summary>
+    /// <summary>Names each script after its pack: <c>name-1</c>, <c>name-2</c>, …</summary>
+    public static IEnumerable<(string Name, string Text)> Named(IReadOnlyList<string> scripts) =>
+        from pack in scripts.GroupBy(script => script[..script.IndexOf(',')].Split('"')[1])
+        from part in pack.Index()
+        select ($"{pack.Key}-{part.Index + 1}", part.Item + "\n");
+
+    /// <summary>Writes each script into a folder, under its name.</summary>
     public static async Task WriteAsync(
         string folder, IReadOnlyList<string> scripts, CancellationToken cancellationToken)
     {
-        foreach (var pack in scripts.GroupBy(script => script[..script.IndexOf(',')].Split('"')[1]))
-        {
-            foreach (var (place, script) in pack.Index())
-                await File.WriteAllTextAsync(
-                    Path.Combine(folder, $"{pack.Key}-{place + 1}.js"), script + "\n", cancellationToken);
-        }
+        foreach (var (name, text) in Named(scripts))
+            await File.WriteAllTextAsync(Path.Combine(folder, name + ".js"), text, cancellationToken);
     }
 
     private static async Task<byte[]> ReadAsync(string file, CancellationToken cancellationToken)

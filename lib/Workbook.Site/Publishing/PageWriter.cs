@@ -23,6 +23,9 @@ internal sealed record PageWriter(
     /// </summary>
     private const string Blank = "addresses-of-the-runner";
 
+    /// <summary>Stands for the address of the notebook as a script during layout.</summary>
+    private const string NotebookBlank = " data-script=\"address-of-the-notebook\"";
+
     /// <summary>The scripts that run cells; none while they are missing.</summary>
     public IReadOnlyList<string> Runner { get; init; } = [];
 
@@ -113,6 +116,12 @@ internal sealed record PageWriter(
     private LaidOutPage Write(string name, LaidOutPage page)
     {
         var html = page.Html.Replace(RunnerElement([Blank]), RunnerElement(Runner), StringComparison.Ordinal) + Note;
+        if (html.Contains(NotebookBlank, StringComparison.Ordinal))
+        {
+            var script = RunScripts.WriteNotebook(Folder, Path.ChangeExtension(name, ".ipynb"));
+            html = html.Replace(NotebookBlank, $" data-script=\"{script}\"", StringComparison.Ordinal);
+        }
+
         foreach (var (file, text) in page.Scripts.Append(new(name, html))) WriteFile(Path.Combine(Folder, file), text);
         return page with { Html = html };
     }

@@ -27,22 +27,18 @@ internal static partial class RunScripts
     /// Keeps the packed libraries and data, because packing takes longer than a short notebook.
     /// </param>
     /// <param name="cancellationToken">Ends the writing.</param>
-    /// <returns>Their addresses, each with a version, so that a browser fetches again what has
-    /// changed and nothing else.</returns>
+    /// <returns>Their addresses; see <see cref="AssetFiles.WriteScript"/>.</returns>
     public static async Task<IReadOnlyList<string>> WriteAsync(
         string site, string program, string root, ContentCache cache, CancellationToken cancellationToken)
     {
-        var folder = Directory.CreateDirectory(Path.Combine(site, "assets", Folder)).FullName;
-        foreach (var file in Directory.EnumerateFiles(program))
-            File.Copy(file, Path.Combine(folder, Path.GetFileName(file)));
-        var scripts = await PackAsync([.. Libraries(site, root)], [.. Data(root)], cache, cancellationToken);
-        await PagePack.WriteAsync(folder, scripts, cancellationToken);
+        var packed = await PackAsync([.. Libraries(site, root)], [.. Data(root)], cache, cancellationToken);
         return
         [
-            .. Directory.EnumerateFiles(folder)
-                .OrderBy(file => file.Length)
-                .ThenBy(file => file, StringComparer.Ordinal)
-                .Select(file => $"assets/{Folder}/{Path.GetFileName(file)}?v={HashOf(file)[..10]}"),
+            .. Directory.EnumerateFiles(program)
+                .Order(StringComparer.Ordinal)
+                .Select(file => (Name: Path.GetFileNameWithoutExtension(file), Text: File.ReadAllText(file)))
+                .Concat(PagePack.Named(packed))
+                .Select(script => AssetFiles.WriteScript(site, $"{Folder}/{script.Name}", script.Text)),
         ];
     }
 
@@ -54,18 +50,16 @@ internal static partial class RunScripts
     }
 
     /// <summary>
-    /// Writes each notebook once more, as a script. A page puts its reader's code into the notebook
+    /// Writes a notebook once more, as a script. A page puts its reader's code into the notebook
     /// that it offers for download, and a page that was opened from a file can load only scripts.
     /// </summary>
-    public static void WriteNotebooks(string site)
+    /// <returns>The script's address; empty if the site has no copy of the notebook.</returns>
+    public static string WriteNotebook(string site, string notebook)
     {
-        var folder = Directory.CreateDirectory(Path.Combine(site, "assets", "notebooks")).FullName;
-        foreach (var notebook in Directory.EnumerateFiles(site, "*.ipynb"))
-        {
-            var text = JsonEncodedText.Encode(File.ReadAllText(notebook));
-            var script = Path.Combine(folder, Path.GetFileName(notebook) + ".js");
-            File.WriteAllText(script, $"document.currentScript.notebook = \"{text}\";");
-        }
+        var file = Path.Combine(site, notebook);
+        if (!File.Exists(file)) return "";
+        var text = JsonEncodedText.Encode(File.ReadAllText(file));
+        return AssetFiles.WriteScript(site, "notebooks/notebook", $"document.currentScript.notebook = \"{text}\";");
     }
 
     private static async Task<IReadOnlyList<string>> PackAsync(

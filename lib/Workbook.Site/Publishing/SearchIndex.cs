@@ -12,28 +12,39 @@ namespace Workbook.Site.Publishing;
 /// </summary>
 internal static partial class SearchIndex
 {
-    /// <summary>The file's address, relative to the site's folder.</summary>
-    public const string File = "assets/search-index.js";
+    /// <summary>
+    /// The address of a small script that names the index and its engine. The index has a hash in
+    /// its name. If pages named it, a change to one page would change them all.
+    /// </summary>
+    public const string File = "assets/search.js";
 
-    private const string Opening = "window.workbookSearch = ";
+    private const string Opening = "document.currentScript.index = ";
 
     private static readonly JsonWriterOptions Plain = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
     [GeneratedRegex(@"\s+")]
     private static partial Regex Spaces();
 
-    /// <summary>The file's text: each page's address and title once, then the records.</summary>
+    /// <summary>Writes the index, and the script that names it.</summary>
+    /// <param name="site">The site's folder.</param>
     /// <param name="records">The searchable places.</param>
-    /// <param name="engine">The name of the script beside it that finds; null when there is none,
-    /// and pages look for themselves.</param>
-    public static string Format(IEnumerable<SearchRecord> records, string? engine)
+    /// <param name="engine">The script that finds; null when the site has none, and pages look for
+    /// themselves.</param>
+    public static void Write(string site, IEnumerable<SearchRecord> records, PinnedScript? engine)
+    {
+        var index = AssetFiles.WriteScript(site, "search-index", Format(records));
+        var more = engine is null ? "" : $", \"assets/{engine.Name}#{engine.Bytes}\"";
+        PageWriter.WriteFile(Path.Combine(site, File), $"document.currentScript.files = [\"{index}\"{more}];\n");
+    }
+
+    /// <summary>The index's text: each page's address and title once, then the records.</summary>
+    private static string Format(IEnumerable<SearchRecord> records)
     {
         var pages = records.GroupBy(record => record.Page, StringComparer.Ordinal).ToArray();
         using var stream = new MemoryStream();
         using (var json = new Utf8JsonWriter(stream, Plain))
         {
             json.WriteStartObject();
-            json.WriteString("engine", engine);
             json.WriteStartArray("pages");
             foreach (var page in pages) WriteRow(json, page.Key, page.First().Title);
             json.WriteEndArray();
@@ -67,13 +78,14 @@ internal static partial class SearchIndex
     }
 
     /// <summary>
-    /// The records of a file that <see cref="Format"/> wrote; none when there is no such file.
+    /// The records of the index that a site's <see cref="File"/> names; none when there is none.
     /// </summary>
     public static IReadOnlyList<SearchRecord> Read(string file)
     {
         try
         {
-            var text = System.IO.File.ReadAllText(file);
+            var index = Path.GetFileName(System.IO.File.ReadAllText(file).Split('"', '#')[1]);
+            var text = System.IO.File.ReadAllText(Path.Combine(Path.GetDirectoryName(file)!, index));
             using var document = JsonDocument.Parse(text[Opening.Length..].TrimEnd('\n', ';'));
             var pages = document.RootElement.GetProperty("pages").EnumerateArray().ToArray();
             return document.RootElement.GetProperty("records").EnumerateArray().Select(row =>

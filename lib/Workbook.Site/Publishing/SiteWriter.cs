@@ -38,7 +38,7 @@ internal sealed class SiteWriter(SiteFolder folder, PageWriter writer, SiteScrip
     {
         var course = new CourseWriter(lectures, writer.Texts, writer.Process);
         var sources = new SourcePages(writer.Sources, writer.Process);
-        WriteAssets(keepsPages: lectures.Any(lecture => lecture.KeepsPage));
+        WriteAssets();
         var runner = scripts.Program.Folder is { } program
             ? await RunScripts.WriteAsync(folder.Staging, program, writer.Sources.Root, writer.Cache, cancellationToken)
             : [];
@@ -56,33 +56,26 @@ internal sealed class SiteWriter(SiteFolder folder, PageWriter writer, SiteScrip
             sources.Use(lectures[place].Card, pages[place].Html);
             written[place] = written[place] with { Mentions = pages[place].Mentions };
         });
-        if (site.Runner.Count > 0) RunScripts.WriteNotebooks(folder.Staging);
+        foreach (var (_, page) in lectures.Zip(pages).Where(pair => pair.First.KeepsPage))
+            AssetFiles.CopyFor(page.Html, folder);
         IReadOnlyList<Mention>[] mentions = [.. pages.Select(page => page.Mentions)];
         var others = await Task.WhenAll(
             course.WriteAsync(site, PageWriter.KeyOf(site), mentions, whole.WriteAsync, cancellationToken),
             sources.WriteAsync(site, whole.WriteAsync, cancellationToken));
-        var engine = scripts.MiniSearch is null ? null : PinnedScript.MiniSearch.Name;
-        var index = SearchIndex.Format(
-            pages.SelectMany(page => page.Search).Concat(others.SelectMany(found => found)), engine);
-        await File.WriteAllTextAsync(Path.Combine(folder.Staging, SearchIndex.File), index, cancellationToken);
+        SearchIndex.Write(
+            folder.Staging,
+            pages.SelectMany(page => page.Search).Concat(others.SelectMany(found => found)),
+            scripts.MiniSearch is null ? null : PinnedScript.MiniSearch);
         HasFormula = pages.Any(page => page.Html.Contains(PinnedScript.MathJax.Meta, StringComparison.Ordinal));
         written = [.. written.Zip(pages, (lecture, page) => lecture.And(Links.Follow(lecture.Card.Name, page)))];
         IsFlawless = course.IsWhole && written.All(lecture => lecture.Failures.Count == 0);
         return written;
     }
 
-    private void WriteAssets(bool keepsPages)
+    private void WriteAssets()
     {
-        var assets = Directory.CreateDirectory(Path.Combine(folder.Staging, "assets")).FullName;
-        foreach (var (name, text) in SiteAssets.Files) File.WriteAllText(Path.Combine(assets, name), text);
-        // Pages that are kept as they are go on loading theirs.
-        if (keepsPages && Directory.Exists(Path.Combine(folder.Path, SharedParts.Folder)))
-        {
-            Directory.CreateDirectory(Path.Combine(folder.Staging, SharedParts.Folder));
-            foreach (var script in Directory.EnumerateFiles(Path.Combine(folder.Path, SharedParts.Folder)))
-                File.Copy(script, Path.Combine(folder.Staging, SharedParts.Folder, Path.GetFileName(script)));
-        }
-
+        AssetFiles.WriteOwn(folder.Staging, writer.Cache);
+        var assets = Path.Combine(folder.Staging, "assets");
         if (scripts.Plotly is not null) File.Copy(scripts.Plotly, Path.Combine(assets, PinnedScript.Plotly.Name));
         if (scripts.MiniSearch is not null)
             File.Copy(scripts.MiniSearch, Path.Combine(assets, PinnedScript.MiniSearch.Name));

@@ -19,14 +19,14 @@ public sealed partial class RunningCellsTests
             "document.querySelector('.wb-stage').stage.isLive", null, new() { Timeout = Patience.Timeout });
         var forStage = await FetchedAsync(open.Page);
         Assert.Equal(["library", "runtime"], PacksOf(forStage));
-        Assert.InRange(forStage.Sum(file => file.Length), 1, 9_700_000);
+        Assert.InRange(forStage.Sum(SizeOnTheLine), 1, 8_000_000);
 
         var cell = await CellOnPage.FindAsync(open.Page, "new RaftCluster(servers: 5, seed: 7)");
         await cell.Run.ClickAsync();
         await Assertions.Expect(cell.Status).ToContainTextAsync("Ran in", new() { Timeout = Patience.Timeout });
         var forCell = await FetchedAsync(open.Page);
         Assert.Equal(["compiler", "data", "library", "runtime"], PacksOf(forCell));
-        Assert.InRange(forCell.Sum(file => file.Length), 1, 14_250_000);
+        Assert.InRange(forCell.Sum(SizeOnTheLine), 1, 12_000_000);
         Assert.Empty(open.Complaints);
     }
 
@@ -61,8 +61,10 @@ public sealed partial class RunningCellsTests
     [
         .. (await page.EvaluateAsync<string[]>("[...document.scripts].map(script => script.src)"))
             .Where(address => address.Contains("/assets/run/", StringComparison.Ordinal))
-            .Select(address => new FileInfo(new Uri(address.Split('?')[0]).LocalPath)),
+            .Select(address => new FileInfo(new Uri(address).LocalPath)),
     ];
+
+    private static int SizeOnTheLine(FileInfo file) => StaticHost.Gzip(File.ReadAllBytes(file.FullName)).Length;
 
     private static IEnumerable<string> PacksOf(List<FileInfo> files) =>
         files.Select(file => file.Name.Split('-')[0]).Distinct().Order(StringComparer.Ordinal);

@@ -34,7 +34,7 @@ public sealed partial class RunningCellsTests(SiteInBrowser chromium)
             .ToContainTextAsync("Logs of 5 servers (s1, s2, s3, s4 and s5)", new() { Timeout = Patience.Timeout });
         await Assertions.Expect(cell.Run).ToHaveTextAsync("Run");
         await Assertions.Expect(cell.Slider("servers")).ToBeFocusedAsync();
-        Assert.Equal(0, await open.Page.Locator("script[src*='editor.js']").CountAsync());
+        Assert.Equal(0, await open.Page.Locator("script[src*='assets/editor.']").CountAsync());
         Assert.Empty(open.Complaints);
         Assert.Empty(open.RequestsElsewhere);
 

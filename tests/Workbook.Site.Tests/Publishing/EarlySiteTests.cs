@@ -145,7 +145,7 @@ public sealed class EarlySiteTests : IDisposable
         await site.AddAsync(lectures[1], _stop.Token);
 
         Assert.All((string[])["index.html", "01-one.html", "02-two.html"], page => Assert.Matches(
-            "<meta name=\"workbook-runner\" content=\"[^\"]*assets/run/program-1.js", _repository.ReadSite(page)));
+            "<meta name=\"workbook-runner\" content=\"[^\"]*assets/run/program-1\\.", _repository.ReadSite(page)));
         Assert.Contains("ready", _repository.ReadSite("assets/unfinished.js"));
     }
 

@@ -95,7 +95,8 @@ public sealed class RunScriptsTests : IDisposable
             TestContext.Current.CancellationToken);
     }
 
-    private string Pack(string site) => File.ReadAllText(Path.Combine(_root, site, "assets", "run", "data-1.js"));
+    private string Pack(string site) =>
+        File.ReadAllText(Directory.GetFiles(Path.Combine(_root, site, "assets", "run"), "data-1.*").Single());
 
     private void Write(string path, string text)
     {

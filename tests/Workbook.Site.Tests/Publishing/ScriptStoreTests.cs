@@ -21,7 +21,7 @@ public sealed class ScriptStoreTests
         await using var server = new LiveSite(folder.Path, new PageNews());
         await server.StartAsync(null, TestContext.Current.CancellationToken);
         var hash = Convert.ToBase64String(SHA384.HashData("draw();"u8));
-        var script = new PinnedScript("./no-such-folder", "1", "public.js", hash, "kept.js")
+        var script = new PinnedScript("./no-such-folder", "1", "public.js", hash, "kept.js", 7)
         {
             Remote = new Uri(server.Address, "public.js").AbsoluteUri,
         };

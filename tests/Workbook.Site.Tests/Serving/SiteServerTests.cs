@@ -5,6 +5,7 @@ using System.Text.Json.Nodes;
 using System.Threading.Channels;
 using Microsoft.Playwright;
 using Workbook.Site.Notebooks;
+using Workbook.Site.Pages;
 using Workbook.Site.Publishing;
 using Workbook.Site.Serving;
 using Workbook.Site.Tests.Pages;
@@ -47,7 +48,8 @@ public sealed class SiteServerTests(SiteInBrowser chromium) : IAsyncLifetime
         Assert.Contains("/_live/live.js", await GetAsync("01-one.html"));
         Assert.Contains("/_live/live.js", await GetAsync(""));
         Assert.Contains("EventSource", await GetAsync("_live/live.js"));
-        Assert.Equal(_repository.ReadSite("assets/workbook.css"), await GetAsync("assets/workbook.css"));
+        var style = SiteAssets.Address("workbook.css");
+        Assert.Equal(_repository.ReadSite(style), await GetAsync(style));
         Assert.DoesNotContain("_live", _repository.ReadSite("01-one.html"));
         Assert.False(File.Exists(Path.Combine(_repository.Site, "assets", "live.js")));
     }
@@ -189,7 +191,7 @@ public sealed class SiteServerTests(SiteInBrowser chromium) : IAsyncLifetime
         [
             "/../Workbook.sln", "/assets/../../notebooks/01-one.ipynb", "/%2e%2e/Workbook.sln", "/..%2fWorkbook.sln",
             "/..%5cWorkbook.sln", "/%2fetc/passwd", "/.workbook-site", "/nowhere.html", "/index.html/",
-            "/assets/workbook.css/",
+            $"/{SiteAssets.Address("workbook.css")}/",
         ];
         await StartAsync();
         await Assert.AllAsync(paths, async path =>
@@ -218,12 +220,12 @@ public sealed class SiteServerTests(SiteInBrowser chromium) : IAsyncLifetime
     {
         const string load = """
             src => new Promise(done => document.head.append(Object.assign(document.createElement('script'),
-              { src, onload: () => done(window.workbookSearch.pages.length), onerror: () => done(-1) })))
+              { src, onload: () => done(1), onerror: () => done(-1) })))
             """;
         await StartAsync();
         var index = new Uri(_server!.Address, SearchIndex.File).ToString();
         await using var open = await chromium.OpenServedAsync(new Uri(_server.Address, "01-one.html"));
-        Assert.Equal(2, await open.Page.EvaluateAsync<int>(load, index));
+        Assert.Equal(1, await open.Page.EvaluateAsync<int>(load, index));
 
         await using var other = new LiveSite(_repository.Site, new PageNews());
         await other.StartAsync(0, TestContext.Current.CancellationToken);

@@ -16,8 +16,9 @@ const editorHelp = (function editorHelp() {
     const isWanted = () => newest.get(want) === question;
     // On a metered line, only Run loads .NET.
     const canAsk = () => !runner.isBusy() && (runner.hasStarted() || !navigator.connection?.saveData);
+    const attempt = tell => isWanted() && canAsk() ? runner.ask("editor", JSON.stringify(question), tell) : null;
     return queue = queue.then(async () => {
-      const answer = isWanted() && canAsk() ? await runner.ask("editor", JSON.stringify(question), () => {}) : null;
+      const answer = await downloadNotices.insist("the compiler's help", attempt);
       return isWanted() ? JSON.parse(answer) : null;
     }).catch(() => null);
   }

@@ -5,11 +5,12 @@ function element(name, attributes, ...content) {
   return made;
 }
 
-// The address of a file that lies beside this script, and has the same version.
-const assetAddress = (script => name => script.replace(/workbook\.js(?=\?|$)/, name))(document.currentScript.src);
+// The address of the site's folder, and those of our scripts that a page loads later.
+const siteFolder = new URL("..", document.currentScript.src).href, ownScripts = document.currentScript.dataset;
 
-function loadScript(src) {
-  return new Promise((done, failed) => document.head.append(Object.assign(document.createElement("script"), { src, onload: done, onerror: failed })));
+// Some hosts answer with a page when a script or a picture is missing.
+function isMissing(response) {
+  return [404, 410].includes(response.status) || response.ok && /text\/html/.test(response.headers.get("content-type"));
 }
 
 // The id in an address's fragment. A % that starts no valid escape is taken literally.

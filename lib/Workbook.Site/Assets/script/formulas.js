@@ -13,7 +13,9 @@
     },
   };
   // A site that was made without npm has no copy of its own.
-  loadScript(source.content).catch(() =>
-    document.head.append(element("script",
-      { src: source.dataset.remote, integrity: source.dataset.integrity, crossorigin: "anonymous" })));
+  const { remote, integrity } = source.dataset;
+  downloadNotices.insist("the formulas", tell => downloads.load([source.content], tell).catch(error => {
+    if (!error.isGone) throw error;
+    return downloads.load([remote], tell, integrity);
+  }));
 })();

@@ -9,11 +9,10 @@
   let loaded = 0;
   async function load(place) {
     near.unobserve(place);
-    try {
-      place.innerHTML = (await loadScript(place.dataset.later)).target.html;
-    } catch {
-      place.textContent = "This picture could not be loaded from the site's assets folder.";
-    }
+    // Without its empty drawing, a phone's picture gives way to the wide one.
+    const giveWay = () => place.replaceChildren(place.closest(".wb-narrow") ? "" : "This picture is not loaded yet.");
+    const [script] = await downloadNotices.insist("a picture", tell => downloads.load([place.dataset.later], tell), giveWay);
+    place.innerHTML = script.html;
     // The same drawing may appear twice on a page, so each copy gets its own ids.
     for (const drawing of place.querySelectorAll("svg[aria-labelledby]")) {
       const labels = [...drawing.querySelectorAll(":scope > :is(title, desc)")];

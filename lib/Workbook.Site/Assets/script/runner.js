@@ -4,15 +4,16 @@ const runner = (function runner() {
   const scripts = document.querySelector("meta[name=workbook-runner]")?.content.split(" ") ?? [];
   const isPossible = scripts.length > 0 && ["WebAssembly", "Worker", "DecompressionStream"].every(name => name in window);
   const forStages = ["runtime", "library"], forCells = ["compiler", "data"];
-  let loader = null, worker = null, ready = null, hear = null, turn = 0, hasCompiler = false;
+  let worker = null, ready = null, hear = null, turn = 0, hasCompiler = false;
   const questions = [], sent = new Set();
 
-  async function fetchPacks(names, tell) {
-    await (loader ??= loadScript(assetAddress("run-worker.js")).catch(() => {
-      loader = null;
-      throw new Error("run-worker.js could not be loaded.");
-    }));
-    await runPacks.fetch(scripts, names, tell);
+  // The parts of each pack that has been fetched, in Base64 (PagePack.cs).
+  const packs = {};
+  window.workbookFiles = (name, part, text) => { (packs[name] ??= [])[part] = text; };
+
+  function fetchPacks(names, tell) {
+    const parts = scripts.filter(address => names.some(name => address.includes(`/${name}-`)));
+    return downloads.load([ownScripts.worker, ...parts], tell);
   }
 
   function boot() {
@@ -26,7 +27,7 @@ const runner = (function runner() {
         else if (what === "break" && !hear) failed(new Error(values[0]));
         else hear?.(what, ...values);
       };
-      worker.postMessage(forStages.map(runPacks.get));
+      worker.postMessage(forStages.map(name => packs[name]));
     })).catch(error => {
       end();
       throw error;
@@ -41,7 +42,7 @@ const runner = (function runner() {
     await boot();
     for (const name of more.filter(name => !sent.has(name))) {
       sent.add(name);
-      worker.postMessage({ pack: runPacks.get(name) });
+      worker.postMessage({ pack: packs[name] });
     }
   }
 
@@ -61,8 +62,8 @@ const runner = (function runner() {
     // A running cell has the worker to itself.
     isBusy: () => hear !== null,
 
-    // Asks .NET a question that needs no cell to run. `tell` receives the share of the files that
-    // has loaded.
+    // Asks .NET a question that needs no cell to run. `tell` receives the progress of the
+    // download.
     async ask(topic, question, tell) {
       await start(topic === "editor" ? [...forCells, "summaries"] : [], tell);
       return new Promise((done, failed) => {
@@ -72,11 +73,11 @@ const runner = (function runner() {
     },
 
     // Runs a cell, and says whether it came to its end. `listen` receives "begin", "show" and
-    // "mark" as they come, and "load" with the share of the files that has loaded. A stopped cell
+    // "mark" as they come, and "load" with the progress of the download. A stopped cell
     // sends nothing more.
     async run(cell, sources, listen) {
       const mine = ++turn;
-      await start(forCells, share => listen("load", share));
+      await start(forCells, progress => listen("load", progress));
       return new Promise((done, failed) => {
         if (mine !== turn) return;
         hear = (what, ...values) => {

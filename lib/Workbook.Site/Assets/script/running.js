@@ -6,8 +6,7 @@
   // Only a reader who writes code needs the editor. Without it, a cell is a plain text field.
   let current = null, editor = null;
   function loadEditor() {
-    if (!editor) document.head.append(element("link", { rel: "stylesheet", href: assetAddress("editor.css") }));
-    editor ??= loadScript(assetAddress("editor.js")).catch(() => {});
+    editor ??= downloadNotices.insist("the editor", tell => downloads.load([ownScripts.editor], tell));
   }
   document.querySelectorAll(".run-bar").forEach(prepare);
 
@@ -25,7 +24,7 @@
 
     // The code stays plain text with links until the reader wants to edit it.
     code.addEventListener("mousedown", event => { if (!event.target.closest("a") && !matchMedia("(hover: none)").matches) cellProblems.open(cell); });
-    code.addEventListener("focus", loadEditor);
+    code.addEventListener("focus", () => { downloadNotices.retry(); loadEditor(); });
     edit.addEventListener("click", () => { cellText.unfold(cell); cellProblems.open(cell); code.focus(); });
     // Not during the click, because the text would move away under the pointer.
     for (const name of ["keydown", "beforeinput"]) code.addEventListener(name, () => code.isContentEditable && cellText.unfold(cell));
@@ -83,13 +82,22 @@
     if (current) stop("Stopped.");
     const { cell, run, status } = state;
     const number = cellText.number(cell), since = performance.now();
-    let phase = "Loading .NET…";
+    const meter = downloadMeter();
+    let phase = "Starting .NET…";
     const tell = () => {
-      const seconds = (performance.now() - since) / 1000;
-      status.textContent = phase + (seconds < 2 ? "" : ` ${seconds.toFixed(0)} s`) + (seconds < longRun ? "" : ". Still working; press Stop to cancel.");
+      const seconds = (performance.now() - since) / 1000, time = `${seconds.toFixed(0)} s`;
+      // A download has its bar, and needs no clock.
+      if (meter.isConnected || seconds < 2) status.textContent = phase;
+      else status.textContent = seconds < longRun ? `${phase} ${time}` : `${phase} Still working after ${time}; press Stop to cancel.`;
+    };
+    const showDownload = progress => {
+      meter.show(progress);
+      if (progress.share === 1) meter.remove();
+      else if (!meter.isConnected) status.after(meter);
+      phase = meter.isConnected ? "Loading .NET…" : "Starting .NET…";
     };
     const clock = setInterval(tell, 500);
-    current = Object.assign(state, { clock, isFresh: true });
+    current = Object.assign(state, { clock, meter, isFresh: true });
     run.textContent = "Stop";
     cell.classList.add("running");
     cell.dispatchEvent(new Event("workbook:run"));
@@ -97,8 +105,8 @@
     tell();
     try {
       const isDone = await runner.run(number, cellText.sources(), (what, ...values) => {
-        if (current !== state) return;
-        if (what === "load") phase = values[0] < 1 ? `Loading .NET (first time only): ${(values[0] * 100).toFixed(0)} %` : "Starting .NET…";
+        if (current !== state || state.clock !== clock) return;
+        if (what === "load") showDownload(...values);
         else if (what === "begin") phase = values[0] === number ? "Running…" : `Running cell ${values[0] + 1} first…`;
         else if (what === "show") show(state, ...values);
         else mark(state, ...values);
@@ -111,7 +119,9 @@
         if (elsewhere) status.append(" ", cellProblems.link(elsewhere.cell, elsewhere.line, `Go to the error in line ${elsewhere.line}`));
       }
     } catch (error) {
-      if (current === state && state.clock === clock) end(state, `The cell could not run: ${error.message}`);
+      if (current !== state || state.clock !== clock) return;
+      end(state, `${error.offer ? "Loading .NET failed." : "The cell could not run:"} ${error.message}`);
+      if (error.offer) status.append(downloadButton(error, () => { run.focus(); begin(state); }));
     }
   }
 
@@ -124,6 +134,7 @@
   // `seconds` is how long the run took; null if it was stopped.
   function end(state, words, seconds = null) {
     clearInterval(state.clock);
+    state.meter.remove();
     current = null;
     state.run.textContent = "Run";
     state.cell.classList.remove("running");

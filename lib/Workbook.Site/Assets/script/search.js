@@ -1,9 +1,8 @@
 (function search() {
   const button = document.getElementById("find");
   if (!button) return;
-  const assets = new URL(".", document.currentScript.src);
   const most = 60;
-  let dialog, input, list, count, opening, options = [], active = -1;
+  let dialog, input, list, count, find, isLoading = false, options = [], active = -1;
 
   button.addEventListener("click", open);
   addEventListener("workbook:search", open);
@@ -12,7 +11,23 @@
     if (!dialog) build();
     if (!dialog.open) dialog.showModal();
     input.select();
-    opening ??= load().then(find => { opening.find = find; show(); }, () => { count.textContent = "The search index could not be loaded from the site's assets folder."; });
+    prepare();
+  }
+
+  async function prepare() {
+    if (find || isLoading) return;
+    isLoading = true;
+    const meter = downloadMeter();
+    count.replaceChildren("Loading the index…", meter);
+    try {
+      find = await load(meter.show);
+      show();
+    } catch (error) {
+      const again = error.offer ? downloadButton(error, () => { input.focus(); prepare(); }) : "";
+      if (document.getElementById("unfinished")) count.textContent = "The search comes when the site is finished.";
+      else count.replaceChildren(`Loading the index failed. ${error.message}`, again);
+    }
+    isLoading = false;
   }
 
   function build() {
@@ -39,17 +54,12 @@
     });
   }
 
-  // A page opened from a file may load only scripts.
-  async function load() {
-    await script("search-index.js");
-    const { engine, pages, records } = window.workbookSearch;
+  // The index changes with every page, so pages don't name it. A small script does (SearchIndex.cs).
+  async function load(tell) {
+    const [{ index: { pages, records } }] = await downloads.load((await downloads.loadNewest("assets/search.js")).files, tell);
     const documents = records.map(([page, section, id, text, code], number) => ({ id: number, title: pages[page][1], section, text, code, href: pages[page][0] + (id && "#" + encodeURIComponent(id)) }));
-    const find = engine && await script(engine).then(() => ranked(documents), () => null) || plain(documents);
-    return words => find(words).map(found => ({ ...documents[found.id], terms: found.terms }));
-  }
-
-  function script(name) {
-    return loadScript(new URL(name, assets));
+    const engine = window.MiniSearch ? ranked(documents) : plain(documents);
+    return words => engine(words).map(found => ({ ...documents[found.id], terms: found.terms }));
   }
 
   function ranked(documents) {
@@ -89,9 +99,9 @@
     choose(-1);
     list.replaceChildren();
     input.setAttribute("aria-expanded", "false");
-    if (!opening?.find) { count.textContent = "Loading the index…"; return; }
+    if (!find) return;
     if (!words) { count.textContent = ""; return; }
-    const found = opening.find(words);
+    const found = find(words);
     const pages = new Map();
     for (const one of found.slice(0, most)) {
       const page = one.href.split("#")[0];
@@ -114,7 +124,7 @@
   }
 
   function option(place, number) {
-    const link = element("a", { role: "option", id: `search-option-${number}`, href: new URL("../" + place.href, assets), tabindex: "-1", "aria-selected": "false" });
+    const link = element("a", { role: "option", id: `search-option-${number}`, href: new URL(place.href, siteFolder), tabindex: "-1", "aria-selected": "false" });
     const line = element("span", { class: "search-section" });
     marked(line, place.section || place.title, place.terms);
     if (place.code) line.append(element("span", { class: "search-kind" }, "code"));

@@ -17,11 +17,25 @@ function showButtons(place, offers, fallback) {
   if (hadFocus) (place.firstChild ?? fallback).focus({ preventScroll: true });
 }
 
+// A bar with the bytes of a download beside it. It is hidden while there is none.
+function meter() {
+  const bar = tag("progress", { "aria-label": "Download" }), amount = tag("span", {});
+  const root = tag("p", { class: "sg-small sg-download", hidden: "" }, bar, amount);
+  root.show = download => {
+    root.hidden = !download || download.share === 1;
+    if (root.hidden) return;
+    bar.value = download.share;
+    setText(amount, download.amount);
+  };
+  return root;
+}
+
 class Controls {
   constructor(stage) {
     this.stage = stage;
     this.small = tag("p", { class: "sg-small" });
     this.sentence = tag("p", { class: "sg-sentence", "aria-live": "off" });
+    this.meter = meter();
     this.offers = tag("div", { class: "sg-offers" });
     this.play = button("", () => stage.play(!stage.isRunning), { class: "sg-play" });
     this.slider = tag("input", {
@@ -45,7 +59,7 @@ class Controls {
       if (!this.more.hidden) stage.play(false);
     }, { "aria-expanded": "false" });
     this.parts = [
-      tag("div", { class: "sg-words" }, this.small, this.sentence, this.offers),
+      tag("div", { class: "sg-words" }, this.small, this.sentence, this.meter, this.offers),
       tag("div", { class: "sg-controls" }, this.play, button("Step", () => stage.step(1)),
         tag("span", { class: "sg-time" }, this.marks, this.slider), this.clock,
         tag("span", { class: "sg-tools" }, button("Start over", () => stage.startOver()),
@@ -66,13 +80,14 @@ class Controls {
       .map(([at]) => tag("i", { style: `left:${100 * tape.toShown(at) / tape.length}%` })));
   }
 
-  draw({ small = "", sentence, offers = [], mood = "" }) {
+  draw({ small = "", sentence, offers = [], mood = "", download }) {
     const { stage } = this;
     if (stage.root.dataset.mood !== mood) stage.root.dataset.mood = mood;
     // In a verdict, the first line is the headline. Otherwise it has been read out before.
     this.small.ariaLive = mood ? this.sentence.ariaLive : "off";
     setText(this.small, small);
     setText(this.sentence, sentence);
+    this.meter.show(download);
     showButtons(this.offers, offers, this.play);
     setText(this.play, stage.isRunning ? "Pause" : "Play");
     setText(this.clock, this.slider.ariaValueText = clockText(stage.now));
@@ -99,17 +114,20 @@ class Controls {
   async showCloseUp() {
     const { stage, drawer } = this, waiting = tag("p", {}, "The run is being repeated, event by event…");
     stage.play(false);
-    drawer.replaceChildren(waiting);
+    const download = meter();
+    drawer.replaceChildren(waiting, download);
     try {
       const question = stage.question(stage.script, Math.floor(stage.now));
-      const [html, start] = JSON.parse(await stage.page.ask("close-up", question, () => {}));
+      const [html, start] = JSON.parse(await stage.page.ask("close-up", question, download.show));
       if (!waiting.isConnected) return;
       drawer.replaceChildren(document.createRange().createContextualFragment(html));
       const { replay } = drawer.querySelector(".wb-replay");
       replay.go(replay.count - 1);
       replay.onMove = time => stage.seek(Math.max(0, time - start));
     } catch (error) {
-      setText(waiting, `The close-up could not be made. ${error.message}`);
+      download.remove();
+      setText(waiting, `The close-up could not be made. ${error.message} `);
+      if (error.offer) waiting.append(button(...error.offer(() => this.showCloseUp())));
     }
   }
 

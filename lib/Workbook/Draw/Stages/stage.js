@@ -100,11 +100,11 @@ class Stage {
 
   // Replaces the run from the time `from` on, and goes to the time `at`. Says whether that worked.
   async ask(script, from, at, move = "") {
-    const pending = this.pending = { script, from, at, move, loaded: 1 }, before = this.now;
+    const pending = this.pending = { script, from, at, move, download: null }, before = this.now;
     this.notice = this.chosen = null;
     this.draw();
-    const reel = await this.fetch(script, from, share => {
-      pending.loaded = share;
+    const reel = await this.fetch(script, from, progress => {
+      pending.download = progress;
       this.draw();
     });
     if (!reel) return false;
@@ -116,7 +116,7 @@ class Stage {
     return true;
   }
 
-  // A reel; null when there is none, or when the reader has done something else meanwhile.
+  // A reel; nothing when there is none, or when the reader has done something else meanwhile.
   async fetch(script, from, tell) {
     const turn = ++this.turn;
     try {
@@ -124,10 +124,15 @@ class Stage {
       return turn === this.turn ? reel : null;
     } catch (error) {
       if (turn !== this.turn) return null;
+      const { pending } = this, sentence = `That did not work, so the run stays as it was. ${error.message}`;
       this.pending = null;
       this.load();
-      this.tell({ sentence: `That did not work, so the run stays as it was. ${error.message}` });
-      return null;
+      if (!error.offer) return this.tell({ sentence });
+      // A download has failed. The same move is made again if the reader asks for that.
+      await new Promise(retry => this.tell({ sentence, offers: [error.offer(retry), this.goOn] }));
+      Object.assign(this, { pending, notice: null });
+      this.draw();
+      return this.fetch(script, from, tell);
     }
   }
 
@@ -251,9 +256,8 @@ class Stage {
   words() {
     const { tape, pending, broken, now } = this, [small, sentence] = tape.linesAt(now), isAtEnd = now >= tape.end;
     if (pending && !this.isLive) {
-      const progress = pending.loaded < 1 ? `: ${Math.round(100 * pending.loaded)} %` : "…";
       return { mood: pending.move ? undefined : "loading", small: pending.move && this.describe(pending.move),
-        sentence: `The real system is loading into this page${progress}` };
+        sentence: "The real system is loading into this page…", download: pending.download };
     }
     const resume = this.isPlaying || !this.isLive ? [] : [["Time is paused: let it run", () => this.play(true)]];
     if (pending) return { small, sentence, offers: pending.move ? resume : [] };

@@ -1,0 +1,71 @@
+// Shows downloads to the reader.
+
+// A bar, and the bytes beside it. `show` takes what `downloads.load` tells.
+function downloadMeter() {
+  const bar = element("progress", { "aria-label": "Download" }), words = element("span", {});
+  return Object.assign(element("span", { class: "download-meter" }, bar, words), {
+    show({ share, amount }) {
+      if (share === null) bar.removeAttribute("value");
+      else bar.value = share;
+      words.textContent = amount;
+    },
+  });
+}
+
+// The button that helps after a failed download.
+function downloadButton(error, retry) {
+  const [text, onclick] = error.offer(retry);
+  return Object.assign(element("button", { type: "button", class: "download-again" }, text), { onclick });
+}
+
+// Downloads that have no place of their own in the page are shown at the bottom of the window.
+const downloadNotices = (function downloadNotices() {
+  const box = element("div", { class: "download-notices" }), rows = new Map(), waiting = new Set();
+
+  // Several pictures may load at once. They share one row for progress, and one for a failure.
+  function show(what, kind, ...content) {
+    const row = element("p", { class: `download-${kind}` }, ...content);
+    rows.get(`${kind} ${what}`)?.remove();
+    rows.set(`${kind} ${what}`, row);
+    box.append(row);
+    if (!box.isConnected) document.body.append(box);
+    return row;
+  }
+
+  function retry() {
+    for (const resume of waiting) resume();
+    waiting.clear();
+  }
+  addEventListener("online", retry);
+
+  return {
+    // Tries all failed downloads again.
+    retry,
+
+    // Calls `attempt` until its downloads have succeeded, and returns its result. After a failure,
+    // the reader decides when to go on. `what` completes "Loading …".
+    async insist(what, attempt, onFailure) {
+      for (;;) {
+        let meter = null, row = null;
+        try {
+          const result = await attempt(progress => {
+            if (!meter) row = show(what, "going", `Loading ${what}…`, meter = downloadMeter());
+            meter.show(progress);
+          });
+          row?.remove();
+          return result;
+        } catch (error) {
+          row?.remove();
+          if (!error.offer) throw error;
+          onFailure?.();
+          const sentence = element("span", { role: "alert" }, `Loading ${what} failed. ${error.message}`);
+          const hide = element("button", { type: "button" }, "Hide");
+          const failure = show(what, "failed", sentence, downloadButton(error, retry), hide);
+          hide.onclick = () => failure.remove();
+          await new Promise(resume => waiting.add(resume));
+          failure.remove();
+        }
+      }
+    },
+  };
+})();

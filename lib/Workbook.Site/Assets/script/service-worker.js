@@ -1,0 +1,39 @@
+// Shows the pages that offline.js has stored when the site can't be reached. A page always comes
+// from the network if it can, so no reader stays on an old site.
+const folder = registration.scope, cacheName = offlineCacheName(folder);
+const stored = key => caches.match(key, { cacheName }).catch(() => undefined);
+
+addEventListener("install", () => skipWaiting());
+
+// The page's own fetches pass by, so that downloads.js sees their progress and can cancel them.
+addEventListener("fetch", event => {
+  const { method, mode, destination, url } = event.request;
+  if (method !== "GET" || !url.startsWith(folder)) return;
+  if (mode === "navigate") event.respondWith(page(event.request));
+  else if (["script", "style", "image"].includes(destination)) event.respondWith(part(event.request));
+});
+
+async function page(request) {
+  const key = offlinePageKey(request.url);
+  // Hosts let browsers keep a page for some minutes. By then, the files that it names may be gone.
+  const response = await fetch(request, { cache: "no-cache" }).catch(() => null);
+  if (!response || response.status >= 500) return await stored(key) ?? response ?? notStored();
+  if (response.status === 404) await caches.open(cacheName).then(cache => cache.delete(key)).catch(() => {});
+  return response;
+}
+
+// The address of a stored part has the hash of its content, so the part is never out of date.
+async function part(request) {
+  return await stored(request.url) ?? fetch(request);
+}
+
+function notStored() {
+  const html = `<!DOCTYPE html>
+<html lang="en"><meta charset="utf-8"><meta name="viewport" content="width=device-width, initial-scale=1">
+<meta name="color-scheme" content="light dark"><title>This page is not on your device</title>
+<main style="max-width:36rem;margin:15vh auto;padding:0 1.25rem;font:17px/1.6 system-ui,sans-serif">
+<h1 style="line-height:1.2">This page is not on your device</h1>
+<p>The site can't be reached, and only the pages that you have visited open offline.
+Connect to the internet, then <a href="">load this page again</a>.</p></main></html>`;
+  return new Response(html, { status: 503, headers: { "content-type": "text/html; charset=utf-8" } });
+}

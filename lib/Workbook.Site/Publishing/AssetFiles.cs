@@ -1,0 +1,61 @@
+using System.Text;
+using System.Text.RegularExpressions;
+using Workbook.Site.Notebooks;
+using Workbook.Site.Pages;
+
+namespace Workbook.Site.Publishing;
+
+/// <summary>
+/// Writes the files that pages load. The name of each has the hash of its content, because static
+/// hosts ignore a query. So a page gets exactly the files that it was made with, or none.
+/// </summary>
+internal static partial class AssetFiles
+{
+    private const string Minified = "minified";
+
+    /// <summary>Writes our own styles and scripts, and the web manifest.</summary>
+    /// <param name="site">The site's folder.</param>
+    /// <param name="cache">Keeps the minified texts, which take most of a second to make.</param>
+    public static void WriteOwn(string site, ContentCache? cache)
+    {
+        PageWriter.WriteFile(Path.Combine(site, "manifest.webmanifest"), SiteAssets.Manifest);
+        foreach (var address in SiteAssets.Sources.Keys)
+        {
+            var key = TextHash.Of($"{typeof(SiteAssets).Module.ModuleVersionId} {address}");
+            if (cache?.Read(Minified, key) is not { } text)
+            {
+                text = SiteAssets.Text(address);
+                cache?.Write(Minified, key, text);
+            }
+
+            PageWriter.WriteFile(Path.Combine(site, address), text);
+        }
+    }
+
+    /// <summary>Writes a script that pages load later.</summary>
+    /// <param name="site">The site's folder.</param>
+    /// <param name="name">The script's path in <c>assets/</c>, without hash and extension.</param>
+    /// <param name="text">The script.</param>
+    /// <returns>Its address, <c>#</c> and its size, as <c>downloads.js</c> expects.</returns>
+    public static string WriteScript(string site, string name, string text)
+    {
+        var address = $"assets/{name}.{TextHash.Of(text)[..10]}.js";
+        PageWriter.WriteFile(Path.Combine(site, address), text);
+        return $"{address}#{Encoding.UTF8.GetByteCount(text)}";
+    }
+
+    /// <summary>Copies the files that a page of the old site names into the new one.</summary>
+    public static void CopyFor(string html, SiteFolder folder)
+    {
+        foreach (var address in Address().Matches(html).Select(match => match.Value).Distinct())
+        {
+            var (old, copy) = (Path.Combine(folder.Path, address), Path.Combine(folder.Staging, address));
+            if (!File.Exists(old) || File.Exists(copy)) continue;
+            Directory.CreateDirectory(Path.GetDirectoryName(copy)!);
+            File.Copy(old, copy);
+        }
+    }
+
+    [GeneratedRegex(@"assets/(?:\w+/)?\w[\w.-]*\.(?:js|css)\b")]
+    private static partial Regex Address();
+}
