@@ -288,7 +288,7 @@ public sealed class DownloadTests(SiteInBrowser chromium, SiteForHost small) : I
 
     /// <param name="Page">The page that loads the part.</param>
     /// <param name="File">A piece of the path of one of its files.</param>
-    /// <param name="Ask">What a reader does to get it.</param>
+    /// <param name="Ask">The action with which a reader asks for it.</param>
     /// <param name="Done">A script that is true when it works; <c>$</c> finds an element.</param>
     private sealed record LatePart(string Page, string File, Func<IPage, Task> Ask, string Done)
     {
