@@ -13,6 +13,9 @@ namespace Workbook.Site.Pages;
 /// </summary>
 public static class SiteAssets
 {
+    /// <summary>The two files that lie beside the pages, and not in <c>assets</c>.</summary>
+    internal const string ServiceWorker = "service-worker.js", ManifestFile = "manifest.webmanifest";
+
     /// <summary>The parts of the style, in the order in which they overrule each other.</summary>
     private static readonly string[] Styles =
     [
@@ -108,7 +111,7 @@ public static class SiteAssets
         .Select(bundle => KeyValuePair.Create(Address(bundle.Key), bundle.Value))
         // A browser looks for a new service worker under the old name, and lets it see only the
         // pages in its own folder and below.
-        .Append(new("service-worker.js", Script(["offline-names", "service-worker"])))
+        .Append(new(ServiceWorker, Script(["offline-names", "service-worker"])))
         .ToDictionary();
 
     /// <summary>The site's icon, as an address that holds the picture itself.</summary>

@@ -18,7 +18,7 @@ internal static partial class AssetFiles
     /// <param name="cache">Keeps the minified texts, which take most of a second to make.</param>
     public static void WriteOwn(string site, ContentCache? cache)
     {
-        PageWriter.WriteFile(Path.Combine(site, "manifest.webmanifest"), SiteAssets.Manifest);
+        PageWriter.WriteFile(Path.Combine(site, SiteAssets.ManifestFile), SiteAssets.Manifest);
         foreach (var address in SiteAssets.Sources.Keys)
         {
             var key = TextHash.Of($"{typeof(SiteAssets).Module.ModuleVersionId} {address}");

@@ -272,8 +272,9 @@ public sealed class SiteFolder : IDisposable
     }
 
     /// <summary>A file that <see cref="PageWriter"/> has not finished is named by a GUID.</summary>
-    private static bool IsRendered(FileSystemInfo entry) =>
+    internal static bool IsRendered(FileSystemInfo entry) =>
         entry.Name is Marker or Unfinished or "assets" or SiteAddress.Sitemap or SiteAddress.NoJekyll
+            or SiteAssets.ServiceWorker or SiteAssets.ManifestFile
         || $"{entry.Name}/" is PageLinks.Files or SourcePlace.Folder
         || entry.Extension is ".html" or ".ipynb"
         || Guid.TryParseExact(entry.Name, "n", out _);

@@ -17,16 +17,6 @@ internal static class DotNet
         ["NUGET_ENABLE_ENHANCED_HTTP_RETRY"] = "true",
         ["NUGET_ENHANCED_MAX_NETWORK_TRY_COUNT"] = "2",
         ["NUGET_ENHANCED_NETWORK_RETRY_DELAY_MILLISECONDS"] = "200",
-        // These processes are short and share the cores with notebooks. Profiling their code and
-        // collecting their garbage on all cores costs more than it saves.
-        ["DOTNET_TieredPGO"] = "0",
-        ["DOTNET_EnableWriteXorExecute"] = "0",
-        ["DOTNET_gcServer"] = "0",
-        ["DOTNET_gcConcurrent"] = "0",
-        ["DOTNET_GCgen0size"] = "4000000",
-        // Only their hottest methods are worth compiling again, but those at once.
-        ["DOTNET_TC_CallCountThreshold"] = "2000",
-        ["DOTNET_TC_CallCountingDelayMs"] = "0",
     };
 
     internal static string Path { get; } = Find();

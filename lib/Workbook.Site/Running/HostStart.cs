@@ -24,23 +24,46 @@ internal static class HostStart
     internal const string MarkVariable = "WORKBOOK_NOTEBOOK_PROCESS";
     internal const string HeapLimitVariable = "DOTNET_GCHeapHardLimit";
 
+    private const string NurseryVariable = "DOTNET_GCgen0size";
+
+    /// <summary>
+    /// These processes live for seconds, and compile a lot. So they don't profile their code, guard
+    /// its memory, or collect garbage on a second core. <c>../Ahead/README.md</c> has the seconds
+    /// that all settings of this class save.
+    /// </summary>
+    private static readonly Dictionary<string, string> ForShortLives = new()
+    {
+        ["DOTNET_TieredPGO"] = "0",
+        ["DOTNET_EnableWriteXorExecute"] = "0",
+        ["DOTNET_gcConcurrent"] = "0",
+    };
+
+    /// <summary>
+    /// Simulations are hot at once, so their methods are optimized from the start. .NET and Roslyn
+    /// are compiled ahead, so only their hottest methods are compiled again. Numbers are in hex.
+    /// </summary>
+    private static readonly Dictionary<string, string> ForCells = new()
+    {
+        ["DOTNET_TC_QuickJit"] = "0",
+        ["DOTNET_TC_CallCountThreshold"] = "2000",
+        ["DOTNET_TC_CallCountingDelayMs"] = "0",
+    };
+
     /// <summary>
     /// The variables that are set for this process alone, and must not reach the programs that
     /// cells start.
     /// </summary>
-    internal static readonly string[] PrivateEnvironment = [HeapLimitVariable];
+    internal static IEnumerable<string> PrivateEnvironment =>
+        [HeapLimitVariable, NurseryVariable, .. ForCells.Keys];
 
-    /// <summary>
-    /// Tunes the runtime for a process that runs cells. The other settings are in the project file.
-    /// </summary>
+    /// <summary>Tunes the runtime of a process that compiles and runs a reader's code.</summary>
     internal static void Quicken(ProcessStartInfo info, RunOptions options)
     {
+        foreach (var (name, value) in ForShortLives) info.Environment[name] = value;
         // Cells allocate many short-lived objects, so a large nursery nearly halves a simulation's
         // time. The runtime wants sizes in hexadecimal.
         var nursery = Math.Min(128L << 20, options.MemoryLimitBytes / 32);
-        info.Environment["DOTNET_GCgen0size"] = nursery.ToString("X", CultureInfo.InvariantCulture);
-        // Keeping memory either writable or executable slows down a process that compiles a lot.
-        info.Environment["DOTNET_EnableWriteXorExecute"] = "0";
+        info.Environment[NurseryVariable] = nursery.ToString("X", CultureInfo.InvariantCulture);
         // Nobody debugs this process. It ends by being killed, so the debugger's pipes would stay
         // in the temporary folder.
         info.Environment.TryAdd("DOTNET_EnableDiagnostics", "0");
@@ -69,13 +92,9 @@ internal static class HostStart
 
         info.Environment[MarkVariable] = pipeName;
         Quicken(info, options);
-        if (command == LayOutPages)
+        if (command == RunCells)
         {
-            // Most layout code runs only a few times, so compiling it quickly first saves a third
-            // of the time.
-            info.Environment["DOTNET_TC_QuickJit"] = "1";
-            // Only a method that was called 4096 times is worth compiling again.
-            info.Environment["DOTNET_TC_CallCountThreshold"] = "1000";
+            foreach (var (name, value) in ForCells) info.Environment[name] = value;
         }
 
         info.Environment[HeapLimitVariable] = options.MemoryLimitBytes.ToString("X", CultureInfo.InvariantCulture);

@@ -98,9 +98,6 @@ internal sealed class PackageRestore(string notebookFolder, RunOptions options)
     {
         var info = DotNet.Command(
             folder, "restore", RestoreProject.FileName, DotNet.Property("RestoreRootConfigDirectory", notebookFolder));
-        // A restore needs no workloads, and ends before hot methods matter. That saves a fifth.
-        info.Environment["MSBuildEnableWorkloadResolver"] = "false";
-        info.Environment["DOTNET_TC_CallCountingDelayMs"] = "400";
         using var process = Process.Start(info)!;
         var output = Task.WhenAll(process.StandardOutput.ReadToEndAsync(), process.StandardError.ReadToEndAsync());
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(stop);
