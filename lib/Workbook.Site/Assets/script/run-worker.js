@@ -1,10 +1,12 @@
 // The worker, which runs .NET from packed files. It is started from its text, because a page opened
 // from a file can't load a worker's file.
 function newRunWorker() {
-  return new Worker(URL.createObjectURL(new Blob([`(${runWorker})()`], { type: "text/javascript" })));
+  const text = `(${runWorker})(${location.protocol === "file:"})`;
+  return new Worker(URL.createObjectURL(new Blob([text], { type: "text/javascript" })));
 }
 
-function runWorker() {
+// In WebKit, the worker of a page that was opened from a file can't read a Blob or import one.
+function runWorker(isFromFile) {
   const tell = what => (...values) => postMessage([what, ...values]);
   const fail = what => error => tell(what)(String(error.message ?? error));
 
@@ -15,10 +17,14 @@ function runWorker() {
   async function start(runtimePack, libraryPack) {
     const [files, library] = await Promise.all([unpack(runtimePack), unpack(libraryPack)]);
 
-    // A blob's address can't be the base of other addresses, so scripts get a made-up base. Nothing
-    // is ever fetched from it.
-    const script = name => URL.createObjectURL(new Blob(
-      [new TextDecoder().decode(files.get(name)).replaceAll("import.meta.url", '"http://packed/dotnet.js"')], { type: "text/javascript" }));
+    // Neither kind of address can be the base of other addresses, so scripts get a made-up base.
+    // Nothing is ever fetched from it. A host's Content-Security-Policy need only allow `blob:`.
+    function script(name) {
+      const text = new TextDecoder().decode(files.get(name)).replaceAll("import.meta.url", '"http://packed/dotnet.js"');
+      return isFromFile
+        ? `data:text/javascript;charset=utf-8,${encodeURIComponent(text)}`
+        : URL.createObjectURL(new Blob([text], { type: "text/javascript" }));
+    }
     const { dotnet } = await import(script("dotnet.js"));
     const runtime = await dotnet
       // The assemblies that only cells need come later.
@@ -58,7 +64,13 @@ function runWorker() {
 
   // A pack holds the length of a list of files, the list, and all their bytes.
   async function unpack(parts) {
-    const all = await new Response(new Blob(parts.map(decode)).stream().pipeThrough(new DecompressionStream("gzip"))).arrayBuffer();
+    const packed = new ReadableStream({
+      start(stream) {
+        for (const part of parts) stream.enqueue(decode(part));
+        stream.close();
+      },
+    });
+    const all = await new Response(packed.pipeThrough(new DecompressionStream("gzip"))).arrayBuffer();
     const length = new DataView(all).getInt32(0, true);
     let at = 4 + length;
     return new Map(new TextDecoder().decode(new Uint8Array(all, 4, length)).split("\n").filter(Boolean).map(line => {
