@@ -14,7 +14,7 @@ public sealed partial class GradeBook(GradeSettings settings, IEnumerable<Studen
     private const string Policy = "default-src 'none'; img-src data:; style-src 'unsafe-inline'; base-uri 'none'";
     private const int LongestPageName = 40;
 
-    private const string Style = """
+    private static readonly string Style = Draw.ColourFallbacks.AddTo("""
         :root { color-scheme: light dark; background: light-dark(#fff, #16181d); color: light-dark(#1f2328, #e6edf3) }
         body { font: 16px/1.5 system-ui, sans-serif; max-width: 70rem; margin: 2rem auto; padding: 0 1rem }
         h1, p, li, pre { overflow-wrap: anywhere }
@@ -27,7 +27,7 @@ public sealed partial class GradeBook(GradeSettings settings, IEnumerable<Studen
         .pass { color: light-dark(#17663a, #6fd39a) }
         .fail, .problem { color: light-dark(#b3261e, #ff8a7a) }
         .words { min-width: 10rem }
-        """;
+        """);
 
     private readonly List<StudentResult> _students =
         [.. results.OrderBy(result => result.Student, StringComparer.Ordinal)];

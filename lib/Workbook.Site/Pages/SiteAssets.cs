@@ -128,6 +128,7 @@ public static class SiteAssets
         using var stream = typeof(SiteAssets).Assembly.GetManifestResourceStream("Assets/" + name)
             ?? throw new ArgumentException($"There is no asset {name}.");
         using var reader = new StreamReader(stream);
-        return reader.ReadToEnd();
+        var text = reader.ReadToEnd();
+        return name.EndsWith(".css", StringComparison.Ordinal) ? Draw.ColourFallbacks.AddTo(text) : text;
     }
 }

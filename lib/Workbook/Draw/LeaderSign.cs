@@ -15,7 +15,8 @@ internal static class LeaderSign
         var (disc, colour) = (Svg.Rect("wb-leader", x - width / 2, y - height / 2, width, height), Palette.Colour(hue));
         disc.Add(
             Svg.Attribute("rx", height / 2),
-            new XAttribute("style", $"fill:color-mix(in srgb,{colour} 76%,#000);stroke:{colour};stroke-width:2"));
+            new XAttribute(
+                "style", $"fill:{colour};fill:color-mix(in srgb,{colour} 76%,#000);stroke:{colour};stroke-width:2"));
         return disc;
     }
 }

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Globalization;
 using System.Net;
 using System.Security.Cryptography;
@@ -49,11 +50,13 @@ internal static class FigureHtml
 /// </summary>
 internal static class Resource
 {
+    private static readonly ConcurrentDictionary<(string Name, string Class), string> Styles = new();
+
     /// <summary>A picture's style sheet, behind the colours that all pictures share.</summary>
     /// <param name="name">The sheet's file.</param>
     /// <param name="cssClass">The class of the picture's outermost element.</param>
-    public static string Style(string name, string cssClass) =>
-        Text("theme.css").Split("*/\n")[1].Replace("PICTURE", cssClass) + Text(name).TrimEnd();
+    public static string Style(string name, string cssClass) => Styles.GetOrAdd((name, cssClass), _ =>
+        ColourFallbacks.AddTo(Text("theme.css").Split("*/\n")[1].Replace("PICTURE", cssClass) + Text(name).TrimEnd()));
 
     public static string Text(string name)
     {

@@ -1,0 +1,45 @@
+using System.Globalization;
+using System.Text.RegularExpressions;
+
+namespace Workbook.Draw;
+
+/// <summary>
+/// Gives a style sheet plain colours for browsers that lack <c>light-dark()</c> or
+/// <c>color-mix()</c>. A second declaration is not enough: a browser accepts every value that has a
+/// variable in it, and paints black when it later can't compute that value.
+/// </summary>
+internal static partial class ColourFallbacks
+{
+    /// <summary>One argument of a function. It may call other functions.</summary>
+    private const string Argument = @"(?:[^(),]|\((?>[^()]+|(?<open>\()|(?<-open>\)))*(?(open)(?!))\))+";
+
+    /// <summary>
+    /// Repeats each rule that uses one of the functions, for those browsers only. They get the
+    /// light colour of a pair, and the larger part of a mixture.
+    /// </summary>
+    public static string AddTo(string css) =>
+        Repeat(Repeat(css, Pair(), "light-dark(red, red)", Light), Mixture(), "color-mix(in srgb, red, red)", Larger);
+
+    private static string Repeat(string css, Regex function, string sample, MatchEvaluator plain) =>
+        Rule().Replace(css, rule => function.IsMatch(rule.Value)
+            ? $"{rule.Value}\n@supports not (color: {sample}) {{ {function.Replace(rule.Value.Trim(), plain)} }}"
+            : rule.Value);
+
+    private static string Light(Match pair) => pair.Groups["light"].Value.Trim();
+
+    private static string Larger(Match mixture)
+    {
+        var share = int.Parse(mixture.Groups["share"].Value, CultureInfo.InvariantCulture);
+        return mixture.Groups[share >= 50 ? "first" : "second"].Value.Trim();
+    }
+
+    /// <summary>A rule that has no other rules inside it.</summary>
+    [GeneratedRegex(@"(?<=^|[{}]|\*/)[^{}/;]+\{[^{}]*\}")]
+    private static partial Regex Rule();
+
+    [GeneratedRegex($@"light-dark\((?<light>{Argument}),{Argument}\)")]
+    private static partial Regex Pair();
+
+    [GeneratedRegex($@"color-mix\(in \w+,(?<first>{Argument}) (?<share>\d+)%,(?<second>{Argument})\)")]
+    private static partial Regex Mixture();
+}
