@@ -7,8 +7,23 @@ const cellProblems = (function cellProblems() {
   function open(cell) {
     const code = cellText.code(cell);
     if (code.isContentEditable) return;
-    code.contentEditable = "plaintext-only";
+    try {
+      code.contentEditable = "plaintext-only";
+    } catch {
+      // Firefox before 136 edits only rich text.
+      code.contentEditable = "true";
+      code.addEventListener("beforeinput", keepPlain);
+    }
     Object.assign(code, { spellcheck: false, autocapitalize: "off", role: "textbox", ariaMultiLine: "true", ariaLabel: "Code of this cell. To leave it, press Escape, then Tab." });
+  }
+
+  // Rich text would get elements for new lines and pasted text, and the compiler would not see them.
+  function keepPlain(event) {
+    const { inputType } = event;
+    if (!/^(insert(Paragraph|LineBreak|From)|format|deleteByDrag)/.test(inputType)) return;
+    event.preventDefault();
+    if (inputType === "insertParagraph" || inputType === "insertLineBreak") cellText.insert(event.currentTarget, "\n");
+    else if (inputType.startsWith("insertFromPaste")) cellText.insert(event.currentTarget, (event.data ?? event.dataTransfer.getData("text/plain")).replace(/\r\n?/g, "\n"));
   }
 
   function link(cell, line, words) {

@@ -53,6 +53,7 @@ const cellText = (function cellText() {
       if (kept.trimEnd() === code.textContent.trimEnd()) return false;
       this.write(cell, kept);
       this.unfold(cell);
+      if (cell.closest(".covered")) document.documentElement.classList.add("has-own-code");
       for (let fold = code.closest("details"); fold; fold = fold.parentElement.closest("details")) fold.open = true;
       return true;
     },
@@ -62,6 +63,13 @@ const cellText = (function cellText() {
       const { code, nodes } = of.get(cell);
       code.replaceChildren(...nodes.map(node => node.cloneNode(true)));
       if (text !== code.textContent) write(code, text);
+    },
+
+    // Types a text over the selection, so that Ctrl+Z undoes it. In rich text, only HTML keeps a
+    // line break as a character.
+    insert(code, text) {
+      if (code.contentEditable === "true" && text.includes("\n")) document.execCommand("insertHTML", false, element("pre", {}, text).innerHTML);
+      else document.execCommand("insertText", false, text);
     },
 
     // The node and the offset in it for an offset in a cell's text.

@@ -30,7 +30,8 @@ const editorText = (function editorText() {
   // Uses the browser's own command, so that Ctrl+Z undoes it.
   function replace(code, from, to, text) {
     select(code, from, to);
-    if (text || from < to) document.execCommand(text ? "insertText" : "delete", false, text);
+    if (text) cellText.insert(code, text);
+    else if (from < to) document.execCommand("delete");
   }
 
   // The rectangle of the character before a place.
