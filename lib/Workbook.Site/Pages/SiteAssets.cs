@@ -41,6 +41,7 @@ public static class SiteAssets
     private static readonly string[] Scripts =
     [
         "element",
+        "shared-storage",
         "code-store",
         "progress-store",
         "runner",
@@ -91,6 +92,13 @@ public static class SiteAssets
     /// The script that sets the colours before the first paint. Each page contains it.
     /// </summary>
     public static string ThemeScript { get; } = Read("theme.js");
+
+    /// <summary>
+    /// The page that keeps the reader's progress where each file has its own storage. That storage
+    /// belongs to the file's path, so the name must never change.
+    /// </summary>
+    public static (string Name, string Text) StoragePage { get; } = ("storage.html",
+        $"<!DOCTYPE html>\n<meta charset=\"utf-8\">\n<title>Storage</title>\n<script>{Read("storage.js")}</script>\n");
 
     /// <summary>
     /// The script that reloads a page after a new render. Only the server adds it to pages.

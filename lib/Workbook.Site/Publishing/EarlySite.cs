@@ -49,6 +49,8 @@ internal sealed class EarlySite
         folder.BeginUnfinished();
         foreach (var (name, text) in SiteAssets.Files)
             PageWriter.WriteFile(Path.Combine(folder.Path, "assets", name), text);
+        PageWriter.WriteFile(
+            Path.Combine(folder.Path, "assets", SiteAssets.StoragePage.Name), SiteAssets.StoragePage.Text);
         var first = Path.Combine(folder.Path, CoursePage.First.Href);
         if (!File.Exists(first)) PageWriter.WriteFile(first, WaitingPage.First);
         return first;

@@ -76,6 +76,7 @@ internal sealed class SiteWriter(SiteFolder folder, PageWriter writer, SiteScrip
     {
         var assets = Directory.CreateDirectory(Path.Combine(folder.Staging, "assets")).FullName;
         foreach (var (name, text) in SiteAssets.Files) File.WriteAllText(Path.Combine(assets, name), text);
+        File.WriteAllText(Path.Combine(assets, SiteAssets.StoragePage.Name), SiteAssets.StoragePage.Text);
         // Pages that are kept as they are go on loading theirs.
         if (keepsPages && Directory.Exists(Path.Combine(folder.Path, SharedParts.Folder)))
         {

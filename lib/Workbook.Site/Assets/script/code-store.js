@@ -28,7 +28,7 @@ const keptCode = (function codeStore() {
     const code = read();
     for (const [page, cell, text] of cells) (code[page] ??= Object.create(null))[cell] = text;
     try {
-      localStorage.setItem(key, JSON.stringify(clean(code)));
+      keepInBrowser(key, JSON.stringify(clean(code)));
       memory = null;
     } catch {
       memory = code;

@@ -48,7 +48,7 @@
       document.body.append(dialog);
       const box = dialog.querySelector("input");
       box.checked = wanted();
-      box.addEventListener("change", () => { try { localStorage.setItem(kept, box.checked ? "on" : "off"); } catch { /* not remembered */ } });
+      box.addEventListener("change", () => { try { keepInBrowser(kept, box.checked ? "on" : "off"); } catch { /* not remembered */ } });
       dialog.addEventListener("click", event => { if (event.target === dialog) dialog.close(); });
     }
     if (!dialog.open) dialog.showModal();

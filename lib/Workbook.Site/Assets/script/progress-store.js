@@ -24,7 +24,7 @@ const progress = (function progressStore() {
 
   function write(state) {
     try {
-      localStorage.setItem(key, JSON.stringify(state));
+      keepInBrowser(key, JSON.stringify(state));
     } catch {
       memory = state;
     }
