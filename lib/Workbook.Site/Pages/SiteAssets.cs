@@ -70,6 +70,7 @@ public static class SiteAssets
         "sections",
         "progress",
         "progress-file",
+        "started",
     ];
 
     /// <summary>The parts of the script that comes only when somebody edits a cell.</summary>
@@ -92,6 +93,9 @@ public static class SiteAssets
     /// The script that sets the colours before the first paint. Each page contains it.
     /// </summary>
     public static string ThemeScript { get; } = Read("theme.js");
+
+    /// <summary>The script that says when a browser is too old. Each page contains it.</summary>
+    public static string SupportScript { get; } = Read("support.js");
 
     /// <summary>
     /// The page that keeps the reader's progress where each file has its own storage. That storage

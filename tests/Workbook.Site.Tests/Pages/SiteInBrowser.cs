@@ -108,6 +108,13 @@ public sealed class SiteInBrowser : IAsyncLifetime
         return open;
     }
 
+    /// <summary>The folder of the small site, once it has been rendered.</summary>
+    internal async Task<string> FolderAsync()
+    {
+        await StartAsync();
+        return _repository.Site;
+    }
+
     /// <summary>Opens a page that is served.</summary>
     internal async Task<OpenPage> OpenServedAsync(Uri address)
     {

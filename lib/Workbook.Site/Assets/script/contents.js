@@ -12,7 +12,7 @@
   const mark = () => {
     waiting = false;
     let current = headings[0];
-    for (const heading of headings) if (heading.checkVisibility() && heading.getBoundingClientRect().top < innerHeight * 0.25) current = heading;
+    for (const heading of headings) if (isRendered(heading) && heading.getBoundingClientRect().top < innerHeight * 0.25) current = heading;
     const link = links.get(encodeURIComponent(current.id)) ?? links.get(current.id);
     if (link === marked) return;
     marked?.removeAttribute("aria-current");

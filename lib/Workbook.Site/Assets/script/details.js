@@ -11,8 +11,9 @@
 
   for (const name of ["pointermove", "click"]) addEventListener(name, ({ target, x, y }) => {
     const label = target.closest("svg [data-label]");
-    const aim = label?.closest("svg").querySelector(`[data-arrow="${label.dataset.label}"]`) ?? target;
-    show(aim.closest("svg :not(svg):has(> title)"), new DOMRect(x, y - 14, 0, 28));
+    let aim = label?.closest("svg").querySelector(`[data-arrow="${label.dataset.label}"]`) ?? target;
+    while (aim && !(aim.matches("svg :not(svg)") && titleOf(aim))) aim = aim.parentElement;
+    show(aim, new DOMRect(x, y - 14, 0, 28));
   });
   for (const name of ["focusout", "pointercancel", "resize"]) addEventListener(name, () => show());
   addEventListener("focusin", ({ target }) => target.matches("svg:focus-visible") && walk(target, 0));

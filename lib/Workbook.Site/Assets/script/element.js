@@ -21,6 +21,9 @@ function idIn(hash) {
   }
 }
 
+// Whether the page shows an element. Safari has checkVisibility only from 17.4 on.
+const isRendered = part => part.checkVisibility?.() ?? part.getClientRects().length > 0;
+
 // Puts a tip below a rectangle of the window, or above it if there is no room.
 function placeTip(tip, box) {
   const edge = 8;

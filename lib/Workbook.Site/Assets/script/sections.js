@@ -25,12 +25,12 @@
     const read = [];
     let current = null;
     // A covered heading has no position, and covered text has not been read.
-    const inSight = parts.filter(part => part.heading.checkVisibility());
+    const inSight = parts.filter(part => isRendered(part.heading));
     inSight.forEach((part, index) => {
       const top = part.heading.getBoundingClientRect().top;
       const bottom = inSight[index + 1]?.heading.getBoundingClientRect().top ?? article.getBoundingClientRect().bottom;
       if (top < innerHeight * 0.4) current = part;
-      if (!part.covers.every(cover => cover.checkVisibility())) return;
+      if (!part.covers.every(isRendered)) return;
       for (let slice = 0; slice < slices; slice++) {
         const middle = top + (bottom - top) * (slice + 0.5) / slices;
         if (middle >= 0 && middle <= innerHeight) part.seen.add(slice);
