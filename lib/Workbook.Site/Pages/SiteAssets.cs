@@ -70,6 +70,7 @@ public static class SiteAssets
         "sections",
         "progress",
         "progress-file",
+        "printing",
         "started",
     ];
 

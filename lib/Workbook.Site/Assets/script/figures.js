@@ -48,18 +48,22 @@ function drawer() {
     "modebar.activecolor": color("accent"),
   });
 
-  const begun = new Set();
+  const begun = new Map();
   const drawn = new Map();
   let paperWidth; // In pixels; none on a screen, where a figure is as wide as its place.
-  async function drawOne(figure) {
-    if (begun.has(figure)) return;
-    begun.add(figure);
+  function drawOne(figure) {
+    if (!begun.has(figure)) begun.set(figure, plotOne(figure));
+    return begun.get(figure);
+  }
+
+  async function plotOne(figure) {
     const plot = figure.querySelector(".plot");
     try {
       // Don't wait if the script is already loaded, because printing does not wait.
       if (!window.Plotly) await (window.workbookPlotly ?? Promise.reject());
     } catch {
       plot.replaceChildren(element("p", { class: "unplotted" }, plot.getAttribute("aria-label") + " (plotly.js could not be loaded.)"));
+      plot.classList.add("explained");
       return;
     }
     const { data, layout = {}, frames = [], config = {} } = JSON.parse(figure.querySelector("script").textContent);
@@ -70,13 +74,13 @@ function drawer() {
 
     // On a phone the tool bar would cover the title, and a legend at the side would leave no room for the figure. Panels beside each other
     // are as wide as their labels need, and scroll; a legend of many lines does not take its height from what the figure shows.
-    const narrow = figure.clientWidth < 520;
+    const narrow = (paperWidth ?? (figure.clientWidth || innerWidth)) < 520;
     const columns = new Set(Object.keys(layout).filter(name => name.startsWith("xaxis")).map(name => String(layout[name].domain))).size;
     if (narrow && columns > 1) plot.style.minWidth = `${columns * 14}rem`;
     const named = data.filter(trace => trace.name && trace.showlegend !== false).length;
     if (narrow && named > 2) own.height = parseInt(plot.style.minHeight) + 22 * (named - 2);
     if (narrow && !hasTemplate) own.legend = { ...own.legend, orientation: "h", x: 0, xanchor: "left", y: -0.28, yanchor: "top" };
-    if (narrow && own.title?.text) own.title = fitted(own.title, plot.clientWidth);
+    if (narrow && own.title?.text) own.title = fitted(own.title, plot.clientWidth || innerWidth);
     for (const [path, value] of Object.entries(themed())) set(own, path.split("."), value);
     await Plotly.newPlot(plot, { data, layout: own, frames, config: { displaylogo: false, responsive: true, ...(narrow && { displayModeBar: false }), ...config } });
     plot.dataset.drawn = "true";
@@ -106,14 +110,26 @@ function drawer() {
     entries => entries.filter(entry => entry.isIntersecting).forEach(entry => { seen.unobserve(entry.target); drawOne(entry.target); }),
     { rootMargin: "900px 0px" });
   const all = [];
-  const print = width => {
+
+  // Plotly draws in a chain of promises. Chromium lets that chain end before it prints, but Firefox
+  // runs no promise until it has printed. So no drawing begins before the first `await`, and a
+  // figure is never printed half drawn.
+  async function fitTo(width) {
     paperWidth = width;
-    for (const figure of all.filter(figure => figure.isConnected))
-      if (!drawn.has(figure)) drawOne(figure);
-      else if (figure.querySelector(".main-svg")) Plotly.relayout(figure.querySelector(".plot"), { width, autosize: !width });
-  };
-  addEventListener("beforeprint", () => print(640));
-  addEventListener("afterprint", () => print());
+    await Promise.resolve();
+    await Promise.all(all.filter(figure => figure.isConnected).map(async figure => {
+      await drawOne(figure);
+      const plot = figure.querySelector(".plot");
+      if (!plot.dataset.drawn || plot.layout.width === paperWidth) return;
+      plot.querySelectorAll(".main-svg").forEach(svg => svg.removeAttribute("viewBox"));
+      await Plotly.relayout(plot, { width: paperWidth ?? null, autosize: !paperWidth });
+    }));
+  }
+  addEventListener("beforeprint", event => {
+    const fitting = fitTo(640);
+    event.detail?.push(fitting);
+  });
+  addEventListener("afterprint", () => fitTo());
   addEventListener("workbook:theme", () => {
     for (const [figure, hasTemplate] of drawn)
       Plotly.relayout(figure.querySelector(".plot"), { ...themed(), ...(!hasTemplate && { template: template() }) });

@@ -6,8 +6,20 @@
     { rootMargin: "900px" });
   document.querySelectorAll("[data-later]").forEach(place => near.observe(place));
 
+  // The examples of the atlas are printed only if the reader has seen them.
+  addEventListener("beforeprint", event => {
+    const places = [...document.querySelectorAll("[data-later]")].filter(place => isRendered(place) && !place.closest(".example"));
+    for (const loading of places.map(load)) event.detail?.push(loading);
+  });
+
+  const begun = new WeakMap();
+  function load(place) {
+    if (!begun.has(place)) begun.set(place, fill(place));
+    return begun.get(place);
+  }
+
   let loaded = 0;
-  async function load(place) {
+  async function fill(place) {
     near.unobserve(place);
     try {
       place.innerHTML = (await loadScript(place.dataset.later)).target.html;

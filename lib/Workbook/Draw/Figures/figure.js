@@ -13,11 +13,11 @@
   }
 
   function draw() {
-    places().forEach(function (place) {
+    return Promise.all(Array.from(places(), function (place) {
       place.dataset.drawn = 'true';
       place.textContent = '';
       var own = JSON.parse(JSON.stringify(figure));
-      window.Plotly.newPlot(place, own.data, own.layout, own.config)
+      return window.Plotly.newPlot(place, own.data, own.layout, own.config)
         .then(function () { return own.frames && window.Plotly.addFrames(place, own.frames); })
         .then(function () {
           // Drawn, it has buttons: the words stay its name, and the shapes of a picture that stands still say nothing.
@@ -29,7 +29,7 @@
           new MutationObserver(again).observe(document.documentElement, { attributes: true });
           new MutationObserver(again).observe(document.body, { attributes: true });
         });
-    });
+    }));
   }
 
   function load() {
@@ -46,8 +46,8 @@
   }
 
   function begin() {
-    if (window.Plotly) draw();
-    else load().then(draw, function () {
+    if (window.Plotly) return draw();
+    return load().then(draw, function () {
       places().forEach(function (place) {
         place.append(' (The picture is not drawn: plotly.js could not be loaded from ' + source + '.)');
       });
@@ -62,5 +62,9 @@
     begin();
   }, { rootMargin: '900px 0px' });
   places().forEach(function (place) { near.observe(place); });
-  addEventListener('beforeprint', begin);
+  // Firefox runs no promise before it prints, so it prints the words, and not half a drawing. A page that can delay its print collects promises in `detail`.
+  addEventListener('beforeprint', function (event) {
+    var drawing = Promise.resolve().then(begin);
+    if (event.detail) event.detail.push(drawing);
+  });
 })

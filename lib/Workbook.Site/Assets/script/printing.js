@@ -1,0 +1,34 @@
+(function printing() {
+  // A browser prints at once, but figures and late pictures come only when they are near. So Ctrl+P
+  // first sends a "beforeprint" of its own, whose listeners add their promises to its `detail`.
+  // The browser's menu can't be delayed: there, what is missing prints as a sentence (paper.css).
+  let notice = null;
+  addEventListener("keydown", async event => {
+    const isPrint = (event.ctrlKey || event.metaKey) && !event.altKey && !event.shiftKey && event.key.toLowerCase() === "p";
+    if (!isPrint) return;
+    // A reader who presses the keys again does not want to wait, and gets the browser's own print.
+    if (notice) return void done();
+    event.preventDefault();
+    const mine = notice = element("p", { class: "notice floating", role: "status" }, "The figures are being drawn for printing. To print without them, press the keys again.");
+    document.body.append(notice);
+    const work = [];
+    dispatchEvent(new CustomEvent("beforeprint", { detail: work }));
+    await Promise.allSettled(work);
+    if (notice !== mine) return;
+    done();
+    print();
+  });
+
+  function done() {
+    notice.remove();
+    notice = null;
+  }
+
+  // A plot that could not be drawn anew for the paper is scaled to fit it.
+  addEventListener("beforeprint", fit);
+  function fit() {
+    for (const svg of document.querySelectorAll(".main-svg"))
+      svg.setAttribute("viewBox", `0 0 ${svg.getAttribute("width")} ${svg.getAttribute("height")}`);
+  }
+  addEventListener("afterprint", () => document.querySelectorAll(".main-svg").forEach(svg => svg.removeAttribute("viewBox")));
+})();

@@ -1,0 +1,38 @@
+using Microsoft.Playwright;
+using Xunit;
+
+namespace Workbook.Site.Tests.Pages;
+
+/// <summary>Figures on paper, for a reader who has not scrolled to them.</summary>
+public sealed class PrintingBrowserTests(SiteInBrowser site)
+{
+    [Fact]
+    public async Task The_keys_print_only_when_even_a_covered_figure_has_been_drawn_for_the_paper()
+    {
+        await using var open = await site.OpenAsync("04-covered-figure.html");
+        Assert.SkipUnless(site.HasPlotly, "npm could not fetch plotly.js.");
+        await open.Page.EvaluateAsync("""
+            () => { window.printed = new Promise(done => window.print = () =>
+              done(document.querySelector('.plot[data-drawn] .main-svg')?.getAttribute('width'))); }
+            """);
+
+        await open.Page.Keyboard.PressAsync("Control+p");
+
+        Assert.Equal("640", await open.Page.EvaluateAsync<string>("printed"));
+        Assert.Equal(0, await open.Page.Locator(".notice").CountAsync());
+    }
+
+    [Fact]
+    public async Task A_figure_that_is_not_drawn_prints_its_description_and_what_to_do()
+    {
+        await using var open = await site.OpenAsync("04-covered-figure.html");
+        await open.Page.RouteAsync("**/plotly*", _ => Task.CompletedTask);
+        await open.Page.EmulateMediaAsync(new() { Media = Media.Print });
+
+        var words = await open.Page.EvaluateAsync<string>("""
+            ['::before', '::after'].map(part => getComputedStyle(document.querySelector('.plot'), part).content).join()
+            """);
+
+        Assert.Matches("Tasks finished over time.*Print once more", words);
+    }
+}
