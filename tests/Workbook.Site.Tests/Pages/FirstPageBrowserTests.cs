@@ -48,6 +48,32 @@ public sealed class FirstPageBrowserTests(SiteInBrowser site)
     }
 
     [Fact]
+    public async Task On_a_phone_the_first_screen_shows_every_server()
+    {
+        await using var open = await site.OpenAsync("index.html", 390, 844);
+
+        var covered = await open.Page.EvaluateAsync<bool[]>("""
+            () => [...document.querySelectorAll('.sg-disc')].map(disc =>
+              disc.getBoundingClientRect().bottom > document.querySelector('.sg-words').getBoundingClientRect().top)
+            """);
+
+        Assert.NotEmpty(covered);
+        Assert.DoesNotContain(true, covered);
+        Assert.True(await open.Page.EvaluateAsync<bool>(
+            "document.querySelector('.course').offsetTop > document.querySelector('.show').offsetTop"));
+    }
+
+    [Fact]
+    public async Task The_link_to_a_cell_is_large_enough_for_a_finger()
+    {
+        await using var open = await site.OpenAsync(width: 390);
+
+        var link = await open.Page.Locator(".tools .permalink:visible").First.BoundingBoxAsync();
+
+        Assert.InRange(Math.Min(link!.Width, link.Height), 24, 48);
+    }
+
+    [Fact]
     public async Task A_word_of_the_glossary_explains_itself_where_it_stands()
     {
         await using var open = await site.OpenAsync("00-start.html");
