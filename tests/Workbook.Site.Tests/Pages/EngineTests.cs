@@ -1,0 +1,270 @@
+using System.Diagnostics;
+using OpenQA.Selenium;
+using Workbook.Site.Serving;
+using Workbook.Site.Tests.Running;
+using Xunit;
+
+namespace Workbook.Site.Tests.Pages;
+
+/// <summary>
+/// The site that WORKBOOK_SITE names, in Firefox and WebKit, from its files and from a server.
+/// </summary>
+public sealed class EngineTests : IAsyncDisposable
+{
+    private const string TheStage = "document.querySelector('.wb-stage').stage";
+    private const string Theme = "document.documentElement.dataset.theme";
+    private const string ShowsAll = "document.querySelector('.show-all').checked";
+
+    // A driver's own scripts don't see the page's constants.
+    private const string SavesMyCode = "window.eval('progress.toFile()').includes('// mine')";
+    private const string NotReady = "This picture was not ready";
+
+    private LiveSite? _server;
+    private DrivenBrowser? _browser;
+    private string _site = "";
+
+    public static MatrixTheoryData<Engine, string> Everywhere =>
+        new([Engine.Firefox, Engine.WebKit], ["files", "server"]);
+
+    public async ValueTask DisposeAsync()
+    {
+        _browser?.Dispose();
+        if (_server is not null) await _server.DisposeAsync();
+    }
+
+    [Theory]
+    [MemberData(nameof(Everywhere))]
+    public async Task A_stage_plays_its_recording_a_live_move_a_shared_link_and_a_challenge(Engine engine, string from)
+    {
+        var browser = await OpenAsync(engine, from, "index.html");
+        browser.Show(".sg-picture");
+        browser.Click(".sg-offers button", "Crash");
+        browser.Until("document.querySelector('[data-emphasis=down]')");
+        Assert.Equal(false, browser.Value($"Boolean({TheStage}.isLive)"));
+
+        browser.Click("[data-move='crash s1']");
+        browser.Until($"!{TheStage}.pending");
+        Assert.True(browser.Value($"{TheStage}.isLive") is true, browser.Text(".sg-sentence"));
+
+        browser.Click(".sg-controls button", "More");
+        browser.Click(".sg-more button", "Share");
+        browser.Open(browser.Show(".sg-drawer input").GetDomProperty("value")!);
+        browser.Click(".sg-offers button", "Play that run");
+        browser.Until($"{TheStage}.isLive && {TheStage}.script.moves.some(([, move]) => move === 'crash s1')");
+
+        browser.Click(".sg-challenges button");
+        browser.Until($"!{TheStage}.pending");
+        browser.Click(".sg-help button", "Show me");
+        const string isMet = $"{TheStage}.notice?.small?.startsWith('✓')";
+        while (true)
+        {
+            // A stage plays only while it is in sight, and it stops before each move of a solution.
+            browser.Show(".sg-picture");
+            browser.Until($"!{TheStage}.pending && ({isMet} || {TheStage}.waitsForCue)");
+            if (browser.Value(isMet) is true) break;
+            browser.Click(".sg-offers button");
+        }
+
+        Assert.Equal(0L, browser.Value("document.querySelectorAll('.notice').length"));
+    }
+
+    [Theory]
+    [MemberData(nameof(Everywhere))]
+    public async Task A_reader_types_pastes_completes_and_runs_a_cell(Engine engine, string from) =>
+        EditAndRun(await OpenAsync(engine, from, "00-start.html"));
+
+    [Theory]
+    [MemberData(nameof(Everywhere))]
+    public async Task Colours_progress_and_code_follow_the_reader_to_other_pages(Engine engine, string from)
+    {
+        var browser = await OpenAsync(engine, from, "00-start.html");
+        browser.Click("[data-theme-choice=dark]");
+        browser.Click(".prediction input[type=radio]");
+        Edit(browser, "// mine");
+
+        browser.Click(".brand");
+
+        browser.Until($"document.querySelector('.started .index') && {Theme} === 'dark'");
+        browser.Until(SavesMyCode);
+        Assert.StartsWith("1 of", browser.Text("tr[data-lecture='00-start'] [data-part=predictions]"));
+        Assert.Equal(0L, browser.Value("document.querySelectorAll('.notice').length"));
+    }
+
+    /// <summary>The lecture's own storage still has the dark colours and the code.</summary>
+    [Fact]
+    public async Task A_page_with_older_progress_does_not_bring_back_what_another_page_has_changed()
+    {
+        var browser = await OpenAsync(Engine.Firefox, "files", "00-start.html");
+        browser.Click("[data-theme-choice=dark]");
+        Edit(browser, "// mine");
+        browser.Open(_site + "index.html");
+        browser.Until(SavesMyCode);
+        browser.Click("[data-theme-choice=light]");
+        browser.Click(".course .open-progress");
+        browser.Click("#progress .forget");
+        browser.Click("#progress .really");
+        browser.Click("#progress .show-all");
+
+        browser.Open(_site + "00-start.html");
+
+        browser.Until($"{Theme} === 'light' && {ShowsAll}");
+        Assert.DoesNotContain("// mine", browser.Text("article"));
+        browser.Open(_site + "05-raft.html");
+        browser.Until($"{Theme} === 'light' && {ShowsAll}");
+        Assert.Equal(false, browser.Value(SavesMyCode));
+    }
+
+    [Fact]
+    public async Task A_page_takes_changes_from_no_other_window_than_its_frame()
+    {
+        var browser = await OpenAsync(Engine.Firefox, "files", "00-start.html");
+
+        var theme = browser.Value($$"""
+            new Promise(done => {
+              addEventListener('message', ({ source }) => source === window && done({{Theme}} ?? 'none'));
+              document.head.append(Object.assign(document.createElement('script'),
+                { text: `postMessage({ '["workbook.theme"]': { at: 9e12, value: 'dark' } }, '*')` }));
+            })
+            """);
+
+        Assert.Equal("none", theme);
+    }
+
+    [Fact]
+    public async Task A_page_that_cannot_share_its_storage_says_what_to_do()
+    {
+        var browser = await OpenAsync(Engine.Firefox, "files", "00-start.html");
+        using var copy = new TemporaryFolder();
+        Directory.CreateDirectory(Path.Combine(copy.Path, "assets"));
+        var files = Directory.EnumerateFiles(Path.Combine(Folder, "assets"), "*.js").Select(Path.GetFileName);
+        foreach (var file in files.Select(name => $"assets/{name}").Append("glossary.html"))
+            File.Copy(Path.Combine(Folder, file), Path.Combine(copy.Path, file));
+
+        browser.Open(new Uri(Path.Combine(copy.Path, "glossary.html")).AbsoluteUri);
+
+        Assert.Contains("workbook serve", browser.Show("main .notice").Text);
+        Assert.Contains("“Save to a file” may miss", browser.Text("#progress .notice"));
+    }
+
+    [Theory]
+    [InlineData("13-spanner.html")]
+    [InlineData("03-gfs.html")]
+    public async Task The_first_print_by_keyboard_has_every_figure(string page)
+    {
+        var browser = await OpenAsync(Engine.Firefox, "files", page);
+        // No driver can answer the print dialog.
+        browser.Value("window.print = () => { window.isPrinting = true; }");
+
+        browser.Command("p");
+        browser.Until("window.isPrinting");
+
+        AssertAllFigures(browser, await PrintAsync(browser));
+    }
+
+    [Fact]
+    public async Task A_print_from_the_menu_says_which_figures_are_missing_and_the_next_one_has_them()
+    {
+        var browser = await OpenAsync(Engine.Firefox, "files", "13-spanner.html");
+        var figures = (long)browser.Value("document.querySelectorAll('.plot, .wb-figure').length")!;
+
+        var first = await PrintAsync(browser);
+        browser.Until("!document.querySelector(':is(.plot, .wb-figure):not([data-drawn])')");
+
+        Assert.Equal(figures, first.Split(NotReady).Length - 1);
+        AssertAllFigures(browser, await PrintAsync(browser));
+    }
+
+    /// <summary>This Firefox also has no plain-text editing, like all before 136.</summary>
+    [Fact]
+    public async Task An_old_Firefox_gets_one_sentence_and_still_has_colours_and_cells()
+    {
+        var browser = await OpenAsync(Engine.OldFirefox, "files", "00-start.html");
+
+        Assert.Contains("too old", Assert.Single(browser.Driver.FindElements(By.ClassName("notice"))).Text);
+        Assert.Equal("rgb(252, 252, 250)", browser.Value("getComputedStyle(document.body).backgroundColor"));
+        Assert.Equal("solid", browser.Show(".sg-disc").GetCssValue("border-top-style"));
+        EditAndRun(browser);
+    }
+
+    private static string Folder
+    {
+        get
+        {
+            var folder = Environment.GetEnvironmentVariable("WORKBOOK_SITE");
+            Assert.SkipWhen(folder is null, "WORKBOOK_SITE names no rendered site.");
+            return Path.GetFullPath(folder);
+        }
+    }
+
+    private async Task<DrivenBrowser> OpenAsync(Engine engine, string from, string page)
+    {
+        _site = new Uri(Path.TrimEndingDirectorySeparator(Folder) + Path.DirectorySeparatorChar).AbsoluteUri;
+        _browser = new DrivenBrowser(engine);
+        if (from == "server")
+        {
+            _server = new LiveSite(Folder, new PageNews());
+            await _server.StartAsync(0, TestContext.Current.CancellationToken);
+            _site = _server.Address.AbsoluteUri;
+        }
+
+        _browser.Open(_site + page);
+        return _browser;
+    }
+
+    /// <summary>Types over the code of the first cell in sight, and returns its selector.</summary>
+    private static string Edit(DrivenBrowser browser, string keys)
+    {
+        var edit = browser.Show("div.input + .run-bar button", "Edit");
+        var cell = $"#{browser.Value("arguments[0].closest('.cell').id", edit)}";
+        edit.Click();
+        browser.Until("document.querySelector('.leave-hint')");
+        browser.Command("a");
+        browser.Type(keys);
+        return cell;
+    }
+
+    private static void EditAndRun(DrivenBrowser browser)
+    {
+        var cell = Edit(browser, $"var product = 6; // six{Keys.Enter}product *= 7; // seven");
+        browser.Command("a");
+        browser.Command("x");
+        Assert.Equal("", browser.Text($"{cell} code").Trim());
+        browser.Command("v");
+        browser.Type($"{Keys.Enter}1000 + produ");
+        browser.Until("document.querySelector('#code-offers li')?.textContent === 'product'");
+        browser.Type(Keys.Enter);
+        Assert.Equal(
+            "var product = 6; // six\nproduct *= 7; // seven\n1000 + product", browser.Text($"{cell} code").Trim());
+
+        browser.Click($"{cell} .run");
+        browser.Until("document.querySelector(arguments[0]).textContent === 'Run'", $"{cell} .run");
+
+        Assert.StartsWith("Ran in", browser.Text($"{cell} .run-status"));
+        Assert.Equal("1042", browser.Show($"{cell} .output").Text.Trim());
+    }
+
+    /// <summary>Prints as the browser's menu does, and returns the text on the paper.</summary>
+    private static async Task<string> PrintAsync(DrivenBrowser browser)
+    {
+        using var folder = new TemporaryFolder();
+        var file = Path.Combine(folder.Path, "page.pdf");
+        browser.Driver.Print(new PrintOptions()).SaveAsFile(file);
+        using var reader = Process.Start(
+            new ProcessStartInfo(DrivenBrowser.Installed("pdftotext"), [file, "-"]) { RedirectStandardOutput = true })!;
+        return await reader.StandardOutput.ReadToEndAsync(TestContext.Current.CancellationToken);
+    }
+
+    /// <summary>A figure that is half drawn lacks the title of its horizontal axis.</summary>
+    private static void AssertAllFigures(DrivenBrowser browser, string paper)
+    {
+        var titles = (IEnumerable<object>)browser.Value("""
+            [...document.querySelectorAll('.plot, .wb-figure')].filter(plot => !plot.closest('details:not([open])'))
+              .map(plot => plot.layout.xaxis?.title?.text).filter(Boolean)
+            """)!;
+
+        Assert.DoesNotContain(NotReady, paper);
+        Assert.NotEmpty(titles);
+        Assert.All(titles.Cast<string>().CountBy(title => title),
+            title => Assert.InRange(paper.Split(title.Key).Length - 1, title.Value, int.MaxValue));
+    }
+}
