@@ -54,6 +54,7 @@ public static class SiteAssets
         "offline",
         "downloads",
         "download-views",
+        "shared-storage",
         "code-store",
         "progress-store",
         "runner",
@@ -82,6 +83,8 @@ public static class SiteAssets
         "sections",
         "progress",
         "progress-file",
+        "printing",
+        "started",
     ];
 
     /// <summary>The parts of the script that comes only when somebody edits a cell.</summary>
@@ -140,6 +143,16 @@ public static class SiteAssets
     /// </summary>
     public static string ThemeScript { get; } = Read("theme.js");
 
+    /// <summary>The script that says when a browser is too old. Each page contains it.</summary>
+    public static string SupportScript { get; } = Read("support.js");
+
+    /// <summary>
+    /// The page that keeps the reader's progress where each file has its own storage. That storage
+    /// belongs to the file's path, so the name must never change.
+    /// </summary>
+    public static (string Name, string Text) StoragePage { get; } = ("storage.html",
+        $"<!DOCTYPE html>\n<meta charset=\"utf-8\">\n<title>Storage</title>\n<script>{Read("storage.js")}</script>\n");
+
     /// <summary>
     /// The script that reloads a page after a new render. Only the server adds it to pages.
     /// </summary>
@@ -194,6 +207,7 @@ public static class SiteAssets
         using var stream = typeof(SiteAssets).Assembly.GetManifestResourceStream("Assets/" + name)
             ?? throw new ArgumentException($"There is no asset {name}.");
         using var reader = new StreamReader(stream);
-        return reader.ReadToEnd();
+        var text = reader.ReadToEnd();
+        return name.EndsWith(".css", StringComparison.Ordinal) ? Draw.ColourFallbacks.AddTo(text) : text;
     }
 }
