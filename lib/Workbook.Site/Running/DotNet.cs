@@ -23,10 +23,11 @@ internal static class DotNet
 
     /// <summary>
     /// One of the SDK's commands: quiet, in English, and quick to notice that there is no network.
+    /// It leaves no build server behind, which would hold memory and our pipes for ten minutes.
     /// </summary>
     internal static ProcessStartInfo Command(string folder, params IEnumerable<string> arguments)
     {
-        var info = new ProcessStartInfo(Path, [.. arguments, "-nodeReuse:false", "-v:quiet", "-nologo"])
+        var info = new ProcessStartInfo(Path, [.. arguments, "--disable-build-servers", "-v:quiet", "-nologo"])
         {
             WorkingDirectory = folder,
             RedirectStandardOutput = true,
