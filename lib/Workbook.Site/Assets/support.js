@@ -29,7 +29,8 @@
       root.classList.remove("js");
       root.classList.add("stalled");
     }
-    if (!sentence) return;
+    // missing.js has said it already if the script did not arrive.
+    if (!sentence || document.getElementById("site-changed")) return;
     var notice = document.createElement("p"), main = document.querySelector("main");
     notice.className = "notice";
     notice.textContent = sentence;
