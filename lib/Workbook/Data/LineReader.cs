@@ -2,6 +2,7 @@ namespace Workbook.Data;
 
 /// <summary>
 /// Reads the lines that begin in a split. A line ends at LF, at CRLF, or with the stream.
+/// A byte order mark is no part of the first line.
 /// </summary>
 /// <param name="input">Positioned at the split's first byte. The reader disposes of it.</param>
 /// <param name="split">The place of those bytes in their file.</param>
@@ -20,6 +21,9 @@ internal sealed class LineReader(Stream input, Split split, Refusal refuse) : ID
         : this(input, Split.Whole(file, long.MaxValue), refuse)
     {
     }
+
+    /// <summary>The byte order mark, which Windows programs often put before a text.</summary>
+    private static ReadOnlySpan<byte> Mark => "\uFEFF"u8;
 
     public string File => split.File;
 
@@ -53,7 +57,8 @@ internal sealed class LineReader(Stream input, Split split, Refusal refuse) : ID
         if (_start == _end) return false;
         var length = found < 0 ? _end - _start : searched + found;
         var isCrLf = found >= 0 && length > 0 && _buffer[_start + length - 1] == '\r';
-        Current = new ByteString(_buffer, _start, isCrLf ? length - 1 : length);
+        var mark = NextOffset == 0 && _buffer.AsSpan(_start, length).StartsWith(Mark) ? Mark.Length : 0;
+        Current = new ByteString(_buffer, _start + mark, (isCrLf ? length - 1 : length) - mark);
         var taken = found < 0 ? length : length + 1;
         (Offset, NextOffset, _start) = (NextOffset, NextOffset + taken, _start + taken);
         _lines++;

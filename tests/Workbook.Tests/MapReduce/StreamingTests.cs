@@ -40,6 +40,15 @@ public sealed class StreamingTests
         .Combine((first, _) => first)
         .Reduce((key, lines) => lines.First()));
 
+    [Fact]
+    public void A_byte_order_mark_before_the_input_is_no_part_of_the_first_key()
+    {
+        const string mark = "\u00ef\u00bb\u00bf";
+
+        Assert.Equal($"a\ta\n{mark}b\t{mark}b\n", Map(Echo, $"{mark}a\n{mark}b\n"));
+        Assert.Equal("a\t2\n", Reduce(Jobs.Named("wc"), $"{mark}a\t1\r\na\t1\r\n"));
+    }
+
     [Theory]
     [InlineData("a\tb\\n\r\n", @"a\tb\\n")]
     [InlineData("a\rb\0", @"a\rb\x00")]

@@ -48,12 +48,7 @@ internal sealed class TextFileRdd(SparkContext context, IReadOnlyList<Split> spl
     private static IEnumerable<string> Lines(Split split)
     {
         using var lines = Input.Lines(split);
-        while (lines.MoveNext())
-        {
-            // Some editors put a byte order mark before the first line.
-            var line = Encoding.UTF8.GetString(lines.Current.Span);
-            yield return lines.Offset == 0 && line.StartsWith('\uFEFF') ? line[1..] : line;
-        }
+        while (lines.MoveNext()) yield return Encoding.UTF8.GetString(lines.Current.Span);
     }
 
     private static List<string> Files(string path)
