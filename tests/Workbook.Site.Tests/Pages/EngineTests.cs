@@ -66,6 +66,9 @@ public sealed class EngineTests : IAsyncDisposable
         }
 
         Assert.Equal(0L, browser.Value("document.querySelectorAll('.notice').length"));
+        browser.Open(_site + "00-start.html");
+        browser.Show(".wb-stage");
+        browser.Show(".sg-challenges .sg-done");
     }
 
     [Theory]

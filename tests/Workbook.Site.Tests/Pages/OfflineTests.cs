@@ -33,6 +33,18 @@ public sealed class OfflineTests(SiteInBrowser chromium, SiteForHost small) : IC
     }
 
     [Fact]
+    public async Task A_stored_lecture_opens_on_a_line_that_is_connected_but_silent()
+    {
+        await using var host = await StaticHost.StartAsync(small.Folder);
+        await using var open = await VisitAsync(host.Address("01-text.html"));
+        _ = host.Spoil("/", StaticHost.StallAsync);
+
+        await open.Page.ReloadAsync();
+
+        Assert.Contains("A lease ends by itself.", await open.Page.InnerTextAsync("main"));
+    }
+
+    [Fact]
     public async Task Offline_a_page_or_a_figure_that_was_never_loaded_says_so()
     {
         await using var host = await StaticHost.StartAsync(small.Folder);

@@ -16,10 +16,29 @@ public sealed class PrintingBrowserTests(SiteInBrowser site)
               done(document.querySelector('.plot[data-drawn] .main-svg')?.getAttribute('width'))); }
             """);
 
-        await open.Page.Keyboard.PressAsync("Control+p");
+        await open.Page.Keyboard.PressAsync("ControlOrMeta+p");
 
         Assert.Equal("640", await open.Page.EvaluateAsync<string>("printed"));
         Assert.Equal(0, await open.Page.Locator(".notice").CountAsync());
+    }
+
+    [Theory]
+    [InlineData("p")]
+    [InlineData("k")]
+    public async Task On_a_Mac_the_page_takes_Command_and_leaves_Control_to_the_text(string key)
+    {
+        await using var open = await site.OpenAsync("04-covered-figure.html");
+
+        var taken = await open.Page.EvaluateAsync<bool[]>("""
+            key => {
+              Object.defineProperty(navigator, 'platform', { value: 'MacIntel' });
+              window.print = () => {};
+              return ['ctrlKey', 'metaKey'].map(modifier => !document.body.dispatchEvent(
+                new KeyboardEvent('keydown', { key, [modifier]: true, bubbles: true, cancelable: true })));
+            }
+            """, key);
+
+        Assert.Equal([false, true], taken);
     }
 
     [Fact]

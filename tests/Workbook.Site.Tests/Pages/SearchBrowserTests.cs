@@ -83,7 +83,7 @@ public sealed class SearchBrowserTests(SiteInBrowser site)
     {
         await using var open = await site.OpenAsync();
         await open.Page.FocusAsync(".brand");
-        await open.Page.Keyboard.PressAsync("Control+k");
+        await open.Page.Keyboard.PressAsync("ControlOrMeta+k");
         await open.Page.FillAsync("#search input", "reduce");
         await open.Page.Keyboard.PressAsync("Escape");
 
@@ -105,7 +105,7 @@ public sealed class SearchBrowserTests(SiteInBrowser site)
         await open.Page.Keyboard.PressAsync("Escape");
         await open.Page.Keyboard.PressAsync("/");
         Assert.Equal(0, await open.Page.Locator("#search").CountAsync());
-        await open.Page.Keyboard.PressAsync("Control+k");
+        await open.Page.Keyboard.PressAsync("ControlOrMeta+k");
 
         await open.Page.Locator("#search").WaitForAsync();
     }

@@ -22,6 +22,11 @@ function idIn(hash) {
   }
 }
 
+// Whether a key is pressed with Ctrl, or with ⌘ on a Mac. There, Ctrl and a letter edit the text.
+function isCommand({ key, ctrlKey, metaKey, altKey, shiftKey }, letter) {
+  return (/^(Mac|iP)/.test(navigator.platform) ? metaKey : ctrlKey) && !altKey && !shiftKey && key.toLowerCase() === letter;
+}
+
 // Whether the page shows an element. Safari has checkVisibility only from 17.4 on.
 const isRendered = part => part.checkVisibility?.() ?? part.getClientRects().length > 0;
 

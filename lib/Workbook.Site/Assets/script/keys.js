@@ -15,7 +15,7 @@
 
   addEventListener("workbook:keys", open);
   document.addEventListener("keydown", event => {
-    if ((event.ctrlKey || event.metaKey) && !event.altKey && !event.shiftKey && event.key.toLowerCase() === "k") {
+    if (isCommand(event, "k")) {
       event.preventDefault();
       actions["/"]();
       return;
@@ -35,7 +35,7 @@
       dialog.innerHTML = `
         <h2 id="keys-title">Keyboard shortcuts</h2>
         <dl>
-          <div><dt><kbd>/</kbd> or <kbd>Ctrl</kbd> <kbd>K</kbd></dt><dd>Search</dd></div>
+          <div><dt><kbd>/</kbd> or <kbd>Ctrl</kbd> <kbd>K</kbd> (<kbd>⌘</kbd> <kbd>K</kbd> on a Mac)</dt><dd>Search</dd></div>
           <div><dt><kbd>[</kbd> <kbd>]</kbd></dt><dd>Previous and next lecture</dd></div>
           <div><dt><kbd>?</kbd></dt><dd>Show this list</dd></div>
           <div><dt><kbd>Esc</kbd></dt><dd>Close a dialog or tooltip</dd></div>

@@ -4,8 +4,7 @@
   // The browser's menu can't be delayed: there, what is missing prints as a sentence (paper.css).
   let notice = null;
   addEventListener("keydown", async event => {
-    const isPrint = (event.ctrlKey || event.metaKey) && !event.altKey && !event.shiftKey && event.key.toLowerCase() === "p";
-    if (!isPrint) return;
+    if (!isCommand(event, "p")) return;
     // A reader who presses the keys again does not want to wait, and gets the browser's own print.
     if (notice) return void done();
     event.preventDefault();

@@ -1,6 +1,6 @@
 // Shows the pages that offline.js has stored when the site can't be reached. A page always comes
-// from the network if it can, so no reader stays on an old site.
-const folder = registration.scope, cacheName = offlineCacheName(folder);
+// from the network if that answers, so no reader stays on an old site.
+const folder = registration.scope, cacheName = offlineCacheName(folder), patience = 8000;
 const stored = key => caches.match(key, { cacheName }).catch(() => undefined);
 
 addEventListener("install", () => skipWaiting());
@@ -16,8 +16,10 @@ addEventListener("fetch", event => {
 async function page(request) {
   const key = offlinePageKey(request.url);
   // Hosts let browsers keep a page for some minutes. By then, the files that it names may be gone.
-  const response = await fetch(request, { cache: "no-cache" }).catch(() => null);
-  if (!response || response.status >= 500) return await stored(key) ?? response ?? notStored();
+  const answer = fetch(request, { cache: "no-cache" }).catch(() => null), copy = await stored(key);
+  // On a train, a line is often connected but silent. A stored page does not wait for that.
+  const response = await (copy ? Promise.race([answer, new Promise(done => setTimeout(done, patience))]) : answer);
+  if (!response || response.status >= 500) return copy ?? response ?? notStored();
   if (response.status === 404) await caches.open(cacheName).then(cache => cache.delete(key)).catch(() => {});
   return response;
 }

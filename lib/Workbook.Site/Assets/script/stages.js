@@ -4,6 +4,7 @@ if (runner.isPossible) {
     ask: runner.ask,
     remembers: challenge => progress.read().challenges.includes(challenge),
     remember: challenge => progress.update(state => state.challenges.push(challenge)),
+    watch: listener => addEventListener("workbook:progress", listener),
   };
 }
 window.workbookStages?.();

@@ -14,6 +14,8 @@ class Challenges {
     this.help = tag("span", { class: "sg-help" });
     this.heading = tag("p", { class: "sg-invitation" }, this.task, this.help);
     this.draw();
+    // A win from another page or tab may arrive later.
+    stage.page?.watch?.(() => { if (this.all.some(other => !other.isDone && this.isDone(other))) this.draw(); });
   }
 
   // A second click puts the challenge aside.
@@ -65,7 +67,7 @@ class Challenges {
 
   keyOf(challenge) { return `${this.stage.name}: ${challenge.goal}`; }
 
-  isDone(challenge) { return challenge.isDone ??= Boolean(this.stage.page?.remembers(this.keyOf(challenge))); }
+  isDone(challenge) { return challenge.isDone ||= Boolean(this.stage.page?.remembers(this.keyOf(challenge))); }
 
   draw() {
     const { stage, current } = this;
