@@ -93,10 +93,8 @@ internal static class RenderCommand
                 progress => renderer.RenderAsync(report?.Watch(progress) ?? progress, cancellationToken));
             foreach (var failure in result.Failures)
                 await Console.Error.WriteLineAsync(RenderScreen.Harmless(failure));
-            if (result.UsesRemotePlotly)
-                Console.WriteLine("npm could not fetch plotly.js, so the pages load it from a public address.");
-            if (result.UsesRemoteMathJax)
-                Console.WriteLine("npm could not fetch MathJax, so the pages load it from a public address.");
+            if (result.UsesRemotePlotly) Console.WriteLine(NotFetched("plotly.js"));
+            if (result.UsesRemoteMathJax) Console.WriteLine(NotFetched("MathJax"));
             Console.WriteLine($"{Path.Combine(result.Site, "index.html")}");
             Console.WriteLine(result.Summary);
             report?.End(result);
@@ -121,6 +119,9 @@ internal static class RenderCommand
             RenderScreen.Say($"Open {page} now. Each lecture appears there as soon as it is ready.");
         }
     }
+
+    private static string NotFetched(string script) =>
+        $"{script} could not be fetched, so the pages need a network for it; check your connection, and render again.";
 
     private static RenderOptions Options(ParseResult arguments) => new()
     {

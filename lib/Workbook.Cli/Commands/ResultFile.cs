@@ -64,7 +64,7 @@ internal sealed class ResultFile : IDisposable
             _file!.Write(Encoding.UTF8.GetBytes(text));
             _file.Flush(flushToDisk: true);
             Close();
-            Renames.MoveFile(_temporary, _path);
+            BusyFiles.MoveFile(_temporary, _path);
             return true;
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)

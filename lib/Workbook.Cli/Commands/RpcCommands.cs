@@ -117,7 +117,7 @@ internal static class RpcCommands
         }
         finally
         {
-            folder.Delete(recursive: true);
+            BusyFiles.Discard(folder.FullName);
         }
 
         cancellation.ThrowIfCancellationRequested();

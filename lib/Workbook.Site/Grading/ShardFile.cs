@@ -21,7 +21,7 @@ public sealed record ShardFile(
     {
         var path = Path.Combine(folder, $"shard-{Shard.Number}-of-{Shard.Count}.json");
         File.WriteAllBytes($"{path}.part", JsonSerializer.SerializeToUtf8Bytes(this, GradeJson.Default.ShardFile));
-        Renames.MoveFile($"{path}.part", path);
+        BusyFiles.MoveFile($"{path}.part", path);
         return path;
     }
 

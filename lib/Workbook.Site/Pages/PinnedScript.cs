@@ -64,6 +64,6 @@ internal static class PlotlyScript
     /// <summary>The link of pages that have the script beside them, in <c>assets/</c>.</summary>
     public static PlotlyLink Local { get; } = new($"assets/{PinnedScript.Plotly.Name}", null);
 
-    /// <summary>The link of pages made on a machine without npm.</summary>
+    /// <summary>The link of pages whose site has no copy of its own.</summary>
     public static PlotlyLink Remote { get; } = new(PinnedScript.Plotly.Remote, $"sha384-{PinnedScript.Plotly.Sha384}");
 }

@@ -63,7 +63,7 @@ internal sealed partial class BrowserProgram(string root, string kept, bool retr
             var packed = Path.Combine(scratch, "packed");
             await PackAsync(Path.Combine(scratch, "site", "wwwroot", "_framework"), packed, cancellationToken);
             DeleteOld();
-            Renames.MoveFolder(packed, folder);
+            BusyFiles.MoveFolder(packed, folder);
             return new(folder, null);
         }
         catch (Exception error) when (error is IOException
@@ -74,7 +74,7 @@ internal sealed partial class BrowserProgram(string root, string kept, bool retr
         }
         finally
         {
-            if (Directory.Exists(scratch)) Directory.Delete(scratch, recursive: true);
+            BusyFiles.Discard(scratch);
         }
     }
 
@@ -174,7 +174,7 @@ internal sealed partial class BrowserProgram(string root, string kept, bool retr
             .EnumerateDirectories()
             .Where(folder => DateTime.UtcNow - folder.LastWriteTimeUtc > Outlives))
         {
-            old.Delete(recursive: true);
+            BusyFiles.Discard(old.FullName);
         }
     }
 }

@@ -49,7 +49,7 @@ internal sealed class ContentCache(string folder, bool ignoresOldEntries)
         {
             Directory.CreateDirectory(Path.GetDirectoryName(file)!);
             File.WriteAllText(unfinished, Hash(Encoding.UTF8.GetBytes(text)) + "\n" + text);
-            Renames.MoveFile(unfinished, file);
+            BusyFiles.MoveFile(unfinished, file);
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {

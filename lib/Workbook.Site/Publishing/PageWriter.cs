@@ -97,7 +97,7 @@ internal sealed record PageWriter(
         var folder = Directory.CreateDirectory(Path.GetDirectoryName(path)!).FullName;
         var unfinished = Path.Combine(folder, $"{Guid.NewGuid():n}");
         File.WriteAllText(unfinished, text);
-        Renames.MoveFile(unfinished, path);
+        BusyFiles.MoveFile(unfinished, path);
     }
 
     /// <summary>The element of <c>HeadView.razor</c> that names the runner's scripts.</summary>

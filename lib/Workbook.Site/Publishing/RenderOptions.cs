@@ -33,10 +33,10 @@ public sealed record RenderOptions
     public bool IgnoresCache { get; init; }
 
     /// <summary>
-    /// Whether the program that runs cells in pages is built again after a failed build. Without a
-    /// network that takes seconds, which a server should not add to each saved notebook.
+    /// Whether the last render's failed downloads and builds are tried again. Without a network
+    /// that takes seconds, which a server should not add to each saved notebook.
     /// </summary>
-    public bool RetriesBrowserProgram { get; init; } = true;
+    public bool RetriesFailures { get; init; } = true;
 
     /// <summary>The number of notebooks that run at once; at least 1.</summary>
     public int Jobs { get; init; } = Parallelism.Jobs();
@@ -117,8 +117,8 @@ public sealed record CellResult(int Number, CellRun Run);
 /// <param name="Notebooks">
 /// The result of each notebook that was asked for, in reading order.
 /// </param>
-/// <param name="UsesRemotePlotly">Whether the pages link to a public copy of plotly.js because npm
-/// could not fetch it.</param>
+/// <param name="UsesRemotePlotly">Whether the pages link to a public copy of plotly.js because it
+/// could not be fetched.</param>
 public sealed record RenderResult(string Site, IReadOnlyList<NotebookResult> Notebooks, bool UsesRemotePlotly)
 {
     /// <summary>
@@ -127,7 +127,7 @@ public sealed record RenderResult(string Site, IReadOnlyList<NotebookResult> Not
     /// </summary>
     public string? WhyNoRunner { get; init; }
 
-    /// <summary>Whether formulas need a public copy of MathJax, because npm failed.</summary>
+    /// <summary>Whether formulas need a public copy of MathJax, for lack of our own.</summary>
     public bool UsesRemoteMathJax { get; init; }
 
     /// <summary>Full paths of the files that pages link to, even missing ones.</summary>

@@ -2,6 +2,7 @@ using System.IO.Compression;
 using System.Security.Cryptography;
 using System.Text.Json;
 using System.Text.RegularExpressions;
+using Workbook.Live;
 using Workbook.Site.Notebooks;
 using Workbook.Site.Sources;
 
@@ -46,7 +47,7 @@ internal static partial class RunScripts
     public static void Delete(string site)
     {
         var folder = Path.Combine(site, "assets", Folder);
-        if (Directory.Exists(folder)) Directory.Delete(folder, recursive: true);
+        BusyFiles.Discard(folder);
     }
 
     /// <summary>
@@ -90,7 +91,7 @@ internal static partial class RunScripts
         }
         finally
         {
-            scratch.Delete(recursive: true);
+            BusyFiles.Discard(scratch.FullName);
         }
     }
 

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Formats.Tar;
 using System.IO.Compression;
+using System.Net;
 using System.Security.Cryptography;
 using Workbook.Live;
 using Workbook.Site.Pages;
@@ -16,7 +17,15 @@ internal sealed class ScriptStore(string folder)
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
 
-    /// <summary>The time after a failed fetch in which no other is tried.</summary>
+    /// <summary>Enough for plotly.js, compressed, at 50 kbit/s.</summary>
+    private static readonly TimeSpan LongestDownload = TimeSpan.FromMinutes(5);
+
+    private readonly DateTime _created = DateTime.UtcNow;
+
+    /// <summary>
+    /// The time for which this store accepts an earlier store's failure. It never repeats a failure
+    /// of its own.
+    /// </summary>
     public TimeSpan RetryAfter { get; init; } = TimeSpan.FromHours(1);
 
     /// <summary>
@@ -27,7 +36,7 @@ internal sealed class ScriptStore(string folder)
         var file = Path.Combine(folder, script.Name);
         var refusal = file + ".npm-failed";
         if (IsRight(script, file)) return file;
-        if (File.Exists(refusal) && DateTime.UtcNow - File.GetLastWriteTimeUtc(refusal) < RetryAfter) return null;
+        if (File.Exists(refusal) && _created - File.GetLastWriteTimeUtc(refusal) < RetryAfter) return null;
         var scratch = Path.Combine(folder, $"npm-{Guid.NewGuid():n}");
         try
         {
@@ -37,14 +46,11 @@ internal sealed class ScriptStore(string folder)
                 : await DownloadAsync(script, scratch, cancellationToken);
             if (fetched is not null && IsRight(script, fetched))
             {
-                Renames.MoveFile(fetched, file);
+                BusyFiles.MoveFile(fetched, file);
                 return file;
             }
 
-            await File.WriteAllTextAsync(
-                refusal,
-                $"npm could not fetch {script.Package}; the next attempt is in an hour.\n",
-                cancellationToken);
+            await File.WriteAllTextAsync(refusal, $"{script.Package} could not be fetched.\n", cancellationToken);
             return null;
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException or InvalidDataException)
@@ -53,7 +59,7 @@ internal sealed class ScriptStore(string folder)
         }
         finally
         {
-            if (Directory.Exists(scratch)) Directory.Delete(scratch, recursive: true);
+            BusyFiles.Discard(scratch);
         }
     }
 
@@ -108,8 +114,12 @@ internal sealed class ScriptStore(string folder)
     /// <summary>Many readers have the .NET SDK and no npm.</summary>
     private static async Task<string?> DownloadAsync(PinnedScript script, string scratch, CancellationToken stop)
     {
-        using var handler = new SocketsHttpHandler { ConnectTimeout = TimeSpan.FromSeconds(10) };
-        using var http = new HttpClient(handler) { Timeout = Patience, MaxResponseContentBufferSize = 32 << 20 };
+        using var handler = new SocketsHttpHandler
+        {
+            ConnectTimeout = TimeSpan.FromSeconds(10),
+            AutomaticDecompression = DecompressionMethods.All,
+        };
+        using var http = new HttpClient(handler) { Timeout = LongestDownload, MaxResponseContentBufferSize = 32 << 20 };
         try
         {
             var file = Path.Combine(scratch, script.Name);

@@ -181,7 +181,7 @@ public sealed class SiteFolder : IDisposable
             throw new SiteException(
                 $"{Path} is where a disk is mounted, and can't be replaced as a whole; give --output a folder inside it.");
         if (!Directory.Exists(Path) && File.Exists(System.IO.Path.Combine(_old, Marker)))
-            Renames.MoveFolder(_old, Path);
+            BusyFiles.MoveFolder(_old, Path);
         if (!IsOurs(Path))
             throw new SiteException(
                 $"{Path} holds files that are not a workbook site and would be lost; give --output an empty or a new folder.");
@@ -197,14 +197,14 @@ public sealed class SiteFolder : IDisposable
     {
         try
         {
-            if (Directory.Exists(Path)) Renames.MoveFolder(Path, _old);
-            Renames.MoveFolder(Staging, Path);
+            if (Directory.Exists(Path)) BusyFiles.MoveFolder(Path, _old);
+            BusyFiles.MoveFolder(Staging, Path);
             return true;
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
-            if (!Directory.Exists(Path) && Directory.Exists(_old)) Renames.MoveFolder(_old, Path);
-            if (Renames.IsInUse(error)) return false;
+            if (!Directory.Exists(Path) && Directory.Exists(_old)) BusyFiles.MoveFolder(_old, Path);
+            if (BusyFiles.IsInUse(error)) return false;
             throw;
         }
     }
@@ -223,10 +223,10 @@ public sealed class SiteFolder : IDisposable
             place.Directory!.Create();
             // The marker stays in the staging folder, too, so that the folder can be deleted.
             if (file == Marker) File.Copy(System.IO.Path.Combine(Staging, file), place.FullName, overwrite: true);
-            else Renames.MoveFile(System.IO.Path.Combine(Staging, file), place.FullName);
+            else BusyFiles.MoveFile(System.IO.Path.Combine(Staging, file), place.FullName);
         }
 
-        foreach (var file in stale) Renames.Retry(() => File.Delete(System.IO.Path.Combine(Path, file)));
+        foreach (var file in stale) BusyFiles.Retry(() => File.Delete(System.IO.Path.Combine(Path, file)));
     }
 
     /// <summary>The files of a site that a render has made, relative to its folder.</summary>
@@ -251,9 +251,9 @@ public sealed class SiteFolder : IDisposable
         KeepAdditions(site);
         // The marker is deleted last, so a half-deleted folder is still recognized as ours after a
         // power failure.
-        foreach (var inner in site.EnumerateDirectories()) Renames.Retry(() => inner.Delete(recursive: true));
-        foreach (var file in site.EnumerateFiles().Where(file => file.Name != Marker)) Renames.Retry(file.Delete);
-        Renames.Retry(() => site.Delete(recursive: true));
+        foreach (var inner in site.EnumerateDirectories()) BusyFiles.Retry(() => inner.Delete(recursive: true));
+        foreach (var file in site.EnumerateFiles().Where(file => file.Name != Marker)) BusyFiles.Retry(file.Delete);
+        BusyFiles.Retry(() => site.Delete(recursive: true));
     }
 
     /// <summary>
@@ -267,7 +267,7 @@ public sealed class SiteFolder : IDisposable
         {
             var place = System.IO.Path.Combine(Path, entry.Name);
             // This moves files and links, too.
-            if (!System.IO.Path.Exists(place)) Renames.MoveFolder(entry.FullName, place);
+            if (!System.IO.Path.Exists(place)) BusyFiles.MoveFolder(entry.FullName, place);
         }
     }
 

@@ -30,8 +30,11 @@ public sealed class SiteRenderer
             _options, _cache, new NotebookKeys(_options.Root, options.Engine.Key), run ?? options.Engine.Run, _pages);
         _times = new RememberedTimes(new ContentCache(Path.Combine(kept, "cache"), ignoresOldEntries: false));
         _facts = new PublishedFacts(_options.Root);
-        _scripts = new ScriptStore(options.Scripts ?? Path.Combine(kept, "scripts"));
-        _program = new BrowserProgram(_options.Root, Path.Combine(kept, "browser"), options.RetriesBrowserProgram);
+        _scripts = new ScriptStore(options.Scripts ?? Path.Combine(kept, "scripts"))
+        {
+            RetryAfter = options.RetriesFailures ? TimeSpan.Zero : TimeSpan.FromHours(1),
+        };
+        _program = new BrowserProgram(_options.Root, Path.Combine(kept, "browser"), options.RetriesFailures);
     }
 
     /// <summary>Renders. An old site stays on disk until the new one is whole.</summary>

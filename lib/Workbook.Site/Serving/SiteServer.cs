@@ -118,7 +118,7 @@ public sealed class SiteServer : IAsyncDisposable
                 {
                     Only = notebooks.ToRender,
                     Reader = reader,
-                    RetriesBrowserProgram = changes.Everything,
+                    RetriesFailures = changes.Everything,
                 };
                 result = await new SiteRenderer(options, _run).RenderAsync(null, cancellationToken);
                 notices.AddRange(result.Failures);

@@ -53,14 +53,14 @@ internal sealed class OutputFolder : IDisposable
         // We check again, because the job may have taken hours.
         _check(_output);
         Directory.CreateDirectory(Path.GetDirectoryName(_output)!);
-        if (Directory.Exists(_output)) Renames.MoveFolder(_output, ReplacedIn(_root));
+        if (Directory.Exists(_output)) BusyFiles.MoveFolder(_output, ReplacedIn(_root));
         try
         {
-            Renames.MoveFolder(Finished, _output);
+            BusyFiles.MoveFolder(Finished, _output);
         }
         catch (IOException) when (Directory.Exists(ReplacedIn(_root)) && !Directory.Exists(_output))
         {
-            Renames.MoveFolder(ReplacedIn(_root), _output);
+            BusyFiles.MoveFolder(ReplacedIn(_root), _output);
             throw;
         }
     }
@@ -73,7 +73,7 @@ internal sealed class OutputFolder : IDisposable
         {
             // Late worker processes may still write. After the rename they can't find the folder.
             var over = $"{_root}-over";
-            Renames.MoveFolder(_root, over);
+            BusyFiles.MoveFolder(_root, over);
             Directory.Delete(over, recursive: true);
         }
         catch (IOException)

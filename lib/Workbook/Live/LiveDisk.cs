@@ -44,7 +44,7 @@ public sealed class LiveDisk : IDisk, IDisposable
         try
         {
             File.WriteAllBytes(unfinished, bytes);
-            Renames.MoveFile(unfinished, path);
+            BusyFiles.MoveFile(unfinished, path);
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {
@@ -89,7 +89,7 @@ public sealed class LiveDisk : IDisk, IDisposable
         Try(file, path =>
         {
             if (!File.Exists(path)) throw new FileNotFoundException($"There is no file {file} to rename in {_folder}.");
-            Renames.MoveFile(path, to);
+            BusyFiles.MoveFile(path, to);
             return true;
         });
         if (_unflushed.Remove(file)) _unflushed.Add(newName);

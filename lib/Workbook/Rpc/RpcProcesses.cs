@@ -73,7 +73,7 @@ public static class RpcProcesses
                 process.Dispose();
             }
 
-            disk.Delete(recursive: true);
+            BusyFiles.Discard(disk.FullName);
         }
 
         (NodeProcess Process, ChannelReader<string> Says) Start(string name, string kind, params string[] arguments)

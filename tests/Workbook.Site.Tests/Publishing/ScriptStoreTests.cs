@@ -25,9 +25,16 @@ public sealed class ScriptStoreTests
         {
             Remote = new Uri(server.Address, "public.js").AbsoluteUri,
         };
+        var store = new ScriptStore(folder.Path) { RetryAfter = TimeSpan.Zero };
 
-        var file = await new ScriptStore(folder.Path).FindAsync(script, TestContext.Current.CancellationToken);
+        var file = await store.FindAsync(script, TestContext.Current.CancellationToken);
 
         Assert.Equal(isKept ? served : null, file is null ? null : File.ReadAllText(file));
+
+        // The store that has failed does not ask again, but the next render's store does.
+        folder.Write("public.js", "draw();");
+        Assert.Equal(file, await store.FindAsync(script, TestContext.Current.CancellationToken));
+        Assert.NotNull(await new ScriptStore(folder.Path) { RetryAfter = TimeSpan.Zero }
+            .FindAsync(script, TestContext.Current.CancellationToken));
     }
 }

@@ -20,7 +20,7 @@ public sealed partial class TidyTests
     /// <summary>Characters of a line of comment; GitHub shows no more on a laptop.</summary>
     private const int WidestComment = 100;
 
-    private const string Renames = "lib/Workbook/Live/Renames.cs";
+    private const string BusyFiles = "lib/Workbook/Live/BusyFiles.cs";
 
     private static readonly string[] Texts =
     [
@@ -81,11 +81,11 @@ public sealed partial class TidyTests
     /// <summary>A virus scanner closes its files unannounced, so a rename sleeps.</summary>
     [Fact]
     public void Nothing_in_the_libraries_sleeps_a_thread() =>
-        NoLine(Repository.Under("lib", ".cs").Except([Renames]), Sleep(), "wait for what is awaited instead");
+        NoLine(Repository.Under("lib", ".cs").Except([BusyFiles]), Sleep(), "wait for what is awaited instead");
 
     [Fact]
     public void Every_rename_waits_for_a_file_that_Windows_has_locked() =>
-        NoLine(Repository.Under("lib", ".cs").Except([Renames]), Rename(), $"use {Renames}");
+        NoLine(Repository.Under("lib", ".cs").Except([BusyFiles]), Rename(), $"use {BusyFiles}");
 
     [Fact]
     public void No_text_of_the_libraries_ends_its_lines_as_the_platform_does() =>

@@ -87,7 +87,7 @@ internal sealed class PackageRestore(string notebookFolder, RunOptions options)
         }
         finally
         {
-            Delete(folder);
+            BusyFiles.Discard(folder);
         }
     }
 
@@ -136,19 +136,7 @@ internal sealed class PackageRestore(string notebookFolder, RunOptions options)
         Directory.CreateDirectory(_cacheFolder);
         var half = $"{file}.{Guid.NewGuid():N}";
         File.WriteAllBytes(half, JsonSerializer.SerializeToUtf8Bytes(restored, ProtocolJson.Default.RestoredPackages));
-        Renames.MoveFile(half, file);
-    }
-
-    private static void Delete(string folder)
-    {
-        try
-        {
-            Directory.Delete(folder, recursive: true);
-        }
-        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
-        {
-            // The system cleans up the temporary folder eventually.
-        }
+        BusyFiles.MoveFile(half, file);
     }
 
     /// <summary>A running restore, and the number of callers that wait for it.</summary>

@@ -106,7 +106,7 @@ public static class TrialProgram
             await build.WaitForExitAsync();
             var errors = string.Concat(words).Replace($"{work}/", "").Trim();
             if (build.ExitCode != 0) throw new TrialException($"The program does not compile:\n{errors}");
-            Renames.MoveFolder(Path.Combine(work, "out"), folder);
+            BusyFiles.MoveFolder(Path.Combine(work, "out"), folder);
         }
         catch (IOException) when (Directory.Exists(folder))
         {

@@ -37,7 +37,7 @@ public sealed class GlobalFilesInFolder(JobFolders folders) : IGlobalFiles
 
     /// <inheritdoc cref="Create"/>
     public void Rename(string file, string newName) =>
-        Try(file, () => Renames.MoveFile(Unfinished(file), Path.Combine(folders.Output, Plain(newName))));
+        Try(file, () => BusyFiles.MoveFile(Unfinished(file), Path.Combine(folders.Output, Plain(newName))));
 
     private string Unfinished(string file) => Path.Combine(folders.Unfinished, Plain(file));
 

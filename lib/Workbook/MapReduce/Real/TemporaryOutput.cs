@@ -1,3 +1,5 @@
+using Workbook.Live;
+
 namespace Workbook.MapReduce.Real;
 
 /// <summary>
@@ -8,7 +10,7 @@ internal static class TemporaryOutput
     private static readonly Lazy<string> Root = new(() =>
     {
         var root = Directory.CreateTempSubdirectory("workbook-mapreduce-").FullName;
-        AppDomain.CurrentDomain.ProcessExit += (_, _) => Directory.Delete(root, recursive: true);
+        AppDomain.CurrentDomain.ProcessExit += (_, _) => BusyFiles.Discard(root);
         return root;
     });
 

@@ -2,7 +2,7 @@ using Workbook.Live;
 
 namespace Workbook.Tests.Live;
 
-public sealed class RenamesTests : IDisposable
+public sealed class BusyFilesTests : IDisposable
 {
     private readonly string _folder = Directory.CreateTempSubdirectory("workbook-").FullName;
 
@@ -17,7 +17,7 @@ public sealed class RenamesTests : IDisposable
         using var scanner = File.Create(old);
         var tries = 0;
 
-        Renames.Retry(() =>
+        BusyFiles.Retry(() =>
         {
             if (++tries == 3) scanner.Dispose();
             File.Move(fresh, old, overwrite: true);
@@ -32,7 +32,7 @@ public sealed class RenamesTests : IDisposable
         var tries = 0;
 
         Assert.Throws<FileNotFoundException>(() =>
-            Renames.Retry(() => File.Move(Path.Combine(_folder, $"missing-{++tries}"), Path.Combine(_folder, "to"))));
+            BusyFiles.Retry(() => File.Move(Path.Combine(_folder, $"missing-{++tries}"), Path.Combine(_folder, "to"))));
 
         Assert.Equal(1, tries);
     }

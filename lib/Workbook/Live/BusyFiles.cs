@@ -1,11 +1,11 @@
 namespace Workbook.Live;
 
 /// <summary>
-/// Renames files and folders. Windows refuses a rename while another program has a file open, and
-/// virus scanners open each new file for a moment. So a refusal there is retried for three seconds.
+/// Renames and deletes files. Windows refuses both while another program has a file open, and virus
+/// scanners open each new file for a moment. So a refusal there is retried for three seconds.
 /// </summary>
 /// <remarks>Workbook.Site compiles this file, too.</remarks>
-internal static class Renames
+internal static class BusyFiles
 {
     private const int AccessDenied = unchecked((int)0x80070005);
     private const int SharingViolation = unchecked((int)0x80070020);
@@ -18,6 +18,19 @@ internal static class Renames
 
     /// <summary>Gives a folder, a file or a link another name, which must be free.</summary>
     public static void MoveFolder(string from, string to) => Retry(() => Directory.Move(from, to));
+
+    /// <summary>Deletes a temporary folder. If that fails, the folder stays.</summary>
+    public static void Discard(string folder)
+    {
+        try
+        {
+            Retry(() => Directory.Delete(folder, recursive: true));
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            // It is gone already, or it is in use. Neither is a reason to fail finished work.
+        }
+    }
 
     /// <summary>Whether Windows may have refused because another program uses a file.</summary>
     public static bool IsInUse(Exception error) =>
