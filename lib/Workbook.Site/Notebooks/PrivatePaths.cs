@@ -17,8 +17,12 @@ public sealed class PrivatePaths
     private const string Start =
         @"(?<=(?<quoted>'|&#39;)?)(?:(?<![\w./~…<+-]|&lt;)|(?<=file:///?|\\[nt]|\\u00\w\w|\e\[[\d;]*m))";
 
+    /// <summary>An apostrophe before a letter, as in O'Brien, does not end a quotation.</summary>
+    private const string Apostrophe = @"(?:'|&#39;)(?=\w)";
+
     /// <summary>A name may contain spaces when the path is quoted, as in .NET's errors.</summary>
-    private const string Name = @"(?(quoted)(?:(?!&#39;)[^\n\e/\\'""<>])+|[^\s\e/\\'""“”<>&:;,()\[\]]+)";
+    private const string Name =
+        $@"(?:{Apostrophe}|(?(quoted)(?!&#39;)[^\n\e/\\'""<>]|[^\s\e/\\'""“”<>&:;,()\[\]]))+";
 
     private const string EndOfName = @"(?![\w-]|\.\w)";
     private static readonly string Slash = OperatingSystem.IsWindows() ? @"[\\/]+" : "/";

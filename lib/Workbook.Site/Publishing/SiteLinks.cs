@@ -38,7 +38,8 @@ internal sealed partial class SiteLinks(string root, string site)
             if (problem is not null) failures.Add($"{lecture}.ipynb: the link “{link.Written}” {problem}.");
         }
 
-        failures.AddRange(SourcePages.LinkedBy(html)
+        // Names in code link to sources, too, and so may a cell's own HTML.
+        failures.AddRange(SourcePages.LinkedBy(html).Except(page.Links.Select(link => link.File).OfType<string>())
             .Where(source => !File.Exists(Path.Join(site, SourcePages.PageOf(source))))
             .Select(source => $"{lecture}.ipynb: the link to the source {Path.GetFileName(source)} leads to no page."));
         if (html != page.Html) PageWriter.WriteFile(Path.Combine(site, lecture + ".html"), html);
