@@ -36,6 +36,18 @@ public sealed partial class AssetFilesTests(SiteInBrowser chromium) : IDisposabl
     }
 
     [Fact]
+    public async Task No_file_of_a_render_is_taken_for_one_that_somebody_has_added()
+    {
+        _repository.Add("01-one", Showing("one"));
+
+        await _repository.RenderAsync(options => options with { Address = SiteAddress.Parse("https://example.org") });
+
+        Assert.All(
+            new DirectoryInfo(_repository.Site).GetFileSystemInfos(),
+            entry => Assert.True(SiteFolder.IsRendered(entry), entry.Name));
+    }
+
+    [Fact]
     public async Task A_page_that_a_render_keeps_still_has_the_files_that_it_was_made_with()
     {
         _repository.Add("01-one", Showing("one"));
@@ -141,7 +153,7 @@ public sealed partial class AssetFilesTests(SiteInBrowser chromium) : IDisposabl
               return [...sheet.cssRules].flatMap(rule => rule.cssText.split('\n')).map(line => line
                 .replace(/\s+/g, ' ').replace(/ ?([,*/]) ?/g, '$1').replace(/\( /g, '(').replace(/ \)/g, ')')
                 .replace(/\b0\./g, '.').replace(/#(\w)\1(\w)\2(\w)\3\b/g, '#$1$2$3')
-                .replace('outline: 0px', 'outline: none'));
+                .replace('outline: 0px', 'outline: none').replace('(color: ', '(color:'));
             }
             """;
         var address = SiteAssets.Address(name);

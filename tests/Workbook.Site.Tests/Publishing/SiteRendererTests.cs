@@ -25,9 +25,6 @@ public sealed class SiteRendererTests : IDisposable
                 "404.html", "assets", "index.html", "licence.html", "manifest.webmanifest", "service-worker.js",
             ],
             Directory.GetFileSystemEntries(_repository.Site).Select(Path.GetFileName).Order(StringComparer.Ordinal));
-        Assert.All(
-            new DirectoryInfo(_repository.Site).GetFileSystemInfos(),
-            entry => Assert.True(SiteFolder.IsRendered(entry), $"The next render would take {entry.Name} for yours."));
         Assert.Contains("First things first.", _repository.ReadSite("index.html"));
         Assert.Contains("<span>Two</span>", _repository.ReadSite("01-one.html"));
         Assert.DoesNotContain("plotly", _repository.ReadSite("01-one.html"));

@@ -72,7 +72,7 @@ public sealed class StreamingTests
         Assert.Equal(output, Reduce(Echo, input));
 
     [Theory]
-    [InlineData("a\t1\nb\t1\na\t1\n", "The input is not sorted by key, because line 3 has 'a' after 'b': put")]
+    [InlineData("a\t1\nb\t1\na\t1\n", "The input is not sorted by key, because line 3 has 'a' after 'b': sort")]
     [InlineData("a\t1\na 1\n", "Line 2 has the value '', which this job can't read")]
     [InlineData("a\tmany\n", "Line 1 has the value 'many', which this job can't read")]
     public void Bad_input_gets_one_sentence_even_if_the_reduce_function_catches_it(string input, string sentence)

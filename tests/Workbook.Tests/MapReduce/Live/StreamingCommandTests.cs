@@ -26,9 +26,11 @@ public sealed class StreamingCommandTests : IDisposable
     public async Task The_PowerShell_form_of_that_pipeline_counts_the_same()
     {
         var program = OperatingSystem.IsWindows() ? "powershell" : "pwsh";
-        Assert.SkipWhen(
-            !OperatingSystem.IsWindows() && (await Shell("command -v pwsh")).Code != 0,
-            "There is no pwsh on the PATH; install PowerShell.");
+        // Wine has a program of that name, which does nothing.
+        var (_, found, _) = OperatingSystem.IsWindows()
+            ? await Run(program, "-NoProfile", "1")
+            : await Shell("command -v pwsh");
+        Assert.SkipWhen(found.Length == 0, "There is no PowerShell on the PATH; install it.");
         var script = Convert.ToBase64String(Encoding.Unicode.GetBytes(Block("01-mapreduce", "powershell", "reduce")));
 
         var (code, output, errors) = await Run(program, "-NoProfile", "-EncodedCommand", script);
