@@ -10,7 +10,8 @@ public sealed class BrowserTests(SiteInBrowser site)
 
     private static readonly string[] PageNames =
     [
-        "index.html", "00-start.html", "02-<b>&\"'.html", "03-pictures.html", "03-replays.html", Everything,
+        "index.html", "00-start.html", $"{SiteInBrowser.OddName}.html", "03-pictures.html", "03-replays.html",
+        Everything,
         "05-studying.html",
     ];
 

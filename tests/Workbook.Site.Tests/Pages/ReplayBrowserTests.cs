@@ -10,7 +10,7 @@ public sealed partial class ReplayBrowserTests(SiteInBrowser site)
     private const string Two = "#replay-vote-once";
 
     /// <summary>A page with only a title, for tests that bring their own replay.</summary>
-    private const string Bare = "02-<b>&\"'.html";
+    private static readonly string Bare = $"{SiteInBrowser.OddName}.html";
 
     private static readonly Replay Run = Pictures.Election();
 

@@ -16,6 +16,9 @@ namespace Workbook.Site.Tests.Pages;
 /// </summary>
 public sealed class SiteInBrowser : IAsyncLifetime
 {
+    /// <summary>The name of a lecture, with the signs of HTML that files may have.</summary>
+    internal static readonly string OddName = OperatingSystem.IsWindows() ? "02-b&amp;'" : "02-<b>&\"'";
+
     private const string HeadlessShell = "/usr/bin/chromium-headless-shell";
 
     /// <summary>Milliseconds to wait for a page on a very busy machine.</summary>
@@ -51,7 +54,7 @@ public sealed class SiteInBrowser : IAsyncLifetime
     /// and menus, and takes less processor time.
     /// </summary>
     internal static string Chromium { get; } = Environment.GetEnvironmentVariable("CHROMIUM")
-        ?? (File.Exists(HeadlessShell) ? HeadlessShell : "/usr/bin/chromium");
+        ?? (!OperatingSystem.IsLinux() ? "chromium" : File.Exists(HeadlessShell) ? HeadlessShell : "/usr/bin/chromium");
 
     /// <summary>Whether the site's pages have plotly.js beside them.</summary>
     public bool HasPlotly => File.Exists(PlotlyFile);
@@ -160,7 +163,7 @@ public sealed class SiteInBrowser : IAsyncLifetime
             notebook with { Cells = [.. notebook.Cells.Where(cell => !drawn.Contains(cell.Id))] },
             run with { Cells = [.. run.Cells.Where(cell => !drawn.Contains(cell.CellId))] });
         _repository.Add("04-everything", notebook, run);
-        _repository.Add("02-<b>&\"'", (Samples.Text("# Odd <names>"), null));
+        _repository.Add(OddName, (Samples.Text("# Odd <names>"), null));
         _repository.Add("03-pictures", Pictures.Page());
         _repository.Add("03-replays", Pictures.Replays());
         _repository.Add("04-covered-figure", StudySample.Page());

@@ -40,6 +40,7 @@ public sealed class SiteStampTests : IDisposable
     [Fact]
     public async Task A_text_behind_a_symbolic_link_is_followed()
     {
+        Assert.SkipWhen(OperatingSystem.IsWindows(), "Symbolic links need a privilege.");
         _repository.Add("01-one", (Text("# One"), null));
         var map = _repository.Write(".elsewhere/map.md", "## Old part\n\n- 01\n");
         Directory.CreateSymbolicLink(Path.Combine(_repository.Root, "data", "course"), Path.GetDirectoryName(map)!);

@@ -58,7 +58,7 @@ internal sealed class SmallRepository : IDisposable
 
     public string Write(string path, string text)
     {
-        var file = Path.Combine(Root, path);
+        var file = Path.GetFullPath(path, Root);
         Directory.CreateDirectory(Path.GetDirectoryName(file)!);
         File.WriteAllText(file, text);
         return file;

@@ -36,7 +36,7 @@ public sealed class HostFactsTests(HostFactsTests.Facts facts) : IClassFixture<H
     [InlineData("state after a throw", "[5]")]
     [InlineData("working folder", "[True]")]
     public void A_cells_text_and_values_appear_in_order(string name, string text) =>
-        Assert.Equal(text, facts[name].Text());
+        Assert.Equal(text, name == "a program" ? facts[name].Text().Replace("\r", "") : facts[name].Text());
 
     [Theory]
     [InlineData("a string", "text/plain")]
