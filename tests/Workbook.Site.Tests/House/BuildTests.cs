@@ -2,8 +2,11 @@ using System.Diagnostics;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
+using Workbook.Live;
+using Workbook.Site.Notebooks;
 using Workbook.Site.Running;
 using Workbook.Site.Tests.Exporting;
+using Workbook.Site.Tests.Publishing;
 using Workbook.Site.Tests.Running;
 using Xunit;
 
@@ -44,6 +47,40 @@ public sealed class BuildTests : IDisposable
         {
             running.StandardInput.Close();
             await running.WaitForExitAsync(CancellationToken.None);
+        }
+    }
+
+    /// <summary>The build above moves old files aside, so nothing may prevent that.</summary>
+    [Theory]
+    [InlineData("✓ 1", "run", "notebooks/01-one.ipynb")]
+    [InlineData("1 notebook", "serve", "--port", "0")]
+    public async Task A_running_workbook_keeps_none_of_its_files_from_being_moved(string ready, params string[] command)
+    {
+        Assert.SkipUnless(OperatingSystem.IsWindows(), "Only Windows locks a file that is open.");
+        using var repository = new SmallRepository();
+        var program = Directory.CreateDirectory(Path.Combine(repository.Root, "program")).FullName;
+        foreach (var file in Directory.GetFiles(Path.Combine(Exports.Root, "lib/Workbook.Cli/bin/Release/net10.0")))
+            File.Copy(file, Path.Combine(program, Path.GetFileName(file)));
+        repository.Write("notebooks/01-one.ipynb", NotebookFile.Format(Sketch.Of(
+            repository.Root,
+            "#r \"../program/Workbook.dll\"\nnew Workbook.Raft.ElectionStage()",
+            command[0] == "run" ? "System.Threading.Thread.Sleep(-1);" : "1")));
+        using var running = Process.Start(
+            CommandLine.DotNetInfo(repository.Root, ["program/Workbook.Cli.dll", .. command]))!;
+        try
+        {
+            string? line;
+            do line = await running.StandardOutput.ReadLineAsync(TestContext.Current.CancellationToken);
+            while (line?.StartsWith(ready, StringComparison.Ordinal) == false);
+
+            Assert.NotNull(line);
+            Assert.All(Directory.GetFiles(program), file => File.Move(file, file + ".old"));
+        }
+        finally
+        {
+            running.Kill(entireProcessTree: true);
+            await running.WaitForExitAsync(CancellationToken.None);
+            BusyFiles.Discard(program);
         }
     }
 

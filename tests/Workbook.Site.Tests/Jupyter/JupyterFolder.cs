@@ -26,7 +26,8 @@ internal sealed class JupyterFolder : IDisposable
         string module, params string[] arguments)
     {
         Assert.SkipUnless(
-            File.Exists(Python) && (await RunAsync(Python, ["-c", $"import {module}"])).ExitCode == 0,
+            OperatingSystem.IsLinux() && File.Exists(Python)
+                && (await RunAsync(Python, ["-c", $"import {module}"])).ExitCode == 0,
             $"{module} is not installed (Debian: python3-{module.Replace('_', '-')}).");
         Assert.Equal(0, (await WorkbookAsync("install")).ExitCode);
         return await RunAsync(Python, arguments);
