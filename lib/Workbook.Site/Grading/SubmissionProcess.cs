@@ -86,7 +86,8 @@ internal sealed class SubmissionProcess : IAsyncDisposable
         var tree = ProcessTree.Of(_process);
         tree.Kill();
         OwnProcessGroup.End(_process.Id);
-        _process.Kill(entireProcessTree: !OperatingSystem.IsLinux());
+        if (OperatingSystem.IsLinux()) _process.Kill();
+        else ProcessTree.End(_process);
         await _process.WaitForExitAsync();
         await tree.WaitForExitAsync();
         _process.StandardInput.BaseStream.Dispose();

@@ -115,17 +115,7 @@ internal sealed class KernelProcess : IAsyncDisposable
     /// <summary>Ends the kernel and all that it started, at once.</summary>
     internal void Kill()
     {
-        try
-        {
-            _process.Kill(entireProcessTree: true);
-        }
-        catch (Exception error) when (error is InvalidOperationException
-            or AggregateException
-            or System.ComponentModel.Win32Exception)
-        {
-            // The process is already gone, or a child ended during the search.
-        }
-
+        ProcessTree.End(_process);
         Leftovers.Kill(HostStart.MarkVariable, _mark);
     }
 

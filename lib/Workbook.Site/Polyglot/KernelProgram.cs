@@ -74,7 +74,7 @@ internal static class KernelProgram
         }
         catch (OperationCanceledException)
         {
-            build.Kill(entireProcessTree: true);
+            ProcessTree.End(build);
             throw;
         }
     }

@@ -129,7 +129,7 @@ internal sealed partial class BrowserProgram(string root, string kept, bool retr
         }
         catch (OperationCanceledException)
         {
-            process.Kill(entireProcessTree: true);
+            ProcessTree.End(process);
             await process.WaitForExitAsync(CancellationToken.None);
             cancellationToken.ThrowIfCancellationRequested();
             return $"publishing it took longer than {Durations.Seconds(Patience)}";

@@ -5,6 +5,7 @@ using System.Net;
 using System.Security.Cryptography;
 using Workbook.Live;
 using Workbook.Site.Pages;
+using Workbook.Site.Running;
 
 namespace Workbook.Site.Publishing;
 
@@ -95,7 +96,7 @@ internal sealed class ScriptStore(string folder)
         try
         {
             using var npm = Process.Start(start)!;
-            using var ends = limit.Token.Register(() => npm.Kill(entireProcessTree: true));
+            using var ends = limit.Token.Register(() => ProcessTree.End(npm));
             await Task.WhenAll(
                 npm.StandardOutput.ReadToEndAsync(limit.Token), npm.StandardError.ReadToEndAsync(limit.Token));
             await npm.WaitForExitAsync(limit.Token);

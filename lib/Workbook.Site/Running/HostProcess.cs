@@ -76,7 +76,7 @@ internal sealed class HostProcess<TRequest, TReport> : IAsyncDisposable
         catch (Exception error)
         {
             await server.DisposeAsync();
-            process?.Kill(entireProcessTree: true);
+            if (process is not null) ProcessTree.End(process);
             process?.Dispose();
             if (error is System.ComponentModel.Win32Exception)
                 throw new InvalidOperationException(
@@ -129,17 +129,7 @@ internal sealed class HostProcess<TRequest, TReport> : IAsyncDisposable
         // List the children first, because a process that has ended no longer has any.
         if (!_process.HasExited) _killed = ProcessTree.Of(_process);
         OwnProcessGroup.End(_process.Id);
-        try
-        {
-            _process.Kill(entireProcessTree: true);
-        }
-        catch (Exception error) when (error is InvalidOperationException
-            or AggregateException
-            or System.ComponentModel.Win32Exception)
-        {
-            // The process is already gone, or a child ended during the search.
-        }
-
+        ProcessTree.End(_process);
         _killed?.Kill();
         Leftovers.Kill(HostStart.MarkVariable, _mark);
     }

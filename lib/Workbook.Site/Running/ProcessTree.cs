@@ -28,6 +28,23 @@ internal sealed class ProcessTree
     /// <summary>The same for the first one alone.</summary>
     internal long RootBytes { get; }
 
+    /// <summary>Kills a process and its descendants, on any system.</summary>
+    internal static void End(Process root)
+    {
+        try
+        {
+            root.Kill(entireProcessTree: true);
+        }
+        catch (Exception error) when (error is InvalidOperationException
+            or AggregateException
+            or ArgumentOutOfRangeException
+            or System.ComponentModel.Win32Exception)
+        {
+            // The process is already gone, or another one ended during the search for children.
+            // Such a process may even have no valid start time.
+        }
+    }
+
     internal static ProcessTree Of(Process root)
     {
         if (!OperatingSystem.IsLinux())

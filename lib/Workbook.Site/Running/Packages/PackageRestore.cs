@@ -109,7 +109,7 @@ internal sealed class PackageRestore(string notebookFolder, RunOptions options)
         }
         catch (OperationCanceledException)
         {
-            process.Kill(entireProcessTree: true);
+            ProcessTree.End(process);
             await process.WaitForExitAsync(CancellationToken.None);
             stop.ThrowIfCancellationRequested();
             return (null, "");
