@@ -78,7 +78,7 @@ public sealed class BuildTests : IDisposable
         }
         finally
         {
-            running.Kill(entireProcessTree: true);
+            ProcessTree.End(running);
             await running.WaitForExitAsync(CancellationToken.None);
             BusyFiles.Discard(program);
         }

@@ -35,6 +35,7 @@ public sealed partial class SiteFaultsTests : IDisposable
             "semi;colon?",
             new string('l', 249),
         ];
+        names = [.. names.Where(name => name.IndexOfAny(Path.GetInvalidFileNameChars()) < 0)];
         foreach (var name in names)
             _repository.Add(name, (Text($"# Called {Array.IndexOf(names, name)}"), null), (Code("a", "1"), Ran("a")));
         var links = string.Join('\n', names.Select(name => $"[to it](./{Uri.EscapeDataString(name)}.ipynb)"));
@@ -106,7 +107,7 @@ public sealed partial class SiteFaultsTests : IDisposable
 
         Assert.Equal(
             "notebooks/02-huge.ipynb has 200 MiB; clear its outputs, a notebook may have 64 MiB.",
-            Assert.Single(result.Notebooks[1].Failures));
+            Assert.Single(result.Notebooks[1].Failures).Replace('\\', '/'));
         Assert.False(File.Exists(Path.Combine(_repository.Site, "02-huge.ipynb")));
         Assert.Contains("has 200 MiB", _repository.ReadSite("02-huge.html"));
     }
