@@ -62,6 +62,7 @@ public sealed class ExportCommandTests : IDisposable
     [InlineData(CellKind.Markdown, ">", " x")]
     public async Task Too_deep_nesting_is_reported_in_one_sentence(CellKind kind, string open, string end)
     {
+        Wine.SkipStackOverflow();
         var deep = new Cell("deep", kind, string.Concat(Enumerable.Repeat(open, 50_000)) + end, []);
         var file = _folder.Write(
             "deep.ipynb", NotebookFile.Format(Sketch.Of(_folder.Path, "1") with { Cells = [deep] }));

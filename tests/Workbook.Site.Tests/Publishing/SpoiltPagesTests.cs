@@ -1,6 +1,7 @@
 using Workbook.Site.Layout;
 using Workbook.Site.Notebooks;
 using Workbook.Site.Pages;
+using Workbook.Site.Tests.Running;
 using Xunit;
 using static Workbook.Site.Tests.Pages.Samples;
 
@@ -22,6 +23,7 @@ public sealed class SpoiltPagesTests : IDisposable
     [Fact]
     public async Task Each_fails_with_a_sentence_and_the_others_are_published()
     {
+        Wine.SkipStackOverflow();
         var lists = string.Join('\n', Enumerable.Range(0, 400).Select(depth => $"{Repeat("  ", depth)}- x"));
         _repository.Add("01-good", (Text("# Good"), null), (Code("a", "1"), Ran("a")));
         _repository.Add("02-quotes", (Text($"{Repeat(">", 130)} x"), null));
@@ -52,6 +54,7 @@ public sealed class SpoiltPagesTests : IDisposable
     [Fact]
     public async Task A_source_that_cannot_be_read_as_code_is_shown_as_text()
     {
+        Wine.SkipStackOverflow();
         _repository.Write("lib/Deep.cs", $"class Deep {{ {DeepType} }}\n// <end>\n");
         _repository.Write("lib/Good.cs", "class Good;\n");
         _repository.Add("01-links", (Text("# Links\n\n[deep](../lib/Deep.cs), [good](../lib/Good.cs#L1)"), null));
@@ -85,6 +88,7 @@ public sealed class SpoiltPagesTests : IDisposable
     [InlineData("data/glossary/glossary.md", "glossary.html")]
     public async Task A_text_about_the_course_that_cannot_be_read_is_reported_on_its_own_page(string file, string page)
     {
+        Wine.SkipStackOverflow();
         const string rules = """{"system":"Raft","rules":[{"rule":"PersistVote","prevents":"two leaders"}]}""";
         _repository.Write(file, $"## One\n\n{Repeat(">", 200)} x\n");
         _repository.Add(

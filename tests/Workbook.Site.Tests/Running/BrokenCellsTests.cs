@@ -29,6 +29,10 @@ public sealed class BrokenCellsTests : IDisposable
         "The process was ended by SIGKILL (someone killed it, or the machine ran out of memory).")]
     public async Task A_cell_that_ends_the_process_fails_with_the_reason(string source, string reason)
     {
+        if (reason.StartsWith("The stack", StringComparison.Ordinal)) Wine.SkipStackOverflow();
+        // Windows has no signals.
+        if (OperatingSystem.IsWindows() && reason.Contains("SIGKILL")) reason = "The process ended with exit code -1.";
+
         var run = await Sketch.RunAsync(_folder.Path, "\"kept\"", "Console.Write(\"said before\");\n" + source, "1");
 
         Assert.Equal(Deadly, run.Outcomes());

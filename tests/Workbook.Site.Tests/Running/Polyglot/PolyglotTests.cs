@@ -223,6 +223,7 @@ public sealed class PolyglotTests : IDisposable
     [Fact]
     public async Task A_failed_cell_that_is_nested_too_deep_to_be_read_declares_nothing()
     {
+        Wine.SkipStackOverflow();
         var deep = string.Concat(Enumerable.Repeat("List<", 50_000));
         var run = await RunAsync($"//fail gave up\n{deep}int x;", "//out on");
 

@@ -19,8 +19,6 @@ internal static class StandIn
         using System.Threading;
 
         Console.InputEncoding = Console.OutputEncoding = new UTF8Encoding(false);
-        [System.Runtime.InteropServices.DllImport("kernel32")] static extern uint SetErrorMode(uint mode);
-        if (OperatingSystem.IsWindows()) SetErrorMode(2); // No debugger for a crash.
         var output = Console.Out;
         var start = File.Exists("stand-in.txt") ? File.ReadAllText("stand-in.txt").Trim() : "";
         if (start == "dies") { Console.Error.WriteLine("stand-in: no such kernel"); return 3; }
