@@ -22,7 +22,7 @@ public sealed class RenderCommandTests : IDisposable
         _repository.Add(
             "01-real",
             (Text("# Real"), null),
-            (Code("sum", "Enumerable.Range(1, 100).Sum()"), null),
+            (Code("sum", "Enumerable.Range(1, 100).AsParallel().Sum()"), null),
             (Code("hello", "Console.Write(\"<b>hello</b>\")"), null));
 
         var (exitCode, lines, errors) = await RunAsync("render");
