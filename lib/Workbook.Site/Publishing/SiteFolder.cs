@@ -151,7 +151,8 @@ public sealed class SiteFolder : IDisposable
     private static string Resolve(string path)
     {
         var full = System.IO.Path.TrimEndingDirectorySeparator(System.IO.Path.GetFullPath(path));
-        return Directory.Exists(full)
+        // Windows throws if it is asked whether the root of a disk is a link.
+        return Directory.Exists(full) && full != System.IO.Path.GetPathRoot(full)
             && new DirectoryInfo(full).ResolveLinkTarget(returnFinalTarget: true) is { } target
             ? System.IO.Path.TrimEndingDirectorySeparator(target.FullName)
             : full;
