@@ -20,10 +20,8 @@ public sealed class SiteRendererTests : IDisposable
 
         Assert.Equal("2 notebooks, 2 cells, 0 failed", result.Summary);
         Assert.Equal(
-            [
-                ".nojekyll", ".workbook-site", "01-one.html", "01-one.ipynb", "02-two.html", "02-two.ipynb",
-                "404.html", "assets", "index.html", "licence.html", "manifest.webmanifest", "service-worker.js",
-            ],
+            [".nojekyll", ".workbook-site", "01-one.html", "01-one.ipynb", "02-two.html", "02-two.ipynb",
+                "404.html", "assets", "index.html", "licence.html", "manifest.webmanifest", "service-worker.js"],
             Directory.GetFileSystemEntries(_repository.Site).Select(Path.GetFileName).Order(StringComparer.Ordinal));
         Assert.Contains("First things first.", _repository.ReadSite("index.html"));
         Assert.Contains("<span>Two</span>", _repository.ReadSite("01-one.html"));
