@@ -20,7 +20,7 @@ function downloadButton(error, retry) {
 
 // Downloads that have no place of their own in the page are shown at the bottom of the window.
 const downloadNotices = (function downloadNotices() {
-  const box = element("div", { class: "download-notices" }), rows = new Map(), waiting = new Set();
+  const box = element("div", { class: "download-notices", role: "region", "aria-label": "Downloads" }), rows = new Map(), waiting = new Set();
 
   // Several pictures may load at once. They share one row for progress, and one for a failure.
   function show(what, kind, ...content) {
