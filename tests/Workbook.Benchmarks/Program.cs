@@ -33,8 +33,10 @@ switch (args.FirstOrDefault())
         return ProofBenchmark.Run();
     case "evm":
         return EvmBenchmark.Run(args[1..]);
+    case "soak":
+        return Soak.Run(args[1..]);
     default:
         Console.Error.WriteLine(
-            "Say which: wordcount, spark, sim, explore, live, linearizability, serializability, mining, bitcoin-year, keys, chain, memcache, proofs, evm.");
+            "Say which: wordcount, spark, sim, explore, live, linearizability, serializability, mining, bitcoin-year, keys, chain, memcache, proofs, evm, soak.");
         return 2;
 }

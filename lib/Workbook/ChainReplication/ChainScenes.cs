@@ -57,6 +57,15 @@ public static class ChainScenes
                 .At(100.Milliseconds(), () => chain.Add("s4")));
     }
 
+    /// <summary>The <see cref="HardScenario"/>, on two to five servers.</summary>
+    /// <inheritdoc cref="SlowLinks"/>
+    public static SceneRun Hard(Schedule schedule, ChainRules? rules = null)
+    {
+        var random = new Rng(schedule.Seed).Fork("cluster");
+        var chain = new ChainCluster(random.Next(2, 6), random.Next(2, 5), schedule, rules);
+        return HardScenario.Play(chain, new Swarm(Request: 4.Milliseconds(), Timeout: 60.Milliseconds()));
+    }
+
     /// <summary>
     /// Counts the updates that the head would resend after a thousand updates, if it kept the
     /// acknowledged ones.

@@ -14,6 +14,10 @@ internal static class FaultText
     /// <summary>The fault without its time: <c>crash s1</c>.</summary>
     public static string Words(PlannedFault fault) => fault.ToString().Split(' ', 2)[1];
 
+    /// <summary>The fault with its exact time, as <see cref="Read"/> takes it.</summary>
+    public static string Write(PlannedFault fault) =>
+        FormattableString.Invariant($"{fault.At.Ticks / (decimal)TimeSpan.TicksPerMillisecond}ms {Words(fault)}");
+
     /// <exception cref="FormatException">The text does not describe a fault.</exception>
     public static PlannedFault Read(string text)
     {

@@ -40,6 +40,44 @@ public sealed record LossFault(TimeSpan At, TimeSpan Length, double Share) : Las
     public override string ToString() => While($"lose {Share * 100:0.#} % of all messages");
 }
 
+/// <summary>A share of all messages, from 0 to 1, arrives twice. Afterwards none does.</summary>
+public sealed record DuplicationFault(TimeSpan At, TimeSpan Length, double Share) : LastingFault(At, Length)
+{
+    private protected override void Begin(Simulation run) => Set(run, Share);
+
+    private protected override void End(Simulation run) => Set(run, 0);
+
+    private static void Set(Simulation run, double share)
+    {
+        run.Network.Options = run.Network.Options with { Duplication = share };
+        run.Fault(default, FormattableString.Invariant($"{share * 100:0.#} % of all messages arrive twice"));
+    }
+
+    public override string ToString() => While($"duplicate {Share * 100:0.#} % of all messages");
+}
+
+/// <summary>
+/// A share of all messages, from 0 to 1, is late by up to <paramref name="Longest"/>. Afterwards
+/// none is.
+/// </summary>
+public sealed record StragglerFault(TimeSpan At, TimeSpan Length, double Share, TimeSpan Longest)
+    : LastingFault(At, Length)
+{
+    private protected override void Begin(Simulation run) => Set(run, Share);
+
+    private protected override void End(Simulation run) => Set(run, 0);
+
+    private void Set(Simulation run, double share)
+    {
+        run.Network.Options =
+            run.Network.Options with { Reordering = share, Straggling = Delay.Uniform(TimeSpan.Zero, Longest) };
+        run.Fault(default, FormattableString.Invariant($"{share * 100:0.#} % of all messages are late"));
+    }
+
+    public override string ToString() =>
+        While($"delay {Share * 100:0.#} % of all messages by up to {Longest.TotalMilliseconds:0.###}ms");
+}
+
 /// <summary>One link is slow, one way: each message takes that much longer.</summary>
 public sealed record SlowLinkFault(TimeSpan At, TimeSpan Length, NodeId From, NodeId To, TimeSpan By)
     : LastingFault(At, Length)

@@ -87,6 +87,11 @@ public sealed class Rng
     /// <summary>A draw from the exponential distribution with the mean given.</summary>
     public double NextExponential(double mean) => -mean * Math.Log(1 - NextDouble());
 
+    /// <summary>
+    /// A number between two bounds above 0, with every order of magnitude equally likely.
+    /// </summary>
+    public double NextLogUniform(double min, double max) => min * Math.Pow(max / min, NextDouble());
+
     /// <summary>A draw from the normal distribution (Box and Muller's method).</summary>
     public double NextNormal(double mean, double deviation) =>
         mean + deviation * Math.Sqrt(-2 * Math.Log(1 - NextDouble())) * Math.Cos(2 * Math.PI * NextDouble());

@@ -49,63 +49,6 @@ internal static class StageRules
         }
     }
 
-    /// <summary>Clicks at random, as a child would. Every other run has a rule off.</summary>
-    public static IEnumerable<string> OfRandomMoves(Type stage, ulong seed)
-    {
-        var (random, opening) = (new Rng(seed), Opening(stage));
-        var rule = seed % 2 == 0 ? "" : $"; without {random.Pick([.. opening.Run.Stage.Switches]).Name}";
-        var (text, now) = ($"seed {seed}{rule}", TimeSpan.Zero);
-        var recording = new StageRecording(new StageRun(stage, StageScript.Read(text)));
-        var run = recording.Run;
-        try
-        {
-            for (var moves = 0; moves < 14 && !run.IsOver; moves++)
-            {
-                run.PlayTo(now += run.Stage.Pace * (3 * Math.Pow(random.NextDouble(), 4)) + TimeSpan.FromTicks(2));
-                var move = $"{(now.Ticks + 1) / 10_000m}ms {RandomMove(recording, random)}";
-                text += $"; {move}";
-                run.Stage.Run.Plan(
-                    FaultText.Read(move) with { At = run.Stage.Run.Now.SinceStart + TimeSpan.FromTicks(1) });
-            }
-
-            run.PlayTo(now + 8 * run.Stage.Pace);
-            recording.ToJson();
-        }
-        catch (Exception error)
-        {
-            return [$"The stage throws in “{text}”: {error}"];
-        }
-
-        if (run.Stage.Run.Failure is { Property: null, InnerException: not null } failure)
-            return [$"A process throws in “{text}”: {failure.InnerException}"];
-        if (rule != "") return [];
-
-        // A design may have a known weakness, but then a challenge is about it.
-        var needsRule = run.Met.Keys.Select(place => run.Challenges[place].Stopped is not null).ToList();
-        if (needsRule.Contains(true)) return [$"All rules are on, yet “{text}” meets a challenge that needs one off."];
-        return run.Stage.Broken is { } broken && !run.Met.ContainsValue(run.Now)
-            ? [$"All rules are on, yet “{text}” breaks {broken}"]
-            : [];
-    }
-
-    private static string RandomMove(StageRecording recording, Rng random)
-    {
-        var (run, machine) = (recording.Run.Stage.Run, random.Pick(recording.Machines));
-        var flights = recording.Flights.Where(flight => flight.Ended is null).ToList();
-        var other = random.Pick([.. recording.Machines.Except([machine])]);
-        var isCut = !run.Network.Connects(machine.Id, other.Id);
-        return random.Next(10) switch
-        {
-            < 3 when recording.Machines.Find(down => !down.IsUp) is { } down => $"restart {down.Id}",
-            0 or 3 => $"crash {machine.Id}",
-            4 => $"{(isCut ? "reconnect" : "isolate")} {machine.Id}",
-            5 => $"{(isCut ? "mend" : "cut")} {machine.Id} {other.Id}",
-            6 or 7 when flights.Count > 0 && random.Pick(flights) is { Delivery: var sent } flight =>
-                $"{(flight.IsHeld ? "release" : random.Pick(["hold", "lose"]))} message {sent.Number} from {sent.From.Id} to {sent.To.Id}",
-            _ => $"{random.Pick(run.Operations)}",
-        };
-    }
-
     private static IEnumerable<string> OfChallenge(Type stage, int place, StageScript solution)
     {
         var solved = Record(stage, solution);

@@ -17,9 +17,9 @@ internal sealed class StageRun
     private static readonly TraceLimit RecentTrace = TraceLimit.Newest(10_000);
 
     private readonly Instant _begins;
-    private readonly long _lastEvent;
     private readonly List<ClientRequest> _open = [];
     private PlannedFault? _move;
+    private long _lastEvent;
     private long _read;
     private int _requests;
 
@@ -60,6 +60,12 @@ internal sealed class StageRun
     /// <summary>When and how a rule first stopped the reader, by the challenge's place.</summary>
     public SortedDictionary<int, (TimeSpan At, string Text)> Stopped { get; } = [];
 
+    /// <summary>When and why the system became dead for good; null while it can recover.</summary>
+    public (TimeSpan At, string Why)? Death { get; private set; }
+
+    /// <summary>When a property broke; null while all hold.</summary>
+    public TimeSpan? BrokenAt { get; private set; }
+
     /// <summary>The requests that wait for their answers.</summary>
     public IReadOnlyList<ClientRequest> Open => _open;
 
@@ -96,6 +102,9 @@ internal sealed class StageRun
         }
     }
 
+    /// <summary>Lifts the limit on events, for a run that no page has to repeat.</summary>
+    public void Prolong() => _lastEvent = long.MaxValue;
+
     /// <summary>
     /// The run as a scene. Shrinking takes moves away, and leaves messages alone.
     /// </summary>
@@ -115,6 +124,13 @@ internal sealed class StageRun
         if (Stage.Said.Count == 0 && Describe(_move) is { } move) Stage.Said.Add(move);
         _move = null;
         FollowRequests();
+        if (Stage.Broken is not null) BrokenAt ??= Now;
+        if (Death is null && Stage.Booted.WhyDead is { } why)
+        {
+            Death = (Now, why);
+            Stage.Said.Add(why);
+        }
+
         if (Stage.Said.Count > 0) Lines.Add((Now, string.Join(' ', Stage.Said.Distinct())));
         Stage.Said.Clear();
         for (var place = 0; place < Challenges.Count; place++)

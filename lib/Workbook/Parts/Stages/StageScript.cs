@@ -13,7 +13,7 @@ internal sealed record StageMove(PlannedFault Fault, string Cue);
 /// </summary>
 internal sealed record StageScript(ulong Seed, TimeSpan? Until, string Without, IReadOnlyList<StageMove> Moves)
 {
-    private const int MostMoves = 300;
+    public const int MostMoves = 300;
 
     /// <exception cref="FormatException">A part of the text makes no sense.</exception>
     public static StageScript Read(string text)
@@ -32,4 +32,10 @@ internal sealed record StageScript(ulong Seed, TimeSpan? Until, string Without, 
         if (schedule.Until?.TotalDays > 10_000) throw new FormatException("This run is too long: give an earlier end.");
         return new(schedule.Seed, schedule.Until, without, [.. moves.OrderBy(move => move.Fault.At)]);
     }
+
+    /// <summary>The script without its cues, as <see cref="Read"/> takes it.</summary>
+    public override string ToString() => string.Join("; ", [
+        $"{Schedule.Times(Seed) with { Until = Until }}",
+        .. Without == "" ? [] : new[] { $"without {Without}" },
+        .. Moves.Select(move => FaultText.Write(move.Fault))]);
 }

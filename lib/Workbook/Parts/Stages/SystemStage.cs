@@ -98,6 +98,24 @@ public abstract class SystemStage : IDisplay
         return run.ToScene() with { WithSchedule = Play };
     }
 
+    /// <summary>
+    /// Tests the stage with a random visitor, who makes up to 300 clicks, mends everything, and waits
+    /// for the answers. The stage must not throw. With all rules on, it must not blame the system,
+    /// and every request must get its answer, unless the stage has said that the system is dead.
+    /// </summary>
+    /// <param name="schedule">
+    /// Its seed decides the clicks. If <see cref="Script"/> has moves, the visitor makes those.
+    /// </param>
+    /// <returns>The visit. A violation's sentence ends with the clicks, as a script.</returns>
+    /// <exception cref="FormatException">The script does not fit this stage.</exception>
+    public SceneRun Visit(Schedule? schedule = null)
+    {
+        var script = StageScript.Read(Script ?? "");
+        return script.Moves.Count > 0
+            ? RandomVisit.Repeat(GetType(), script)
+            : RandomVisit.Play(GetType(), script.Without, schedule?.Seed ?? script.Seed);
+    }
+
     /// <inheritdoc/>
     /// <exception cref="FormatException">The script does not fit this stage.</exception>
     public MimeBundle ToMimeBundle() => Record().ToMimeBundle();

@@ -1,0 +1,58 @@
+using Workbook.Check;
+using Workbook.Sim;
+
+namespace Workbook.Parts;
+
+/// <summary>
+/// The hard scenario, which is the same for every system. Clients work while a <see cref="Swarm"/>
+/// of faults hits the cluster. Then everything is mended, and every request must get its answer.
+/// The system's own checker judges what the clients saw.
+/// </summary>
+/// <example><code>
+/// var swarm = new Swarm(Request: 4.Milliseconds(), Timeout: 50.Milliseconds());
+/// Explore.Seeds(1000, seed => HardScenario.Play(new ChainCluster(seed: seed), swarm))
+/// </code></example>
+public static class HardScenario
+{
+    /// <summary>
+    /// The situation of a run whose faults were more than the design tolerates. Such a run must
+    /// still be safe, but it need not answer. <see cref="Exploration.Met"/> counts these runs.
+    /// </summary>
+    public const string DeadForGood = "the system is dead for good";
+
+    /// <summary>Plays the scenario on a cluster that has booted.</summary>
+    /// <param name="cluster">The cluster. Its clients do its run's operations.</param>
+    /// <param name="swarm">The system's time scales, and the faults that it allows for.</param>
+    /// <exception cref="ArgumentException">The swarm does not fit the cluster.</exception>
+    public static SceneRun Play(ICluster cluster, Swarm swarm)
+    {
+        var run = cluster.Run.Plan(swarm.Draw(cluster.Run));
+        var isAnswered = false;
+        run.SometimesInTheEnd("a request is answered before the faults end", () => isAnswered);
+        run.At(run.FaultsEnd.SinceStart, () => isAnswered = run.Requests.Any(request => request.Answer is not null));
+        return End(cluster);
+    }
+
+    /// <summary>
+    /// Waits for the planned faults, mends everything, and judges the run. A missing answer is
+    /// excused only if the cluster's state shows that it is dead.
+    /// </summary>
+    internal static SceneRun End(ICluster cluster)
+    {
+        string? diedOf = null;
+        var played = cluster.PlayOut(run =>
+        {
+            if (run.FaultsEnd > run.Now) run.RunFor(run.FaultsEnd - run.Now);
+            diedOf = cluster.WhyDead;
+        });
+        if (cluster.WhyDead is null)
+        {
+            return diedOf is null || played.Violation is not null ? played : played.Breaking(
+                new("a dead system stays dead", $"The cluster said “{diedOf}”, and then it recovered."));
+        }
+
+        if (played.Broken is { } broken && (broken.IsLiveness || broken.Guarantee == Guarantee.Answered))
+            played = cluster.Verdict();
+        return played with { Met = [.. played.Met, DeadForGood] };
+    }
+}

@@ -1,0 +1,82 @@
+namespace Workbook.Sim;
+
+/// <summary>The kinds of faults that a <see cref="Swarm"/> draws.</summary>
+[Flags]
+public enum FaultKinds
+{
+    /// <summary>Machines crash and restart. Writes that were not flushed may be lost.</summary>
+    Crashes = 1,
+
+    /// <summary>One machine, or several, are cut off from all others.</summary>
+    Partitions = 2,
+
+    /// <summary>Single cables are cut, in one direction or both.</summary>
+    Cuts = 4,
+
+    /// <summary>Cables hold their messages back for a while, and then deliver them.</summary>
+    Holds = 8,
+
+    /// <summary>The whole network loses a share of its messages for a while.</summary>
+    Losses = 16,
+
+    /// <summary>A share of all messages arrives twice.</summary>
+    Duplicates = 32,
+
+    /// <summary>A share of all messages arrives late, some of them after every timeout.</summary>
+    Stragglers = 64,
+
+    /// <summary>The whole network is up to 50 times slower for a while.</summary>
+    SlowNetwork = 128,
+
+    /// <summary>A machine's disk is slow for a while.</summary>
+    SlowDisks = 256,
+
+    /// <summary>Every kind.</summary>
+    All = 511,
+}
+
+/// <summary>
+/// Draws requests and faults for any system. The seed first decides which kinds of faults and
+/// operations are on, and how strongly. Some bugs need one kind to be absent, and a run with
+/// everything on would hide them (swarm testing, Groce and others, ISSTA 2012).
+/// </summary>
+/// <remarks>
+/// The pauses between steps and the lengths of faults cover all scales between the two given times.
+/// So faults land inside requests and inside recoveries, and machines return just as the others
+/// give up on them.
+/// </remarks>
+/// <param name="Request">The time that a quick request takes without faults; above 0.</param>
+/// <param name="Timeout">
+/// The longest time that the system waits before it gives up on a machine, such as an election
+/// timeout or a lease; at least <paramref name="Request"/>.
+/// </param>
+public sealed record Swarm(TimeSpan Request, TimeSpan Timeout)
+{
+    /// <summary>The kinds of faults that the system's design allows for; all by default.</summary>
+    public FaultKinds Kinds { get; init; } = FaultKinds.All;
+
+    /// <summary>The machines that may crash; null means all, including the clients.</summary>
+    public IReadOnlyList<NodeId>? Crashing { get; init; }
+
+    /// <summary>
+    /// The most that a clock may gain or lose, in seconds per second; 0, the default, for none.
+    /// </summary>
+    public double ClockDrift { get; init; }
+
+    /// <summary>
+    /// Draws a plan that begins at the run's present time. It has 20 to 400 steps, and one plan in
+    /// 20 has five times as many. Each step is a fault, or one of the run's
+    /// <see cref="Simulation.Operations"/>. Every fault ends.
+    /// </summary>
+    /// <exception cref="ArgumentException">
+    /// The times are out of range, or the run has no operations.
+    /// </exception>
+    public IReadOnlyList<PlannedFault> Draw(Simulation run)
+    {
+        if (Request <= TimeSpan.Zero || Timeout < Request)
+            throw new ArgumentException("Give a request's time above 0, and a timeout that is at least as long.");
+        if (run.Operations.Count == 0)
+            throw new ArgumentException("The clients have nothing to do: set the run's Operations first.");
+        return new SwarmPlan(this, run).Draw();
+    }
+}

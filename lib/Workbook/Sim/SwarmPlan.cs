@@ -1,0 +1,154 @@
+namespace Workbook.Sim;
+
+/// <summary>One seed's plan of a <see cref="Swarm"/>, drawn step by step.</summary>
+internal sealed class SwarmPlan(Swarm swarm, Simulation run)
+{
+    /// <summary>A fault lasts for at most this many timeouts.</summary>
+    private const int MostTimeouts = 5;
+
+    private readonly Rng _random = run.Random.Fork("swarm");
+    private readonly NodeId[] _nodes = [.. run.Nodes.Select(node => node.Id)];
+    private readonly List<PlannedFault> _plan = [];
+    private readonly List<RestartFault> _restarts = [];
+    private TimeSpan _now = run.Now.SinceStart;
+    private TimeSpan _slowUntil;
+    private NodeId? _victim;
+
+    public IReadOnlyList<PlannedFault> Draw()
+    {
+        var (begins, operations, faults) = (_now, SomeOperations(), SomeFaults());
+        var steps = (int)Between(20, 400) * (_random.Chance(0.05) ? 5 : 1);
+        var share = faults.Count == 0 ? 0 : Between(0.04, 0.5);
+        var longestPause = Between(swarm.Request + swarm.Timeout / 10, 3 * swarm.Timeout);
+        for (var step = 0; step < steps; step++)
+        {
+            _now += Between(swarm.Request / 20, longestPause);
+            if (_random.Chance(share)) _random.Pick(faults)();
+            else Ask(_random.Pick(operations));
+        }
+
+        Throughout(begins, _now - begins);
+        return [.. _plan.OrderBy(planned => planned.At)];
+    }
+
+    /// <summary>The run's operations. Each kind is in the list up to three times, or not.</summary>
+    private List<ClientOperation> SomeOperations()
+    {
+        List<ClientOperation> some =
+            [.. run.Operations.GroupBy(operation => operation.Name).SelectMany(kind => Some(kind, 0.8))];
+        return some.Count > 0 ? some : [.. run.Operations];
+    }
+
+    private List<Action> SomeFaults()
+    {
+        var mostDown = _random.Pick([1, 1, 2, _nodes.Length]);
+        (FaultKinds Kind, Action Draw)[] all =
+        [
+            (FaultKinds.Crashes, () => Crash(mostDown)),
+            (FaultKinds.Partitions, Partition),
+            (FaultKinds.Cuts, Cut),
+            (FaultKinds.Holds, Hold),
+            (FaultKinds.Losses, () => _plan.Add(new LossFault(_now, Length(), Between(0.05, 0.8)))),
+            (FaultKinds.SlowNetwork, SlowDown),
+            (FaultKinds.SlowDisks, () => _plan.Add(new SlowDiskFault(_now, Length(), Victim(_nodes), Length()))),
+        ];
+        return [.. all.Where(fault => swarm.Kinds.HasFlag(fault.Kind)).SelectMany(fault => Some([fault.Draw], 0.5))];
+    }
+
+    private IEnumerable<T> Some<T>(IEnumerable<T> items, double chance) =>
+        Enumerable.Repeat(items, _random.Chance(chance) ? _random.Next(1, 4) : 0).SelectMany(copy => copy);
+
+    private void Ask(ClientOperation operation) =>
+        _plan.Add(new PlannedOperation(_now, operation.Client, operation.Name));
+
+    private void Crash(int mostDown)
+    {
+        _restarts.RemoveAll(restart => restart.At < _now);
+        NodeId[] up = [.. (swarm.Crashing ?? _nodes).Except(_restarts.Select(restart => restart.Node))];
+        if (up.Length == 0 || _restarts.Count >= mostDown) return;
+        var node = Victim(up);
+        _plan.Add(new CrashFault(_now, node) { Loss = _random.Chance(0.5) ? CrashLoss.All : null });
+        _restarts.Add(new RestartFault(_now + Length(), node));
+        _plan.Add(_restarts[^1]);
+    }
+
+    private void Partition()
+    {
+        var (node, share) = (Victim(_nodes), _random.Pick([0, 0.4]));
+        _plan.Add(new PartitionFault(_now, Length(), [.. _nodes.Where(end => end == node || _random.Chance(share))]));
+    }
+
+    private void Cut()
+    {
+        var length = Length();
+        _plan.AddRange(Cables().Select(cable => new CutFault(_now, length, cable.From, cable.To)));
+    }
+
+    private void Hold()
+    {
+        var (during, delay) = (Between(swarm.Request, swarm.Timeout), Length());
+        _plan.AddRange(Cables().Select(cable => new SlowLinkFault(_now, during, cable.From, cable.To, delay)));
+    }
+
+    /// <summary>Slow times don't overlap, or their factors would multiply.</summary>
+    private void SlowDown()
+    {
+        if (_now <= _slowUntil) return;
+        _plan.Add(new SlowNetworkFault(_now, Length(), Between(2, 50)));
+        _slowUntil = _plan[^1].Ends;
+    }
+
+    /// <summary>Draws the faults that last from the first step to the last.</summary>
+    private void Throughout(TimeSpan at, TimeSpan length)
+    {
+        if (IsOn(FaultKinds.Duplicates)) _plan.Add(new DuplicationFault(at, length, Between(0.01, 0.5)));
+        if (IsOn(FaultKinds.Stragglers)) _plan.Add(new StragglerFault(at, length, Between(0.005, 0.4), Length()));
+        if (swarm.ClockDrift == 0 || _random.Chance(0.5)) return;
+        _plan.AddRange(_nodes.Select(
+            node => new ClockFault(at, length, node, Drift: swarm.ClockDrift * _random.Pick([-1, 1]))));
+
+        bool IsOn(FaultKinds kind) => swarm.Kinds.HasFlag(kind) && _random.Chance(0.4);
+    }
+
+    /// <summary>
+    /// Some cables of one machine, in one direction or both: a single cable, those to the machines
+    /// of one kind, or about half of all. A leader may so lose its group and keep its clients.
+    /// </summary>
+    private List<(NodeId From, NodeId To)> Cables()
+    {
+        var node = Victim(_nodes);
+        var other = _random.Pick(_nodes);
+        var ends = _random.Next(3) switch
+        {
+            0 => [other],
+            1 => _nodes.Where(end => run[end].Process?.GetType() == run[other].Process?.GetType()),
+            _ => _nodes.Where(_ => _random.Chance(0.5)),
+        };
+        var (isOut, isIn) = _random.Pick([(true, true), (true, true), (true, false), (false, true)]);
+        List<(NodeId, NodeId)> cables = [];
+        foreach (var end in ends.Where(end => end != node))
+        {
+            if (isOut) cables.Add((node, end));
+            if (isIn) cables.Add((end, node));
+        }
+
+        return cables;
+    }
+
+    /// <summary>Bad luck often stays with one machine, which is still recovering.</summary>
+    private NodeId Victim(NodeId[] nodes)
+    {
+        _victim = _victim is { } last && nodes.Contains(last) && _random.Chance(0.3) ? last : _random.Pick(nodes);
+        return _victim.Value;
+    }
+
+    /// <summary>Half of all faults last about as long as the timeout.</summary>
+    private TimeSpan Length() => _random.Chance(0.5)
+        ? Between(swarm.Timeout / 2, 3 * swarm.Timeout)
+        : Between(swarm.Request / 2, MostTimeouts * swarm.Timeout);
+
+    private TimeSpan Between(TimeSpan least, TimeSpan most) =>
+        new((long)Between(Math.Max(1, least.Ticks), most.Ticks));
+
+    private double Between(double least, double most) => _random.NextLogUniform(least, most);
+}
