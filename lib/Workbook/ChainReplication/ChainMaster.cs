@@ -15,15 +15,21 @@ public sealed class ChainMaster(Configuration first, IReadOnlyList<NodeId> clien
     /// the other order, the updates would be dropped, because they come from an unknown
     /// predecessor.
     /// </summary>
+    /// <remarks>
+    /// The change is final before any server hears of it. A server that hears it may be the new
+    /// tail, and acknowledges updates that the old tail lacks. So the old tail must not return.
+    /// </remarks>
     protected override async Task<Configuration?> Arrange(Configuration next)
     {
+        Decide(next);
         for (var place = next.Servers.Count - 1; place > 0; place--)
         {
             var (before, behind) = (next.Servers[place - 1], next.Servers[place]);
             if (Configuration.After(before) == behind) continue;
-            if (await Call<LastReceived>(behind, new NewPredecessor(next), Options.Silence) is not { } last)
-                return null;
-            Send(before, new NewSuccessor(next, last.Sequence));
+            var last = await Call<LastReceived>(behind, new NewPredecessor(next), Options.Silence);
+
+            // Without an answer, the server before the gap resends all that it keeps.
+            Send(before, new NewSuccessor(next, last?.Sequence ?? 0));
         }
 
         return next;

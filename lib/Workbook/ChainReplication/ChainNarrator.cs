@@ -73,9 +73,8 @@ internal sealed class ChainNarrator
             $"{record.Node} may have missed updates, so it gets a copy of all data from {record.Peer} before it joins.",
         (TraceKind.Fault, _, null) when record.Text == "crash" && record.Node == ChainCluster.Master =>
             "The master crashes. Now nobody repairs the chain, or renews the servers' permission to answer gets.",
-        (TraceKind.Fault, _, ChainServer) when record.Text == "restart" => _chain is [var last] && last == record.Node
-            ? $"{record.Node} boots again with no data. It had the last copy, so the chain can't go on."
-            : $"{record.Node} boots again with no data. It can rejoin only by copying from a working tail.",
+        (TraceKind.Fault, _, ChainServer) when record.Text == "restart" =>
+            $"{record.Node} boots again with no data. It can rejoin only by copying from a working tail.",
         _ => null,
     };
 

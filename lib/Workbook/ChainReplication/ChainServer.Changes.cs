@@ -36,8 +36,10 @@ public partial class ChainServer
             case Extend extend when IsTail && extend.Next.Before(extend.Next.Tail) == Self:
                 Spawn(() => CopyTo(extend.Next));
                 break;
-            // A late copy from an earlier tail would roll this server back.
-            case Copy copy when !IsMember && !(copy.Next.Number < Configuration?.Number):
+            // A late copy from an earlier tail would roll this server back. After a reboot, only
+            // the master can tell which copies are late.
+            case Copy { Next.Number: var next } copy
+                when !IsMember && next > Published && !(next < Configuration?.Number):
                 Receive(copy);
                 break;
             case TakeOver take when take.Next.Number == Configuration?.Number:

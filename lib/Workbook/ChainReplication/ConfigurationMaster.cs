@@ -33,6 +33,15 @@ public abstract class ConfigurationMaster(Configuration first, IReadOnlyList<Nod
     /// <summary>The current configuration.</summary>
     public Configuration Configuration { get; private set; } = first;
 
+    /// <summary>
+    /// The configuration on its disk. It is ahead of <see cref="Configuration"/> while the master
+    /// tells the servers of a change.
+    /// </summary>
+    internal Configuration Decided { get; private set; } = first;
+
+    /// <summary>Whether a new server may still report that it has caught up.</summary>
+    internal bool IsTakingIn => _next is { } next && !Configuration.Has(next.Tail);
+
     /// <summary>The timeouts and intervals.</summary>
     protected ChainOptions Options => options;
 
@@ -65,11 +74,18 @@ public abstract class ConfigurationMaster(Configuration first, IReadOnlyList<Nod
     }
 
     /// <summary>
-    /// Prepares the servers for a new configuration, in the right order. Returns null if a server
-    /// did not answer.
+    /// Prepares the servers for a new configuration, in the right order. Returns null to keep the
+    /// old servers, which is safe only if no server has heard of the new configuration.
     /// </summary>
     /// <param name="next">The configuration without the silent servers.</param>
     protected abstract Task<Configuration?> Arrange(Configuration next);
+
+    /// <summary>Makes a configuration final, so that a crash of the master can't undo it.</summary>
+    protected void Decide(Configuration next)
+    {
+        Decided = next;
+        Save();
+    }
 
     /// <summary>Notes a heartbeat, and returns whether the server gets a lease.</summary>
     private bool Hear(Heartbeat beat, NodeId from)
@@ -113,7 +129,7 @@ public abstract class ConfigurationMaster(Configuration first, IReadOnlyList<Nod
             if (_leases.TryGetValue(server, out var end) && end > Now) await Sleep(end - Now);
         }
 
-        // If the change failed, some servers may still have heard of it. They need a configuration
+        // If the change failed, some servers may have stopped for it. They need a configuration
         // with a higher number.
         Publish(await Arrange(next) ?? Propose(Configuration.Servers));
         _next = null;
@@ -150,6 +166,7 @@ public abstract class ConfigurationMaster(Configuration first, IReadOnlyList<Nod
     private void Resume(MasterDecision last)
     {
         (Configuration, _number) = last;
+        Decided = Configuration;
         foreach (var server in Configuration.Servers) _leases[server] = Now + options.Lease * SlowClocks;
         if (_number > Configuration.Number) Publish(Propose(Configuration.Servers));
     }
@@ -161,13 +178,12 @@ public abstract class ConfigurationMaster(Configuration first, IReadOnlyList<Nod
         return new(_number, servers);
     }
 
-    private void Save() => new Journal<MasterDecision>(Disk).Append([new(Configuration, _number)]);
+    private void Save() => new Journal<MasterDecision>(Disk).Append([new(Decided, _number)]);
 
     private void Publish(Configuration next)
     {
         Believe(next.Number >= Configuration.Number);
-        Configuration = next;
-        Save();
+        Decide(Configuration = next);
         Became($"configuration {next}");
         foreach (var node in next.Servers.Concat(clients)) Send(node, new NewConfiguration(next));
     }

@@ -26,6 +26,7 @@ public abstract class ConfiguredCluster<TSelf, TServer>(Schedule? seed, NetworkO
 
     private readonly List<NodeId> _servers = [];
     private Func<Configuration?, TServer>? _server;
+    private ConfigurationMaster _master = null!;
 
     /// <inheritdoc/>
     public override IReadOnlyList<NodeId> Servers => _servers;
@@ -35,6 +36,14 @@ public abstract class ConfiguredCluster<TSelf, TServer>(Schedule? seed, NetworkO
 
     /// <summary>The servers that are up.</summary>
     public IEnumerable<TServer> Up => _servers.Select(server => Run[server].Process).OfType<TServer>();
+
+    /// <inheritdoc/>
+    public override string? WhyDead =>
+        _master.Decided.Servers.Any(server => Run[server].Process is TServer { Configuration: not null })
+        || (_master.IsTakingIn && Run[Master].IsUp)
+            ? null
+            : "The data is lost for good. It was only in memory, and every server that had all of it has crashed. "
+                + "Nobody will answer again, because an empty server would hide the loss.";
 
     /// <summary>The server of that name, which must be up.</summary>
     public TServer this[NodeId server] => Run.Process<TServer>(server);
@@ -73,7 +82,7 @@ public abstract class ConfiguredCluster<TSelf, TServer>(Schedule? seed, NetworkO
         _server = server;
         var first = new Configuration(1, [.. Enumerable.Range(1, servers).Select(number => new NodeId($"s{number}"))]);
         NodeId[] told = [.. Enumerable.Range(1, clients).Select(number => new NodeId($"c{number}"))];
-        Run.Add(Master, () => master(first, told));
+        Run.Add(Master, () => _master = master(first, told));
         foreach (var name in first.Servers) Add(name, first);
         AddClients(clients, () => client(first));
     }

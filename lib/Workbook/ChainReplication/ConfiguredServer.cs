@@ -51,6 +51,12 @@ public abstract class ConfiguredServer(NodeId master, Configuration? first, Chai
     /// <summary>Whether it may still trust its configuration.</summary>
     public bool HasLease => Now < LeaseUntil;
 
+    /// <summary>
+    /// The number of the newest configuration in a reply of the master; null before the first
+    /// reply since this server booted.
+    /// </summary>
+    protected long? Published { get; private set; }
+
     /// <summary>The end of the lease.</summary>
     protected Instant LeaseUntil { get; private set; }
 
@@ -134,6 +140,7 @@ public abstract class ConfiguredServer(NodeId master, Configuration? first, Chai
         var reply = await Call<HeartbeatReply>(
             master, new Heartbeat(IsMember ? Configuration!.Number : 0), options.Silence);
         if (reply is null) return;
+        Published = Math.Max(Published ?? 0, reply.Configuration.Number);
         Hear(reply.Configuration);
         if (!reply.HasLease || !IsMember) return;
         LeaseUntil = asked + options.Lease;

@@ -1,0 +1,83 @@
+using Workbook.ChainReplication;
+using Workbook.Parts;
+using Workbook.Sim;
+
+namespace Workbook.Tests.ChainReplication;
+
+/// <summary>
+/// Faults that hit a chain while it is being repaired, or leave nothing to repair.
+/// </summary>
+public sealed class ChainRepairTests
+{
+    private static readonly NetworkOptions Even = new() { Delay = Delay.Constant(1.Milliseconds()) };
+
+    [Theory, InlineData(false), InlineData(true)]
+    public void An_old_tail_does_not_return_after_the_new_one_has_acknowledged(bool masterCrashes)
+    {
+        var chain = new ChainCluster(4, 1, network: Even).Put("x", "old");
+        var network = chain.Run.Network;
+
+        var played = chain.Play(_ =>
+        {
+            network.Cut("s3", "s4");
+            network.Cut("s2", "master");
+            network.Cut("s4", "master");
+            network.Hold(held => held.Message is LastReceived);
+            chain.Put("x", "new");
+            if (masterCrashes) chain.Crash("master").Restart("master");
+            chain.Heal().RunFor(1.Seconds());
+            Assert.Equal("new", chain.Get("x"));
+        });
+
+        Assert.Null(played.Violation);
+    }
+
+    [Fact]
+    public void A_rebooted_server_does_not_rejoin_with_a_late_copy()
+    {
+        var chain = new ChainCluster(2, 1, network: Even).Put("x", "old");
+        var network = chain.Run.Network;
+        network.Hold(held => held.Message is Copy && network.Held.Count == 0);
+        chain.Add("s3").RunFor(1.Seconds()).Put("x", "new").Crash("s3").Restart("s3");
+
+        network.ReleaseAll();
+
+        Assert.False(chain.Run.RunUntil(
+            () => chain["s3"] is { IsMember: true } tail && tail.Objects["x"] == "old", 1.Seconds()));
+        Assert.Equal(["s1", "s2", "s3"], chain.Configuration.Servers);
+    }
+
+    [Fact]
+    public void The_stage_says_that_the_chain_is_dead_whatever_the_master_believes()
+    {
+        var stage = new ChainStage
+        {
+            Script = "seed 1 until 3s; 410ms crash s2; 450ms crash s3; 500ms crash s1; "
+                + "560ms restart s1; 561ms restart s2; 562ms restart s3; 620ms c2 get x",
+        };
+
+        Assert.Equal(500.Milliseconds(), stage.Record().Run.Death?.At);
+        Assert.Contains("lost for good", stage.ToMimeBundle().Plain);
+        Assert.Null(stage.Visit().Violation);
+    }
+
+    [Fact]
+    public void A_chain_lives_on_in_a_copy_that_was_under_way()
+    {
+        var chain = new ChainCluster(1, 1, network: Even).Put("x", "1").Add("s2");
+        chain.Run.RunUntil(() => chain["s1"].Configuration!.Has("s2"), 1.Seconds());
+
+        chain.Crash("s1").Run.Always("the chain is not called dead", () => chain.WhyDead is null);
+
+        Assert.Equal("1", chain.Get("x"));
+    }
+
+    [Fact]
+    public void A_slow_network_needs_only_longer_timeouts()
+    {
+        var options = new ChainOptions { Lease = 3.Seconds(), Silence = 5.Seconds(), RetryAfter = 5.Seconds() };
+        var slow = new NetworkOptions { Delay = Delay.Constant(300.Milliseconds()) };
+
+        Assert.Equal("1", new ChainCluster(options: options, network: slow).Put("x", "1").Get("x"));
+    }
+}
