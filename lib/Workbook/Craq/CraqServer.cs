@@ -68,7 +68,7 @@ public sealed class CraqServer(NodeId master, Configuration? first, CraqRules ru
     /// </summary>
     private async Task Answer(string key, Consistency consistency, Caller client)
     {
-        if (!IsMember || (rules.LeaseForEveryServer && Now - LeaseUntil >= consistency.Age)) return;
+        if (!MayAnswer()) return;
         var versions = Versions(key);
         var newest = versions[^1];
 
@@ -78,8 +78,12 @@ public sealed class CraqServer(NodeId master, Configuration? first, CraqRules ru
             Reply(client, Found(newest));
         else if (!rules.AskTailWhenDirty)
             Reply(client, Found(versions[0]));
-        else if (await Committed(key) is { } committed && IsMember && Shown(key, committed) is { } shown)
+        else if (await Committed(key) is { } committed && MayAnswer() && Shown(key, committed) is { } shown)
             Reply(client, Found(shown));
+
+        // The lease must also outlast the question to the tail. A head that was replaced meanwhile
+        // may have a lost update under the number that the tail names.
+        bool MayAnswer() => IsMember && (!rules.LeaseForEveryServer || Now - LeaseUntil < consistency.Age);
     }
 
     private async Task<long?> Committed(string key) =>
