@@ -61,9 +61,10 @@ public static class ChainScenes
     /// <inheritdoc cref="SlowLinks"/>
     public static SceneRun Hard(Schedule schedule, ChainRules? rules = null)
     {
-        var random = new Rng(schedule.Seed).Fork("cluster");
-        var chain = new ChainCluster(random.Next(2, 6), random.Next(2, 5), schedule, rules);
-        return HardScenario.Play(chain, new Swarm(Request: 4.Milliseconds(), Timeout: 60.Milliseconds()));
+        var (servers, clients, options) = ChainTroubles.AnyCluster(schedule.Seed);
+        var chain = new ChainCluster(servers, clients, schedule, rules, options);
+        chain.Run.Always(() => ChainInvariants.TwoTails(chain));
+        return ChainTroubles.PlayHard(chain);
     }
 
     /// <summary>
@@ -115,6 +116,25 @@ internal static class ChainTroubles
 
     public static StoreWorkload Load { get; } =
         new() { Keys = ["x", "y"], Every = 15.Milliseconds(), Gets = 0.5, Appends = 0.3, Until = Until };
+
+    public static (int Servers, int Clients, ChainOptions Options) AnyCluster(ulong seed)
+    {
+        var random = new Rng(seed).Fork("cluster");
+        return (random.Next(2, 6), random.Next(2, 5), new() { CopyTime = random.Pick([0.5, 5, 60]).Milliseconds() });
+    }
+
+    /// <summary>The master allows for clocks that differ by a tenth.</summary>
+    public static SceneRun PlayHard<TCluster>(TCluster cluster) where TCluster : StoreCluster<TCluster>
+    {
+        cluster.Run.Operations = [.. cluster.Run.Operations, .. cluster.Clients.Select(
+            name => new ClientOperation(name, "compare and set x", async process =>
+            {
+                var client = (StoreClient)process;
+                var seen = (await client.Get("x")).Value ?? "";
+                return $"{(await client.CompareAndSet("x", seen, client.NewValue())).Value}";
+            }))];
+        return HardScenario.Play(cluster, new Swarm(4.Milliseconds(), 60.Milliseconds()) { ClockDrift = 0.045 });
+    }
 
     public static IReadOnlyList<PlannedFault> SlowLinks(ulong seed) => new FaultProfile
     {

@@ -1,5 +1,6 @@
 using Workbook.Check;
 using Workbook.Draw;
+using Workbook.Parts;
 using Workbook.Sim;
 
 namespace Workbook.ChainReplication;
@@ -14,7 +15,8 @@ public sealed class PrimaryBackupCluster : ConfiguredCluster<PrimaryBackupCluste
     /// Boots the master, servers s1, s2… with the primary first, and clients c1, c2…, at virtual
     /// time 0.
     /// </summary>
-    /// <inheritdoc cref="ChainCluster(int, int, Schedule, ChainRules, ChainOptions, NetworkOptions)"/>
+    /// <inheritdoc cref="ChainCluster(int, int, Schedule, ChainRules, ChainOptions,
+    /// NetworkOptions)"/>
     public PrimaryBackupCluster(
         int servers = 3,
         int clients = 2,
@@ -63,6 +65,14 @@ public static class PrimaryBackupScenes
     /// <inheritdoc cref="Crashes"/>
     public static SceneRun WithoutMaster(Schedule schedule, PrimaryBackupRules? rules = null) =>
         Play(schedule, rules, ChainTroubles.WithoutMaster(schedule.Seed));
+
+    /// <summary>The <see cref="HardScenario"/>, on two to five servers.</summary>
+    /// <inheritdoc cref="Crashes"/>
+    public static SceneRun Hard(Schedule schedule, PrimaryBackupRules? rules = null)
+    {
+        var (servers, clients, options) = ChainTroubles.AnyCluster(schedule.Seed);
+        return ChainTroubles.PlayHard(new PrimaryBackupCluster(servers, clients, schedule, rules, options));
+    }
 
     private static SceneRun Play(Schedule schedule, PrimaryBackupRules? rules, IEnumerable<PlannedFault> faults) =>
         new PrimaryBackupCluster(3, 3, schedule, rules).Play(ChainTroubles.Load, faults);

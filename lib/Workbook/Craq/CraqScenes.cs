@@ -44,6 +44,14 @@ public static class CraqScenes
             craq => craq.Run.At(100.Milliseconds(), () => craq.Add("s4")));
     }
 
+    /// <summary>The <see cref="HardScenario"/>, on two to five servers.</summary>
+    /// <inheritdoc cref="SlowLinks"/>
+    public static SceneRun Hard(Schedule schedule, CraqRules? rules = null)
+    {
+        var (servers, clients, options) = ChainTroubles.AnyCluster(schedule.Seed);
+        return ChainTroubles.PlayHard(new CraqCluster(servers, clients, schedule, rules, options));
+    }
+
     /// <summary>
     /// Shows each server's answer to a strong read and to an eventual read while a write is delayed
     /// between s2 and the tail.
