@@ -131,6 +131,20 @@ public sealed partial class RenderedSiteTests
     }
 
     [Fact]
+    public async Task A_chain_that_has_lost_every_copy_says_so_for_as_long_as_the_run_goes_on()
+    {
+        await using var open = await VisitLiveAsync("10-chain-replication.html");
+        await PressAsync(open, "finish a put with only one server left");
+        await SaysAsync(open, "Time is paused");
+        foreach (var move in new[] { "crash s1", "crash s2", "crash s3", "restart s1" })
+            await open.Page.PressAsync($"button[data-move='{move}']", "Enter", new() { Timeout = Patience });
+
+        await Assertions.Expect(open.Page.Locator("button[data-move='crash s1']")).ToBeVisibleAsync();
+        await SaysAsync(open, "The data is lost for good.");
+        Assert.Empty(open.Complaints);
+    }
+
+    [Fact]
     public async Task A_run_made_by_keyboard_is_shared_by_a_link_that_waits_for_a_click()
     {
         await using var open = await VisitLiveAsync("05-raft.html");

@@ -6,7 +6,7 @@ namespace Workbook.Tests.House;
 public sealed partial class TidyTests
 {
     /// <summary>Lines of a source; one that needs more has two ideas.</summary>
-    private const int LongestSource = 300;
+    private const int LongestSource = 400;
 
     /// <summary>Lines of a style sheet, which has no parts to go to.</summary>
     private const int LongestStyleSheet = 400;

@@ -36,8 +36,8 @@ class Tape {
 
   // The reel replaces everything from its first moment on.
   splice(reel) {
-    const { from, end, isOver, broken, met, stopped } = reel, isPast = ([at]) => at < from;
-    Object.assign(this, { end, isOver, broken, met, stopped });
+    const { from, end, isOver, broken, death, met, stopped } = reel, isPast = ([at]) => at < from;
+    Object.assign(this, { end, isOver, broken, death, met, stopped });
     this.lines = [...this.lines.filter(isPast), ...reel.lines];
     this.tracks = this.tracks.map(track => track.filter(isPast));
     for (const [at, track, value] of reel.changes) (this.tracks[track] ??= []).push([at, reel.values[value]]);
