@@ -13,7 +13,7 @@ namespace Workbook.Benchmarks;
 internal static class Soak
 {
     private const string Usage = """
-        Say: soak FIRST-SEED AMOUNT NAME…, such as: soak 1000000 300s .Hard, or: soak 1000000 1000 Stage
+        Say: soak FIRST-SEED AMOUNT NAME…, such as: soak 1000000 300s .Hard, or: soak 1000000 1000 Visit
         The amount is seconds of processor time for each, or a number of runs.
         A name picks every scenario and stage that has it in its own name.
         """;
@@ -58,7 +58,8 @@ internal static class Soak
         }
 
         var seconds = (Environment.CpuUsage.TotalTime - begun).TotalSeconds;
-        Console.WriteLine($"{name}: {runs:N0} runs in {seconds:N0} s, {failures.Count:N0} wrong, {dead:N0} dead for good; "
+        Console.WriteLine(
+            $"{name}: {runs:N0} runs in {seconds:N0} s, {failures.Count:N0} wrong, {dead:N0} dead for good; "
             + $"{events / runs:N0} events and {answers / runs:N0} answers per run");
         foreach (var never in wanted.Except(met)) Console.WriteLine($"  “{never}” never happened.");
         foreach (var alike in failures.GroupBy(failure => failure.Property))
@@ -79,7 +80,9 @@ internal static class Soak
         SceneRun Again(Schedule schedule) => Play(name, play, schedule) with { WithSchedule = Again };
     }
 
-    /// <summary>A scenario that throws is reported like a violation, and the others go on.</summary>
+    /// <summary>
+    /// A scenario that throws is reported like a violation, and the others go on.
+    /// </summary>
     private static SceneRun Play(string name, Func<Schedule, SceneRun> play, Schedule schedule)
     {
         try

@@ -9,7 +9,9 @@ namespace Workbook.Parts;
 /// </summary>
 internal sealed class RandomVisit
 {
-    /// <summary>The reader's seconds for which a mended system may keep everybody waiting.</summary>
+    /// <summary>
+    /// The reader's seconds for which a mended system may keep everybody waiting.
+    /// </summary>
     private const int LongestWait = 45;
 
     private static readonly TimeSpan Tick = TimeSpan.FromTicks(1);
@@ -26,7 +28,9 @@ internal sealed class RandomVisit
 
     private Simulation Simulation => Stage.Run;
 
-    /// <summary>Makes up to 300 clicks. The seed decides how many, how fast, and of which kinds.</summary>
+    /// <summary>
+    /// Makes up to 300 clicks. The seed decides how many, how fast, and of which kinds.
+    /// </summary>
     public static SceneRun Play(Type stage, string without, ulong seed)
     {
         var visit = new RandomVisit(stage, new(seed, null, without, []));
@@ -87,7 +91,9 @@ internal sealed class RandomVisit
     private LostMessageFault? Lose(Rng random, TimeSpan at) =>
         Travelling(random) is { } sent ? new(at, sent.From.Id, sent.To.Id, sent.Number) : null;
 
-    /// <summary>A message under way. Labelled messages are easier to hit than routine ones.</summary>
+    /// <summary>
+    /// A message under way. Labelled messages are easier to hit than routine ones.
+    /// </summary>
     private Delivery? Travelling(Rng random)
     {
         List<StageFlight> flights = [.. _recording.UnderWay.Where(flight => !flight.IsHeld)];

@@ -23,7 +23,9 @@ public abstract class SystemStage : IDisplay
     /// The run to show, as the stage's <em>Share</em> button writes it: a schedule, a rule that is
     /// off, and moves. Null shows the run with which the lecture opens.
     /// </summary>
-    /// <example><c>seed 7 until 0.02s; without ReplyFromTail; 1ms c1 put x; 3ms crash s2</c></example>
+    /// <example>
+    /// <c>seed 7 until 0.02s; without ReplyFromTail; 1ms c1 put x; 3ms crash s2</c>
+    /// </example>
     public string? Script { get; init; }
 
     /// <summary>A sentence or two above the stage that say what to try.</summary>
@@ -99,9 +101,10 @@ public abstract class SystemStage : IDisplay
     }
 
     /// <summary>
-    /// Tests the stage with a random visitor, who makes up to 300 clicks, mends everything, and waits
-    /// for the answers. The stage must not throw. With all rules on, it must not blame the system,
-    /// and every request must get its answer, unless the stage has said that the system is dead.
+    /// Tests the stage with a random visitor, who makes up to 300 clicks, mends everything, and
+    /// waits for the answers. The stage must not throw. With all rules on, it must not blame the
+    /// system, and every request must get its answer, unless the stage has said that the system is
+    /// dead.
     /// </summary>
     /// <param name="schedule">
     /// Its seed decides the clicks. If <see cref="Script"/> has moves, the visitor makes those.

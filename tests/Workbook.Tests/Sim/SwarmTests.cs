@@ -1,0 +1,72 @@
+using Workbook.ChainReplication;
+using Workbook.Sim;
+
+namespace Workbook.Tests.Sim;
+
+/// <summary>The plans that a swarm draws.</summary>
+public sealed class SwarmTests
+{
+    private static readonly Swarm Usual = new(4.Milliseconds(), 60.Milliseconds());
+
+    [Theory]
+    [InlineData(FaultKinds.Crashes, typeof(CrashFault))]
+    [InlineData(FaultKinds.Partitions, typeof(PartitionFault))]
+    [InlineData(FaultKinds.Cuts, typeof(CutFault))]
+    [InlineData(FaultKinds.Holds, typeof(SlowLinkFault))]
+    [InlineData(FaultKinds.Losses, typeof(LossFault))]
+    [InlineData(FaultKinds.Duplicates, typeof(DuplicationFault))]
+    [InlineData(FaultKinds.Stragglers, typeof(StragglerFault))]
+    [InlineData(FaultKinds.SlowNetwork, typeof(SlowNetworkFault))]
+    [InlineData(FaultKinds.SlowDisks, typeof(SlowDiskFault))]
+    public void A_kind_of_fault_is_on_in_some_plans_unless_it_is_left_out(FaultKinds kind, Type fault)
+    {
+        Assert.InRange(Plans(Usual).Count(plan => plan.Any(fault.IsInstanceOfType)), 20, 70);
+        Assert.DoesNotContain(
+            Plans(Usual with { Kinds = FaultKinds.All & ~kind }).SelectMany(plan => plan), fault.IsInstanceOfType);
+    }
+
+    [Fact]
+    public void Only_the_named_machines_crash_and_each_one_restarts() =>
+        Assert.All(Plans(Usual with { Crashing = ["s2"] }), plan => Assert.Equal(
+            plan.OfType<CrashFault>().Select(_ => new NodeId("s2")),
+            plan.OfType<RestartFault>().Select(restart => restart.Node)));
+
+    [Fact]
+    public void Cables_are_cut_in_one_direction_and_in_both()
+    {
+        var cuts = Plans(Usual).SelectMany(plan => plan).OfType<CutFault>().ToHashSet();
+
+        Assert.Contains(cuts, cut => cuts.Contains(cut with { From = cut.To, To = cut.From }));
+        Assert.Contains(cuts, cut => !cuts.Contains(cut with { From = cut.To, To = cut.From }));
+    }
+
+    [Fact]
+    public void Messages_are_held_beyond_every_timeout() => Assert.Contains(
+        Plans(Usual).SelectMany(plan => plan).OfType<SlowLinkFault>(), hold => hold.By > 2 * Usual.Timeout);
+
+    [Fact]
+    public void Duplicates_and_stragglers_arrive_while_their_faults_last()
+    {
+        var run = new ChainCluster().Run.Plan([
+            new DuplicationFault(TimeSpan.Zero, 1.Seconds(), 1),
+            new StragglerFault(TimeSpan.Zero, 1.Seconds(), 1, 5.Milliseconds())]);
+
+        run.RunFor(1.Seconds());
+
+        Assert.True(run.Network.Delivered > 1.9 * run.Network.Sent);
+        Assert.Equal((0, 0), (run.Network.Options.Duplication, run.Network.Options.Reordering));
+    }
+
+    [Fact]
+    public void A_swarm_that_does_not_fit_says_what_to_do()
+    {
+        Assert.Contains("set the run's Operations", Refusal(Usual, new Simulation(1)));
+        Assert.Contains("at least as long", Refusal(Usual with { Timeout = TimeSpan.Zero }, new ChainCluster().Run));
+
+        static string Refusal(Swarm swarm, Simulation run) =>
+            Assert.Throws<ArgumentException>(() => swarm.Draw(run)).Message;
+    }
+
+    private static IEnumerable<IReadOnlyList<PlannedFault>> Plans(Swarm swarm) =>
+        Enumerable.Range(0, 100).Select(seed => swarm.Draw(new ChainCluster(seed: (ulong)seed).Run));
+}
