@@ -33,7 +33,7 @@ public partial class ChainServer
             case WhoServes when Configuration is { } chain:
                 from.Reply(new NewConfiguration(chain));
                 break;
-            case Extend extend when IsTail && extend.Next.Before(extend.Next.Tail) == Self:
+            case Extend extend when IsTail:
                 Spawn(() => CopyTo(extend.Next));
                 break;
             // A late copy from an earlier tail would roll this server back. After a reboot, only

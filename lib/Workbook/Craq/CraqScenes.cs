@@ -49,7 +49,16 @@ public static class CraqScenes
     public static SceneRun Hard(Schedule schedule, CraqRules? rules = null)
     {
         var (servers, clients, options) = ChainTroubles.AnyCluster(schedule.Seed);
-        return ChainTroubles.PlayHard(new CraqCluster(servers, clients, schedule, rules, options));
+        var craq = new CraqCluster(servers, clients, schedule, rules, options);
+        craq.Run.Operations = [.. craq.Run.Operations, new("c1", "weak get x", WeakGet)];
+        return ChainTroubles.PlayHard(craq);
+
+        async Task<string> WeakGet(Process process)
+        {
+            var client = (CraqClient)process;
+            var reply = await client.WeakGet("x", client.Dice.Pick(craq.Servers), Consistency.Eventual, options.Lease);
+            return reply?.Value ?? "nothing";
+        }
     }
 
     /// <summary>
