@@ -47,6 +47,9 @@ public sealed record FigureEntry(
     /// </summary>
     public FigureOutput? Drawing { get; init; }
 
+    /// <summary>The constants that were chosen to match the paper; may be empty.</summary>
+    public string Fitted { get; init; } = "";
+
     /// <summary>Whether no number of it is reproduced.</summary>
     public bool IsLeftOut => Rows.All(row => row.Ours.Length == 0);
 }
@@ -121,6 +124,7 @@ public sealed record FiguresPage(IReadOnlyList<PaperFigures> Papers, IReadOnlyLi
             "", source, figure, facts.Text("about"), facts.Text("reason"), rows, new(lecture, fact.Cell),
             fact.Plot is { } plot ? new(lecture, plot) : null)
         {
+            Fitted = facts.Text("fitted"),
             Drawing = fact.Drawing is { } json && PlotlyJson.Read(json) is { } drawing
                 ? new FigureOutput("", drawing.Json, drawing.Height, drawing.Moves, fact.DrawingInWords)
                 : null,

@@ -1,4 +1,3 @@
-using System.Globalization;
 using Workbook.Draw;
 using Workbook.Parts;
 using Workbook.Sim;
@@ -10,7 +9,6 @@ namespace Workbook.Aurora;
 /// </summary>
 public static class AuroraFigures
 {
-    private const string Paper = "Aurora (SIGMOD 2017)";
     private const int Draws = 40_000;
 
     /// <summary>
@@ -88,46 +86,6 @@ public static class AuroraFigures
                 .Order()];
     }
 
-    /// <summary>
-    /// Table 4: how far a replica lags behind. Aurora's lag is measured in runs; a MySQL replica is
-    /// modelled as a queue that applies 4,444 changes per second.
-    /// </summary>
-    public static Comparison Table4()
-    {
-        var table = new Comparison(Paper, "Table 4", "how far a replica is behind its writer") { Decimals = 1 };
-        var ours = Lag();
-        foreach (var (rate, lag) in new[] { (1000, 2.62), (2000, 3.42), (5000, 3.94), (10_000, 5.38) })
-            table = table.Row($"Aurora, {Rate(rate)}", lag, ours, "ms");
-        foreach (var (rate, lag) in new[] { (5000, 60.0), (10_000, 300) })
-            table = table.Row($"MySQL, {Rate(rate)}", lag, 540 * (1 - (4444.0 / rate)), "s");
-        return table.Because(
-            "Our replicas are one message behind, whatever the load, because no processor is busy. MySQL's applies changes one after the "
-                + "other. That it manages 4,444 a second and was looked at after 540 s is fitted to these two numbers.");
-
-        static string Rate(int writes) => string.Create(CultureInfo.InvariantCulture, $"{writes:N0} writes/s");
-    }
-
     internal static string CostOfSix() =>
-        "99 of 100 commits take at most 1.8 ms; when all six copies must answer it is 42 ms.";
-
-    /// <summary>
-    /// The time from when the writer knows that a change is durable until its replica knows, in
-    /// milliseconds. It is the mean of 50 updates.
-    /// </summary>
-    private static double Lag()
-    {
-        var (db, total) = (new AuroraCluster(2, 1), 0.0);
-        for (var update = 0; update < 50; update++)
-        {
-            db.Do("c1", client => client.Put("a", $"{update}"));
-            var before = db["db1"].Point.Lsn;
-            db.Run.RunUntil(() => db["db1"].Point.Lsn > before, 1.Seconds());
-            var durable = db.Run.Now;
-            db.Run.RunUntil(() => db["db2"].Point.Lsn >= db["db1"].Point.Lsn, 1.Seconds());
-            total += (db.Run.Now - durable).TotalMilliseconds;
-            db.RunFor(5.Milliseconds());
-        }
-
-        return total / 50;
-    }
+        "99 of 100 commits take at most 1.8 ms; when all six copies must answer it is 42.7 ms.";
 }

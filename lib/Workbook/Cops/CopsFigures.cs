@@ -2,9 +2,7 @@ using Workbook.Draw;
 
 namespace Workbook.Cops;
 
-/// <summary>
-/// The paper's measurements, reproduced with a model of what each operation costs.
-/// </summary>
+/// <summary>The price of get transactions, computed by a formula.</summary>
 public static class CopsFigures
 {
     private const string Paper = "COPS (SOSP 2011)";
@@ -28,30 +26,6 @@ public static class CopsFigures
         }
         .Curve("with get transactions", rates, rates.Select(rate => Distinct(rate * 6, keys)), [null, null, null, 600])
         .Curve("without", rates, rates.Select(_ => 1.0), [null, null, null, 1]);
-    }
-
-    /// <summary>
-    /// Figure 12: thousands of operations per second, as the number of servers per datacenter
-    /// grows.
-    /// </summary>
-    public static PaperFigure Figure12()
-    {
-        // The cost of an operation in ms, and the extra cost if a dependency is on another server.
-        var (work, check) = (1 / 34.0, 0.0091);
-        double[] servers = [1, 2, 4, 8, 16];
-        return new PaperFigure(Paper, "Figure 12", "with more servers in each datacenter")
-        {
-            Axis = "servers",
-            Quantity = "thousand operations per second",
-            Decimals = 0,
-            Reason =
-                "Two numbers are fitted: what an operation costs, on one server, and what a question to another server costs, on sixteen.",
-        }
-        .Curve(
-            "COPS",
-            servers,
-            servers.Select(count => count / (work + (check * (1 - (1 / count))))),
-            [34, 57, 108, 214, 422]);
     }
 
     /// <summary>The expected number of distinct keys among so many writes to random keys.</summary>

@@ -49,6 +49,12 @@ public sealed record Comparison(string Source, string Figure, string About = "")
     public string Reason { get; init; } = "";
 
     /// <summary>
+    /// Names the constants that were chosen to match the paper's results, in a sentence or two. It
+    /// is shown with the numbers, and is empty when nothing was fitted.
+    /// </summary>
+    public string Fitted { get; init; } = "";
+
+    /// <summary>
     /// The title of the figure that draws these numbers in the same notebook; empty when there is
     /// none.
     /// </summary>
@@ -89,6 +95,9 @@ public sealed record Comparison(string Source, string Figure, string About = "")
     /// <summary>Explains why our numbers differ.</summary>
     public Comparison Because(string reason) => this with { Reason = reason };
 
+    /// <summary>Says which constants were chosen to match the paper's results.</summary>
+    public Comparison FittedBy(string constants) => this with { Fitted = constants };
+
     /// <summary>
     /// Gives the title of the figure that plots these numbers in the same notebook.
     /// </summary>
@@ -118,8 +127,8 @@ public sealed record Comparison(string Source, string Figure, string About = "")
         ]);
 
     /// <summary>
-    /// The facts as JSON: source, figure, about, reason, the title of the figure that draws them,
-    /// and the rows in words.
+    /// The facts as JSON: source, figure, about, reason, what was fitted, the title of the figure
+    /// that draws them, and the rows in words.
     /// </summary>
     public string ToJson() => new JsonObject
     {
@@ -127,6 +136,7 @@ public sealed record Comparison(string Source, string Figure, string About = "")
         ["figure"] = Figure,
         ["about"] = About,
         ["reason"] = Reason,
+        ["fitted"] = Fitted,
         ["drawn"] = Drawn,
         ["rows"] = new JsonArray([.. Rows.Select(row => new JsonObject
         {
@@ -149,8 +159,12 @@ public sealed record Comparison(string Source, string Figure, string About = "")
     /// <summary>The table as text, and the reasons below it.</summary>
     public override string ToString() => string.Join('\n', [ToTable().ToText(), .. Reasons()]);
 
-    private IEnumerable<string> Reasons() => Rows.Where(row => row.Why.Length > 0).GroupBy(row => row.Why)
-        .Select(group => $"{Words.List(group.Select(row => row.Quantity))}: {group.Key}");
+    private IEnumerable<string> Reasons()
+    {
+        if (Fitted.Length > 0) yield return $"Fitted: {Fitted}";
+        foreach (var group in Rows.Where(row => row.Why.Length > 0).GroupBy(row => row.Why))
+            yield return $"{Words.List(group.Select(row => row.Quantity))}: {group.Key}";
+    }
 
     private Comparison With(ComparedNumber row) => _columns.Count == 0
         ? this with { Rows = [.. Rows, row] }

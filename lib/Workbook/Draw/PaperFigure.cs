@@ -54,8 +54,11 @@ public record PaperFigure(string Source, string Name, string About) : IDisplay
     /// <summary>Why ours differ from the paper's, in a sentence or two.</summary>
     public string Reason { get; init; } = "";
 
-    /// <summary>The figure's name and subject.</summary>
-    public string Title => $"{Name}: {About}";
+    /// <inheritdoc cref="Comparison.Fitted"/>
+    public string Fitted { get; init; } = "";
+
+    /// <summary>The figure's name and subject. It says so if our numbers were fitted.</summary>
+    public string Title => Fitted.Length == 0 ? $"{Name}: {About}" : $"{Name} (fitted): {About}";
 
     /// <summary>A number.</summary>
     /// <exception cref="ArgumentException">There is none, or more than one.</exception>
@@ -147,7 +150,7 @@ public record PaperFigure(string Source, string Name, string About) : IDisplay
     public Comparison Compared()
     {
         return Numbers.Where(number => number.Paper is not null).Aggregate(
-            _said with { Reason = Reason },
+            _said with { Reason = Reason, Fitted = Fitted },
             (all, number) => all.Row(Spoken(number), number.Paper!.Value, Rounded(number), Unit));
 
         string Spoken(PaperNumber number) => string.Join(

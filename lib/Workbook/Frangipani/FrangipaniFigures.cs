@@ -9,23 +9,6 @@ public static class FrangipaniFigures
     private const string Paper = "Frangipani (SOSP 1997)";
 
     /// <summary>
-    /// Figure 7: each workstation writes its own file. A single workstation writes 15.3 MB/s, and
-    /// the shared disk can handle 43 MB/s.
-    /// </summary>
-    public static PaperFigure Figure7()
-    {
-        double[] count = [1, 2, 3, 4, 5, 6];
-        return new PaperFigure(Paper, "Figure 7", "each workstation writes its own large file")
-        {
-            Axis = "workstations",
-            Quantity = "total throughput",
-            Unit = "MB/s",
-            Reason = "We read the paper's numbers off its plot.",
-        }
-        .Curve("writing", count, count.Select(writers => Math.Min(15.3 * writers, 43)), [16, 28, 37, 43, 43, 43]);
-    }
-
-    /// <summary>
     /// §9.4: two or more workstations write the same file, 64 KB at a time. Each time, the lock and
     /// the data pass through the shared disk.
     /// </summary>
@@ -35,8 +18,7 @@ public static class FrangipaniFigures
         // messages of half a millisecond.
         const double handover = (4 * 11) + 4 + (4 * 0.5);
         return new Comparison(Paper, "§9.4", "all write the same file, MB/s")
-            .Row("one writer", 15, 15.3)
-            .Row("two or more", 1, 64 / 1024.0 / handover * 1000)
+            .Row("two or more writers", 1, 64 / 1024.0 / handover * 1000)
             .Because(
                 "The paper says “a little over 1”. That writing to the shared disk takes as long as reading, 11 ms, is our assumption.");
     }

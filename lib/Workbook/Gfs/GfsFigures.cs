@@ -29,7 +29,8 @@ public static class GfsFigures
 
     /// <summary>Figure 3a: every client reads 4 MB regions, each from a random server.</summary>
     public static PaperFigure Reads() => Figure("Figure 3a", "reads",
-            "A pause of 80 ms after each read is taken from the paper's number for one client; the rest follows: two readers at one server share its cable.")
+            "A pause of 80 ms after each read matches the paper's number for one client.",
+            "Two readers at one server share its cable.")
         .Curve(
             "reads",
             Clients,
@@ -41,7 +42,8 @@ public static class GfsFigures
     /// Each 64 MB chunk uses different servers.
     /// </summary>
     public static PaperFigure Writes() => Figure("Figure 3b", "writes",
-            "A pause of 79 ms after each write is taken from the paper's number for one client. The paper blames its network stack.")
+            "A pause of 79 ms after each write matches the paper's number for one client.",
+            "The paper blames its network stack for the slow writes.")
         .Curve("writes", Clients, Rates(1, AfterWrite, Chain), [6.3, null, null, null, null, 35])
         .Says("1 MB to three replicas, along a chain", 80, 1000 / Card, "ms");
 
@@ -49,6 +51,7 @@ public static class GfsFigures
     /// Figure 3c: all clients append to one file, so that the same three servers get everything.
     /// </summary>
     public static PaperFigure Appends() => Figure("Figure 3c", "record appends to one file",
+            "A pause of 79 ms after each append matches the number for one client in Figure 3b.",
             "Here our model is wrong: its clients fill the links of the last chunk's servers. The paper blames "
             + "congestion and uneven transfers for its falling rate, and our model has neither.")
         .Curve("record appends", Clients, Rates(1, AfterWrite, client =>
@@ -60,10 +63,10 @@ public static class GfsFigures
         .Row("copying 15,000 chunks, 600 GB", 23.2, RepairTime(15_000, 91, Card / 2).TotalMinutes, "min")
         .Row("copying the 266 most urgent", 120, RepairTime(266, 91, Card / 2).TotalSeconds, "s", Bound.LessThan)
         .Row("chunks with one copy left when two servers die", 266, 16_000 * 2 / 226.0)
+        .FittedBy("An overhead of 1.9 s per copy matches the 23 minutes, so the first row is no prediction.")
         .Because(
-            "The master runs 91 clones at a time, at 6.25 MB/s each. We fitted 1.9 s of overhead per clone to the "
-                + "23.2 minutes. We place replicas at random. The paper's master also weighs free space and racks, "
-                + "which may be why more of its chunks shared two servers.");
+            "The master runs 91 clones at a time, at 6.25 MB/s each. We place replicas at random. The paper's master "
+                + "also weighs free space and racks, which may be why more of its chunks shared two servers.");
 
     /// <summary>The time to copy a number of chunks, each of 600 GB / 15,000.</summary>
     internal static TimeSpan RepairTime(int chunks, int clones, double megabytesPerSecond)
@@ -72,8 +75,14 @@ public static class GfsFigures
         return Math.Ceiling((double)chunks / clones) * ((megabytes / megabytesPerSecond).Seconds() + AfterClone);
     }
 
-    private static PaperFigure Figure(string name, string about, string reason) =>
-        new(Paper, name, $"{about}, all clients together") { Axis = "clients", Quantity = "MB/s", Reason = reason };
+    private static PaperFigure Figure(string name, string about, string fitted, string reason) =>
+        new(Paper, name, $"{about}, all clients together")
+        {
+            Axis = "clients",
+            Quantity = "MB/s",
+            Fitted = fitted,
+            Reason = reason,
+        };
 
     private static IEnumerable<double> Rates(double megabytes, TimeSpan pause, Func<Sharer, int[]> links) =>
         Clients.Select(clients => Rate((int)clients, megabytes, pause, links));

@@ -6,14 +6,12 @@ namespace Workbook.Memcache;
 /// <summary>Figures that show how a cache shields the database, and when it fails to.</summary>
 public static class MemcacheFigures
 {
-    private const string Paper = "Scaling Memcache at Facebook (NSDI 2013)";
-
     /// <summary>
     /// Plots how many database queries one write causes, as the key gets more popular.
     /// </summary>
     public static Figure Herd()
     {
-        double[] rates = [100, 500, 1208, 2500, 5000];
+        double[] rates = [100, 500, 1000, 2500, 5000];
         return new Figure("After one write")
             .XAxis("reads of the key per second")
             .YAxis("queries to the database")
@@ -24,18 +22,6 @@ public static class MemcacheFigures
                 "without leases")
             .Line(rates, rates.Select(rate => QueriesOfAWrite(rate)), "with leases");
     }
-
-    /// <summary>
-    /// §3.2.1: how much leases cut the peak database load, for popular keys that are also written.
-    /// </summary>
-    public static Comparison Leases() =>
-        new Comparison(Paper, "§3.2.1", "the factor by which leases cut the queries")
-            .Row(
-                "17,000 against 1,300 a second",
-                17.0 / 1.3,
-                QueriesOfAWrite(1208, MemcacheRules.All with { LimitTokens = false }) / QueriesOfAWrite(1208))
-            .Because(
-                "The paper gives neither how often such a key is read nor how long a query takes. Ours are 1,208 reads a second and 10 ms, chosen to fit.");
 
     /// <summary>
     /// The factor by which the database's load grows when a second, empty cluster takes half of all

@@ -117,9 +117,9 @@ public sealed record MemcacheRules
             MemcacheScenes.DeadServer },
         {
             nameof(LimitTokens), "§3.2.1", "every reader of a deleted key queries the database at once",
-            () => "At 1,208 reads per second, a delete causes "
-                + $"{MemcacheFigures.QueriesOfAWrite(1208, All with { LimitTokens = false }):0.#} queries "
-                + $"instead of {MemcacheFigures.QueriesOfAWrite(1208):0.#}."
+            () => "At 1,000 reads per second, a delete causes "
+                + $"{MemcacheFigures.QueriesOfAWrite(1000, All with { LimitTokens = false }):0.#} queries "
+                + $"instead of {MemcacheFigures.QueriesOfAWrite(1000):0.#}."
         },
         {
             nameof(UseGutter), "§3.3", "the database gets the whole load of a dead cache",

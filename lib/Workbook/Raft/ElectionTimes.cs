@@ -85,6 +85,7 @@ public sealed record ElectionTimes(TimeSpan Min, TimeSpan Max, IReadOnlyList<Tim
             .Row("150–200 ms, worst", 513, some[2], "ms")
             .Row("12–24 ms, mean", 35, some[3], "ms")
             .Row("12–24 ms, worst", 152, some[4], "ms")
+            .FittedBy("The column “ours” is the one of our three networks that comes closest to the paper.")
             .Because(
                 "How much the latencies on the paper's network differed is not said, and it decides how often votes are split: ours are from 2 to 4 ms. "
                     + "The paper's servers also wrote their votes to disk, ours do that in no time, so the shortest timeouts have a shorter worst case.")

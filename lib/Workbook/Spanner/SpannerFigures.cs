@@ -61,29 +61,9 @@ public static class SpannerFigures
         return new Comparison(Paper, "Table 3", "a write with one replica, ms")
             .Row("commit wait after the log write", 14.4, errors.Average(error => LogWrite + (2 * error)))
             .Row("both at once, as in §4.2.1", 14.4, errors.Average(error => Math.Max(LogWrite, 2 * error)))
+            .FittedBy("The log write takes 9.4 ms, as in the same table. Only the wait is computed.")
             .Because("The paper does not say how wrong its clocks were while it measured. 14.4 lies between the two; "
                 + "with the wait beside the write it needs clocks wrong by 7.2 ms.");
-    }
-
-    /// <summary>
-    /// Table 4: a commit with a growing number of participating groups. The model assumes two log
-    /// writes, plus some work for each group beyond two.
-    /// </summary>
-    public static PaperFigure Table4()
-    {
-        double[] groups = [1, 2, 5, 10, 25, 50, 100, 200];
-        var (single, each) = (14.4, 0.64);
-        return new PaperFigure(Paper, "Table 4", "a commit over many groups")
-        {
-            Axis = "groups",
-            Quantity = "mean time",
-            Unit = "ms",
-            Reason =
-                "The work for each group is set so that the last point fits. The paper's curve is flat up to 50 groups and steeper afterwards: "
-                    + "its 75 servers then have several of the groups each, we guess.",
-        }
-        .Curve("commit", groups, groups.Select(count => count < 2 ? single : single + LogWrite + (each * (count - 2))),
-            [17.0, 24.5, 31.5, 30.0, 35.5, 42.7, 71.4, 150.5]);
     }
 
     /// <summary>

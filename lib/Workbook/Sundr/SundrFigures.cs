@@ -8,8 +8,6 @@ namespace Workbook.Sundr;
 /// <summary>Shows the cost of each design, and how soon a fork is detected.</summary>
 public static class SundrFigures
 {
-    private const string Paper = "Secure Untrusted Data Repository (OSDI 2004)";
-
     /// <summary>The time between two writes of the time-stamp box (§3.2).</summary>
     private static readonly TimeSpan Stamped = 5.Seconds();
 
@@ -45,26 +43,6 @@ public static class SundrFigures
         ("user checks every", row => row.every.Seconds()),
         ("on average", row => row.known.Mean.Seconds()),
         ("at most", row => row.known.Most.Seconds()));
-
-    /// <summary>
-    /// Figure 10: one, two and three clients create 1,000 files. The server's time per file is
-    /// derived from the result for three clients.
-    /// </summary>
-    public static PaperFigure Creating()
-    {
-        double[] clients = [1, 2, 3], printed = [5.6, 8.1, 12.2];
-        var busy = printed[2] / 3;
-        var figure = new PaperFigure(Paper, "Figure 10", "making 1,000 files each")
-        {
-            Axis = "clients",
-            Quantity = "time",
-            Unit = "s",
-            Reason =
-                "With two or three clients the server is always busy, and its time adds up. One client alone also waits for its own messages.",
-        };
-        return figure.Curve(
-            "SUNDR", clients, clients.Select(count => count * busy), printed.Select(value => (double?)value));
-    }
 
     /// <summary>
     /// The time from a fork until a user notices that the time stamp has stopped changing, in

@@ -3,17 +3,9 @@ using Workbook.Sim;
 
 namespace Workbook.VirtualMachineFt;
 
-/// <summary>The paper's measurements (§3.2, §5, §6), compared with our results.</summary>
+/// <summary>The costs that the paper discusses (§3.2, §5, §6), in our machine.</summary>
 public static class FtFigures
 {
-    private const string Paper = "VMware FT (OSR 2010)";
-
-    /// <summary>
-    /// The bits in flight during one round trip of a TCP connection. The paper gives no window
-    /// size, so we assume 64 KB.
-    /// </summary>
-    private const double Window = 64 * 1024 * 8;
-
     /// <summary>
     /// Measures a client's wait for its answer, with and without the Output Rule.
     /// </summary>
@@ -42,31 +34,6 @@ public static class FtFigures
             var request = pair.History.Operations[0];
             return TimeSpan.FromTicks(request.Returned - request.Invoked).TotalMicroseconds;
         }
-    }
-
-    /// <summary>
-    /// Table 2: the rates at which a virtual machine sends and receives over a 1 Gbit/s link.
-    /// </summary>
-    public static Comparison Table2()
-    {
-        const double line = 940;
-
-        // One number of the paper calibrates the rest of the round trip; the others follow.
-        var rest = Window / 855 - 150;
-        return new Comparison(Paper, "Table 2", "a virtual machine that sends and receives as fast as it can")
-        {
-            Decimals = 0,
-        }
-            .Row("sending, no backup", 940, line, "Mbit/s")
-            .Row("sending, log over 1 Gbit/s", 855, Math.Min(line, Window / (rest + 150)), "Mbit/s")
-            .Row("sending, log over 10 Gbit/s", 935, Math.Min(line, Window / (rest + 90)), "Mbit/s")
-            .LeftOut("receiving, log over 1 Gbit/s", "604 Mbit/s",
-                "The paper logs 1.21 bytes per byte received, so the log's link would allow 940 / 1.21 = 777 Mbit/s. "
-                + "The paper does not say what else slows it down.")
-            .LeftOut("receiving, log over 10 Gbit/s", "860 Mbit/s",
-                "The paper gives no more to go on than for the slower log.")
-            .Because(
-                "A packet leaves one round trip of the log later, so a connection with 64 KB under way gets less through. The first row is the line itself, and the second sets the length of the round trip; the third is computed.");
     }
 
     /// <summary>

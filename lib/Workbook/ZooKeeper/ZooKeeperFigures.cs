@@ -18,21 +18,6 @@ public static class ZooKeeperFigures
     private static readonly double[] Servers = [3, 5, 7, 9, 13];
 
     /// <summary>
-    /// Table 1 (§5.1): the throughput of saturated servers when all requests are reads, and when
-    /// all are writes.
-    /// </summary>
-    public static PaperFigure Table1() => new PaperFigure(Paper, "Table 1", "reads alone and writes alone")
-    {
-        Axis = "servers",
-        Quantity = "thousand requests a second",
-        Reason =
-            "Two costs are fitted to these ten numbers: each extra server takes its share of the reads, "
-            + "and makes every write cost more. Memory, disks and the network are not modelled.",
-    }
-    .Curve("reads", Servers, Servers.Select(servers => Throughput((int)servers, 1)), [87, 165, 257, 296, 460])
-    .Curve("writes", Servers, Servers.Select(servers => Throughput((int)servers, 0)), [21, 18, 14, 12, 8]);
-
-    /// <summary>
     /// Figure 5 (§5.1): the throughput for mixes of reads and writes. Its endpoints are the values
     /// in Table 1.
     /// </summary>
@@ -52,36 +37,15 @@ public static class ZooKeeperFigures
             {
                 Axis = "reads, %",
                 Quantity = "thousand requests a second",
-                Reason =
-                    "The costs are those fitted to Table 1; nothing else is. The paper's numbers at 50 and 75 % are read off its plot.",
+                Fitted = "We chose the costs of a read and of a write to match both ends of the curves, which are "
+                    + "the paper's Table 1. Only the points in between test the model.",
+                Reason = "The paper's numbers at 50 and 75 % are read off its plot.",
             },
             (figure, servers) => figure.Curve(
                 $"{servers} servers",
                 shares,
                 shares.Select(share => Throughput((int)servers, share / 100)),
                 paper[servers]));
-    }
-
-    /// <summary>
-    /// Table 2 (§5.2): one client creates a znode, waits, and creates the next. The disk and
-    /// network time is fitted to the first number.
-    /// </summary>
-    public static PaperFigure Table2()
-    {
-        var rest = (1.0 / 776).Seconds() - Alone(3);
-        return new PaperFigure(Paper, "Table 2", "one client that waits for each answer")
-        {
-            Axis = "servers",
-            Quantity = "creates a second",
-            Decimals = 0,
-            Reason =
-                "The time for disk and network is what three servers need; the others follow from the costs in Table 1. Ten and twenty clients depend on how writes share the disk, which the paper does not say.",
-        }
-        .Curve(
-            "1 client",
-            Servers.Take(4),
-            Servers.Take(4).Select(servers => 1 / (rest + Alone((int)servers)).TotalSeconds),
-            [776, 748, 758, 711]);
     }
 
     /// <summary>The throughput of saturated servers, in thousands of requests per second.</summary>
@@ -98,8 +62,8 @@ public static class ZooKeeperFigures
 
     /// <summary>
     /// Figure 8 (§5.1): five servers under a load with 30 % writes. A follower is down from 1 s to
-    /// 2 s, and the leader fails at 3 s. For the 200 ms until there is a new leader, all writes
-    /// wait, and so do all requests from the old leader's clients.
+    /// 2 s, and the leader fails at 3 s. For the 200 ms until there is a new leader, the servers
+    /// answer nothing.
     /// </summary>
     public static Figure Figure8()
     {
@@ -114,28 +78,21 @@ public static class ZooKeeperFigures
             .VerticalLine(1, "a follower fails").VerticalLine(2, "it is back").VerticalLine(3, "the leader fails")
             .XAxis("time", "s").YAxis("thousand requests", "a second");
 
-        TimeSpan Wait(LoadClient client, bool isRead)
-        {
-            var left = leaderless + Election - client.Now;
-            return client.Now >= leaderless && left > TimeSpan.Zero && (!isRead || client.Number % 5 == 0) ? left
-                : TimeSpan.Zero;
-        }
+        TimeSpan Wait(LoadClient client) =>
+            client.Now >= leaderless ? leaderless + Election - client.Now : TimeSpan.Zero;
     }
-
-    private static TimeSpan Alone(int servers) =>
-        new ClosedLoop(1, _ => new Group(servers).Writes).Run(10.Milliseconds())["write"].Median;
 
     /// <summary>
     /// 2,000 clients, spread evenly, with one open request each. The paper's servers accept that
     /// many at a time.
     /// </summary>
     private static ClosedLoop Load(
-        double reads, Func<TimeSpan, Group> group, Func<LoadClient, bool, TimeSpan>? wait = null) =>
+        double reads, Func<TimeSpan, Group> group, Func<LoadClient, TimeSpan>? wait = null) =>
         new(2000, client =>
         {
             var (now, isRead) = (group(client.Now), client.Random.Chance(reads));
             var route = isRead ? now.Reads[client.Number % now.Reads.Count] : now.Writes;
-            return wait?.Invoke(client, isRead) is { Ticks: > 0 } length
+            return wait?.Invoke(client) is { Ticks: > 0 } length
                 ? now.Late(isRead, client.Number, length)
                 : route;
         })

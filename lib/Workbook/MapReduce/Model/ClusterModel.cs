@@ -104,9 +104,9 @@ public static class Clusters
 {
     /// <summary>
     /// The cluster of §5.1, as used in the sort runs: 1,746 workers. The disk, network cards,
-    /// switch, replicas and start-up come from the paper. Processor costs, the write rate and
-    /// stragglers are tuned to match the normal run of Figure 3(a). The other two runs follow from
-    /// those settings.
+    /// switch, replicas and start-up come from the paper. Processor costs and the write rate are
+    /// fitted to the normal run of Figure 3(a). The stragglers are our choice, too, and they decide
+    /// the length of the run without backup tasks.
     /// </summary>
     public static readonly ClusterModel Osdi2004 = new();
 }

@@ -18,6 +18,8 @@ public static class PaperFigures
 {
     private const string Source = "Spark (NSDI 2012)";
     private const string Time = "time per iteration";
+    private const string Fitted = "We chose five of the model's numbers to match four bars of Figure 7 and one of "
+        + "Figure 10. The times of tasks come from Figure 9.";
 
     /// <summary>
     /// Figure 7: first and later iterations of logistic regression and k-means, 100 GB on 100
@@ -37,7 +39,7 @@ public static class PaperFigures
                select new PaperNumber(Name(time.Program), $"{time.System}", bar.Item1, bar.Item2, bar.Item3),
         ],
         Reason =
-            "Four of these bars were used to set the model's numbers. HadoopBinMem's first job takes longer here: it writes three copies over a network of "
+            "HadoopBinMem's first job takes longer here: it writes three copies over a network of "
                 + "1 Gbit/s that the paper does not describe.",
     };
 
@@ -89,6 +91,7 @@ public static class PaperFigures
             Axis = "iteration",
             Quantity = Time,
             Unit = "s",
+            Fitted = Fitted,
             Reason =
                 "Our 400 tasks run on 300 cores in two waves of 33 s, the time from Figure 7. "
                     + "The paper's tasks must have been faster in this run, or of unequal length.",
@@ -130,7 +133,7 @@ public static class PaperFigures
             "It measures how fast 100 machines scan their memory. A model would only repeat the speed we give it.");
 
     private static PaperFigure Figure(string name, string about, string axis) =>
-        new(Source, name, about) { Axis = axis, Quantity = Time, Unit = "s" };
+        new(Source, name, about) { Axis = axis, Quantity = Time, Unit = "s", Fitted = Fitted };
 
     private static double Later(LearningRun run) => run.Run().Seconds.Skip(1).Average();
 
