@@ -1,5 +1,6 @@
 using Workbook.Check;
 using Workbook.Parts;
+using Workbook.Raft;
 using Workbook.Sim;
 
 namespace Workbook.ShardedKeyValue;
@@ -53,6 +54,43 @@ public static class ShardedKeyValueScenes
         var crashes = new FaultProfile { Until = Length, CrashEvery = 2.Seconds(), RestartAfter = 100.Milliseconds() };
         faults.AddRange(crashes.Draw(schedule.Seed, ["1a", "1b", "2a", "2b", "3a", "3b", "s1", "s2"]));
         return Play(schedule, rules, new NetworkOptions { Loss = 0.05, Duplication = 0.05, Reordering = 0.1 }, faults);
+    }
+
+    /// <summary>
+    /// Group 2 joins while group 1's messages to it are lost. So group 2 can ask for its shards,
+    /// but they don't arrive until the network heals.
+    /// </summary>
+    /// <inheritdoc cref="Changes"/>
+    public static SceneRun LostShards(Schedule schedule, ShardedKeyValueRules? rules = null) =>
+        new ShardedKeyValueCluster(2, 1, schedule, rules).Play(store =>
+        {
+            store.Join(1).Put("x", "1");
+            Cut(store, store.Groups[0].Servers, store.Groups[1].Servers);
+            store.Join(2).RunFor(1.Seconds()).Heal();
+            store.Run.Eventually(ShardedKeyValueCluster.Migration, store.Unmoved, 5.Seconds());
+        });
+
+    /// <summary>
+    /// Three groups hear of the first configuration from the controller's leader, and the fourth
+    /// from the next leader. Then the three leave, and the fourth fetches their shards.
+    /// </summary>
+    /// <inheritdoc cref="Changes"/>
+    public static SceneRun NewController(Schedule schedule, ShardedKeyValueRules? rules = null) =>
+        new ShardedKeyValueCluster(4, 1, schedule, rules).Play(store =>
+        {
+            Cut(store, store.Groups[3].Servers, store.Controller);
+            store.Join(1, 2, 3, 4).RunFor(1.Seconds());
+            var leader = store.Controller.First(server => store.Run.Process<Replica>(server).Raft.GetState().IsLeader);
+            store.Heal().Partition(leader).RunFor(1.Seconds()).Leave(1, 2, 3).Heal();
+            store.Run.Eventually(ShardedKeyValueCluster.Migration, store.Unmoved, 5.Seconds());
+        });
+
+    private static void Cut(ShardedKeyValueCluster store, IEnumerable<NodeId> senders, IEnumerable<NodeId> receivers)
+    {
+        foreach (var sender in senders)
+        {
+            foreach (var receiver in receivers) store.Run.Network.Cut(sender, receiver);
+        }
     }
 
     private static SceneRun Play(
