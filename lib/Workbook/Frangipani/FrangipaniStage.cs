@@ -81,7 +81,7 @@ public sealed class FrangipaniStage() : SystemStage<FrangipaniCluster, Frangipan
                 seed 1 until 40s
                 0ms ws1 create f
                 1000ms ws2 list — Make ws1 save its change.
-                1035ms crash ws1 — The log is machine the disk, but the new directory is not.
+                1035ms crash ws1 — The log is on the disk, but the new directory is not.
                 """,
         },
         new("make ws2 miss a file that ws1 has created", () => Broken?.Guarantee == Coherence)
