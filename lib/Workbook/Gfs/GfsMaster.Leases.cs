@@ -147,8 +147,8 @@ public sealed partial class GfsMaster
             handle, VersionOf(handle), [.. replicas.Where(server => server != primary)], options.Lease);
         var isGranted = await Call<Done>(primary, lease, options.Patience) is not null;
 
-        // The master counts the lease from the reply or the timeout. The primary started counting
-        // earlier.
+        // The master counts the lease from the reply, so the primary started counting earlier. A
+        // grant without a reply may still arrive; then only the version stops that primary.
         (chunk.Replicas, chunk.Primary) = (replicas, primary);
         (chunk.LeaseLasts, chunk.LeaseIsOver) = (isGranted ? Now + options.Lease : default, Now + options.LongestLease);
         return isGranted

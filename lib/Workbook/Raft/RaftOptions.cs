@@ -12,13 +12,13 @@ public enum ReadMode
 
     /// <summary>
     /// The leader answers from its own state, once a round of heartbeats has confirmed that it is
-    /// still the leader (§8, ReadIndex).
+    /// still the leader (§8, ReadIndex). A new leader first commits an entry of its own term.
     /// </summary>
     ReadIndex,
 
     /// <summary>
     /// The leader answers from its own state at once, as long as a majority has promised not to
-    /// elect another leader (§8, lecture 7).
+    /// elect another leader (§8, lecture 7). A new leader first commits an entry of its own term.
     /// </summary>
     Lease,
 }
