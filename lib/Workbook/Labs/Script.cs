@@ -6,27 +6,21 @@ namespace Workbook.Labs;
 /// Runs a test's <c>async</c> code in virtual time, on the run's only thread. It is not a node, so
 /// it appears in no picture.
 /// </summary>
-internal sealed class Script(Simulation run) : SynchronizationContext
+internal sealed class Script(Simulation run) : RunContext(run)
 {
+    protected override NodeId Owner => default;
+
     /// <summary>Runs code whose <c>await</c>s come back here.</summary>
     public void Enter(Action code)
     {
-        var outer = Current;
-        SetSynchronizationContext(this);
-        try
-        {
-            code();
-        }
-        finally
-        {
-            SetSynchronizationContext(outer);
-        }
+        using var visit = Begin();
+        code();
     }
 
     public Task Sleep(TimeSpan length)
     {
         var awake = new TaskCompletionSource();
-        run.At((run.Now + length).SinceStart, () => Enter(awake.SetResult));
+        Simulation.At((Simulation.Now + length).SinceStart, () => Enter(awake.SetResult));
         return awake.Task;
     }
 
@@ -34,9 +28,5 @@ internal sealed class Script(Simulation run) : SynchronizationContext
     /// An awaited task has completed in the middle of other code, perhaps a server's. The test
     /// continues after that code.
     /// </summary>
-    public override void Post(SendOrPostCallback code, object? state) =>
-        run.At(run.Now.SinceStart, () => Enter(() => code(state)));
-
-    public override void Send(SendOrPostCallback code, object? state) =>
-        throw new NotSupportedException("A test has one thread.");
+    protected override void Resume(Action code) => Simulation.At(Simulation.Now.SinceStart, () => Enter(code));
 }

@@ -10,7 +10,7 @@ internal static class Thrown
     {
         var server = error.Node.Name is null ? "a server" : error.Node.Name;
         if (error.InnerException is not { } thrown) return $"{server}: {error.Message}";
-        if (thrown is ForeignThreadException) return $"{server}: {thrown.Message}.";
+        if (thrown is EscapeException) return $"{server}: {thrown.Message}.";
         return $"{server} threw {Article(thrown.GetType().Name)}{Place(thrown)}{LineInPage(thrown)}: "
             + $"{thrown.Message.ReplaceLineEndings(" ").TrimEnd('.')}.";
     }
@@ -25,39 +25,6 @@ internal static class Thrown
     private static string Article(string name) =>
         ("AEIOU".Contains(name[0], StringComparison.Ordinal) ? "an " : "a ") + name;
 
-    /// <summary>
-    /// The innermost method that is not the library's or .NET's own, with its line: there the
-    /// reader looks first.
-    /// </summary>
-    private static string Place(Exception thrown)
-    {
-        foreach (var frame in new StackTrace(thrown, fNeedFileInfo: true).GetFrames())
-        {
-            if (frame.GetMethod() is not { DeclaringType: { } type } method || type.Assembly == typeof(Thrown).Assembly)
-                continue;
-            if (type.Assembly.GetName().Name?.StartsWith("System.", StringComparison.Ordinal) == true) continue;
-            if (method.IsDefined(typeof(StackTraceHiddenAttribute), inherit: false)) continue;
-            var line = frame.GetFileName() is { } file && frame.GetFileLineNumber() is > 0 and var number
-                ? $" ({Path.GetFileName(file)}, line {number})"
-                : "";
-            return $" in {Written(method.Name, type)}{line}";
-        }
-
-        return "";
-    }
-
-    /// <summary>
-    /// The compiler moves async code and lambdas into methods with generated names:
-    /// <c>&lt;Start&gt;b__0</c>, <c>&lt;Start&gt;d__3.MoveNext</c>.
-    /// </summary>
-    private static string Written(string method, Type? type)
-    {
-        for (var name = method; ; name = type.Name, type = type.DeclaringType)
-        {
-            if (name.StartsWith('<') && name.IndexOf('>', StringComparison.Ordinal) is > 1 and var end)
-                return name[1..end];
-            if (type is null || !(name == "MoveNext" || name.StartsWith('<')))
-                return method == ".ctor" ? "its constructor" : method;
-        }
-    }
+    private static string Place(Exception thrown) =>
+        CodePlace.Of(new StackTrace(thrown, fNeedFileInfo: true)) is { } place ? $" in {place}" : "";
 }

@@ -11,13 +11,11 @@ namespace Workbook.Sim;
 /// once when the awaited task completes inside this process. Otherwise it goes through the event
 /// queue.
 /// </remarks>
-internal sealed class Life(Node node, Rng random, long incarnation) : SynchronizationContext, IHost
+internal sealed class Life(Node node, Rng random, long incarnation) : RunContext(node.Simulation), IHost
 {
     private readonly OpenCalls<PendingCall> _calls = new();
 
     public Process? Process { get; private set; }
-
-    public bool IsOver { get; private set; }
 
     public Node Node => node;
 
@@ -29,11 +27,13 @@ internal sealed class Life(Node node, Rng random, long incarnation) : Synchroniz
 
     public Rng Random => random;
 
-    public bool IsRead => Alive().Simulation.IsRecording;
+    public bool IsRead => !IsAstray && Alive().Simulation.IsRecording;
 
     public IDisk Disk => Alive().Disk;
 
-    private Simulation Simulation => node.Simulation;
+    protected override NodeId Owner => node.Id;
+
+    private bool IsAstray => Simulation.IsAstray(node.Id);
 
     public void Boot(Process process)
     {
@@ -50,9 +50,8 @@ internal sealed class Life(Node node, Rng random, long incarnation) : Synchroniz
     public void Enter(Action code)
     {
         if (IsOver) return;
-        var outer = Current;
         Simulation.LastRan = node;
-        if (!ReferenceEquals(outer, this)) SetSynchronizationContext(this);
+        using var visit = Begin();
         try
         {
             code();
@@ -61,17 +60,12 @@ internal sealed class Life(Node node, Rng random, long incarnation) : Synchroniz
         {
             Failed(exception);
         }
-        finally
-        {
-            if (!ReferenceEquals(outer, this)) SetSynchronizationContext(outer);
-        }
     }
 
     public void Deliver(Delivery delivery)
     {
-        var outer = Current;
         Simulation.LastRan = node;
-        SetSynchronizationContext(this);
+        using var visit = Begin();
         try
         {
             if (delivery.Kind == DeliveryKind.Reply) Complete(delivery);
@@ -80,10 +74,6 @@ internal sealed class Life(Node node, Rng random, long incarnation) : Synchroniz
         catch (Exception exception) when (exception is not SimulationException)
         {
             Failed(exception);
-        }
-        finally
-        {
-            SetSynchronizationContext(outer);
         }
     }
 
@@ -94,6 +84,7 @@ internal sealed class Life(Node node, Rng random, long incarnation) : Synchroniz
 
     public Task<Message?> Call(NodeId to, Message request, TimeSpan timeout, Tries? tries = null)
     {
+        if (IsAstray) return new TaskCompletionSource<Message?>().Task;
         if (tries?.TakeLate() is { } late) return Task.FromResult<Message?>(late);
         var call = new PendingCall(this, tries is { Number: > 0 } ? tries.Number : node.NextCall(), to, tries);
         if (tries is not null) tries.Number = call.Number;
@@ -105,14 +96,16 @@ internal sealed class Life(Node node, Rng random, long incarnation) : Synchroniz
 
     public Alarm After(TimeSpan delay, Action action, string? name)
     {
-        Alive();
         var timer = new AlarmEvent(this, action, name);
+        if (IsAstray) return timer.Handle;
+        Alive();
         Simulation.Plan(AfterOwn(delay), timer);
         return timer.Handle;
     }
 
     public void Replan(AlarmEvent timer, TimeSpan delay)
     {
+        if (IsAstray) return;
         Alive();
         Simulation.Replan(AfterOwn(delay), timer);
     }
@@ -129,6 +122,7 @@ internal sealed class Life(Node node, Rng random, long incarnation) : Synchroniz
 
     public void Spawn(Func<Task> code)
     {
+        if (IsAstray) return;
         Alive();
         Enter(() => Observe(code));
     }
@@ -136,12 +130,13 @@ internal sealed class Life(Node node, Rng random, long incarnation) : Synchroniz
     [DoesNotReturn]
     public void Halt(string why)
     {
-        Alive().Halt(why);
+        if (!IsAstray) Alive().Halt(why);
         throw new LifeIsOverException();
     }
 
     public void Note(TraceKind kind, string text)
     {
+        if (IsAstray) return;
         Alive();
         Simulation.Record(kind, node.Id, text);
     }
@@ -150,15 +145,7 @@ internal sealed class Life(Node node, Rng random, long incarnation) : Synchroniz
     /// Code that did not complete in place comes back through the event queue, at the same point in
     /// time.
     /// </summary>
-    public override void Post(SendOrPostCallback code, object? state)
-    {
-        // Throwing on a pool thread would end the whole program, not only the run.
-        if (Simulation.IsOnForeignThread) Simulation.Fail(node.Id, new ForeignThreadException());
-        else Simulation.Plan(Simulation.Now, new Continuation(this, () => code(state)));
-    }
-
-    public override void Send(SendOrPostCallback code, object? state) =>
-        throw new NotSupportedException("A process has one thread; nothing can be run on it from outside.");
+    protected override void Resume(Action code) => Simulation.Plan(Simulation.Now, new Continuation(this, code));
 
     /// <summary>
     /// Ends a call that nobody answered in time; a late answer counts for the next try.
@@ -181,13 +168,15 @@ internal sealed class Life(Node node, Rng random, long incarnation) : Synchroniz
     private void Send(NodeId to, Message message, DeliveryKind kind, long call, bool isAnswer = false)
     {
         ArgumentNullException.ThrowIfNull(message);
+        if (IsAstray) return;
         Simulation.Network.Send(new Delivery(Alive().Links[to], message, kind, call) { IsAnswer = isAnswer });
     }
 
     private Task WakeAt(Instant time, bool isSleep = false)
     {
-        Alive();
         var wake = new WakeUp(this, isSleep);
+        if (IsAstray) return wake.Task;
+        Alive();
         Simulation.Plan(time, wake);
         return wake.Task;
     }
@@ -204,24 +193,13 @@ internal sealed class Life(Node node, Rng random, long incarnation) : Synchroniz
     /// </summary>
     private Instant AfterOwn(TimeSpan length) => Simulation.Now + node.Clock.TrueLength(Ahead(length));
 
-    private Node Alive()
-    {
-        if (IsOver) throw new LifeIsOverException();
-        if (!Simulation.IsOnForeignThread) return node;
-        var foreign = new ForeignThreadException();
-        Simulation.Fail(node.Id, foreign);
-        throw foreign;
-    }
+    private Node Alive() => IsOver ? throw new LifeIsOverException() : node;
 
     internal static TimeSpan Ahead(TimeSpan length) => length >= TimeSpan.Zero
         ? length
         : throw new ArgumentOutOfRangeException(
             nameof(length), length, "Time only goes forward; give a length of 0 or more.");
 }
-
-/// <summary>A process's code came back on a thread that is not the run's.</summary>
-internal sealed class ForeignThreadException() : Exception(
-    "its code came back on another thread: it waits for real time or real work. In a run use Sleep, After, Call and Spawn, not Task.Delay, Task.Run or timers");
 
 /// <summary>
 /// Thrown in the code of a process that crashed in the middle of a handler, so that it stops there.

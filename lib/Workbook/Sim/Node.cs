@@ -51,6 +51,9 @@ public sealed class Node
 
     internal Life? Life { get; private set; }
 
+    /// <summary>The class of the process that booted last.</summary>
+    internal Type? Program { get; private set; }
+
     internal Links Links { get; }
 
     internal Lane Lane { get; } = new();
@@ -76,6 +79,7 @@ public sealed class Node
         var life = new Life(this, Random.Fork(++_boots), _boots);
         (Life, Halted) = (life, null);
         life.Enter(() => life.Boot(_program()));
+        Program = life.Process?.GetType();
     }
 
     internal void Crash()

@@ -65,6 +65,8 @@ internal sealed class Properties(Simulation run)
 
     public void Check()
     {
+        if (_always.Count + _looks.Count + _goals.Count > 0) run.Checks++;
+
         // If a process threw in this event, the run reports that exception and not a broken
         // property.
         foreach (var (property, holds) in _always)

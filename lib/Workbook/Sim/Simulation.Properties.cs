@@ -11,6 +11,9 @@ public sealed partial class Simulation
     /// </summary>
     public IReadOnlyList<string> Met => _properties.Met;
 
+    /// <summary>The number of times that a property which can break was checked.</summary>
+    internal long Checks { get; set; }
+
     /// <summary>The properties that <see cref="Always(Guarantee, Func{bool})"/> watches.</summary>
     internal IReadOnlyList<(string Name, Func<bool> Holds)> Watched =>
         [.. _properties.Always.Select(watched => (watched.Property.Name, watched.Holds))];
@@ -92,6 +95,7 @@ public sealed partial class Simulation
     /// <exception cref="SimulationException">There is a violation.</exception>
     public Simulation Judge(Violation? violation)
     {
+        Checks++;
         if (violation is not null) Break(violation);
         ThrowIfFailed();
         return this;

@@ -8,12 +8,16 @@ public sealed partial class Simulation
 
     private int _atOnce;
 
+    /// <summary>A hash of the times of all events. It tells runs apart without a trace.</summary>
+    internal long Course { get; private set; }
+
     /// <summary>Lets the run go on for that much virtual time.</summary>
     /// <exception cref="SimulationException">A process threw, or a property did not
     /// hold.</exception>
     public Simulation RunFor(TimeSpan length)
     {
         ThrowIfFailed();
+        using var claim = Claim();
         var end = Now + length;
         while (StepBy(end)) { }
         PassTo(end);
@@ -28,6 +32,7 @@ public sealed partial class Simulation
     /// hold.</exception>
     public bool RunUntil(Func<bool> condition, TimeSpan atMost)
     {
+        using var claim = Claim();
         var end = Now + atMost;
         while (!condition())
         {
@@ -46,6 +51,7 @@ public sealed partial class Simulation
     public bool Step()
     {
         ThrowIfFailed();
+        using var claim = Claim();
         return StepBy(new Instant(long.MaxValue));
     }
 
@@ -81,6 +87,7 @@ public sealed partial class Simulation
         }
 
         Events++;
+        Course = Course * 31 + Now.Ticks + 1;
         BeforeEach?.Invoke(next);
         next.Happen();
         if (_properties.Any) _properties.Check();
@@ -124,10 +131,5 @@ public sealed partial class Simulation
         if (_until.Ticks < long.MaxValue || Chosen is { IsCut: true } or { IsRedundant: true }) return;
         _properties.Expire(time);
         ThrowIfFailed();
-    }
-
-    private void ThrowIfFailed()
-    {
-        if (Failure is not null) throw Failure;
     }
 }

@@ -179,7 +179,7 @@ public sealed partial class Simulation
     {
         var time = Instant.Start + sinceStart;
         if (time < Now) throw new ArgumentException($"It is {Now} already; {time} is past. Plan the step for later.");
-        _queue.Add(time, new ScriptStep(action));
+        _queue.Add(time, new ScriptStep(NotAsync(action)));
         return this;
     }
 
@@ -188,7 +188,7 @@ public sealed partial class Simulation
     /// </summary>
     public Simulation When(Func<TraceRecord, bool> condition, Action action)
     {
-        _watches.Add((condition, action));
+        _watches.Add((condition, NotAsync(action)));
         return this;
     }
 
@@ -225,11 +225,6 @@ public sealed partial class Simulation
 
     /// <summary>The node whose code ran last, or runs now.</summary>
     internal Node? LastRan { get; set; }
-
-    /// <summary>The only thread that may run this simulation; 0 if that is not checked.</summary>
-    internal int OwnThread { get; set; }
-
-    internal bool IsOnForeignThread => OwnThread != 0 && OwnThread != Environment.CurrentManagedThreadId;
 
     /// <summary>
     /// Picks one of the options, counted from 0. The seed decides, but an exploration of every

@@ -5,6 +5,9 @@ namespace Workbook.Threads;
 // The scheduler: threads take turns, and only one runs at a time, from one step to its next.
 public sealed partial class ThreadGroup
 {
+    private const string NoStep =
+        "waits for something that is no step of this group, such as real time: use Sleep, a lock or a channel";
+
     /// <summary>
     /// The running thread announces its next step, and pauses until its turn comes.
     /// </summary>
@@ -120,12 +123,12 @@ public sealed partial class ThreadGroup
     private void Enter(GroupThread thread, Action code)
     {
         _running = thread;
-        _context.Run(code);
+        (_context ??= new(this)).Run(code);
         _running = null;
         if (thread.HasEnded == (thread.Next is null)) return;
         Failed(thread, thread.HasEnded
             ? $"it ends while it still {thread.Next!.What}: an await is missing"
-            : "it waits for something that is no step of this group, such as real time: use Sleep, a lock or a channel");
+            : $"it {NoStep}");
     }
 
     private InvalidOperationException Failed(GroupThread thread, string why)
@@ -152,34 +155,24 @@ public sealed partial class ThreadGroup
     /// Keeps all the threads' code on one real thread. Code after an await runs on the thread that
     /// completes the step.
     /// </summary>
-    private sealed class OwnContext : SynchronizationContext
+    private sealed class OwnContext(ThreadGroup group) : RunContext(group.Simulation)
     {
         private readonly Queue<Action> _posted = new();
-        private int _thread;
+
+        protected override NodeId Owner => group._running?.Name ?? default(NodeId);
 
         public void Run(Action code)
         {
-            var outer = Current;
-            _thread = Environment.CurrentManagedThreadId;
-            SetSynchronizationContext(this);
-            try
+            for (var next = code; next is not null; _posted.TryDequeue(out next))
             {
-                code();
-                while (_posted.TryDequeue(out var next)) next();
-            }
-            finally
-            {
-                SetSynchronizationContext(outer);
+                using var visit = Begin();
+                next();
             }
         }
 
-        /// <summary>
-        /// Drops code that resumes on another real thread. Its simulated thread has already failed,
-        /// because it awaited something that is not a step.
-        /// </summary>
-        public override void Post(SendOrPostCallback code, object? state)
-        {
-            if (Environment.CurrentManagedThreadId == _thread) _posted.Enqueue(() => code(state));
-        }
+        protected override void Resume(Action code) => _posted.Enqueue(code);
+
+        protected override void Fail(EscapeException escape) =>
+            Simulation.Fail(Owner, new EscapeException(NoStep, escape.Stack, escape.Code));
     }
 }

@@ -25,7 +25,7 @@ public sealed partial class ThreadGroup
     private readonly List<GroupThread> _threads = [];
     private readonly Queue<(GroupThread Thread, Func<Task> Code)> _starting = new();
     private readonly List<Race> _races = [];
-    private readonly OwnContext _context = new();
+    private OwnContext? _context;
     private GroupThread? _running;
 
     /// <summary>A group without threads, at virtual time 0.</summary>

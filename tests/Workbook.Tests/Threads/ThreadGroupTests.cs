@@ -209,6 +209,21 @@ public sealed class ThreadGroupTests
     }
 
     [Fact]
+    public void A_thread_may_drop_its_context_but_start_no_timer()
+    {
+        var (group, hasSlept) = (new ThreadGroup(), false);
+        group.Go("T1", async () =>
+        {
+            await group.Sleep(1.Milliseconds()).ConfigureAwait(false);
+            hasSlept = true;
+            await Task.WhenAny(group.Sleep(1.Milliseconds()), Task.Delay(1));
+        });
+
+        Assert.Contains("no step of this group", Assert.Throws<SimulationException>(() => group.Run()).Message);
+        Assert.True(hasSlept);
+    }
+
+    [Fact]
     public void A_lock_is_given_back_only_by_who_has_it()
     {
         var threads = new ThreadGroup();

@@ -1,0 +1,43 @@
+using System.Diagnostics;
+using System.Reflection;
+
+namespace Workbook.Sim;
+
+/// <summary>Code in a run has left the run's clock or its thread.</summary>
+/// <param name="what">The deed, and the advice: one of the constants.</param>
+/// <param name="stack">The calls that led to it, if they are known.</param>
+/// <param name="code">The code that was to run on another thread, if it is known.</param>
+internal sealed class EscapeException(string what, StackTrace? stack = null, MethodBase? code = null)
+    : Exception($"{Subject(stack, code)} {what}")
+{
+    public const string Timer = $"waits for real time. {Advice}";
+
+    public const string Pool = $"hands work to another thread. {Advice}, and use Disk for files";
+
+    public const string SharedPool = $"hands work to another thread. {Advice}. "
+        + "Read a Channel with ReadAsync or WaitToReadAsync, without ConfigureAwait(false), and not with ReadAllAsync";
+
+    public const string Network = "uses the real network. In a run use Send and Call";
+
+    public const string Thread = $"came back on another thread. {Advice}";
+
+    private const string Advice = "In a run use Sleep, After, Call and Spawn, not Task.Delay, Task.Run or timers";
+
+    public StackTrace? Stack { get; } = stack;
+
+    public MethodBase? Code { get; } = code;
+
+    /// <summary><c>Task.Delay in Start (Server.cs, line 12)</c>.</summary>
+    private static string Subject(StackTrace? stack, MethodBase? code)
+    {
+        if (stack is null || CodePlace.Of(stack) is not { } place)
+            return code is null ? "its code" : $"a task in {CodePlace.Written(code)}";
+        var called = stack.GetFrames().Select(frame => frame.GetMethod()).OfType<MethodBase>()
+            .TakeWhile(method => !CodePlace.IsReaders(method))
+            .LastOrDefault(method => method is { IsPublic: true, DeclaringType.IsPublic: true }
+                && CodePlace.IsDotNets(method)
+                && method.DeclaringType.Namespace != "System.Diagnostics.Tracing");
+        var type = called?.DeclaringType!.Name.Split('`')[0];
+        return $"{(called is null ? "the code" : called.IsConstructor ? $"new {type}" : $"{type}.{called.Name}")} in {place}";
+    }
+}

@@ -1,0 +1,116 @@
+using System.Diagnostics;
+
+namespace Workbook.Sim;
+
+/// <summary>
+/// The synchronization context of <c>async</c> code in a run. It keeps that code on the run's
+/// thread and in virtual time, or ends the run with a sentence.
+/// </summary>
+/// <remarks>
+/// An ordinary <c>await</c> comes back through <see cref="SynchronizationContext.Post"/>. After
+/// <c>ConfigureAwait(false)</c>, .NET hands the rest of the method to the thread pool instead.
+/// <see cref="RuntimeWatch"/> reports that just in time, and the context takes the work back.
+/// </remarks>
+internal abstract class RunContext : SynchronizationContext
+{
+    // A stack trace takes as long as a hundred events, so only the first few are taken.
+    private const int TracedHandOvers = 4;
+
+    // Code that yields for ever must reach the event queue, which notices endless loops.
+    private const int MostRoundsInPlace = 1_000;
+
+    private PoolQueue? _pool;
+    private int _handOvers;
+    private int _traced;
+    private StackTrace? _lastHandOver;
+
+    protected RunContext(Simulation run)
+    {
+        Simulation = run;
+        RuntimeWatch.Start();
+    }
+
+    protected Simulation Simulation { get; }
+
+    /// <summary>The node whose code this is; none for a test's own code.</summary>
+    protected abstract NodeId Owner { get; }
+
+    /// <summary>Whether none of the code may run again.</summary>
+    public bool IsOver { get; protected set; }
+
+    /// <summary>The code has started a real timer, or uses the real network.</summary>
+    public void Escape(string what) => Fail(new(what, new StackTrace(true)));
+
+    /// <summary>The code is about to hand work to the thread pool.</summary>
+    public void HandOver()
+    {
+        _handOvers++;
+        _lastHandOver = _traced++ < TracedHandOvers ? new StackTrace(true) : null;
+        (_pool ??= new()).Divert();
+    }
+
+    public sealed override void Post(SendOrPostCallback code, object? state)
+    {
+        if (!Simulation.IsAstray(Owner)) Resume(() => code(state));
+    }
+
+    public sealed override void Send(SendOrPostCallback code, object? state) =>
+        throw new NotSupportedException("A run has one thread; nothing can be run on it from outside.");
+
+    /// <summary>Plans code for the current point in time.</summary>
+    protected abstract void Resume(Action code);
+
+    /// <summary>Ends the run.</summary>
+    protected virtual void Fail(EscapeException escape) => Simulation.Fail(Owner, escape);
+
+    /// <summary>Makes this the current context, until the result is disposed.</summary>
+    protected Visit Begin() => new(this);
+
+    private void TakeBack()
+    {
+        for (var round = 0; _handOvers > 0; round++)
+        {
+            var (count, work) = (_handOvers, _pool!.TakeAll());
+            var foreign = work.Find(item => !PoolQueue.IsContinuation(item));
+            _handOvers = 0;
+            if (foreign is not null || work.Count < count)
+            {
+                // The stack is that of the last hand-over.
+                var stack = count == 1 ? _lastHandOver : null;
+                Fail(foreign is null
+                    ? new(EscapeException.SharedPool, stack)
+                    : new(EscapeException.Pool, stack, PoolQueue.MethodOf(foreign)));
+                return;
+            }
+
+            foreach (var item in work.TakeWhile(_ => !IsOver))
+            {
+                if (round < MostRoundsInPlace) PoolQueue.Run(item);
+                else Resume(() => PoolQueue.Run(item));
+            }
+        }
+    }
+
+    /// <summary>The time during which a context is the current one.</summary>
+    protected readonly ref struct Visit
+    {
+        private readonly RunContext _context;
+        private readonly SynchronizationContext? _outer = Current;
+        private readonly Simulation.ThreadClaim _claim;
+
+        public Visit(RunContext context)
+        {
+            _context = context;
+            _claim = context.Simulation.Claim();
+            if (_outer != context) SetSynchronizationContext(context);
+        }
+
+        public void Dispose()
+        {
+            if (_outer == _context) return;
+            if (_context._handOvers > 0) _context.TakeBack();
+            SetSynchronizationContext(_outer);
+            _claim.Dispose();
+        }
+    }
+}
