@@ -15,6 +15,11 @@ public readonly record struct Finding(ulong Seed, string Violation, long Events)
 
     /// <summary>The property that was broken; null when a process failed.</summary>
     public string? Property { get; init; }
+
+    internal long Course { get; init; }
+
+    /// <summary>Whether a replay has failed, too, after the same events.</summary>
+    internal bool Is(SceneRun again) => again.Violation is not null && again.Run.Course == Course;
 }
 
 /// <summary>
@@ -33,6 +38,19 @@ internal sealed record SmallestRun(ulong Seed, SceneRun Run, string Repeat);
 public sealed record Exploration(
     int Runs, TimeSpan Elapsed, IReadOnlyList<Finding> Violations, IReadOnlyDictionary<string, int> Met) : IDisplay
 {
+    /// <summary>
+    /// No if a run broke a property. Otherwise yes, unless the runs prove nothing: no event
+    /// happened, no property was checked, no operation was answered, every run was cut off, or a
+    /// run cannot be repeated. To learn that, a few runs are played again on first use.
+    /// </summary>
+    public Verdict Verdict => Violations.Count > 0 ? Verdict.No : Doubt.Value is null ? Verdict.Yes : Verdict.Unknown;
+
+    /// <summary>The work that the runs did.</summary>
+    internal Exercised Exercised { get; init; }
+
+    /// <summary>The reason why runs without a violation prove nothing; null if they do.</summary>
+    internal Lazy<string?> Doubt { get; init; } = new("Nothing is known about them. Use Explore.Seeds.");
+
     /// <summary>
     /// The smallest run that breaks a property, with everything unnecessary removed; null if no run
     /// breaks one. It is computed on first use, so code that only counts failures does not wait for
@@ -82,6 +100,14 @@ public sealed record Exploration(
     internal SceneRun Shown => Smallest
         ?? (First ?? throw new InvalidOperationException("Nothing went wrong in any run, so there is none to show."))();
 
+    /// <summary>Passes for a yes, and throws otherwise. It works with any test framework.</summary>
+    /// <exception cref="ExplorationException">The verdict is no or unknown. The message has the
+    /// reason, and for a no the line that repeats the smallest run.</exception>
+    public void AssertYes()
+    {
+        if (Verdict != Verdict.Yes) throw new ExplorationException(ToString());
+    }
+
     /// <summary>
     /// Draws the last events of the smallest run, where it went wrong. If no run went wrong, it
     /// draws the first run and says so.
@@ -94,7 +120,7 @@ public sealed record Exploration(
     {
         var picture = Shown.SpaceTime(all, shows);
         return Smallest is null
-            ? picture with { Note = $"Nothing went wrong in {Count}. This is the first of them." }
+            ? picture with { Note = $"{Passed} This is the first of them." }
             : picture;
     }
 
@@ -130,7 +156,8 @@ public sealed record Exploration(
         }
         else
         {
-            yield return Said($"Nothing went wrong in {Count}.");
+            yield return Passed;
+            if (Verdict == Verdict.Yes) yield return Exercised.ToString();
         }
 
         if (CutOff > 0) yield return Said($"{CutOff:N0} of them were cut off as too long.");
@@ -138,7 +165,13 @@ public sealed record Exploration(
         foreach (var name in NeverMet) yield return $"“{name}” never happened, so these runs do not test it.";
     }
 
+    private string Passed =>
+        Doubt.Value is { } doubt ? $"unknown: {Count} prove nothing. {doubt}" : $"Nothing went wrong in {Count}.";
+
     private string Count => IsComplete ? Said($"the {Runs:N0} possible {Kind}") : Said($"{Runs:N0} {Kind}");
 
     private static string Said(FormattableString text) => FormattableString.Invariant(text);
 }
+
+/// <summary>An exploration's verdict is not yes. The message says why.</summary>
+public sealed class ExplorationException(string message) : Exception(message);

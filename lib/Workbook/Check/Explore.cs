@@ -93,14 +93,14 @@ public static partial class Explore
             foreach (var result in results) orders.Add(result);
         }
 
-        return orders.Tally.ToExploration(watch.Elapsed) with
+        return orders.Tally.ToExploration(watch.Elapsed, schedule => Guarded(scene, schedule)) with
         {
             Kind = "orders",
             IsComplete = orders.IsComplete,
             CutOff = orders.CutOff,
             First = () => Guarded(scene, Schedule.Choices([], bounds) with { Trace = TraceLimit.Whole }),
             Found = new(() => orders.Tally.Smallest(1)
-                .Select(finding => Guarded(scene, finding.Schedule with { Trace = TraceLimit.Whole }))
+                .Select(finding => Whole(scene, finding))
                 .Select(run => new SmallestRun(run.Run.Seed, run, Repetition(expression, run.Run.Schedule)))
                 .FirstOrDefault()),
         };
@@ -136,7 +136,7 @@ public static partial class Explore
         var tally = new Tally();
         foreach (var run in runs) tally.Add(run);
 
-        return tally.ToExploration(elapsed) with
+        return tally.ToExploration(elapsed, schedule => Guarded(scene, schedule)) with
         {
             Kind = kind,
             Found = new(Smallest),
@@ -147,36 +147,20 @@ public static partial class Explore
         {
             Finding[] small = [.. tally.Smallest(Candidates)];
             if (small.Length == 0) return null;
-            var failing = new Shrinking[small.Length];
-            OnAllCores(
-                small.Length,
-                index => failing[index] = new Shrinking(Guarded(scene, small[index].Schedule), Shrink.MostReplays));
-            var first = OverFirst(failing);
-            var run = failing[first].Everything();
+            var again = Measure(small.Length, index => Guarded(scene, small[index].Schedule));
+            var first = Enumerable.Range(0, small.Length).FirstOrDefault(index => !small[index].Is(again[index]), -1);
+            var run = first < 0
+                ? Shrinking.Best(again, out first)
+                : Repeats.Otherwise(again[first], small[first].Violation);
+            if (run.Violation is null) run = Repeats.Otherwise(run, small[first].Violation);
             return new SmallestRun(small[first].Seed, run, repetition(small[first].Seed, run.Run.Schedule));
         }
     }
 
-    /// <summary>
-    /// Cuts all runs off at their violations, in lockstep, and returns the index of the shortest. A
-    /// run is dropped as soon as it can no longer be the shortest.
-    /// </summary>
-    private static int OverFirst(Shrinking[] failing)
-    {
-        var left = Enumerable.Range(0, failing.Length).ToList();
-        var cuts = failing.Select(run => run.Cuts().GetEnumerator()).ToArray();
-        var open = left.ToArray();
-        while (open.Length > 0)
-        {
-            var goesOn = new bool[failing.Length];
-            OnAllCores(open.Length, index => goesOn[open[index]] = cuts[open[index]].MoveNext());
-            var fewest = left.Min(index => failing[index].Events);
-            left.RemoveAll(index => failing[index].FewestEvents > fewest);
-            open = [.. left.Where(index => goesOn[index])];
-        }
-
-        return left.MinBy(index => failing[index].Events);
-    }
+    private static SceneRun Whole(Func<Schedule, SceneRun> scene, Finding finding) =>
+        Guarded(scene, finding.Schedule with { Trace = TraceLimit.Whole }) is var run && finding.Is(run)
+            ? run
+            : Repeats.Otherwise(run, finding.Violation);
 
     private static Func<Schedule, SceneRun> Shrinkable(Func<Schedule, SceneRun> scene)
     {
@@ -225,7 +209,7 @@ public static partial class Explore
     /// Runs the action for each number from 0, on all cores. If some throw, the exception of the
     /// lowest number is rethrown.
     /// </summary>
-    private static void OnAllCores(int count, Action<int> action)
+    internal static void OnAllCores(int count, Action<int> action)
     {
         if (count == 0) return;
         var failures = new ConcurrentDictionary<int, Exception>();

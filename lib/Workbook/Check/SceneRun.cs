@@ -26,10 +26,13 @@ public sealed record SceneRun(string? Violation, Simulation Run) : IDisplay
     /// <summary>The violation without its headline; empty when nothing went wrong.</summary>
     internal string Harm => Broken?.Sentence ?? Violation ?? "";
 
+    /// <summary>Whether the scene has judged the run itself, beside the run's properties.</summary>
+    internal bool IsJudged { get; init; } = true;
+
     /// <summary>
-    /// The same run with a violation that was found afterwards; null changes nothing.
+    /// The same run with a violation that was found afterwards; null if none was.
     /// </summary>
-    public SceneRun Breaking(Violation? violation) => violation is null ? this : this with
+    public SceneRun Breaking(Violation? violation) => violation is null ? this with { IsJudged = true } : this with
     {
         Violation = violation.ToString(),
         Property = violation.Property,
@@ -84,9 +87,10 @@ public sealed record SceneRun(string? Violation, Simulation Run) : IDisplay
     {
         try
         {
-            play(run);
-            run.RunToDeadlines();
-            return new SceneRun(null, run);
+            Simulation.NotAsync(play)(run);
+            run.RunToDeadlines().ThrowIfFailed();
+            // The library's clusters judge their runs afterwards. A reader's scene says so itself.
+            return new SceneRun(null, run) { IsJudged = play.Method.Module == typeof(SceneRun).Module };
         }
         catch (TimeoutException) when (run.Schedule is { Until: not null } or { Messages: not null })
         {
@@ -182,7 +186,7 @@ public sealed record SceneRun(string? Violation, Simulation Run) : IDisplay
     private static string Sentence(SimulationException failure, Instant start)
     {
         if (failure.Violation is { } violation) return violation.ToString();
-        var what = failure.InnerException is null or BeliefException
+        var what = failure.InnerException is null or BeliefException or EscapeException
             ? $"{failure.Node}: {failure.What.TrimEnd('.')}"
             : $"{failure.Node} failed with {failure.InnerException.GetType().Name}: {failure.What.TrimEnd('.')}";
         return $"{what.TrimEnd('.')} (at {Words.Time(failure.Time - start)}).";

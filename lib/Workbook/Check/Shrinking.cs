@@ -29,6 +29,14 @@ internal sealed class Shrinking
     /// </summary>
     public long FewestEvents { get; private set; }
 
+    /// <summary>Shrinks the failing run that is over first, and says which it was.</summary>
+    public static SceneRun Best(IReadOnlyList<SceneRun> failing, out int index)
+    {
+        Shrinking[] all = [.. failing.Select(run => new Shrinking(run, Shrink.MostReplays))];
+        index = OverFirst(all);
+        return all[index].Everything();
+    }
+
     /// <summary>Takes away all that can be, and gives what is left.</summary>
     public SceneRun Everything() => Faults().Operations().End().Messages().Faults().Operations().Result();
 
@@ -111,6 +119,27 @@ internal sealed class Shrinking
 
     /// <summary>The smallest run found, with its whole trace.</summary>
     public SceneRun Result() => _smallest.WithSchedule?.Invoke(Schedule with { Trace = TraceLimit.Whole }) ?? _smallest;
+
+    /// <summary>
+    /// Cuts all runs off at their violations, in lockstep, and returns the index of the shortest. A
+    /// run is dropped as soon as it can no longer be the shortest.
+    /// </summary>
+    private static int OverFirst(Shrinking[] failing)
+    {
+        var left = Enumerable.Range(0, failing.Length).ToList();
+        var cuts = failing.Select(run => run.Cuts().GetEnumerator()).ToArray();
+        var open = left.ToArray();
+        while (open.Length > 0)
+        {
+            var goesOn = new bool[failing.Length];
+            Explore.OnAllCores(open.Length, index => goesOn[open[index]] = cuts[open[index]].MoveNext());
+            var fewest = left.Min(index => failing[index].Events);
+            left.RemoveAll(index => failing[index].FewestEvents > fewest);
+            open = [.. left.Where(index => goesOn[index])];
+        }
+
+        return left.MinBy(index => failing[index].Events);
+    }
 
     /// <summary>
     /// The messages that reach somebody in the smallest run so far, each by its link and its place

@@ -17,9 +17,6 @@ public sealed record LabRun(string Name, ulong Seed, SceneRun Scene) : IDisplay
     /// </summary>
     private const int FewEvents = 40;
 
-    private static readonly Guarantee Repeatable =
-        new("Determinism", "The same seed gives the same run.", "The run cannot be repeated");
-
     /// <summary>Whether the test was passed.</summary>
     public bool Passed => Scene.Violation is null;
 
@@ -116,15 +113,8 @@ public sealed record LabRun(string Name, ulong Seed, SceneRun Scene) : IDisplay
     /// </summary>
     internal LabRun Otherwise(string first)
     {
-        var sentence =
-            $"{first} But played again from the same seed it {(Passed ? "passed" : $"failed otherwise ({Sentence})")}: something in the servers does not come from the run. "
-                + "Use Now, Random and Sleep; not DateTime, System.Random, Guid, threads, static fields, or the order of a HashSet or Dictionary.";
-        var broken = new Violation(Repeatable, sentence) { IsLiveness = true };
-        return this with
-        {
-            Scene = Scene with { Violation = sentence, Broken = broken, WithFaults = null, WithSchedule = null },
-            Failure = new LabFailure("Not repeatable", sentence, IsCertain: false),
-        };
+        var scene = Repeats.Otherwise(Scene, first);
+        return this with { Scene = scene, Failure = new("Not repeatable", scene.Violation!, IsCertain: false) };
     }
 
     /// <summary>The test's steps up to the failure, in one line; empty if it took none.</summary>

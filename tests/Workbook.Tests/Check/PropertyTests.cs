@@ -22,6 +22,7 @@ public sealed class PropertyTests
     public void The_result_names_sometimes_properties_that_never_came_true()
     {
         var found = Explore.Seeds(10, schedule => Pings(schedule, run => run
+            .Always("at most ten answers", () => Answers(run) <= 10)
             .Sometimes("five answers", () => Answers(run) == 5)
             .Sometimes("the even seeds only", () => run.Seed % 2 == 0)
             .Sometimes("eleven answers", () => Answers(run) == 11)));
@@ -30,6 +31,7 @@ public sealed class PropertyTests
         Assert.Equal(
             """
             Nothing went wrong in 10 runs.
+            The properties held through 200 events and 200 messages.
             “eleven answers” never happened, so these runs do not test it.
             """,
             found.ToString());

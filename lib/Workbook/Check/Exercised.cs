@@ -1,0 +1,67 @@
+using Workbook.Draw;
+
+namespace Workbook.Check;
+
+/// <summary>The work behind a yes, added up over runs.</summary>
+/// <param name="Events">The events that happened.</param>
+/// <param name="Messages">The messages that arrived.</param>
+/// <param name="Asked">The operations that clients began, as far as the scene records them.</param>
+/// <param name="Answered">The operations that were answered.</param>
+/// <param name="Checks">The number of times that the properties were checked.</param>
+/// <param name="Finished">The runs that no limit cut off.</param>
+internal readonly record struct Exercised(
+    long Events, long Messages, long Asked, long Answered, long Checks, long Finished)
+{
+    /// <summary>A method of a process that starts a thread; null if there is none.</summary>
+    public string? Thread { get; init; }
+
+    /// <summary>The reason why the runs prove nothing; null if they do.</summary>
+    public string? Gap => this switch
+    {
+        { Thread: { } method } =>
+            $"{method} can start a thread, which a run cannot follow. Use Spawn, Sleep and After instead.",
+        { Events: 0 } => "No event happened. Add nodes that do something, and call RunFor.",
+        { Checks: 0 } => "No property was checked. Call Always or Eventually before RunFor, or Judge or Breaking after it.",
+        { Asked: > 0, Answered: 0 } => "No operation was answered. Let the runs last longer, or plan fewer faults.",
+        { Finished: 0 } => "Every run was cut off by a limit. Raise the limit, or make the scene shorter.",
+        _ => null,
+    };
+
+    public static Exercised Of(SceneRun scene)
+    {
+        var (run, calls) = (scene.Run, scene.History?.Operations ?? []);
+        return new(
+            run.Events,
+            run.Network.Delivered,
+            Math.Max(run.Requests.Count, calls.Count),
+            Math.Max(run.Requests.Count(request => request.Answer is not null), calls.Count(IsAnswered)),
+            run.Checks + (scene.IsJudged ? 1 : 0),
+            run.IsCutOff || run.Chosen is { IsCut: true } ? 0 : 1)
+        {
+            Thread = run.Nodes.Select(node => OwnThreads.StartedBy(node.Program)).OfType<string>().FirstOrDefault(),
+        };
+
+        static bool IsAnswered(Operation call) => call.Outcome == Outcome.Ok;
+    }
+
+    public Exercised Plus(Exercised other) => new(
+        Events + other.Events,
+        Messages + other.Messages,
+        Asked + other.Asked,
+        Answered + other.Answered,
+        Checks + other.Checks,
+        Finished + other.Finished)
+    {
+        Thread = Thread ?? other.Thread,
+    };
+
+    /// <summary><c>The properties held through 1,200 events and 400 messages.</c></summary>
+    public override string ToString()
+    {
+        (long Count, string Noun)[] counts =
+            [(Events, "event"), (Messages, "message"), (Answered, "answered operation")];
+        var said = counts.Where(counted => counted.Count > 0).Select(counted =>
+            FormattableString.Invariant($"{counted.Count:N0} {counted.Noun}{(counted.Count == 1 ? "" : "s")}"));
+        return $"The properties held through {Words.List(said)}.";
+    }
+}

@@ -1,0 +1,110 @@
+using Workbook.Check;
+using Workbook.Sim;
+using Workbook.Tests.Sim;
+
+namespace Workbook.Tests.Check;
+
+/// <summary>An exploration says yes only with evidence, and only if its runs repeat.</summary>
+public sealed class ExplorationVerdictTests
+{
+    [Fact]
+    public void A_yes_names_what_was_exercised()
+    {
+        var found = Explore.Seeds(10, schedule => Scene(schedule, run => Watched(Pinged(run)).RunFor(1.Seconds())));
+
+        found.AssertYes();
+        Assert.Equal(
+            "Nothing went wrong in 10 runs.\nThe properties held through 20 events and 20 messages.", found.ToString());
+    }
+
+    [Theory]
+    [InlineData("no nodes", "No event happened.")]
+    [InlineData("no RunFor", "No event happened.")]
+    [InlineData("no property", "No property was checked.")]
+    [InlineData("a late property", "No property was checked.")]
+    [InlineData("only sometimes", "No property was checked.")]
+    [InlineData("no answer", "No operation was answered.")]
+    public void Runs_without_evidence_prove_nothing(string kind, string gap)
+    {
+        var found = Explore.Seeds(5, schedule => Scene(schedule, run => _ = kind switch
+        {
+            "no nodes" => Watched(run).RunFor(1.Seconds()),
+            "no RunFor" => Watched(Pinged(run)),
+            "no property" => Pinged(run).RunFor(1.Seconds()),
+            "a late property" => Watched(Pinged(run).RunFor(1.Seconds())),
+            "only sometimes" => Pinged(run).Sometimes("anything", () => true).RunFor(1.Seconds()),
+            _ => Unanswered(Watched(Pinged(run))).RunFor(1.Seconds()),
+        }));
+
+        Assert.Equal(Verdict.Unknown, found.Verdict);
+        Assert.StartsWith(
+            $"unknown: 5 runs prove nothing. {gap}", Assert.Throws<ExplorationException>(found.AssertYes).Message);
+    }
+
+    [Fact]
+    public void Runs_that_are_all_cut_off_prove_nothing() => Assert.Contains(
+        "Every run was cut off",
+        Explore.Seeds(5, schedule => Scene(
+            schedule with { Until = 10.Milliseconds() }, run => Watched(Pinged(run)).RunFor(1.Seconds()))).ToString());
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(1)]
+    [InlineData(20)]
+    public void A_run_that_depends_on_earlier_runs_cannot_be_repeated(int failures)
+    {
+        Func<Func<Schedule, SceneRun>, Exploration>[] ways =
+            [scene => Explore.Seeds(20, scene), scene => Explore.Everything(scene)];
+        foreach (var explore in ways)
+        {
+            var runs = 0;
+            var found = explore(schedule => Scene(schedule, run =>
+            {
+                var number = Interlocked.Increment(ref runs);
+                run.Add("p", () => new Script(me => me.Sleep(number.Milliseconds())));
+                run.Always("no early run", () => number > failures).RunFor(1.Seconds());
+            }));
+
+            Assert.Equal(failures == 0 ? Verdict.Unknown : Verdict.No, found.Verdict);
+            Assert.Contains("the run cannot be repeated", found.ToString());
+            Assert.Contains("System.Random", found.ToMimeBundle().Html);
+            Assert.NotEmpty(found.SpaceTime().ToMimeBundle().Html);
+        }
+    }
+
+    [Fact]
+    public void A_Guid_in_a_run_is_noticed_although_all_times_agree() => Assert.Contains(
+        "the run cannot be repeated",
+        Explore.Seeds(3, schedule => Scene(schedule, run =>
+        {
+            run.Add("p", () => new Script(_ => Task.CompletedTask));
+            Watched(run).Call("p", "p", new Named($"{Guid.NewGuid()}"));
+        })).ToString());
+
+    [Fact]
+    public void An_async_script_is_refused_because_nobody_would_wait_for_it()
+    {
+        Assert.Throws<ArgumentException>(() => Scene(0, async _ => await Task.Delay(1)));
+        Assert.Throws<ArgumentException>(() => new Simulation(0).At(1.Seconds(), async () => await Task.Delay(1)));
+        Assert.Throws<ArgumentException>(() => new Simulation(0).When(_ => true, async () => await Task.Delay(1)));
+    }
+
+    private static SceneRun Scene(Schedule schedule, Action<Simulation> play) => SceneRun.Play(schedule, null, play);
+
+    private static Simulation Watched(Simulation run) => run.Always("anything", () => true);
+
+    private static Simulation Pinged(Simulation run)
+    {
+        run.Add("server", () => new PongServer());
+        run.Add("client", () => new PingClient("server", 1, 1.Seconds()));
+        return run;
+    }
+
+    private static Simulation Unanswered(Simulation run)
+    {
+        run.Ask(new ClientOperation("client", "wait", _ => new TaskCompletionSource<string>().Task));
+        return run;
+    }
+
+    private sealed record Named(string Name) : Message;
+}
