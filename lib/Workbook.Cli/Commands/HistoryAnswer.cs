@@ -7,8 +7,8 @@ namespace Workbook.Cli.Commands;
 /// <summary>The answer of <c>workbook check</c>, for any kind of history.</summary>
 /// <param name="Verdict">Yes, no or unknown.</param>
 /// <param name="Text">The text to print. It begins with the verdict.</param>
-/// <param name="Picture">The answer as a picture.</param>
-internal sealed record HistoryAnswer(Verdict Verdict, string Text, IDisplay Picture)
+/// <param name="Picture">The answer as a picture; null if the text says all.</param>
+internal sealed record HistoryAnswer(Verdict Verdict, string Text, IDisplay? Picture)
 {
     public const string Serializable = "serializable";
     public const string StrictlySerializable = "strict-serializable";
@@ -71,15 +71,37 @@ internal sealed record HistoryAnswer(Verdict Verdict, string Text, IDisplay Pict
         var (operations, clients) = (history.Operations.Count, history.Clients.Count);
         var what =
             $"{Plural.Of(operations, "operation")} of {Plural.Of(clients, "client")}, model {verdict.Model?.Name}";
-        return new(
+        return new HistoryAnswer(
             verdict.Verdict,
             Said(verdict.ToString(), what) + Hint(isStartKnown ? null : verdict.PossibleStart(limits)),
             verdict)
         {
             Refusal = verdict.IsRefused ? verdict.Reason : null,
             Smallest = () => history.Excerpt(text, verdict.Smallest(limits)),
-        };
+        }.WithEvidence(what, HistoryGaps.Of(history), Checked(history));
     }
+
+    private static string Checked(History history)
+    {
+        var outcomes = history.Operations.ToLookup(call => call.Outcome);
+        var reads = history.Operations.Count(HistoryGaps.Observes);
+        var counts = Checked(
+            (reads, "that returned a value"),
+            (outcomes[Outcome.Ok].Count() - reads, "acknowledged"),
+            (outcomes[Outcome.Failed].Count(), "failed"),
+            (outcomes[Outcome.Unknown].Count(), "without an answer"));
+        return history.LeftOut.Count == 0
+            ? counts
+            : $"{counts} These members were not read: {string.Join(", ", history.LeftOut.Take(10))}.";
+    }
+
+    private static string Checked(params (int Count, string What)[] counts) =>
+        $"Checked: {Words.List(counts.Where(part => part.Count > 0).Select(part => $"{part.Count} {part.What}"))}.";
+
+    /// <summary>A yes says what it rests on, and becomes unknown if that is nothing.</summary>
+    private HistoryAnswer WithEvidence(string what, string? gap, string evidence) => Verdict != Verdict.Yes ? this
+        : gap is null ? this with { Text = $"{Text}\n{evidence}" }
+        : this with { Verdict = Verdict.Unknown, Text = $"unknown ({what})\n{gap}", Picture = null };
 
     private static HistoryAnswer Of(CausalHistory history)
     {
@@ -87,8 +109,14 @@ internal sealed record HistoryAnswer(Verdict Verdict, string Text, IDisplay Pict
             (history.IsCausal(), history.Operations.Select(step => step.Session).Distinct().Count());
         var what = $"{Plural.Of(history.Operations.Count, "operation")} of {Plural.Of(sessions, "session")}, {Causal}";
         var said = verdict.Verdict == Verdict.Yes ? "yes"
+            : verdict.Verdict == Verdict.Unknown ? verdict.ToString()
             : $"no: {verdict.Headline} ({verdict.Anomaly})\n{verdict.Reason}";
-        return new(verdict.Verdict, Said(said, what), verdict) { Smallest = () => $"{history.Smallest()}\n" };
+        var puts = history.Operations.Count(step => step.IsPut);
+        var evidence = Checked((history.Operations.Count - puts, "that returned a value"), (puts, "acknowledged"));
+        return new HistoryAnswer(verdict.Verdict, Said(said, what), verdict)
+        {
+            Smallest = () => $"{history.Smallest()}\n",
+        }.WithEvidence(what, HistoryGaps.Of(history), evidence);
     }
 
     private static HistoryAnswer Of(
@@ -100,9 +128,9 @@ internal sealed record HistoryAnswer(Verdict Verdict, string Text, IDisplay Pict
                 ? history.IsStrictlySerializable(limits)
                 : history.IsSerializable(limits);
             var clients = history.Transactions.Select(transaction => transaction.Client).Distinct().Count();
-            var said = Said(
-                verdict.Verdict == Verdict.No ? $"no: {Anomaly(verdict)}" : verdict.ToString(),
-                $"{Plural.Of(history.Transactions.Count, "transaction")} of {Plural.Of(clients, "client")}, {level ?? Serializable}");
+            var what =
+                $"{Plural.Of(history.Transactions.Count, "transaction")} of {Plural.Of(clients, "client")}, {level ?? Serializable}";
+            var said = Said(verdict.Verdict == Verdict.No ? $"no: {Anomaly(verdict)}" : verdict.ToString(), what);
             // A user who names no level probably expects strict serializability, so mention it if
             // it fails.
             if (level is null
@@ -112,16 +140,24 @@ internal sealed record HistoryAnswer(Verdict Verdict, string Text, IDisplay Pict
                 said += $"\nNo such order agrees with real time: --model {StrictlySerializable} says why.";
             }
 
-            return new(verdict.Verdict, said + Hint(isStartKnown ? null : verdict.PossibleStart(limits)), verdict)
+            var evidence = Checked(
+                (Count(TransactionOutcome.Committed), "committed"),
+                (Count(TransactionOutcome.Aborted), "aborted"),
+                (Count(TransactionOutcome.Unknown), "without an answer"));
+            said += Hint(isStartKnown ? null : verdict.PossibleStart(limits));
+            return new HistoryAnswer(verdict.Verdict, said, verdict)
             {
                 Refusal = verdict.IsRefused ? verdict.Reason : null,
                 Smallest = () => history.Excerpt(text, verdict.Smallest(limits)),
-            };
+            }.WithEvidence(what, HistoryGaps.Of(history), evidence);
         }
         catch (ArgumentException error)
         {
             throw new CheckInputException($"{file}, {error.Message}");
         }
+
+        int Count(TransactionOutcome outcome) =>
+            history.Transactions.Count(transaction => transaction.Outcome == outcome);
     }
 
     private static T Beginning<T>(string what, string start, Func<string, T> begin)

@@ -18,7 +18,25 @@ public sealed class CheckCommandTests : IDisposable
     {
         var (exitCode, output, _) = await RunAsync("check", _folder.Write("one.txt", Linearizable));
 
-        Assert.Equal((0, "yes (4 operations of 3 clients, model register)\nWx1 Rx1 Wx2 Rx2\n"), (exitCode, output));
+        Assert.Equal(0, exitCode);
+        Assert.Equal(
+            "yes (4 operations of 3 clients, model register)\nWx1 Rx1 Wx2 Rx2\n"
+                + "Checked: 2 that returned a value and 2 acknowledged.\n",
+            output);
+    }
+
+    [Theory]
+    [InlineData("|-Wx1--- |-Rx---", "register")]
+    [InlineData("|-Wx1-| |-Wx2-|", "register")]
+    [InlineData("|-Wx1-| |-Rynil-|", "register")]
+    [InlineData("T1: w x 1 aborted\nT2: r x 0", "serializable")]
+    [InlineData("c1: Wx1 Wx2", "causal")]
+    public async Task A_history_that_every_store_would_pass_is_unknown(string history, string model)
+    {
+        var (exitCode, output, _) = await RunAsync("check", _folder.Write("none.txt", history), "--model", model);
+
+        Assert.Equal(2, exitCode);
+        Assert.Matches(@"\Aunknown \(.*\)\n.*proves nothing", output);
     }
 
     [Fact]

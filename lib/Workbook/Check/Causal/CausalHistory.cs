@@ -74,7 +74,8 @@ public sealed partial class CausalHistory : IDisplay
     /// changes to each key in the same order (causal+). The result names and explains the first
     /// anomaly.
     /// </summary>
-    public Causality IsCausal() => new CausalCheck(Operations).Run();
+    public Causality IsCausal() =>
+        Operations.Count == 0 ? new(reason: HistoryGaps.NoAnswer) : new CausalCheck(Operations).Run();
 
     /// <summary>
     /// The fewest steps with the same anomaly, to show to others; all of them when there is none.
@@ -107,7 +108,7 @@ public sealed partial class CausalHistory : IDisplay
 
     private static CausalOperation Read(string session, string step)
     {
-        if (Short().Match(step) is { Success: true } brief)
+        if (Short().Match(step) is { Success: true, Value: not ['W', .., '-'] } brief)
             return new(
                 session, brief.Groups[1].Value == "W", [(brief.Groups[2].Value, ValueOf(brief.Groups[3].Value))]);
         if (Texts.Pieces(step, "=") is [var call, .. var seen]

@@ -9,8 +9,8 @@ public sealed record Causality : IDisplay
     internal Causality(string anomaly = "", string reason = "", string guarantee = "") =>
         (Anomaly, Reason, Guarantee) = (anomaly, reason, guarantee);
 
-    /// <summary>Yes or no.</summary>
-    public Verdict Verdict => Anomaly.Length == 0 ? Verdict.Yes : Verdict.No;
+    /// <summary>Yes or no; unknown for an empty history.</summary>
+    public Verdict Verdict => Anomaly.Length > 0 ? Verdict.No : Reason.Length > 0 ? Verdict.Unknown : Verdict.Yes;
 
     /// <summary>
     /// The anomaly: <c>value from nowhere</c>, <c>cyclic causality</c>, <c>missing put</c>,
@@ -52,7 +52,7 @@ public sealed record Causality : IDisplay
     public MimeBundle ToMimeBundle() => MimeBundle.Text(ToString());
 
     /// <summary><c>no: c2 misses its own write (missing put, read your writes). …</c></summary>
-    public override string ToString() => Verdict == Verdict.Yes
-        ? "yes, causal+"
+    public override string ToString() => Verdict == Verdict.Yes ? "yes, causal+"
+        : Verdict == Verdict.Unknown ? $"unknown: {Reason}"
         : $"no: {Headline} ({Anomaly}{(Guarantee.Length > 0 ? $", {Guarantee}" : "")}). {Reason}";
 }

@@ -15,7 +15,13 @@ public sealed partial class History
     /// </remarks>
     /// <exception cref="ArgumentException">Another function was called, or there are more than 16
     /// clients.</exception>
-    public ForkConsistency IsForkConsistent() => new ForkSearch(Operations).Run();
+    public ForkConsistency IsForkConsistent()
+    {
+        var search = new ForkSearch(Operations);
+        return Operations.Any(operation => operation.Outcome == Outcome.Ok)
+            ? search.Run()
+            : new() { Verdict = Verdict.Unknown, Reason = "no operation was answered" };
+    }
 }
 
 /// <summary>
@@ -41,11 +47,11 @@ public sealed record ForkTree(
 [TypeFormatterSource]
 public sealed record ForkConsistency : IDisplay
 {
-    /// <summary>Yes, no, or unknown if the search gave up.</summary>
+    /// <summary>Yes, no, or unknown if the search gave up or nothing was answered.</summary>
     public required Verdict Verdict { get; init; }
 
     /// <summary>
-    /// The reason for a no, as a sentence without its full stop; otherwise empty.
+    /// The reason for a no or an unknown, as a sentence without its full stop; otherwise empty.
     /// </summary>
     public string Reason { get; init; } = "";
 
@@ -98,7 +104,7 @@ public sealed record ForkConsistency : IDisplay
     public override string ToString() => Verdict switch
     {
         Verdict.No => $"no: {Reason}",
-        Verdict.Unknown => "unknown: the search was given up",
+        Verdict.Unknown => $"unknown: {Reason}",
         _ => Forks == 0 ? "yes, one history" : $"yes, forked: {Tree}",
     };
 

@@ -51,7 +51,7 @@ internal sealed class ForkSearch
 
     public ForkConsistency Run() =>
         Search() is { } tree ? new() { Verdict = Verdict.Yes, Tree = tree }
-        : _tried > MostSteps ? new() { Verdict = Verdict.Unknown }
+        : _tried > MostSteps ? new() { Verdict = Verdict.Unknown, Reason = "the search was given up" }
         : new() { Verdict = Verdict.No, Reason = Reason() };
 
     /// <summary>

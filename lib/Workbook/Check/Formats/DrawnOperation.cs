@@ -110,16 +110,18 @@ internal readonly struct DrawnOperation(string label, int line)
         var wanted = function switch
         {
             FunctionNames.CompareAndSet => 2,
-            FunctionNames.Read or FunctionNames.Get
+            FunctionNames.Read or FunctionNames.Get or FunctionNames.Delete
                 or FunctionNames.Dequeue or FunctionNames.Drain or FunctionNames.Acquire or FunctionNames.Release => 0,
             _ => 1,
         };
-        if (arguments.Count > wanted + 1 || arguments.Count < (wanted == 2 ? 2 : 0))
+        var least = wanted == 2 || FunctionNames.IsWrite(function) ? wanted : 0;
+        if (arguments.Count > wanted + 1 || arguments.Count < least)
             throw Missing(
                 $"{arguments.Count} arguments",
                 wanted == 2 ? "cas(x, 1, 2)" : wanted == 0 ? $"{name}(x)" : $"{name}(x, 1)");
         string? result = after.Length == 0 ? null : after[1..].Trim();
-        if (result is null && operation.Outcome == Outcome.Ok && function is FunctionNames.Read or FunctionNames.Get)
+        var reads = function is FunctionNames.Read or FunctionNames.Get or FunctionNames.Dequeue or FunctionNames.Drain;
+        if (result is null && operation.Outcome == Outcome.Ok && reads)
             throw Missing("no value that was read", $"{name}(x) = 1, or {name}(x) = nil");
         return operation with
         {

@@ -10,6 +10,7 @@ internal sealed class EventMembers(int line)
     private Datum? _function;
     private Datum? _key;
     private Datum? _value;
+    private List<string>? _leftOut;
 
     /// <summary>
     /// Takes a member; those that say nothing about the operation (<c>:time</c>, <c>:index</c>,
@@ -24,6 +25,10 @@ internal sealed class EventMembers(int line)
             case "f": Once(ref _function); break;
             case "key": Once(ref _key); break;
             case "value": Once(ref _value); break;
+            case "time" or "index" or "error": break;
+            case var _ when name.ToLowerInvariant() is "process" or "type" or "f" or "key" or "value":
+                throw new HistoryFormatException(at, $"the member '{name}' must be written in small letters.");
+            default: (_leftOut ??= []).Add(name); break;
         }
 
         void Once(ref Datum? member)
@@ -54,6 +59,7 @@ internal sealed class EventMembers(int line)
         {
             Key = _key?.ToText(),
             Value = _value,
+            LeftOut = _leftOut,
         };
     }
 

@@ -9,6 +9,7 @@ internal sealed class EventPairs
 {
     private readonly List<Pair> _pairs = [];
     private readonly Dictionary<string, int> _open = [];
+    private readonly SortedSet<string> _leftOut = new(StringComparer.Ordinal);
     private long _now = -1;
 
     /// <summary>A call and its outcome.</summary>
@@ -25,10 +26,12 @@ internal sealed class EventPairs
     public static History Join(IEnumerable<RecordedEvent> events)
     {
         var pairs = Read(events);
-        var keyed = pairs.AreKeyed();
+        var keyed = pairs._pairs.TrueForAll(pair => HasKey(pair.Call));
+        if (!keyed) pairs.RefuseSomeKeys();
         return History.OfPairs(
-            [.. pairs._pairs.Select(pair => ToOperation(pair, keyed))],
-            [.. pairs._pairs.Select(pair => pair.Call.Line)]);
+            [.. pairs._pairs.Select(pair => new EventAnswers(pair, keyed).ToOperation())],
+            [.. pairs._pairs.Select(pair => pair.Call.Line)],
+            [.. pairs._leftOut]);
     }
 
     /// <summary>
@@ -56,6 +59,7 @@ internal sealed class EventPairs
     {
         if (happening.IsNemesis) return;
         _now++;
+        if (happening.LeftOut is { } members) _leftOut.UnionWith(members);
         var isOpen = _open.TryGetValue(happening.Process, out var number);
         if (happening.Type == EventType.Invoke)
         {
@@ -84,7 +88,8 @@ internal sealed class EventPairs
 
     private static RecordedEvent Checked(RecordedEvent call, RecordedEvent end)
     {
-        if (end.Function != call.Function || (end.Key is { } key && key != call.Key))
+        var namesKey = end.Key is not null || end.Type == EventType.Ok;
+        if (end.Function != call.Function || (end.Key != call.Key && namesKey))
             throw new HistoryFormatException(end.Line, $"process {Texts.Shown(end.Process)} returns from {Shown(end)}, "
                 + $"but its open call, of line {call.Line}, is {Shown(call)}.");
 
@@ -99,79 +104,27 @@ internal sealed class EventPairs
     /// this if every call has such a pair. A compare-and-set has a pair anyway, so its second half
     /// must be a pair again. A transaction names its own objects.
     /// </summary>
-    private bool AreKeyed() =>
-        _pairs.Count > 0 && _pairs.TrueForAll(pair => pair.Call is { Key: null, Value: { IsPair: true } value }
-            && Name(pair.Call) != FunctionNames.Transaction
-            && (Name(pair.Call) != FunctionNames.CompareAndSet || value.Items![1].IsPair));
+    private static bool HasKey(RecordedEvent call) => call is { Key: null, Value: { IsPair: true } value }
+        && Name(call) != FunctionNames.Transaction
+        && (Name(call) != FunctionNames.CompareAndSet || value.Items![1].IsPair);
 
     private static string Name(RecordedEvent call) => FunctionNames.Name(call.Function);
 
-    private static Operation ToOperation(Pair pair, bool keyed)
-    {
-        var (call, end) = (pair.Call, pair.End);
-        var value = call.Value ?? Datum.Nil;
-        var (key, argument) = keyed ? (value.Items![0].ToText(), value.Items[1]) : (call.Key, value);
-        // A return without a value refers to the value of its call.
-        var result = end?.Value is not { } returned ? argument
-            : keyed && returned.IsPair ? returned.Items![1]
-            : returned;
-        var operation = new Operation(call.Process, call.Function, pair.Invoked, pair.Returned)
-        {
-            Key = key,
-            Outcome = OutcomeOf(end),
-        };
-        return Name(call) switch
-        {
-            // A read's call may carry a guess or a value filled in later, so the return decides.
-            FunctionNames.Read or FunctionNames.Get or FunctionNames.Dequeue =>
-                operation with { Result = operation.Outcome == Outcome.Ok ? result.ToText() : null },
-            FunctionNames.CompareAndSet => CompareAndSet(operation, call, argument, result),
-            _ => Usual(operation, call, end, argument, result),
-        };
-    }
-
-    private static Outcome OutcomeOf(RecordedEvent? end) => end?.Type switch
-    {
-        EventType.Ok => Outcome.Ok,
-        EventType.Fail => Outcome.Failed,
-        _ => Outcome.Unknown,
-    };
-
     /// <summary>
-    /// A function that is called without a value returns one; one that is called with a value
-    /// returns nothing, or that value.
+    /// Refuses a history in which only some values have a key. Its pairs would count as the values
+    /// of one object.
     /// </summary>
-    private static Operation Usual(
-        Operation operation, RecordedEvent call, RecordedEvent? end, Datum argument, Datum result)
+    private void RefuseSomeKeys()
     {
-        if (operation.Outcome != Outcome.Ok) return operation with { Argument = argument.ToText() };
-        if (argument.IsNil) return operation with { Result = result.ToText() };
-        var (given, returned) = (argument.ToText(), result.ToText());
-        if (returned is not null && returned != given && !Answers(call, returned))
-            throw new HistoryFormatException(
-                end!.Value.Line, $"the {Texts.Shown(call.Function)} of {Texts.Shown(given)} in line {call.Line} "
-                    + $"returns with the value {Texts.Shown(returned)}; it should be the same, or nil.");
-
-        return operation with { Argument = given, Result = returned == given ? null : returned };
-    }
-
-    /// <summary>
-    /// Whether the result may differ from the argument: a query or a change may return true or
-    /// false, and a transaction returns its reads.
-    /// </summary>
-    private static bool Answers(RecordedEvent call, string returned) =>
-        returned is "true" or "false" || Name(call) is FunctionNames.Contains or FunctionNames.Transaction;
-
-    private static Operation CompareAndSet(Operation operation, RecordedEvent call, Datum argument, Datum result)
-    {
-        if (!argument.IsPair)
-            throw new HistoryFormatException(call.Line,
-                $"a cas needs the value it expects and the new one, [3 0], not '{Texts.Shown(argument.ToText())}'.");
-        return operation with
-        {
-            Expected = argument.Items![0].ToText(),
-            Argument = argument.Items[1].ToText(),
-            Result = operation.Outcome != Outcome.Ok ? null : result.ToText() == "false" ? "false" : "true",
-        };
+        var changes = _pairs.FindAll(pair => !FunctionNames.IsRead(Name(pair.Call)));
+        var areChangesKeyed = changes.Count > 0 && changes.TrueForAll(pair => HasKey(pair.Call));
+        var keyed = _pairs.Find(pair => FunctionNames.IsRead(Name(pair.Call))
+            && (pair.Call is { Key: null, Value: { IsPair: true, Items: [_, { IsNil: true }] } }
+                || (areChangesKeyed && pair.End is { Type: EventType.Ok, Key: null, Value.IsPair: true })));
+        if (keyed is null) return;
+        var plain = _pairs.Find(pair => !HasKey(pair.Call))!.Call;
+        throw new HistoryFormatException(plain.Line,
+            $"the value of this {Texts.Shown(plain.Function)} has no key, but the read of line {keyed.Call.Line} deals with a pair "
+                + "of a key and a value; give every call a pair such as [7 nil], or none.");
     }
 }

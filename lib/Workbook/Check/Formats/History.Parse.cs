@@ -67,6 +67,9 @@ public sealed partial class History
     /// </summary>
     internal IReadOnlyList<int> Lines { get; } = [];
 
+    /// <summary>The unusual members of events that the reader has left out.</summary>
+    internal IReadOnlyList<string> LeftOut { get; private init; } = [];
+
     /// <summary>
     /// The prefix <c>line N: </c> for a sentence about an operation; empty if the history was not
     /// parsed from text.
@@ -117,5 +120,6 @@ public sealed partial class History
     /// Builds a history from paired events. Pairing has already checked that each client has one
     /// call open at a time.
     /// </summary>
-    internal static History OfPairs(List<Operation> operations, List<int> lines) => new(operations, lines);
+    internal static History OfPairs(List<Operation> operations, List<int> lines, string[] leftOut) =>
+        new(operations, lines) { LeftOut = leftOut };
 }

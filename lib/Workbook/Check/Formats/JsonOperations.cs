@@ -63,6 +63,9 @@ internal static class JsonOperations
         if (members.GroupBy(member => member.Name).FirstOrDefault(group => group.Count() > 1) is { } twice)
             throw new HistoryFormatException(
                 line, $"this operation has two members '{Texts.Shown(twice.Key)}'; which of them holds?");
+        if (members.Find(member => !Members.Contains(member.Name)).Name is { } stranger)
+            throw new HistoryFormatException(
+                line, $"an operation has no member '{Texts.Shown(stranger)}'; it has {string.Join(", ", Members)}.");
         var outcome = Text("outcome") ?? throw new HistoryFormatException(
             line, "this operation has no member 'outcome', which is ok, failed or unknown.");
         return new(
@@ -92,6 +95,9 @@ internal static class JsonOperations
             : throw new HistoryFormatException(
                 line, $"'{name}' must be a whole number of 64 bits, not '{Texts.Shown(time)}'.");
     }
+
+    private static readonly string[] Members =
+        ["client", "function", "key", "expected", "argument", "result", "invoked", "returned", "outcome"];
 
     private static readonly Outcome[] Outcomes = Enum.GetValues<Outcome>();
 

@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Runtime.InteropServices;
+using System.Text.RegularExpressions;
 
 namespace Workbook.Check;
 
@@ -9,7 +10,7 @@ namespace Workbook.Check;
 /// process, type, function, value, and the error if there was one. All other lines are the log of
 /// something else.
 /// </summary>
-internal static class LogEvents
+internal static partial class LogEvents
 {
     public const string Mark = "jepsen.util";
 
@@ -21,6 +22,9 @@ internal static class LogEvents
         foreach (var (number, line) in Texts.Lines(text))
         {
             var at = line.Span.IndexOf(Mark, StringComparison.Ordinal);
+            if (at < 0 ? LooksLikeEvent().IsMatch(line.Span) : line.Span.Count(Mark) > 1)
+                throw new HistoryFormatException(
+                    number, "a line should hold one event, after one jepsen.util; was it damaged?");
             if (at < 0) continue;
             var fields = line.Span[(at + Mark.Length)..].TrimStart();
             // A colon or a dash separates the logger's name from its message. A keyword's colon has
@@ -42,10 +46,11 @@ internal static class LogEvents
         if (RecordedEvent.TypeOf(type[1..]) is not { } known)
             throw new HistoryFormatException(
                 number, $"an event cannot be of the type '{Texts.Shown(type)}'; it is :invoke, :ok, :fail or :info.");
-        return new(number, pool.Of(process), known, pool.Of(function[1..])) { Value = Value(number, fields, pool) };
+        var value = Value(number, fields, pool, isCertain: known is EventType.Invoke or EventType.Ok);
+        return new(number, pool.Of(process), known, pool.Of(function[1..])) { Value = value };
     }
 
-    private static Datum? Value(int number, ReadOnlySpan<char> fields, TextPool pool)
+    private static Datum? Value(int number, ReadOnlySpan<char> fields, TextPool pool, bool isCertain)
     {
         if (fields.IsEmpty) return null;
         if (!fields.ContainsAnyExcept(Digits)) return new Datum(DatumKind.Word, pool.Of(fields));
@@ -53,8 +58,14 @@ internal static class LogEvents
 
         // A tab ends the value. An error message may follow, and we don't parse it.
         var tab = fields.IndexOf('\t');
-        return new EdnText((tab < 0 ? fields : fields[..tab]).ToString(), number, pool).Read();
+        var edn = new EdnText((tab < 0 ? fields : fields[..tab]).ToString(), number, pool);
+        var value = edn.Read();
+        return edn.AtEnd() || edn.Peek() == ':' || !isCertain ? value : throw new HistoryFormatException(
+            number, $"'{Texts.Shown(fields)}' is more than one value; put several into brackets, [3 0].");
     }
+
+    [GeneratedRegex(@"\d\s+:(invoke|ok|fail|info)\s+:\w")]
+    private static partial Regex LooksLikeEvent();
 
     private static ReadOnlySpan<char> Field(ref ReadOnlySpan<char> rest)
     {

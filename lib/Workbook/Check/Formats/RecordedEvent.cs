@@ -33,6 +33,9 @@ internal readonly record struct RecordedEvent(int Line, string Process, EventTyp
     /// </summary>
     public Datum? Value { get; init; }
 
+    /// <summary>The names of unusual members, which nobody reads; null if it has none.</summary>
+    public List<string>? LeftOut { get; init; }
+
     /// <summary>
     /// The start and end of the event in the text: in bytes for JSON, otherwise in characters.
     /// </summary>

@@ -12,8 +12,8 @@ public enum Verdict
     No,
 
     /// <summary>
-    /// A limit was reached, or the history cannot be checked against the model; a sentence says
-    /// which.
+    /// A limit was reached, the history does not fit the model, or there was nothing to check; a
+    /// sentence says which.
     /// </summary>
     Unknown,
 }
@@ -123,6 +123,9 @@ public sealed record Linearizability : IDisplay
     /// operations and the resulting state.
     /// </summary>
     public long Situations { get; init; }
+
+    /// <summary>Unknown because no operation was answered.</summary>
+    internal bool IsUnanswered { get; init; }
 
     /// <summary>A value that was seen and that nothing wrote, if that is the reason.</summary>
     internal string? Nowhere { get; init; }

@@ -8,8 +8,8 @@ public sealed partial class History
     /// <summary>
     /// Checks whether the operations fit one order that respects real time and in which each
     /// returns what the model says (Herlihy and Wing 1990). An operation that ended before another
-    /// began must come first. The check never throws: if it cannot decide, the verdict is
-    /// <em>unknown</em>.
+    /// began must come first. The check never throws: if it cannot decide, or no operation was
+    /// answered, the verdict is <em>unknown</em>.
     /// </summary>
     /// <param name="model">The object's model; by default it is guessed from the functions.</param>
     /// <param name="limits">The search's limits; 30 seconds and 2 GB by default.</param>
@@ -30,6 +30,8 @@ public sealed partial class History
 
         if (model.Refusal(this) is { } refusal)
             return new Linearizability(Verdict.Unknown, this, model) { IsRefused = true, Reason = refusal };
+        if (!Operations.Any(operation => operation.Outcome == Outcome.Ok))
+            return new(Verdict.Unknown, this, model) { IsUnanswered = true, Reason = HistoryGaps.NoAnswer };
         return new LinearizabilityCheck(this, model, limits ?? new()).Run();
     }
 }

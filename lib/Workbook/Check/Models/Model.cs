@@ -136,9 +136,12 @@ public abstract partial class Model
     /// <summary>Why the model cannot say anything about the history, or null when it can.</summary>
     internal string? Refusal(History history)
     {
+        Operation? first = null;
         foreach (var (index, operation) in history.Operations.Index())
         {
-            if (operation.Outcome == Outcome.Failed) continue;
+            // A text may have been misread, but a program means what it records.
+            var isWritten = history.Lines.Count > 0 && Functions.Count > 0;
+            if (operation.Outcome == Outcome.Failed && !isWritten) continue;
             if (Functions.Count > 0 && !Functions.Contains(FunctionNames.Name(operation)))
             {
                 if (FunctionNames.Name(operation) == FunctionNames.Transaction)
@@ -147,7 +150,9 @@ public abstract partial class Model
                     + $"it has {Words.List(Functions)}.";
             }
 
-            if (Objection(operation) is { } objection)
+            if (operation.Outcome == Outcome.Failed) continue;
+            first ??= operation;
+            if ((Objection(operation) ?? (isWritten ? UnreadParts.Of(this, operation, first) : null)) is { } objection)
                 return $"{history.Where(index)}Client {operation.Client}'s operation at {operation.Invoked} means nothing to a {Name}: {objection}.";
         }
 

@@ -41,6 +41,8 @@ internal sealed class SerializabilityCheck(TransactionHistory history, bool isSt
         var readings = new Readings(history);
         if (readings.Refusal is { } refusal)
             return new(Verdict.Unknown, history, isStrict) { IsRefused = true, Reason = refusal };
+        if (!history.Transactions.Any(transaction => transaction.Outcome == TransactionOutcome.Committed))
+            return new(Verdict.Unknown, history, isStrict) { Reason = HistoryGaps.NoCommit };
         if ((readings.Impossible ?? readings.Aborted ?? readings.Intermediate) is { } misreading)
         {
             return No(misreading.Anomaly, misreading.Sentence) with

@@ -51,11 +51,39 @@ internal static class TransactionEvents
         EventPairs.Events(text).FirstOrDefault(happening => !happening.IsNemesis)
             is { Process: not null, Type: not EventType.Invoke }
             ? EventPairs.Events(text).Where(happening => !happening.IsNemesis)
-                .Select(happening => new EventPairs.Pair(happening, 0) { Returned = 0, End = happening })
+                .Select(Alone)
             : EventPairs.Of(EventPairs.Events(text));
+
+    private static EventPairs.Pair Alone(RecordedEvent result) => result.Type != EventType.Invoke
+        ? new(result, 0) { Returned = 0, End = result }
+        : throw new HistoryFormatException(
+            result.Line, "this is a call, but the first result had none; give every transaction its invoke, or none.");
+
+    /// <summary>A result repeats its call's writes, and a commit fills in every read.</summary>
+    private static void CheckAnswer(EventPairs.Pair pair)
+    {
+        if (pair.End is not { } end) return;
+        var isOk = end.Type == EventType.Ok;
+        var (asked, answered) = (Steps(pair.Call), Steps(end));
+        var fits = answered is null ? !isOk || asked?.Exists(step => step.Function == TransactionFunction.Read) != true
+            : asked is null || asked.SequenceEqual(answered);
+        if (!fits)
+            throw new HistoryFormatException(end.Line,
+                $"this result does not repeat the operations of its call in line {pair.Call.Line}; only the values of reads may differ.");
+
+        List<(TransactionFunction Function, string Key, string? Value)>? Steps(RecordedEvent happening) =>
+            happening.Value is not { Kind: DatumKind.List, Items: { } items } ? null :
+            [
+                .. items.Select(item => Operation(item, happening.Line))
+                    .Where(step => isOk || step.Function != TransactionFunction.Read)
+                    .Select(step =>
+                        (step.Function, step.Key, step.Function == TransactionFunction.Read ? null : step.Value)),
+            ];
+    }
 
     private static RecordedTransaction Transaction(EventPairs.Pair pair, int number)
     {
+        CheckAnswer(pair);
         var told = pair.End is { Value.IsNil: false } end ? end : pair.Call;
         var outcome = pair.End?.Type switch
         {
@@ -69,6 +97,14 @@ internal static class TransactionEvents
         // Logs often omit the reads of a transaction that did not commit, so nil means unknown
         // there.
         var operations = Array.ConvertAll(items, item => Operation(item, told.Line));
+        foreach (var (item, operation) in items.Zip(operations))
+        {
+            var needsValue = outcome == TransactionOutcome.Committed || operation.Function != TransactionFunction.Read;
+            if (needsValue && item.Items!.Length < 3)
+                throw new HistoryFormatException(
+                    told.Line, $"'{Texts.Shown(item.ToText())}' has no value; write one, or nil for nothing.");
+        }
+
         if (outcome != TransactionOutcome.Committed)
         {
             operations = Array.FindAll(

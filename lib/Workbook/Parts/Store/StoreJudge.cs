@@ -35,7 +35,7 @@ public static class StoreJudge
         if (Duplicate(history) is { } twice) return (twice, false);
         var verdict = Verdict(history);
         return (verdict.Verdict == Check.Verdict.No ? StoreEvidence.NotLinearizable(verdict) : null,
-            verdict.Verdict == Check.Verdict.Unknown);
+            verdict is { Verdict: Check.Verdict.Unknown, IsUnanswered: false });
     }
 
     /// <summary>

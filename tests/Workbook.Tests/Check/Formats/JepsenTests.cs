@@ -97,14 +97,12 @@ public sealed class JepsenTests
             {:process 1, :type :ok, :f :read, :value 4}
             {:process 2, :type :invoke, :f :read, :value 3}
             {:process 2, :type :ok, :f :read, :value 4}
-            {:process 3, :type :invoke, :f :read, :value 4}
-            {:process 3, :type :ok, :f :read}
             {:process 4, :type :invoke, :f :read, :value 9}
             {:process 5, :type :invoke, :f :read, :value 9}
             {:process 5, :type :info, :f :read, :value 9}
             """);
         Assert.Equal(
-            ["write(4)", "read() = 4", "read() = 4", "read() = 4", "read()?", "read()?"],
+            ["write(4)", "read() = 4", "read() = 4", "read()?", "read()?"],
             history.Operations.Select(operation => $"{operation}"));
         Assert.Equal(Verdict.Yes, history.IsLinearizable().Verdict);
     }

@@ -94,6 +94,12 @@ public sealed class OracleTests
             var history = histories.Draw(seed);
             if (model == Model.Set) history = AsSets(history);
             var found = history.IsLinearizable(model);
+            if (history.Operations.All(operation => operation.Outcome != Outcome.Ok))
+            {
+                Assert.Equal(Verdict.Unknown, found.Verdict);
+                continue;
+            }
+
             var has = EveryOrder.HasOne(AsTexts(history), initial, specification);
             Assert.True(found.Verdict == (has ? Verdict.Yes : Verdict.No),
                 $"seed {seed}: {found}, but {(has ? "there is an order" : "there is none")} of {Told(history)}");

@@ -18,6 +18,12 @@ public sealed class SerialOrderTests
             foreach (var isStrict in (bool[])[false, true])
             {
                 var found = isStrict ? history.IsStrictlySerializable() : history.IsSerializable();
+                if (history.Transactions.All(transaction => transaction.Outcome != TransactionOutcome.Committed))
+                {
+                    Assert.Equal(Verdict.Unknown, found.Verdict);
+                    continue;
+                }
+
                 var expected = SerialOrders.HasOne(history, isStrict) ? Verdict.Yes : Verdict.No;
                 Assert.True(found.Verdict == expected,
                     $"seed {seed}, strict {isStrict}: {expected}, but the checker says {found}\n{history}");

@@ -1,0 +1,62 @@
+namespace Workbook.Check;
+
+/// <summary>
+/// Finds histories that every store would pass, right or wrong. Each method returns the reason why
+/// a yes would prove nothing, or null.
+/// </summary>
+internal static class HistoryGaps
+{
+    public const string NoAnswer = "No operation was answered, so this history proves nothing.";
+
+    public const string NoCommit = "No transaction committed, so this history proves nothing.";
+
+    private const string NoRead =
+        "No answer tells anything about the store, so this history proves nothing. Let a client read.";
+
+    private const string NoWrite =
+        "Nobody reads what somebody may have written, so this history proves nothing. Check the keys, and why writes fail.";
+
+    public static string? Of(History history) => Of(history.Operations.Select(call =>
+        (call.Key, Observes: Observes(call), Changes: call.Outcome != Outcome.Failed && Changes(call))));
+
+    public static string? Of(TransactionHistory history) => Of(
+        from transaction in history.Transactions
+        from step in transaction.Operations
+        let isRead = step.Function == TransactionFunction.Read
+        select ((string?)step.Key,
+            isRead && transaction.Outcome == TransactionOutcome.Committed,
+            !isRead && transaction.Outcome != TransactionOutcome.Aborted));
+
+    public static string? Of(CausalHistory history) => Of(history.Operations
+        .SelectMany(step => step.Values.Select(pair => ((string?)pair.Key, !step.IsPut, step.IsPut))));
+
+    /// <summary>Whether the operation may change its object.</summary>
+    public static bool Changes(Operation call) =>
+        FunctionNames.Name(call) is not (FunctionNames.Read or FunctionNames.Get or FunctionNames.Contains);
+
+    /// <summary>Whether an answer came that depends on the object's state.</summary>
+    public static bool Observes(Operation call) => call.Outcome == Outcome.Ok && FunctionNames.Name(call) switch
+    {
+        FunctionNames.Write or FunctionNames.Put or FunctionNames.Append
+            or FunctionNames.Delete or FunctionNames.Enqueue => false,
+        FunctionNames.Add or FunctionNames.Remove or FunctionNames.Increment or FunctionNames.Decrement =>
+            call.Result is not null,
+        _ => true,
+    };
+
+    /// <summary>Whether the answer would be wrong if no other operation had happened.</summary>
+    public static bool ShowsWrite(Operation call, Model model) =>
+        Observes(call) && PartVerdict.Of([call], model, new(), null).End == SearchEnd.NoOrder;
+
+    private static string? Of(IEnumerable<(string? Key, bool Observes, bool Changes)> steps)
+    {
+        var (observed, changed) = (new HashSet<string?>(), new HashSet<string?>());
+        foreach (var (key, observes, changes) in steps)
+        {
+            if (observes) observed.Add(key);
+            if (changes) changed.Add(key);
+        }
+
+        return observed.Count == 0 ? NoRead : observed.Overlaps(changed) ? null : NoWrite;
+    }
+}
