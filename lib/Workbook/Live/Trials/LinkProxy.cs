@@ -14,7 +14,7 @@ namespace Workbook.Live.Trials;
 internal sealed class LinkProxy(Trial trial, NodeId? caller, NodeId node, int port, CancellationToken closed)
 {
     /// <summary>The name of every caller that is neither a node nor a recorded client.</summary>
-    private static readonly NodeId Outside = "outside";
+    internal static readonly NodeId Outside = "outside";
 
     public async Task Serve(Socket listener)
     {
@@ -47,6 +47,7 @@ internal sealed class LinkProxy(Trial trial, NodeId? caller, NodeId node, int po
             var receiver = Task.FromResult(node);
             if (!trial.Network.IsWell) await trial.Network.WaitForLink(await sender, node, over.Token);
             await far.ConnectAsync(IPAddress.Loopback, port, over.Token);
+            trial.Nodes.First(known => known.Id == node).WasReached = true;
             Task[] ways =
                 [Carry(near, far, sender, receiver, over.Token), Carry(far, near, receiver, sender, over.Token)];
             // If one direction breaks, the other ends with it.

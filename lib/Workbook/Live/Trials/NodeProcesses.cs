@@ -61,13 +61,20 @@ internal static partial class NodeProcesses
     public static string? Socket(int from, int to)
     {
         var (local, remote) = ($":{from:X4}", $":{to:X4}");
-        return new[] { "/proc/net/tcp", "/proc/net/tcp6" }.Where(File.Exists).SelectMany(File.ReadLines)
-            .Select(line => line.Split(' ', StringSplitOptions.RemoveEmptyEntries))
+        return Sockets()
             .Where(words => words[1].EndsWith(local, StringComparison.Ordinal)
                 && words[2].EndsWith(remote, StringComparison.Ordinal) && words[9] != "0")
             .Select(words => $"socket:[{words[9]}]")
             .FirstOrDefault();
     }
+
+    /// <summary>
+    /// Whether the processes hold a connection, or one to their ports has ended in the last minute.
+    /// </summary>
+    public static bool AreConnected(HashSet<int> processes, List<int> ports) => Sockets()
+        .Where(words => !words[2].EndsWith(":0000", StringComparison.Ordinal) && words[2].Contains(':'))
+        .Any(words => ports.Exists(port => $"{words[1]} {words[2]} ".Contains($":{port:X4} ", StringComparison.Ordinal))
+            || (words[9] != "0" && processes.Any(process => Holds(process, $"socket:[{words[9]}]"))));
 
     public static bool Holds(int process, string socket)
     {
@@ -81,6 +88,11 @@ internal static partial class NodeProcesses
             return false;
         }
     }
+
+    /// <summary>The fields of each TCP socket: number, local end, remote end … inode.</summary>
+    private static IEnumerable<string[]> Sockets() =>
+        new[] { "/proc/net/tcp", "/proc/net/tcp6" }.Where(File.Exists).SelectMany(File.ReadLines)
+            .Select(line => line.Split(' ', StringSplitOptions.RemoveEmptyEntries));
 
     /// <summary>The fields after the name: state, parent, group, session … (see proc(5)).</summary>
     private static string[]? Status(int process) =>

@@ -15,6 +15,11 @@ public sealed record Mishap(string Where, string What, Instant From)
     /// <summary>The time when it ended; null if it lasted to the end.</summary>
     public Instant? To { get; init; }
 
+    /// <summary>
+    /// Whether it touched nothing: no bytes waited at the link, or nobody talked to the node.
+    /// </summary>
+    public bool IsIdle { get; init; }
+
     /// <summary><c>r1 was down</c>.</summary>
     public override string ToString() => $"{Where} was {What}";
 }
@@ -32,6 +37,9 @@ public sealed record Recording(
 {
     /// <summary>The most frequent reason why a call failed; files do not keep it.</summary>
     internal string? CommonFailure { get; init; }
+
+    /// <summary>Whether the trial was judged before a plan had begun; files do not keep it.</summary>
+    internal bool IsEarly { get; init; }
 
     /// <summary>Reads a file that <see cref="Save"/> wrote.</summary>
     /// <exception cref="HistoryFormatException">A line is wrong; the message names it.</exception>
@@ -58,7 +66,8 @@ public sealed record Recording(
     {
         var found = History.IsLinearizable(model);
         var reason = MissedWrite(found.Cycle) + found.Reason;
-        return new(this, TrialEvidence.Of(History, Mishaps), "linearizable", found.Verdict, reason)
+        var evidence = TrialEvidence.Of(this, found.Verdict == Verdict.Yes ? found.Model : null);
+        return new(this, evidence, "linearizable", found.Verdict, reason)
         {
             Linearizability = found,
         };
@@ -70,7 +79,7 @@ public sealed record Recording(
     {
         var found = strictly ? Transactions.IsStrictlySerializable() : Transactions.IsSerializable();
         var promise = strictly ? "strictly serializable" : "serializable";
-        return new(this, TrialEvidence.Of(Transactions, Mishaps), promise, found.Verdict, found.Reason)
+        return new(this, TrialEvidence.OfTransactions(this), promise, found.Verdict, found.Reason)
         {
             Serializability = found,
         };
@@ -81,7 +90,7 @@ public sealed record Recording(
     public TrialVerdict JudgeCausal()
     {
         var found = new CausalHistory(CausalSteps()).IsCausal();
-        return new(this, TrialEvidence.Of(History, Mishaps), "causally consistent", found.Verdict, found.Reason)
+        return new(this, TrialEvidence.Of(this, null), "causally consistent", found.Verdict, found.Reason)
         {
             Causality = found,
         };

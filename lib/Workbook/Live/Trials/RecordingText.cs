@@ -17,7 +17,8 @@ internal static class RecordingText
             "# A trial of real servers. Times are milliseconds.",
             $"recorded {recording.Date:O}",
             .. recording.Mishaps.Select(mishap =>
-                $"fault {Span(mishap.From.Ticks, mishap.To?.Ticks ?? Operation.Never)} {Texts.Quoted(mishap.Where)} {Texts.Quoted(mishap.What)}"),
+                $"fault {Span(mishap.From.Ticks, mishap.To?.Ticks ?? Operation.Never)} {Texts.Quoted(mishap.Where)} {Texts.Quoted(mishap.What)}"
+                    + (mishap.IsIdle ? " idle" : "")),
             .. recording.History.Operations.Select(Line),
             .. recording.Transactions.Transactions.Select(transaction =>
                 $"{Transaction}{Texts.Quoted(transaction.Name)} {Texts.Quoted(transaction.Client)} {Span(transaction.Invoked, transaction.Returned)}: "
@@ -38,8 +39,9 @@ internal static class RecordingText
                 case ["recorded", var day] when DateOnly.TryParseExact(day, "O", out var read):
                     date = read;
                     break;
-                case ["fault", var span, var where, var what] when Span(span) is var (from, to):
-                    var begun = new Mishap(Name(where), Name(what), new(from));
+                case ["fault", var span, var where, var what, .. ([] or ["idle"]) and var rest]
+                    when Span(span) is var (from, to):
+                    var begun = new Mishap(Name(where), Name(what), new(from)) { IsIdle = rest.Length > 0 };
                     mishaps.Add(to == Operation.Never ? begun : begun with { To = new(to) });
                     break;
                 case ["call", .. var words] when Call(words) is { } call:

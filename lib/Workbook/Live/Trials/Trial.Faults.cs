@@ -6,13 +6,16 @@ namespace Workbook.Live.Trials;
 // before the node goes on.
 public sealed partial class Trial
 {
+    private int _unbegunPlans;
+
     /// <summary>Kills a node with all its processes (<c>kill -9</c>). Its files stay.</summary>
     /// <exception cref="ArgumentException">No such node was added.</exception>
     public Trial Crash(NodeId id)
     {
+        var isIdle = !Added(id).IsConnected;
         Added(id).Kill();
         Recorder.End(id.Name, Mishap.Paused);
-        Recorder.Begin(id.Name, Mishap.Down);
+        Recorder.Begin(id.Name, Mishap.Down, isIdle);
         return this;
     }
 
@@ -31,7 +34,7 @@ public sealed partial class Trial
     /// <exception cref="ArgumentException">No such node was added.</exception>
     public Trial Pause(NodeId id)
     {
-        if (Added(id).Pause()) Recorder.Begin(id.Name, Mishap.Paused);
+        if (Added(id).Pause()) Recorder.Begin(id.Name, Mishap.Paused, isIdle: !Added(id).IsConnected);
         return this;
     }
 
@@ -53,7 +56,41 @@ public sealed partial class Trial
     /// </summary>
     /// <exception cref="NotSupportedException">Another kind of fault is among them.</exception>
     public Trial Plan(params IEnumerable<PlannedFault> faults) =>
-        Later([.. faults.SelectMany(Steps).OrderBy(step => step.At)]);
+        Later([.. faults.Select(WithKnownNames).SelectMany(Steps).OrderBy(step => step.At)]);
+
+    /// <summary>A client may be named before it is added, because it begins at once.</summary>
+    internal void CheckNames(params IEnumerable<NodeId> ends)
+    {
+        foreach (var id in ends.Where(id => id != LinkProxy.Outside && !_nodes.ContainsKey(id)))
+        {
+            if (id.Name is not ['c', _, ..] || !id.Name.Skip(1).All(char.IsAsciiDigit)) throw NoSuchNode(id);
+        }
+    }
+
+    /// <summary>
+    /// A node that is known. The trial fails otherwise, because a recorded call or a condition
+    /// would swallow the exception.
+    /// </summary>
+    internal TrialNode Named(NodeId id)
+    {
+        if (_nodes.TryGetValue(id, out var node)) return node;
+        Fail(NoSuchNode(id));
+        throw NoSuchNode(id);
+    }
+
+    private PlannedFault WithKnownNames(PlannedFault fault)
+    {
+        CheckNames(fault switch
+        {
+            CrashFault crash => [crash.Node],
+            RestartFault restart => [restart.Node],
+            CutFault cut => [cut.From, cut.To],
+            PartitionFault split => split.Side,
+            SlowLinkFault slow => [slow.From, slow.To],
+            _ => [],
+        });
+        return fault;
+    }
 
     private (TimeSpan At, Action Action)[] Steps(PlannedFault fault) => fault switch
     {
@@ -79,11 +116,13 @@ public sealed partial class Trial
     private Trial Later((TimeSpan At, Action Action)[] steps)
     {
         var began = Now;
+        if (steps.Length > 0) Interlocked.Increment(ref _unbegunPlans);
         Watch(Task.Run(async () =>
         {
-            foreach (var (at, action) in steps)
+            foreach (var (index, (at, action)) in steps.Index())
             {
                 await Task.Delay(TimeSpan.FromTicks(Math.Max(0, (began + at - Now).Ticks)), _end.Token);
+                if (index == 0) Interlocked.Decrement(ref _unbegunPlans);
                 action();
             }
         }));
@@ -92,5 +131,17 @@ public sealed partial class Trial
 
     private TrialNode Added(NodeId id) => _nodes.TryGetValue(id, out var node) && node.Command is not null
         ? node
-        : throw new ArgumentException($"The trial has no node {id}: call Add first.");
+        : throw NoSuchNode(id);
+
+    /// <summary>
+    /// Whether the trial's traffic went past this node. If no proxy is used at all, nobody knows.
+    /// </summary>
+    private bool IsAlone(NodeId id) => Nodes.Any(node => node.WasReached) && !_nodes[id].IsConnected;
+
+    private ArgumentException NoSuchNode(NodeId id)
+    {
+        string[] added = [.. Nodes.Where(node => node.Command is not null).Select(node => node.Id.Name).Order()];
+        var choice = added.Length == 0 ? "" : $", or choose from {string.Join(", ", added)}";
+        return new($"The trial has no node {id}: call Add first{choice}.");
+    }
 }

@@ -59,7 +59,10 @@ public sealed partial class Trial : IAsyncDisposable
     public TransactionHistory Transactions => Recorder.Transactions.ToHistory();
 
     /// <summary>The faults so far, in the order in which they began.</summary>
-    public IReadOnlyList<Mishap> Mishaps => Recorder.Mishaps;
+    public IReadOnlyList<Mishap> Mishaps => [.. Recorder.Mishaps.Select(mishap =>
+        mishap is { IsIdle: true, What: Mishap.Down or Mishap.Paused }
+            ? mishap with { IsIdle = IsAlone(mishap.Where) }
+            : mishap)];
 
     /// <summary>
     /// The reasons why calls failed, the most frequent first. Look here when a history is full of
@@ -68,7 +71,7 @@ public sealed partial class Trial : IAsyncDisposable
     public IEnumerable<(string Why, int Times)> Failures => Recorder.Failures;
 
     /// <summary>A copy of the calls, transactions and faults so far.</summary>
-    public Recording Recording => Recorder.ToRecording();
+    public Recording Recording => Recorder.ToRecording() with { Mishaps = Mishaps, IsEarly = _unbegunPlans > 0 };
 
     internal TrialRecorder Recorder { get; }
 
@@ -123,7 +126,7 @@ public sealed partial class Trial : IAsyncDisposable
     }
 
     /// <summary>An HTTP client that is not recorded, for example to wait for a node.</summary>
-    public HttpClient Http(NodeId node) => Network.Http(this[node].Address());
+    public HttpClient Http(NodeId node) => Network.Http(Named(node).Address());
 
     /// <summary>Waits until a condition holds. An exception from it means: not yet.</summary>
     /// <param name="condition">It is asked again and again; each try may take 2 s.</param>
@@ -183,6 +186,8 @@ public sealed partial class Trial : IAsyncDisposable
     private Recording Judged()
     {
         ThrowMistake();
+        if (Nodes.FirstOrDefault(node => node is { Command: null, HasPorts: true, WasReached: false }) is { } missing)
+            throw new TrialException($"Somebody was given a port of {missing.Id}. {NoSuchNode(missing.Id).Message}");
         return Recording;
     }
 

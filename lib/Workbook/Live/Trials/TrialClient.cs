@@ -46,7 +46,7 @@ public sealed class TrialClient
 
     /// <summary>This client's own address for a node's port. Its link can be cut alone.</summary>
     public TrialAddress Address(NodeId node, string port = "") =>
-        _addresses.GetOrAdd((node, port), _ => _trial.Network.Open(Name, node, _trial[node].Port(port)));
+        _addresses.GetOrAdd((node, port), _ => _trial.Network.Open(Name, node, _trial.Named(node).Port(port)));
 
     /// <summary>An HTTP client for a node. The trial disposes of it.</summary>
     public HttpClient Http(NodeId node) => _trial.Network.Http(Address(node));

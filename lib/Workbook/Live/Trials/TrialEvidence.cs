@@ -11,14 +11,27 @@ namespace Workbook.Live.Trials;
 /// plain writes.</param>
 public sealed record FaultEvidence(Mishap Fault, int Calls, int Answers, int Reads)
 {
+    /// <summary>Whether a write was acknowledged before the fault ended.</summary>
+    internal bool FollowsWrite { get; init; }
+
+    /// <summary>Whether one of <see cref="Reads"/> saw a write.</summary>
+    internal bool SeesWrite { get; init; }
+
     /// <summary>
     /// The reason why this fault tested nothing; null if it did. A crash needs no calls while it
     /// lasts: the only server cannot answer then, and lost data shows after the restart.
     /// </summary>
-    internal string? Gap => (Calls, Reads) switch
+    internal string? Gap => this switch
     {
-        (0, _) when Fault.What != Mishap.Down => $"No client made a call while {Fault}. Let the fault last longer.",
-        (_, 0) => $"No read was answered while {Fault}, or afterwards. Wait for more answers before you judge.",
+        { Calls: 0, Fault.What: not Mishap.Down } => $"No client made a call while {Fault}. Let the fault last longer.",
+        { Fault: { IsIdle: true, What: Mishap.Down or Mishap.Paused } } =>
+            $"Nobody had a connection with {Fault.Where}, so nothing changed while {Fault}. Give its Address() to a client or a node.",
+        { Fault.IsIdle: true } =>
+            $"No bytes waited at a proxy while {Fault}. Give nodes each other's Address(), not Port(), and let the fault last longer.",
+        { Reads: 0 } => $"No read was answered while {Fault}, or afterwards. Wait for more answers before you judge.",
+        { FollowsWrite: false, Fault.What: Mishap.Down } =>
+            $"No write was acknowledged before or while {Fault}, so there was nothing to lose. Wait for answers before the crash.",
+        { SeesWrite: false } => $"No read saw a write while {Fault}, or afterwards. Read the keys that were written.",
         _ => null,
     };
 
@@ -39,42 +52,72 @@ public sealed record FaultEvidence(Mishap Fault, int Calls, int Answers, int Rea
 public sealed record TrialEvidence(int Calls, int Answers, int Reads, IReadOnlyList<FaultEvidence> Faults)
 {
     /// <summary>The reason why the evidence is not enough for a yes; null if it is.</summary>
-    public string? Gap => (Answers, Reads) switch
+    public string? Gap => this switch
     {
-        (0, _) => "No call was answered. Wait for answers before you judge.",
-        (_, 0) => "Clients only wrote, so they could not see a mistake. Let a client read.",
+        { Answers: 0 } => "No call was answered. Wait for answers before you judge.",
+        { Reads: 0 } => "Clients only wrote, so they could not see a mistake. Let a client read.",
+        { HasWrite: false } => "No write was acknowledged, so the reads had nothing to miss. Let a client write.",
+        { SeesWrite: false } => "No read saw a write. Read the keys that were written.",
+        { IsEarly: true } => "The faults that were planned have not begun. Wait for them before you judge.",
         _ => Faults.Select(fault => fault.Gap).FirstOrDefault(gap => gap is not null),
     };
+
+    private bool HasWrite { get; init; }
+
+    private bool SeesWrite { get; init; }
+
+    private bool IsEarly { get; init; }
 
     /// <summary>One line for the whole trial, then one per fault.</summary>
     public override string ToString() => string.Join('\n', [
         $"{Words.Count(Calls, "call")}, {Words.Count(Answers, "answer")}{(Faults.Count == 0 ? ", no faults" : "")}.",
         .. Faults.Select(fault => fault.ToString())]);
 
-    internal static TrialEvidence Of(History history, IEnumerable<Mishap> mishaps) => Of(
+    /// <param name="recording">The recording, whose calls are counted.</param>
+    /// <param name="model">The model; without one, every read that finds a value sees a write.</param>
+    internal static TrialEvidence Of(Recording recording, Model? model) => Of(
         [
-            .. history.Operations.Select(call => new Exchange(
+            .. recording.History.Operations.Select(call => new Exchange(
                 call.Invoked,
                 call.Returned,
                 call.Outcome == Outcome.Ok,
-                call.Function is not ("write" or "put" or "append" or "add" or "enqueue"))),
+                HistoryGaps.Observes(call),
+                HistoryGaps.Changes(call),
+                () => model is null ? call.Result is not null : HistoryGaps.ShowsWrite(call, model))),
         ],
-        mishaps);
+        recording);
 
-    internal static TrialEvidence Of(TransactionHistory history, IEnumerable<Mishap> mishaps) => Of(
+    internal static TrialEvidence OfTransactions(Recording recording) => Of(
         [
-            .. history.Transactions.Select(transaction => new Exchange(
+            .. recording.Transactions.Transactions.Select(transaction => new Exchange(
                 transaction.Invoked,
                 transaction.Returned,
                 transaction.Outcome == TransactionOutcome.Committed,
-                transaction.Operations.Any(step => step.Function == TransactionFunction.Read))),
+                transaction.Operations.Any(IsRead),
+                !transaction.Operations.All(IsRead),
+                () => ReadsOthers(transaction, recording.Transactions))),
         ],
-        mishaps);
+        recording);
 
-    private static TrialEvidence Of(List<Exchange> calls, IEnumerable<Mishap> mishaps)
+    private static bool IsRead(TransactionOperation step) => step.Function == TransactionFunction.Read;
+
+    /// <summary>Whether it read a value that another transaction wrote.</summary>
+    private static bool ReadsOthers(RecordedTransaction transaction, TransactionHistory history) =>
+        transaction.Operations.DistinctBy(step => step.Key).Where(IsRead)
+            .Any(read => read.Elements is { } list ? list.Count > 0 : read.Value != history.Initial(read.Key));
+
+    private static TrialEvidence Of(List<Exchange> calls, Recording recording)
     {
         var answered = calls.FindAll(call => call.IsAnswered);
-        return new(calls.Count, answered.Count, answered.Count(call => call.IsRead), [.. mishaps.Select(Count)]);
+        var reads = answered.FindAll(call => call.IsRead);
+        var firstWrite = answered.Where(call => call.IsWrite).Min(call => (long?)call.To);
+        var lastSight = reads.OrderByDescending(read => read.From).FirstOrDefault(read => read.SeesWrite())?.From;
+        return new(calls.Count, answered.Count, reads.Count, [.. recording.Mishaps.Select(Count)])
+        {
+            HasWrite = firstWrite is not null,
+            SeesWrite = lastSight is not null,
+            IsEarly = recording.IsEarly,
+        };
 
         FaultEvidence Count(Mishap fault)
         {
@@ -83,9 +126,14 @@ public sealed record TrialEvidence(int Calls, int Answers, int Reads, IReadOnlyL
                 fault,
                 calls.Count(call => call.From <= to && call.To >= from),
                 answered.Count(call => call.To >= from && call.To <= to),
-                answered.Count(call => call.IsRead && call.From >= from));
+                reads.Count(call => call.From >= from))
+            {
+                FollowsWrite = firstWrite <= to,
+                SeesWrite = lastSight >= from,
+            };
         }
     }
 
-    private sealed record Exchange(long From, long To, bool IsAnswered, bool IsRead);
+    private sealed record Exchange(
+        long From, long To, bool IsAnswered, bool IsRead, bool IsWrite, Func<bool> SeesWrite);
 }

@@ -17,16 +17,19 @@ internal sealed class TrialFolder : IAsyncDisposable
 
     /// <summary>
     /// The keeper locks its folder, so an old folder without a lock has lost its keeper, too. The
-    /// search for processes is that of <see cref="NodeProcesses"/>, which is dead by then.
+    /// search for processes is that of <see cref="NodeProcesses"/>, which is dead by then. It
+    /// begins with the nodes' shells, because their sessions stay when somebody has killed them.
     /// </summary>
     private const string Keeper = $$"""
-        exec >/dev/null 2>&1 9<"$1"
+        exec 8>&1 >/dev/null 2>&1 9<"$1"
         folder=$1
         flock 9
         find "${folder%/*}" -maxdepth 1 -type d -name '{{Prefix}}*' -user "$(id -u)" -mmin +10 \
             -exec flock -n {} rm -rf {} \;
-        read -r _
         all=' ' more=1
+        while read -r change id; do
+            case $change$all in +*) all="$all$id " ;; *" $id "*) all="${all%% $id *} ${all#* $id }" ;; esac
+        done
         while [ -n "$more" ]; do
             more=
             for id in $(grep -lzF "{{Mark}}=$folder/" /proc/[0-9]*/environ | cut -d/ -f3); do
@@ -47,6 +50,8 @@ internal sealed class TrialFolder : IAsyncDisposable
 
     private readonly string _path;
     private readonly Program _keeper;
+    private readonly Lock _gate = new();
+    private bool _isClosed;
 
     public TrialFolder()
     {
@@ -56,7 +61,12 @@ internal sealed class TrialFolder : IAsyncDisposable
                 "A trial can start servers only on Linux: use WSL, a container or a virtual machine.");
         }
 
-        var start = Shell(Keeper);
+        // A program that cleans up after us finds our children, and those with our environment. It
+        // must not find the keeper, which would die before its work is done.
+        var start = Shell($"exec 7<&0\n(\n{Keeper}\n) <&7 &");
+        start.RedirectStandardOutput = true;
+        start.Environment.Clear();
+        start.Environment["PATH"] = string.Join(':', [.. TrialProgram.Folders(), "/bin"]);
         _path = Directory.CreateTempSubdirectory(Prefix).FullName;
         // Root may hand a node's folder to the server's own user, who must be able to reach it.
         if (Environment.IsPrivilegedProcess) File.SetUnixFileMode(_path, Private | UnixFileMode.OtherExecute);
@@ -78,10 +88,28 @@ internal sealed class TrialFolder : IAsyncDisposable
         return path;
     }
 
+    /// <summary>Tells the keeper of a node's shell.</summary>
+    public void Watch(int shell) => Tell($"+ {shell}");
+
+    /// <summary>The shell has ended, so the system may give its id to a stranger.</summary>
+    public void Forget(int shell) => Tell($"- {shell}");
+
     public async ValueTask DisposeAsync()
     {
-        _keeper.StandardInput.Close();
-        await _keeper.WaitForExitAsync();
+        lock (_gate)
+        {
+            _isClosed = true;
+            _keeper.StandardInput.Close();
+        }
+
+        // The keeper is no child of ours, but its output closes when it ends.
+        await _keeper.StandardOutput.ReadToEndAsync();
         _keeper.Dispose();
+    }
+
+    private void Tell(string line)
+    {
+        using var held = _gate.EnterScope();
+        if (!_isClosed) _keeper.StandardInput.WriteLine(line);
     }
 }

@@ -8,7 +8,8 @@ namespace Workbook.Live.Trials;
 /// <summary>
 /// The links of a <see cref="Trial"/>. A proxy in front of each port holds back the bytes of a cut
 /// link. As in TCP, nothing is lost: the bytes arrive when the link is mended. Clients count as
-/// nodes here, by their names c1, c2 and so on.
+/// nodes here, by their names c1, c2 and so on. Any other name that no node has is an
+/// <see cref="ArgumentException"/>.
 /// </summary>
 public sealed class TrialNetwork
 {
@@ -17,6 +18,7 @@ public sealed class TrialNetwork
     private readonly HashSet<(NodeId From, NodeId To)> _cuts = [];
     private readonly Dictionary<(NodeId From, NodeId To), TimeSpan> _delays = [];
     private readonly Dictionary<string, NodeId[][]> _partitions = [];
+    private readonly HashSet<string> _named = [];
     private readonly List<IDisposable> _owned = [];
     private readonly CancellationTokenSource _closed = new();
     private TaskCompletionSource _changed = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -32,7 +34,7 @@ public sealed class TrialNetwork
     /// <summary>Cuts a link in one direction.</summary>
     public void Cut(NodeId from, NodeId to) => Change(() =>
     {
-        _cuts.Add((from, to));
+        _cuts.Add(Known(from, to));
         _trial.Recorder.Begin(Link(from, to), "cut");
     });
 
@@ -40,13 +42,13 @@ public sealed class TrialNetwork
     public void Mend(NodeId from, NodeId to) => Change(() =>
     {
         _trial.Recorder.End(Link(from, to), "cut");
-        _cuts.Remove((from, to));
+        _cuts.Remove(Known(from, to));
     });
 
     /// <summary>Adds to a link's delay in one direction; a negative time takes it back.</summary>
     public void Slow(NodeId from, NodeId to, TimeSpan by) => Change(() =>
     {
-        if (_delays.Remove((from, to), out var before))
+        if (_delays.Remove(Known(from, to), out var before))
             _trial.Recorder.End(Link(from, to), $"slow by {Words.Time(before)}");
         if (before + by <= TimeSpan.Zero) return;
         _delays[(from, to)] = before + by;
@@ -62,14 +64,20 @@ public sealed class TrialNetwork
     /// </summary>
     public void Partition(string name, params NodeId[][] groups) => Change(() =>
     {
+        foreach (var group in groups) _trial.CheckNames(group);
+        _named.Add(name);
         Heal(name);
         _partitions[name] = groups;
         _trial.Recorder.Begin(Sides(groups), "cut off");
     });
 
     /// <summary>Ends the partition of that name.</summary>
+    /// <exception cref="ArgumentException">No partition ever had that name.</exception>
     public void Heal(string name) => Change(() =>
     {
+        if (!_named.Contains(name))
+            throw new ArgumentException(
+                $"The trial has no partition “{name}”: use the name that it was given, or call HealAll.");
         if (_partitions.Remove(name, out var groups)) _trial.Recorder.End(Sides(groups), "cut off");
     });
 
@@ -80,10 +88,8 @@ public sealed class TrialNetwork
     public bool Connects(NodeId from, NodeId to)
     {
         using var held = _gate.EnterScope();
-        return from == to || (!_cuts.Contains((from, to))
-            && _partitions.Values.All(groups => Side(groups, from) == Side(groups, to)));
-
-        static int Side(NodeId[][] groups, NodeId node) => Array.FindIndex(groups, group => group.Contains(node));
+        _trial.CheckNames(from, to);
+        return !Obstacles(from, to).Any();
     }
 
     internal static int PortOf(Socket socket) => ((IPEndPoint)socket.LocalEndPoint!).Port;
@@ -111,7 +117,10 @@ public sealed class TrialNetwork
 
     internal TimeSpan Delay(NodeId from, NodeId to)
     {
-        lock (_gate) return _delays.GetValueOrDefault((from, to));
+        using var held = _gate.EnterScope();
+        if (_delays.TryGetValue((from, to), out var delay))
+            _trial.Recorder.Touch(Link(from, to), $"slow by {Words.Time(delay)}");
+        return delay;
     }
 
     internal async Task WaitForLink(NodeId from, NodeId to, CancellationToken end)
@@ -121,7 +130,8 @@ public sealed class TrialNetwork
             Task changed;
             lock (_gate)
             {
-                if (Connects(from, to)) return;
+                if (!Obstacles(from, to).Any()) return;
+                foreach (var (where, what) in Obstacles(from, to)) _trial.Recorder.Touch(where, what);
                 changed = _changed.Task;
             }
 
@@ -139,6 +149,22 @@ public sealed class TrialNetwork
 
     private static string Sides(NodeId[][] groups) =>
         string.Join(" | ", groups.Select(group => string.Join(' ', group)));
+
+    private (NodeId, NodeId) Known(NodeId from, NodeId to)
+    {
+        _trial.CheckNames(from, to);
+        return (from, to);
+    }
+
+    /// <summary>The faults that hold back the bytes of a link.</summary>
+    private IEnumerable<(string Where, string What)> Obstacles(NodeId from, NodeId to)
+    {
+        if (from != to && _cuts.Contains((from, to))) yield return (Link(from, to), "cut");
+        foreach (var groups in _partitions.Values.Where(groups => Side(groups, from) != Side(groups, to)))
+            yield return (Sides(groups), "cut off");
+
+        static int Side(NodeId[][] groups, NodeId node) => Array.FindIndex(groups, group => group.Contains(node));
+    }
 
     private T Own<T>(T thing)
         where T : IDisposable

@@ -1,4 +1,3 @@
-using System.Net.Sockets;
 using System.Text.RegularExpressions;
 using Workbook.Sim;
 using Program = System.Diagnostics.Process;
@@ -12,8 +11,9 @@ public sealed partial class TrialNode
     private const string Script = """umask 077; exec </dev/null >>"$2" 2>&1; eval "$1"; exit $?""";
 
     private readonly Trial _trial;
+    private readonly TrialFolder _folder;
     private readonly Lock _gate = new();
-    private readonly Dictionary<string, (Socket Reserved, TrialAddress Address)> _ports = [];
+    private readonly Dictionary<string, (int Number, TrialAddress Address)> _ports = [];
     private Program? _shell;
     private bool _hasEnded;
 
@@ -22,7 +22,7 @@ public sealed partial class TrialNode
         var name = id.Name ?? "";
         if (name.Length == 0 || !name.All(letter => char.IsLetterOrDigit(letter) || letter is '-' or '_'))
             throw new ArgumentException($"“{id}” cannot name a node: use letters, digits, - and _.");
-        (Id, _trial, Folder) = (id, trial, folder.Add(name));
+        (Id, _trial, _folder, Folder) = (id, trial, folder, folder.Add(name));
         folder.Add(Path.GetFileName(Temporary));
     }
 
@@ -48,6 +48,16 @@ public sealed partial class TrialNode
 
     internal string? Command { get; set; }
 
+    /// <summary>Whether a proxy has ever connected to it.</summary>
+    internal bool WasReached { get; set; }
+
+    internal bool HasPorts => Ports().Count > 0;
+
+    /// <summary>
+    /// Whether anybody talks to it, or has lately. A node without ports may work through files.
+    /// </summary>
+    internal bool IsConnected => WasReached || !HasPorts || NodeProcesses.AreConnected(Processes(), Ports());
+
     private string Log => $"{Folder}.log";
 
     private string Temporary => $"{Folder}.tmp";
@@ -57,7 +67,7 @@ public sealed partial class TrialNode
     /// the program must set SO_REUSEADDR, as nearly all servers do.
     /// </summary>
     /// <param name="name">A name of your choice, if the program has several ports.</param>
-    public int Port(string name = "") => TrialNetwork.PortOf(Ports(name).Reserved);
+    public int Port(string name = "") => Ports(name).Number;
 
     /// <summary>
     /// The address to give to others. It leads to <see cref="Port"/> over links that can be cut.
@@ -74,12 +84,17 @@ public sealed partial class TrialNode
         start.ArgumentList.Add(Command!);
         start.ArgumentList.Add(Log);
         start.WorkingDirectory = Folder;
+        // A notebook's runner kills all that has its mark, and would hide the rest from the keeper.
+        foreach (var name in start.Environment.Keys.Where(IsOurs).ToList()) start.Environment.Remove(name);
         start.Environment[TrialFolder.Mark] = Folder;
         // A program that is killed can't remove its temporary files.
         start.Environment["TMPDIR"] = Temporary;
         start.Environment["PATH"] = string.Join(':', TrialProgram.Folders());
         _shell = Program.Start(start)!;
+        _folder.Watch(_shell.Id);
         _ = Watch(_shell);
+
+        static bool IsOurs(string name) => name.StartsWith("WORKBOOK_", StringComparison.Ordinal);
     }
 
     /// <summary>All processes stop before the first dies, so none sees another's death.</summary>
@@ -119,6 +134,7 @@ public sealed partial class TrialNode
             _trial.Fail(new TrialException(Obituary(shell.ExitCode, LastWords)));
         }
 
+        _folder.Forget(shell.Id);
         shell.StandardInput.Dispose();
         shell.Dispose();
     }
@@ -133,13 +149,18 @@ public sealed partial class TrialNode
     private static string Quote(string words) =>
         words.Length == 0 ? "It printed nothing." : $"Its last words:\n{words}";
 
-    private (Socket Reserved, TrialAddress Address) Ports(string name)
+    private List<int> Ports()
+    {
+        lock (_gate) return [.. _ports.Values.Select(port => port.Number)];
+    }
+
+    private (int Number, TrialAddress Address) Ports(string name)
     {
         using var held = _gate.EnterScope();
         if (_ports.TryGetValue(name, out var known)) return known;
         // A bound socket that never listens keeps the system from giving the port to anybody else.
-        var reserved = _trial.Network.Bind();
-        return _ports[name] = (reserved, _trial.Network.Open(null, Id, TrialNetwork.PortOf(reserved)));
+        var reserved = TrialNetwork.PortOf(_trial.Network.Bind());
+        return _ports[name] = (reserved, _trial.Network.Open(null, Id, reserved));
     }
 
     [GeneratedRegex(@"([^\s:]+): (?:(?:command )?not found|No such file or directory)$")]

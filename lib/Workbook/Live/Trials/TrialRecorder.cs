@@ -34,10 +34,17 @@ internal sealed class TrialRecorder(Func<Instant> now)
     public void Failed(Exception why) =>
         _failures.AddOrUpdate($"{why.GetType().Name}: {why.Message.Split('\n')[0]}", 1, (_, times) => times + 1);
 
-    public void Begin(string where, string what)
+    public void Begin(string where, string what, bool isIdle = true)
     {
         using var held = _gate.EnterScope();
-        if (Open(where, what) < 0) _mishaps.Add(new(where, what, now()));
+        if (Open(where, what) < 0) _mishaps.Add(new(where, what, now()) { IsIdle = isIdle });
+    }
+
+    /// <summary>Notes that a fault, which still lasts, has held something up.</summary>
+    public void Touch(string where, string what)
+    {
+        using var held = _gate.EnterScope();
+        if (Open(where, what) is >= 0 and var at) _mishaps[at] = _mishaps[at] with { IsIdle = false };
     }
 
     public void End(string where, string what)

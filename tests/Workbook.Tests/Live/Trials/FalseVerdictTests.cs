@@ -63,6 +63,7 @@ public sealed class FalseVerdictTests
             await client.Transaction(transaction =>
             {
                 transaction.Read("x", "1");
+                transaction.Write("x", "2");
                 return Task.CompletedTask;
             });
         });

@@ -49,8 +49,11 @@ public sealed class LeftoverTests
     }
 
     /// <summary>The test starts itself again, as the process to be killed.</summary>
-    [Fact]
-    public async Task A_killed_process_leaves_no_server_and_no_folder()
+    [Theory]
+    [InlineData("alone")]
+    [InlineData("with its descendants")]
+    [InlineData("with all that have its environment")]
+    public async Task A_killed_process_leaves_no_server_and_no_folder(string how)
     {
         await using var trial = TinyServer.NewTrial();
         if (Environment.GetEnvironmentVariable(Report) is { } path) await BeKilled(trial, path);
@@ -71,7 +74,9 @@ public sealed class LeftoverTests
         }
         finally
         {
-            victim.Kill();
+            // A notebook's runner cleans up in these ways, and must not hit the keeper.
+            if (how == "with all that have its environment") NodeProcesses.Send(Heirs(report), NodeProcesses.Kill);
+            victim.Kill(entireProcessTree: how == "with its descendants");
         }
 
         var processes = lines.Skip(1).Select(int.Parse).ToList();
@@ -96,6 +101,17 @@ public sealed class LeftoverTests
 
         Assert.True(Directory.Exists(kept));
         await running.RunUntil(() => Task.FromResult(!Directory.Exists(lost)));
+    }
+
+    private static List<int> Heirs(string report)
+    {
+        using var grep = Program.Start(
+            new ProcessStartInfo("sh", ["-c", "grep -slzF \"$0\" /proc/[0-9]*/environ", $"{Report}={report}"])
+            {
+                RedirectStandardOutput = true,
+            })!;
+        var files = grep.StandardOutput.ReadToEnd().Split('\n', StringSplitOptions.RemoveEmptyEntries);
+        return [.. files.Select(file => int.Parse(file.Split('/')[2]))];
     }
 
     private static async Task BeKilled(Trial trial, string report)

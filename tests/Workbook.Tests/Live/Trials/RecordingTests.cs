@@ -18,6 +18,14 @@ public sealed class RecordingTests
     [InlineData(Written + Read + "fault 10-20 s paused", "No client made a call while s was paused.")]
     [InlineData(Written + Read + "fault 40-50 s down", "No read was answered while s was down")]
     [InlineData(Written + Read + "fault 40- s down\ncall c1 60-61 ok write x 2", "No read was answered")]
+    [InlineData("call c1 1-2 failed write x 1\ncall c1 3-4 ok read x", "No write was acknowledged")]
+    [InlineData("call c1 1-2 unknown write x 1\n" + Read, "No write was acknowledged")]
+    [InlineData(Written + "call c1 3-4 ok read y", "No read saw a write.")]
+    [InlineData("call c1 1-9 ok add s 1\ncall c2 3-4 ok read s = \"[]\"", "No read saw a write.")]
+    [InlineData("call c1 1-9 ok increment n\ncall c2 3-4 ok read n = 0", "No read saw a write.")]
+    [InlineData("fault 0-0.5 s down\n" + Written + Read, "No write was acknowledged before or while s was down")]
+    [InlineData(Written + Read + "fault 40-50 s down\ncall c1 60-61 ok read y", "No read saw a write while")]
+    [InlineData(Written + Read + "fault 10- s \"cut off\" idle", "No bytes waited")]
     public void A_yes_without_evidence_is_unknown(string lines, string reason)
     {
         var verdict = Parse(lines).JudgeLinearizable();
@@ -81,7 +89,8 @@ public sealed class RecordingTests
     [InlineData("unknown", Verdict.Yes, 0)]
     public void A_client_must_see_its_own_write_only_if_it_was_acknowledged(string outcome, Verdict expected, int core)
     {
-        var verdict = Parse($"call c1 1-2 {outcome} write x 1\ncall c1 3-4 ok read x").JudgeCausal();
+        const string other = "call c2 1-2 ok write y 2\ncall c2 3-4 ok read y = 2\n";
+        var verdict = Parse($"{other}call c1 1-2 {outcome} write x 1\ncall c1 3-4 ok read x").JudgeCausal();
 
         Assert.Equal(expected, verdict.Verdict);
         Assert.Equal(core, verdict.Drawing().Bars.Count(bar => bar.StandsOut));

@@ -86,13 +86,15 @@ public sealed class TrialTests
     public async Task Planned_faults_keep_their_order()
     {
         await using var trial = new Trial();
-        trial.Plan(new CutFault(default, default, "a", "b"), new PartitionFault(1.Milliseconds(), 1.Hours(), ["a"]));
+        trial.Plan(
+            new CutFault(default, default, "c1", "c2"), new PartitionFault(1.Milliseconds(), 1.Hours(), ["c1"]));
         await trial.RunUntil(() => Task.FromResult(trial.Mishaps.Count == 2));
 
-        Assert.Equal([("a → b", true), ("a", false)], trial.Mishaps.Select(fault => (fault.Where, fault.To.HasValue)));
-        Assert.False(trial.Network.Connects("b", "a"));
+        Assert.Equal(
+            [("c1 → c2", true), ("c1", false)], trial.Mishaps.Select(fault => (fault.Where, fault.To.HasValue)));
+        Assert.False(trial.Network.Connects("c2", "c1"));
         trial.Network.HealAll();
-        Assert.True(trial.Network.Connects("a", "b"));
+        Assert.True(trial.Network.Connects("c1", "c2"));
         Assert.Throws<NotSupportedException>(() => trial.Plan(new LossFault(default, 1.Seconds(), 0.5)));
     }
 
