@@ -170,12 +170,28 @@ class Kernel(jupyter_kernel_test.KernelTests):
         self.kc.get_shell_msg(timeout=PATIENCE)
         self.assertEqual("1", self.value("runs"))
 
-    def test_a_crowd_of_strangers_is_turned_away_and_the_editor_stays(self):
+    def test_a_crowd_of_strangers_locks_no_editor_out(self):
+        self.assertEqual("2", self.value("1 + 1"))
         with contextlib.ExitStack() as crowd:
-            address = (self.km.ip, self.km.shell_port)
-            strangers = [crowd.enter_context(socket.create_connection(address, PATIENCE)) for _ in range(100)]
-            self.assertLess(sum(1 for stranger in strangers if stranger.recv(1)), 32)
+            for port in self.km.ports * 40:
+                self.assertTrue(crowd.enter_context(socket.create_connection((self.km.ip, port), PATIENCE)).recv(1))
+            editor = self.km.client(session=Session(key=self.kc.session.key))
+            editor.start_channels()
+            crowd.callback(editor.stop_channels)
+            self.assertEqual("ok", editor.kernel_info(reply=True, timeout=PATIENCE)["content"]["status"])
             self.assertEqual("2", self.value("1 + 1"))
+
+    def test_a_signed_but_malformed_request_does_not_end_the_kernel(self):
+        session = self.kc.session
+        contents = (b'{"code":"1","code":"2"}', b'{"\\ud800":1}', b'{"\xff":1}', b'{"code":"\\ud800"}', b"[]", b"null",
+                    b'{"code":5,"silent":{"a":1,"a":2},"stop_on_error":[],"restart":7,"comm_id":{},"cursor_pos":-1}')
+        for kind in ("execute_request", "complete_request", "inspect_request", "history_request", "comm_open"):
+            for content in contents:
+                session.send(self.kc.shell_channel.socket, kind, content)
+        session.send(self.kc.shell_channel.socket, "shutdown_request", contents[-1])
+        self.assertEqual("ok", self.kc.kernel_info(reply=True, timeout=PATIENCE)["content"]["status"])
+        self.flush_channels()
+        self.assertEqual("2", self.value("1 + 1"))
 
 
 # After the kernel has died, every further test would wait in vain.
