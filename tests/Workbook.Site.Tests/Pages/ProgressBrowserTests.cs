@@ -75,6 +75,30 @@ public sealed class ProgressBrowserTests(SiteInBrowser site)
         Assert.Equal("You have completed 0 % of the course.", await open.Page.TextContentAsync(".course-said"));
     }
 
+    [Theory]
+    [InlineData(Key)]
+    [InlineData("workbook.cells.v1")]
+    public async Task A_file_is_not_called_added_if_the_storage_is_full(string refused)
+    {
+        await using var open = await site.OpenAsync(Study);
+        await open.Page.EvaluateAsync(
+            """
+            refused => {
+              const keep = Storage.prototype.setItem;
+              Storage.prototype.setItem = function (key, text) {
+                if (key === refused) throw new DOMException("full", "QuotaExceededError");
+                keep.call(this, key, text);
+              };
+            }
+            """,
+            refused);
+        await open.Page.ClickAsync(".sidebar .open-progress");
+
+        await TakeAsync(open, """{"kind": "workbook progress", "version": 1, "code": {"page": {"cell": "1"}}}""");
+
+        Assert.StartsWith("This browser's storage is full", await open.Page.TextContentAsync("#progress .said"));
+    }
+
     [Fact]
     public async Task Progress_is_saved_to_a_file_forgotten_and_added_again()
     {

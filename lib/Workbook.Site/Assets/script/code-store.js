@@ -47,5 +47,5 @@ const keptCode = (function codeStore() {
   addEventListener("storage", event => { if (event.key === key) tell(); });
   // A page that comes back from the browser's history has missed those events.
   addEventListener("pageshow", event => { if (event.persisted) tell(); });
-  return { read, clean, put, add, forget: () => put(cellsOf(read()).map(([page, cell]) => [page, cell, null])) };
+  return { read, clean, put, add, isKept: () => memory === null, forget: () => put(cellsOf(read()).map(([page, cell]) => [page, cell, null])) };
 })();

@@ -122,12 +122,11 @@
         const old = `workbook.answer.${location.pathname.split("/").pop()}.${index}`;
         const text = localStorage.getItem(old);
         if (text === null) return;
-        localStorage.removeItem(old);
-        if (!text.trim()) return;
-        progress.update(state => {
+        if (text.trim()) progress.update(state => {
           const all = progress.lecture(state, progress.page).predictions;
           all[box.dataset.cell] ??= { pick: null, text, shown: false, at: 0 };
         });
+        if (progress.isKept()) localStorage.removeItem(old);
       });
     } catch { /* nothing is kept where the browser forbids it */ }
   }

@@ -4,6 +4,8 @@
   if (!dialog) return;
   const find = name => dialog.querySelector(name);
   const said = text => { find(".said").textContent = text; };
+  const saidIfKept = text => said(progress.isKept() ? text
+    : "This browser's storage is full or forbidden, so the change lasts only until you leave this page. Free some space and try again.");
   const sure = isAsked => {
     find(".sure").hidden = !isAsked;
     find(isAsked ? ".keep" : ".forget").focus();
@@ -11,7 +13,7 @@
 
   for (const button of document.querySelectorAll(".open-progress"))
     button.addEventListener("click", () => {
-      said("");
+      saidIfKept("");
       find(".sure").hidden = find(".clash").hidden = true;
       dialog.showModal();
       dispatchEvent(new Event("resize"));
@@ -38,8 +40,9 @@
       const theirs = progress.fromFile(await chosen.text());
       progress.update(state => progress.merge(state, theirs));
       const hasCode = Object.keys(theirs.code).length > 0;
-      said(`Added ${chosen.name} to your progress.${hasCode ? " Its code runs only when you run a cell. If the file isn't yours, read the code first." : ""}`);
-      ask(keptCode.add(theirs.code));
+      const clashes = keptCode.add(theirs.code);
+      saidIfKept(`Added ${chosen.name} to your progress.${hasCode ? " Its code runs only when you run a cell. If the file isn't yours, read the code first." : ""}`);
+      ask(clashes);
     } catch (error) {
       said(error.message);
     }
@@ -53,7 +56,7 @@
     const pages = [...new Set(clashes.map(([page]) => `“${title(page)}”`))].join(", ");
     const answer = words => {
       find(".clash").hidden = true;
-      said(words);
+      saidIfKept(words);
       find(".take").focus();
     };
     find(".clash p").textContent = `The file has different code for ${clashes.length === 1 ? "a cell" : `${clashes.length} cells`} that you have changed in ${pages}. To keep both versions, save yours to a file first.`;
@@ -71,6 +74,6 @@
   find(".really").addEventListener("click", () => {
     progress.forget();
     sure(false);
-    said("Your progress has been erased.");
+    saidIfKept("Your progress has been erased.");
   });
 })();

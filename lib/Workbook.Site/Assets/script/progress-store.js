@@ -10,7 +10,7 @@ const progress = (function progressStore() {
   const time = value => Number.isFinite(value) ? value : 0;
   const fresh = () => ({ version: 1, showAll: false, last: null, challenges: [], lectures: Object.create(null) });
 
-  // Where storage is forbidden, it lasts as long as the page.
+  // Where storage is forbidden or full, it lasts as long as the page.
   let memory = null;
 
   function read() {
@@ -25,6 +25,7 @@ const progress = (function progressStore() {
   function write(state) {
     try {
       keepInBrowser(key, JSON.stringify(state));
+      memory = null;
     } catch {
       memory = state;
     }
@@ -116,6 +117,9 @@ const progress = (function progressStore() {
     return { ...clean(raw), code: keptCode.clean(raw.code) };
   }
 
+  // Whether the storage holds all progress and code, so that they outlast the page.
+  const isKept = () => memory === null && keptCode.isKept();
+
   function forget() {
     memory = null;
     write(fresh());
@@ -124,5 +128,5 @@ const progress = (function progressStore() {
 
   addEventListener("storage", event => { if (event.key === key) dispatchEvent(new Event("workbook:progress")); });
   const page = document.querySelector("meta[name=workbook-lecture]")?.content ?? null;
-  return { page, read, update, lecture, count, merge, toFile, fromFile, forget };
+  return { page, read, update, lecture, count, merge, toFile, fromFile, forget, isKept };
 })();
