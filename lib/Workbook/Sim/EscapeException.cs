@@ -34,10 +34,16 @@ internal sealed class EscapeException(string what, StackTrace? stack = null, Met
             return code is null ? "its code" : $"a task in {CodePlace.Written(code)}";
         var called = stack.GetFrames().Select(frame => frame.GetMethod()).OfType<MethodBase>()
             .TakeWhile(method => !CodePlace.IsReaders(method))
-            .LastOrDefault(method => method is { IsPublic: true, DeclaringType.IsPublic: true }
-                && CodePlace.IsDotNets(method)
-                && method.DeclaringType.Namespace != "System.Diagnostics.Tracing");
+            .LastOrDefault(IsKnown);
         var type = called?.DeclaringType!.Name.Split('`')[0];
         return $"{(called is null ? "the code" : called.IsConstructor ? $"new {type}" : $"{type}.{called.Name}")} in {place}";
     }
+
+    /// <summary>
+    /// Whether a public method of .NET has that name. The stack may show only a private overload.
+    /// </summary>
+    private static bool IsKnown(MethodBase method) =>
+        method.DeclaringType is { IsPublic: true, Namespace: not "System.Diagnostics.Tracing" } type
+        && CodePlace.IsDotNets(method)
+        && type.GetMember(method.Name).Length > 0;
 }

@@ -131,7 +131,8 @@ public sealed class AsyncCodeTests
     [InlineData("Task.Delay", "waits for real time")]
     [InlineData("Task.Run", "hands work to another thread")]
     public void The_sentence_names_the_place(string kind, string deed) =>
-        Assert.Matches($@"in \S+ \(AsyncCodeTests\.cs, line \d+\) {deed}", Scene(0, Escapes[kind]).Violation);
+        Assert.Matches($@"^p: {kind} in \S+ \(AsyncCodeTests\.cs, line \d+\) {deed}",
+            Scene(0, Escapes[kind]).Violation);
 
     [Fact]
     public void Nothing_continues_after_a_crash_without_the_context_either()
