@@ -21,7 +21,8 @@ internal readonly record struct Exercised(
         { Thread: { } method } =>
             $"{method} can start a thread, which a run cannot follow. Use Spawn, Sleep and After instead.",
         { Events: 0 } => "No event happened. Add nodes that do something, and call RunFor.",
-        { Checks: 0 } => "No property was checked. Call Always or Eventually before RunFor, or Judge or Breaking after it.",
+        { Checks: 0 } =>
+            "No property was checked. Call Always or Eventually before RunFor, or Judge or Breaking after it.",
         { Asked: > 0, Answered: 0 } => "No operation was answered. Let the runs last longer, or plan fewer faults.",
         { Finished: 0 } => "Every run was cut off by a limit. Raise the limit, or make the scene shorter.",
         _ => null,

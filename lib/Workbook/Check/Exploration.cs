@@ -65,7 +65,9 @@ public sealed record Exploration(
     /// The line that repeats the smallest run. If the scene does not take a schedule, it repeats
     /// the run before its faults were shrunk.
     /// </summary>
-    public string? Repeat => Found.Value?.Repeat;
+    public string? Repeat => IsRepeatable ? Found.Value?.Repeat : null;
+
+    private bool IsRepeatable => Smallest?.Broken?.Guarantee != Repeats.Repeatable;
 
     /// <summary>Computes <see cref="Smallest"/> on first use.</summary>
     internal Lazy<SmallestRun?> Found { get; init; } = new((SmallestRun?)null);
@@ -151,8 +153,8 @@ public sealed record Exploration(
             var events = Words.Count((int)smallest.Run.Events, "event");
             string?[] size = [events, faults, lost > 0 ? Words.Count(lost, "lost message") : null];
             yield return smallest.Violation!;
-            yield return Said($"{Violations.Count:N0} of {Count} went wrong. ")
-                + $"The smallest that we found has {Words.List(size.OfType<string>())}.";
+            yield return Said($"{Violations.Count:N0} of {Count} went wrong.")
+                + (IsRepeatable ? $" The smallest that we found has {Words.List(size.OfType<string>())}." : "");
         }
         else
         {

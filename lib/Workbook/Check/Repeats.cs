@@ -8,7 +8,7 @@ internal static class Repeats
     private const string Advice =
         "Use Now, Random and Sleep; not DateTime, System.Random, Guid, threads, static fields, or the order of a HashSet or Dictionary.";
 
-    private static readonly Guarantee Repeatable =
+    public static readonly Guarantee Repeatable =
         new("Determinism", "The same seed gives the same run.", "The run cannot be repeated");
 
     /// <summary>
