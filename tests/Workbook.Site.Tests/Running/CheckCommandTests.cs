@@ -77,7 +77,8 @@ public sealed class CheckCommandTests : IDisposable
 
         Assert.Equal(
             (0, "yes (2 transactions of 2 clients, serializable)\nT2 T1\n"
-            + "No such order agrees with real time: --model strict-serializable says why.\n", ""),
+            + "No such order agrees with real time: --model strict-serializable says why.\n"
+            + "Checked: 2 committed.\n", ""),
             await RunAsync("check", stale));
         Assert.Equal(
             (1, "no (2 transactions of 2 clients, strict-serializable)\n"
