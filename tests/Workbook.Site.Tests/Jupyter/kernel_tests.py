@@ -190,7 +190,8 @@ class Kernel(jupyter_kernel_test.KernelTests):
                 session.send(self.kc.shell_channel.socket, kind, content)
         session.send(self.kc.shell_channel.socket, "shutdown_request", contents[-1])
         self.assertEqual("ok", self.kc.kernel_info(reply=True, timeout=PATIENCE)["content"]["status"])
-        self.flush_channels()
+        # This reads past the comm_close messages, which jupyter_kernel_test does not know.
+        self.kc.execute_interactive("", timeout=PATIENCE, output_hook=lambda _: None)
         self.assertEqual("2", self.value("1 + 1"))
 
 
