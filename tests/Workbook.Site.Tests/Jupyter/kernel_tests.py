@@ -171,7 +171,7 @@ class Kernel(jupyter_kernel_test.KernelTests):
         self.assertEqual("1", self.value("runs"))
 
     def test_a_crowd_of_strangers_locks_no_editor_out(self):
-        self.assertEqual("2", self.value("1 + 1"))
+        self.assertEqual("2", self.value("4 - 2"))
         with contextlib.ExitStack() as crowd:
             for port in self.km.ports * 40:
                 self.assertTrue(crowd.enter_context(socket.create_connection((self.km.ip, port), PATIENCE)).recv(1))
@@ -179,7 +179,7 @@ class Kernel(jupyter_kernel_test.KernelTests):
             editor.start_channels()
             crowd.callback(editor.stop_channels)
             self.assertEqual("ok", editor.kernel_info(reply=True, timeout=PATIENCE)["content"]["status"])
-            self.assertEqual("2", self.value("1 + 1"))
+            self.assertEqual("2", self.value("4 - 2"))
 
     def test_a_signed_but_malformed_request_does_not_end_the_kernel(self):
         session = self.kc.session
@@ -192,7 +192,7 @@ class Kernel(jupyter_kernel_test.KernelTests):
         self.assertEqual("ok", self.kc.kernel_info(reply=True, timeout=PATIENCE)["content"]["status"])
         # This reads past the comm_close messages, which jupyter_kernel_test does not know.
         self.kc.execute_interactive("", timeout=PATIENCE, output_hook=lambda _: None)
-        self.assertEqual("2", self.value("1 + 1"))
+        self.assertEqual("2", self.value("4 - 2"))
 
 
 # After the kernel has died, every further test would wait in vain.
