@@ -13,6 +13,14 @@ internal sealed class Groups(IReadOnlyDictionary<string, IReadOnlyList<NodeId>> 
 {
     private readonly Dictionary<string, int> _asked = [];
 
+    /// <summary>Multiplies the timeouts of a Raft group.</summary>
+    public static RaftOptions Times(RaftOptions options, double factor) => options with
+    {
+        ElectionTimeoutMin = options.ElectionTimeoutMin * factor,
+        ElectionTimeoutMax = options.ElectionTimeoutMax * factor,
+        HeartbeatInterval = options.HeartbeatInterval * factor,
+    };
+
     /// <summary>
     /// Asks the member that is believed to lead the group. Returns null if no reply of the expected
     /// type arrives. After a timeout or an <see cref="AskAnother"/>, the next request goes to the
@@ -20,8 +28,11 @@ internal sealed class Groups(IReadOnlyDictionary<string, IReadOnlyList<NodeId>> 
     /// </summary>
     public async Task<TReply?> Ask<TReply>(string group, Func<NodeId, Task<Message?>> call) where TReply : Message
     {
-        var reply = await call(members[group][_asked.GetValueOrDefault(group) % members[group].Count]);
-        if (reply is null or AskAnother) _asked[group] = _asked.GetValueOrDefault(group) + 1;
+        var asked = _asked.GetValueOrDefault(group);
+        var reply = await call(members[group][asked % members[group].Count]);
+
+        // Requests that fail together move on by one member, or they could skip the leader forever.
+        if (reply is null or AskAnother && _asked.GetValueOrDefault(group) == asked) _asked[group] = asked + 1;
         return reply as TReply;
     }
 }
@@ -103,9 +114,10 @@ internal abstract class GroupMember<TEntry>(Groups groups) : ReplicatedService<T
     /// <inheritdoc/>
     protected sealed override void Start() => After(Often, Look);
 
+    /// <summary>Notices elections. A single machine has none, so it looks only once.</summary>
     private void Look()
     {
-        After(Often, Look);
+        if (Raft is not OneDisk) After(Often, Look);
         IsServing();
     }
 
@@ -127,6 +139,7 @@ internal abstract class GroupMember<TEntry>(Groups groups) : ReplicatedService<T
         if (isLeader && term != _term)
         {
             _term = term;
+            _forced.Clear();
             _begins = Propose(Beginning).Index;
             if (_begins <= LastApplied) BeginAt(_begins);
         }
@@ -138,7 +151,10 @@ internal abstract class GroupMember<TEntry>(Groups groups) : ReplicatedService<T
     protected sealed override Message Apply(long index, TEntry entry)
     {
         Apply(entry);
-        if (index == _begins && Raft.GetState() == (_term, true)) BeginAt(index);
+
+        // Once this server is deposed, the entry at an index may be another leader's.
+        if (Raft.GetState() != (_term, true)) return new AskAnother();
+        if (index == _begins) BeginAt(index);
         if (_forced.Remove(index, out var waiting)) waiting.SetResult();
         return new AskAnother();
     }
@@ -146,7 +162,6 @@ internal abstract class GroupMember<TEntry>(Groups groups) : ReplicatedService<T
     private void BeginAt(long index)
     {
         Life = index;
-        _forced.Clear();
         BeginLife();
     }
 
@@ -154,16 +169,21 @@ internal abstract class GroupMember<TEntry>(Groups groups) : ReplicatedService<T
     protected sealed override Message AskAnother() => new AskAnother();
 
     /// <summary>
-    /// Logs an entry. The task completes when the entry is durable. It never completes if another
-    /// member takes over first.
+    /// Logs an entry. The task completes when the entry is durable. It never completes if the life
+    /// ends first, although the entry may then be durable all the same.
     /// </summary>
-    protected async Task Force(TEntry entry)
+    /// <param name="entry">The entry.</param>
+    /// <param name="life">
+    /// The life in which the work began. If that is over, nothing is logged: even a server that
+    /// leads again must not act on what it knew before other leaders came between.
+    /// </param>
+    protected Task Force(TEntry entry, long life)
     {
-        var (index, _, isLeader) = Propose(entry);
-        if (isLeader && index <= LastApplied) return;
         var waiting = new TaskCompletionSource();
-        if (isLeader) _forced[index] = waiting;
-        await waiting.Task;
+        if (!IsServing() || life != Life || Propose(entry) is not (var index, _, true)) return waiting.Task;
+        if (index <= LastApplied) return Task.CompletedTask;
+        _forced[index] = waiting;
+        return waiting.Task;
     }
 
     /// <summary>

@@ -25,6 +25,10 @@ internal sealed class LockTable(Func<Ticket, bool> wound)
     public IEnumerable<(string Key, string Holder)> Held =>
         _locks.SelectMany(entry => entry.Value.Holders.Select(holder => (entry.Key, holder.Who.Name)));
 
+    /// <summary>The records that a transaction has locked.</summary>
+    public IEnumerable<string> Of(string name) =>
+        Held.Where(held => held.Holder == name).Select(held => held.Key).Distinct();
+
     /// <summary>Takes a lock, or waits for it.</summary>
     /// <param name="key">The record.</param>
     /// <param name="who">The transaction.</param>

@@ -6,30 +6,6 @@ using Workbook.Sim;
 
 namespace Workbook.Spanner;
 
-/// <summary>Spanner's timeouts, and the uncertainty of its clocks.</summary>
-public sealed record SpannerOptions
-{
-    /// <summary>The bound on the clocks' error. The default is 5 ms.</summary>
-    public TrueTimeOptions Clocks { get; init; } = TrueTimeOptions.Fixed(5.Milliseconds());
-
-    /// <summary>The timeout after which a request is sent again.</summary>
-    public TimeSpan RetryAfter { get; init; } = 40.Milliseconds();
-
-    /// <summary>The interval at which a waiting replica checks its safe time.</summary>
-    public TimeSpan Often { get; init; } = 1.Milliseconds();
-
-    /// <summary>The time that a coordinator waits for the other groups' votes.</summary>
-    public TimeSpan Patience { get; init; } = 100.Milliseconds();
-
-    /// <summary>
-    /// The idle time after which a leader drops a transaction that is not prepared.
-    /// </summary>
-    public TimeSpan IdleTimeout { get; init; } = 100.Milliseconds();
-
-    /// <summary>The time for which a client retries one request.</summary>
-    public TimeSpan ClientPatience { get; init; } = 1.Seconds();
-}
-
 /// <summary>
 /// Groups of replicas, each group with some of the records, in virtual time. Replica 1 of every
 /// group is in one city, replica 2 in another one.
@@ -44,9 +20,12 @@ public sealed class SpannerCluster : Cluster<SpannerCluster>
     /// <summary>The initial value of each record.</summary>
     public const int Initially = 10;
 
-    private static readonly string[] AllKeys = ["x", "y", "z", "u"];
-    private static readonly TimeSpan Longest = 20.Seconds();
+    private const string IfSlow =
+        "If messages take n ms, raise all timeouts with options: new SpannerOptions().Times(n).";
 
+    private static readonly string[] AllKeys = ["x", "y", "z", "u"];
+
+    private readonly TimeSpan _longest;
     private readonly TransactionRecorder _history;
     private readonly Dictionary<string, IReadOnlyList<NodeId>> _members;
     private readonly Dictionary<NodeId, TrueTime> _clocks = [];
@@ -85,6 +64,7 @@ public sealed class SpannerCluster : Cluster<SpannerCluster>
         CheckWaits(
             options.RetryAfter, options.Often, options.Patience, options.IdleTimeout, options.ClientPatience,
             options.Clocks.PollEvery);
+        _longest = 20 * (options.ClientPatience > 1.Seconds() ? options.ClientPatience : 1.Seconds());
 
         // A reader that gives up would hide that it waits forever.
         if (!rules.AdvanceWhenIdle) options = options with { ClientPatience = 1.Hours() };
@@ -107,13 +87,11 @@ public sealed class SpannerCluster : Cluster<SpannerCluster>
             var (clock, records) = (AddClock(node),
                 Keys.Where(key => GroupOf(key) == group).ToDictionary(key => key, _ => (long)Initially));
             Run.Add(node, () => new Replica(
-                replicas == 1
-                    ? new OneDisk()
-                    : new RaftServer(_members[group], new RaftOptions { TellCommitsAtOnce = true }),
+                replicas == 1 ? new OneDisk() : new RaftServer(_members[group], options.Raft),
                 new SpannerServer(group, new Groups(_members), records, clock, rules, options, _served)));
         }
 
-        Run.Operations = [.. Clients.SelectMany(OperationsOf)];
+        Run.Operations = [.. Clients.SelectMany(SpannerOperations.Of)];
         Run.Always(() => _served.Wrong);
 
         TrueTime AddClock(NodeId node) =>
@@ -132,6 +110,9 @@ public sealed class SpannerCluster : Cluster<SpannerCluster>
     /// <summary>The clients' transactions so far, with their reads and writes.</summary>
     public TransactionHistory History => _history.ToHistory();
 
+    /// <summary>Whether all transactions keep the total of the records, as transfers do.</summary>
+    internal bool KeepsMoney { get; set; } = true;
+
     /// <summary>The group that has a record.</summary>
     public string GroupOf(string key) => Array.IndexOf(AllKeys, key) is >= 0 and var place
         ? Groups[place % Groups.Count]
@@ -149,9 +130,9 @@ public sealed class SpannerCluster : Cluster<SpannerCluster>
     /// <summary>Lets the run go on until each group has a leader.</summary>
     public SpannerCluster WaitForLeaders()
     {
-        if (Run.RunUntil(() => Groups.All(group => Leader(group) is not null), Longest)) return this;
+        if (Run.RunUntil(() => Groups.All(group => Leader(group) is not null), _longest)) return this;
         throw new TimeoutException(
-            $"A group has no leader after {Longest.TotalSeconds:0} s: are most of its replicas down?");
+            $"A group has no leader after {_longest.TotalSeconds:0} s: are most of its replicas down? {IfSlow}");
     }
 
     /// <summary>Starts a script on a client. The script continues as the run advances.</summary>
@@ -159,13 +140,15 @@ public sealed class SpannerCluster : Cluster<SpannerCluster>
         Tell<SpannerClient>(client, process => process.Do(script));
 
     /// <summary>Runs a script on a client until it ends.</summary>
-    /// <exception cref="TimeoutException">It had not ended after 20 s of virtual time.</exception>
-    public SpannerCluster Wait(NodeId client, Func<SpannerClient, Task> script) => Wait(client, script, Longest);
+    /// <exception cref="TimeoutException">
+    /// It had not ended after 20 s of virtual time, or more with longer timeouts.
+    /// </exception>
+    public SpannerCluster Wait(NodeId client, Func<SpannerClient, Task> script) => Wait(client, script, _longest);
 
     internal SpannerCluster Wait(NodeId client, Func<SpannerClient, Task> script, TimeSpan atMost) =>
         Finish(client, script, atMost)
             ? this : throw new TimeoutException(
-                $"{client} has not ended in {atMost.TotalSeconds:0} s: are most replicas of a group down?");
+                $"{client} has not ended in {atMost.TotalSeconds:0} s: are most replicas of a group down? {IfSlow}");
 
     /// <summary>
     /// Runs a read-write transaction on a client (c1 by default) until it commits.
@@ -177,8 +160,8 @@ public sealed class SpannerCluster : Cluster<SpannerCluster>
         Wait(client ?? Clients[0], async asked => outcome = await asked.Run(code));
         if (outcome == true) return this;
         throw new TimeoutException(outcome is null
-            ? "Nobody can say whether it was committed: are most replicas of a group down?"
-            : "It was aborted, as often as it was tried: does somebody keep a lock, or has a group no leader?");
+            ? $"Nobody can say whether it was committed: are most replicas of a group down? {IfSlow}"
+            : $"It was aborted at every try: does somebody keep a lock, or has a group no leader? {IfSlow}");
     }
 
     /// <summary>
@@ -197,7 +180,8 @@ public sealed class SpannerCluster : Cluster<SpannerCluster>
         if (past > now) throw new ArgumentException($"It is {Words.Time(now)} now, and nobody can read the future.");
         IReadOnlyList<long>? numbers = null;
         Wait(client ?? Clients[0], async asked => numbers = await asked.Look(keys, past: past));
-        return numbers ?? throw new TimeoutException("There was no answer: are most replicas of a group down?");
+        return numbers
+            ?? throw new TimeoutException($"There was no answer: are most replicas of a group down? {IfSlow}");
     }
 
     /// <summary>One line per replica.</summary>
@@ -217,7 +201,8 @@ public sealed class SpannerCluster : Cluster<SpannerCluster>
         if (Unfinished() is not null) return this;
 
         // The clients of a scene do their own final reads.
-        if (Run.Requests.Count > 0) base.EndInPeace();
+        if (Run.Requests.Count > 0) base.EndInPeace().RewriteAll();
+        if (Run.IsCutOff || !KeepsMoney) return this;
         var sum = Keys.Sum(key => Leading(GroupOf(key))!.Newest(key).Number);
         Run.Always(() => sum == Initially * Keys.Count ? null
             : new(SpannerGuarantees.Money, $"The bank ends with {sum} dollars instead of {Initially * Keys.Count}."));
@@ -227,32 +212,32 @@ public sealed class SpannerCluster : Cluster<SpannerCluster>
     /// <inheritdoc/>
     protected override SceneRun Judged(SceneRun played) => SpannerGuarantees.Judge(played, History, _served);
 
-    private static IEnumerable<ClientOperation> OperationsOf(NodeId client) =>
-    [
-        new(client, "move 1 from x to y", process => Move((SpannerClient)process, "x", "y")),
-        new(client, "move 1 from y to x", process => Move((SpannerClient)process, "y", "x")),
-        new(client, "read x and y", process => Read((SpannerClient)process)) { IsRead = true },
-    ];
-
-    private static async Task<string> Move(SpannerClient client, string from, string to)
+    /// <summary>
+    /// An abort is an answer, too. So a last transaction must commit, and it uses every record.
+    /// </summary>
+    private void RewriteAll()
     {
-        var isEmpty = false;
-        var outcome = await client.Run(async transaction =>
+        if (Run.IsCutOff) return;
+        bool? isDone = null;
+        Do(Clients[0], async client =>
         {
-            isEmpty = await transaction.Get(from) < 1;
-            if (!isEmpty) await SpannerStories.Transfer(from, to, 1)(transaction);
+            while (isDone != true) isDone = await client.Run(Rewrite);
         });
-        if (outcome is null) return "nobody can say whether it was done";
-        return !outcome.Value ? "aborted" : isEmpty ? $"refused: {from} is empty" : "done";
-    }
+        Run.Eventually(SpannerGuarantees.Progress, Missing, 3.Seconds()).RunToDeadlines();
 
-    private static async Task<string> Read(SpannerClient client)
-    {
-        while (true)
+        string? Missing() => isDone == true ? Unfinished() ?? Leftover() : "no new transaction commits";
+
+        async Task Rewrite(SpannerTransaction transaction)
         {
-            if (await client.Look(["x", "y"]) is [var x, var y]) return $"x = {x}, y = {y}";
+            foreach (var key in Keys) transaction.Put(key, await transaction.Get(key));
         }
     }
+
+    private string? Leftover() => (
+        from key in Keys
+        from replica in Servers(GroupOf(key))
+        where replica.Waiting > 0 || !replica.Versions(key).SequenceEqual(Leading(GroupOf(key))!.Versions(key))
+        select $"{replica.Self} waits for a decision, or has other versions of {key} than its leader").FirstOrDefault();
 
     private string? Unfinished()
     {

@@ -1,4 +1,6 @@
 using Workbook.Check;
+using Workbook.Parts;
+using Workbook.Raft;
 using Workbook.Sim;
 
 namespace Workbook.Spanner;
@@ -30,6 +32,41 @@ public static class SpannerScenes
             CutEvery = 60.Milliseconds(),
             CutFor = 60.Milliseconds(),
         }.Draw(schedule.Seed, ["A1", "A2", "B1", "B2", "B3"]).Where(fault => fault.At > begins));
+
+    /// <summary>
+    /// The <see cref="HardScenario"/>, on one to three groups. Their elections are quick, so that
+    /// leaders change in the middle of transactions. Clocks are wrong within their admitted bound.
+    /// </summary>
+    /// <inheritdoc cref="Bank"/>
+    public static SceneRun Hard(Schedule schedule, SpannerRules? rules = null)
+    {
+        var random = new Rng(schedule.Seed).Fork("cluster");
+        var error = random.Pick([1, 7, 25]).Milliseconds();
+        var options = new SpannerOptions
+        {
+            Clocks = new(error / 2, error, 40.Milliseconds()),
+            RetryAfter = random.Pick([15, 40]).Milliseconds(),
+            IdleTimeout = random.Pick([30, 100]).Milliseconds(),
+            ClientPatience = 400.Milliseconds(),
+            Raft = Groups.Times(new SpannerOptions().Raft, random.Pick([0.1, 0.2, 0.4])),
+        };
+        var bank = new SpannerCluster(
+            random.Pick([1, 2, 2, 3]), random.Pick([1, 3, 3]), random.Next(2, 5), schedule, rules, options)
+        {
+            KeepsMoney = random.Chance(0.5),
+        };
+        var run = bank.Run;
+        run.Operations =
+            [.. run.Operations, .. bank.Clients.SelectMany(client => SpannerOperations.More(client, bank))];
+        foreach (var outcome in Enum.GetValues<TransactionOutcome>())
+        {
+            run.SometimesInTheEnd(
+                $"a transaction ends as {outcome}",
+                () => bank.History.Transactions.Any(ended => ended.Outcome == outcome));
+        }
+
+        return HardScenario.Play(bank, new Swarm(20.Milliseconds(), 100.Milliseconds()) { ClockDrift = 0.2 });
+    }
 
     private static SceneRun Play(
         Schedule schedule,

@@ -73,7 +73,8 @@ internal sealed partial class SpannerServer
     {
         switch (message)
         {
-            case Read read:
+            // A late read must not open a new session for a transaction that is committing.
+            case Read read when !_ending.Contains(read.Ticket.Name):
                 Spawn(() => LockAndRead(read, from));
                 break;
             case Rollback rollback:
@@ -83,7 +84,7 @@ internal sealed partial class SpannerServer
                 Spawn(async () =>
                 {
                     _last = Max(_last, advance.To);
-                    await Force(new Promise(_last));
+                    await Force(new Promise(_last), Life);
                     from.Reply(new Advanced());
                 });
                 break;
@@ -189,7 +190,7 @@ internal sealed partial class SpannerServer
         if (_votes.TryGetValue(name, out var votes) && votes.Over.Task.IsCompleted)
         {
             // Another group has refused already: no need to wait for locks.
-            await Decide(name, TimeSpan.Zero, false, request.Writes);
+            await Decide(new(name, TimeSpan.Zero, false, request.Writes), life);
             return;
         }
 
@@ -208,9 +209,9 @@ internal sealed partial class SpannerServer
     {
         var name = request.Ticket.Name;
         _fixed[name] = request.Coordinator;
-        var locks = _locks.Held.Where(held => held.Holder == name).Select(held => held.Key).Distinct().ToList();
+        List<string> locks = [.. _locks.Of(name)];
         var prepare = new Prepare(name, Assign(name, clock.Now().Latest), request.Coordinator, request.Writes, locks);
-        await Force(prepare);
+        await Force(prepare, Life);
         await Follow(prepare);
     }
 
@@ -220,7 +221,7 @@ internal sealed partial class SpannerServer
         Forget(name);
         var refusal = new Prepared(name, group, null);
         var outcome = await Ask<Decided>(request.Coordinator, refusal, options.RetryAfter, () => life == Life);
-        if (outcome is not null) Tell(outcome);
+        if (outcome is not null && life == Life) Tell(outcome);
     }
 
     /// <summary>
@@ -232,8 +233,9 @@ internal sealed partial class SpannerServer
         var prepared = new Prepared(prepare.Name, group, prepare.At);
         var outcome = await Ask<Decided>(prepare.Coordinator, prepared, options.RetryAfter, IsOpen);
         if (outcome is null || life != Life) return;
+        Believe(_isRuleOff || prepare.Locks.SequenceEqual(_locks.Of(prepare.Name)));
         _last = Max(_last, outcome.At);
-        await Force(new Decision(prepare.Name, outcome.At, outcome.IsCommitted, prepare.Writes));
+        await Force(new Decision(prepare.Name, outcome.At, outcome.IsCommitted, prepare.Writes), life);
         Tell(outcome);
 
         bool IsOpen() => life == Life && _prepared.ContainsKey(prepare.Name);
@@ -248,19 +250,20 @@ internal sealed partial class SpannerServer
         isWhole = isWhole && await votes.Over.Task;
         if (life != Life) return;
         isWhole = isWhole && (_open.ContainsKey(name) || !rules.RefuseLostLocks);
+        Believe(_isRuleOff || !isWhole || !request.Writes.Keys.Except(_locks.Of(name)).Any());
         if (isWhole) _fixed[name] = null;
         var atLeast = rules.CommitAfterPrepares ? votes.Yes.Values.Append(arrived).Max() : arrived;
         foreach (var (other, at) in votes.Yes.Where(vote => vote.Value > atLeast))
             Note($"ignores that {other} prepared {name} only at {Text(at)}");
-        await Decide(name, isWhole ? Assign(name, atLeast) : TimeSpan.Zero, isWhole, request.Writes);
+        await Decide(new(name, isWhole ? Assign(name, atLeast) : TimeSpan.Zero, isWhole, request.Writes), life);
     }
 
     /// <summary>Logs the decision, and announces it only after commit wait.</summary>
-    private async Task Decide(string name, TimeSpan at, bool isCommitted, IReadOnlyDictionary<string, long> writes)
+    private async Task Decide(Decision decision, long life)
     {
-        await Force(new Decision(name, at, isCommitted, writes));
-        var outcome = _outcomes[name];
-        if (!rules.CommitWait && outcome.IsCommitted) Note($"announces {name} at once");
+        await Force(decision, life);
+        var outcome = _outcomes[decision.Name];
+        if (!rules.CommitWait && outcome.IsCommitted) Note($"announces {outcome.Name} at once");
         await Passed(outcome.At);
         Tell(outcome);
     }
@@ -286,7 +289,7 @@ internal sealed partial class SpannerServer
             if (_votes.GetValueOrDefault(name) != votes || _fixed.ContainsKey(name)) return;
             Forget(name);
             if (!votes.Over.TrySetResult(false) || !_ending.Contains(name))
-                Spawn(() => Decide(name, TimeSpan.Zero, false, new Dictionary<string, long>()));
+                Spawn(() => Decide(new(name, TimeSpan.Zero, false, new Dictionary<string, long>()), Life));
         });
         return votes;
     }

@@ -52,6 +52,7 @@ internal sealed partial class SpannerServer(
 
     private readonly SortedDictionary<string, Prepare> _prepared = new(StringComparer.Ordinal);
     private readonly Dictionary<string, Decided> _outcomes = [];
+    private readonly HashSet<Caller> _reading = [];
     private readonly bool _isRuleOff = rules != SpannerRules.All;
     private TimeSpan _logged;
 
@@ -99,21 +100,32 @@ internal sealed partial class SpannerServer(
     /// <inheritdoc/>
     protected override bool ServeAnywhere(Message message, Sender from)
     {
-        if (message is SnapshotRead read) Spawn(() => Answer(read, from));
+        // A client repeats its read while it waits, and one answer serves all its tries.
+        if (message is SnapshotRead read && _reading.Add(from.Caller))
+        {
+            Spawn(async () =>
+            {
+                await Answer(read, from);
+                _reading.Remove(from.Caller);
+            });
+        }
+
         return message is SnapshotRead;
     }
 
     /// <summary>
     /// Answers a snapshot read once the safe time has reached it. If the group is idle, the replica
-    /// asks its leader to advance the safe time.
+    /// asks its leader to advance the safe time. It gives up when the client has.
     /// </summary>
     private async Task Answer(SnapshotRead read, Sender from)
     {
         if (rules.WaitForSafeTime && SafeTime < read.At) Note($"makes {from.Node} wait: safe time is {Text(SafeTime)}");
+        var until = Now + options.ClientPatience;
         while (rules.WaitForSafeTime && SafeTime < read.At)
         {
+            if (Now >= until) return;
             if (rules.AdvanceWhenIdle && _logged < read.At)
-                await Ask<Advanced>(group, new Advance(read.At), options.RetryAfter, () => _logged < read.At);
+                await Ask<Advanced>(group, new Advance(read.At), options.RetryAfter, IsBehind);
             else
                 await Sleep(_logged < read.At ? options.RetryAfter : options.Often);
         }
@@ -131,6 +143,8 @@ internal sealed partial class SpannerServer(
         // The safe time never goes back, so this answer stays true (§4.1.3).
         Believe(_isRuleOff || SafeTime >= read.At);
         from.Reply(new SnapshotReply(values, read));
+
+        bool IsBehind() => _logged < read.At && Now < until;
     }
 
     private void Write(Decision end)

@@ -45,18 +45,21 @@ public sealed record Execute(string Transaction, int Number, Step Step) : Messag
 /// </summary>
 /// <param name="Result">The value that this transaction sees now.</param>
 /// <param name="Before">The value before the operation.</param>
-/// <param name="Life">The server's life, which changes with each restart or new leader.</param>
+/// <param name="Session">
+/// Names the server's memory of this transaction. It changes if the server forgets the transaction,
+/// and a late copy of the first operation opens it again.
+/// </param>
 /// <param name="Request">The operation that this answers.</param>
-public sealed record Executed(Cell Result, Cell Before, long Life, Execute Request) : Message;
+public sealed record Executed(Cell Result, Cell Before, string Session, Execute Request) : Message;
 
 /// <summary>The server has refused the operation, so the transaction must abort.</summary>
 public sealed record Refused(string Why) : Message;
 
 /// <summary>A transaction's work at one server, as its client knows it.</summary>
 /// <param name="Server">The server.</param>
-/// <param name="Life">The server's life at the first operation.</param>
+/// <param name="Session">The session of all its replies; null if they had different ones.</param>
 /// <param name="Operations">The number of operations.</param>
-public sealed record Share(string Server, long Life, int Operations);
+public sealed record Share(string Server, string? Session, int Operations);
 
 /// <summary>
 /// Asks the coordinator to commit on all servers or on none, once the client's code has finished.

@@ -124,11 +124,12 @@ public sealed class TransactionClient : GroupClient<TransactionClient>
     private async Task<long> Do(Transaction transaction, Step step)
     {
         var server = _serverOf(step.Key);
-        var share = transaction.Shares.GetValueOrDefault(server) ?? new Share(server, 0, 0);
+        var share = transaction.Shares.GetValueOrDefault(server) ?? new Share(server, null, 0);
         transaction.Shares[server] = share = share with { Operations = share.Operations + 1 };
         var request = new Execute(transaction.Name, share.Operations, step);
         if (await Ask<Message>(server, request) is not Executed done) throw new RefusedException();
-        if (share.Operations == 1) transaction.Shares[server] = share with { Life = done.Life };
+        var isSame = share.Operations == 1 || share.Session == done.Session;
+        transaction.Shares[server] = share with { Session = isSame ? done.Session : null };
         var writer = done.Before.Writer ?? TransactionOperation.Initially;
         if (step.Verb != Verb.Put) transaction.Recorded.Read(step.Key, Text(done.Before.Number), writer);
         if (step.Verb != Verb.Get) transaction.Recorded.Write(step.Key, Text(done.Result.Number));

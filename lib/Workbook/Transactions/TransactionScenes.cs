@@ -1,4 +1,6 @@
 using Workbook.Check;
+using Workbook.Parts;
+using Workbook.Raft;
 using Workbook.Sim;
 
 namespace Workbook.Transactions;
@@ -52,9 +54,43 @@ public static class TransactionScenes
                 .RunFor(400.Milliseconds());
         });
 
+    /// <summary>The <see cref="HardScenario"/>, on one to three servers with a disk each.</summary>
+    /// <inheritdoc cref="Quiet"/>
+    public static SceneRun Hard(Schedule schedule, TransactionRules? rules = null) => Hard(schedule, rules, 1);
+
+    /// <summary>
+    /// The <see cref="HardScenario"/> on Raft groups. Their elections are quick, so that leaders
+    /// change in the middle of transactions.
+    /// </summary>
+    /// <inheritdoc cref="Quiet"/>
+    public static SceneRun HardOnRaft(Schedule schedule, TransactionRules? rules = null) => Hard(schedule, rules, 3);
+
     internal static async Task Clear(Transaction transaction, string ifFull, string other)
     {
         if (await transaction.Get(ifFull) > 0) await transaction.Put(other, 0);
+    }
+
+    private static SceneRun Hard(Schedule schedule, TransactionRules? rules, int replicas)
+    {
+        var random = new Rng(schedule.Seed).Fork("cluster");
+        var options = new TransactionOptions
+        {
+            RetryAfter = random.Pick([5, 10, 40]).Milliseconds(),
+            IdleTimeout = random.Pick([40, 100]).Milliseconds(),
+            Raft = Groups.Times(new(), random.Pick([0.1, 0.2, 0.4])),
+        };
+        var bank = new TransactionCluster(random.Next(1, 4), random.Next(2, 5), schedule, rules, replicas, options);
+        var run = bank.Run;
+        run.Operations =
+            [.. run.Operations, .. bank.Clients.SelectMany(client => BankOperations.More(client, bank.Accounts))];
+        foreach (var outcome in Enum.GetValues<TransactionOutcome>())
+        {
+            run.SometimesInTheEnd(
+                $"a transaction ends as {outcome}",
+                () => bank.History.Transactions.Any(ended => ended.Outcome == outcome));
+        }
+
+        return HardScenario.Play(bank, new Swarm(10.Milliseconds(), 100.Milliseconds()) { ClockDrift = 0.2 });
     }
 
     private static IEnumerable<PlannedFault> Faults(ulong seed, IReadOnlyList<NodeId> machines) => new FaultProfile

@@ -36,6 +36,9 @@ internal sealed partial class TransactionServer
 
     private Lock LockOf(string key) => _locks.TryGetValue(key, out var state) ? state : _locks[key] = new Lock();
 
+    private IEnumerable<string> LocksOf(string transaction) =>
+        Held.Where(held => held.Holder == transaction).Select(held => held.Key);
+
     private void Unlock(string key, string transaction)
     {
         var state = LockOf(key);

@@ -128,7 +128,7 @@ public sealed class TransactionStage() : SystemStage<TransactionCluster, Transac
         return bank;
     }
 
-    protected internal override Violation? Judge() => _wrongAudit;
+    protected internal override Violation? Judge() => _wrongAudit ?? base.Judge();
 
     protected internal override MachineLook Look(Process process) => (process as Replica)?.Service switch
     {

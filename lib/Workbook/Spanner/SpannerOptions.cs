@@ -1,0 +1,44 @@
+using Workbook.Raft;
+using Workbook.Sim;
+
+namespace Workbook.Spanner;
+
+/// <summary>Spanner's timeouts, and the uncertainty of its clocks.</summary>
+public sealed record SpannerOptions
+{
+    /// <summary>The bound on the clocks' error. The default is 5 ms.</summary>
+    public TrueTimeOptions Clocks { get; init; } = TrueTimeOptions.Fixed(5.Milliseconds());
+
+    /// <summary>The timeout after which a request is sent again.</summary>
+    public TimeSpan RetryAfter { get; init; } = 40.Milliseconds();
+
+    /// <summary>The interval at which a waiting replica checks its safe time.</summary>
+    public TimeSpan Often { get; init; } = 1.Milliseconds();
+
+    /// <summary>The time that a coordinator waits for the other groups' votes.</summary>
+    public TimeSpan Patience { get; init; } = 100.Milliseconds();
+
+    /// <summary>
+    /// The idle time after which a leader drops a transaction that is not prepared.
+    /// </summary>
+    public TimeSpan IdleTimeout { get; init; } = 100.Milliseconds();
+
+    /// <summary>The time for which a client retries one request.</summary>
+    public TimeSpan ClientPatience { get; init; } = 1.Seconds();
+
+    /// <summary>The settings of the Raft groups, if there are several replicas.</summary>
+    public RaftOptions Raft { get; init; } = new() { TellCommitsAtOnce = true };
+
+    /// <summary>
+    /// Multiplies every timeout, Raft's too. Messages that take 30 ms need <c>Times(30)</c>.
+    /// </summary>
+    public SpannerOptions Times(double factor) => this with
+    {
+        RetryAfter = RetryAfter * factor,
+        Often = Often * factor,
+        Patience = Patience * factor,
+        IdleTimeout = IdleTimeout * factor,
+        ClientPatience = ClientPatience * factor,
+        Raft = Groups.Times(Raft, factor),
+    };
+}
