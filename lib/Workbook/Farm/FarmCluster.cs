@@ -22,6 +22,12 @@ public sealed class FarmCluster : Cluster<FarmCluster>
     /// <summary>The objects that there are when a cluster is not given others.</summary>
     public static readonly IReadOnlyList<string> Keys = ["x", "y", "z"];
 
+    private static readonly Guarantee Progress = new(
+        "Progress",
+        "Once the faults are over, all machines join again, and transactions commit.",
+        "FaRM does not recover");
+
+    private readonly FarmConfiguration _first;
     private readonly TransactionEvidence _evidence;
     private readonly TransactionRecorder _history;
 
@@ -58,7 +64,7 @@ public sealed class FarmCluster : Cluster<FarmCluster>
         List<IReadOnlyList<NodeId>> replicas = [.. Enumerable.Range(1, regions)
             .Select(region => Replicas(region, backups))];
         NodeId[] machines = [.. Clients, .. replicas.SelectMany(region => region)];
-        var first = new FarmConfiguration(
+        var first = _first = new FarmConfiguration(
             1, objects, machines, replicas, [], machines.ToDictionary(machine => machine, _ => 1L));
         Run.View = FarmPictures.View;
         _history = new TransactionRecorder(Run);
@@ -73,7 +79,7 @@ public sealed class FarmCluster : Cluster<FarmCluster>
         }
 
         Run.Add(Manager, () => new FarmMaster(first, chosen));
-        Run.Operations = [.. Clients.SelectMany(client => Operations(client, objects))];
+        Run.Operations = [.. Clients.SelectMany(client => FarmOperations.Of(client, objects))];
     }
 
     /// <summary>The machines that have no region.</summary>
@@ -121,32 +127,52 @@ public sealed class FarmCluster : Cluster<FarmCluster>
         .. Enumerable.Range(1, backups).Select(copy => (NodeId)(copy == 1 ? $"B{region}" : $"B{region}.{copy}")),
     ];
 
-    /// <summary>The operations that a reader can start on a client.</summary>
-    private static IEnumerable<ClientOperation> Operations(NodeId client, IReadOnlyList<string> objects)
+    /// <summary>
+    /// Ends a scene: repairs the network, and restarts all machines, also those that learn only now
+    /// that they were expelled. Every client must get its answer, and a last transaction must
+    /// commit. Then all machines must be members, and all replicas must agree.
+    /// </summary>
+    public override FarmCluster EndInPeace()
     {
-        var (x, y) = (objects[0], objects[objects.Count > 1 ? 1 : 0]);
-        yield return new(client, $"add 1 to {x}", process => Run(process, async transaction =>
+        RestartExpelled();
+        base.EndInPeace();
+        if (Run.IsCutOff) return this;
+        Run.Eventually(Progress, Outsider, Patience).RunToDeadlines();
+        if (Run.IsCutOff) return this;
+        var isDone = false;
+        Do(_first.Machines[0], async machine =>
         {
-            await transaction.Write(x, await transaction.Read(x) + 1);
-            return $"done, {x} = {await transaction.Read(x)}";
-        }));
-        yield return new(client, $"move 1 from {x} to {y}", process => Run(process, async transaction =>
-        {
-            await transaction.Write(x, await transaction.Read(x) - 1);
-            await transaction.Write(y, await transaction.Read(y) + 1);
-            return $"done, {x} = {await transaction.Read(x)} and {y} = {await transaction.Read(y)}";
-        }));
-        var read = new ClientOperation(client, $"read {x} and {y}", process =>
-            Run(process, async transaction => $"{x} = {await transaction.Read(x)}, {y} = {await transaction.Read(y)}"));
-        yield return read with { IsRead = true };
+            while (!isDone) isDone = await machine.Run(Rewrite);
+        });
+        Run.Eventually(Progress, () => isDone ? Leftover() : "no new transaction commits", Patience).RunToDeadlines();
+        return this;
 
-        static async Task<string> Run(Process process, Func<FarmTransaction, Task<string>> code)
+        async Task Rewrite(FarmTransaction transaction)
         {
-            var answer = "";
-            var isDone = await ((FarmMachine)process).Run(async transaction => answer = await code(transaction));
-            return isDone ? answer : "not done: something changed meanwhile";
+            foreach (var key in _first.Objects) await transaction.Write(key, await transaction.Read(key));
         }
     }
+
+    /// <summary>From now on, an operator restarts the machines that were expelled.</summary>
+    internal void RestartExpelled() => Run.At(Run.Now.SinceStart + FarmMaster.LeaseTime, () =>
+    {
+        foreach (var node in Run.Nodes.Where(node => node is { IsUp: false, Halted: not null })) Run.Restart(node.Id);
+        RestartExpelled();
+    });
+
+    /// <inheritdoc/>
+    protected override TimeSpan Patience => 1.Seconds();
+
+    private string? Outsider() =>
+        Run[Manager].Process is FarmMaster { Configuration: { Filling: [] } now }
+        && _first.Machines.All(machine => now.Machines.Contains(machine) && Run[machine].IsUp)
+            ? null : "a machine has not joined again";
+
+    private string? Leftover() => Outsider() ?? (
+        from key in _first.Objects
+        let copies = _first.Regions[_first.RegionOf(key)].Select(machine => this[machine].Objects[key]).Distinct()
+        where copies.ToList() is not [{ LockedBy: null }]
+        select $"{key} is locked, or its replicas differ").FirstOrDefault();
 
     /// <inheritdoc/>
     protected override SceneRun Judged(SceneRun played) =>

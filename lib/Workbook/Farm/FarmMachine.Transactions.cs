@@ -57,7 +57,9 @@ public sealed partial class FarmMachine
     public async Task<bool> Run(Func<FarmTransaction, Task> code)
     {
         _open++;
-        var name = string.Create(CultureInfo.InvariantCulture, $"{UniqueName}.{++_count}");
+
+        // After a reboot, B1's UniqueName is B1.2, which may be the name of another machine.
+        var name = $"{Self}.{Text(++_count)}{(Incarnation > 1 ? $"@{Text(Incarnation)}" : "")}";
         var recorded = _history.Begin(_history.FreeName(Self.Name), name);
         var transaction = new FarmTransaction(name, Fetch);
         await code(transaction);
@@ -77,16 +79,23 @@ public sealed partial class FarmMachine
     private NodeId PrimaryOf(string key) => _configuration.Regions[_configuration.RegionOf(key)][0];
 
     /// <summary>
+    /// The time between two tries. After a long wait they become rare, because only a recovery or a
+    /// repair will help.
+    /// </summary>
+    private TimeSpan Interval(TimeSpan usual, Instant began) => Now - began < FarmMaster.Beat ? usual : NoAnswer;
+
+    /// <summary>
     /// Reads an object. A locked object may be about to change, so it is read again.
     /// </summary>
     private async Task<FarmObject> Fetch(string key)
     {
+        var began = Now;
         while (true)
         {
             var found = await Look(key);
             if (found.LockedBy is { } writer && !_rules.RereadLocked) Note($"ignores {writer}'s lock on {key}");
             if (found.LockedBy is null || !_rules.RereadLocked) return found;
-            await Sleep(Random.Next(1.Microseconds(), 5.Microseconds()));
+            await Sleep(Interval(Random.Next(1.Microseconds(), 5.Microseconds()), began));
         }
     }
 
@@ -188,15 +197,19 @@ public sealed partial class FarmMachine
     /// Appends a record to another machine's log, and returns when that card acknowledges it. If
     /// the machine is gone, this never returns, and recovery decides.
     /// </summary>
-    private Task Write(NodeId machine, TransactionRecord record) => Write(machine, new WriteRecord(record));
+    private Task Write(NodeId machine, TransactionRecord record) =>
+        Write(machine, new WriteRecord(record), record.Configuration);
 
-    /// <summary>A card resends lost messages until the configuration changes.</summary>
-    private async Task Write(NodeId machine, Message message)
+    /// <summary>
+    /// A card resends lost messages until their transaction's configuration is over. A primary may
+    /// hear of that configuration only after it has answered.
+    /// </summary>
+    private async Task Write(NodeId machine, Message message, long configuration)
     {
-        var (configuration, tries) = (_configuration, new Tries());
-        while (configuration == _configuration)
+        var (began, tries) = (Now, new Tries());
+        while (_configuration.Number <= configuration)
         {
-            if (await Call<HardwareAck>(machine, message, Resend, tries) is not null) return;
+            if (await Call<HardwareAck>(machine, message, Interval(Resend, began), tries) is not null) return;
         }
 
         await new TaskCompletionSource().Task;

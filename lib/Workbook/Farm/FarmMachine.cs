@@ -115,7 +115,7 @@ public sealed partial class FarmMachine : ScriptedProcess<FarmMachine>
     /// A backup's copy may lack committed changes until recovery is over (§5.3). A client may hear
     /// of a promotion before the backup does.
     /// </summary>
-    private bool MayServe(string key) => !_rules.BlockRecovering || (!_isBlocked && IsPrimaryOf(key));
+    internal bool MayServe(string key) => !_rules.BlockRecovering || (!_isBlocked && IsPrimaryOf(key));
 
     private void Beat()
     {
@@ -158,7 +158,7 @@ public sealed partial class FarmMachine : ScriptedProcess<FarmMachine>
                 var isLocked = TryLock(request);
                 if (isLocked)
                     Know(known with { Regions = request.Regions, Changes = request.Changes, IsLocked = true });
-                Spawn(() => Write(from, new LockReply(request.Transaction, isLocked)));
+                Spawn(() => Write(from, new LockReply(request.Transaction, isLocked), request.Configuration));
                 break;
             case CommitBackup backup:
                 Know(known with { Regions = backup.Regions, Changes = backup.Changes, IsBackedUp = true });

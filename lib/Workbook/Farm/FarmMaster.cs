@@ -17,6 +17,9 @@ public sealed class FarmMaster(FarmConfiguration first, FarmRules rules) : Proce
     private readonly FarmConfiguration _first = first;
     private readonly Dictionary<NodeId, (Instant Last, long Incarnation)> _heard = [];
 
+    /// <summary>The decisions that some member may not have heard yet.</summary>
+    private sealed record Unannounced(Dictionary<string, IReadOnlyList<Change>?> Transactions);
+
     /// <summary>The current configuration.</summary>
     public FarmConfiguration Configuration { get; private set; } = first;
 
@@ -67,8 +70,7 @@ public sealed class FarmMaster(FarmConfiguration first, FarmRules rules) : Proce
             if (full.Exists(region => region.Count == 0)) continue;
             if (lost.Count > 0) Note($"expels {string.Join(" and ", lost)}");
             if (back.Count > 0) Note($"sees that {string.Join(" and ", back)} restarted");
-            isUnsure = false;
-            await Recover(Configuration with
+            isUnsure = !await Recover(Configuration with
             {
                 Number = Configuration.Number + 1,
                 Machines = there,
@@ -82,37 +84,43 @@ public sealed class FarmMaster(FarmConfiguration first, FarmRules rules) : Proce
         }
     }
 
-    private async Task Recover(FarmConfiguration next)
+    /// <summary>
+    /// Runs a recovery. It needs every member at every step, so it ends when one falls silent.
+    /// </summary>
+    /// <returns>False if it has ended early, so that another recovery must follow.</returns>
+    private async Task<bool> Recover(FarmConfiguration next)
     {
         Adopt(next);
 
         // Only a replica with the whole region may be its primary (§5.4).
         Believe(next.Regions.All(region => !next.Filling.Contains(region[0])));
-        await TellAll<ConfigurationAck>(_ => new NewConfiguration(next));
+        if (await TellAll<ConfigurationAck>(_ => new NewConfiguration(next)) is null) return false;
 
         // An expelled machine that is still alive stops when its lease ends.
         if (rules.PreciseMembership) await Sleep(LeaseTime);
-        var known = (await TellAll<Known>(machine => new Drain(next.Number, next.Filling.Contains(machine))))
-            .ToDictionary();
+        var known = await TellAll<Known>(machine => new Drain(next.Number, next.Filling.Contains(machine)));
+        if (known is null) return false;
 
-        // If a region has no complete replica that answered, the next configuration decides.
-        var primaries = next.Regions.Select(
-            region => region.FirstOrDefault(replica => known.ContainsKey(replica) && !next.Filling.Contains(replica)))
-            .ToList();
-        if (primaries.Contains(default)) return;
-        var all = known.SelectMany(
-            reply => reply.Value.Transactions.Select(transaction => (Machine: reply.Key, Transaction: transaction)))
-            .Where(report => report.Transaction.Configuration < next.Number);
-        var decisions = all.GroupBy(report => report.Transaction.Transaction)
-            .ToDictionary(same => same.Key, same => Decide(next, [.. same]));
-        foreach (var open in all.Select(report => report.Transaction).Where(record => record.Changes.Count > 0))
+        // A machine that obeys a decision discards its evidence. So the decisions go to disk first,
+        // and the next recovery repeats them if this one does not reach everybody.
+        var journal = new Journal<Unannounced>(Disk, "decisions");
+        var decisions = journal.Read().LastOrDefault()?.Transactions ?? [];
+        var open = known.SelectMany(reply => reply.Value.Transactions, (reply, transaction) => (reply.Key, transaction))
+            .Where(report => report.transaction.Configuration < next.Number)
+            .GroupBy(report => report.transaction.Transaction);
+        foreach (var reports in open.Where(reports => !decisions.ContainsKey(reports.Key)))
         {
-            if (decisions[open.Transaction] is null) Note($"aborts {open.Transaction} for lack of evidence");
+            decisions[reports.Key] = Decide(next, [.. reports]);
+            if (decisions[reports.Key] is null && reports.Any(report => report.transaction.Changes.Count > 0))
+                Note($"aborts {reports.Key} for lack of evidence");
         }
 
-        var objects = primaries.SelectMany(primary => known[primary].Objects).ToDictionary();
-        var filled = await TellAll<ConfigurationAck>(_ => new Decisions(next, decisions, objects));
-        Adopt(next with { Filling = [.. next.Filling.Except(filled.Select(ack => ack.Machine))] });
+        journal.Append([new(decisions)]);
+        var objects = next.Regions.SelectMany(region => known[region[0]].Objects).ToDictionary();
+        if (await TellAll<ConfigurationAck>(_ => new Decisions(next, decisions, objects)) is null) return false;
+        journal.Append([new([])]);
+        Adopt(next with { Filling = [] });
+        return true;
     }
 
     private void Adopt(FarmConfiguration next)
@@ -150,21 +158,21 @@ public sealed class FarmMaster(FarmConfiguration first, FarmRules rules) : Proce
 
     /// <summary>
     /// Sends a message to every machine of the configuration, and retries until each has answered
-    /// or failed.
+    /// or fallen silent.
     /// </summary>
-    private async Task<IReadOnlyList<(NodeId Machine, T Reply)>> TellAll<T>(Func<NodeId, Message> message)
-        where T : Message
+    /// <returns>The replies, or null if one is missing.</returns>
+    private async Task<Dictionary<NodeId, T>?> TellAll<T>(Func<NodeId, Message> message) where T : Message
     {
         var replies = await Task.WhenAll(Configuration.Machines.Select(async machine =>
         {
             var (tries, told) = (new Tries(), message(machine));
             while (Now - _heard[machine].Last < LeaseTime)
             {
-                if (await Call<T>(machine, told, 1.Milliseconds(), tries) is { } reply) return (machine, reply);
+                if (await Call<T>(machine, told, 1.Milliseconds(), tries) is { } reply) return reply;
             }
 
-            return (machine, (T?)null);
+            return null;
         }));
-        return [.. replies.Where(answer => answer.Item2 is not null).Select(answer => (answer.machine, answer.Item2!))];
+        return replies.Contains(null) ? null : Configuration.Machines.Zip(replies.OfType<T>()).ToDictionary();
     }
 }

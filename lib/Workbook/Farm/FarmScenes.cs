@@ -1,4 +1,5 @@
 using Workbook.Check;
+using Workbook.Parts;
 using Workbook.Sim;
 
 namespace Workbook.Farm;
@@ -111,6 +112,26 @@ public static class FarmScenes
                 farm.Run.At(
                     random.Next(TimeSpan.Zero, Until), () => farm.Run.Network.Cut(machine, FarmCluster.Manager));
         }, until: 30.Milliseconds(), pause: 1.Milliseconds());
+
+    /// <summary>
+    /// The <see cref="HardScenario"/>, on one to three regions with up to two backups each.
+    /// Machines with a region run transactions, too. Messages keep their order, as RDMA's do.
+    /// </summary>
+    /// <inheritdoc cref="Quiet"/>
+    public static SceneRun Hard(Schedule schedule, FarmRules? rules = null)
+    {
+        var random = new Rng(schedule.Seed).Fork("cluster");
+        var farm = new FarmCluster(random.Next(1, 4), random.Next(2, 4), schedule, rules, random.Pick([0, 1, 1, 2]));
+        var run = farm.Run;
+        var machines = run.Nodes.Select(node => node.Id).Except([FarmCluster.Manager]);
+        run.Operations =
+            [.. run.Operations, .. machines.SelectMany(machine => FarmOperations.More(machine, FarmCluster.Keys))];
+        run.SometimesInTheEnd(
+            "a backup has become a primary",
+            () => run[FarmCluster.Manager].Process is FarmMaster master && master.Configuration.Regions[0][0] != "P1");
+        farm.RestartExpelled();
+        return HardScenario.Play(farm, new Swarm(20.Microseconds(), 15.Milliseconds()) { ClockDrift = 0.1 });
+    }
 
     private static SceneRun Play(
         Schedule schedule,

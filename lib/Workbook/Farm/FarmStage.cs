@@ -121,7 +121,7 @@ public sealed class FarmStage() : SystemStage<FarmCluster, FarmRules>(FarmRules.
         if (process is not FarmMachine machine) return new("manager");
         if (machine.Objects.Count == 0)
         {
-            var seen = machine.IsWorking ? _latest[machine].Seen : [];
+            var seen = machine.IsWorking ? _latest.GetValueOrDefault(machine)?.Seen ?? [] : [];
             var emphasis = machine.IsWorking ? Emphasis.Active : Emphasis.None;
             return new MachineLook("client", emphasis, Hue(machine.Self.Name))
                 .With("read", seen.Select(read => new Chip($"{read.Key} v{read.Value.Version}")));
@@ -232,6 +232,7 @@ public sealed class FarmStage() : SystemStage<FarmCluster, FarmRules>(FarmRules.
         var (primary, client, (key, now)) = (record.Node, record.Peer, Cluster[record.Node].Objects.First());
         if (!reply.IsLocked)
         {
+            if (!Cluster[primary].MayServe(key)) return $"{primary} waits for a recovery, so {client} must abort.";
             var reason = now.LockedBy is { } holder ? $"{Client(holder)} has locked {key}" : $"{key} has a new version";
             return $"{reason}, so {client} must abort. Work first, check later: optimistic concurrency control.";
         }
