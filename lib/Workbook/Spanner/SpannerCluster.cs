@@ -197,7 +197,10 @@ public sealed class SpannerCluster : Cluster<SpannerCluster>
     public override SpannerCluster EndInPeace()
     {
         if (!Mend(_members.Values.SelectMany(group => group))) return this;
-        Run.Eventually(SpannerGuarantees.Progress, Unfinished, 3.Seconds()).RunToDeadlines();
+
+        // Requests pile up during a fault, and then compete for the same few locks.
+        var patience = 3.Seconds() + (200.Milliseconds() * Run.Requests.Count(request => request.IsOpen));
+        Run.Eventually(SpannerGuarantees.Progress, Unfinished, patience).RunToDeadlines();
         if (Unfinished() is not null) return this;
 
         // The clients of a scene do their own final reads.
