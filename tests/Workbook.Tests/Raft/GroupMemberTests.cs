@@ -41,20 +41,20 @@ public sealed class GroupMemberTests
     [Fact]
     public void A_coordinator_that_leads_again_does_not_count_the_votes_of_its_earlier_life()
     {
-        var bank = new TransactionCluster(replicas: 3, options: new() { InquireEvery = 100.Milliseconds() });
+        var patient = new TransactionOptions().Times(20) with { Raft = new() };
+        var bank = new TransactionCluster(replicas: 3, options: patient);
         bank.RunFor(1.Seconds()).Transact("find the leaders", TransactionStories.Transfer).RunFor(1.Seconds());
         NodeId[] group = [.. new NodeId[] { "tc1", "tc2", "tc3" }.OrderBy(member => !bank.Serves(member, "tc"))];
         bank.Run.Network.Hold(held => held.Message is Vote);
         bank.Do("c1", client => client.Try("transfer", TransactionStories.Transfer));
         bank.Run.RunUntil(() => bank.Promises == 2, 1.Seconds());
 
-        foreach (var next in new[] { group[1], group[0] })
+        foreach (var (leader, next) in new[] { (group[0], group[1]), (group[1], group[0]) })
         {
-            bank.Tell<Replica>(next, replica => ((RaftServer)replica.Raft).StandForElection());
-            bank.RunFor(10.Milliseconds());
+            bank.Tell<Replica>(leader, replica => ((RaftServer)replica.Raft).TransferLeadership(next));
+            Assert.True(bank.RunFor(20.Milliseconds()).Serves(next, "tc"));
         }
 
-        Assert.True(bank.Serves(group[0], "tc"));
         bank.Run.Network.ReleaseAll();
         bank.RunFor(1.Seconds());
 
