@@ -177,15 +177,15 @@ public sealed record ClockFault(TimeSpan At, TimeSpan Length, NodeId Node, TimeS
     private string What => (Jump != default, Drift != 0) switch
     {
         (true, false) => $"the clock jumps {Ahead}",
-        (true, true) => $"the clock jumps {Ahead} and runs {Rate}",
-        _ => $"the clock runs {Rate}",
+        (true, true) => $"the clock jumps {Ahead} and runs {Rate(Drift)}",
+        _ => $"the clock runs {Rate(Drift)}",
     };
 
     private string Ahead => FormattableString.Invariant(
         $"{Jump.Duration().TotalMilliseconds:0.###}ms {(Jump < default(TimeSpan) ? "back" : "ahead")}");
 
-    private string Rate =>
-        FormattableString.Invariant($"{Math.Abs(Drift) * 100:0.###} % {(Drift < 0 ? "slow" : "fast")}");
+    internal static string Rate(double drift) =>
+        FormattableString.Invariant($"{Math.Abs(drift) * 100:0.###} % {(drift < 0 ? "slow" : "fast")}");
 
     private void Turn(Simulation run, TimeSpan jump, double drift, string what)
     {
@@ -196,6 +196,23 @@ public sealed record ClockFault(TimeSpan At, TimeSpan Length, NodeId Node, TimeS
     }
 
     public override string ToString() => While($"{Node}: {What}");
+}
+
+/// <summary>
+/// A node's clock runs at a wrong rate from now on. Nobody sets it right, so it never jumps.
+/// </summary>
+/// <param name="At">The time since the start of the run.</param>
+/// <param name="Node">The node that owns the clock.</param>
+/// <param name="Drift">The time that it gains, in seconds per second: -0.1 runs 10 % slow.</param>
+public sealed record DriftFault(TimeSpan At, NodeId Node, double Drift) : PlannedFault(At)
+{
+    internal override void Apply(Simulation run)
+    {
+        run[Node].Clock.SetDrift(Drift);
+        run.Fault(Node, $"the clock runs {ClockFault.Rate(Drift)}");
+    }
+
+    public override string ToString() => Line($"{Node}: the clock runs {ClockFault.Rate(Drift)}");
 }
 
 /// <summary>Puts planned faults into a run.</summary>

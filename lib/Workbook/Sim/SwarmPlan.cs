@@ -104,8 +104,7 @@ internal sealed class SwarmPlan(Swarm swarm, Simulation run)
         if (IsOn(FaultKinds.Duplicates)) _plan.Add(new DuplicationFault(at, length, Between(0.01, 0.5)));
         if (IsOn(FaultKinds.Stragglers)) _plan.Add(new StragglerFault(at, length, Between(0.005, 0.4), Length()));
         if (swarm.ClockDrift == 0 || _random.Chance(0.5)) return;
-        _plan.AddRange(_nodes.Select(
-            node => new ClockFault(at, length, node, Drift: swarm.ClockDrift * _random.Pick([-1, 1]))));
+        _plan.AddRange(_nodes.Select(node => new DriftFault(at, node, swarm.ClockDrift * _random.Pick([-1, 1]))));
 
         bool IsOn(FaultKinds kind) => swarm.Kinds.HasFlag(kind) && _random.Chance(0.4);
     }
