@@ -20,12 +20,18 @@ internal sealed class StructureClient(SundrWorld world) : SundrClient(world)
         var notes = Notes.Read();
         _last = notes.OfType<Commit>().LastOrDefault()?.Structure;
         var open = notes.OfType<Update>().LastOrDefault()?.Certificate;
-        if (open is null || Found is not null) return;
+        if (open is null) return;
         Number = open.Number;
+        if (Found is not null)
+        {
+            Release();
+            return;
+        }
+
         BeginToSign(async () =>
         {
             if (_last is not null) await Ask<Done>(SundrWorld.Server, new Commit(_last));
-            if (Number > (_last?.Vector[Self.Name] ?? 0)) await Sign(open, await Declare(open));
+            if (Number > (_last?.Vector[Self.Name] ?? 0)) await Sign(open, notes[^1] as Shown ?? await Declare(open));
         });
     }
 
@@ -45,6 +51,10 @@ internal sealed class StructureClient(SundrWorld world) : SundrClient(world)
         var certificate = World.Keys.Sign(new UpdateCertificate(Self.Name, ++Number, change));
         Notes.Append([new Update(certificate)]);
         var shown = await Declare(certificate);
+
+        // A write returns before it is signed. If the client asked again after a crash, the server
+        // could move the finished write behind later reads.
+        if (change is not null) Notes.Append([shown]);
         BeginToSign(() => Sign(certificate, shown));
         return change is null ? await Find(path, owner, shown) : null;
     }
@@ -53,7 +63,7 @@ internal sealed class StructureClient(SundrWorld world) : SundrClient(world)
     private async Task<Shown> Declare(UpdateCertificate certificate)
     {
         var shown = await Ask<Shown>(SundrWorld.Server, new Update(certificate));
-        Check(shown, SundrState.Expect(shown.Latest, shown.Pending, certificate));
+        Check(shown, certificate);
         return shown;
     }
 
@@ -95,106 +105,9 @@ internal sealed class StructureClient(SundrWorld world) : SundrClient(world)
         await Ask<Done>(SundrWorld.Server, new Commit(_last));
     }
 
-    /// <summary>
-    /// The checks that must pass before the client signs anything (§3.3.2, §3.4.2).
-    /// </summary>
-    private void Check(Shown shown, VersionStructure? next)
+    private void Check(Shown shown, UpdateCertificate? certificate)
     {
-        var (rules, keys) = (World.Rules, World.Keys);
-        foreach (var (who, structure) in shown.Latest)
-        {
-            if (!keys.IsSigned(structure) || (who != structure.User && !structure.Tables.ContainsKey(who)))
-                throw new LieException($"{structure.User} has not signed this");
-            if (who != structure.User) CheckMember(structure.User, who);
-        }
-
-        foreach (var declared in shown.Pending)
-        {
-            if (!keys.IsSigned(declared.Certificate))
-                throw new LieException($"{declared.Certificate.User} has not declared this");
-            if (declared.Certificate.Group is { } group) CheckMember(declared.Certificate.User, group);
-        }
-
-        if (rules.RememberOwnLast
-            && _last is not null
-            && shown.Latest.GetValueOrDefault(Self.Name)?.Signature != _last.Signature)
-        {
-            throw new LieException($"its own last vector, {_last.Vector}, is missing");
-        }
-
-        if (rules.RequireTotalOrder)
-        {
-            CheckOrder([
-                .. shown.Latest.Values,
-                .. shown.Pending.Select(declared => declared.Expected),
-                .. next is null ? [] : new[] { next },
-            ]);
-            CheckGroups(shown);
-        }
-
-        if (rules.NamePendingOperations) CheckNamed(shown);
-    }
-
-    private void CheckMember(string user, string group)
-    {
-        if (World.Rules.CheckGroupMembership && !World.Members.GetValueOrDefault(group, []).Contains(user))
-            throw new LieException($"{user} has changed a file of {group} without being a member");
-    }
-
-    private static void CheckOrder(IReadOnlyList<VersionStructure> all)
-    {
-        for (var later = 0; later < all.Count; later++)
-        {
-            for (var earlier = 0; earlier < later; earlier++)
-            {
-                if (all[later].Vector.IsComparableTo(all[earlier].Vector)) continue;
-                throw new LieException(
-                    $"{all[earlier].User}'s {all[earlier].Vector} and {all[later].User}'s {all[later].Vector} conflict");
-            }
-        }
-    }
-
-    /// <summary>
-    /// Our addition: every change to a group's directory that somebody has seen is either in the
-    /// newest directory or still pending. The paper compares only vectors, which lets one change
-    /// take another change's number.
-    /// </summary>
-    private void CheckGroups(Shown shown)
-    {
-        foreach (var group in World.Members.Keys)
-        {
-            var signed = shown.Latest.GetValueOrDefault(group)?.Vector[group] ?? 0;
-            var open = shown.Pending.Where(
-                declared => declared.Certificate.Group == group && !SundrState.IsContained(declared, shown.Latest))
-                .ToList();
-            foreach (var structure in shown.Latest.Values)
-            {
-                var known = signed
-                    + open.Count(other => other.Certificate.Number <= structure.Vector[other.Certificate.User]);
-                if (structure.Vector[group] > known)
-                    throw new LieException($"{structure.User} has seen more changes in {group} than there are");
-            }
-        }
-    }
-
-    /// <summary>
-    /// Checks that each operation that a structure names as pending has the outcome that the
-    /// structure's signer expected.
-    /// </summary>
-    private static void CheckNamed(Shown shown)
-    {
-        foreach (var (structure, named) in shown.Latest.Values.SelectMany(
-            latest => latest.Pending.Select(named => (latest, named))))
-        {
-            var signed = shown.Latest.GetValueOrDefault(named.User);
-            var ended = signed?.Vector[named.User] ?? 0;
-            var expected = ended == named.Number ? signed!.Unsigned
-                : ended == named.Number - 1
-                    ? shown.Pending.FirstOrDefault(declared => declared.Certificate.User == named.User)?.Expected
-                    : null;
-            if (ended <= named.Number && (expected is null || SundrKeys.HashOf(expected.Text) != named.Hash))
-                throw new LieException($"{structure.User} was told that {named.User} had seen something else");
-        }
+        if (new ShownCheck(World, Self.Name, shown).FindLie(_last, certificate) is { } lie) throw new LieException(lie);
     }
 
     private async Task<string?> Find(string path, string owner, Shown shown)
@@ -222,7 +135,8 @@ internal sealed class StructureClient(SundrWorld world) : SundrClient(world)
         {
             var (writer, number) = (open.Certificate.User, open.Certificate.Number);
             var signed = (await Ask<Signed>(SundrWorld.Server, new FetchPending(writer, number))).Structure;
-            if (!World.Keys.IsSigned(signed) || signed.Unsigned.Text != open.Expected.Text)
+            if (!World.Keys.IsSigned(signed)) throw new LieException($"{writer} has not signed its write");
+            if (signed.Unsigned.Text != open.Expected.Text)
                 throw new LieException($"{writer} actually signed {signed.Vector}, not {open.Expected.Vector}");
         }
 

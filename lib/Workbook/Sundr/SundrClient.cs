@@ -30,6 +30,12 @@ internal sealed record SundrWorld(
 
     /// <summary>Whether every rule is on. Otherwise the clients assert nothing.</summary>
     public bool HasAllRules => Rules == SundrRules.All;
+
+    /// <summary>The complaint if the user may not change this owner's files, or null.</summary>
+    public string? Trespass(string user, string owner) =>
+        user == owner || !Rules.CheckGroupMembership || Members.GetValueOrDefault(owner, []).Contains(user)
+            ? null
+            : $"{user} has changed a file of {owner} without being a member";
 }
 
 /// <summary>
@@ -91,10 +97,7 @@ public abstract class SundrClient : ScriptedProcess<SundrClient>
         if (full.Any(char.IsWhiteSpace) || full.EndsWith('/'))
             return $"“{path}” is no file: write names without spaces, as A/login.c.";
         var owner = OwnerOf(full);
-        return isWrite
-            && owner != Self.Name
-            && World.Rules.CheckGroupMembership
-            && !World.Members.GetValueOrDefault(owner, []).Contains(Self.Name)
+        return isWrite && World.Trespass(Self.Name, owner) is not null
             ? $"{Self} may not write {full}: it belongs to {owner}. Write a file of your own, or of a group that you are in."
             : null;
     }
@@ -126,7 +129,7 @@ public abstract class SundrClient : ScriptedProcess<SundrClient>
 
     private string FullPath(string path) => path.Contains('/') ? path : $"{Self.Name}/{path}";
 
-    private static string OwnerOf(string full) => full[..full.IndexOf('/')];
+    private protected static string OwnerOf(string full) => full[..full.IndexOf('/')];
 
     /// <summary>
     /// Runs operations one at a time, even if several programs call at once, because each signature
@@ -202,6 +205,8 @@ internal sealed class LogClient(SundrWorld world) : SundrClient(world)
         {
             if (!keys.IsSigned(entry.User, before = TextOf(before, entry), entry.Signature))
                 throw new LieException($"{entry.User}'s signature on “{entry}” does not match the lines before it");
+            if (entry.Contents is not null && World.Trespass(entry.User, OwnerOf(entry.Path)) is { } trespass)
+                throw new LieException(trespass);
         }
 
         if (rules.RememberOwnLast && _last is not null && !log.Contains(_last))
@@ -226,5 +231,6 @@ internal sealed class LogClient(SundrWorld world) : SundrClient(world)
 
     /// <summary>The text that a user signs: this line, and the hash of all earlier lines.</summary>
     private string TextOf(string before, LogEntry entry) =>
-        $"{(World.Rules.SignWholeHistory && before.Length > 0 ? SundrKeys.HashOf(before) : "")} {entry.User} {entry.Path} {entry.Contents ?? "(read)"}";
+        (World.Rules.SignWholeHistory ? SundrKeys.HashOf(before) : "")
+        + $" {entry.User} {SundrKeys.TextOf(entry.Path, entry.Contents)}";
 }

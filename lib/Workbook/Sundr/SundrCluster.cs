@@ -12,13 +12,13 @@ namespace Workbook.Sundr;
 /// files.Read("C", "A/login.c")                    // still the password, and so for ever
 /// </code></example>
 [TypeFormatterSource]
-public sealed class SundrCluster : Cluster<SundrCluster>
+public sealed partial class SundrCluster : Cluster<SundrCluster>
 {
     private static readonly TimeSpan Longest = 30.Seconds();
 
-    private readonly SundrWorld _world;
     private readonly HistoryRecorder _recorder;
     private readonly string? _intruder;
+    private Func<string, SundrState?>? _liar;
     private bool _isHonest = true;
 
     /// <summary>Boots the server, the store and the users, at virtual time 0.</summary>
@@ -50,9 +50,9 @@ public sealed class SundrCluster : Cluster<SundrCluster>
         rules ??= SundrRules.All;
         if (!rules.DeclareOperations && design == SundrDesign.Concurrent) design = SundrDesign.Serialized;
         _recorder = new HistoryRecorder(Run);
-        _world = new SundrWorld(new SundrKeys(Users), Groups(groups, Users), rules, _recorder);
+        World = new SundrWorld(new SundrKeys(Users), Groups(groups, Users), rules, _recorder);
         Run.View = SundrPictures.View with { Nodes = [SundrWorld.Server.Name, .. Users] };
-        Run.Add(SundrWorld.Server, () => new SundrServer(design, rules));
+        Run.Add(SundrWorld.Server, () => new SundrServer(design, rules) { Liar = _liar });
         Run.Add(SundrWorld.Store, () => new BlockStore());
         foreach (var user in Users)
         {
@@ -61,7 +61,11 @@ public sealed class SundrCluster : Cluster<SundrCluster>
                 : new StructureClient(WorldOf(user)));
         }
 
-        Run.Operations = [.. Users.SelectMany(OperationsOf), .. Lies()];
+        Run.Operations =
+        [
+            .. Users.SelectMany(user => OperationsOf(user, ["f"], Users.Take(3).Select(owner => $"{owner}/f"))),
+            .. Lies(),
+        ];
     }
 
     /// <summary>The users.</summary>
@@ -72,6 +76,8 @@ public sealed class SundrCluster : Cluster<SundrCluster>
 
     /// <summary>The users' operations and their results so far.</summary>
     public History History => _recorder.ToHistory();
+
+    internal SundrWorld World { get; }
 
     /// <summary>A user.</summary>
     public SundrClient User(string name) => Run.Process<SundrClient>(name);
@@ -147,18 +153,11 @@ public sealed class SundrCluster : Cluster<SundrCluster>
         return Tell<SundrServer>(SundrWorld.Server, server => server.Show(state, users));
     }
 
-    /// <summary>
-    /// Makes the server fake some of its replies from pieces of its earlier states.
-    /// </summary>
-    /// <param name="often">The probability of a fake reply, 0 to 1.</param>
-    internal SundrCluster Lie(double often)
+    /// <summary>Lets a function choose the state for each reply, also after a crash.</summary>
+    internal void Lie(Func<SundrServer, string, SundrState?> choose)
     {
         _isHonest = false;
-        return Tell<SundrServer>(SundrWorld.Server, server =>
-        {
-            var dice = new Rng(Run.Schedule.Seed).Fork("lies");
-            server.Liar = user => dice.Chance(often) ? SundrScenes.MadeUp(server, user, dice) : null;
-        });
+        Server.Liar = _liar = user => choose(Server, user);
     }
 
     /// <summary>
@@ -196,75 +195,6 @@ public sealed class SundrCluster : Cluster<SundrCluster>
             ? $"{user} has stopped: {lie}" : User(user).IsBusy ? $"{user} waits"
                 : $"{user} is not waiting for anything"));
 
-    /// <summary>
-    /// Checks the users' history. A violation that users can see is reported before an internal
-    /// one.
-    /// </summary>
-    protected override SceneRun Judged(SceneRun played)
-    {
-        var fooled = Users.Where(user => Run[user].IsUp)
-            .Select(User)
-            .FirstOrDefault(user => _isHonest && user.Found is not null);
-        if (fooled is not null)
-            return Broken(SundrGuarantees.NoFalseAlarm, $"The server never lied, yet {fooled.Self} stops using it");
-        var history = History;
-        var intruded = history.Operations.FirstOrDefault(
-            read => read.Function == "read" && read.Result is not null && history.Operations.Any(write =>
-                write.Function == "write"
-                && write.Key == read.Key
-                && write.Argument == read.Result
-                && write.Client == _intruder));
-        if (intruded is not null)
-            return Broken(SundrGuarantees.MembersOnly,
-                $"{intruded.Client} trusts a version of {intruded.Key} that the outsider {_intruder} wrote");
-        var seen = history.IsForkConsistent();
-        if (seen.Verdict == Verdict.No) return Broken(SundrGuarantees.ForkConsistent, seen.Reason);
-        return _isHonest && history.IsLinearizable(Model.Register) is { Verdict: Verdict.No } old
-            ? Broken(Guarantee.Linearizability, old.Reason)
-            : played;
-
-        SceneRun Broken(Guarantee promise, string? what) => played.Breaking(new(promise, $"{what}."));
-    }
-
-    /// <summary>Each user can write one file, and read those of the first three users.</summary>
-    private IEnumerable<ClientOperation> OperationsOf(string user)
-    {
-        yield return new(user, "write f", async process =>
-        {
-            var client = (SundrClient)process;
-            await client.Write("f", client.NewText());
-            return Answer(client, "done");
-        });
-        foreach (var path in Users.Take(3).Select(owner => $"{owner}/f"))
-        {
-            var read = new ClientOperation(user, $"read {path}", async process =>
-            {
-                var client = (SundrClient)process;
-                var text = await client.Read(path);
-                return Answer(client, text is null ? "there is no such file" : $"{path} = {text}");
-            });
-            yield return read with { IsRead = true };
-        }
-
-        static string Answer(SundrClient client, string answer) => client.Found is { } lie ? $"refuses: {lie}" : answer;
-    }
-
-    /// <summary>
-    /// The operations that make the server fork the last user, and undo the fork.
-    /// </summary>
-    private IEnumerable<ClientOperation> Lies()
-    {
-        var last = Users[^1];
-        yield return new(SundrWorld.Server, $"hide all news from {last}", _ => Lie(() => Fork(last)));
-        yield return new(SundrWorld.Server, "show everybody everything", _ => Lie(Join));
-
-        static Task<string> Lie(Func<SundrCluster> lie)
-        {
-            lie();
-            return Task.FromResult("done");
-        }
-    }
-
     private static IReadOnlyList<string> Names(string text)
     {
         var names = text.Split(' ', StringSplitOptions.RemoveEmptyEntries);
@@ -294,6 +224,6 @@ public sealed class SundrCluster : Cluster<SundrCluster>
         return groups;
     }
 
-    private SundrWorld WorldOf(string user) => user != _intruder ? _world
-        : _world with { Rules = _world.Rules with { CheckGroupMembership = false } };
+    private SundrWorld WorldOf(string user) => user != _intruder ? World
+        : World with { Rules = World.Rules with { CheckGroupMembership = false } };
 }

@@ -57,9 +57,24 @@ internal sealed class SundrKeys(IEnumerable<string> users)
     public bool IsSigned(UpdateCertificate certificate) =>
         IsSigned(certificate.User, TextOf(certificate), certificate.Signature);
 
-    /// <inheritdoc cref="IsSigned(UpdateCertificate)"/>
-    public bool IsSigned(VersionStructure structure) => IsSigned(structure.User, structure.Text, structure.Signature);
+    /// <summary>
+    /// Whether its user has signed it. Names and hashes must be plain words. Otherwise the server
+    /// could cut the same signed text into other fields.
+    /// </summary>
+    public bool IsSigned(VersionStructure structure) =>
+        structure.Vector.Numbers.Keys
+            .Concat(structure.Pending.Select(named => named.User + named.Hash))
+            .Concat(structure.Tables.Select(table => table.Key + table.Value))
+            .All(word => word.All(char.IsAsciiLetterOrDigit))
+        && IsSigned(structure.User, structure.Text, structure.Signature);
+
+    /// <summary>
+    /// An operation as a text that no other operation has. The contents are null for a read.
+    /// </summary>
+    public static string TextOf(string path, string? contents) =>
+        contents is null ? $"read {path}" : $"write {path.Length} {path} {contents}";
 
     private static string TextOf(UpdateCertificate certificate) =>
-        $"{certificate.User}-{certificate.Number} {certificate.Change?.Path} {certificate.Change?.Contents}";
+        $"{certificate.User}-{certificate.Number} "
+        + (certificate.Change is var (path, contents) ? TextOf(path, contents) : "read");
 }

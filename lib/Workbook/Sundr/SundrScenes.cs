@@ -7,7 +7,7 @@ namespace Workbook.Sundr;
 /// <summary>
 /// Scenes in which a lie succeeds when one rule is off, and scenes with many users.
 /// </summary>
-public static class SundrScenes
+public static partial class SundrScenes
 {
     private static readonly string[] Names = ["A/f", "B/f", "g/f", "g/h"];
 
@@ -184,28 +184,11 @@ public static class SundrScenes
                 "a lie is found", () => files.Users.Any(user => files.User(user).Found is not null));
             files.Run.SometimesInTheEnd("all are content, and live in different worlds", () =>
                 files.Users.All(user => files.User(user).Found is null) && files.History.IsForkConsistent().Forks > 0);
-            files.Lie(0.3);
+            var dice = new Rng(schedule.Seed).Fork("lies");
+            files.Lie((server, user) => dice.Chance(0.3) ? SundrLiar.Mixed(server, user, dice) : null);
             foreach (var user in files.Users) files.Do(user, client => Work(client, 5));
             files.RunFor(5.Seconds());
         });
-
-    /// <summary>Builds a state that never existed from parts of earlier states.</summary>
-    internal static SundrState MadeUp(SundrServer server, string user, Rng dice)
-    {
-        var state = dice.Pick(server.Past);
-        if (dice.Chance(0.3)) state = state.JoinedWith(dice.Pick(server.Past));
-        if (dice.Chance(0.3)) state = state with { Log = dice.Pick(server.Past).Log };
-        if (dice.Chance(0.3) && server.Past.SelectMany(past => past.Pending)
-            .Where(open => open.Certificate.User != user)
-            .ToList() is { Count: > 0 } declared)
-        {
-            state = state.With(dice.Pick(declared).Certificate);
-        }
-
-        // A user refuses a state at once if its own last signature is missing.
-        return dice.Chance(0.8) && server.Signatures.LastOrDefault(signed => signed.User == user) is { } own
-            ? state with { Latest = state.Latest.SetItem(user, own) } : state;
-    }
 
     /// <summary>
     /// W writes f. The server shows R the state before the write, so R finds no f. Then the server

@@ -44,6 +44,9 @@ public sealed class SundrServer(SundrDesign design, SundrRules rules) : Process
     /// </summary>
     public Func<string, SundrState?>? Liar { get; set; }
 
+    /// <summary>Every declared operation, with the structure that its user is to sign.</summary>
+    internal Dictionary<(string User, int Number), Declared> Declarations { get; } = [];
+
     /// <summary>The state that the server currently shows to a user.</summary>
     public SundrState ShownTo(string user) => ForkOf(user).State;
 
@@ -99,9 +102,15 @@ public sealed class SundrServer(SundrDesign design, SundrRules rules) : Process
                 Apply(message);
                 from.Reply(new Done());
                 break;
+            case FetchPending wanted when _signed.TryGetValue((wanted.User, wanted.Number), out var signed):
+                from.Reply(new Signed(signed));
+                break;
+            case FetchPending wanted when wanted.Number <= _ended.GetValueOrDefault(wanted.User):
+                // The writer has caught the server lying, and will never sign.
+                from.Reply(new Signed(new(wanted.User, VersionVector.None, [], new Dictionary<string, string>())));
+                break;
             case FetchPending wanted:
-                if (_signed.TryGetValue((wanted.User, wanted.Number), out var signed)) from.Reply(new Signed(signed));
-                else _asking.Add((wanted, from.Caller));
+                _asking.Add((wanted, from.Caller));
                 break;
         }
     }
@@ -176,6 +185,7 @@ public sealed class SundrServer(SundrDesign design, SundrRules rules) : Process
         var shown = new Shown(others.Latest, others.Pending);
         fork.Told[certificate.User] = (certificate.Number, shown);
         Past.Add(fork.State = others.With(certificate));
+        Declarations[(certificate.User, certificate.Number)] = fork.State.Pending[^1];
         return shown;
     }
 

@@ -52,7 +52,8 @@ public sealed record SundrState
     /// Whether another member has already put this pending change into the group's directory.
     /// </summary>
     public static bool IsContained(Declared open, IReadOnlyDictionary<string, VersionStructure> latest) =>
-        latest.TryGetValue(open.Certificate.Group!, out var group) && open.Expected.Vector.IsWithin(group.Vector);
+        latest.TryGetValue(open.Certificate.Group!, out var group)
+        && group.Vector[open.Certificate.User] >= open.Certificate.Number;
 
     /// <summary>Returns this state with a newly declared operation added.</summary>
     public SundrState With(UpdateCertificate certificate) =>

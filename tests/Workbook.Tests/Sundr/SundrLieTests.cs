@@ -1,0 +1,144 @@
+using Workbook.Sim;
+using Workbook.Sundr;
+
+namespace Workbook.Tests.Sundr;
+
+/// <summary>Lies that are made of true signatures, and that a careless user would accept.</summary>
+public sealed class SundrLieTests
+{
+    [Fact]
+    public void The_seed_that_listed_a_certificate_twice_is_fork_consistent() =>
+        Assert.Null(SundrScenes.EveryLie(5000557).Violation);
+
+    [Theory, InlineData(1), InlineData(2)]
+    public void An_old_certificate_does_not_count_as_a_new_operation(int copies)
+    {
+        var files = new SundrCluster().Write("B", "f", "1").RunFor(10.Milliseconds());
+        var old = files.Server.Declarations[("B", 1)].Certificate;
+        var state = copies == 1 ? files.Server.ShownTo("C").With(old) : new SundrState().With(old).With(old);
+
+        Assert.Equal("C refuses: B-1 is not B's next operation.", files.Show(state, "C").Read("C", "B/f"));
+    }
+
+    [Fact]
+    public void Two_pending_writes_cannot_change_places()
+    {
+        var files = new SundrCluster(groups: "g: A B").Write("A", "g/f", "old").Crash("A").Write("B", "g/f", "new");
+        var state = files.Server.ShownTo("C");
+        files.Restart("A").Show(state with { Pending = state.Pending.Reverse() }, "C");
+
+        Assert.Equal("C refuses: B has seen A-1, which is listed as later.", files.Read("C", "g/f"));
+    }
+
+    [Fact]
+    public void A_crash_does_not_move_a_finished_write_behind_a_later_read()
+    {
+        var played = new SundrCluster(users: "A B").Play(files =>
+        {
+            files.Write("A", "f", "1").Crash("A").Show(new SundrState(), "A", "B");
+            Assert.Equal("(there is no such file)", files.Read("B", "A/f"));
+            files.RunFor(10.Milliseconds()).Restart("A").RunFor(100.Milliseconds());
+            Assert.StartsWith("B refuses", files.Read("B", "A/f"));
+        });
+
+        Assert.Null(played.Violation);
+    }
+
+    [Fact]
+    public void A_user_is_not_shown_a_vector_that_is_ahead_of_its_own()
+    {
+        var files = new SundrCluster(users: "A B").Write("A", "f", "1");
+        var (state, open) = (files.Server.ShownTo("B"), files.Server.Declarations[("A", 1)]);
+        var ahead = open with { Expected = open.Expected with { Vector = VersionVector.Parse("A-1 B-2") } };
+
+        Assert.EndsWith("conflict.", files.Show(state with { Pending = [ahead] }, "B").Read("B", "B/f"));
+    }
+
+    [Fact]
+    public void A_pending_operation_must_name_what_the_others_have_signed()
+    {
+        var files = new SundrCluster(users: "A B").Write("B", "f", "1").RunFor(10.Milliseconds()).Write("A", "f", "1");
+        var (state, open) = (files.Server.ShownTo("B"), files.Server.Declarations[("A", 1)]);
+        var wrong = open with { Expected = open.Expected with { Pending = [new("B", 1, "other")] } };
+
+        Assert.EndsWith("something else.", files.Show(state with { Pending = [wrong] }, "B").Read("B", "B/f"));
+    }
+
+    [Fact]
+    public void A_forged_certificate_is_refused()
+    {
+        var files = new SundrCluster().Show(new SundrState().With(new UpdateCertificate("A", 1, null)), "B");
+
+        Assert.Equal("B refuses: A has not declared this.", files.Read("B", "A/f"));
+    }
+
+    [Fact]
+    public void A_signed_structure_cannot_be_cut_into_other_fields()
+    {
+        var files = new SundrCluster(groups: "g: A").Write("A", "f", "1").Write("A", "g/f", "1").RunFor(1.Seconds());
+        var (state, real) = (files.Server.ShownTo("B"), files.Server.Signatures[^1]);
+        var tables = new Dictionary<string, string> { [$"A {real.Tables["A"]}, g"] = real.Tables["g"] };
+        var recut = real with { Tables = tables };
+        files.Show(state with { Latest = state.Latest.SetItem("A", recut) }, "B");
+
+        Assert.Equal(real.Text, recut.Text);
+        Assert.Equal("B refuses: A has not signed this.", files.Read("B", "A/f"));
+    }
+
+    [Theory]
+    [InlineData(0, "A/f no", "entry")]
+    [InlineData(1, "A/f", "(read)")]
+    public void A_signed_line_cannot_be_cut_into_other_fields(int line, string path, string contents)
+    {
+        var files = new SundrCluster(SundrDesign.StrawMan).Write("A", "f", "no entry");
+        files.Read("A", "f");
+        var log = files.Server.ShownTo("B").Log;
+        files.Show(new() { Log = log.SetItem(line, log[line] with { Path = path, Contents = contents }) }, "B");
+
+        Assert.StartsWith("B refuses: A's signature", files.Read("B", "A/f"));
+    }
+
+    [Theory]
+    [InlineData(SundrDesign.StrawMan, "A/f")]
+    [InlineData(SundrDesign.StrawMan, "g/f")]
+    [InlineData(SundrDesign.Concurrent, "A/f")]
+    [InlineData(SundrDesign.Concurrent, "g/f")]
+    public void An_outsiders_write_is_refused_in_every_design(SundrDesign design, string path)
+    {
+        var files = new SundrCluster(design, "A M", "g: A", intruder: "M").Write("M", path, "fake").Crash("M");
+
+        Assert.EndsWith("without being a member.", files.Read("A", path));
+    }
+
+    [Fact]
+    public void A_user_who_has_stopped_frees_the_lock_after_a_crash()
+    {
+        var files = new SundrCluster(SundrDesign.Serialized, "A B").Write("A", "f", "1").RunFor(1.Seconds());
+        files.Show(new SundrState(), "A", "B").Do("A", user => user.Write("f", "2"));
+        files.Run.RunUntil(() => files.Server.LockHolder("A") == "A", 1.Seconds());
+        files.Run.Network.Cut("A", "server");
+        files.RunFor(100.Milliseconds()).Crash("A").Heal().Restart("A");
+
+        Assert.NotNull(files.User("A").Found);
+        Assert.Equal("(there is no such file)", files.Read("B", "B/f"));
+    }
+
+    [Fact]
+    public void A_reader_does_not_wait_for_a_writer_who_has_stopped()
+    {
+        var files = new SundrCluster(users: "A B").Write("A", "f", "1").RunFor(1.Seconds());
+        files.Show(new SundrState(), "A").Write("A", "f", "2").RunFor(1.Seconds());
+        files.Show(files.Server.ShownTo("B").With(files.Server.Declarations[("A", 2)].Certificate), "B");
+
+        Assert.Equal("B refuses: A has not signed its write.", files.Read("B", "A/f"));
+    }
+
+    [Fact]
+    public void Twenty_interrupted_writes_get_a_verdict()
+    {
+        var clicks = Enumerable.Range(0, 20).Select(
+            n => $"{(500 * n) + 1}ms A write login; {(500 * n) + 50}ms crash A; {(500 * n) + 100}ms restart A; ");
+
+        Assert.Null(new SundrStage { Script = $"{string.Concat(clicks)}11000ms C read login" }.Visit().Violation);
+    }
+}
