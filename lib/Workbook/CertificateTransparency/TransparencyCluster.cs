@@ -18,8 +18,11 @@ namespace Workbook.CertificateTransparency;
 [TypeFormatterSource]
 public sealed class TransparencyCluster : Cluster<TransparencyCluster>
 {
-    private readonly Trick _trick;
+    /// <summary>A merge, an old head and the owner's next look may each take a day.</summary>
+    private static readonly TimeSpan FoundWithin = 5 * TransparencyLog.MergeWithin;
+
     private readonly List<LogEntry> _promised = [];
+    private bool _isHonest;
 
     /// <summary>Boots everybody at virtual time 0.</summary>
     /// <param name="seed">The seed or schedule of the run. The default is seed 1.</param>
@@ -30,7 +33,7 @@ public sealed class TransparencyCluster : Cluster<TransparencyCluster>
             seed ?? 1UL, new NetworkOptions { Delay = Delay.Uniform(20.Milliseconds(), 200.Milliseconds()) }))
     {
         rules ??= TransparencyRules.All;
-        _trick = trick;
+        _isHonest = trick is Trick.None or Trick.NotLogged or Trick.OtherPromise;
         Run.View = new TraceView
         {
             Title = "A forged certificate",
@@ -65,7 +68,7 @@ public sealed class TransparencyCluster : Cluster<TransparencyCluster>
 
     /// <summary>
     /// Ends the faults, waits for the log's hourly merge, and checks that an honest log has kept
-    /// its promises.
+    /// its promises. If the browser was fooled, somebody must raise the alarm within five days.
     /// </summary>
     public override TransparencyCluster EndInPeace()
     {
@@ -73,8 +76,15 @@ public sealed class TransparencyCluster : Cluster<TransparencyCluster>
         if (Run.IsCutOff) return this;
         RunFor(TransparencyLog.MergeEvery + 1.Minutes());
         var lost = _promised.Find(entry => !Log.Entries.Contains(entry));
-        if (_trick == Trick.None && lost is not null)
+        if (_isHonest && lost is not null)
             Run.Judge(TransparencyGuarantees.MergedInTime, $"The entry for {lost.Certificate.Name} is not in the log");
+        if (Browser.IsFooled)
+        {
+            Run.Eventually(
+                TransparencyGuarantees.Detected, () => Watchers.Any(watcher => watcher.Found is not null), FoundWithin)
+                .RunToDeadlines();
+        }
+
         return base.EndInPeace();
     }
 
@@ -101,18 +111,21 @@ public sealed class TransparencyCluster : Cluster<TransparencyCluster>
         Note = Browser.IsFooled ? "The browser trusts the forged certificate." : "",
     };
 
+    /// <summary>Makes the log hide the forgery from the owner, or from everybody.</summary>
+    internal void Hide(bool fromEverybody)
+    {
+        _isHonest = false;
+        Log.Hide(fromEverybody);
+    }
+
     /// <inheritdoc/>
-    protected override TimeSpan Patience => 10.Minutes();
+    protected override TimeSpan Patience => 30.Minutes();
 
     /// <summary>Reports an accusation against an honest log before any other violation.</summary>
     protected override SceneRun Judged(SceneRun played)
     {
-        if (_trick is not (Trick.None or Trick.NotLogged)
-            || Watchers.FirstOrDefault(watcher => watcher.Found is { IsLie: true }) is not { } wrong)
-        {
+        if (!_isHonest || Watchers.FirstOrDefault(watcher => watcher.Found is { IsLie: true }) is not { } wrong)
             return played;
-        }
-
         return played.Breaking(new(TransparencyGuarantees.NoFalseAlarm, $"The {wrong.Self} says: {wrong.Found!.What}"));
     }
 

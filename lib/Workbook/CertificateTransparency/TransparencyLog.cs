@@ -33,6 +33,18 @@ public enum Trick
     /// Like <see cref="Yesterday"/>, but the log signs the old tree with a new date each time.
     /// </summary>
     SignedAnew,
+
+    /// <summary>Like <see cref="SignedAnew"/>, but each new date is almost a day old.</summary>
+    Backdated,
+
+    /// <summary>Like <see cref="SignedAnew"/>, but other trees are dated a year ahead.</summary>
+    Postdated,
+
+    /// <summary>The log dates its promise a year ahead, and never adds the forgery.</summary>
+    LatePromise,
+
+    /// <summary>The thief shows the forgery with the promise for a harmless certificate.</summary>
+    OtherPromise,
 }
 
 /// <summary>
@@ -54,7 +66,7 @@ public sealed class TransparencyLog(Trick trick) : Process
     /// <summary>The name under attack, and the attacker.</summary>
     internal const string Victim = "shop.example", Thief = "M";
 
-    private static readonly TimeSpan StaysFor = 10.Hours();
+    private static readonly TimeSpan StaysFor = 10.Hours(), Year = TimeSpan.FromDays(365);
 
     private static readonly Certificate Harmless = new("decoy.example", "decoy.example");
 
@@ -99,6 +111,9 @@ public sealed class TransparencyLog(Trick trick) : Process
     {
         (_hasTwoTrees, _isHonest) = (trick == Trick.TwoTrees, trick is Trick.None or Trick.NotLogged);
         foreach (var message in new Journal<Message>(Disk).Read()) Apply(message);
+
+        // A log that was down must catch up before it signs a tree, or it breaks its promises.
+        if (_waiting.Exists(entry => Now.SinceStart - entry.Promised > MergeEvery)) Merge();
         After(MergeEvery, MergeAgain);
     }
 
@@ -110,8 +125,8 @@ public sealed class TransparencyLog(Trick trick) : Process
         {
             case AddChain add:
                 // A client that retries after a lost reply gets the same promise.
-                if (!_promised.ContainsKey(add.Certificate))
-                    Keep(new Promise(new LogEntry(Now.SinceStart, add.Certificate)));
+                var date = trick == Trick.LatePromise ? Now.SinceStart + Year : Now.SinceStart;
+                if (!_promised.ContainsKey(add.Certificate)) Keep(new Promise(new LogEntry(date, add.Certificate)));
                 from.Reply(new Promise(_promised[add.Certificate]));
                 break;
             case GetTreeHead:
@@ -151,9 +166,15 @@ public sealed class TransparencyLog(Trick trick) : Process
     private TreeHead Head(NodeId to, List<LogEntry> entries)
     {
         var head = new TreeHead(entries.Count, TreeOf(entries).Root, Now.SinceStart);
-        if (_frozen is null || to != "owner") return head;
-        return trick == Trick.Yesterday ? _frozen : trick == Trick.SignedAnew
-            ? _frozen with { Signed = Now.SinceStart } : head;
+        if (_frozen is null) return head;
+        return (trick, to == "owner") switch
+        {
+            (Trick.Yesterday, true) => _frozen,
+            (Trick.SignedAnew or Trick.Postdated, true) => _frozen with { Signed = Now.SinceStart },
+            (Trick.Backdated, true) => _frozen with { Signed = Now.SinceStart - (MergeWithin - MergeEvery) },
+            (Trick.Postdated, false) => head with { Signed = Now.SinceStart + Year },
+            _ => head,
+        };
     }
 
     private void MergeAgain()
@@ -190,7 +211,7 @@ public sealed class TransparencyLog(Trick trick) : Process
         if (_waiting.Exists(IsForged)) _frozen = new TreeHead(_entries.Count, TreeOf(_entries).Root, now);
         foreach (var entry in _waiting)
         {
-            if (trick == Trick.NeverMerged && IsForged(entry)) continue;
+            if (trick is Trick.NeverMerged or Trick.LatePromise && IsForged(entry)) continue;
             _forVictim.Add(entry);
             if (!_hasTwoTrees || !IsForged(entry)) _entries.Add(entry);
         }

@@ -4,134 +4,14 @@ using Workbook.Sim;
 namespace Workbook.CertificateTransparency;
 
 /// <summary>
-/// A party that retries each request, with exponential backoff, until it gets a reply. Silence
-/// proves nothing, because a message may have been lost.
-/// </summary>
-public abstract class Party : Process
-{
-    private protected async Task<T> Ask<T>(NodeId node, Message request) where T : Message
-    {
-        var tries = new Tries(answer => answer is T);
-        for (var patience = 1.Minutes(); ; patience *= 2)
-        {
-            if (await Call<T>(node, request, patience, tries) is { } reply) return reply;
-        }
-    }
-}
-
-/// <summary>
-/// Watches a log: it fetches the tree head regularly, and reports contradictions. It persists the
-/// heads that it has seen, because otherwise the log could lie to it after each crash.
-/// </summary>
-/// <param name="friend">The watcher with which it compares tree heads.</param>
-/// <param name="every">The time between two checks.</param>
-/// <param name="rules">The rules in force.</param>
-public abstract class LogWatcher(NodeId friend, TimeSpan every, TransparencyRules rules) : Party
-{
-    internal static readonly NodeId Log = "log";
-
-    private Task _looking = Task.CompletedTask;
-
-    /// <summary>The first problem that the watcher found, or null if there is none.</summary>
-    public Complaint? Found { get; private set; }
-
-    /// <summary>The last tree head that the log showed to this watcher.</summary>
-    protected TreeHead? Head { get; private set; }
-
-    /// <summary>The records that must survive a crash.</summary>
-    private protected Journal<Message> Notes => new(Disk);
-
-    /// <summary>Checks the log now. The watcher also does this regularly by itself.</summary>
-    /// <returns>The result, in a few words.</returns>
-    public async Task<string> Look()
-    {
-        // Checks run one at a time, because each compares its tree head with the previous one.
-        var (before, isOver) = (_looking, new TaskCompletionSource());
-        _looking = isOver.Task;
-        await before;
-        await LookNow();
-        isOver.SetResult();
-        return Found?.What ?? $"{Head!.Count} in the log, and nothing is wrong";
-    }
-
-    /// <inheritdoc/>
-    protected override void Start()
-    {
-        var notes = Notes.Read();
-        (Found, Head) = (notes.OfType<Complaint>().FirstOrDefault(), notes.OfType<Gossip>().LastOrDefault()?.Head);
-        Spawn(async () =>
-        {
-            await Sleep(Random.Next(TimeSpan.Zero, every));
-            while (true)
-            {
-                await Look();
-                await Sleep(every);
-            }
-        });
-    }
-
-    /// <inheritdoc/>
-    protected override void Receive(Message message, Sender from)
-    {
-        if (message is not Gossip gossip || !rules.Gossip || Head is not { } own) return;
-        Spawn(() => Compare(gossip.Head, own));
-    }
-
-    /// <summary>Examines a tree head that the watcher has just fetched.</summary>
-    protected abstract Task Examine(TreeHead head);
-
-    /// <summary>Records a problem, unless the watcher has already found one.</summary>
-    /// <param name="what">The problem, in one sentence.</param>
-    /// <param name="isLie">Whether the log cheated.</param>
-    protected void Find(string what, bool isLie = true)
-    {
-        if (Found is not null) return;
-        Note(what);
-        Notes.Append([Found = new Complaint(what, isLie)]);
-    }
-
-    private async Task LookNow()
-    {
-        var head = (await Ask<GetTreeHeadReply>(Log, new GetTreeHead())).Head;
-        var isOld = Now.SinceStart - head.Signed > TransparencyLog.MergeWithin;
-        if (isOld && rules.RefuseStaleTreeHeads) Find("The log shows a tree that is older than a day.");
-        if (rules.CheckConsistency && Head is not null) await Compare(Head, head);
-        Head = head;
-        Notes.Append([new Gossip(head)]);
-        await Examine(head);
-        Send(friend, new Gossip(head));
-    }
-
-    /// <summary>
-    /// Checks that the later of two signed trees extends the earlier one. If it does not, the two
-    /// signatures prove to anybody that the log cheats.
-    /// </summary>
-    private async Task Compare(TreeHead first, TreeHead second)
-    {
-        var (small, large) = first.Count <= second.Count ? (first, second) : (second, first);
-        if (rules.RefuseSmallerTrees && small.Count < large.Count && small.Signed > large.Signed)
-            Find($"The log had {large.Count} entries, but later signed a tree with only {small.Count}.");
-        if (small.Count == 0) return;
-        var proof = small.Count == large.Count
-            ? []
-            : (await Ask<GetConsistencyReply>(Log, new GetConsistency(small.Count, large.Count))).Proof;
-        var wrong = proof is null
-            ? "it gives no proof"
-            : HashTree.CheckProof((ulong)small.Count, (ulong)large.Count, small.Root, large.Root, proof);
-        if (wrong is null) return;
-        Find(small.Count == large.Count
-            ? "The log has signed two different trees of the same size."
-            : "The log fails to prove that one of its signed trees extends the other.");
-    }
-}
-
-/// <summary>
 /// A browser (§5.2, §5.4). It opens a page, receives a forged certificate, and later checks that
 /// the log has kept its promise.
 /// </summary>
 /// <param name="rules">The rules in force.</param>
 public sealed class Browser(TransparencyRules rules) : LogWatcher("owner", 6.Hours(), rules)
 {
+    internal const string BrokenPromise = "The log promised to add a certificate within a day, but did not.";
+
     private readonly TransparencyRules _rules = rules;
     private Promise? _promise;
 
@@ -146,7 +26,7 @@ public sealed class Browser(TransparencyRules rules) : LogWatcher("owner", 6.Hou
 
         // The signature is valid and the name matches. Before Certificate Transparency, browsers
         // checked nothing else.
-        if (_rules.RequirePromise && hello.Promise is null)
+        if (_rules.RequirePromise && !HasPromise(hello))
         {
             Note("refuses a certificate that no log knows");
             return "refused: no log knows the certificate";
@@ -176,8 +56,17 @@ public sealed class Browser(TransparencyRules rules) : LogWatcher("owner", 6.Hou
         if (isIn)
             _promise = null;
         else if (head.Signed > entry.Promised + TransparencyLog.MergeWithin)
-            Find("The log promised to add a certificate within a day, but did not.");
+            Find(BrokenPromise);
     }
+
+    /// <summary>
+    /// §5.2: a promise counts only for its own certificate. It must not have a date in the future,
+    /// or it might never be due.
+    /// </summary>
+    private bool HasPromise(ServerHello hello) =>
+        hello.Promise is { Entry: var entry }
+        && entry.Certificate == hello.Certificate
+        && entry.Promised <= Now.SinceStart;
 
     private void Trust(ServerHello hello)
     {
@@ -237,8 +126,8 @@ internal sealed class ThiefServer(Trick trick) : Party
     public async Task<string> Forge()
     {
         if (trick == Trick.NotLogged) return "signed, and no log knows of it";
-        var forged = new Certificate(TransparencyLog.Victim, TransparencyLog.Thief);
-        Promises.Append([await Ask<Promise>(LogWatcher.Log, new AddChain(forged))]);
+        var name = trick == Trick.OtherPromise ? "thief.example" : TransparencyLog.Victim;
+        Promises.Append([await Ask<Promise>(LogWatcher.Log, new AddChain(new(name, TransparencyLog.Thief)))]);
         return "signed, and the log promises to take it in";
     }
 

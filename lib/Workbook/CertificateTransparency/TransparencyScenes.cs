@@ -1,4 +1,5 @@
 using Workbook.Check;
+using Workbook.Parts;
 using Workbook.Sim;
 
 namespace Workbook.CertificateTransparency;
@@ -52,6 +53,23 @@ public static class TransparencyScenes
     /// <inheritdoc cref="Honest"/>
     public static SceneRun SignedAnew(Schedule schedule, TransparencyRules? rules = null) =>
         Play(schedule, rules, Trick.SignedAnew);
+
+    /// <summary>
+    /// The <see cref="HardScenario"/>, with an honest log or with any trick. Faults last for
+    /// minutes in some runs, and for longer than the log's promise in others.
+    /// </summary>
+    /// <inheritdoc cref="Honest"/>
+    public static SceneRun Hard(Schedule schedule, TransparencyRules? rules = null)
+    {
+        var random = new Rng(schedule.Seed).Fork("cluster");
+        var trick = random.Chance(0.3) ? Trick.None : random.Pick(Enum.GetValues<Trick>());
+        var net = new TransparencyCluster(schedule, trick, rules);
+        net.Run
+            .SometimesInTheEnd("the log is caught", () => net.Run["browser"].Process is Browser { Found.IsLie: true })
+            .SometimesInTheEnd("the forgery is found", () => net.Run["owner"].Process is Owner { Found.IsLie: false });
+        var timeout = random.Pick([1.Minutes(), 1.Hours(), 10.Hours()]);
+        return HardScenario.Play(net, new Swarm(Request: 1.Seconds(), timeout));
+    }
 
     private static SceneRun Play(Schedule schedule, TransparencyRules? rules, Trick trick) =>
         new TransparencyCluster(schedule, trick, rules).Play(net =>

@@ -95,7 +95,7 @@ public sealed class TransparencyStage() : SystemStage<TransparencyCluster, Trans
                 25000ms browser check log — Does the browser notice?
                 """,
             Stopped = record => record is { Kind: TraceKind.Note, Node.Name: "browser" }
-                && record.Text == Cluster.Browser.Found?.What && !IsForked
+                && record.Text == Cluster.Browser.Found?.What && record.Text != Browser.BrokenPromise && !IsForked
                     ? "The browser has kept the log's earlier signed hash, and the new list does not extend that one."
                     : null,
         },
@@ -168,11 +168,7 @@ public sealed class TransparencyStage() : SystemStage<TransparencyCluster, Trans
         return (record.Kind, record.Message) switch
         {
             (TraceKind.Note, _) when record.Node == "log" => record.Text,
-            (TraceKind.Note, _) when watcher?.Found is { } found && found.What == record.Text => found.IsLie
-                ? $"The {record.Node} has caught the log: it has signed two lists, "
-                    + "and can't prove that the later one only adds to the earlier."
-                : "The owner finds a certificate that it never asked for, and can have it revoked. "
-                    + "The log did not prevent the attack, but exposed it.",
+            (TraceKind.Note, _) when watcher?.Found is { } found && found.What == record.Text => Alarm(watcher),
             (TraceKind.Delivered, Promise) when record.Node == "M" =>
                 "The log can't tell a fake from a real certificate. It signs a promise to publish it within a day.",
             (TraceKind.Delivered, ServerHello { Promise: not null }) =>
@@ -191,6 +187,15 @@ public sealed class TransparencyStage() : SystemStage<TransparencyCluster, Trans
             _ => null,
         };
     }
+
+    private static string Alarm(LogWatcher watcher) => watcher.Found switch
+    {
+        { IsLie: false } => "The owner finds a certificate that it never asked for, and can have it revoked. "
+            + "The log did not prevent the attack, but exposed it.",
+        { What: Browser.BrokenPromise } => $"The browser has caught the log. {Browser.BrokenPromise}",
+        _ => $"The {watcher.Self} has caught the log: it has signed two lists, "
+            + "and can't prove that the later one only adds to the earlier.",
+    };
 
     private static string Text(TreeHash hash) => $"#{hash.ToString()[..4]}";
 
@@ -218,11 +223,11 @@ public sealed class TransparencyStage() : SystemStage<TransparencyCluster, Trans
         return "The log appends what it has promised. Anybody can read the list.";
     }
 
-    private static string Hide(TransparencyLog log, bool fromEverybody)
+    private string Hide(TransparencyLog log, bool fromEverybody)
     {
         if (!log.Shown("browser").Concat(log.Waiting).Any(TransparencyLog.IsForged))
             return "The log has no fake to hide.";
-        log.Hide(fromEverybody);
+        Cluster.Hide(fromEverybody);
         return fromEverybody
             ? "The log cheats: it erases the fake, and tells nobody."
             : "The log cheats: the browser will get a list with the fake, and the owner one without. This is a fork.";

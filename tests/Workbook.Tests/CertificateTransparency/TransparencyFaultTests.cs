@@ -1,0 +1,46 @@
+using Workbook.CertificateTransparency;
+using Workbook.Sim;
+
+namespace Workbook.Tests.CertificateTransparency;
+
+/// <summary>Long faults convict no honest log, and false dates save no dishonest one.</summary>
+public sealed class TransparencyFaultTests
+{
+    [Theory]
+    [InlineData("seed 1 until 2000s")]
+    [InlineData("seed 1 until 1020s")]
+    public void A_browser_that_was_cut_off_for_long_answers_within_a_minute(string until) => Assert.Null(
+        new TransparencyStage
+        {
+            Script = $"{until}; 1ms isolate browser; 2ms browser visit shop; 950000ms reconnect browser",
+        }.Play().Run.Unanswered());
+
+    [Fact]
+    public void A_tree_head_that_is_held_for_two_days_convicts_no_log()
+    {
+        var net = new TransparencyCluster();
+        net.Run.Network.Slow("log", "owner", 48.Hours());
+        net.Ask("owner", "read the log").RunFor(49.Hours());
+
+        Assert.Equal("0 in the log, and nothing is wrong", net.Run.Requests[0].Answer);
+    }
+
+    [Fact]
+    public void A_log_that_was_down_for_two_days_merges_before_it_signs()
+    {
+        var net = Fooled(Trick.None).Crash("log").RunFor(48.Hours()).Restart("log");
+
+        Assert.Null(net.Ask("browser", "look at the log").RunFor(10.Minutes()).Browser.Found);
+    }
+
+    [Theory, InlineData(Trick.OtherPromise), InlineData(Trick.LatePromise)]
+    public void A_promise_for_another_certificate_or_a_later_day_does_not_count(Trick trick) =>
+        Assert.False(Fooled(trick).Browser.IsFooled);
+
+    [Theory, InlineData(Trick.Backdated), InlineData(Trick.Postdated), InlineData(Trick.NeverMerged)]
+    public void A_cheating_log_is_caught_although_the_browser_has_crashed(Trick trick) =>
+        Assert.True(Fooled(trick).Crash("browser").Restart("browser").RunFor(120.Hours()).Browser.Found?.IsLie);
+
+    private static TransparencyCluster Fooled(Trick trick) => new TransparencyCluster(trick: trick)
+        .Ask("M", "forge a certificate").RunFor(1.Minutes()).Ask("browser", "open shop.example").RunFor(1.Minutes());
+}
