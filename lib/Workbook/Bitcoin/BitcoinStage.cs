@@ -204,13 +204,17 @@ public sealed class BitcoinStage() : SystemStage<BitcoinCluster, BitcoinRules>(B
     private IEnumerable<string> Waiting(BitcoinPeer peer) =>
         _payments.Keys.Where(to => peer.Pool.Find(_payments[to].Txid) is not null);
 
-    private char Letter(Hash256 hash) =>
-        (char)('A' + Cluster.Found.TakeWhile(found => found.Hash != hash).Count() % 26);
+    /// <summary>A block's name: A to Z, then A2 to Z2, and so on.</summary>
+    private string Letter(Hash256 hash)
+    {
+        var (round, place) = Math.DivRem(Cluster.Found.TakeWhile(found => found.Hash != hash).Count(), 26);
+        return $"{(char)('A' + place)}{(round == 0 ? "" : round + 1)}";
+    }
 
     private IEnumerable<Chip> Chips(BlockChain chain) => chain.Blocks.Skip(Cluster.HistoryLength).Select(block =>
         Receiver(block.Block!) is { } to
             ? new Chip($"{Letter(block.Hash)}: pay {to}", Hue(to))
-            : $"{Letter(block.Hash)}");
+            : Letter(block.Hash));
 
     private string Found(BitcoinPeer peer, FoundBlock found)
     {
@@ -226,7 +230,7 @@ public sealed class BitcoinStage() : SystemStage<BitcoinCluster, BitcoinRules>(B
     private string Switched(ChainSwitch change)
     {
         _hasSwitched = true;
-        var left = change.From.After(change.From.ForkWith(change.To)).Select(block => $"{Letter(block.Hash)}");
+        var left = change.From.After(change.From.ForkWith(change.To)).Select(block => Letter(block.Hash));
         return $"{change.Peer} sees a longer chain, so it switches and abandons {Words.List(left)}.";
     }
 

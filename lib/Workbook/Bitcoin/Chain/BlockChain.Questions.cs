@@ -17,6 +17,13 @@ public sealed partial class BlockChain
     /// <summary>Whether a block is known, or waits for its parent.</summary>
     public bool Has(Hash256 hash) => Tree.Find(hash) is not null || _waiting.Contains(hash);
 
+    /// <summary>
+    /// The next block to fetch for this one: itself, or the ancestor that it waits for. Null if
+    /// none is missing.
+    /// </summary>
+    internal Hash256? Missing(Hash256 hash) =>
+        _waiting.Awaited(hash) is var awaited && Tree.Find(awaited) is null ? awaited : null;
+
     /// <summary>Whether a block is in the chain.</summary>
     public bool IsInChain(KnownBlock block)
     {

@@ -15,6 +15,13 @@ internal sealed class WaitingBlocks<T>(int most)
     /// <summary>Whether a block is waiting.</summary>
     public bool Contains(Hash256 hash) => _byHash.ContainsKey(hash);
 
+    /// <summary>The hash that a block waits for in the end; its own if it does not wait.</summary>
+    public Hash256 Awaited(Hash256 hash)
+    {
+        while (_byHash.TryGetValue(hash, out var node)) hash = node.Value.Parent;
+        return hash;
+    }
+
     /// <summary>Lets a block wait for its parent.</summary>
     public void Add(Hash256 hash, Hash256 parent, T block)
     {

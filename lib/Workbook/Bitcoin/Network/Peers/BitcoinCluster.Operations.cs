@@ -8,22 +8,40 @@ public sealed partial class BitcoinCluster
 {
     internal const string FindBlock = "find a block";
 
-    private readonly List<Hash256> _paid = [];
+    private readonly List<(NodeId Payer, Transaction Payment)> _paid = [];
 
     /// <summary>
-    /// Ends the faults, and checks that all peers reach the same chain, that every payment that was
-    /// once mined is in a block or a pool, and that no payment answered two requests.
+    /// Ends the faults, and checks that all peers reach the same valid chain, that every valid
+    /// payment that was once mined is in a block or a pool, and that none answered two requests.
     /// </summary>
     public override BitcoinCluster EndInPeace()
     {
         base.EndInPeace();
+        Agree(tip => tip.Work);
         if (Run.IsCutOff) return this;
-        Run.Eventually(OneChain, () => HonestPeers.DistinctBy(peer => peer.Chain.Tip.Hash).Count() == 1, Patience)
-            .RunToDeadlines();
-        var peer = this[_names[0]];
-        Run.Judge(Kept, _paid.Exists(peer.IsLost) ? "A mined payment is now in no block and no pool" : null);
-        Run.Judge(Kept, _paid.Distinct().Count() < _paid.Count ? "Two requests were answered by one payment" : null);
+
+        // Only a block breaks a tie, and on a stage nobody mines unasked.
+        if (Differ(tip => tip.Hash)) Tell<BitcoinPeer>(_names[0], peer => peer.Mine());
+        Agree(tip => tip.Hash);
+        if (Run.IsCutOff) return this;
+        var replayed = new BlockChain(_options.Chain, known: _checked);
+        foreach (var block in this[_names[0]].Chain.Blocks) replayed.Add(block.Block!);
+        var wrong = HonestPeers.FirstOrDefault(peer => !peer.Chain.Unspent.SameAs(replayed.Unspent));
+        Run.Judge(SpentOnce, wrong is null ? null : $"{wrong.Self}'s coins do not follow from a valid chain");
+
+        // A pool takes a payment only if it is valid, and neither mined nor waiting.
+        var isLost = _paid.Exists(paid => this[paid.Payer].Pool.Add(paid.Payment) is null);
+        Run.Judge(Kept, isLost ? "A mined payment is now in no block and no pool" : null);
+        var areOne = _paid.DistinctBy(paid => paid.Payment.Txid).Count() < _paid.Count;
+        Run.Judge(Kept, areOne ? "Two requests were answered by one payment" : null);
         return this;
+
+        bool Differ<T>(Func<KnownBlock, T> by) => HonestPeers.DistinctBy(peer => by(peer.Chain.Tip)).Count() > 1;
+
+        void Agree<T>(Func<KnownBlock, T> by)
+        {
+            if (!Run.IsCutOff) Run.Eventually(OneChain, () => !Differ(by), Patience).RunToDeadlines();
+        }
     }
 
     /// <summary>Blocks arrive at random, and some requests need more than one.</summary>
@@ -35,7 +53,8 @@ public sealed partial class BitcoinCluster
         {
             var peer = (BitcoinPeer)process;
             var payment = await peer.PayAndWait(ScriptOf(other), 1.Bitcoins());
-            _paid.Add(payment.Txid);
+            if (peer.IsLost(payment.Txid)) return "not in the chain: the block with its coin was abandoned";
+            _paid.Add((name, payment));
             return $"in block {peer.Chain.BlockOf(payment.Txid)!.Height}";
         }),
         new(name, FindBlock, process =>

@@ -7,6 +7,8 @@ public partial class BitcoinPeer
 {
     private const string PaymentsFile = "payments";
 
+    private readonly List<Transaction> _payments = [];
+
     /// <summary>Pays somebody from the peer's own wallet, and tells the neighbours.</summary>
     /// <param name="to">The payee's output script.</param>
     /// <param name="amount">Satoshis.</param>
@@ -18,18 +20,15 @@ public partial class BitcoinPeer
     }
 
     /// <summary>
-    /// Pays as soon as the wallet has enough coins, and waits until the payment is mined. Repeats a
-    /// payment that is lost.
+    /// Pays as soon as the wallet has enough coins, and waits until the payment is mined or lost. A
+    /// lost payment is not repeated with other coins, because its own coins may yet come back.
     /// </summary>
     internal async Task<Transaction> PayAndWait(Script to, long amount)
     {
-        while (true)
-        {
-            await Until(() => Wallet.Coins.Sum(coin => coin.Amount) > amount + BitcoinWallet.UsualFee);
-            var payment = Pay(to, amount);
-            await Until(() => Chain.Confirmations(payment.Txid) > 0 || IsLost(payment.Txid));
-            if (!IsLost(payment.Txid)) return payment;
-        }
+        await Until(() => Wallet.Coins.Sum(coin => coin.Amount) > amount + BitcoinWallet.UsualFee);
+        var payment = Pay(to, amount);
+        await Until(() => Pool.Find(payment.Txid) is null);
+        return payment;
     }
 
     /// <summary>
@@ -51,7 +50,18 @@ public partial class BitcoinPeer
         ArgumentNullException.ThrowIfNull(transaction);
         if (Take(transaction, null) is { } fault) return fault;
         new Journal<KeptBytes>(Disk, PaymentsFile).Append([new(transaction.ToHex())]);
+        _payments.Add(transaction);
         return null;
+    }
+
+    /// <summary>
+    /// Puts the user's lost payments back into the pool once their coins exist again. Otherwise the
+    /// wallet would spend those coins anew, although it has reported the payments as made.
+    /// </summary>
+    private void RenewPayments()
+    {
+        if (!_settings.Rules.ReturnOrphanedTransactions) return;
+        foreach (var payment in _payments.Where(payment => IsLost(payment.Txid))) Pool.Add(payment);
     }
 
     private void Keep(Block block) => new Journal<KeptBytes>(Disk).Append([new(block.ToHex())]);
@@ -60,8 +70,8 @@ public partial class BitcoinPeer
     private void Remember()
     {
         foreach (var block in new Journal<KeptBytes>(Disk).Read()) Chain.Add(Block.Parse(block.Hex), Clock);
-        foreach (var payment in new Journal<KeptBytes>(Disk, PaymentsFile).Read())
-            Pool.Add(Transaction.Parse(payment.Hex));
+        _payments.AddRange(new Journal<KeptBytes>(Disk, PaymentsFile).Read().Select(own => Transaction.Parse(own.Hex)));
+        foreach (var payment in _payments) Pool.Add(payment);
         for (var height = _settings.History.Count + 1; height <= Chain.Height; height++)
         {
             foreach (var transaction in Chain[height].Block!.Transactions) Wallet.Hear(transaction);

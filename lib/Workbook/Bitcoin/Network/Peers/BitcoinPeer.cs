@@ -17,15 +17,9 @@ public partial class BitcoinPeer : Process
     /// <summary>The timeout after which a request is repeated.</summary>
     private static readonly TimeSpan AskAgain = TimeSpan.FromSeconds(30);
 
-    /// <summary>
-    /// The number of retries for a block. After that, the peer waits for a new announcement.
-    /// </summary>
-    private const int MostTries = 30;
-
     private readonly PeerSettings _settings;
     private readonly bool _hasAllRules;
     private readonly List<NodeId> _neighbours;
-    private readonly Dictionary<Hash256, Instant> _asked = [];
     private readonly HashSet<Hash256> _announced = [];
     private readonly HashSet<Hash256> _refused = [];
     private readonly List<ChainSwitch> _switches = [];
@@ -92,7 +86,7 @@ public partial class BitcoinPeer : Process
         switch (message)
         {
             case Inventory inventory:
-                Receive(inventory, from);
+                AskFor(inventory, from);
                 break;
             case GetData wanted:
                 foreach (var hash in wanted.Blocks)
@@ -124,20 +118,6 @@ public partial class BitcoinPeer : Process
         }
     }
 
-    private void Receive(Inventory inventory, Sender from)
-    {
-        Hash256[] blocks = [.. inventory.Blocks.Where(hash => !Chain.Has(hash) && IsToAsk(hash))];
-        Hash256[] transactions = [.. inventory.Transactions
-            .Where(txid =>
-                Pool.Find(txid) is null && Chain.BlockOf(txid) is null && !_refused.Contains(txid) && IsToAsk(txid))];
-        if (blocks.Length + transactions.Length == 0) return;
-        foreach (var txid in transactions) _asked[txid] = Now;
-        foreach (var hash in blocks) Expect(hash, from);
-        Send(from, new GetData(blocks, transactions));
-    }
-
-    private bool IsToAsk(Hash256 hash) => !_asked.TryGetValue(hash, out var at) || Now - at > AskAgain;
-
     /// <summary>Handles a block that has arrived, or that this peer has found.</summary>
     private protected void Take(Block block, NodeId? from)
     {
@@ -154,7 +134,7 @@ public partial class BitcoinPeer : Process
                 return;
             case BlockOutcome.Waiting:
                 Keep(block);
-                AskForParent(block.Header.Previous, from);
+                if (from is { } sender) AskFor(new Inventory([block.Hash], []), sender);
                 return;
             case BlockOutcome.Refused:
                 Note($"refuses a block: {change.Fault!.Message}");
@@ -180,33 +160,11 @@ public partial class BitcoinPeer : Process
         Believe(Chain.Unspent.Total <= Chain.Height * Chain.Rules.Subsidy);
     }
 
-    private void AskForParent(Hash256 parent, NodeId? from)
-    {
-        if (from is not { } sender) return;
-        if (Chain.Has(parent) || !IsToAsk(parent)) return;
-        Expect(parent, sender);
-        Send(sender, new GetData([parent], []));
-    }
-
-    /// <summary>
-    /// Retries a request for a block, alternating between the first peer and a random neighbour.
-    /// </summary>
-    private void Expect(Hash256 hash, NodeId from, int tries = 0)
-    {
-        _asked[hash] = Now;
-        After(AskAgain, () =>
-        {
-            if (tries >= MostTries || !_asked.ContainsKey(hash) || Chain.Has(hash)) return;
-            var next = tries % 2 == 0 || _neighbours.Count == 0 ? from : Random.Pick(_neighbours);
-            Expect(hash, from, tries + 1);
-            Send(next, new GetData([hash], []));
-        });
-    }
-
     private void Follow(ChainChange change, KnownBlock before)
     {
         _refused.Clear();
         Pool.Follow(change);
+        RenewPayments();
         Became($"height {Chain.Height}");
         if (change.Disconnected.Count > 0)
         {
@@ -243,6 +201,7 @@ public partial class BitcoinPeer : Process
         }
 
         foreach (var input in transaction.Inputs) _first.TryAdd(input.Previous, transaction.Txid);
+        RenewPayments();
         Wallet.Hear(transaction);
         Look();
         Tell(new Inventory([], [transaction.Txid]), from);
