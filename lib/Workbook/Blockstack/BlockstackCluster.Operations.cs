@@ -9,7 +9,13 @@ namespace Workbook.Blockstack;
 /// </summary>
 public sealed partial class BlockstackCluster
 {
-    private readonly List<(string Name, Script Owner)> _told = [];
+    private readonly List<Told> _told = [];
+
+    /// <summary>A user has learned that it owns a name, by a block that was this deep.</summary>
+    private sealed record Told(NodeId Peer, string Name, Script Owner, Hash256 Block, int Depth)
+    {
+        public required NameClaim Claim { get; set; }
+    }
 
     /// <summary>
     /// All name operations in p1's chain, and whether its name server accepted them.
@@ -33,20 +39,55 @@ public sealed partial class BlockstackCluster
     }
 
     /// <summary>
-    /// Ends the faults, and checks that every server agrees with each owner whose claim was
-    /// confirmed.
+    /// Ends the faults, and checks that all servers have the table that follows from the chain, and
+    /// that they agree with each owner whose claim was confirmed. A claim may be lost only with its
+    /// block, to a branch that overtook all of its confirmations.
     /// </summary>
     public override BlockstackCluster EndInPeace()
     {
         _bitcoin.EndInPeace();
         if (Run.IsCutOff) return this;
-        var lost = _told.FirstOrDefault(
-            told => _bitcoin.Names.Any(peer => Server(peer).Lookup(told.Name)?.Owner.Equals(told.Owner) != true));
+        var chain = _bitcoin.Peers.First().Chain;
+        var names = chain.Blocks.Skip(_bitcoin.HistoryLength).SkipLast(Confirmations - 1).Aggregate(
+            new NameTable(_bitcoin.HistoryLength - 1, Rules),
+            (table, block) => table.Next(BnsServer.OperationsIn(chain, block.Block!)));
+        var wrong = _bitcoin.Names.FirstOrDefault(peer => Server(peer).Names.ConsensusHash != names.ConsensusHash);
+        Run.Judge(
+            BlockstackGuarantees.OneTable,
+            wrong.Name is null ? null : $"The names at {ServerOf(wrong)} do not follow from the chain");
+        var lost = _told.Find(told => !IsOvertaken(told) && names.Find(told.Name)?.Owner.Equals(told.Owner) != true);
         Run.Judge(
             BlockstackGuarantees.Stable,
-            lost.Name is null ? null : $"{OwnerOf(lost.Owner)} was told that it owns {lost.Name}, but has lost it");
+            lost is null ? null : $"{lost.Peer} was told that it owns {lost.Name}, but has lost it");
         return this;
+
+        bool IsOvertaken(Told told) => told.Depth >= _safeDepth
+            && this[told.Peer].Chain.Find(told.Block) is { } block && !this[told.Peer].Chain.IsInChain(block);
     }
+
+    /// <summary>The operations of a peer's user on one name.</summary>
+    internal IEnumerable<ClientOperation> OperationsOf(NodeId peer, string name) =>
+    [
+        new(peer, $"claim {name}", process => Claim((BitcoinPeer)process, name)),
+        new(peer, $"who has {name}?", process => WhoHas((BitcoinPeer)process, name)) { IsRead = true },
+    ];
+
+    /// <summary>Lets the user of a peer change the name that it got last, if it has one.</summary>
+    /// <param name="peer">The peer.</param>
+    /// <param name="name">The operation's name.</param>
+    /// <param name="change">Sends the change.</param>
+    internal ClientOperation Change(NodeId peer, string name, Func<NameClaim, NameClaim> change) =>
+        new(peer, name, async process =>
+        {
+            var own = (BitcoinPeer)process;
+            if (_told.FindLast(known => known.Peer == peer) is not { } told) return "it has no name";
+            await own.Until(() => IsReady(own, told.Name));
+            var coin = Coin.Of(told.Claim.Transaction, 1).OutPoint;
+            if (own.Pool.FindOutput(coin) is null || own.Pool.SpenderOf(coin) is not null) return "its coin is gone";
+            told.Claim = change(told.Claim);
+            if (!told.Claim.OwnerScript.Equals(told.Owner)) _told.RemoveAll(known => known.Owner.Equals(told.Owner));
+            return "sent";
+        });
 
     /// <summary>Adds a user's own machine, which uses the name server of the given peer.</summary>
     internal BlockstackUser AddUser(NodeId name, NodeId peer)
@@ -72,33 +113,30 @@ public sealed partial class BlockstackCluster
         return $"{OwnerOf(sent.Sender)}: {operation.Kind} {(operation.Name.Length > 0 ? operation.Name : known ?? $"{operation.NameHash[..8]}…")}";
     }
 
-    private IEnumerable<ClientOperation> OperationsOf(NodeId peer) =>
-    [
-        new(peer, "claim ann.id", process => Claim((BitcoinPeer)process, "ann.id")),
-        new(peer, "who has ann.id?", process => WhoHas((BitcoinPeer)process, "ann.id")) { IsRead = true },
-    ];
-
     /// <summary>Preorders and registers, and retries until somebody owns the name.</summary>
     private async Task<string> Claim(BitcoinPeer peer, string name)
     {
         while (true)
         {
-            await peer.Until(IsReady);
-            if (Server(peer.Self).Lookup(name) is not null) return await WhoHas(peer, name);
+            await peer.Until(() => IsReady(peer, name));
+            if (Server(peer.Self).Names.Find(name) is not null) return await WhoHas(peer, name);
             var claim = Preorder(peer.Self, name);
-            await peer.Until(() => IsReady() && IsSettled(claim));
+            await peer.Until(() => IsSettled(claim));
             if (peer.IsLost(claim.Txid)) continue;
             claim = Register(claim);
-            await peer.Until(() => IsReady() && IsSettled(claim));
-            if (Server(peer.Self).Lookup(name)?.Owner.Equals(claim.OwnerScript) == true)
-                _told.Add((name, claim.OwnerScript));
+            await peer.Until(() => IsSettled(claim));
+            if (Server(peer.Self).Lookup(name) is not { } known || !known.Owner.Equals(claim.OwnerScript)) continue;
+            var depth = peer.Chain.Height - known.Height + 1;
+            _told.Add(new(peer.Self, name, known.Owner, peer.Chain[known.Height].Hash, depth) { Claim = claim });
         }
 
-        bool IsReady() => Run[ServerOf(peer.Self)].IsUp && peer.Wallet.Coins.Count > 0;
-
         bool IsSettled(NameClaim claim) =>
-            peer.Chain.Confirmations(claim.Txid) >= Confirmations || peer.IsLost(claim.Txid);
+            IsReady(peer, name) && (peer.Chain.Confirmations(claim.Txid) >= Confirmations || peer.IsLost(claim.Txid));
     }
+
+    /// <summary>Whether the peer's server is up, and one coin can pay for the name.</summary>
+    private bool IsReady(BitcoinPeer peer, string name) => Run[ServerOf(peer.Self)].IsUp
+        && peer.Wallet.Coins.Any(coin => coin.Amount > NameOperation.PriceOf(name) + Fee + Payment.Dust);
 
     private async Task<string> WhoHas(BitcoinPeer peer, string name)
     {

@@ -29,6 +29,7 @@ public sealed partial class BlockstackCluster : Cluster<BlockstackCluster>
 
     private readonly BitcoinCluster _bitcoin;
     private readonly Dictionary<string, NodeId> _owners = [];
+    private readonly int _safeDepth;
     private int _keys;
 
     /// <summary>Boots everything at virtual time 0.</summary>
@@ -58,6 +59,7 @@ public sealed partial class BlockstackCluster : Cluster<BlockstackCluster>
                     + $"and all would be refused. Give 1 to {NameTable.RecentBlocks - 1}.", nameof(confirmations));
 
         (_bitcoin, Rules, Confirmations) = (bitcoin, rules, rules.WaitForConfirmations ? confirmations : 1);
+        _safeDepth = confirmations;
         foreach (var peer in bitcoin.Names)
         {
             _owners[BitcoinCluster.ScriptOf(peer).ToHex()] = peer;
@@ -77,7 +79,7 @@ public sealed partial class BlockstackCluster : Cluster<BlockstackCluster>
         Run.View = BlockstackPictures.View;
         Run.Operations =
         [
-            .. bitcoin.Names.SelectMany(OperationsOf),
+            .. bitcoin.Names.SelectMany(peer => OperationsOf(peer, "ann.id")),
             .. Run.Operations.Where(operation => operation.Name == BitcoinCluster.FindBlock),
         ];
     }

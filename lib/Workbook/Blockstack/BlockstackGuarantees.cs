@@ -13,6 +13,12 @@ internal static class BlockstackGuarantees
     public static Guarantee Stable { get; } = new(
         "Stable ownership", "A name changes its owner only by transfer or expiry.", "An owner loses a name");
 
+    public static Guarantee OneTable { get; } = new(
+        "Agreement", "Servers that read the same chain have the same names.", "The name servers disagree");
+
+    public static Guarantee Durable { get; } = new(
+        "Durability", "An honest provider shows the newest file that it has accepted.", "A saved file is missing");
+
     public static Guarantee Swap { get; } = new(
         "No half swaps", "A transfer counts only in the history that its sender saw.", "Only half of a swap happens");
 

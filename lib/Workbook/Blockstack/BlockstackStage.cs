@@ -187,8 +187,12 @@ public sealed class BlockstackStage() : SystemStage<BlockstackCluster, Blockstac
     private string? Preorder(BitcoinPeer peer)
     {
         var old = _preorders.GetValueOrDefault(peer.Self.Name);
-        if (old is not null && !peer.IsLost(old.Txid) && !_ignored.Contains(old.Txid))
+        if (old is not null && !peer.IsLost(old.Txid) && !_ignored.Contains(old.Txid)
+            && peer.Chain.Confirmations(old.Txid) <= NameTable.PreorderLasts)
+        {
             return $"{peer.Self} has already sent a preorder.";
+        }
+
         if (peer.Wallet.Coins.Count == 0) return NoCoin(peer);
         var claim = Cluster.Preorder(peer.Self, Name, Fee(peer));
         _sent[claim.Txid] = _preorders[peer.Self.Name] = claim;

@@ -148,6 +148,9 @@ public sealed class BlockstackUser : ScriptedProcess<BlockstackUser>
             return Nothing(zone.Hub, "the name's owner has not signed this profile");
         }
 
+        // An old profile may list the key of a stolen phone.
+        if (Remember($"{name} {zone.Locker} {ProfileName}", profile.Version) is { } replaced)
+            return Nothing(zone.Hub, replaced);
         Step(zone.Hub, "the profile", "signed by the owner");
 
         var key = Profile.Parse(profile.Text).Keys.GetValueOrDefault(application, "");
@@ -159,11 +162,7 @@ public sealed class BlockstackUser : ScriptedProcess<BlockstackUser>
         if (found is null) return Nothing(zone.Hub, "there is no such file");
         if (rules.CheckSignatures && !(found.Signer == key && found.IsSigned(locker, file)))
             return Nothing(zone.Hub, $"the {application} app has not signed this file");
-        var seen = Seen[$"{name} {locker} {file}"];
-        if (rules.RememberVersions && found.Version < seen)
-            return Nothing(zone.Hub, $"this is version {found.Version}, but version {seen} exists");
-        if (rules == BlockstackRules.All) Believe(found.Version >= seen);
-        Seen[$"{name} {locker} {file}"] = Math.Max(seen, found.Version);
+        if (Remember($"{name} {locker} {file}", found.Version) is { } old) return Nothing(zone.Hub, old);
         Step(zone.Hub, $"the file, version {found.Version}", "signed with that key; is it the newest?");
         return new Visit(name, found.Text, path) { Version = found.Version };
 
@@ -178,21 +177,39 @@ public sealed class BlockstackUser : ScriptedProcess<BlockstackUser>
     }
 
     /// <summary>
-    /// Asks the Atlas peers in turn until one returns a zone file with the right hash.
+    /// Asks the Atlas peers in turn until one returns a zone file with the right hash. A silent
+    /// peer is asked again after the others.
     /// </summary>
     private async Task<(NodeId Atlas, ZoneFile Zone)?> Find(string hash)
     {
-        foreach (var atlas in _place.Atlas)
+        var open = new Queue<(NodeId Atlas, Tries Tries)>(_place.Atlas.Select(atlas => (atlas, new Tries())));
+        while (open.TryDequeue(out var next))
         {
-            var text = (await Insist<ZoneFileReply>(atlas, new GetZoneFile(hash), AskAgain)).Text;
-            if ((!_place.Rules.CheckZoneFileHash || NameOperation.HashOf(text) == hash)
-                && ZoneFile.Parse(text) is { } zone)
+            var reply = await Call<ZoneFileReply>(next.Atlas, new GetZoneFile(hash), AskAgain, next.Tries);
+            if (reply is null)
             {
-                return (atlas, zone);
+                open.Enqueue(next);
+            }
+            else if ((!_place.Rules.CheckZoneFileHash || NameOperation.HashOf(reply.Text) == hash)
+                && ZoneFile.Parse(reply.Text) is { } zone)
+            {
+                return (next.Atlas, zone);
             }
         }
 
         return null;
+    }
+
+    /// <summary>
+    /// Notes a file's version. Returns the complaint if the user has seen a newer one, or null.
+    /// </summary>
+    private string? Remember(string file, long version)
+    {
+        var seen = Seen[file];
+        if (version > seen) Seen[file] = version;
+        return _place.Rules.RememberVersions && version < seen
+            ? $"this is version {version}, but version {seen} exists"
+            : null;
     }
 
     /// <summary>The latest version of each file, or 0 for an unknown file.</summary>

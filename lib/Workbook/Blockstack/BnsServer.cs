@@ -43,7 +43,8 @@ public sealed class BnsServer : Process
     /// <inheritdoc/>
     protected override void Receive(Message message, Sender from)
     {
-        if (message is not Lookup lookup) return;
+        // A server that has not read the chain since it booted would call every name free.
+        if (message is not Lookup lookup || (_done.Count == 0 && _chain() is null)) return;
         var known = Lookup(lookup.Name);
         from.Reply(new LookupReply(known?.Owner.ToHex() ?? "", known?.ZoneFileHash ?? ""));
     }

@@ -21,6 +21,9 @@ internal enum Trick
     /// <summary>A provider returns the previous version from the third read on.</summary>
     OldVersion,
 
+    /// <summary>A provider returns any version of a file or a profile, or forges one.</summary>
+    AnyVersion,
+
     /// <summary>One of the user's own applications writes to another application's files.</summary>
     Game,
 }
@@ -38,7 +41,7 @@ internal enum Trick
 internal sealed class AtlasPeer(
     IReadOnlyList<NodeId> neighbours, Func<NameTable?> names, BlockstackRules rules, Trick trick) : Process
 {
-    private static readonly TimeSpan LooksEvery = 5.Minutes(), Timeout = 10.Seconds();
+    private static readonly TimeSpan LooksEvery = 5.Minutes();
 
     private readonly Dictionary<string, string> _files = [];
     private string? _first;
@@ -63,6 +66,9 @@ internal sealed class AtlasPeer(
                 break;
             case PushZoneFile push:
                 from.Reply(new PushReply(Keep(push.Text)));
+                break;
+            case ZoneFileReply fetched when Announced.Contains(NameOperation.HashOf(fetched.Text)):
+                Keep(fetched.Text);
                 break;
         }
     }
@@ -90,16 +96,14 @@ internal sealed class AtlasPeer(
     private IEnumerable<string> Announced =>
         (names()?.Names ?? []).Select(name => name.ZoneFileHash).Where(hash => hash.Length > 0);
 
+    /// <summary>Asks for the missing files. A reply counts however late it comes.</summary>
     private async Task Fetch()
     {
         while (true)
         {
             await Sleep(LooksEvery);
-            foreach (var hash in Announced.Where(hash => !_files.ContainsKey(hash)).ToList())
-            {
-                var reply = await Call<ZoneFileReply>(Random.Pick(neighbours), new GetZoneFile(hash), Timeout);
-                if (reply is not null && NameOperation.HashOf(reply.Text) == hash) Keep(reply.Text);
-            }
+            foreach (var hash in Announced.Where(hash => !_files.ContainsKey(hash)))
+                Send(Random.Pick(neighbours), new GetZoneFile(hash));
         }
     }
 }
@@ -150,14 +154,20 @@ internal sealed class GaiaHub(Trick trick) : Process
     private SignedFile Shown(GetFile get, List<SignedFile> versions)
     {
         var last = versions[^1];
+        if (trick == Trick.AnyVersion) return Random.Chance(0.1) ? Forged(get, last) : Random.Pick(versions);
         if (get.Name == BlockstackUser.ProfileName) return last;
         _looks++;
         return trick switch
         {
-            Trick.Forged when _looks >= 2 =>
-                SignedFile.Sign(PrivateKey.FromText(Self.Name), get.Locker, get.Name, "buy from us", last.Version),
+            Trick.Forged when _looks >= 2 => SignedByProvider(get, last),
             Trick.OldVersion when _looks >= 3 && versions.Count > 1 => versions[^2],
             _ => last,
         };
     }
+
+    private SignedFile SignedByProvider(GetFile get, SignedFile real) =>
+        SignedFile.Sign(PrivateKey.FromText(Self.Name), get.Locker, get.Name, "buy from us", real.Version);
+
+    private SignedFile Forged(GetFile get, SignedFile real) =>
+        Random.Pick([SignedByProvider(get, real), real with { Text = "buy from us" }, real with { Version = 9999 }]);
 }
