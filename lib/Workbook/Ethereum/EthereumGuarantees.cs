@@ -25,6 +25,9 @@ internal static class EthereumGuarantees
     public static Guarantee TrueState { get; } = new(
         "Valid state root", "A block's state root is the result of running its transactions.", "A miner invents money");
 
+    public static Guarantee ValidBlocks { get; } = new(
+        "Valid chain", "A node accepts only blocks that keep all rules.", "A node accepts a false block");
+
     public static Guarantee Solvent { get; } = new(
         "Solvency", "The bank holds as much as it owes.", "The bank is robbed");
 

@@ -6,7 +6,7 @@ using static Workbook.Ethereum.EthereumGuarantees;
 namespace Workbook.Ethereum;
 
 /// <summary>Scenes on a few nodes that show why each rule is needed.</summary>
-public static class EthereumScenes
+public static partial class EthereumScenes
 {
     private const int Nodes = 3;
 

@@ -9,23 +9,27 @@ public sealed partial class World
     private readonly List<Transaction> _paid = [];
 
     /// <summary>
-    /// Ends the faults, and checks that all nodes reach the same chain, that every payment that was
-    /// once mined is in a block or a pool, and that no payment answered two requests.
+    /// Ends the faults, and checks that all honest nodes reach the same chain, that every payment
+    /// that was once mined is in a block or a pool, and that no payment answered two requests.
     /// </summary>
     public override World EndInPeace()
     {
         base.EndInPeace();
         if (Run.IsCutOff) return this;
-        Run.Eventually(
-            OneChain,
-            () => _nodes.DistinctBy(node => this[node].Tree.Head.Block.Hash).Count() == 1,
-            Patience).RunToDeadlines();
+
+        // Only a new block makes nodes compare their chains, and on a stage nobody mines unasked.
+        if (!Agree()) Tell<EthereumNode>(Honest().MaxBy(node => node.Height)!.Self, node => node.FindBlock());
+        if (Run.Eventually(OneChain, Agree, Patience).RunToDeadlines().IsCutOff) return this;
         var isLost = _paid.Exists(payment => ReceiptOf(payment) is null
             && !this[_nodes[0]].Pool.Any(waiting => waiting.Hash == payment.Hash));
         Run.Judge(Kept, isLost ? "A mined payment is now in no block and no pool" : null);
         var areOne = _paid.DistinctBy(payment => payment.Hash).Count() < _paid.Count;
         Run.Judge(Kept, areOne ? "Two requests were answered by one payment" : null);
         return this;
+
+        IEnumerable<EthereumNode> Honest() => Up.Select(node => this[node]).Where(node => !node.Tree.Head.IsForged);
+
+        bool Agree() => Honest().DistinctBy(node => node.Tree.Head.Block.Hash).Count() <= 1;
     }
 
     /// <inheritdoc/>
@@ -54,6 +58,10 @@ public sealed partial class World
     {
         while (true)
         {
+            // A node takes a later nonce on trust, so the wallet must not promise more than it has.
+            var waiting = node.Pool.Count(pooled => pooled.Sender() == payer.Address);
+            if (node.State.BalanceOf(payer.Address) <= (1.1 * (waiting + 1)).Ethers())
+                return "refused: too little money";
             var payment = payer.Sign(payee.Address, [], 1.Ethers(), node);
             if (node.Submit(payment) is { } refusal) return $"refused: {refusal}";
             if (await node.Await(payment) is null) continue;

@@ -5,6 +5,9 @@ internal sealed record KnownBlock(Block Block, KnownBlock? Parent, WorldState St
 {
     public ulong Number => Block.Header.Number;
 
+    /// <summary>Whether this node has forged the block, or one before it.</summary>
+    public bool IsForged { get; init; }
+
     /// <summary>Whether another block is this block or one of its ancestors.</summary>
     public bool Has(KnownBlock other) => Chain.SkipWhile(block => block.Number > other.Number).First() == other;
 
@@ -69,6 +72,8 @@ internal sealed class BlockTree
         var (header, parent) = (block.Header, _blocks[block.Header.Parent]);
         if (!block.IsFound) return "it has no proof of work";
         if (header.Number != parent.Number + 1 || header.ChainId != _chainId) return "it belongs to another chain";
+        if (header.Time < parent.Block.Header.Time) return "it is older than its parent";
+        if (header.TransactionsRoot != RootOf(block.Transactions)) return "its header names other transactions";
         if (block.Uncles.Count > MostUncles
             || !header.Uncles.SequenceEqual(block.Uncles.Select(uncle => uncle.Hash).Distinct())
             || !block.Uncles.All(uncle => IsUncle(uncle, parent)))
@@ -91,7 +96,7 @@ internal sealed class BlockTree
             && RootOf(receipts) == header.ReceiptsRoot
             && run.GasUsed == header.GasUsed;
         if (_rules.CheckStateRoot && !isRight) return "whoever runs it comes to another state";
-        Take(new(block, parent, state, receipts));
+        Take(new(block, parent, state, receipts) { IsForged = parent.IsForged });
         return null;
     }
 
@@ -107,6 +112,7 @@ internal sealed class BlockTree
     {
         var (parent, state) = (Head, Head.State.Copy());
         header = header with { Parent = parent.Block.Hash, Number = parent.Number + 1, ChainId = _chainId };
+        header = header with { Time = Math.Max(header.Time, parent.Block.Header.Time) };
         var run = new TransactionRun(state, Context(header, parent), _rules);
         var (taken, receipts, left) = (new List<Transaction>(), new List<Receipt>(),
             waiting.Select(candidate => (Transaction: candidate, Sender: candidate.Sender()!.Value)).ToList());
@@ -127,12 +133,12 @@ internal sealed class BlockTree
         {
             GasUsed = run.GasUsed,
             StateRoot = state.Root,
-            TransactionsRoot = Block.RootOf(taken.Select(transaction => transaction.ToBytes())),
+            TransactionsRoot = RootOf(taken),
             ReceiptsRoot = RootOf(receipts),
             Uncles = [.. uncles.Select(uncle => uncle.Hash)],
         };
         var block = Block.Find(header, taken, uncles);
-        if (change is not null) Take(new(block, parent, state, receipts));
+        if (change is not null) Take(new(block, parent, state, receipts) { IsForged = true });
         return block;
     }
 
@@ -151,7 +157,7 @@ internal sealed class BlockTree
         if (uncle.Number + OldestUncle <= parent.Number || uncle.Number > parent.Number || !Block.IsLow(uncle.Hash))
             return false;
         var last = parent.Chain.Take(OldestUncle + 1).ToList();
-        return last.Exists(ancestor => ancestor.Block.Hash == uncle.Parent)
+        return last.Exists(ancestor => ancestor.Block.Hash == uncle.Parent && ancestor.Number + 1 == uncle.Number)
             && !last.Exists(
                 ancestor => ancestor.Block.Hash == uncle.Hash || ancestor.Block.Header.Uncles.Contains(uncle.Hash));
     }
@@ -168,6 +174,9 @@ internal sealed class BlockTree
 
         void Give(Address miner, in UInt256 amount) => state.SetBalance(miner, state.BalanceOf(miner) + amount);
     }
+
+    private static UInt256 RootOf(IEnumerable<Transaction> transactions) =>
+        Block.RootOf(transactions.Select(transaction => transaction.ToBytes()));
 
     private static UInt256 RootOf(IEnumerable<Receipt> receipts)
     {

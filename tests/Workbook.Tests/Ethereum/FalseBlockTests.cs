@@ -1,0 +1,51 @@
+using Workbook.Ethereum;
+using Workbook.Sim;
+
+namespace Workbook.Tests.Ethereum;
+
+/// <summary>A node checks every claim in a block.</summary>
+public sealed class FalseBlockTests
+{
+    private readonly World _world = new World(seed: 1, nodes: 1).Blocks(4);
+
+    public static TheoryData<int> Kinds => [.. Enumerable.Range(0, EthereumScenes.FalseBlocks)];
+
+    private BlockTree Tree => _world["n1"].Tree;
+
+    [Theory, MemberData(nameof(Kinds))]
+    public void A_block_with_one_thing_wrong_is_refused(int kind) =>
+        Assert.NotNull(Tree.Add(EthereumScenes.FalseBlock(_world["n1"], kind, _world.Mallory)));
+
+    [Fact]
+    public void An_uncle_cannot_claim_a_later_number_for_a_higher_reward()
+    {
+        var header = Tree.Mine(new BlockHeader(default, 0), []).Header;
+        var uncle = Block.Find(new(Tree.Head.Chain.Last().Block.Hash, Tree.Head.Number), [], []);
+
+        var refusal = Tree.Add(Block.Find(header with { Uncles = [uncle.Hash] }, [], [uncle.Header]));
+
+        Assert.Equal("it names uncles that are none", refusal);
+    }
+
+    [Fact]
+    public void An_uncle_is_paid_only_once()
+    {
+        var (uncle, rival) = (Mine(1), Mine(2));
+        Assert.All([rival, uncle], block => Assert.Null(Tree.Add(block)));
+        Assert.Null(Tree.Add(Mine(3)));
+
+        Assert.Equal([uncle.Hash], Tree.Head.Block.Header.Uncles);
+        Assert.Empty(Mine(4).Uncles);
+
+        Block Mine(ulong drawn) => Tree.Mine(new BlockHeader(default, 0) { PrevRandao = drawn }, []);
+    }
+
+    [Fact]
+    public void A_wallet_refuses_payments_beyond_its_balance()
+    {
+        _world.Alice.Pay(_world.Bob, 997.Ethers());
+        for (var request = 0; request < 5; request++) _world.Ask("n1", "alice pays bob 1 ether");
+
+        Assert.Null(_world.RunFor(10.Minutes()).Run.Unanswered());
+    }
+}
