@@ -21,7 +21,7 @@ public sealed partial class World
         if (!Agree()) Tell<EthereumNode>(Honest().MaxBy(node => node.Height)!.Self, node => node.FindBlock());
         if (Run.Eventually(OneChain, Agree, Patience).RunToDeadlines().IsCutOff) return this;
         var isLost = _paid.Exists(payment => ReceiptOf(payment) is null
-            && !this[_nodes[0]].Pool.Any(waiting => waiting.Hash == payment.Hash));
+            && !_nodes.Exists(node => this[node].Pool.Any(waiting => waiting.Hash == payment.Hash)));
         Run.Judge(Kept, isLost ? "A mined payment is now in no block and no pool" : null);
         var areOne = _paid.DistinctBy(payment => payment.Hash).Count() < _paid.Count;
         Run.Judge(Kept, areOne ? "Two requests were answered by one payment" : null);

@@ -13,13 +13,35 @@ namespace Workbook.Sundr;
 /// <param name="dice">Decides the lies.</param>
 internal sealed class SundrLiar(SundrWorld world, IReadOnlyList<string> users, Rng dice)
 {
-    private const int MostTries = 12;
+    private const int MostTries = 30;
 
-    /// <summary>The probability that one part of a reply is false.</summary>
-    private readonly double _often = dice.NextLogUniform(0.03, 0.5);
+    /// <summary>The probability of each kind of lie. Most kinds are off in most runs.</summary>
+    private readonly Dictionary<Lie, double> _often = Enum.GetValues<Lie>().ToDictionary(
+        lie => lie, lie => lie is Lie.Untried or Lie.Hidden ? dice.Pick([0, 0, 0, 0.03]) : dice.Pick([0, 0.1, 0.6]));
 
-    /// <summary>The probability that a lie is told untried.</summary>
-    private readonly double _careless = dice.Pick([0, 0.01, 0.1]);
+    private enum Lie
+    {
+        /// <summary>A reply is sent although the user's checks may refuse it.</summary>
+        Untried,
+
+        /// <summary>A user's newest operations are left out.</summary>
+        Hidden,
+
+        /// <summary>A signed operation is shown as pending.</summary>
+        Unsigned,
+
+        /// <summary>An earlier certificate takes a pending operation's place.</summary>
+        Replayed,
+
+        /// <summary>A pending operation is listed last.</summary>
+        Reordered,
+
+        /// <summary>A pending operation is said to sign another structure.</summary>
+        Misreported,
+
+        /// <summary>A group's older directory is shown.</summary>
+        OldDirectory,
+    }
 
     /// <summary>Builds a state that never existed from whole earlier states.</summary>
     public static SundrState Mixed(SundrServer server, string user, Rng dice)
@@ -42,44 +64,47 @@ internal sealed class SundrLiar(SundrWorld world, IReadOnlyList<string> users, R
     /// <summary>The state that a user sees next, or null if it keeps the one that it has.</summary>
     public SundrState? Choose(SundrServer server, string user)
     {
-        if (dice.Chance(_careless)) return dice.Chance(0.5) ? Mixed(server, user, dice) : MadeUp(server, user);
+        if (Tells(Lie.Untried)) return dice.Chance(0.5) ? Mixed(server, user, dice) : MadeUp(server, user);
         var last = server.Signatures.LastOrDefault(signed => signed.User == user);
         var read = new UpdateCertificate(user, (last?.Vector[user] ?? 0) + 1, null);
         return Enumerable.Range(0, MostTries).Select(_ => MadeUp(server, user)).FirstOrDefault(
             state => new ShownCheck(world, user, new(state.Latest, state.Pending)).FindLie(last, read) is null);
     }
 
-    /// <summary>Shows each user's work up to some point, and its next step as pending.</summary>
+    /// <summary>Shows each user's work up to some point, and the rest as pending.</summary>
     private SundrState MadeUp(SundrServer server, string user)
     {
-        var (all, seen) = (server.Signatures, server.ShownTo(user));
-        var counts = users.ToDictionary(other => other, Count);
         var state = new SundrState { Log = LogFor(server, user) };
-        List<VersionStructure> signed = [.. all.Where(known => known.Vector[known.User] <= counts[known.User])];
-        foreach (var own in signed.GroupBy(structure => structure.User)) state = state.With(own.Last());
+        var (all, signed, pending) = (server.Signatures, new List<VersionStructure>(), new List<Declared>());
+        foreach (var other in users)
+        {
+            var own = all.Where(structure => structure.User == other).ToList();
+            var last = other == user ? own.Count : own.Count + 1 - Back(Lie.Hidden);
+            var count = other == user ? last : Math.Max(0, Math.Min(own.Count, last) - Back(Lie.Unsigned));
+            signed.AddRange(own.Take(count));
+            if (count > 0) state = state.With(own[count - 1]);
+            for (var number = count + 1; number <= last && server.Declarations.ContainsKey((other, number)); number++)
+                pending.Add(server.Declarations[(other, Math.Max(1, number - Back(Lie.Replayed)))]);
+        }
+
         foreach (var group in world.Members.Keys)
         {
             var tables = signed.Where(structure => structure.Tables.ContainsKey(group))
-                .OrderBy(structure => structure.Vector[group]).ToList();
-            if (tables.ElementAtOrDefault(tables.Count - 1 - Back()) is { } table)
-                state = state with { Latest = state.Latest.SetItem(group, table) };
+                .OrderBy(structure => structure.Vector[group]).SkipLast(Back(Lie.OldDirectory));
+            var latest = state.Latest.Remove(group);
+            state = state with { Latest = tables.LastOrDefault() is { } table ? latest.Add(group, table) : latest };
         }
 
-        var pending = users.Where(other => other != user)
-            .SelectMany(other => Enumerable.Repeat((other, counts[other] + 1 - Back()), IsFalse() ? dice.Next(3) : 1))
-            .Select(server.Declarations.GetValueOrDefault).OfType<Declared>()
-            .OrderBy(open => IsFalse() ? dice.Next(2) * int.MaxValue : open.Expected.Vector.Numbers.Values.Sum());
-        foreach (var open in pending)
-            state = IsFalse() ? state.With(open.Certificate) : state with { Pending = state.Pending.Add(open) };
+        foreach (var open in pending.OrderBy(Place))
+        {
+            state = Tells(Lie.Misreported)
+                ? state.With(open.Certificate)
+                : state with { Pending = state.Pending.Add(open) };
+        }
+
         return state;
 
-        int Count(string other)
-        {
-            var newest = all.Count(structure => structure.User == other);
-            return other == user || !IsFalse() ? newest
-                : dice.Chance(0.5) ? newest - 1
-                : (seen.Latest.GetValueOrDefault(other)?.Vector[other] ?? 0) + dice.Next(-1, 2);
-        }
+        int Place(Declared open) => Tells(Lie.Reordered) ? int.MaxValue : open.Expected.Vector.Numbers.Values.Sum();
     }
 
     /// <summary>A log that some user sees, and that has this user's last line.</summary>
@@ -87,10 +112,11 @@ internal sealed class SundrLiar(SundrWorld world, IReadOnlyList<string> users, R
     {
         var own = server.ShownTo(user).Log.LastOrDefault(line => line.User == user);
         var logs = users.Select(other => server.ShownTo(other).Log).Where(log => own is null || log.Contains(own));
-        return IsFalse() ? dice.Pick([.. logs]) : logs.MaxBy(log => log.Count)!;
+        return Tells(Lie.Hidden) ? dice.Pick([.. logs]) : logs.MaxBy(log => log.Count)!;
     }
 
-    private bool IsFalse() => dice.Chance(_often);
+    private bool Tells(Lie lie) => dice.Chance(_often[lie]);
 
-    private int Back() => IsFalse() ? dice.Next(1, 3) : 0;
+    /// <summary>The number of steps by which a lie goes back; 0 if it is not told.</summary>
+    private int Back(Lie lie) => Tells(lie) ? dice.Pick([1, 1, 2]) : 0;
 }

@@ -32,8 +32,8 @@ public static partial class SundrScenes
     }
 
     /// <summary>
-    /// Two to four users with a file each, and one file of their group. Sometimes the group has so
-    /// many files that its directory splits.
+    /// Two to four users share their group's files, and sometimes two files of their own. In a few
+    /// runs the group has so many files that its directory splits.
     /// </summary>
     private static SundrCluster Shared(Schedule schedule, SundrRules? rules)
     {
@@ -43,8 +43,9 @@ public static partial class SundrScenes
         var users = random.Pick(["A B", "A B C", "A B C", "A B C D"]);
         var files = new SundrCluster(design, users, $"g: {users}", seed: schedule, rules: rules);
         string[] shared = [.. Enumerable.Range(1, random.Pick([1, 1, 1, 2, 2, 12])).Select(file => $"g/{file}")];
-        files.Run.Operations = [.. files.Users.SelectMany(
-            user => SundrCluster.OperationsOf(user, ["f", .. shared], ["A/f", "B/f", .. shared]))];
+        string[] own = random.Chance(0.5) ? [] : ["A/f", "B/f"];
+        files.Run.Operations = [.. files.Users.SelectMany(user => SundrCluster.OperationsOf(
+            user, [.. own.Where(path => path.StartsWith(user[0])), .. shared], [.. own, .. shared]))];
         return files;
     }
 

@@ -120,7 +120,7 @@ public sealed class SundrLieTests
         files.RunFor(100.Milliseconds()).Crash("A").Heal().Restart("A");
 
         Assert.NotNull(files.User("A").Found);
-        Assert.Equal("(there is no such file)", files.Read("B", "B/f"));
+        Assert.StartsWith("B refuses", files.Read("B", "B/f"));
     }
 
     [Fact]

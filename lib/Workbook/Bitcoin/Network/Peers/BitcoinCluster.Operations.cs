@@ -17,11 +17,14 @@ public sealed partial class BitcoinCluster
     public override BitcoinCluster EndInPeace()
     {
         base.EndInPeace();
-        Agree(tip => tip.Work);
-        if (Run.IsCutOff) return this;
 
-        // Only a block breaks a tie, and on a stage nobody mines unasked.
-        if (Differ(tip => tip.Hash)) Tell<BitcoinPeer>(_names[0], peer => peer.Mine());
+        // Only a block breaks a tie, and on a stage the peers are too weak to find one unasked.
+        if (Interval.TotalSeconds / _options.Power > Patience.TotalSeconds)
+        {
+            Agree(tip => tip.Work);
+            if (!Run.IsCutOff && Differ(tip => tip.Hash)) Tell<BitcoinPeer>(_names[0], peer => peer.Mine());
+        }
+
         Agree(tip => tip.Hash);
         if (Run.IsCutOff) return this;
         var replayed = new BlockChain(_options.Chain, known: _checked);
