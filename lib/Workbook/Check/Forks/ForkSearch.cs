@@ -15,7 +15,7 @@ internal sealed class ForkSearch
     private readonly string[] _clients;
     private readonly string[] _keys;
     private readonly Step[][] _steps;
-    private readonly HashSet<string> _hopeless = [];
+    private readonly Dictionary<string, ForkTree?> _solved = [];
     private int _tried;
 
     /// <param name="Operation">The operation.</param>
@@ -83,7 +83,14 @@ internal sealed class ForkSearch
 
         if (together == 0) return new(names, shared, []);
         var situation = Situation(together, placed, values, forks);
-        if (++_tried > MostSteps || _hopeless.Contains(situation)) return null;
+        if (!_solved.TryGetValue(situation, out var rest) && ++_tried <= MostSteps)
+            _solved[situation] = rest = Continue(together, placed, values, forks);
+        return rest is null ? null : new(names, [.. shared, .. rest.Shared], rest.Forks);
+    }
+
+    /// <summary>Goes on with a write or with a fork. The caller adds the clients' names.</summary>
+    private ForkTree? Continue(int together, int[] placed, string?[] values, int forks)
+    {
         foreach (var writer in Members(together).Where(
             client => _steps[client][placed[client]].IsWrite && IsNext(client, together, placed)))
         {
@@ -91,12 +98,10 @@ internal sealed class ForkSearch
             var after = (string?[])values.Clone();
             after[step.Key] = step.Operation.Argument;
             if (Solve(together, With(placed, writer), after, forks) is { } rest)
-                return new(names, [.. shared, step.Operation, .. rest.Shared], rest.Forks);
+                return new([], [step.Operation, .. rest.Shared], rest.Forks);
         }
 
-        if (forks > 0 && Parted(together, placed, values, forks - 1) is { } parts) return new(names, shared, parts);
-        _hopeless.Add(situation);
-        return null;
+        return forks > 0 && Parted(together, placed, values, forks - 1) is { } parts ? new([], [], parts) : null;
     }
 
     /// <summary>
