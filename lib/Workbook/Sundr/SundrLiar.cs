@@ -13,7 +13,7 @@ namespace Workbook.Sundr;
 /// <param name="dice">Decides the lies.</param>
 internal sealed class SundrLiar(SundrWorld world, IReadOnlyList<string> users, Rng dice)
 {
-    private const int MostTries = 30;
+    private const int MostTries = 8;
 
     /// <summary>The probability of each kind of lie. Most kinds are off in most runs.</summary>
     private readonly Dictionary<Lie, double> _often = Enum.GetValues<Lie>().ToDictionary(

@@ -31,6 +31,17 @@ public sealed class SundrLieTests
     }
 
     [Fact]
+    public void A_pending_change_cannot_take_the_number_of_a_dropped_directory()
+    {
+        var files = new SundrCluster(groups: "g: A B").Write("A", "g/x", "1").RunFor(1.Seconds());
+        var state = files.Server.ShownTo("C");
+        var pending = files.Write("B", "g/y", "1").Server.Declarations[("B", 1)].Certificate;
+        files.Show((state with { Latest = state.Latest.Remove("g") }).With(pending), "C");
+
+        Assert.Equal("C refuses: A has seen more changes in g than there are.", files.Read("C", "g/x"));
+    }
+
+    [Fact]
     public void A_crash_does_not_move_a_finished_write_behind_a_later_read()
     {
         var played = new SundrCluster(users: "A B").Play(files =>

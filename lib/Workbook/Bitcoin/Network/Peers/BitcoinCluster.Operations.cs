@@ -18,14 +18,15 @@ public sealed partial class BitcoinCluster
     {
         base.EndInPeace();
 
-        // Only a block breaks a tie, and on a stage the peers are too weak to find one unasked.
-        if (Interval.TotalSeconds / _options.Power > Patience.TotalSeconds)
+        // Only a block breaks a tie, and on a stage the peers are too weak to find one unasked. An
+        // attacker's secret branch may cause a second tie.
+        for (var tie = 0; tie < 2 && Interval.TotalSeconds / _options.Power > Patience.TotalSeconds; tie++)
         {
-            Agree(tip => tip.Work);
-            if (!Run.IsCutOff && Differ(tip => tip.Hash)) Tell<BitcoinPeer>(_names[0], peer => peer.Mine());
+            Agree(() => Peers.DistinctBy(peer => peer.Chain.Tip.Work).Count() == 1);
+            if (!Run.IsCutOff && !HaveOneTip()) Tell<BitcoinPeer>(_names[0], peer => peer.Mine());
         }
 
-        Agree(tip => tip.Hash);
+        Agree(HaveOneTip);
         if (Run.IsCutOff) return this;
         var replayed = new BlockChain(_options.Chain, known: _checked);
         foreach (var block in this[_names[0]].Chain.Blocks) replayed.Add(block.Block!);
@@ -39,11 +40,11 @@ public sealed partial class BitcoinCluster
         Run.Judge(Kept, areOne ? "Two requests were answered by one payment" : null);
         return this;
 
-        bool Differ<T>(Func<KnownBlock, T> by) => HonestPeers.DistinctBy(peer => by(peer.Chain.Tip)).Count() > 1;
+        bool HaveOneTip() => HonestPeers.DistinctBy(peer => peer.Chain.Tip.Hash).Count() == 1;
 
-        void Agree<T>(Func<KnownBlock, T> by)
+        void Agree(Func<bool> isAgreed)
         {
-            if (!Run.IsCutOff) Run.Eventually(OneChain, () => !Differ(by), Patience).RunToDeadlines();
+            if (!Run.IsCutOff) Run.Eventually(OneChain, isAgreed, Patience).RunToDeadlines();
         }
     }
 
