@@ -13,9 +13,6 @@ public static class RpcScenes
 
     private static readonly NetworkOptions Steady = new() { Delay = Delay.Constant(10.Milliseconds()) };
 
-    private static readonly Guarantee HonestFailure = new(
-        "Definite failure", "A put that is reported as failed has not happened.", "A client locks itself out");
-
     private static readonly StoreWorkload Load = new()
     {
         Keys = ["x", "y"],
@@ -94,7 +91,7 @@ public static class RpcScenes
     /// </summary>
     /// <inheritdoc cref="Troubles" path="/param"/>
     public static SceneRun Lock(Schedule schedule, RpcRules? rules = null) =>
-        Lock(new Simulation(schedule, Steady with { Loss = 0.1 }), rules, ["c1", "c2"]);
+        Lock(new LockCluster(new(schedule, Steady with { Loss = 0.1 }), clients: 2, rules));
 
     /// <summary>c1 takes a lock with a versioned put, and the reply is lost.</summary>
     /// <inheritdoc cref="Troubles" path="/param"/>
@@ -102,31 +99,33 @@ public static class RpcScenes
     {
         var run = new Simulation(schedule, Steady);
         LoseReplies(run, from: 25.Milliseconds());
-        return Lock(run, rules, ["c1"]);
+        return Lock(new LockCluster(run, clients: 1, rules));
     }
 
-    private static SceneRun Lock(Simulation run, RpcRules? rules, NodeId[] clients)
+    /// <summary>The <see cref="HardScenario"/>, for at-most-once calls.</summary>
+    /// <inheritdoc cref="Troubles" path="/param"/>
+    public static SceneRun Hard(Schedule schedule, RpcRules? rules = null)
     {
-        run.View = RpcPictures.View with
-        {
-            Title = "A lock with versions",
-            Nodes = [.. clients.Append(RpcCluster.Server).Select(node => node.Name)],
-            Explains = record => RpcPictures.ExplainLock(run, record),
-        };
-        run.Add(RpcCluster.Server, () => new VersionServer());
-        foreach (var client in clients) run.Add(client, () => new LockClient(RpcCluster.Server, rules ?? RpcRules.All));
-        run.Always(() => clients.Where(IsWrong).Select(client => new Violation(
-            HonestFailure, $"{client} holds the lock but thinks that its put failed, so it will never release it."))
-            .FirstOrDefault());
-        return SceneRun.Play(run, _ => run.Eventually(Guarantee.Answered, Waiting, 10.Seconds()));
-
-        bool IsWrong(NodeId client) =>
-            run.Process<LockClient>(client).IsRefused
-            && run.Process<VersionServer>(RpcCluster.Server)[LockClient.Key] == client.Name;
-
-        string? Waiting() => clients.Where(client => !run.Process<LockClient>(client).IsDone)
-            .Select(client => $"{client} still waits for the lock").FirstOrDefault();
+        var random = new Rng(schedule.Seed).Fork("cluster");
+        var handling = Delay.Uniform(TimeSpan.Zero, random.Pick([1, 10, 250]).Milliseconds());
+        var store = new RpcCluster(random.Next(1, 5), schedule, rules, handling: handling).ExpectTrouble();
+        return HardScenario.Play(store, new Swarm(Request: 25.Milliseconds(), Timeout: 200.Milliseconds()));
     }
+
+    /// <summary>
+    /// The <see cref="HardScenario"/>, for a lock with versions. Nobody crashes, as in lab 2 of
+    /// 2025: its server has no disk, and its lock has no lease.
+    /// </summary>
+    /// <inheritdoc cref="Troubles" path="/param"/>
+    public static SceneRun HardLock(Schedule schedule, RpcRules? rules = null)
+    {
+        var locks = new LockCluster(new(schedule, Steady), new Rng(schedule.Seed).Fork("cluster").Next(1, 5), rules);
+        var swarm = new Swarm(Request: 70.Milliseconds(), Timeout: 300.Milliseconds());
+        return HardScenario.Play(locks, swarm with { Kinds = FaultKinds.All & ~FaultKinds.Crashes });
+    }
+
+    private static SceneRun Lock(LockCluster locks) =>
+        locks.Play(_ => locks.Run.Eventually(Guarantee.Answered, locks.Waiting, 10.Seconds()));
 
     private static void LoseReplies(Simulation run, TimeSpan from)
     {

@@ -7,6 +7,7 @@ namespace Workbook.Rpc;
 public sealed class RpcStage() : SystemStage<RpcCluster, RpcRules>(RpcRules.Table)
 {
     private const string Key = "x";
+    private const int MostLetters = 12;
 
     private static readonly Guarantee AtMostOnce = new(
         "At most once", "The server never executes a call twice, however often it arrives.", "A call runs twice");
@@ -52,7 +53,7 @@ public sealed class RpcStage() : SystemStage<RpcCluster, RpcRules>(RpcRules.Tabl
         Button("c1", "append a", client => client.Append(Key, "a")),
         Button("c1", "erase", client => client.Put(Key, "")),
         Button("c2", "append b", client => client.Append(Key, "b")),
-        Button("c2", "read", client => client.Get(Key)),
+        Button("c2", "read", client => client.Get(Key)) with { IsRead = true },
     ];
 
     protected internal override IEnumerable<Challenge> Challenges =>
@@ -163,7 +164,12 @@ public sealed class RpcStage() : SystemStage<RpcCluster, RpcRules>(RpcRules.Tabl
     private static string Answer(KeyValueReply reply) =>
         reply is { Err: Err.Ok, Value: null } ? "done" : Quoted(reply.Value);
 
-    private static string Quoted(string? text) => string.IsNullOrEmpty(text) ? "empty" : $"“{text}”";
+    private static string Quoted(string? text) => text switch
+    {
+        null or "" => "empty",
+        { Length: > MostLetters } => $"“…{text[^(MostLetters / 2)..]}” ({text.Length} letters)",
+        _ => $"“{text}”",
+    };
 
     private static string Name(KeyValueRequest call) => $"{call.ClientId}'s call #{call.Sequence}";
 

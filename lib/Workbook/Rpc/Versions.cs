@@ -40,24 +40,37 @@ public sealed class LockClient(NodeId server, RpcRules rules) : Process
 {
     internal const string Key = "lock";
 
+    private Task _last = Task.CompletedTask;
+
     /// <summary>Whether the client has acquired and released the lock.</summary>
     public bool IsDone { get; private set; }
 
     /// <summary>Whether it thinks that somebody else has the lock.</summary>
     public bool IsRefused { get; private set; }
 
+    /// <summary>Whether it is between acquiring the lock and releasing it.</summary>
+    internal bool IsHolding { get; private set; }
+
+    /// <summary>Acquires the lock and releases it, after this client's earlier turns.</summary>
+    internal Task TakeTurn() => _last = TakeTurnAfter(_last);
+
     /// <inheritdoc/>
-    protected override void Start() => Spawn(async () =>
-    {
-        var version = await Lock();
-        await Sleep(10.Milliseconds());
-        await Put("", version);
-        IsDone = true;
-    });
+    protected override void Start() => Spawn(TakeTurn);
 
     /// <inheritdoc/>
     protected override void Receive(Message message, Sender from)
     {
+    }
+
+    private async Task TakeTurnAfter(Task earlier)
+    {
+        await earlier;
+        var version = await Lock();
+        IsHolding = true;
+        await Sleep(10.Milliseconds());
+        IsHolding = false;
+        await Put("", version);
+        IsDone = true;
     }
 
     /// <summary>Waits until it has the lock.</summary>
@@ -82,14 +95,18 @@ public sealed class LockClient(NodeId server, RpcRules rules) : Process
     private async Task<PutResult> Put(string value, long version)
     {
         var (reply, tries) = await Ask(new PutVersion(Key, value, version));
-        return reply.Result == PutResult.WrongVersion && tries > 1 && rules.SayMaybe ? PutResult.Maybe : reply.Result;
+
+        // The network may copy a request, too. Then the key has this put's own value.
+        var isRepeated = tries > 1 || reply.Value == value;
+        return reply.Result == PutResult.WrongVersion && isRepeated && rules.SayMaybe ? PutResult.Maybe : reply.Result;
     }
 
     private async Task<(VersionReply Reply, int Tries)> Ask(Message request)
     {
-        for (var tries = 1; ; tries++)
+        var tries = new Tries();
+        for (var sent = 1; ; sent++)
         {
-            if (await Call<VersionReply>(server, request, 100.Milliseconds()) is { } reply) return (reply, tries);
+            if (await Call<VersionReply>(server, request, 100.Milliseconds(), tries) is { } reply) return (reply, sent);
         }
     }
 }
