@@ -41,6 +41,9 @@ public sealed class CopsClient : ScriptedProcess<CopsClient>
     /// </summary>
     public IReadOnlyList<Needed> Context => _nearest;
 
+    /// <summary>The number of keys that its get transactions have read a second time.</summary>
+    internal int SecondRounds { get; private set; }
+
     /// <summary>A value that nobody has put before: <c>c1.14</c></summary>
     public string NewValue() => $"{UniqueName}.{++_values}";
 
@@ -149,6 +152,7 @@ public sealed class CopsClient : ScriptedProcess<CopsClient>
             while (reply is null && Now < until) reply = await Call<Found>(server, request, _options.RetryAfter, tries);
             if (reply is null) return null;
             found[at] = reply.Stored;
+            SecondRounds++;
         }
 
         return found;

@@ -180,12 +180,18 @@ public sealed class CopsCluster : Cluster<CopsCluster>
     public override CopsCluster EndInPeace()
     {
         if (!Mend(Clients.Concat(Places.All))) return this;
+
+        // A client may have hundreds of requests, and each move may wait for a write from afar.
+        if (Run.Requests.Count > 0) Run.Eventually(Guarantee.Answered, Waiting, Patience).RunToDeadlines();
         Run.Eventually(Guarantee.Answered, Waiting, 3.Seconds());
         Run.Eventually(CopsGuarantees.Convergence, Unfinished, 3.Seconds()).RunToDeadlines();
 
         // The clients of a scene do their own final reads.
         return Run.Requests.Count > 0 ? base.EndInPeace() : this;
     }
+
+    /// <inheritdoc/>
+    protected override TimeSpan Patience => 1.Minutes();
 
     /// <summary>
     /// An anomaly that clients saw is reported before a violation inside the servers.

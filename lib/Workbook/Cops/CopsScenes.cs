@@ -1,4 +1,5 @@
 using Workbook.Check;
+using Workbook.Parts;
 using Workbook.Sim;
 
 namespace Workbook.Cops;
@@ -43,6 +44,53 @@ public static class CopsScenes
             foreach (var (client, number) in cops.Clients.Select((client, number) => (client, number)))
                 cops.Do(client, user => number < 3 ? Change(user, cops) : LookAtAll(user, cops));
             cops.RunFor(Length / 2).EndInPeace();
+        });
+    }
+
+    /// <summary>
+    /// The <see cref="HardScenario"/>, in one to three datacenters. Users write chains of keys,
+    /// read several keys at once, and travel. Old versions may be kept for only a few milliseconds.
+    /// </summary>
+    /// <inheritdoc cref="Users"/>
+    public static SceneRun Hard(Schedule schedule, CopsRules? rules = null)
+    {
+        var random = new Rng(schedule.Seed).Fork("cluster");
+        var options = new CopsOptions
+        {
+            Far = Delay.Uniform(2.Milliseconds(), random.Pick([10, 100]).Milliseconds()),
+            RepeatAfter = 100.Milliseconds(),
+            KeepOldFor = random.Pick([5, 50, 5000]).Milliseconds(),
+        };
+        var network = new NetworkOptions { Delay = Delay.LongTail(0.5.Milliseconds(), 1) };
+        var cops = new CopsCluster(
+            random.Next(1, 4), random.Next(1, 4), random.Next(2, 6), schedule, rules, options, network);
+        cops.Run.Operations = [.. cops.Clients.SelectMany(client => HardOperations(client, cops.Places))];
+        cops.Run.SometimesInTheEnd("a get transaction needs its second round", () => cops.Clients.Any(
+            name => cops.Run[name].Process is CopsClient { SecondRounds: > 0 }));
+        return HardScenario.Play(cops, new Swarm(Request: 2.Milliseconds(), Timeout: 100.Milliseconds())
+        {
+            ClockDrift = 0.1,
+        });
+    }
+
+    private static IEnumerable<ClientOperation> HardOperations(NodeId name, CopsPlaces places)
+    {
+        return
+        [
+            Operation("put a key", 1, Put),
+            Operation("put three keys", 3, Put),
+            Operation("get and put", 1, client => Task.WhenAll(client.Get(client.Dice.Pick(Keys)), Put(client))),
+            Operation("get each key", 1, client => Task.WhenAll(Keys.Select(client.Get))) with { IsRead = true },
+            Operation("get all together", 3, client => client.GetTogether(Keys)) with { IsRead = true },
+            Operation("move", 1, client => client.MoveTo(client.Dice.Pick(places.Datacenters))),
+        ];
+
+        static Task Put(CopsClient client) => client.Put(client.Dice.Pick(Keys), client.NewValue());
+
+        ClientOperation Operation(string text, int times, Func<CopsClient, Task> step) => new(name, text, async user =>
+        {
+            for (var time = 0; time < times; time++) await step((CopsClient)user);
+            return "done";
         });
     }
 

@@ -23,8 +23,9 @@ public sealed class CopsServer(CopsPlaces places, CopsRules rules, CopsOptions o
 {
     private readonly SortedDictionary<string, List<Stored>> _versions = new(StringComparer.Ordinal);
     private readonly HashSet<Needed> _written = [];
+    private readonly HashSet<Needed> _hidden = [];
     private readonly Dictionary<(string Client, int Number), Stamp> _done = [];
-    private readonly List<(Needed Needed, Sender Asker)> _asking = [];
+    private readonly List<(Needed Needed, Caller Asker)> _asking = [];
     private readonly bool _isRuleOff = rules != CopsRules.All;
     private Journal<Shown>? _journal;
     private long _clock;
@@ -73,10 +74,10 @@ public sealed class CopsServer(CopsPlaces places, CopsRules rules, CopsOptions o
                 Spawn(() => Take(put, from));
                 break;
             case IsThere ask when Has(ask.Needed):
-                Confirm(ask.Needed, from);
+                Confirm(ask.Needed, from.Caller);
                 break;
-            case IsThere ask:
-                _asking.Add((ask.Needed, from));
+            case IsThere ask when !_asking.Contains((ask.Needed, from.Caller)):
+                _asking.Add((ask.Needed, from.Caller));
                 break;
         }
     }
@@ -117,8 +118,15 @@ public sealed class CopsServer(CopsPlaces places, CopsRules rules, CopsOptions o
     {
         var (version, needed) = (put.Stored.Version, new Needed(put.Key, put.Stored.Version));
         if (rules.LamportTime) _clock = Math.Max(_clock, version.Time);
-        if (rules.CheckDependencies && !_written.Contains(needed)) await Task.WhenAll(put.Nearest.Select(WaitFor));
-        if (!_written.Contains(needed)) Keep(new Shown(put));
+        if (!_written.Contains(needed))
+        {
+            // The sender repeats a write for as long as it is hidden. One copy does the waiting.
+            if (!_hidden.Add(needed)) return;
+            if (rules.CheckDependencies) await Task.WhenAll(put.Nearest.Select(WaitFor));
+            _hidden.Remove(needed);
+            Keep(new Shown(put));
+        }
+
         from.Reply(new Written(version));
     }
 
@@ -132,11 +140,11 @@ public sealed class CopsServer(CopsPlaces places, CopsRules rules, CopsOptions o
     private bool Has(Needed needed) =>
         rules.CheckExactVersion ? _written.Contains(needed) : Latest(needed.Key).Version.CompareTo(needed.Version) >= 0;
 
-    private void Confirm(Needed needed, Sender asker)
+    private void Confirm(Needed needed, Caller asker)
     {
         if (!_written.Contains(needed)) Note($"confirms {needed}, but has only a later version");
         Believe(_isRuleOff || HasStored(needed));
-        asker.Reply(new There());
+        Reply(asker, new There());
     }
 
     /// <summary>Persists a version before anybody can see it.</summary>

@@ -49,7 +49,7 @@ public sealed class CopsStage() : SystemStage<CopsCluster, CopsRules>(CopsRules.
         Cluster.Clients.SelectMany(client => new ClientOperation[]
         {
             new(client, "add photo", process => AddPhoto((CopsClient)process)),
-            new(client, "view album", process => View((CopsClient)process)),
+            new(client, "view album", process => View((CopsClient)process)) { IsRead = true },
         });
 
     protected internal override IEnumerable<Challenge> Challenges =>
@@ -121,7 +121,7 @@ public sealed class CopsStage() : SystemStage<CopsCluster, CopsRules>(CopsRules.
         return cops;
     }
 
-    protected internal override Violation? Judge() => _missingPhoto;
+    protected internal override Violation? Judge() => _missingPhoto ?? base.Judge();
 
     protected internal override MachineLook Look(Process process)
     {

@@ -68,4 +68,33 @@ public sealed class CopsClientTests
         Assert.Throws<ArgumentException>(() => new CopsCluster().CutOff("Q"));
         Assert.Throws<ArgumentException>(() => new CopsCluster().Wait("c1", client => client.MoveTo("Q")));
     }
+
+    [Fact]
+    public void A_hidden_write_is_checked_at_a_steady_rate_however_often_it_is_resent()
+    {
+        var cops = new CopsCluster(datacenters: 2);
+        cops.Run.Network.Cut(cops.Places.ServerOf("photo", "A"), cops.Places.ServerOf("photo", "B"));
+
+        cops.Put("photo", "cat", "c1").Put("album", "cat", "c1").RunFor(30.Seconds());
+
+        var checks = cops.Run.Trace.Records.Count(record => record is { Kind: TraceKind.Sent, Message: IsThere });
+        Assert.InRange(checks, 90, 110);
+        Assert.Equal("cat", cops.Heal().RunFor(1.Seconds()).Get("album", "c2"));
+    }
+
+    [Theory]
+    [InlineData(3)]
+    [InlineData(30)]
+    [InlineData(300)]
+    public void Writes_arrive_everywhere_on_a_slow_network(int factor)
+    {
+        var (near, far) = (Delay.Constant(factor.Milliseconds()), Delay.Constant(50 * factor.Milliseconds()));
+        var cops = new CopsCluster(datacenters: 2, options: new() { Far = far }, network: new() { Delay = near });
+
+        cops.Put("photo", "cat", "c1").Put("album", "cat", "c1").RunFor(60 * factor.Milliseconds());
+
+        IReadOnlyList<string?> seen = [];
+        cops.Wait("c2", async client => seen = await client.GetTogether("photo", "album"));
+        Assert.Equal(["cat", "cat"], seen);
+    }
 }
