@@ -37,6 +37,9 @@ public sealed class Database(
     /// <summary>Whether the other region's database and all caches know of every change.</summary>
     public bool IsQuiet => _unsent == 0 && (follower is null || _told == _log.Count);
 
+    /// <summary>The changes so far, oldest first.</summary>
+    internal IReadOnlyList<Change> Log => _log;
+
     /// <summary>A key's current row.</summary>
     public Row this[string key] => _rows.GetValueOrDefault(key, Nothing);
 

@@ -1,4 +1,5 @@
 using Workbook.Check;
+using Workbook.Parts;
 using Workbook.Sim;
 
 namespace Workbook.Memcache;
@@ -54,8 +55,61 @@ public static class MemcacheScenes
         return Play(site, [("a", "c1"), ("b", "c3")]);
     }
 
+    /// <summary>
+    /// The <see cref="HardScenario"/>. The seed decides whether there is a second region, a cold
+    /// cluster and a gutter. The hold-off outlasts the run, because §4.3 assumes that it outlasts
+    /// every delete's delay.
+    /// </summary>
+    /// <inheritdoc cref="Site"/>
+    public static SceneRun Hard(Schedule schedule, MemcacheRules? rules = null)
+    {
+        var random = new Rng(schedule.Seed).Fork("cluster");
+        var options = Short with { LeaseFor = random.Pick([10, 100, 10_000]).Milliseconds(), HoldOff = 1.Hours() };
+        var (east, isCold, hasGutter) = (random.Chance(0.5), random.Chance(0.4), random.Chance(0.25));
+        var site = new MemcacheSite(random.Next(1, 3), east, isCold, hasGutter, true, schedule, rules, options);
+        site.Run.Operations = [.. site.WebServers.SelectMany(HardOperations)];
+        if (east)
+        {
+            // A marker is lost with its cache, and the delete for another write may remove it (§5).
+            var (cache, inEast) = (site.Run["Z"].Process, site.WebServers.Skip(2 * site.WebServers.Count / 3).ToList());
+            site.MayMiss = read =>
+                inEast.Contains(read.Holder) && (read.Key[0] == 'k' || site.Run["Z"].Process != cache);
+        }
+
+        site.Run.SometimesInTheEnd("a read gives up on its cache", () => site.WebServers.Any(
+            name => site.Run[name].Process is WebServer { Bypasses: > 0 }));
+        return HardScenario.Play(site, new Swarm(Request: 8.Milliseconds(), Timeout: 100.Milliseconds()));
+    }
+
     private static NetworkOptions Uneven =>
         new() { Loss = 0.003, Reordering = 0.03, Straggling = Delay.Uniform(TimeSpan.Zero, 80.Milliseconds()) };
+
+    /// <summary>
+    /// All web servers share the key k, and a key that changes five times a second. A cold cluster
+    /// copies only keys that nobody has deleted yet.
+    /// </summary>
+    private static IEnumerable<ClientOperation> HardOperations(NodeId name)
+    {
+        return
+        [
+            Operation("read k", server => server.Read("k")) with { IsRead = true },
+            Operation("write k", server => WriteAndRead(server, "k")),
+            Operation("read the latest key", server => server.Read(Latest(server))) with { IsRead = true },
+            Operation("write the latest key", server => WriteAndRead(server, Latest(server))),
+            Operation("write a key of its own", server => WriteAndRead(server, server.NewValue())),
+        ];
+
+        static string Latest(WebServer server) => $"k{(int)(5 * server.Time.SinceStart.TotalSeconds)}";
+
+        static async Task<string> WriteAndRead(WebServer server, string key)
+        {
+            await server.Write(key, server.NewValue());
+            return await server.Read(key);
+        }
+
+        ClientOperation Operation(string words, Func<WebServer, Task<string>> request) =>
+            new(name, words, server => request((WebServer)server));
+    }
 
     private static SceneRun Play(MemcacheSite site, IReadOnlyList<(string Key, string Writer)> writers) =>
         site.Play(_ =>

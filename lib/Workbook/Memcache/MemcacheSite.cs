@@ -153,7 +153,7 @@ public sealed class MemcacheSite : Cluster<MemcacheSite>
         // cache.
         var inTurn = WebServers.Select((name, number) => (name, number)).OrderBy(server => server.number % webServers);
         Run.Operations = [.. inTurn.SelectMany(server => OperationsOf(server.name))];
-        Run.Always(() => Run.LastRan is { Process: WebServer { Missed: { } read } }
+        Run.Always(() => Run.LastRan is { Process: WebServer { Missed: { } read } } && !MayMiss(read)
             ? new(OwnWrites, $"{read.Holder} wrote {read.Key} = {read.New.Value}, but then reads {read.Old.Value}.")
             : null);
     }
@@ -167,6 +167,9 @@ public sealed class MemcacheSite : Cluster<MemcacheSite>
     /// <summary>Whether all databases and caches know of every change.</summary>
     public bool IsQuiet =>
         Database.IsQuiet && (Run.Nodes.All(node => node.Id != East) || Run.Process<Database>(East).IsQuiet);
+
+    /// <summary>Picks the reads that may miss their own write, because of a known race.</summary>
+    internal Func<StaleValue, bool> MayMiss { get; set; } = _ => false;
 
     /// <summary>
     /// Starts a script on a web server. The script continues as the run advances.
@@ -201,11 +204,10 @@ public sealed class MemcacheSite : Cluster<MemcacheSite>
         if (!Mend(Run.Nodes.Select(node => node.Id))) return this;
 
         // The gutter's values expire by then, unless that rule is off.
-        RunFor(2 * _gutterFor);
-        Run.Eventually(Agree, Old, 3.Seconds() + (4 * _lag)).RunToDeadlines();
+        RunFor(2 * _gutterFor).AwaitAgreement();
 
         // The web servers of a scene do their own final reads.
-        return Run.Requests.Count > 0 ? base.EndInPeace() : this;
+        return Run.Requests.Count > 0 ? base.EndInPeace().AwaitAgreement() : this;
     }
 
     /// <inheritdoc/>
@@ -246,6 +248,12 @@ public sealed class MemcacheSite : Cluster<MemcacheSite>
         Run.Add(name, cache);
     }
 
+    private MemcacheSite AwaitAgreement()
+    {
+        if (!Run.IsCutOff) Run.Eventually(Agree, Old, 3.Seconds() + (4 * _lag)).RunToDeadlines();
+        return this;
+    }
+
     private string? Old()
     {
         if (WebServers.FirstOrDefault(name => Run.Process<WebServer>(name).Busy > 0) is { Name: not null } busy)
@@ -256,6 +264,10 @@ public sealed class MemcacheSite : Cluster<MemcacheSite>
             if (Database[key].Version < version) return $"the database has forgotten a write to {key}";
         }
 
+        if (Database.Log.CountBy(change => change.Write).Any(write => write.Value > 1))
+            return "the database has executed a write twice";
+        if (Run.Nodes.Any(node => node.Process is Database copy && !copy.Log.SequenceEqual(Database.Log)))
+            return "the two databases have different logs";
         return StaleEntries().Select(stale => stale.ToString()).FirstOrDefault();
     }
 

@@ -22,9 +22,6 @@ public sealed class MemcacheStage() : SystemStage<MemcacheSite, MemcacheRules>(M
     };
 
     private readonly Dictionary<NodeId, (ulong Token, NodeId Holder)> _leases = [];
-
-    /// <summary>The web servers whose current read is known to need the database.</summary>
-    private readonly HashSet<NodeId> _sentToDatabase = [];
     private readonly Dictionary<string, long> _versions = [];
     private long _doneVersion;
     private int _writes;
@@ -169,7 +166,8 @@ public sealed class MemcacheStage() : SystemStage<MemcacheSite, MemcacheRules>(M
                 : $"{from} has k, so the database is not asked at all. This is a hit.",
             Wait when IsFirst($"{to} waits", Run.Requests.Count) =>
                 $"{from} has already given {_leases[from].Holder} the lease to fill in k, so it tells {to} to wait.",
-            Query when _sentToDatabase.Add(from) => Bypass(from),
+            Query when Run[from].Process is WebServer { Bypasses: > 0 } server
+                && IsFirst("bypass", (server, server.Bypasses)) => Bypass(from),
             Fill => $"The cache never asks the database, so {from} fills it. This is a look-aside cache.",
             Filled { IsStored: false } => $"{from} refuses the set, because {to}'s lease is no longer valid.",
             Delete when from != MemcacheSite.West && IsFirst($"{from} deletes", _writes) =>
@@ -187,7 +185,6 @@ public sealed class MemcacheStage() : SystemStage<MemcacheSite, MemcacheRules>(M
     private async Task<string> ReadKey(Process server)
     {
         var done = _doneVersion;
-        _sentToDatabase.Remove(server.Self);
         var value = await ((WebServer)server).Read("k");
         _hasReadOld |= _versions.GetValueOrDefault(value) < done;
         return value;
@@ -205,7 +202,6 @@ public sealed class MemcacheStage() : SystemStage<MemcacheSite, MemcacheRules>(M
     {
         var isShared = _leases.TryGetValue(cache, out var lease) && lease.Token == token && lease.Holder != server;
         _leases[cache] = (token, server);
-        _sentToDatabase.Add(server);
         _isHerd |= isShared;
         return isShared
             ? $"{cache} has sent {lease.Holder} to the database already, and now sends {server} there, too."

@@ -20,6 +20,7 @@ public sealed class MemcachedServer(bool isCold, bool isGutter, MemcacheRules ru
     private readonly Dictionary<string, Instant> _holdOff = [];
     private readonly HashSet<string> _markers = [];
     private readonly bool _isRuleOff = rules != MemcacheRules.All;
+    private Instant _holdOffAll;
 
     /// <summary>The cached values that have not expired.</summary>
     public IEnumerable<(string Key, Row Row)> Items =>
@@ -27,6 +28,14 @@ public sealed class MemcachedServer(bool isCold, bool isGutter, MemcacheRules ru
 
     /// <summary>When the lease on a key was given out; null when there is none.</summary>
     internal Instant? LeasedAt(string key) => _leases.TryGetValue(key, out var lease) ? lease.Issued : null;
+
+    /// <summary>
+    /// A crash loses the hold-offs, so a cold cache that reboots assumes one for every key.
+    /// </summary>
+    protected override void Start()
+    {
+        if (Incarnation > 1 && rules.HoldOffInColdCluster) _holdOffAll = Now + options.HoldOff;
+    }
 
     /// <inheritdoc/>
     protected override void Receive(Message message, Sender from)
@@ -71,7 +80,7 @@ public sealed class MemcachedServer(bool isCold, bool isGutter, MemcacheRules ru
     private bool Store(Fill fill)
     {
         var isAllowed = fill.Token is null
-            ? !_items.ContainsKey(fill.Key) && _holdOff.GetValueOrDefault(fill.Key) <= Now
+            ? !_items.ContainsKey(fill.Key) && _holdOff.GetValueOrDefault(fill.Key, _holdOffAll) <= Now
             : !rules.CheckTokenOnSet || (_leases.TryGetValue(fill.Key, out var lease) && lease.Token == fill.Token);
         if (!isAllowed) return false;
 

@@ -27,8 +27,11 @@ public sealed class WebServer : ScriptedProcess<WebServer>
     /// <summary>The number of user requests that are still running.</summary>
     public int Busy { get; private set; }
 
-    /// <summary>The first read that missed this server's own write.</summary>
+    /// <summary>The latest read that missed this server's own write.</summary>
     internal StaleValue? Missed { get; private set; }
+
+    /// <summary>The number of reads that gave up on the cache.</summary>
+    internal int Bypasses { get; private set; }
 
     /// <summary>A value that nobody has written before: <c>c1.14</c></summary>
     public string NewValue() => $"{UniqueName}.{++_values}";
@@ -40,7 +43,7 @@ public sealed class WebServer : ScriptedProcess<WebServer>
         var own = _own.GetValueOrDefault(key);
         var row = await Find(key);
         Busy--;
-        if (row.Version < own?.Version && _place.JudgesOwnWrites) Missed ??= new(Self, key, row, own);
+        if (row.Version < own?.Version && _place.JudgesOwnWrites) Missed = new(Self, key, row, own);
         return row.Value;
     }
 
@@ -106,6 +109,7 @@ public sealed class WebServer : ScriptedProcess<WebServer>
         }
 
         // Without a token, the database's answer is not cached (§3.1).
+        Bypasses++;
         return (await Ask<Answer>(_place.Master, new Query(key))).Row;
     }
 

@@ -75,4 +75,40 @@ public sealed class WebServerTests
         Assert.Throws<ArgumentException>(() => new MemcacheSite(0));
         Assert.Throws<ArgumentException>(() => new MemcacheSite(options: new() { RepeatAfter = TimeSpan.Zero }));
     }
+
+    [Fact]
+    public void A_cold_cache_that_boots_again_does_not_copy_a_deleted_value()
+    {
+        var site = new MemcacheSite(isCold: true).Write("k", "old", "c3").RunFor(3.Seconds());
+        site.Read("k", "c3");
+        site.Run.Network.Cut("west", "Y");
+        site.Write("k", "new", "c1").RunFor(100.Milliseconds()).Crash("X").Restart("X").Read("k", "c2");
+
+        Assert.Equal("new", site.Heal().RunFor(1.Seconds()).Read("k", "c2"));
+    }
+
+    [Theory]
+    [InlineData(3, 1)]
+    [InlineData(30, 30)]
+    [InlineData(300, 300)]
+    public void The_cache_helps_on_a_slow_network_once_the_timeouts_are_raised(int milliseconds, int factor)
+    {
+        var usual = new MemcacheOptions();
+        var raised = usual with
+        {
+            GetTimeout = factor * usual.GetTimeout,
+            RepeatAfter = factor * usual.RepeatAfter,
+            WaitAtMost = factor * usual.WaitAtMost,
+        };
+        var network = new NetworkOptions { Delay = Delay.Constant(milliseconds.Milliseconds()) };
+        var site = new MemcacheSite(options: raised, network: network).Write("k", "new", "c1").RunFor(5.Seconds());
+
+        Assert.Equal(("new", "new", 1), (site.Read("k", "c1"), site.Read("k", "c2"), site.Database.Queries));
+        Assert.Equal("new", new MemcacheSite(network: network).Write("k", "new", "c1").Read("k", "c1"));
+    }
+
+    [Fact]
+    public void The_stage_does_not_take_two_reads_at_once_for_a_bypass() => Assert.DoesNotContain(
+        new MemcacheStage { Script = "1ms c1 read k; 2.5ms c1 read k" }.Record().Run.Lines,
+        line => line.Text.Contains("straight to the database", StringComparison.Ordinal));
 }
