@@ -119,6 +119,7 @@ public sealed class MapReduceStage() : SystemStage<MapReduceCluster, MapReduceRu
             Network = new NetworkOptions { Delay = Delay.Constant(10.Milliseconds()) },
             Costs = new(1220.Milliseconds(), 600.Milliseconds(), 100.Milliseconds(), Chunks: 1),
             BackupAfter = 2.5.Seconds(),
+            LongestFetch = 4.Seconds(),
         });
 
     protected internal override MachineLook Look(Process process) => process switch
@@ -171,9 +172,10 @@ public sealed class MapReduceStage() : SystemStage<MapReduceCluster, MapReduceRu
             $"{record.Node} boots again, as a new worker without any of its old pairs.",
         _ when SecondReport(record) is { } map => PerJob($"{record.Peer} reports map {map}, which is already done. "
             + $"The coordinator {(Cluster.Rules.FirstCompletionOnly ? "ignores that" : "accepts both results")}."),
-        { Kind: TraceKind.Delivered, Message: MapFinished report }
-            when Coordinator.Attempts.ElementAtOrDefault(report.Attempt) is { } attempt && HasOvertaken(attempt) =>
-            PerJob($"{record.Peer}'s backup of map {report.Map} is the first to report, so the job can use its pairs."),
+        _ when Reported(record) is { } attempt && HasOvertaken(attempt) => PerJob(
+            $"{record.Peer}'s backup of map {attempt.Task} is the first to report, so the job can use its pairs."),
+        { Kind: TraceKind.Dropped, Message: FetchSegment } when Run[record.Node].IsUp && Run[record.Peer].IsUp =>
+            PerJob("A request for pairs is lost. The reduce task will ask again, until it has them all."),
         _ => null,
     };
 
@@ -273,10 +275,13 @@ public sealed class MapReduceStage() : SystemStage<MapReduceCluster, MapReduceRu
 
     /// <summary>The map task that has just been reported by a second worker, if any.</summary>
     private int? SecondReport(TraceRecord record) =>
+        Reported(record) is { Outcome: AttemptOutcome.TooLate } attempt ? attempt.Task : null;
+
+    /// <summary>The map attempt of this job whose report has just arrived, if any.</summary>
+    private TaskAttempt? Reported(TraceRecord record) =>
         record is { Kind: TraceKind.Delivered, Message: MapFinished report }
-        && Coordinator.Attempts.ElementAtOrDefault(report.Attempt)?.Outcome == AttemptOutcome.TooLate
-            ? report.Map
-            : null;
+        && Coordinator.Attempts.ElementAtOrDefault(report.Attempt) is { } attempt
+        && (attempt.Worker, attempt.Session) == (record.Peer, report.Session) ? attempt : null;
 
     private string? PerJob(string sentence) => IsFirst(sentence, Coordinator) ? sentence : null;
 }

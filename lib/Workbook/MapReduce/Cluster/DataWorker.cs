@@ -34,6 +34,9 @@ public sealed record WorkerSettings(
 
     /// <summary>The pause before a reducer asks for more map outputs.</summary>
     public TimeSpan PollEvery { get; init; } = 500.Milliseconds();
+
+    /// <summary>The longest timeout for fetching a segment.</summary>
+    internal TimeSpan LongestFetch { get; init; } = 1.Minutes();
 }
 
 /// <summary>A worker that runs map and reduce tasks over real bytes.</summary>
@@ -113,7 +116,7 @@ public class DataWorker(WorkerSettings settings) : MapReduceWorker(settings.Coor
     /// </summary>
     private async Task<IReadOnlyList<ReadOnlyMemory<byte>>?> Gather(RunReduce order)
     {
-        var input = Input = new ReduceInput(FetchPatience, Rules.FirstCompletionOnly);
+        var input = Input = new ReduceInput(FetchPatience, settings.LongestFetch, Rules.FirstCompletionOnly);
         var fetching = new List<Task>();
         while (true)
         {

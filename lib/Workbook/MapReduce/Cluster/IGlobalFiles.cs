@@ -53,4 +53,6 @@ public sealed class GlobalFilesInMemory : IGlobalFiles
         _files[newName] = _files[file];
         _files.Remove(file);
     }
+
+    internal void Delete(string file) => _files.Remove(file);
 }

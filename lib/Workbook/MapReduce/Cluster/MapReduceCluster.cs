@@ -35,6 +35,9 @@ public sealed record ClusterOptions
 
     /// <inheritdoc cref="CoordinatorSettings.BackupAfter"/>
     internal TimeSpan BackupAfter { get; init; }
+
+    /// <inheritdoc cref="WorkerSettings.LongestFetch"/>
+    internal TimeSpan LongestFetch { get; init; } = 1.Minutes();
 }
 
 /// <summary>
@@ -57,6 +60,7 @@ public sealed class MapReduceCluster : Cluster<MapReduceCluster>
     private readonly Job _job;
     private readonly IReadOnlyList<InputFile> _inputs;
     private readonly ClusterOptions _options;
+    private int _jobs;
 
     /// <summary>Boots the cluster at virtual time 0.</summary>
     /// <param name="job">The job; by default, the lecture's word count.</param>
@@ -84,7 +88,8 @@ public sealed class MapReduceCluster : Cluster<MapReduceCluster>
         for (var number = 1; number <= _options.Workers; number++)
         {
             var slowness = _options.Slowness.ElementAtOrDefault(number - 1);
-            Run.Add($"w{number}", () => BootWorker(slowness > 0 ? slowness : 1));
+            NodeId name = $"w{number}";
+            Run.Add(name, () => BootWorker(name, slowness > 0 ? slowness : 1));
         }
 
         Run.Operations =
@@ -137,10 +142,14 @@ public sealed class MapReduceCluster : Cluster<MapReduceCluster>
         return this;
     }
 
-    /// <inheritdoc/>
+    /// <summary>
+    /// Mends everything. Then the job must finish with the right output, though nobody may wait.
+    /// </summary>
     public override MapReduceCluster EndInPeace()
     {
-        base.EndInPeace();
+        if (base.EndInPeace().Run.IsCutOff) return this;
+        Run.Eventually(MapReduceGuarantees.Finishes, () => Status == "done" ? null : $"Only {Coordinator}", Patience)
+            .RunToDeadlines();
         if (Status == "done") Run.Judge(MapReduceGuarantees.SequentialOutput, Difference());
         return this;
     }
@@ -179,23 +188,38 @@ public sealed class MapReduceCluster : Cluster<MapReduceCluster>
 
     /// <summary>
     /// A job dies with its coordinator, and the user runs the program again (§3.3). That starts a
-    /// new worker on every machine, too (§3.1, step 1).
+    /// new worker on every machine, too (§3.1, step 1), and removes the earlier output.
     /// </summary>
     private MapReduceCoordinator BootCoordinator()
     {
-        foreach (var worker in Workers.Where(worker => Run[worker].IsUp))
-            Run.At(Run.Now.SinceStart, () => Run.Crash(worker).Restart(worker));
-
+        foreach (var worker in Workers.Where(worker => Run[worker].IsUp)) Replace(worker);
+        for (var reduce = 0; reduce < _options.Reducers; reduce++) Files.Delete($"mr-out-{reduce}");
         var splits = _inputs.SelectMany(input => Split.Cut(input.Name, input.Bytes, _options.SplitSize)).ToList();
-        var job = new JobDescription("job", splits, _options.Reducers);
+        var job = new JobDescription("job", splits, _options.Reducers) { Number = _jobs++ };
         var settings = new CoordinatorSettings(job) { Rules = Rules, BackupAfter = _options.BackupAfter };
         return Coordinator = new MapReduceCoordinator(settings);
     }
 
-    private DataWorker BootWorker(double slowness) => new(new WorkerSettings(CoordinatorId, _ => _job, _ => Files)
+    /// <summary>
+    /// A worker that has not heard its coordinator for minutes exits. If the job still runs, the
+    /// cluster starts a new worker on that machine.
+    /// </summary>
+    private DataWorker BootWorker(NodeId name, double slowness)
     {
-        Rules = Rules,
-        Costs = _options.Costs,
-        Slowness = slowness,
-    });
+        var settings = new WorkerSettings(CoordinatorId, _ => _job, _ => Files)
+        {
+            Rules = Rules,
+            Costs = _options.Costs,
+            Slowness = slowness,
+            LongestFetch = _options.LongestFetch,
+        };
+        return new(settings) { Left = ReplaceIfNeeded };
+
+        void ReplaceIfNeeded()
+        {
+            if (Status == "running") Replace(name);
+        }
+    }
+
+    private void Replace(NodeId worker) => Run.At(Run.Now.SinceStart, () => Run.Crash(worker).Restart(worker));
 }

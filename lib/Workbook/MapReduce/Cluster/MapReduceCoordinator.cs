@@ -104,6 +104,7 @@ public sealed partial class MapReduceCoordinator : Process
                 _knowTheJob.Add(from);
                 from.Reply(_settings.Description);
                 break;
+            case RequestTask { Job: var job } when job != _settings.Description.Number:
             case not null when !_knowTheJob.Contains(from):
                 // The sender works for an earlier coordinator at this address, so its task numbers
                 // belong to another job.

@@ -1,5 +1,6 @@
 using System.Text;
 using Workbook.Check;
+using Workbook.Parts;
 using Workbook.Sim;
 
 namespace Workbook.MapReduce.Cluster;
@@ -128,6 +129,42 @@ public static class MapReduceScenes
 
         IReadOnlyList<int> Lengths(int map, string letter) => [.. Encoding.UTF8.GetString(inputs[map].Bytes).Split()
             .Where(word => word.StartsWith(letter, StringComparison.Ordinal)).Select(word => word.Length)];
+    }
+
+    /// <summary>
+    /// The <see cref="HardScenario"/>, on one to five workers. A job takes only seconds, so the
+    /// user runs it again and again. Every job that is done must have the right output.
+    /// </summary>
+    /// <inheritdoc cref="WordCount" path="/param"/>
+    public static SceneRun Hard(Schedule schedule, MapReduceRules? rules = null)
+    {
+        var random = new Rng(schedule.Seed).Fork("cluster");
+        var cluster = new MapReduceCluster(Count, Inputs(schedule.Seed), schedule, new ClusterOptions
+        {
+            Workers = random.Next(1, 6),
+            Reducers = random.Next(1, 5),
+            Rules = rules ?? MapReduceRules.All,
+            Slowness = [.. Enumerable.Range(0, 5).Select(_ => random.Chance(0.2) ? 6.0 : 1.0)],
+            BackupAfter = random.Pick([0, 2]).Seconds(),
+        });
+        var (run, attempts) = (cluster.Run, new List<TaskAttempt>());
+        run.Operations = [new(MapReduceCluster.CoordinatorId, "run the job again when it is done", RunAgain)];
+        run.Always(() => cluster.Coordinator.IsDone ? MapReduceGuarantees.WrongOutput(cluster, "count") : null);
+        foreach (var (sign, holds) in Signs) run.SometimesInTheEnd(sign, () => attempts.Any(holds));
+        return HardScenario.Play(cluster, new Swarm(Request: 1.Seconds(), Timeout: 4.Seconds()));
+
+        async Task<string> RunAgain(Process process)
+        {
+            var coordinator = (MapReduceCoordinator)process;
+            await coordinator.Ended;
+            run.At(run.Now.SinceStart + 1.Milliseconds(), () =>
+            {
+                if (run[coordinator.Self].Process != coordinator || run.Now >= run.FaultsEnd) return;
+                attempts.AddRange(coordinator.Attempts);
+                run.Crash(coordinator.Self).Restart(coordinator.Self);
+            });
+            return cluster.Status;
+        }
     }
 
     private static MapReduceCluster Cluster(

@@ -104,15 +104,15 @@ public abstract class MapReduceWorker(NodeId coordinator) : Process
     {
         if (await Ask<JobDescription>(new AskJob()) is not { } job) return;
         await Prepare(job);
-        Spawn(() => Serve(TaskKind.Map));
-        Spawn(() => Serve(TaskKind.Reduce));
+        Spawn(() => Serve(TaskKind.Map, job.Number));
+        Spawn(() => Serve(TaskKind.Reduce, job.Number));
     }
 
-    private async Task Serve(TaskKind kind)
+    private async Task Serve(TaskKind kind, int job)
     {
         while (!HasLeft)
         {
-            switch (await Call<Message>(coordinator, new RequestTask(kind, Session), Patience))
+            switch (await Call<Message>(coordinator, new RequestTask(kind, Session) { Job = job }, Patience))
             {
                 case RunMap order:
                     await Try(kind, order.Map, Map(order));

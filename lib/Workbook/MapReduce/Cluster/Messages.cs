@@ -18,6 +18,11 @@ public sealed record JobDescription(string App, IReadOnlyList<Split> Splits, int
     /// The folders of a real job; null in the simulator, where workers share files in memory.
     /// </summary>
     public JobFolders? Folders { get; init; }
+
+    /// <summary>
+    /// The number of earlier jobs on a simulated cluster, whose messages may still be under way.
+    /// </summary>
+    public int Number { get; init; }
 }
 
 /// <summary>The full paths of a real job's folders.</summary>
@@ -34,7 +39,11 @@ public sealed record JobFolders(string Input, string Unfinished, string Output);
 /// <param name="Session">
 /// The number of this worker process. A restarted worker has a higher one.
 /// </param>
-public sealed record RequestTask(TaskKind Kind, long Session) : Message;
+public sealed record RequestTask(TaskKind Kind, long Session) : Message
+{
+    /// <summary>The number of the job that the worker works for.</summary>
+    public int Job { get; init; }
+}
 
 /// <summary>Coordinator → worker: run this map task.</summary>
 /// <param name="Map">0 to M − 1.</param>

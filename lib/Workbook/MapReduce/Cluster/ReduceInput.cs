@@ -6,10 +6,8 @@ namespace Workbook.MapReduce.Cluster;
 /// The input of a reduce task during the shuffle: the fetched segments, and the locations of the
 /// others.
 /// </summary>
-internal sealed class ReduceInput(TimeSpan firstPatience, bool firstCompletionOnly)
+internal sealed class ReduceInput(TimeSpan firstPatience, TimeSpan mostPatience, bool firstCompletionOnly)
 {
-    private static readonly TimeSpan MostPatience = 1.Minutes();
-
     private readonly SortedDictionary<(int Map, int Place), ReadOnlyMemory<byte>> _fetched = [];
     private readonly List<(MapOutput Output, int Place)> _wanted = [];
     private readonly HashSet<int> _maps = [];
@@ -68,12 +66,12 @@ internal sealed class ReduceInput(TimeSpan firstPatience, bool firstCompletionOn
 
     /// <summary>
     /// The timeout for a fetch from that worker. A silent worker may be dead, but its segment may
-    /// also just be large. So each retry gets twice the time.
+    /// also just be large. So each retry gets twice the time, up to a limit.
     /// </summary>
     public TimeSpan Patience(MapOutput output)
     {
         var patience = _patience.GetValueOrDefault(SourceOf(output), firstPatience);
-        _patience[SourceOf(output)] = 2 * patience < MostPatience ? 2 * patience : MostPatience;
+        _patience[SourceOf(output)] = 2 * patience < mostPatience ? 2 * patience : mostPatience;
         return patience;
     }
 
