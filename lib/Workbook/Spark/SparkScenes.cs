@@ -1,4 +1,5 @@
 using Workbook.Check;
+using Workbook.Parts;
 using Workbook.Sim;
 using Workbook.Spark.Apps;
 using Workbook.Spark.Cluster;
@@ -213,6 +214,20 @@ public static class SparkScenes
         });
     }
 
+    /// <summary>The <see cref="HardScenario"/>: a shell on one to five workers.</summary>
+    /// <inheritdoc cref="Counter"/>
+    public static SceneRun Hard(Schedule schedule, SparkRules? rules = null)
+    {
+        var random = new Rng(schedule.Seed).Fork("cluster");
+        var options = Slow with { Cores = random.Next(1, 4), GiveUpAfter = random.Pick([3, 120]).Seconds() };
+        var shell = new SparkShell(
+            new SparkCluster(random.Next(1, 6), schedule, options),
+            new() { Partitions = random.Next(2, 5), Memory = 1L << random.Next(9, 14), Rules = rules ?? new() },
+            ShellQuestion.All);
+        ExpectLosses(shell.Run, () => shell.Jobs);
+        return HardScenario.Play(shell, new Swarm(Request: 300.Milliseconds(), Timeout: 1.5.Seconds()));
+    }
+
     private static Violation ReadAgain(SparkCluster cluster, IterationReport round)
     {
         new SparkEvidence(cluster.Run).Repeated(
@@ -233,16 +248,7 @@ public static class SparkScenes
         var spark = new SparkContext(
             cluster, new SparkOptions { Partitions = 6, Memory = memory, Rules = rules ?? SparkRules.All });
         cluster.Run.Plan(faults);
-        if (faults.Count > 0)
-        {
-            cluster.Run.SometimesInTheEnd(
-                "an attempt that came to nothing", () => spark.Jobs.Any(job => job.Tasks.Any(task => !task.Succeeded)));
-            cluster.Run.SometimesInTheEnd("a task that was done, lost and done again", () => spark.Jobs.Any(job =>
-                job.Tasks.Where(task => task.Succeeded)
-                    .GroupBy(task => (task.Stage, task.Partition))
-                    .Any(task => task.Count() > 1)));
-        }
-
+        if (faults.Count > 0) ExpectLosses(cluster.Run, () => spark.Jobs);
         return cluster.Play(_ => cluster.Run.Judge(Broken()));
 
         Violation? Broken()
@@ -257,6 +263,12 @@ public static class SparkScenes
             }
         }
     }
+
+    private static void ExpectLosses(Simulation run, Func<IReadOnlyList<JobReport>> jobs) => run
+        .SometimesInTheEnd(
+            "an attempt that came to nothing", () => jobs().Any(job => job.Tasks.Any(task => !task.Succeeded)))
+        .SometimesInTheEnd("a task that was done, lost and done again", () => jobs().Any(job => job.Tasks
+            .Where(task => task.Succeeded).CountBy(task => (task.Stage, task.Partition)).Any(runs => runs.Value > 1)));
 
     private static IReadOnlyList<PlannedFault> DrawFaults(ulong seed) =>
         new FaultProfile

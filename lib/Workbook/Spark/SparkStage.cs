@@ -12,6 +12,8 @@ public sealed class SparkStage() : SystemStage<SparkCluster, SparkRules>(SparkRu
     private const int Partitions = 3;
     private const string Cache = "Cache";
     private const string FixedSeed = "FixedSeed";
+    private const string RightErrors = "mail web db web";
+    private const string RightCounts = "db=1 mail=1 web=2";
 
     private static readonly string[][] Log = [["ok", "mail", "web"], ["db", "ok", "ok"], ["ok", "web", "ok"]];
     private static readonly string[] Kinds = ["db", "mail", "web"];
@@ -36,7 +38,7 @@ public sealed class SparkStage() : SystemStage<SparkCluster, SparkRules>(SparkRu
     private Rdd<string> _errors = null!;
     private Rdd<string> _counts = null!;
     private Rdd<string> _numbers = null!;
-    private Violation? _changed;
+    private Violation? _wrong;
     private bool _hasFault;
     private bool _hasReadAllAgain;
     private bool _hasShuffledAgain;
@@ -87,7 +89,8 @@ public sealed class SparkStage() : SystemStage<SparkCluster, SparkRules>(SparkRu
                     ? "The program has asked Spark to cache the errors, so the workers find them in memory."
                     : null,
         },
-        new("destroy every cached partition, and still get the answer", () => _hasReadAllAgain && _hasFault)
+        new("destroy every cached partition, and still get the answer",
+            () => _hasReadAllAgain && _hasFault && Without != Cache)
         {
             Hint = "Crash all three workers, restart one of them, and ask again.",
             Lesson = "The log is safe in the file system, and the driver knows how each partition was made from it. "
@@ -182,13 +185,17 @@ public sealed class SparkStage() : SystemStage<SparkCluster, SparkRules>(SparkRu
                 Plan(task),
             { Kind: TraceKind.Delivered, Message: FetchFailed } =>
                 $"{record.Peer} could not fetch its input, so the driver must have that input computed again.",
-            { Kind: TraceKind.Note, Text: { } note } when note.Split(' ') is [var worker, "is", "lost"] =>
+            _ when LostWorker(record) is { } worker =>
                 $"The driver has lost touch with {worker}, and assumes that its cached partitions are gone.",
             _ => null,
         };
     }
 
-    protected internal override Violation? Judge() => _changed;
+    /// <summary>The cluster can't judge, because it does not know the program.</summary>
+    protected internal override Violation? Judge() => _wrong;
+
+    private static string? LostWorker(TraceRecord record) =>
+        record is { Kind: TraceKind.Note, Text: { } note } && note.Split(' ') is [var name, "is", "lost"] ? name : null;
 
     private string Name(Rdd dataset) => dataset == _errors ? "errors" : dataset == _counts ? "counts" : "numbers";
 
@@ -205,7 +212,10 @@ public sealed class SparkStage() : SystemStage<SparkCluster, SparkRules>(SparkRu
         select new Chip($"{partition}: {(isUnfinished ? "…" : string.Join(' ', records))}", partition, isUnfinished);
 
     private ClientOperation Button(string name, Rdd<string> dataset) =>
-        new(SparkCluster.Driver, name, driver => ((SparkDriver)driver).InTurn(() => Collect(dataset)));
+        new(SparkCluster.Driver, name, driver => ((SparkDriver)driver).InTurn(() => Collect(dataset)))
+        {
+            IsRead = true,
+        };
 
     private async Task<string> Collect(Rdd<string> dataset)
     {
@@ -215,25 +225,29 @@ public sealed class SparkStage() : SystemStage<SparkCluster, SparkRules>(SparkRu
             Compare(dataset, answer, _spark.LastJob);
             return $"{answer}, in {Words.Number(Math.Round(_spark.LastJob.Elapsed.TotalSeconds, 1))} s";
         }
-        catch (SparkException)
+        catch (SparkException exception)
         {
+            Say($"The driver gives up: {exception.Message}");
             return "the job has failed";
         }
     }
 
     private void Compare(Rdd dataset, string answer, JobReport job)
     {
+        var right = dataset == _errors ? RightErrors : dataset == _counts ? RightCounts : answer;
+        if (answer != right) _wrong = new(SparkGuarantees.FaultTolerance, $"The answer is {answer}, not {right}.");
         var wasRead = _firstAnswers.ContainsKey(_errors) || _firstAnswers.ContainsKey(_counts);
         _hasReadAllAgain |= wasRead && job.ComputedPartitions(_errors) >= Partitions;
         if (_firstAnswers.TryAdd(dataset, answer)) return;
         _hasShuffledAgain |= _hasFault && job.ShuffledRecords > 0;
         if (_firstAnswers[dataset] is var first && first != answer)
-            _changed = new(SparkGuarantees.Immutability, $"The same dataset was {first} before, and is {answer} now.");
+            _wrong = new(SparkGuarantees.Immutability, $"The same dataset was {first} before, and is {answer} now.");
     }
 
     private void Follow(TraceRecord record)
     {
-        _hasFault |= record.Kind is TraceKind.Fault or TraceKind.Dropped;
+        _hasFault |= record.Kind is TraceKind.Fault or TraceKind.Dropped || record.Message is StartOver or FetchFailed
+            || LostWorker(record) is not null;
         if (record is { Kind: TraceKind.Delivered, Message: LaunchTask task } && !_reported.Contains(task.Attempt))
             _running[task.Attempt] = task;
         if (record is not { Kind: TraceKind.Sent, Message: Report report }) return;

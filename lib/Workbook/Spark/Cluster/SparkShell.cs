@@ -18,37 +18,29 @@ namespace Workbook.Spark.Cluster;
 [TypeFormatterSource]
 public sealed class SparkShell : Cluster<SparkShell>
 {
-    private static readonly SparkOptions Options = new() { Threads = 1, Partitions = 6 };
-
-    private static readonly string[] Log =
-    [
-        "INFO\tweb\t9:58\tstarted", "ERROR\tHDFS\t10:02\ta block is missing",
-        "INFO\tweb\t10:03\t200 requests", "ERROR\tMySQL\t10:04\ttoo many connections",
-        "ERROR\tHDFS\t10:04\ta server is silent", "INFO\tweb\t10:05\t180 requests",
-        "ERROR\tweb\t10:05\tno answer", "ERROR\tMySQL\t10:07\ta table is locked",
-        "INFO\tHDFS\t10:09\ta block was copied", "ERROR\tHDFS\t10:11\tthe disk is full",
-        "INFO\tweb\t10:12\t210 requests", "INFO\tMySQL\t10:15\tstopped",
-    ];
-
     private const string None = "no answer: ";
 
     private readonly SparkContext _spark;
+    private readonly Dictionary<string, string> _rightAnswers;
 
     /// <summary>Boots the driver and the workers at virtual time 0.</summary>
     /// <param name="seed">Decides every draw of the run. 1 when left out.</param>
     public SparkShell(Schedule? seed = null)
-        : this(new SparkCluster(workers: 4, seed ?? 1UL))
+        : this(new SparkCluster(workers: 4, seed ?? 1UL), new() { Partitions = 6 }, ShellQuestion.OfThePaper)
     {
     }
 
-    private SparkShell(SparkCluster cluster)
+    internal SparkShell(
+        SparkCluster cluster, SparkOptions options, Func<SparkContext, IEnumerable<ShellQuestion>> questions)
         : base(cluster.Run)
     {
-        _spark = new SparkContext(cluster, Options);
+        _spark = new SparkContext(cluster, options with { Threads = 1 });
+        _rightAnswers = questions(new SparkContext(new SparkOptions { Threads = 1, Partitions = options.Partitions }))
+            .ToDictionary(question => question.Name, question => question.Said(question.Records.Collect()));
         Run.Operations =
         [
-            .. Questions(_spark).Select(question => new ClientOperation(SparkCluster.Driver, question.Name, driver =>
-                ((SparkDriver)driver).InTurn(() => Answer(question.Records))) { IsRead = true }),
+            .. questions(_spark).Select(question => new ClientOperation(SparkCluster.Driver, question.Name, driver =>
+                ((SparkDriver)driver).InTurn(() => Answer(question))) { IsRead = true }),
         ];
     }
 
@@ -56,9 +48,20 @@ public sealed class SparkShell : Cluster<SparkShell>
     public IReadOnlyList<JobReport> Jobs => _spark.Jobs;
 
     /// <summary>
-    /// A worker that is silent counts as lost after a while, and then its work is done again.
+    /// A silent worker counts as lost only after a while, and hundreds of questions may be waiting.
     /// </summary>
-    protected override TimeSpan Patience => 1.Minutes();
+    protected override TimeSpan Patience => 10.Minutes();
+
+    /// <summary>
+    /// Mends everything, and asks each question again. A job may fail while there are faults, but
+    /// not now.
+    /// </summary>
+    public override SparkShell EndInPeace()
+    {
+        if (base.EndInPeace().Run.IsCutOff) return this;
+        Run.Judge(FirstWrong(Run.Requests.TakeLast(Run.Operations.Count)));
+        return this;
+    }
 
     /// <summary>The questions and their answers.</summary>
     public override string ToString() => string.Join("\n", Run.Requests);
@@ -66,43 +69,23 @@ public sealed class SparkShell : Cluster<SparkShell>
     /// <summary>
     /// Checks that each answer matches a single machine's, whatever happened to the workers.
     /// </summary>
-    protected override SceneRun Judged(SceneRun played)
-    {
-        foreach (var (name, records) in Questions(new SparkContext(Options)))
-        {
-            var right = Said(records.Collect());
-            var answers = Run.Requests.Where(request => request.Operation.Name == name)
-                .Select(request => request.Answer ?? None);
-            var wrong =
-                answers.FirstOrDefault(answer => answer != right && !answer.StartsWith(None, StringComparison.Ordinal));
-            if (wrong is null) continue;
-            return played with
-            {
-                Violation = $"The answer to “{name}” was “{wrong}”; one machine says “{right}”.",
-                Property = "Answers are those of one machine",
-            };
-        }
+    protected override SceneRun Judged(SceneRun played) => played.Breaking(
+        FirstWrong(Run.Requests.Where(request => request.Answer?.StartsWith(None, StringComparison.Ordinal) == false)));
 
-        return played;
-    }
+    private Violation? FirstWrong(IEnumerable<ClientRequest> requests) => (
+        from request in requests
+        let name = request.Operation.Name
+        where request.Answer != _rightAnswers[name]
+        select new Violation(
+            SparkGuarantees.FaultTolerance,
+            $"The answer to “{name}” was “{request.Answer}”; one machine says “{_rightAnswers[name]}”."))
+        .FirstOrDefault();
 
-    private static IEnumerable<(string Name, Rdd<string> Records)> Questions(SparkContext spark)
-    {
-        var errors = spark.Parallelize(Log).Filter(line => line.StartsWith("ERROR", StringComparison.Ordinal))
-            .Map(line => line.Split('\t')).Named("errors").Cache();
-        var counts = errors.Map(error => (System: error[1], Count: 1)).ReduceByKey((a, b) => a + b, 1);
-        yield return ("count errors", counts.Map(sum => $"{sum.Key} {sum.Value}"));
-        var times = errors.Filter(error => error[1] == "HDFS").Map(error => $"{error[2]} {error[3]}");
-        yield return ("list HDFS errors", times);
-    }
-
-    private static string Said(IReadOnlyList<string> records) => string.Join(", ", records);
-
-    private async Task<string> Answer(Rdd<string> records)
+    private async Task<string> Answer(ShellQuestion question)
     {
         try
         {
-            return Said(await _spark.CollectInside(records));
+            return question.Said(await _spark.CollectInside(question.Records));
         }
         catch (SparkException exception)
         {
