@@ -196,6 +196,7 @@ public sealed class CopsStage() : SystemStage<CopsCluster, CopsRules>(CopsRules.
 
     private async Task<string> View(CopsClient client)
     {
+        if (client.IsBusy) return "still busy";
         var added = _added.ToList();
         var album = await client.Get(Album);
         _hasSeenOldAlbum |= added.Except(Names(album)).Any();
