@@ -68,4 +68,43 @@ public sealed class CopsClientTests
         Assert.Throws<ArgumentException>(() => new CopsCluster().CutOff("Q"));
         Assert.Throws<ArgumentException>(() => new CopsCluster().Wait("c1", client => client.MoveTo("Q")));
     }
+
+    [Fact]
+    public void A_hidden_write_is_checked_at_a_steady_rate_however_often_it_is_resent()
+    {
+        var cops = new CopsCluster(datacenters: 2);
+        cops.Run.Network.Cut(cops.Places.ServerOf("photo", "A"), cops.Places.ServerOf("photo", "B"));
+
+        cops.Put("photo", "cat", "c1").Put("album", "cat", "c1").RunFor(30.Seconds());
+
+        var checks = cops.Run.Trace.Records.Count(record => record is { Kind: TraceKind.Sent, Message: IsThere });
+        Assert.InRange(checks, 90, 110);
+        Assert.Equal("cat", cops.Heal().RunFor(1.Seconds()).Get("album", "c2"));
+    }
+
+    [Theory]
+    [InlineData(3)]
+    [InlineData(30)]
+    [InlineData(300)]
+    public void Writes_arrive_everywhere_on_a_slow_network(int factor)
+    {
+        var (near, far) = (Delay.Constant(factor.Milliseconds()), Delay.Constant(50 * factor.Milliseconds()));
+        var cops = new CopsCluster(datacenters: 2, options: new() { Far = far }, network: new() { Delay = near });
+
+        cops.Put("photo", "cat", "c1").Put("album", "cat", "c1").RunFor(60 * factor.Milliseconds());
+
+        IReadOnlyList<string?> seen = [];
+        cops.Wait("c2", async client => seen = await client.GetTogether("photo", "album"));
+        Assert.Equal(["cat", "cat"], seen);
+    }
+
+    /// <summary>Views that took turns would all be answered at the end, after minutes.</summary>
+    [Fact]
+    public void The_stage_answers_a_user_who_views_a_full_album_again_and_again()
+    {
+        var photos = Enumerable.Range(0, 8).Select(photo => $"{1 + (20 * photo)}ms c1 add photo");
+        var views = Enumerable.Range(0, 200).Select(view => $"200.{view:000}ms c1 view album");
+
+        Assert.Null(new CopsStage { Script = string.Join("; ", photos.Concat(views)) }.Visit().Violation);
+    }
 }
