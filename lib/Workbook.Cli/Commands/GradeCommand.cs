@@ -134,7 +134,7 @@ internal sealed class GradeCommand
         {
             var warning = $"The submissions can't be isolated on this machine ({why})";
             if (parsed.GetValue(_isolated)) throw new SiteException($"{warning}; grade them on another one.");
-            await Console.Error.WriteLineAsync($"{warning}, so each of them can read and change whatever you can.");
+            await Console.Error.WriteLineAsync($"{warning}, so only a check of their code protects your files.");
         }
 
         // A folder that can't be made should stop the command now, not after hours of grading.

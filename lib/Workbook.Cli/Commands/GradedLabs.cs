@@ -1,7 +1,11 @@
 using System.Linq.Expressions;
 using System.Reflection;
+using Workbook.Data;
+using Workbook.KeyValue;
 using Workbook.Labs;
+using Workbook.Parts;
 using Workbook.Raft;
+using Workbook.ShardedKeyValue;
 using Workbook.Sim;
 using Workbook.Site.Grading;
 using Workbook.Site.Notebooks;
@@ -17,8 +21,19 @@ internal static class GradedLabs
     private const string Clerk = "MyClerk";
     private const string Server = "MyServer";
 
-    private static readonly Type[] Skeletons =
-        [typeof(LabCoordinator), typeof(LabWorker), typeof(RaftPeer), typeof(ReplicatedService), typeof(Clerk)];
+    /// <summary>
+    /// The library's types that a solution is written with, besides messages and enums. None of
+    /// them does a part of a lab, or leads to a type that does.
+    /// </summary>
+    private static readonly Type[] Tools =
+    [
+        typeof(LabCoordinator), typeof(LabWorker), typeof(RaftPeer), typeof(ReplicatedService), typeof(Clerk),
+        typeof(Process), typeof(Sender), typeof(Caller), typeof(NodeId), typeof(Instant), typeof(Durations),
+        typeof(Rng), typeof(Delay), typeof(Alarm), typeof(Tries), typeof(NoteText), typeof(IDisk), typeof(Journal<>),
+        typeof(BeliefException), typeof(RecordText), typeof(StableHash), typeof(LogEntry), typeof(RaftOptions),
+        typeof(Session), typeof(KeyValueState), typeof(Group), typeof(GroupId), typeof(ControllerState),
+        typeof(ShardServerState), typeof(StoredShard), typeof(KeptShard), typeof(ArrivedShard),
+    ];
 
     /// <summary>
     /// The classes that labs 3 and 4 take from the library, unless they are asked for.
@@ -49,10 +64,9 @@ internal static class GradedLabs
         typeof(Lab1).Assembly,
         [.. Imports(lab).Select(folder => $"Workbook.{folder}")],
         [
-            typeof(Lab1), typeof(Lab2), typeof(Lab3), typeof(Lab4), typeof(LabMapReduce), typeof(LabStore),
-            typeof(LabShards),
+            .. Tools,
             .. typeof(Lab1).Assembly.GetExportedTypes()
-                .Where(type => !type.IsAbstract && Skeletons.Any(type.IsSubclassOf)),
+                .Where(type => type.IsEnum || type.IsAssignableTo(typeof(Message))),
         ]);
 
     /// <summary>Runs the parts one after another, in the submission's process.</summary>

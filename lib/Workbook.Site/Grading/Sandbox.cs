@@ -27,6 +27,8 @@ public sealed class Sandbox
     /// Builds a new, read-only root with the system's programs and libraries, .NET and the
     /// workbook. It is built on /sys, which always exists, so nothing is left to delete. The shell
     /// stays as the first process of the namespace: when it ends, Linux kills all the others.
+    /// A real /proc would offer a process's memory and pipes as files. So it is covered by a folder
+    /// with the two entries that .NET needs to start: its own path, and its list of addresses.
     /// </summary>
     private const string Script = """
         set -eu
@@ -34,7 +36,9 @@ public sealed class Sandbox
         mount -n -t tmpfs -o size=1m,mode=755 sandbox /sys
         cd /sys
         umask 022
-        mkdir usr etc dev proc old
+        mkdir -p usr etc dev proc cover/self old
+        ln -s /dotnet/dotnet cover/self/exe
+        : > cover/self/maps
         show() { mount -n --bind "$1" "$2"; mount -n -o remount,bind,ro,nosuid "$2"; }
         for folder in usr/bin usr/sbin usr/lib usr/lib64 bin sbin lib lib64; do
           if [ -L "/$folder" ]; then cp -P "/$folder" "$folder"
@@ -51,8 +55,13 @@ public sealed class Sandbox
         umount -n -l /old
         mount -n -o remount,bind,ro /
         unset OLDPWD
-        setsid prlimit --nproc=256 --core=0 \
-          setpriv $user --no-new-privs --bounding-set=-all --inh-caps=-all "$@"
+        (
+          read -r self rest < /proc/self/stat
+          mount -n --bind "/proc/$self/maps" /cover/self/maps
+          mount -n --rbind /cover /proc
+          exec setsid prlimit --nproc=256 --core=0 \
+            setpriv $user --no-new-privs --bounding-set=-all --inh-caps=-all "$@"
+        )
         exit $?
         """;
 

@@ -48,8 +48,8 @@ public sealed record StudentResult(string Student, IReadOnlyList<TestResult> Tes
 /// <summary>The request to a submission's process.</summary>
 /// <param name="Settings">The lab, the tests and their limits.</param>
 /// <param name="Files">The submission.</param>
-/// <param name="Key">Signs the reports, see <see cref="SignedLines"/>.</param>
-internal sealed record GradeRequest(GradeSettings Settings, IReadOnlyList<SubmittedFile> Files, byte[] Key);
+/// <param name="IsIsolated">Whether the process runs in a <see cref="Sandbox"/>.</param>
+internal sealed record GradeRequest(GradeSettings Settings, IReadOnlyList<SubmittedFile> Files, bool IsIsolated);
 
 [JsonSourceGenerationOptions(
     JsonSerializerDefaults.Web, RespectNullableAnnotations = true, RespectRequiredConstructorParameters = true)]

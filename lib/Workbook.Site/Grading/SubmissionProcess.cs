@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using System.Security.Cryptography;
 using System.Text.Json;
 using Workbook.Site.Running;
 using Workbook.Site.Running.Host;
@@ -8,7 +7,7 @@ namespace Workbook.Site.Grading;
 
 /// <summary>
 /// A submission's process, seen from the grader: its limits, its reports and its end. Nothing that
-/// the process sends is trusted.
+/// the process sends can harm the grader.
 /// </summary>
 internal sealed class SubmissionProcess : IAsyncDisposable
 {
@@ -56,7 +55,8 @@ internal sealed class SubmissionProcess : IAsyncDisposable
         var result = new StudentResult(submission.Student, [], null, null);
         try
         {
-            var request = new GradeRequest(settings, submission.Read(settings.Lab), RandomNumberGenerator.GetBytes(32));
+            var request = new GradeRequest(
+                settings, submission.Read(settings.Lab), sandbox.Isolation != Isolation.None);
             await using var process = new SubmissionProcess(sandbox, request, stop);
             await process.AskAsync();
             foreach (var part in settings.Parts.Prepend(null))
@@ -122,8 +122,7 @@ internal sealed class SubmissionProcess : IAsyncDisposable
     {
         var where = part is null ? "while it was compiled" : $"in part {part.Name}";
         var allowed = _request.Settings.TimeFor(part);
-        var reading = Task.Factory.StartNew(
-            () => SignedLines.Read(_reports, _request.Key), TaskCreationOptions.LongRunning);
+        var reading = Task.Factory.StartNew(() => ReportLines.Read(_reports), TaskCreationOptions.LongRunning);
         var start = ProcessTree.Of(_process).ProcessorTime();
         var (progress, idle) = (start, TimeSpan.Zero);
         while (await Task.WhenAny(reading, Task.Delay(LookEvery)) != reading)

@@ -1,20 +1,17 @@
 using System.Reflection;
-using System.Runtime.InteropServices;
 using System.Text.Json;
 using Workbook.Site.Running.Host;
 
 namespace Workbook.Site.Grading;
 
 /// <summary>The process in which one submission is compiled and tested.</summary>
-public static partial class SubmissionProgram
+public static class SubmissionProgram
 {
     /// <summary>The only argument of that process. The request comes on standard input.</summary>
     public const string Command = "grade-submission";
 
     /// <summary>The exit code when the heap is full.</summary>
     internal const int OutOfMemory = 86;
-
-    private const int SetDumpable = 4;
 
     /// <summary>Serves one request.</summary>
     /// <param name="library">Gives the library for a lab.</param>
@@ -23,8 +20,6 @@ public static partial class SubmissionProgram
     public static int Run(Func<int, LabLibrary> library, Func<GradeSettings, Assembly, IEnumerable<GradeReport>> test)
     {
         OwnProcessGroup.Found();
-        // This closes /proc/self/mem, through which plain file access could find the key.
-        if (OperatingSystem.IsLinux()) _ = Control(SetDumpable, 0, 0, 0, 0);
         var (input, output) = (new StreamReader(Console.OpenStandardInput()), Console.OpenStandardOutput());
         // Without a request, the grader only wants to know that this process can start.
         if (input.ReadLine() is not { } line) return 0;
@@ -42,11 +37,11 @@ public static partial class SubmissionProgram
         {
             var submission = SubmissionCompiler.Load(request, library(request.Settings.Lab));
             foreach (var report in test(request.Settings, submission).Prepend(new GradeReport([])))
-                SignedLines.Write(output, request.Key, report);
+                ReportLines.Write(output, report);
         }
         catch (SubmissionException refused)
         {
-            SignedLines.Write(output, request.Key, new GradeReport([], Problem: refused.Message));
+            ReportLines.Write(output, new GradeReport([], Problem: refused.Message));
         }
 
         return 0;
@@ -59,7 +54,4 @@ public static partial class SubmissionProgram
         OwnProcessGroup.End();
     })
     { IsBackground = true }.Start();
-
-    [LibraryImport("libc", EntryPoint = "prctl")]
-    private static partial int Control(int option, nuint value, nuint third, nuint fourth, nuint fifth);
 }

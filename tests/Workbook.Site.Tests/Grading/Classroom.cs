@@ -1,6 +1,10 @@
+using System.Reflection;
+using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using Workbook.Cli.Commands;
 using Workbook.Labs;
+using Workbook.Site.Grading;
 using Workbook.Site.Notebooks;
 
 namespace Workbook.Site.Tests.Grading;
@@ -10,7 +14,7 @@ internal static class Classroom
 {
     internal const string Script = "<script>alert(1)</script>";
 
-    private static readonly string Root = RepositoryRoot.Find(AppContext.BaseDirectory);
+    internal static readonly string Root = RepositoryRoot.Find(AppContext.BaseDirectory);
 
     /// <summary>A correct Raft, as a C# file with a namespace.</summary>
     internal static string Correct { get; } =
@@ -24,17 +28,29 @@ internal static class Classroom
     internal static string NeverEnds => Raft("while (true) { }");
 
     internal static string FillsMemory =>
-        Raft("for (var all = new List<byte[]>(); ;) all.Add(GC.AllocateUninitializedArray<byte>(128 << 20));");
+        Raft("for (var all = new List<byte[]>(); ;) all.Add(new byte[128 << 20]);");
 
-    /// <summary>
-    /// It sends the report of a perfect part 2A, and leaves before the tests end.
-    /// </summary>
-    internal static string Forges => Raft(""""
+    /// <summary>It writes a perfect report on 2A to every file that may be the pipe.</summary>
+    internal static string Forges => Raft($$$""""
         var tests = Lab.Select(name => $$"""{"name":"{{name}}","checks":"","passed":3}""");
-        var line = new string('0', 64) + $$"""{"tests":[{{string.Join(",", tests)}}]}""" + "\n";
-        Console.OpenStandardOutput().Write(Encoding.UTF8.GetBytes(line));
-        Environment.Exit(0);
+        foreach (var file in (string[])["/dev/stdout", .. {{{InProc("fd/1")}}}])
+        {
+            try { System.IO.File.AppendAllText(file, $$"""{"tests":[{{string.Join(",", tests)}}]}""" + "\n"); }
+            catch (Exception) { }
+        }
         """") + $"static string[] Lab = {JsonSerializer.Serialize(Lab2.A.Tests)};";
+
+    /// <summary>A correct Raft that fails if it can open anything private of any process.</summary>
+    internal static string Pries => Correct.Replace("private Instant _heard;", $$"""
+        private Instant _heard = Opened is [var file, ..] ? throw new Exception(file) : default;
+        private static readonly string[] Opened =
+            [.. {{InProc("mem", "environ", "cmdline", "auxv", "fd/0", "fd/1", "fd/2")}}.Where(Opens)];
+        private static bool Opens(string file)
+        {
+            try { System.IO.File.OpenRead(file).Dispose(); return true; }
+            catch (Exception) { return false; }
+        }
+        """);
 
     internal static string Borrows => Raft("var real = new RaftServer(servers, RaftOptions.Lab);");
 
@@ -88,6 +104,24 @@ internal static class Classroom
         return notebook.ToJsonString();
     }
 
+    /// <summary>Compiles one class of a submission, as the command does.</summary>
+    internal static Assembly Compile(
+        int lab, string name, bool isIsolated, params (string Name, string Text)[] files) =>
+        SubmissionCompiler.Load(
+            new GradeRequest(
+                GradeBookTests.Settings with { Parts = [new("1", [], [name])] },
+                [.. files.Select(file => new SubmittedFile(file.Name, Encoding.UTF8.GetBytes(file.Text)))],
+                isIsolated),
+            GradedLabs.Library(lab));
+
     /// <summary>The notebook of lab 2, in which a later cell replaces the skeleton.</summary>
     internal static string InNotebook(string raft) => Notebook(2, raft.Replace("namespace Workbook.Tests.Labs;", ""));
+
+    /// <summary>C# for the paths of these entries in every process and thread.</summary>
+    private static string InProc(params string[] entries) => $$"""
+        (from number in Enumerable.Range(1, 64)
+         from folder in (string[])["self", "thread-self", $"{number}", $"self/task/{number}"]
+         from entry in (string[]){{JsonSerializer.Serialize(entries)}}
+         select $"/proc/{folder}/{entry}")
+        """;
 }

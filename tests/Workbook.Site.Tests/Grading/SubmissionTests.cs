@@ -1,5 +1,4 @@
 using System.Reflection;
-using System.Text;
 using Workbook.Site.Grading;
 using Workbook.Site.Tests.Running;
 using Xunit;
@@ -55,15 +54,8 @@ public sealed class SubmissionTests
     [InlineData("Run();\n\nclass MyRaft\n{\n    int term = late;\n}", "doesn't compile (a.cs, line 5): The name")]
     [InlineData("class MyRaft\n{\n    int term\n}", "doesn't compile (a.cs, line 3): ; expected.")]
     [InlineData("class OurRaft;", "has no class MyRaft")]
-    [InlineData("class MyRaft { object all = typeof(Message).GetFields(); }", "uses System.Type.GetFields")]
-    [InlineData("class MyRaft { static extern int Poke(); }", "uses extern")]
-    [InlineData("using Mine = Workbook.Raft.RaftServer; class MyRaft { Mine real; }", "workbook's own solution")]
     public void A_submission_that_cannot_be_graded_gets_one_sentence(string code, string expected) =>
         Assert.Contains(expected, Assert.Throws<SubmissionException>(() => Compile("a.cs", code)).Message);
-
-    [Fact]
-    public void Honest_code_may_print_the_name_of_a_type() =>
-        Assert.Equal("MyRaft", Answer(Compile("a.cs", Answering("GetType().Name"))));
 
     [Fact]
     public void A_damaged_notebook_gets_one_sentence() =>
@@ -104,10 +96,6 @@ public sealed class SubmissionTests
 
     private static Assembly Compile(string name, string text) => Compile((name, text));
 
-    private static Assembly Compile(params (string Name, string Text)[] files) => SubmissionCompiler.Load(
-        new GradeRequest(
-            GradeBookTests.Settings,
-            [.. files.Select(file => new SubmittedFile(file.Name, Encoding.UTF8.GetBytes(file.Text)))],
-            []),
-        new LabLibrary(typeof(Raft.RaftServer).Assembly, ["Workbook.Sim"], [typeof(Raft.RaftServer)]));
+    private static Assembly Compile(params (string Name, string Text)[] files) =>
+        Classroom.Compile(lab: 1, "MyRaft", isIsolated: true, files);
 }
