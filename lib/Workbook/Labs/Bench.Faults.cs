@@ -30,6 +30,11 @@ public abstract partial class Bench
             Straggling = Delay.Uniform(200.Milliseconds(), 2200.Milliseconds()),
         };
 
+    /// <summary>
+    /// Whether the test takes all its steps. A check that relies on them is void in a shrunk run.
+    /// </summary>
+    internal bool TakesAllSteps => Setting.LeftOut.Count == 0;
+
     /// <summary>Changes the network from now on.</summary>
     public void Use(NetworkOptions network) => Run.Network.Options = network;
 
@@ -96,6 +101,7 @@ public abstract partial class Bench
     public void MendAll()
     {
         Use(Reliable);
+        Run.Network.Hold(null);
         Restart(Servers.Where(server => !Run[server].IsUp));
         Connect(Servers);
     }
@@ -117,7 +123,7 @@ public abstract partial class Bench
     /// <summary>
     /// Numbers a step of the test, and returns whether to take it. A shrunk run may leave it out.
     /// </summary>
-    protected bool Step(string what) => Step(_next++, what);
+    protected internal bool Step(string what) => Step(_next++, what);
 
     /// <summary>
     /// A step with a fixed number, for work that runs in parallel to the test's main course.

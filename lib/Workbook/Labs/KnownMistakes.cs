@@ -38,6 +38,16 @@ internal static class KnownMistakes
         "PersistVote" => "a Raft that forgets its vote in a crash. See Figure 2",
         "PersistLog" => "a Raft that forgets entries in a crash. See Figure 2",
         "IgnoreOldSnapshots" => "a Raft that installs a snapshot which is older than its state. See §7",
+        "CountVotesAnew" => "a Raft whose candidates add up the votes of several elections. See §5.2",
+        "KeepVoteForTerm" => "a Raft that clears its vote although the term is the same. See §5.2",
+        "ResetLeaderState" => "a leader that keeps matchIndex or nextIndex from its earlier term. See Figure 2",
+        "IgnoreEarlierTerms" => "a leader that acts on replies to its requests of an earlier term. See §5.1",
+        "RememberLastIncluded" => "a Raft that loses the index or the term of its snapshot's last entry. See §7",
+        "SkipEntriesInSnapshot" => "a follower that mishandles entries which begin inside its snapshot. See §7",
+        "KeepLogAfterSnapshot" => "a follower that drops the entries after an installed snapshot. See Figure 13",
+        "MatchSentSnapshot" => "a leader that counts more than the snapshot which it has sent. See §7",
+        "CountFromSnapshot" => "a Raft that miscounts after a snapshot. Check lastApplied and the trimming. See §7",
+        "KeepSnapshotWithState" => "a Raft whose snapshot, on disk or in memory, does not fit its log. See §7",
         _ => null,
     };
 
@@ -52,6 +62,8 @@ internal static class KnownMistakes
         "ConfirmGets" => "a server that answers gets without going through the log. See §8",
         "AskUntilDone" => "a clerk that returns before a leader has done its request. See §8",
         "TakeSnapshots" => "a server that lets Raft's log grow past its limit. See §7",
+        "ForgetOldWaiters" => "a server that trips over waiting clients from its earlier term. See §8",
+        "SnapshotEqualsState" => "a server whose data and snapshot differ at the same index. See §7",
         _ => null,
     };
 
@@ -70,6 +82,9 @@ internal static class KnownMistakes
         "KeepUntilInstalled" => "a group that deletes a shard before the new owner has it. See “Your groups”",
         "ReleaseMovedShards" => "a group that keeps the shards that it has given away. See the first challenge",
         "ServeOtherShardsMeanwhile" => "a group that serves nothing while it waits. See the second challenge",
+        "CheckEntryIsMine" => "a server that replies without checking whose entry was applied. See lab 3",
+        "DuplicateTableInSnapshot" => "a group whose snapshots lack the duplicate tables. See lab 3",
+        "MovesInSnapshot" => "a group whose snapshots lack a configuration or a move. See “Your groups”",
         _ => null,
     };
 }

@@ -34,6 +34,8 @@ public static partial class Lab2
             5,
             OldRequests,
             agrees: false),
+        Script(nameof(TestEarlierVotes), "votes of different terms do not add up", 5, EarlierVotes, agrees: false),
+        Script(nameof(TestLateCandidate), "a vote lasts for its whole term", 5, LateCandidate, agrees: false),
     ];
 
     /// <summary>

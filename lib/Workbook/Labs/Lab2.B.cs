@@ -21,6 +21,16 @@ public static partial class Lab2
         Script(nameof(TestBackup), "logs that are wrong for 50 entries are repaired with few requests", 5, Backup),
         Script(nameof(TestCount), "not many more requests than needed", 3, Count),
         Script(nameof(TestLateAppend), "a late AppendEntries erases nothing", 3, LateAppend),
+        Script(
+            nameof(TestLeadsAgain),
+            "a leader that is elected again counts no copies from its earlier term",
+            5,
+            bench => LeadsAgain(bench, areRepliesLate: false)),
+        Script(
+            nameof(TestLateReplies),
+            "a leader that is elected again ignores replies from its earlier term",
+            5,
+            bench => LeadsAgain(bench, areRepliesLate: true)),
     ];
 
     /// <summary>Three commands get indices 1, 2 and 3, and none is applied early.</summary>

@@ -46,6 +46,16 @@ public static partial class Lab2
             SnapshotInit,
             snapshots: true),
         Script(nameof(TestSnapshotLate), "a late snapshot undoes nothing", 3, SnapshotLate, snapshots: true),
+        Script(nameof(TestSnapshotVote), "an empty log ends where its snapshot ends", 3, SnapshotVote, snapshots: true),
+        Script(nameof(TestSnapshotOverlap), "late entries overlap a snapshot", 3, SnapshotOverlap, snapshots: true),
+        Script(nameof(TestSnapshotBehindLog), "the entries after an installed snapshot are kept", 3,
+            bench => SnapshotBehind(bench, isApplied: false), snapshots: true),
+        Script(nameof(TestSnapshotBehindState), "a snapshot of what is already applied is ignored", 3,
+            bench => SnapshotBehind(bench, isApplied: true), snapshots: true),
+        Script(nameof(TestSnapshotRelay), "an installed snapshot can be sent on", 5, SnapshotRelay, snapshots: true),
+        Script(nameof(TestSnapshotTerm), "a snapshot has the term of its last entry", 3, SnapshotTerm, snapshots: true),
+        Script(nameof(TestSnapshotLateReply), "a late reply confirms only the snapshot that was sent", 3,
+            SnapshotLateReply, snapshots: true),
     ];
 
     /// <summary>The log stays short.</summary>

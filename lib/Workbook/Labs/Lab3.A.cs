@@ -63,6 +63,11 @@ public static partial class Lab3
             "a client waits at a deposed leader, whose entries are overwritten",
             3,
             OverwrittenEntry),
+        Script(
+            nameof(TestOldWaiters),
+            "clients still wait when their deposed leader is elected again",
+            3,
+            bench => OldWaiters.OnKeys(bench, bench.Servers)),
     ];
 
     /// <summary>One client appends to its key and reads it back.</summary>

@@ -14,6 +14,12 @@ public static partial class Lab3
         ulong seed, LabStore? store = null, [CallerArgumentExpression(nameof(store))] string expression = "") =>
         Play(A, seed, store, expression);
 
+    /// <summary>The same, and the deposed leader is elected again.</summary>
+    /// <inheritdoc cref="TestOnePartition" path="/param"/>
+    public static LabRun TestOldWaiters(
+        ulong seed, LabStore? store = null, [CallerArgumentExpression(nameof(store))] string expression = "") =>
+        Play(A, seed, store, expression);
+
     /// <summary>A retry arrives after all servers have restarted from their snapshots.</summary>
     /// <inheritdoc cref="TestOnePartition" path="/param"/>
     public static LabRun TestSnapshotLateRetry(

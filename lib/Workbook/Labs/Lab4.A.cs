@@ -10,6 +10,7 @@ public static partial class Lab4
     [
         Script(nameof(TestBasic), "all four requests work, and rebalancing moves as few shards as it can", 0, Basic),
         Script(nameof(TestMulti), "the same with several groups in one request; all servers agree", 0, Multi),
+        Script(nameof(TestOldAdministrators), "a deposed leader confirms no lost change", 0, OldAdministrators),
     ];
 
     /// <summary>

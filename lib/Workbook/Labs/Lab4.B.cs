@@ -34,6 +34,9 @@ public static partial class Lab4
         Script(
             nameof(TestUnreliable3), "the same while clients put, append and get the same keys", 3, Unreliable3, 100),
         Script(nameof(TestLateShards), "a shard that arrives again wipes out no write", 3, LateShards),
+        Script(nameof(TestOldWaiters), "a deposed leader confirms no lost write", 1, OldClerks),
+        Script(nameof(TestSnapshotLateRetry), "a retry comes after a restart from snapshots", 1, SnapshotLateRetry, 1),
+        Script(nameof(TestSnapshotMidMove), "groups restart from snapshots while shards move", 2, SnapshotMidMove, 1),
     ];
 
     private static LabScript<LabShards>[] PartChallenges =>

@@ -8,6 +8,8 @@ namespace Workbook.Labs;
 /// </summary>
 internal sealed class LabAdministrator(ShardBench bench, NodeId name)
 {
+    public NodeId Name => name;
+
     /// <summary>These groups join in one request.</summary>
     public Task Join(params IReadOnlyList<Group> groups) =>
         Change($"join {Names(groups.Select(group => group.Id))}", admin => admin.Join(groups));

@@ -18,6 +18,9 @@ public sealed partial class RaftBench
     private readonly Dictionary<long, string> _snapshots = [];
     private int _from;
 
+    /// <summary>A server whose service takes no snapshots of its own.</summary>
+    internal NodeId? KeepsItsLog { get; set; }
+
     /// <summary>
     /// The number of servers that have applied a command at that index, and that command.
     /// </summary>
@@ -90,6 +93,19 @@ public sealed partial class RaftBench
         return command;
     }
 
+    /// <summary>
+    /// Agrees on commands until the log ends so many entries after a snapshot, or before one if
+    /// the number is negative. Returns the last index.
+    /// </summary>
+    internal async Task<long> FillUpToSnapshot(int servers, int beyond = 0)
+    {
+        while (true)
+        {
+            var index = await One(AnyCommand(), servers, retry: true);
+            if ((index - beyond) % SnapshotInterval == SnapshotInterval - 1) return index;
+        }
+    }
+
     /// <summary>A new, unique command.</summary>
     public string AnyCommand(int length = 8)
     {
@@ -136,7 +152,7 @@ public sealed partial class RaftBench
         {
             if (index > _agreed.Count) _agreed.Add((command, server));
             _applied[server] = index;
-            if (Snapshots && index % SnapshotInterval == SnapshotInterval - 1)
+            if (Snapshots && server != KeepsItsLog && index % SnapshotInterval == SnapshotInterval - 1)
                 Peer(server)!.Snapshot(index, SnapshotAt(index));
         }
     }

@@ -1,5 +1,5 @@
-using Workbook.Raft;
 using Workbook.Sim;
+using static Workbook.Labs.StagedNetwork;
 
 namespace Workbook.Labs;
 
@@ -87,6 +87,4 @@ public sealed partial class RaftBench
         Fail("No timer runs out",
             $"nobody has started an election for 5 s, although nobody leads. {Names(Connected)} got only {what}, and those must not restart a timer.");
     }
-
-    private static bool IsAnswer(HeldMessage held) => held.Delivery.IsAnswer || held.Message is RequestVoteReply;
 }

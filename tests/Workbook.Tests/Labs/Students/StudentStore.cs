@@ -27,8 +27,14 @@ internal abstract class StudentService(Message askAnother, Slip slip) : Replicat
     protected internal sealed override void Applied(long index, string command)
     {
         var reply = Execute(index, command);
-        if (_waiting.Remove(index, out var client))
-            client.From.Reply(client.Command == command || slip == Slip.TrustsTheIndex ? reply : askAnother);
+        if (!_waiting.Remove(index, out var client)) return;
+        var isMine = slip switch
+        {
+            Slip.TrustsTheIndex => true,
+            Slip.TrustsItsRole => Raft.GetState().IsLeader,
+            _ => client.Command == command,
+        };
+        client.From.Reply(isMine ? reply : askAnother);
     }
 
     protected abstract Message Execute(long index, string command);
@@ -36,8 +42,9 @@ internal abstract class StudentService(Message askAnother, Slip slip) : Replicat
     protected void Submit(object request, Sender from)
     {
         var command = RecordText.Of(request);
-        if (Raft.Start(command) is (var index, _, true)) _waiting[index] = (command, from);
-        else from.Reply(askAnother);
+        if (Raft.Start(command) is not (var index, _, true)) from.Reply(askAnother);
+        else if (slip == Slip.AddsWaiterTwice) _waiting.Add(index, (command, from));
+        else _waiting[index] = (command, from);
     }
 }
 
@@ -47,7 +54,10 @@ internal sealed class StudentServer(long? most, Slip slip) : StudentService(new 
     private readonly Slip _slip = slip;
     private Shelf _shelf = new([], []);
 
-    protected internal override void Restored(long index, string state) => _shelf = RecordText.Parse<Shelf>(state);
+    protected internal override void Restored(long index, string state)
+    {
+        if (_slip != Slip.RestoresOnlyAtBoot || _shelf.Data.Count == 0) _shelf = RecordText.Parse<Shelf>(state);
+    }
 
     protected override void Receive(Message message, Sender from)
     {
@@ -65,6 +75,7 @@ internal sealed class StudentServer(long? most, Slip slip) : StudentService(new 
 
     protected override Message Execute(long index, string command)
     {
+        if (Raft.LogBytes >= most && _slip == Slip.SnapshotsBeforeApplying) Raft.Snapshot(index, RecordText.Of(_shelf));
         var reply = _shelf.Execute(
             RecordText.Parse<KeyValueRequest>(command),
             skipsDuplicates: _slip is not (Slip.NoDuplicateTable or Slip.DuplicatesCheckedOnArrival));
