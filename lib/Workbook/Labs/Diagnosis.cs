@@ -16,13 +16,19 @@ public sealed record Diagnosis(string Rule, string Sentence)
     /// <summary>Every other mistake must be this much less like them.</summary>
     private const double LeastLead = 0.12;
 
+    /// <summary>
+    /// One seed of the known mistake must fail this many of the tests, on average. Many mistakes
+    /// cause a rare failure somewhere, so such a failure names none of them.
+    /// </summary>
+    private const double LeastFailures = 0.25;
+
     /// <summary>The sentence.</summary>
     public override string ToString() => Sentence;
 
     /// <summary>Compares the results with a table; null when the evidence is weak.</summary>
     internal static Diagnosis? Of(IReadOnlyList<LabOutcome> outcomes, IEnumerable<Symptoms> table)
     {
-        // Parts that are not written yet say nothing, and a single test says too little.
+        // Parts that are not written yet say nothing, and a single test or failure says too little.
         var evidence = outcomes.Where(outcome => outcome.Runs > 0)
             .GroupBy(outcome => outcome.Test.Part)
             .Where(part => !part.All(DoesNothing))
@@ -34,17 +40,19 @@ public sealed record Diagnosis(string Rule, string Sentence)
         var tests = evidence.Select(outcome => outcome.Test.Name).ToHashSet();
         var seen = Weights(evidence.SelectMany(outcome => outcome.Kinds.Select(
             kind => (outcome.Test.Name, kind.Key, (double)kind.Value / outcome.Runs))));
-        if (seen.Count == 0) return null;
+        if (evidence.Sum(outcome => outcome.Failed) < 2) return null;
 
         var ranked = table.Where(row => row.Lab == lab)
-            .Select(row => (row.Rule, Likeness: Likeness(seen, Weights(row.Failures
+            .Select(row => (row.Rule, Known: Weights(row.Failures
                 .Where(failure => tests.Contains(failure.Test))
-                .Select(failure => (failure.Test, failure.Kind, (double)failure.Runs / row.Seeds))))))
+                .Select(failure => (failure.Test, failure.Kind, (double)failure.Runs / row.Seeds)))))
+            .Select(row => (row.Rule, row.Known, Likeness: Likeness(seen, row.Known)))
             .OrderByDescending(match => match.Likeness)
             .DistinctBy(match => match.Rule)
             .ToList();
         return ranked is [var best, var next, ..]
             && best.Likeness >= LeastLikeness && best.Likeness - next.Likeness >= LeastLead
+            && best.Known.Values.Sum(weight => weight * weight) >= LeastFailures
             ? KnownMistakes.Of(lab, best.Rule)
             : null;
     }
