@@ -20,6 +20,12 @@ public static class HardScenario
     /// </summary>
     public const string DeadForGood = "the system is dead for good";
 
+    /// <summary>
+    /// A cluster adds this to a run's situations if its checker has reached its limits without a
+    /// verdict. Such a run does not pass.
+    /// </summary>
+    internal const string CheckerGaveUp = "the checker gave up";
+
     /// <summary>Plays the scenario on a cluster that has booted.</summary>
     /// <param name="cluster">The cluster. Its clients do its run's operations.</param>
     /// <param name="swarm">The system's time scales, and the faults that it allows for.</param>
@@ -29,7 +35,8 @@ public static class HardScenario
         var run = cluster.Run.Plan(swarm.Draw(cluster.Run));
         var isAnswered = false;
         run.SometimesInTheEnd("a request is answered before the faults end", () => isAnswered);
-        run.At(run.FaultsEnd.SinceStart, () => isAnswered = run.Requests.Any(request => request.Answer is not null));
+        if (run.FaultsEnd > run.Now)
+            run.At(run.FaultsEnd.SinceStart, () => isAnswered = run.Requests.Any(asked => asked.Answer is not null));
         return End(cluster);
     }
 
@@ -37,7 +44,14 @@ public static class HardScenario
     /// Waits for the planned faults, mends everything, and judges the run. A missing answer is
     /// excused only if the cluster's state shows that it is dead.
     /// </summary>
-    internal static SceneRun End(ICluster cluster)
+    internal static SceneRun End(ICluster cluster) => Decided(Mended(cluster));
+
+    /// <summary>A run without a verdict must not count as a correct one.</summary>
+    private static SceneRun Decided(SceneRun played) =>
+        played.Violation is not null || !played.Met.Contains(CheckerGaveUp) ? played : played.Breaking(
+            new("the checker gives a verdict", "The checker gave up, so nobody knows if the history is right."));
+
+    private static SceneRun Mended(ICluster cluster)
     {
         string? diedOf = null;
         var played = cluster.PlayOut(run =>
