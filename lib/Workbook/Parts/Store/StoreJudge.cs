@@ -13,7 +13,7 @@ public static class StoreJudge
         new(Once, "A request takes effect once, however often it is sent.", "An append takes effect twice");
 
     // Bounded in steps, not in seconds: the same verdict on every machine.
-    private static readonly SearchLimits Limits = new()
+    internal static readonly SearchLimits Limits = new()
     {
         Steps = 200_000,
         Memory = 100 << 20,
