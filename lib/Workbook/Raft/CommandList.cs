@@ -23,12 +23,13 @@ public sealed class CommandList(int snapshotEvery = 0) : ReplicatedService
 
     /// <summary>
     /// Takes a command from a client, and waits until it is committed or this server has lost its
-    /// leadership. While nobody leads it waits for a leader.
+    /// leadership. While nobody leads, a member of the group waits for a leader.
     /// </summary>
     /// <returns>The answer in a few words.</returns>
     public async Task<string> Take(string command)
     {
-        while (Raft is RaftServer { LeaderId: null }) await Sleep(1.Milliseconds());
+        while (Raft is RaftServer { LeaderId: null } raft && raft.Configuration.Contains(Self))
+            await Sleep(1.Milliseconds());
         var (index, term, isLeader) = Raft.Start(command);
         if (!isLeader) return $"ask {(Raft as RaftServer)?.LeaderId ?? "another server"}";
         while (_applied < index)

@@ -182,7 +182,7 @@ public sealed class ElectionStage() : SystemStage<RaftCluster, RaftRules>(RaftRu
 
     private string? SplitVote(long term)
     {
-        if (term == _splitTerm || _doubleTerms.Contains(term)) return null;
+        if (term == _splitTerm || _doubleTerms.Contains(term) || Cluster.Safety.Leaders.ContainsKey(term)) return null;
         if (Cluster.Up.Any(server => server.CurrentTerm != term || server.VotedFor is null || Leads(server)))
             return null;
         var tally = Cluster.Up.CountBy(server => server.VotedFor!.Value).ToList();

@@ -115,7 +115,7 @@ public sealed record AppendEntries(
 /// 7).</param>
 /// <param name="XIndex">On refusal: the first index of that term.</param>
 /// <param name="XLen">On refusal: the index of the follower's last entry.</param>
-/// <param name="Round">Copied from the request.</param>
+/// <param name="Round">Copied from the request; 0 if the request's term was stale.</param>
 public sealed record AppendEntriesReply(
     long Term,
     bool Success,
@@ -159,7 +159,7 @@ public sealed record InstallSnapshot(
 /// Copied from the request: the follower now has everything up to this index. 0 if the request's
 /// term was stale.
 /// </param>
-/// <param name="Round">Copied from the request.</param>
+/// <param name="Round">Copied from the request; 0 if the request's term was stale.</param>
 public sealed record InstallSnapshotReply(long Term, long LastIncludedIndex, long Round = 0) : RaftMessage
 {
     /// <inheritdoc/>

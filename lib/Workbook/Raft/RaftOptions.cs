@@ -80,6 +80,13 @@ public sealed record RaftOptions
     /// <summary>The largest number of entries in one AppendEntries.</summary>
     public int MostEntries { get; init; } = 1000;
 
+    /// <summary>A sentence for errors about a group that does not answer (§5.6).</summary>
+    internal static string OnSlowNetwork =>
+        "On a slow network, raise ElectionTimeoutMin and ElectionTimeoutMax in RaftOptions to 3 and 6 round trips.";
+
+    /// <summary>The time after which a cluster's methods stop waiting for the group.</summary>
+    internal TimeSpan LongestWait => 30 * ElectionTimeoutMin > 10.Seconds() ? 30 * ElectionTimeoutMin : 10.Seconds();
+
     internal RaftOptions Checked()
     {
         if (ElectionTimeoutMin <= TimeSpan.Zero || ElectionTimeoutMax < ElectionTimeoutMin)

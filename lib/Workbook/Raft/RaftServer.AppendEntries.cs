@@ -94,7 +94,8 @@ public sealed partial class RaftServer
     {
         if (request.Term < CurrentTerm)
         {
-            from.Reply(Refusal(request));
+            // The sender may lead this term by now, and must not take this for a confirmation.
+            from.Reply(Refusal(request) with { Round = 0 });
             return;
         }
 

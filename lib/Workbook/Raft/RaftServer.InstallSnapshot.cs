@@ -28,7 +28,7 @@ public sealed partial class RaftServer
     {
         if (request.Term < CurrentTerm)
         {
-            from.Reply(new InstallSnapshotReply(CurrentTerm, 0, request.Round));
+            from.Reply(new InstallSnapshotReply(CurrentTerm, 0));
             return;
         }
 

@@ -249,6 +249,8 @@ public sealed partial class RaftServer : RaftPeer
         {
             RestartElectionTimer();
 
+            // A server outside the group starts no election, but must stop naming its old leader.
+            if (Role != Role.Leader) LeaderId = null;
             if (Role != Role.Leader && MayBeNeeded())
             {
                 Note("election timeout");

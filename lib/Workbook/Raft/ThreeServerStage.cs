@@ -140,7 +140,9 @@ public abstract class ThreeServerStage : SystemStage<RaftCluster, RaftRules>
     private string AddEntry(RaftServer server)
     {
         if (server.Role != Role.Leader) return "only a leader may";
-        var letter = $"{(char)('A' + _letters.Count % 26)}";
+
+        // A2 follows Z, because the sentences tell entries apart by their letters.
+        var letter = $"{(char)('A' + _letters.Count % 26)}{(_letters.Count < 26 ? "" : _letters.Count / 26 + 1)}";
         server.Start(_letters[(server.Log.LastIndex + 1, server.CurrentTerm)] = letter);
         return "";
     }
