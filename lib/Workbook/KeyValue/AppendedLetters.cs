@@ -11,8 +11,8 @@ internal sealed class AppendedLetters
 {
     public const string Key = "x", First = "A";
 
-    private string _sent = First;
-    private string _done = First;
+    private readonly List<string> _sent = [First];
+    private readonly List<string> _done = [First];
 
     /// <summary>The first get that missed an append which was done before the get began.</summary>
     public Violation? Missed { get; private set; }
@@ -39,31 +39,36 @@ internal sealed class AppendedLetters
     ];
 
     /// <summary>The letters that clients know to be done, and that a value lacks.</summary>
-    public string Lacking(string? value) => string.Concat(_done.Except(value ?? ""));
+    public string Lacking(string? value) => string.Concat(_done.Where(letter => Count(letter, value) == 0));
 
-    /// <summary>Finds a letter that a server's x holds more often than it was appended.</summary>
+    /// <summary>Finds a letter that a server's x ends with, and holds twice.</summary>
     public Violation? Doubled(NodeId server, string? value) =>
-        value is [.., var last] && value.AsSpan().Count(last) > _sent.AsSpan().Count(last)
+        _sent.FindLast(letter => value.AsSpan().EndsWith(letter)) is { } last && Count(last, value) > 1
             ? new(StoreJudge.ExactlyOnce, $"A client appended {last} once, but {server} now has x = “{value}”.")
             : null;
 
+    private static int Count(string letter, string? value) => value.AsSpan().Count(letter);
+
+    /// <summary>Z is followed by (27), because the judges need values that never repeat.</summary>
     private async Task<string> AppendNext(StoreClient client)
     {
-        var letter = $"{(char)('A' + _sent.Length % 26)}";
-        _sent += letter;
+        var letter = _sent.Count < 26 ? $"{(char)('A' + _sent.Count)}" : $"({_sent.Count + 1})";
+        _sent.Add(letter);
         await client.Append(Key, letter);
-        _done += letter;
+        _done.Add(letter);
         return $"{letter} is done";
     }
 
     private async Task<string> Read(StoreClient client)
     {
-        var doneBefore = _done;
+        var doneBefore = _done.Count;
         var reply = await client.Get(Key);
         var answer = StoreWords.Of(reply);
-        if (Lacking(reply.Value) is not [var letter, ..]) return answer;
-        var harm = $"{client.Self} reads {answer}, although the write of {letter} was done before {client.Self} asked.";
-        if (doneBefore.Contains(letter)) Missed ??= new(Guarantee.Linearizability, harm);
+        var missed = _done.FindIndex(letter => Count(letter, reply.Value) == 0);
+        if (missed < 0) return answer;
+        var harm = $"{client.Self} reads {answer}, "
+            + $"although the write of {_done[missed]} was done before {client.Self} asked.";
+        if (missed < doneBefore) Missed ??= new(Guarantee.Linearizability, harm);
         else IsOvertaken = true;
         return answer;
     }

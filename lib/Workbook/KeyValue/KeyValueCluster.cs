@@ -19,6 +19,9 @@ namespace Workbook.KeyValue;
 [TypeFormatterSource]
 public sealed class KeyValueCluster : StoreCluster<KeyValueCluster>
 {
+    private static readonly Guarantee Convergence = new(
+        "Convergence", "Once the faults are over, all servers catch up.", "A server stays behind");
+
     /// <summary>Boots servers s1, s2… and clients c1, c2… at virtual time 0.</summary>
     /// <param name="servers">The number of servers; 3 survive one crash, 5 survive two.</param>
     /// <param name="clients">The number of clients.</param>
@@ -64,6 +67,10 @@ public sealed class KeyValueCluster : StoreCluster<KeyValueCluster>
     /// <summary>The running Raft leader with the latest term; null while there is none.</summary>
     public RaftServer? Leader => Raft.Leader;
 
+    private protected override TimeSpan LongestWait => Options.Raft.LongestWait;
+
+    private protected override string OnSlowNetwork => RaftOptions.OnSlowNetwork;
+
     /// <summary>The server of that name, which must be up.</summary>
     public KeyValueServer this[NodeId server] => (KeyValueServer)Run.Process<Replica>(server).Service;
 
@@ -84,10 +91,27 @@ public sealed class KeyValueCluster : StoreCluster<KeyValueCluster>
         return this;
     }
 
+    /// <summary>
+    /// Ends the faults. Then a new write must succeed, and the group's servers must come to the
+    /// same data.
+    /// </summary>
+    public override KeyValueCluster EndInPeace()
+    {
+        base.EndInPeace();
+        WriteOnceMore();
+        if (!Run.IsCutOff) Run.Eventually(Convergence, Differing, Patience).RunToDeadlines();
+        return this;
+    }
+
     /// <summary>One line per server: its role, its term, and each key's value.</summary>
     public override string ToString() => string.Join("\n", Servers.Select(server => Run[server].IsUp
         ? $"{Raft[server],-26} {Words(this[server].Data)}"
         : $"{server}, down"));
+
+    private string? Differing() => Leader is not { } leader ? "Nobody leads" : leader.Configuration.Servers
+        .Where(server => Run[server].IsUp && !this[server].Data.SequenceEqual(this[leader.Self].Data))
+        .Select(server => $"{server} has other data than its leader")
+        .FirstOrDefault();
 
     private static string Words(IReadOnlyDictionary<string, string> data) =>
         data.Count == 0 ? "(nothing)" : string.Join("  ", data.Select(pair => $"{pair.Key}=“{pair.Value}”"));

@@ -100,6 +100,31 @@ public static class KeyValueScenes
             (faults, SeenOnBadDisks));
     }
 
+    /// <summary>
+    /// The <see cref="HardScenario"/>, on one to five servers, with any way to read. Meanwhile
+    /// leaders hand over, and servers leave the group and come back.
+    /// </summary>
+    /// <inheritdoc cref="BadDisks"/>
+    public static SceneRun Hard(Schedule schedule, KeyValueRules? rules = null)
+    {
+        var random = new Rng(schedule.Seed).Fork("cluster");
+        var options = DrawOptions(schedule.Seed) with
+        {
+            Raft = RaftScenes.DrawOptions(random),
+            Reads = random.Pick(Enum.GetValues<ReadMode>()),
+            MaxRaftState = random.Pick<long?>([null, 300, 2000]),
+            Patience = random.Pick<TimeSpan?>([null, null, 1.5.Seconds()]),
+        };
+        var servers = random.Pick([1, 2, 3, 3, 3, 4, 5, 5]);
+        var store = new KeyValueCluster(servers, random.Next(2, 6), schedule, options, rules);
+        store.Run.Operations =
+        [
+            .. store.RequestsOn("x"), .. store.RequestsOn("y"),
+            .. RaftScenes.HandOvers(store.Raft, random), .. RaftScenes.GroupChanges(store.Raft, random),
+        ];
+        return HardScenario.Play(Expect(store), RaftScenes.HardSwarm);
+    }
+
     private static SceneRun Run(
         Schedule schedule,
         KeyValueRules? rules,
@@ -113,6 +138,11 @@ public static class KeyValueScenes
         if (raftRules is not null) options = options with { Raft = options.Raft with { Rules = raftRules } };
         var store = new KeyValueCluster(5, 5, schedule, options, network: network);
         more?.Watch(store.Run);
+        return Expect(store).Play(workload, DrawFaults(schedule.Seed).Concat(more?.Faults ?? []));
+    }
+
+    private static KeyValueCluster Expect(KeyValueCluster store)
+    {
         store.ExpectTrouble().Run
             .SometimesInTheEnd(
                 "a command that was in the log twice", () => store.Up.Any(server => server.Repeats > 0))
@@ -122,7 +152,7 @@ public static class KeyValueScenes
             .SometimesInTheEnd(
                 "a server that started from a snapshot", () => store.Up.Any(server => server.Restores > 0))
             .SometimesInTheEnd("a second leader", () => store.Raft.Safety.Leaders.Count > 1);
-        return store.Play(workload, DrawFaults(schedule.Seed).Concat(more?.Faults ?? []));
+        return store;
     }
 
     private static void SeenOnBadDisks(Simulation run)
