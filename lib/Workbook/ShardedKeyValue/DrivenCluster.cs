@@ -37,6 +37,7 @@ public sealed class DrivenCluster : StoreCluster<DrivenCluster>
     /// <param name="script">
     /// The script that each client runs on its own; none when left out.
     /// </param>
+    /// <param name="raft">The timing of the groups' Raft.</param>
     public DrivenCluster(
         int groups = 3,
         int clients = 3,
@@ -44,11 +45,13 @@ public sealed class DrivenCluster : StoreCluster<DrivenCluster>
         DrivenRules? rules = null,
         NetworkOptions? network = null,
         int replicas = 3,
-        Func<StoreClient, Task>? script = null) : base(new Simulation(seed ?? 1UL, network))
+        Func<StoreClient, Task>? script = null,
+        RaftOptions? raft = null) : base(new Simulation(seed ?? 1UL, network))
     {
         if (groups < 1) throw new ArgumentException("A sharded store needs at least one group.");
         if (replicas is < 1 or > 9)
             throw new ArgumentException($"A group has 1 to 9 servers, not {replicas}; 3 survive one crash.");
+        LongestWait = (raft ?? new()).LongestWait;
         Run.View = ShardedKeyValuePictures.DrivenView;
         Groups = [.. Enumerable.Range(1, groups).Select(id => new Group(
             id, [.. Enumerable.Range(0, replicas).Select(place => (NodeId)$"{id}{(char)('a' + place)}")]))];
@@ -61,7 +64,8 @@ public sealed class DrivenCluster : StoreCluster<DrivenCluster>
                 Run.Add(server, () => replicas == 1
                     ? new Replica(new OneDisk(), new DrivenServer(group.Id, first, rules))
                     : new Replica(
-                        new RaftServer(group.Servers), new DrivenServer(group.Id, first, rules, maxRaftState: 4000)));
+                        new RaftServer(group.Servers, raft),
+                        new DrivenServer(group.Id, first, rules, maxRaftState: 4000)));
             }
         }
 
@@ -83,6 +87,10 @@ public sealed class DrivenCluster : StoreCluster<DrivenCluster>
     /// The number of orders that groups have refused because another mover had taken over.
     /// </summary>
     public int Refused => Servers.Sum(server => Run[server].IsUp ? this[server].Refused : 0);
+
+    private protected override TimeSpan LongestWait { get; }
+
+    private protected override string OnSlowNetwork => RaftOptions.OnSlowNetwork;
 
     /// <summary>
     /// Groups remember no requests, so a client changes a value only by naming the version that it
@@ -109,13 +117,31 @@ public sealed class DrivenCluster : StoreCluster<DrivenCluster>
     /// <exception cref="TimeoutException">
     /// The script did not finish in 10 s of virtual time.
     /// </exception>
-    public DrivenCluster Drive(NodeId mover, Func<ShardMover, Task> script) => Finish(mover, script, 10.Seconds())
+    public DrivenCluster Drive(NodeId mover, Func<ShardMover, Task> script) => Finish(mover, script, LongestWait)
         ? this : throw new TimeoutException(
-            $"{mover} has not finished in 10 s: can it reach the store, and most servers of both groups?");
+            $"{mover} has not finished in {LongestWait.TotalSeconds:0} s: can it reach the store, and most servers of both groups? {OnSlowNetwork}");
+
+    /// <summary>
+    /// Ends the faults. Then a new write must succeed, and exactly one group must serve each shard.
+    /// </summary>
+    public override DrivenCluster EndInPeace()
+    {
+        base.EndInPeace();
+        WriteOnceMore();
+        if (!Run.IsCutOff) Run.Eventually(ShardedKeyValueCluster.Migration, Misplaced, Patience).RunToDeadlines();
+        return this;
+    }
 
     /// <inheritdoc/>
     protected override SceneRun Judged(SceneRun played) =>
         ShardedKeyValuePictures.WithMoves(base.Judged(played), Configuration.ShardOf("x"));
+
+    private string? Misplaced() => (
+        from shard in Enumerable.Range(0, Configuration.ShardCount)
+        let servers = Servers.Where(server => Run[server].IsUp && this[server].Shards[shard].State == ShardState.Served)
+        where !Groups.Any(owner => owner.Servers.SequenceEqual(servers))
+        let names = Words.List(servers.Select(server => server.Name).DefaultIfEmpty("nobody"))
+        select $"Shard {shard} is served by {names}").FirstOrDefault();
 
     private static ClientOperation Move(NodeId mover, int to) =>
         new(mover, $"move x's shard to group {to}", async process =>

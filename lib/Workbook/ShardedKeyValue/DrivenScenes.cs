@@ -1,5 +1,6 @@
 using Workbook.Check;
 using Workbook.Parts;
+using Workbook.Raft;
 using Workbook.Sim;
 
 namespace Workbook.ShardedKeyValue;
@@ -60,6 +61,33 @@ public static class DrivenScenes
         var crashes = new FaultProfile { Until = Length, CrashEvery = 2.Seconds(), RestartAfter = 100.Milliseconds() };
         return Play(
             schedule, rules, Upheaval, new NetworkOptions { Loss = 0.05, Reordering = 0.1 }, replicas: 3, crashes);
+    }
+
+    /// <summary>
+    /// The <see cref="HardScenario"/>, with three movers that compete. No message arrives twice, as
+    /// in the lab: a client could not know that the copy of its first try had changed the version.
+    /// </summary>
+    /// <inheritdoc cref="DeposedMover"/>
+    public static SceneRun Hard(Schedule schedule, DrivenRules? rules = null)
+    {
+        var random = new Rng(schedule.Seed).Fork("cluster");
+        var store = new DrivenCluster(
+            random.Next(2, 4), random.Next(2, 5), schedule, rules,
+            replicas: random.Pick([1, 3]), raft: RaftScenes.DrawOptions(random));
+        store.Run.Operations =
+        [
+            .. store.Run.Operations.Where(operation => store.Clients.Contains(operation.Client)),
+            .. Changes("let a group join", (mover, group) => mover.Join(group)),
+            .. Changes("let a group leave", (mover, group) => mover.Leave(group.Id)),
+            .. Changes("move x's shard", (mover, group) => mover.Move(0, group.Id)),
+        ];
+        store.Run.SometimesInTheEnd("a mover was refused", () => store.Refused > 0);
+        return HardScenario.Play(
+            store.ExpectTrouble(), RaftScenes.HardSwarm with { Kinds = FaultKinds.All & ~FaultKinds.Duplicates });
+
+        IEnumerable<ClientOperation> Changes(string name, Func<ShardMover, Group, Task<bool>> change) =>
+            store.Movers.Select(mover => new ClientOperation(mover, name, async process =>
+                await change((ShardMover)process, random.Pick(store.Groups)) ? "done" : "not done"));
     }
 
     /// <summary>c1's put takes effect, its answer is lost, and c1 sends it again.</summary>

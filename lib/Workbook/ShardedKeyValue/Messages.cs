@@ -29,7 +29,9 @@ public sealed record Join(string ClientId, long Sequence, IReadOnlyList<Group> G
 /// <summary>Removes these groups and gives their shards to the others.</summary>
 public sealed record Leave(string ClientId, long Sequence, IReadOnlyList<GroupId> Groups) : Change(ClientId, Sequence);
 
-/// <summary>Assigns a shard to a group until the next Join or Leave.</summary>
+/// <summary>
+/// Assigns a shard to a group until the next Join or Leave. A group that has not joined gets none.
+/// </summary>
 public sealed record Move(string ClientId, long Sequence, int Shard, GroupId Group) : Change(ClientId, Sequence);
 
 /// <summary>An entry of a group's log.</summary>

@@ -58,7 +58,12 @@ public sealed class ShardController(ShardedKeyValueRules? rules = null)
         if (request is Change change && change.Sequence > _changes.GetValueOrDefault(change.ClientId))
         {
             _changes[change.ClientId] = change.Sequence;
-            _configurations.Add(After(_configurations[^1], change, _rules.BreakTiesByNumber ? null : Random));
+            var last = _configurations[^1];
+
+            // Nobody could fetch a shard from a group whose servers are not listed.
+            _configurations.Add(change is Move move && last.ServersOf(move.Group).Count == 0
+                ? last with { Num = last.Num + 1 }
+                : After(last, change, _rules.BreakTiesByNumber ? null : Random));
             if (_rules == ShardedKeyValueRules.All) Believe(_configurations[^1].Num == _configurations.Count - 1);
         }
 

@@ -61,9 +61,11 @@ public sealed partial class ShardServer
     {
         if (!IsNext(next) || (IsWaiting && Rules.FinishBeforeNext)) return;
         if (ChecksBeliefs) Believe(next.Num == Current.Num + 1);
-        (_previous, Current) = (Current, next);
+
+        // If all groups have left, the shards stay with their last owners until a group joins.
+        (_previous, Current) = (Current, next.Groups.Count > 0 ? next : Current with { Num = next.Num });
         var changed = Enumerable.Range(0, _shards.Length)
-            .Where(shard => _previous.Shards[shard] != next.Shards[shard])
+            .Where(shard => _previous.Shards[shard] != Current.Shards[shard])
             .ToList();
         var (lost, won) = (changed.FindAll(shard => _previous.Shards[shard] == Group),
             changed.FindAll(shard => next.Shards[shard] == Group));

@@ -1,4 +1,3 @@
-using Workbook.Check;
 using Workbook.Draw;
 using Workbook.Parts;
 using Workbook.Raft;
@@ -18,16 +17,13 @@ namespace Workbook.ShardedKeyValue;
 /// store.Get("x")                                   // 1
 /// </code></example>
 [TypeFormatterSource]
-public sealed class ShardedKeyValueCluster : StoreCluster<ShardedKeyValueCluster>
+public sealed partial class ShardedKeyValueCluster : StoreCluster<ShardedKeyValueCluster>
 {
     internal const string Admin = "admin";
-    private static readonly TimeSpan Longest = 10.Seconds();
-
-    internal static readonly Guarantee Migration = new(
-        "Migration", "Once the faults are over, every shard reaches its new owner.", "A shard never arrives");
 
     private readonly SortedDictionary<int, Group> _groups = [];
     private readonly ShardTimes _times;
+    private readonly ShardedKeyValueOptions _options;
 
     /// <summary>
     /// Boots the controller s1, s2, s3; groups 1, 2… with servers 1a, 1b, 1c, 2a…; and clients c1,
@@ -67,15 +63,16 @@ public sealed class ShardedKeyValueCluster : StoreCluster<ShardedKeyValueCluster
             throw new ArgumentException($"A group has 1 to 9 servers, not {replicas}; 3 survive one crash.");
         options = (options ?? new ShardedKeyValueOptions()).Checked();
         if (rules is not null) options = options with { Rules = rules };
+        _options = options;
         Run.View = ShardedKeyValuePictures.View;
         Controller = [.. Enumerable.Range(1, replicas).Select(number => (NodeId)$"s{number}")];
-        AddServers(Controller, options.Raft, () => new ShardController(options.Rules));
+        AddServers(Controller, () => new ShardController(options.Rules));
         for (var number = 1; number <= groups; number++)
         {
             GroupId id = number;
             _groups.Add(number, new Group(
                 id, [.. Enumerable.Range(0, replicas).Select(place => (NodeId)$"{number}{(char)('a' + place)}")]));
-            AddServers(_groups[number].Servers, options.Raft, () => new ShardServer(id, Controller, options));
+            AddServers(_groups[number].Servers, () => new ShardServer(id, Controller, options));
         }
 
         Run.Add(Admin, () => new Administrator(Controller, Groups));
@@ -93,7 +90,7 @@ public sealed class ShardedKeyValueCluster : StoreCluster<ShardedKeyValueCluster
         AddClients(clients, () => new ShardClient(Controller, options), script);
     }
 
-    private static ClientOperation Change(string name, Func<Administrator, Task<Configuration>> change) =>
+    internal static ClientOperation Change(string name, Func<Administrator, Task<Configuration>> change) =>
         new(Admin, name, async process => $"configuration {(await change((Administrator)process)).Num}");
 
     /// <summary>The controller's servers.</summary>
@@ -110,6 +107,10 @@ public sealed class ShardedKeyValueCluster : StoreCluster<ShardedKeyValueCluster
     public Configuration Latest =>
         Up<ShardController>().Select(server => server.Configurations[^1]).MaxBy(last => last.Num)
         ?? Configuration.First;
+
+    private protected override TimeSpan LongestWait => _options.Raft.LongestWait;
+
+    private protected override string OnSlowNetwork => RaftOptions.OnSlowNetwork;
 
     /// <summary>The server of that name, which must be up.</summary>
     public ShardServer this[NodeId server] => (ShardServer)Run.Process<Replica>(server).Service;
@@ -149,45 +150,11 @@ public sealed class ShardedKeyValueCluster : StoreCluster<ShardedKeyValueCluster
     public ShardedKeyValueCluster Administrate(Func<Administrator, Task> script) =>
         Tell<Administrator>(Admin, admin => admin.Do(script));
 
-    /// <summary>
-    /// Clients wait for as long as the store has no group. So if it has none when the faults are
-    /// over, the first group joins.
-    /// </summary>
-    public override ShardedKeyValueCluster EndInPeace()
-    {
-        if (!Mend(Run.Nodes.Select(node => node.Id))) return this;
-        Administrate(async admin =>
-        {
-            if ((await admin.Query()).Groups.Count == 0) await admin.Join(Groups[0]);
-        });
-        return base.EndInPeace();
-    }
-
     /// <summary>Stops all servers of a group.</summary>
     public ShardedKeyValueCluster CrashGroup(int group) => ForAll(group, server => Crash(server));
 
     /// <summary>Boots all servers of a group from their disks.</summary>
     public ShardedKeyValueCluster RestartGroup(int group) => ForAll(group, server => Restart(server));
-
-    /// <summary>
-    /// Says in one sentence which server still lacks the latest configuration or a shard; null if
-    /// none does.
-    /// </summary>
-    public string? Unmoved()
-    {
-        foreach (var server in Up<ShardServer>())
-        {
-            if (server.Current.Num < Latest.Num)
-                return $"{server.Self} is still at configuration {server.Current.Num} of {Latest.Num}";
-            for (var shard = 0; shard < Configuration.ShardCount; shard++)
-            {
-                if (server.Shards[shard].State == ShardState.Awaited)
-                    return $"{server.Self} still waits for shard {shard}";
-            }
-        }
-
-        return null;
-    }
 
     /// <summary>
     /// Draws which group served each shard, and when. A gap means that the shard is in transit.
@@ -213,43 +180,6 @@ public sealed class ShardedKeyValueCluster : StoreCluster<ShardedKeyValueCluster
             Run[server].IsUp ? $"{server}, configuration {this[server].Current.Num}: {Words(this[server])}"
                 : $"{server}, down"));
 
-    /// <summary>
-    /// Lets group 1 join, and plays the workload. In the end, every shard must have reached its
-    /// owner.
-    /// </summary>
-    internal SceneRun PlayChanges(StoreWorkload workload, IEnumerable<PlannedFault> faults)
-    {
-        Run.Plan(faults.Concat(workload.Draw(Run.Seed, Clients)).OrderBy(planned => planned.At));
-        return Play(_ =>
-        {
-            Join(1);
-            if (!Mend(Servers)) return;
-            Run.Eventually(Migration, Unmoved, 5.Seconds()).RunToDeadlines();
-            EndInPeace(workload.Keys, 5.Seconds());
-        });
-    }
-
-    /// <inheritdoc/>
-    protected override SceneRun Judged(SceneRun played)
-    {
-        played = base.Judged(played);
-        if (played.Broken is not { } broken) return played;
-        if (Disagreements().FirstOrDefault() is { } cause)
-            played = played.Breaking(broken with { Sentence = $"{broken.Sentence} {cause}" });
-        var shards = Up<ShardServer>().OrderBy(server => server.Current.Num)
-            .SelectMany(server => server.Shards.Index());
-        return ShardedKeyValuePictures.WithMoves(
-            played, shards.FirstOrDefault(shard => shard.Item.State == ShardState.Awaited).Index);
-    }
-
-    private IEnumerable<string> Disagreements() =>
-        from versions in Up<ShardController>().SelectMany(server => server.Configurations).GroupBy(made => made.Num)
-        from shard in Enumerable.Range(0, Configuration.ShardCount)
-        let owners = versions.Select(version => version.Shards[shard]).Distinct().ToList()
-        where owners.Count > 1
-        select $"The controller's servers disagree: in configuration {versions.Key}, "
-            + $"one gives shard {shard} to group {owners[0]}, and another to group {owners[1]}.";
-
     private static string Words(ShardServer server)
     {
         var shards = server.Shards.Index().Where(shard => shard.Item.State != ShardState.Elsewhere)
@@ -263,9 +193,9 @@ public sealed class ShardedKeyValueCluster : StoreCluster<ShardedKeyValueCluster
     private Group Group(int number) => _groups.TryGetValue(number, out var group) ? group
         : throw new ArgumentException($"There is no group {number}; there are 1 to {_groups.Count}.");
 
-    private ShardedKeyValueCluster Change(Func<Administrator, Task> change) => Finish(Admin, change, Longest)
+    private ShardedKeyValueCluster Change(Func<Administrator, Task> change) => Finish(Admin, change, LongestWait)
         ? this : throw new TimeoutException(
-            $"The controller has not answered in {Longest.TotalSeconds:0} s: are most of its servers up?");
+            $"The controller has not answered in {LongestWait.TotalSeconds:0} s: are most of its servers up? {OnSlowNetwork}");
 
     private ShardedKeyValueCluster ForAll(int group, Action<NodeId> what)
     {
@@ -273,10 +203,11 @@ public sealed class ShardedKeyValueCluster : StoreCluster<ShardedKeyValueCluster
         return this;
     }
 
-    private void AddServers(IReadOnlyList<NodeId> servers, RaftOptions raft, Func<ReplicatedService> service)
+    private void AddServers(IReadOnlyList<NodeId> servers, Func<ReplicatedService> service)
     {
+        var isOneDisk = servers.Count == 1 && _options.MaxRaftState is null;
         foreach (var server in servers)
             Run.Add(server, () => new Replica(
-                servers.Count == 1 ? new OneDisk() : new RaftServer(servers, raft), service()));
+                isOneDisk ? new OneDisk() : new RaftServer(servers, _options.Raft), service()));
     }
 }

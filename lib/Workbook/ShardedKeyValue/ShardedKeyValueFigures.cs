@@ -58,7 +58,7 @@ public static class ShardedKeyValueFigures
     internal static IReadOnlyList<TimeSpan> Times(int moves) => Check.Explore.Measure(moves, seed =>
     {
         var store = new ShardedKeyValueCluster(2, 1, Schedule.Times((ulong)seed) with { Trace = TraceLimit.Off })
-            .Join(1);
+            .Join(1, 2);
         store.RunFor(new Rng((ulong)seed).Next(500.Milliseconds(), 700.Milliseconds()))
             .Move(0, 2)
             .RunFor(300.Milliseconds());

@@ -1,5 +1,6 @@
 using Workbook.Check;
 using Workbook.Parts;
+using Workbook.Raft;
 using Workbook.Sim;
 
 namespace Workbook.ShardedKeyValue;
@@ -54,6 +55,41 @@ public static class ShardedKeyValueScenes
         faults.AddRange(crashes.Draw(schedule.Seed, ["1a", "1b", "2a", "2b", "3a", "3b", "s1", "s2"]));
         return Play(schedule, rules, new NetworkOptions { Loss = 0.05, Duplication = 0.05, Reordering = 0.1 }, faults);
     }
+
+    /// <summary>
+    /// The <see cref="HardScenario"/>, on two or three groups. Any group may leave, even the last.
+    /// </summary>
+    /// <inheritdoc cref="Changes"/>
+    public static SceneRun Hard(Schedule schedule, ShardedKeyValueRules? rules = null)
+    {
+        var random = new Rng(schedule.Seed).Fork("cluster");
+        var options = new ShardedKeyValueOptions
+        {
+            Raft = RaftScenes.DrawOptions(random),
+            MaxRaftState = random.Pick<long?>([null, 1000, 4000]),
+            RetryAfter = random.Pick([60, 250, 600]).Milliseconds(),
+        };
+        var store = new ShardedKeyValueCluster(
+            random.Next(2, 4), random.Next(2, 5), schedule, rules, options, replicas: random.Pick([1, 3, 3]));
+        store.Administrate(admin => admin.Join(store.Groups[0])).Run.Operations =
+        [
+            .. store.RequestsOn("x"), .. store.RequestsOn("a"), .. store.Groups.SelectMany(ChangesOf),
+        ];
+        store.Run
+            .SometimesInTheEnd("a shard moved ten times", () => store.TimesAway.Count >= 10)
+            .SometimesInTheEnd(
+                "a request was logged after its shard had left",
+                () => store.Groups.SelectMany(group => group.Servers)
+                    .Any(server => store.Run[server].IsUp && store[server].TooLate > 0));
+        return HardScenario.Play(store.ExpectTrouble(), RaftScenes.HardSwarm);
+    }
+
+    private static IEnumerable<ClientOperation> ChangesOf(Group group) =>
+    [
+        ShardedKeyValueCluster.Change($"group {group.Id} joins", admin => admin.Join(group)),
+        ShardedKeyValueCluster.Change($"group {group.Id} leaves", admin => admin.Leave(group.Id)),
+        ShardedKeyValueCluster.Change($"x goes to group {group.Id}", admin => admin.Move(0, group.Id)),
+    ];
 
     private static SceneRun Play(
         Schedule schedule,
