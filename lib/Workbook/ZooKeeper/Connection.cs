@@ -6,7 +6,10 @@ namespace Workbook.ZooKeeper;
 /// <param name="Connection">The number of the connection between the two machines.</param>
 /// <param name="Number">The sequence number, from 1.</param>
 /// <param name="Content">The message.</param>
-public sealed record Packet(long Connection, long Number, Message Content) : Message;
+/// <param name="Life">
+/// The incarnation of the server that has accepted the connection; 0 until the sender knows it.
+/// </param>
+public sealed record Packet(long Connection, long Number, Message Content, long Life = 0) : Message;
 
 /// <summary>The connection is over.</summary>
 public sealed record Reset(long Connection) : Message;
@@ -29,8 +32,10 @@ internal sealed class ConnectionNumbers(long incarnation)
 /// <param name="id">Its number: greater than those of the connections before it.</param>
 /// <param name="send">Sends a message to the other end.</param>
 /// <param name="keepsOrder">If false, every packet is accepted in any order.</param>
-internal sealed class Channel(long id, Action<Message> send, bool keepsOrder = true)
+/// <param name="life">The server's incarnation at the end that accepts; 0 at the other end.</param>
+internal sealed class Channel(long id, Action<Message> send, bool keepsOrder = true, long life = 0)
 {
+    private long _life = life;
     private long _sent;
     private long _taken;
 
@@ -40,13 +45,18 @@ internal sealed class Channel(long id, Action<Message> send, bool keepsOrder = t
 
     public void Send(Message content)
     {
-        if (IsOpen) send(new Packet(id, ++_sent, content));
+        if (IsOpen) send(new Packet(id, ++_sent, content, _life));
     }
 
     /// <summary>The packet's content if it is next in order; otherwise null.</summary>
     public Message? Take(Packet packet)
     {
         if (!IsOpen || packet.Connection != id) return null;
+
+        // A late copy of the first packet may have opened the connection again after a reboot.
+        if (_life == 0) _life = packet.Life;
+        if (packet.Life != 0 && packet.Life != _life) Close();
+        if (!IsOpen) return null;
         if (!keepsOrder) return packet.Content;
         if (packet.Number <= _taken) return null;
         if (packet.Number == ++_taken) return packet.Content;
@@ -71,6 +81,8 @@ internal sealed class Channel(long id, Action<Message> send, bool keepsOrder = t
 internal sealed class Connection(ConnectionId id, Action<Message> send, Action close)
 {
     private readonly Queue<OpenRequest> _open = [];
+    private readonly Queue<Request> _forLeader = [];
+    private bool _isSyncing;
 
     private sealed class OpenRequest(Request request)
     {
@@ -101,7 +113,22 @@ internal sealed class Connection(ConnectionId id, Action<Message> send, Action c
         close();
     }
 
-    public void Add(Request request) => _open.Enqueue(new OpenRequest(request));
+    public void Add(Request request)
+    {
+        _open.Enqueue(new OpenRequest(request));
+        if (request is WriteRequest or Sync) _forLeader.Enqueue(request);
+    }
+
+    /// <summary>
+    /// The next request for the leader; null if there is none. Requests wait behind an open sync.
+    /// Otherwise a write could be applied before the reads that came between the two.
+    /// </summary>
+    public Request? NextForLeader()
+    {
+        if (IsOver || _isSyncing || !_forLeader.TryDequeue(out var request)) return null;
+        _isSyncing = request is Sync;
+        return request;
+    }
 
     /// <summary>
     /// Stores a reply that needed the leader. It is sent after the replies to all earlier requests.
@@ -122,7 +149,7 @@ internal sealed class Connection(ConnectionId id, Action<Message> send, Action c
     {
         while (!IsOver && _open.TryPeek(out var open) && (open.Reply ?? answer(open.Request)) is { } reply)
         {
-            _open.Dequeue();
+            if (_open.Dequeue().Request is Sync) _isSyncing = false;
             Send(reply);
         }
     }

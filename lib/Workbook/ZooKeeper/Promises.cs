@@ -37,6 +37,9 @@ internal static class Promises
     public static readonly Guarantee SessionEnd = new(
         "Session fencing", "A session that has ended changes nothing.", "An expired session still writes");
 
+    public static readonly Guarantee TrueExpiry = new(
+        "Session expiry", "A client hears that its session is over only if it is.", "A client gives up a live session");
+
     public static readonly Guarantee ClientOrder = new(
         "FIFO client order",
         "A client's requests take effect in the order in which it sent them.",

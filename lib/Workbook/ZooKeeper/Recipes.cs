@@ -172,7 +172,7 @@ public static class Recipes
         var open = await Surely(() => client.Exists($"{barrier}/ready", ready));
         await client.Join(barrier, "");
         if ((await Surely(() => client.GetChildren(barrier))).Children?.Count >= count)
-            await client.Create($"{barrier}/ready");
+            await Surely(() => client.Create($"{barrier}/ready"));
         if (!open.IsOk) await ready.Event;
     }
 
@@ -231,6 +231,9 @@ public static class Recipes
         var mark = isMarked ? client.Dice.Next(1 << 30).ToString("x8", CultureInfo.InvariantCulture) + "-" : "";
         var mine = (await client.Create(
             $"{root}/{mark}{kind}-", "", CreateFlags.Ephemeral | CreateFlags.Sequential)).Path?[(root.Length + 1)..];
+
+        // If only the reply was lost, the next server may not have the znode yet.
+        if (mine is null) await Surely(() => client.Sync());
         while (true)
         {
             var list = await Surely(() => client.GetChildren(root));
@@ -238,6 +241,7 @@ public static class Recipes
             var line = list.Children.OrderBy(Number).ToList();
             mine ??= isMarked ? line.Find(name => name.StartsWith(mark, StringComparison.Ordinal)) : null;
             if (mine is null) return await Line(client, root, kind, blocks, rules, isMarked);
+            if (!line.Contains(mine)) return null;
             if (line.TakeWhile(name => name != mine).LastOrDefault(blocks) is not { } before) return $"{root}/{mine}";
             var gone = new Watch();
             if (!(await Surely(() => client.Exists($"{root}/{before}", gone))).IsOk) continue;

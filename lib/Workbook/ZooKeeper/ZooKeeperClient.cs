@@ -158,6 +158,7 @@ public sealed partial class ZooKeeperClient(
                 GoOn(connected);
                 break;
             case Expired:
+                guarantees?.Expired(this);
                 End(SessionState.Expired);
                 break;
             case Notification told:

@@ -19,8 +19,6 @@ namespace Workbook.ZooKeeper;
 [TypeFormatterSource]
 public sealed class ZooKeeperCluster : Cluster<ZooKeeperCluster>
 {
-    private static readonly TimeSpan Longest = 10.Seconds();
-
     private readonly HistoryRecorder _history;
     private readonly ZooKeeperOperations _operations;
 
@@ -113,6 +111,8 @@ public sealed class ZooKeeperCluster : Cluster<ZooKeeperCluster>
     /// </summary>
     public History History => _history.ToHistory();
 
+    private TimeSpan Longest => Options.Raft.LongestWait;
+
     /// <summary>The client of that name, which must be up.</summary>
     public ZooKeeperClient this[NodeId client] => Run.Process<ZooKeeperClient>(client);
 
@@ -140,7 +140,7 @@ public sealed class ZooKeeperCluster : Cluster<ZooKeeperCluster>
         this[client].Do(process => answer = script(process));
         if (Run.RunUntil(() => answer is { IsCompleted: true }, Longest)) return answer!.GetAwaiter().GetResult();
         throw new TimeoutException(
-            $"{client} had no answer in {Longest.TotalSeconds:0} s: is there a majority of the servers that it can reach, or does it wait for another client?");
+            $"{client} had no answer in {Longest.TotalSeconds:0} s: is there a majority of the servers that it can reach, or does it wait for another client? {RaftOptions.OnSlowNetwork} Then raise SessionTimeout to 15 round trips.");
     }
 
     /// <summary>
@@ -188,6 +188,26 @@ public sealed class ZooKeeperCluster : Cluster<ZooKeeperCluster>
     }
 
     /// <summary>
+    /// Ends the faults. Then every client must be able to write and read, the sessions of dead
+    /// clients must end, and all servers must catch up.
+    /// </summary>
+    public override ZooKeeperCluster EndInPeace()
+    {
+        base.EndInPeace();
+        foreach (var client in Clients.TakeWhile(_ => !Run.IsCutOff))
+        {
+            Task? work = null;
+            Do(client, session => work = _operations.AddAndRead(session));
+            Run.Eventually(Guarantee.Answered, () => work!.IsCompleted ? null : $"{client} can't write", Patience)
+                .RunToDeadlines();
+        }
+
+        if (!Run.IsCutOff)
+            Run.Eventually(Promises.Convergence, () => Leftovers().FirstOrDefault(), Patience).RunToDeadlines();
+        return this;
+    }
+
+    /// <summary>
     /// One line per server: its role, its last zxid, and its numbers of znodes and clients.
     /// </summary>
     public override string ToString() => string.Join("\n", Servers.Select(server => Run[server].IsUp
@@ -197,8 +217,24 @@ public sealed class ZooKeeperCluster : Cluster<ZooKeeperCluster>
     /// <summary>
     /// Reports a wrong answer to a client first, because it says more than an internal violation.
     /// </summary>
-    protected override SceneRun Judged(SceneRun played) => _operations.Mistake() is not { } mistake ? played
-        : played.Breaking(new(Promises.LinearizableWrites, mistake) { Headline = "The counter is wrong" });
+    protected override SceneRun Judged(SceneRun played) => _operations.Verdict() switch
+    {
+        { Verdict: Verdict.No } wrong =>
+            played.Breaking(new(Promises.LinearizableWrites, wrong.Reason) { Headline = "The counter is wrong" }),
+        { Verdict: Verdict.Unknown } => played with { Met = [.. played.Met, HardScenario.CheckerGaveUp] },
+        _ => played,
+    };
+
+    private IEnumerable<string> Leftovers()
+    {
+        foreach (var server in Up)
+        {
+            if (server.LastApplied < Guarantees.Newest) yield return $"{server.Self} is at write {server.LastApplied}";
+            var sessions = server.Tree.Sessions.Keys.Union(server.Tree.Znodes.Values.Select(znode => znode.Owner));
+            foreach (var session in sessions.Except([0, .. Clients.Select(client => this[client].Session)]))
+                yield return $"{server.Self} still has session {session} or a znode of it, but no client has";
+        }
+    }
 
     private static ZooKeeperOptions With(ZooKeeperOptions? options, ZooKeeperRules? rules)
     {

@@ -83,6 +83,17 @@ public sealed class ZooKeeperGuarantees
         (known.Server, known.HasMoved) = (client.Server, true);
     }
 
+    /// <summary>Whether some server has applied the end of the session.</summary>
+    internal bool IsOver(long session) => _over.Contains(session);
+
+    /// <summary>A server tells a client that its session is over.</summary>
+    internal void Expired(ZooKeeperClient client)
+    {
+        if (!IsOver(client.Session))
+            Break(Promises.TrueExpiry,
+                $"{client.Server} tells {client.Self} that session {client.Session} is over, but it is not");
+    }
+
     internal void Asked(ZooKeeperClient client, Request request) =>
         _clients[client.Self].NewestWhenAsked[request.Xid] = _newestAnswered;
 
@@ -118,6 +129,9 @@ public sealed class ZooKeeperGuarantees
             if (known.LastRead.Xid > request.Xid && known.LastRead.Zxid < reply.Zxid)
                 Break(Promises.OwnWrites,
                     $"{client.Self} sent a write and then a read, but the read shows the tree before the write");
+            if (known.LastRead.Xid < request.Xid && known.LastRead.Zxid >= reply.Zxid)
+                Break(Promises.ClientOrder,
+                    $"{client.Self} sent a read and then a write, but the read shows the tree after the write");
         }
 
         if (request is not (WriteRequest or Sync)) known.LastRead = (request.Xid, reply.Zxid);

@@ -1,4 +1,5 @@
 using Workbook.Check;
+using Workbook.Parts;
 using Workbook.Sim;
 
 namespace Workbook.ZooKeeper;
@@ -10,9 +11,10 @@ namespace Workbook.ZooKeeper;
 /// </summary>
 internal sealed class ZooKeeperOperations(Simulation run)
 {
-    private const string Lock = "/lock", Sum = "/n";
+    private const string Lock = "/lock", Sum = "/n", Done = "done";
 
     private readonly HistoryRecorder _sums = new(run);
+    private readonly HashSet<ZooKeeperClient> _givingBack = [];
 
     /// <summary>The operations of one client.</summary>
     public IEnumerable<ClientOperation> Of(NodeId client) =>
@@ -24,12 +26,15 @@ internal sealed class ZooKeeperOperations(Simulation run)
         new(client, "sync, then read n", process => ReadNewest((ZooKeeperClient)process)) { IsRead = true },
     ];
 
-    /// <summary>
-    /// Says whether the counter's history has lost an addition or counted one twice; null if it is
-    /// correct.
-    /// </summary>
-    public string? Mistake() =>
-        _sums.ToHistory().IsLinearizable(Model.Counter) is { Verdict: Verdict.No } wrong ? wrong.Reason : null;
+    /// <summary>Checks that the counter has lost no addition, and counted none twice.</summary>
+    public Linearizability Verdict() => _sums.ToHistory().IsLinearizable(Model.Counter, StoreJudge.Limits);
+
+    /// <summary>Adds to the counter until an addition is known to be done, and reads it.</summary>
+    public async Task AddAndRead(ZooKeeperClient client)
+    {
+        while (await Add(client) != Done) await client.Pause(10.Milliseconds());
+        await ReadNewest(client);
+    }
 
     /// <summary>
     /// Creates an ephemeral znode. Its owner then shows whether the create was refused, or only its
@@ -53,15 +58,26 @@ internal sealed class ZooKeeperOperations(Simulation run)
     /// Deletes the znode only while this client owns it. Blindly repeating the delete after a lost
     /// reply could take the lock from the next holder.
     /// </summary>
-    private static async Task<string> GiveBack(ZooKeeperClient client)
+    private async Task<string> GiveBack(ZooKeeperClient client)
     {
-        for (var answer = "it does not have the lock"; ; answer = "done")
+        while (!_givingBack.Add(client)) await client.Pause(10.Milliseconds());
+        var answer = "it does not have the lock";
+        while (await Owns(client))
         {
-            client.BeginSession();
-            var there = await Recipes.Surely(() => client.GetData(Lock));
-            if (there.Stat is not { } held || held.Owner != client.Session) return answer;
             await client.Delete(Lock);
+            answer = Done;
         }
+
+        _givingBack.Remove(client);
+        return answer;
+    }
+
+    /// <summary>Without the sync, a server may show a lock that has a new holder by now.</summary>
+    private static async Task<bool> Owns(ZooKeeperClient client)
+    {
+        client.BeginSession();
+        await Recipes.Surely(() => client.Sync(Lock));
+        return (await Recipes.Surely(() => client.GetData(Lock))).Stat?.Owner == client.Session;
     }
 
     private async Task<string> Add(ZooKeeperClient client)
@@ -74,7 +90,7 @@ internal sealed class ZooKeeperOperations(Simulation run)
             if (outcome == ErrorCode.Ok)
             {
                 call.Return();
-                return "done";
+                return Done;
             }
 
             if (outcome == ErrorCode.ConnectionLoss)

@@ -1,5 +1,7 @@
 using System.Globalization;
 using Workbook.Check;
+using Workbook.Parts;
+using Workbook.Raft;
 using Workbook.Sim;
 
 namespace Workbook.ZooKeeper;
@@ -41,6 +43,64 @@ public static class ZooKeeperScenes
         cluster.Run.Plan(Faults(schedule.Seed, cluster).Concat(Requests(schedule.Seed, cluster.Clients))
             .Where(planned => planned.At > cluster.Run.Now.SinceStart)
             .OrderBy(planned => planned.At));
+        return Expect(cluster).Play(EndInPeace);
+    }
+
+    /// <summary>
+    /// The <see cref="HardScenario"/>, on one to five servers. Clients do everything that they do
+    /// in <see cref="Workload"/>. They also add to a counter, wait in line for a lock, change
+    /// servers and close their sessions, while leaders hand over.
+    /// </summary>
+    /// <inheritdoc cref="Workload"/>
+    public static SceneRun Hard(Schedule schedule, ZooKeeperRules? rules = null)
+    {
+        var random = new Rng(schedule.Seed).Fork("cluster");
+        var options = new ZooKeeperOptions
+        {
+            Raft = RaftScenes.DrawOptions(random),
+            SessionTimeout = random.Pick([500, 1000, 2000]).Milliseconds(),
+            MaxRaftState = random.Pick<long?>([null, 500, 3000]),
+            SnapshotPause = random.Pick([1, 30]).Milliseconds(),
+        };
+        var cluster = new ZooKeeperCluster(
+            random.Pick([1, 2, 3, 3, 3, 5, 5]), random.Next(2, 5), schedule, rules, options, script: StayInSession);
+        HashSet<long> holders = [];
+        cluster.Run.Operations =
+        [
+            .. cluster.Run.Operations,
+            .. Deeds.Concat(["sync and write", "move", "close"]).Distinct().SelectMany(deed => ForAll(
+                deed, client => new Deed(client.Time.SinceStart, client.Self, deed, random.Pick(Paths)).Do(client))),
+            .. ForAll("wait in line", client => WaitInLine(cluster, client, holders)),
+            .. RaftScenes.HandOvers(cluster.Raft, random),
+        ];
+        return HardScenario.Play(Expect(cluster), RaftScenes.HardSwarm with { Timeout = 500.Milliseconds() });
+
+        IEnumerable<ClientOperation> ForAll(string name, Func<ZooKeeperClient, Task> script) =>
+            cluster.Clients.Select(client => new ClientOperation(client, name, async process =>
+            {
+                await script((ZooKeeperClient)process);
+                return "done";
+            }));
+    }
+
+    /// <summary>Holds a lock for a moment. No other live session may hold it meanwhile.</summary>
+    private static async Task WaitInLine(ZooKeeperCluster cluster, ZooKeeperClient client, HashSet<long> holders)
+    {
+        await client.Create("/line");
+        if (await client.Lock("/line", cluster.Options.Rules) is not { } place) return;
+        var session = client.Session;
+        holders.RemoveWhere(cluster.Guarantees.IsOver);
+        if (holders.Count > 0 && !cluster.Guarantees.IsOver(session))
+            cluster.Run.Break(
+                new(Promises.MutualExclusion, $"Sessions {holders.First()} and {session} both hold the lock."));
+        holders.Add(session);
+        await client.Pause(5.Milliseconds());
+        holders.Remove(session);
+        await client.Leave(place);
+    }
+
+    private static ZooKeeperCluster Expect(ZooKeeperCluster cluster)
+    {
         cluster.Run
             .SometimesInTheEnd("a second leader", () => cluster.Raft.Safety.Leaders.Count > 1)
             .SometimesInTheEnd("a session that ended", () => cluster.Guarantees.SessionsOver > 0)
@@ -49,7 +109,7 @@ public static class ZooKeeperScenes
                 "an event that came late because its client had moved", () => cluster.Guarantees.LateEvents > 0)
             .SometimesInTheEnd(
                 "a server that started from a snapshot", () => cluster.Up.Any(server => server.Restores > 0));
-        return cluster.Play(EndInPeace);
+        return cluster;
     }
 
     /// <summary>A client whose session is over begins another one.</summary>
@@ -128,7 +188,7 @@ public static class ZooKeeperScenes
     /// </summary>
     private sealed record Deed(TimeSpan At, NodeId Client, string What, string Path) : PlannedFault(At)
     {
-        private string Value => string.Create(CultureInfo.InvariantCulture, $"{Client}@{At.TotalMilliseconds:0}");
+        private string Value => string.Create(CultureInfo.InvariantCulture, $"{Client}@{At.TotalMilliseconds:0.####}");
 
         internal override void Apply(Simulation run)
         {
@@ -139,7 +199,7 @@ public static class ZooKeeperScenes
         public override string ToString() =>
             string.Create(CultureInfo.InvariantCulture, $"{At.TotalSeconds:0.###}s {Client} {What} {Path}");
 
-        private async Task Do(ZooKeeperClient client)
+        public async Task Do(ZooKeeperClient client)
         {
             switch (What)
             {
@@ -177,6 +237,15 @@ public static class ZooKeeperScenes
                 case "sync":
                     _ = client.Sync();
                     await client.GetData(Path);
+                    break;
+                case "sync and write":
+                    await Task.WhenAll(client.Sync(), client.GetData(Path), client.SetData(Path, Value));
+                    break;
+                case "move":
+                    client.Move();
+                    break;
+                case "close":
+                    await client.Close();
                     break;
                 case "hurry":
                     _ = client.SetData(Path, Value);

@@ -94,8 +94,7 @@ public sealed partial class ZooKeeperServer
         }
 
         connection.Add(request);
-        if (request is WriteRequest or Sync) PassOn(connection, request);
-        connection.SendAnswers(read => Read(connection, read));
+        GoOn(connection);
     }
 
     /// <summary>
@@ -118,9 +117,12 @@ public sealed partial class ZooKeeperServer
         if (!_channels.TryGetValue(from, out var channel) || packet.Connection > channel.Id)
         {
             if (channel is not null) HangUp(new ConnectionId(from, channel.Id));
-            _channels[from] =
-                channel = new Channel(packet.Connection, message => Send(from, message), Rules.KeepClientOrder);
+            _channels[from] = channel =
+                new Channel(packet.Connection, message => Send(from, message), Rules.KeepClientOrder, Incarnation);
         }
+
+        // The first reset may be lost, and a follower would then talk to nobody for the whole term.
+        if (!channel.IsOpen) Send(from, new Reset(packet.Connection));
 
         var id = new ConnectionId(from, channel.Id);
         var content = channel.Take(packet);
@@ -132,7 +134,7 @@ public sealed partial class ZooKeeperServer
 
     private void Serve(Connection connection, long session, long password)
     {
-        if (connection.IsOver) return;
+        if (connection.IsOver || connection.Session != 0) return;
         if (Rules.RefuseClosedSessions && LastApplied >= session && !Tree.Sessions.ContainsKey(session))
         {
             connection.Send(new Expired());
@@ -193,7 +195,7 @@ public sealed partial class ZooKeeperServer
     private void Answer(long zxid, Transaction transaction, ZooKeeperReply reply)
     {
         if (transaction is CreateSessionTxn begin && Find(begin.Connection) is { } newcomer)
-            Serve(newcomer, zxid, begin.Password);
+            WhenApplied(_wholeFrom, () => Serve(newcomer, zxid, begin.Password));
         if (!_served.TryGetValue(transaction.Session, out var connection)) return;
         Answer(connection, reply);
         if (transaction is CloseSessionTxn && Rules.RefuseClosedSessions) HangUp(connection.Id);
@@ -202,7 +204,13 @@ public sealed partial class ZooKeeperServer
     private void Answer(Connection connection, ZooKeeperReply reply)
     {
         connection.Answer(reply);
+        GoOn(connection);
+    }
+
+    private void GoOn(Connection connection)
+    {
         connection.SendAnswers(read => Read(connection, read));
+        while (connection.NextForLeader() is { } request) PassOn(connection, request);
     }
 
     private void PassOn(Connection connection, Request request) =>

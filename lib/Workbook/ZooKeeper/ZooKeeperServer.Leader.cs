@@ -12,6 +12,7 @@ public sealed partial class ZooKeeperServer
     private readonly SortedDictionary<long, Lease> _leases = [];
     private ZnodeTree? _future;
     private long _leadsIn;
+    private long _lastLogged;
 
     /// <summary>
     /// The time at which a silent session expires, and its current connection; the connection is
@@ -47,7 +48,8 @@ public sealed partial class ZooKeeperServer
         if (request is Connect greeting)
         {
             if (greeting.Session == 0) Begin(connection, greeting);
-            else Send(server, new Revalidated(connection, TakeOver(connection, greeting)));
+            else if (TakeOver(connection, greeting)) Send(server, new Revalidated(connection, IsAlive: true));
+            else Confirm(() => Fits(Tree, greeting) ? new Refused(connection) : new Revalidated(connection, false));
         }
         else if (!IsTaken(session, connection))
         {
@@ -59,14 +61,23 @@ public sealed partial class ZooKeeperServer
         }
         else if (Rules.ConfirmLeaderOnSync)
         {
-            Group.Read(ReadMode.ReadIndex, isLeader => Send(
-                server, isLeader ? new Synced(connection, request.Xid, LastApplied) : new Refused(connection)));
+            // A sync also waits for the writes that are still under way (§2.2).
+            var synced = new Synced(connection, request.Xid, _lastLogged);
+            Confirm(() => synced);
         }
         else
         {
             Send(server, new Synced(connection, request.Xid, LastApplied));
         }
+
+        // A deposed leader knows neither the latest write, nor whether a session is over.
+        void Confirm(Func<Message> answer) =>
+            Group.Read(ReadMode.ReadIndex, isLeader => Send(server, isLeader ? answer() : new Refused(connection)));
     }
+
+    /// <summary>Whether the tree has the client's session.</summary>
+    private static bool Fits(ZnodeTree tree, Connect greeting) =>
+        tree.Sessions.GetValueOrDefault(greeting.Session)?.Password == greeting.Password;
 
     private void Begin(ConnectionId connection, Connect greeting)
     {
@@ -81,7 +92,7 @@ public sealed partial class ZooKeeperServer
     private bool TakeOver(ConnectionId connection, Connect greeting)
     {
         if (!Rules.RefuseClosedSessions) _leases.TryAdd(greeting.Session, new Lease(new Instant(long.MaxValue), null));
-        else if (_future!.Sessions.GetValueOrDefault(greeting.Session)?.Password != greeting.Password) return false;
+        else if (!Fits(_future!, greeting)) return false;
         var lease = _leases[greeting.Session];
         var isLast = connection.Number == 0 || connection.Number > (lease.Connection?.Number ?? 0);
         if (isLast) _leases[greeting.Session] = lease with { Connection = connection };
@@ -99,8 +110,11 @@ public sealed partial class ZooKeeperServer
 
         // Check the request against the future state, which includes all pending writes.
         var result = (Rules.CheckAgainstPending ? _future! : Tree).Prepare(session, request);
-        Log(result, Rules.LogResults ? result : new RequestTxn(session, request.Xid, request));
-        if (request is CloseSession) _leases.Remove(session);
+        var zxid = Log(result, Rules.LogResults ? result : new RequestTxn(session, request.Xid, request));
+
+        // A leader that is handing over logs nothing. The client's later writes must then fail too.
+        if (zxid is null) _leases[session] = _leases[session] with { Connection = null };
+        else if (request is CloseSession) _leases.Remove(session);
     }
 
     private long? Log(Transaction result, Transaction logged)
@@ -108,7 +122,7 @@ public sealed partial class ZooKeeperServer
         var (zxid, _, isLeader) = Propose(logged);
         if (!isLeader) return null;
         _future!.Apply(zxid, result);
-        return zxid;
+        return _lastLogged = zxid;
     }
 
     private void Renew(long session)
@@ -142,7 +156,7 @@ public sealed partial class ZooKeeperServer
         Group.Read(ReadMode.ReadIndex, isConfirmed =>
         {
             if (!isConfirmed) return;
-            _future = Tree.Copy();
+            (_future, _lastLogged) = (Tree.Copy(), LastApplied);
             _leases.Clear();
             foreach (var (number, session) in Tree.Sessions) _leases[number] = new Lease(Now + session.Timeout, null);
         });

@@ -174,13 +174,23 @@ public sealed partial class ZooKeeperStage() : SystemStage<ZooKeeperCluster, Zoo
     private async Task<string> SyncAndRead(ZooKeeperClient client) =>
         await client.Sync() is { IsOk: false } reply ? Failure(reply) : await Read(client);
 
+    /// <summary>
+    /// The click is over when the client has the lock, or waits for another client that has it.
+    /// Only the reader can end that wait.
+    /// </summary>
     private async Task<string> LockOrUnlock(ZooKeeperClient client)
     {
         if (!_busy.Add(client)) return "";
+        client.Do(ToggleLock);
+        while (_busy.Contains(client) && !_holders.Keys.Any(Holds)) await client.Pause(Pace / 4);
+        return "";
+    }
+
+    private async Task ToggleLock(ZooKeeperClient client)
+    {
         if (Holds(client) && _holders.Remove(client)) await Unlock(client);
         else if (await client.Win(Lock) > 0) _holders[client] = client.Session;
         _busy.Remove(client);
-        return "";
     }
 
     private bool Holds(ZooKeeperClient client) => Run[client.Self].Process == client

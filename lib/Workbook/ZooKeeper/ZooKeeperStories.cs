@@ -152,9 +152,16 @@ public static partial class ZooKeeperStories
                         : Reads(record))
                 .Partition("s1", "s2", "c1")
                 .RunFor(500.Milliseconds());
-            cluster.SetData("/x", "2", client: "c2")
-                .Do("c1", session => Task.WhenAll(session.Sync(), session.GetData("/x")))
-                .RunFor(100.Milliseconds());
+
+            // An election may take longer, and then c2 loses its connection, or even its session.
+            ZooKeeperReply reply;
+            do
+            {
+                reply = cluster.Tell<ZooKeeperClient>("c2", session => session.BeginSession())
+                    .Ask("c2", session => session.SetData("/x", "2"));
+            }
+            while (!reply.IsOk);
+            cluster.Do("c1", session => Task.WhenAll(session.Sync(), session.GetData("/x"))).RunFor(100.Milliseconds());
         });
 
     /// <summary>
