@@ -27,7 +27,7 @@ public sealed class ZooKeeperSessionTests
     [Fact]
     public void A_sync_waits_for_a_write_that_is_logged_and_not_committed()
     {
-        var zk = new ZooKeeperCluster().Create("/x", "1").RunFor(Moment);
+        var zk = Boot().Create("/x", "1").RunFor(Moment);
         zk.Run.Network.Hold(held => held.Message is AppendEntries { Entries.Count: > 0 });
         string? read = null;
         zk.Do("c1", client => client.SetData("/x", "2")).RunFor(Moment).Do("c2", async client =>
@@ -43,7 +43,7 @@ public sealed class ZooKeeperSessionTests
     [Fact]
     public void A_deposed_leader_does_not_tell_a_client_that_its_session_is_over()
     {
-        var zk = new ZooKeeperCluster(options: new() { SessionTimeout = 2.Seconds() });
+        var zk = Boot(new() { SessionTimeout = 2.Seconds() });
         var session = zk.Partition("s1").RunFor(4.Seconds())["c1"].Session;
 
         // s1 has heard no ping, and has logged the session's end. Now clients can reach it again.
@@ -56,7 +56,7 @@ public sealed class ZooKeeperSessionTests
     [Fact]
     public void A_follower_whose_reset_is_lost_finds_its_way_back_to_the_leader()
     {
-        var zk = new ZooKeeperCluster().Create("/c", "c1", CreateFlags.Ephemeral);
+        var zk = Boot().Create("/c", "c1", CreateFlags.Ephemeral);
         var network = zk.Run.Network;
 
         // One report never arrives, so the leader closes the connection. Its reset is lost too.
@@ -70,7 +70,7 @@ public sealed class ZooKeeperSessionTests
     [Fact]
     public void A_late_copy_of_a_greeting_does_not_put_a_client_into_another_session()
     {
-        var zk = new ZooKeeperCluster(options: new() { SessionTimeout = 3.Seconds() });
+        var zk = Boot(new() { SessionTimeout = 3.Seconds() });
         var network = zk.Run.Network;
         network.Hold(held => held.From == "c1");
         var greeting = Assert.Single(zk.Crash("c1").Restart("c1").Run.Network.Held);
@@ -86,7 +86,7 @@ public sealed class ZooKeeperSessionTests
     [Fact]
     public void A_write_that_a_leader_drops_while_it_hands_over_stops_the_clients_later_writes()
     {
-        var zk = new ZooKeeperCluster().Create("/x", "old");
+        var zk = Boot().Create("/x", "old");
         zk.Run.Network.Hold(held => held.Message is TimeoutNow);
         zk.Raft.Tell("s1", leader => leader.TransferLeadership("s3"));
 
@@ -99,7 +99,7 @@ public sealed class ZooKeeperSessionTests
     [Fact]
     public void A_client_whose_create_has_no_reply_does_not_wait_in_line_behind_itself()
     {
-        var zk = new ZooKeeperCluster().Create("/line").RunFor(Moment);
+        var zk = Boot().Create("/line").RunFor(Moment);
         string? place = null;
 
         MoveToLaggingServer(zk, async client => place = await client.Lock("/line"));
@@ -112,7 +112,7 @@ public sealed class ZooKeeperSessionTests
     [Fact]
     public void A_client_whose_delete_has_no_reply_does_not_take_the_lock_from_its_next_holder()
     {
-        var zk = new ZooKeeperCluster().Ask("c1", "take the lock").RunFor(Moment);
+        var zk = Boot().Ask("c1", "take the lock").RunFor(Moment);
         var giveBack = zk.Run.Operations.First(operation => $"{operation}" == "c1 give the lock back");
 
         MoveToLaggingServer(zk, giveBack.Do, () => zk.Ask("c3", "take the lock"));
@@ -124,6 +124,19 @@ public sealed class ZooKeeperSessionTests
     [Fact]
     public void The_stage_lets_a_client_wait_for_a_lock_that_nobody_gives_back() =>
         Assert.Null(new ZooKeeperStage { Script = "1ms c2 lock/unlock; 80ms c1 lock/unlock" }.Visit().Violation);
+
+    /// <summary>A client whose first try fails has moved on, so it is led back.</summary>
+    private static ZooKeeperCluster Boot(ZooKeeperOptions? options = null)
+    {
+        var zk = new ZooKeeperCluster(options: options);
+        foreach (var (name, server) in zk.Clients.Zip((NodeId[])["s2", "s3", "s1"]))
+        {
+            while (zk[name].Server != server)
+                zk.Tell<ZooKeeperClient>(name, client => client.Move()).RunFor(2 * Moment);
+        }
+
+        return zk;
+    }
 
     /// <summary>c1's write is done. Before c1 hears that, it moves to s3, which lacks it.</summary>
     private static void MoveToLaggingServer(ZooKeeperCluster zk, Func<ZooKeeperClient, Task> write, Action? next = null)
