@@ -114,6 +114,9 @@ public static class KeyValueScenes
             Reads = random.Pick(Enum.GetValues<ReadMode>()),
             MaxRaftState = random.Pick<long?>([null, 300, 2000]),
             Patience = random.Pick<TimeSpan?>([null, null, 1.5.Seconds()]),
+
+            // A server that looks rarely still has waiting clients when its entries are replaced.
+            LookEvery = random.Pick([100.Milliseconds(), 5.Seconds(), 5.Seconds()]),
         };
         var servers = random.Pick([1, 2, 3, 3, 3, 4, 5, 5]);
         var store = new KeyValueCluster(servers, random.Next(2, 6), schedule, options, rules);
