@@ -95,6 +95,30 @@ public sealed class RaftLateMessageTests
     }
 
     [Fact]
+    public void A_change_of_the_group_is_undone_when_the_next_leader_erases_its_entry()
+    {
+        var cluster = new RaftCluster(3, options: ByHand).Stand("s1").RunFor(Moment).Partition("s1");
+        cluster.Tell("s1", leader => leader.ChangeServers(["s1", "s2"]));
+        Assert.Equal("s1 s2", $"{cluster["s1"].Configuration}");
+
+        cluster.Stand("s2").RunFor(Moment).Heal().RunFor(200.Milliseconds());
+
+        Assert.Equal("s1 s2 s3", $"{cluster["s1"].Configuration}");
+    }
+
+    [Fact]
+    public void A_new_leader_confirms_no_read_before_its_first_entry_is_committed()
+    {
+        var cluster = new RaftCluster(3, options: ByHand).Stand("s1").RunFor(Moment).Start("x").RunFor(Moment / 4);
+        cluster.Crash("s1").Run.Network.Hold(held => held.Message is AppendEntries { Entries.Count: > 0 });
+        bool? answer = null;
+
+        cluster.Stand("s2").RunFor(Moment).Tell("s2", leader => leader.Read(ReadMode.ReadIndex, yes => answer = yes));
+
+        Assert.Equal((Role.Leader, null), (cluster.RunFor(Moment)["s2"].Role, answer));
+    }
+
+    [Fact]
     public void A_leader_that_has_left_the_group_stops_naming_itself()
     {
         var cluster = new RaftCluster(3).Stand("s1").RunFor(Moment);

@@ -31,6 +31,32 @@ public sealed class ShardMoveTests
     }
 
     [Fact]
+    public void A_late_release_does_not_delete_the_copy_of_a_later_move()
+    {
+        var store = new ShardedKeyValueCluster(groups: 2, replicas: 1).Join(1, 2).Put("x", "1");
+        store.Move(0, 2).Move(0, 1).RunFor(1.Seconds()).Crash("2a").Move(0, 2).RunFor(1.Seconds());
+
+        store.Run.Call("admin", "1a", new ReleaseShard(0, 2));
+
+        Assert.Equal("1", store.Restart("2a").Get("x"));
+    }
+
+    [Fact]
+    public void A_group_that_boots_from_a_snapshot_still_refuses_an_old_order()
+    {
+        var store = new DrivenCluster(groups: 2);
+        store.CompareAndSet("x", "", "1 a");
+        store.Drive("m1", mover => mover.Move(0, 2)).Drive("m1", mover => mover.Move(0, 1));
+        for (var entry = 0; entry < 200; entry++) store.Get("x");
+        foreach (var server in store.Groups[0].Servers) store.Crash(server).Restart(server);
+        store.RunFor(1.Seconds());
+
+        foreach (var server in store.Groups[0].Servers) store.Run.Call("m1", server, new DeleteShard(0, 2));
+
+        Assert.Equal(("1 a", 1), (store.Get("x"), store["1a"].Restores));
+    }
+
+    [Fact]
     public void Contents_from_an_earlier_move_are_not_installed_when_the_shard_comes_again()
     {
         var store = new ShardedKeyValueCluster(groups: 2, options: new() { RetryAfter = 20.Seconds() });

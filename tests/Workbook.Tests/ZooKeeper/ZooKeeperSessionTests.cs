@@ -122,6 +122,18 @@ public sealed class ZooKeeperSessionTests
     }
 
     [Fact]
+    public void A_watch_fires_for_a_change_that_its_server_gets_in_a_snapshot()
+    {
+        var (zk, watch) = (Boot().Create("/x", "1").RunFor(Moment), new Watch());
+        zk.Ask("c2", client => client.GetData("/x", watch));
+        zk.Run.Network.Hold(held => held.To == "s3" && held.Message is RaftMessage);
+        zk.SetData("/x", "2").Tell<Replica>("s1", server => ((ZooKeeperServer)server.Service).BeginSnapshot());
+        zk.RunFor(Moment).Run.Network.Hold(null);
+
+        Assert.Equal((1, true), (zk.RunFor(1.Seconds()).Server("s3").Restores, watch.Event.IsCompleted));
+    }
+
+    [Fact]
     public void The_stage_lets_a_client_wait_for_a_lock_that_nobody_gives_back() =>
         Assert.Null(new ZooKeeperStage { Script = "1ms c2 lock/unlock; 80ms c1 lock/unlock" }.Visit().Violation);
 
