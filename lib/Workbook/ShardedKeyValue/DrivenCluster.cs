@@ -145,7 +145,7 @@ public sealed class DrivenCluster : StoreCluster<DrivenCluster>
 
     private static ClientOperation Move(NodeId mover, int to) =>
         new(mover, $"move x's shard to group {to}", async process =>
-            await ((ShardMover)process).Move(Configuration.ShardOf("x"), to) ? "done" : "another mover has taken over");
+            await ((ShardMover)process).Move(Configuration.ShardOf("x"), to) ? "done" : "another change came first");
 
     /// <summary>One line per server, with the shards that it serves.</summary>
     public override string ToString() => string.Join("\n", Servers.Select(server => Run[server].IsUp

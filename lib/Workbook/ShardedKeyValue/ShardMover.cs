@@ -15,6 +15,7 @@ public sealed class ShardMover(NodeId store, DrivenRules? rules = null) : Script
     private static readonly TimeSpan RetryAfter = 100.Milliseconds();
 
     private readonly DrivenRules _rules = rules ?? DrivenRules.All;
+    private bool _isChanging;
 
     /// <summary>A mover that boots again finishes what it may have begun.</summary>
     protected override void Start()
@@ -24,8 +25,8 @@ public sealed class ShardMover(NodeId store, DrivenRules? rules = null) : Script
 
     /// <summary>Adds these groups, and gives them their share of the shards.</summary>
     /// <returns>
-    /// Whether the change was made. It fails if another mover came first or took over, or if a
-    /// shard would have no owner.
+    /// Whether the change was made. It fails if another mover came first or took over, if this
+    /// mover is busy with another change, or if a shard would have no owner.
     /// </returns>
     public Task<bool> Join(params IReadOnlyList<Group> groups) => ChangeConfigTo(new Join(Self.Name, 0, groups));
 
@@ -54,7 +55,20 @@ public sealed class ShardMover(NodeId store, DrivenRules? rules = null) : Script
         }
     }
 
+    /// <summary>
+    /// Makes one change at a time. Changes that waited would all repeat the same orders, and could
+    /// fill a group's log faster than it commits.
+    /// </summary>
     private async Task<bool> ChangeConfigTo(Change change)
+    {
+        if (_isChanging) return false;
+        _isChanging = true;
+        var isMade = await Make(change);
+        _isChanging = false;
+        return isMade;
+    }
+
+    private async Task<bool> Make(Change change)
     {
         if (await FinishOpen() is not { } current) return false;
         var next = ShardController.After(current, change);
