@@ -123,6 +123,14 @@ public sealed partial class Network
         _simulation.Fault(from, $"a message to {to} is released");
     }
 
+    /// <summary>The messages that may still arrive: they are travelling, or held back.</summary>
+    internal IEnumerable<Delivery> Coming() => _simulation.UnderWay()
+        .Concat(_held.Select(held => held.Delivery))
+        .Concat(from sender in _simulation.Nodes
+                from receiver in _simulation.Nodes
+                from parked in sender.Links[receiver.Id].Parked ?? []
+                select parked.Delivery);
+
     private Delivery? Travelling(Link link, int place) =>
         _simulation.UnderWay().Find(delivery => delivery.Link == link && delivery.Number == place);
 
