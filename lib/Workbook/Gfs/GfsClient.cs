@@ -21,6 +21,7 @@ public sealed class GfsClient(NodeId master, GfsRules rules, GfsOptions options)
     private int _records;
     private int _pushed;
     private int _orders;
+    private int _opens;
 
     /// <summary>
     /// The server that this client reads from if it can; null picks one at random.
@@ -76,6 +77,7 @@ public sealed class GfsClient(NodeId master, GfsRules rules, GfsOptions options)
     public void Open(string file)
     {
         if (!rules.ForgetLocations) return;
+        _opens++;
         _leaders.Remove(file);
         foreach (var place in _places.Keys.Where(place => place.File == file).ToList()) _places.Remove(place);
     }
@@ -145,7 +147,9 @@ public sealed class GfsClient(NodeId master, GfsRules rules, GfsOptions options)
     {
         order = order with { Id = new DataId(UniqueName, ++_orders) };
         if (order is Delete) _guarantee?.BeginDelete(order.File);
+        var endSnapshot = order is Snapshot snapshot ? _guarantee?.BeginSnapshot(snapshot.From, snapshot.To) : null;
         var reply = await AskMaster(order, options.KeepTrying);
+        if (reply is Done) endSnapshot?.Invoke();
         if (order is Delete && reply is not Refused { Obstacle: Obstacle.NotNow }) _guarantee?.EndDelete(order.File);
         return reply;
     }
@@ -278,8 +282,11 @@ public sealed class GfsClient(NodeId master, GfsRules rules, GfsOptions options)
     {
         if (_places.TryGetValue((file, index), out var known) && (Now < known.Until || !rules.ForgetLocations))
             return known.Place;
+        var opens = _opens;
         var found = await AskMaster(new FindLocation(file, index), 10 * options.Patience);
-        if (found is ChunkLocation place) _places[(file, index)] = (place, Now + options.CacheFor);
+
+        // Another program may have opened the file meanwhile, and must not use this older answer.
+        if (found is ChunkLocation place && opens == _opens) _places[(file, index)] = (place, Now + options.CacheFor);
         return found;
     }
 }

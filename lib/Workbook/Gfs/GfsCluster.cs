@@ -67,7 +67,7 @@ public sealed class GfsCluster : Cluster<GfsCluster>
         foreach (var server in Servers) Run.Add(server, () => new GfsChunkserver(Master, rules, _options));
         foreach (var client in Clients) Run.Add(client, () => new GfsClient(Master, rules, _options).With(Guarantee));
         Run.Always(() => Guarantee.Broken);
-        Run.Operations = [.. Clients.SelectMany(OperationsOf)];
+        Run.Operations = [.. Clients.SelectMany(GfsWorkload.Basic)];
         Run.RunFor(5.Milliseconds());
     }
 
@@ -214,40 +214,26 @@ public sealed class GfsCluster : Cluster<GfsCluster>
     public override string ToString() =>
         string.Join("\n", Servers.Select(server => Run[server].Process is { } up ? $"{up}" : $"{server}, down"));
 
-    private static IEnumerable<ClientOperation> OperationsOf(NodeId client)
+    /// <summary>
+    /// In the end a fresh append must succeed, each replica must have every record, and the master
+    /// must have replaced all lost replicas.
+    /// </summary>
+    public override GfsCluster EndInPeace()
     {
-        const string log = "/log", copy = "/copy";
-        return
-        [
-            new(client, $"append to {log}", async process => Answer(await ((GfsClient)process).Append(log))),
-            new(client, $"snapshot {log} as {copy}", async process =>
-            {
-                // An older snapshot may exist.
-                await ((GfsClient)process).Ask(new Delete(copy));
-                return Answer(await ((GfsClient)process).Ask(new Snapshot(log, copy)));
-            }),
-            new(client, $"read {log}", process => ReadThrough((GfsClient)process, log)) { IsRead = true },
-            new(client, $"read {copy}", process => ReadThrough((GfsClient)process, copy)) { IsRead = true },
-        ];
-
-        static string Answer(Message reply) => reply switch
-        {
-            Refused refused => refused.Why,
-            Written written => $"done, at {written.Offset}",
-            _ => "done",
-        };
+        base.EndInPeace();
+        if (Run.IsCutOff) return this;
+        Run.Ask(new GfsWorkload(this).LastCheck);
+        Run.Eventually(Sim.Guarantee.Answered, Run.Unanswered, Patience).RunToDeadlines();
+        Run.Eventually(GfsGuarantee.Repaired, LackingReplicas, Patience).RunToDeadlines();
+        return this;
     }
 
-    /// <summary>Retries until every chunk of the file has a replica that is up.</summary>
-    private static async Task<string> ReadThrough(GfsClient client, string file)
+    private string? LackingReplicas()
     {
-        while (true)
-        {
-            var (records, why) = await client.Records(file);
-            if (records is { Count: 0 }) return "nothing yet";
-            if (records is not null) return string.Join(", ", records.Select(record => record.Text));
-            if (why is not { Obstacle: Obstacle.NotNow }) return why!.Why;
-        }
+        var (master, wanted) = (Run.Process<GfsMaster>(Master), Math.Min(_options.Replicas, Servers.Count));
+        return master.Files.Where(file => master.ChunksOf(file).Any(chunk => master.Current(chunk).Count < wanted))
+            .Select(file => $"A chunk of {file} has fewer than {wanted} replicas")
+            .FirstOrDefault();
     }
 
     private static byte[] Filled(int bytes)

@@ -20,6 +20,18 @@ internal sealed class GfsGuarantee(Simulation run, GfsRules rules)
     public static readonly Guarantee Consistent = new(
         "Consistency", "After successful writes, all replicas hold the same bytes.", "The replicas differ");
 
+    public static readonly Guarantee Frozen = new(
+        "Snapshot", "A snapshot has no record that was appended after it was taken.", "A snapshot changes");
+
+    public static readonly Guarantee Defined = new(
+        "Defined region", "A client reads what a successful write has put there alone.", "A write is lost");
+
+    public static readonly Guarantee OnePrimary = new(
+        "One primary", "At most one server has the lease on a chunk.", "A chunk has two primaries");
+
+    public static readonly Guarantee Repaired = new(
+        "Re-replication", "Once the faults are over, every chunk has all its replicas.", "A replica stays missing");
+
     private readonly Dictionary<string, List<GfsRecord>> _files = [];
     private readonly List<string> _beingDeleted = [];
 
@@ -47,6 +59,17 @@ internal sealed class GfsGuarantee(Simulation run, GfsRules rules)
 
     /// <summary>The client has its answer. Until then, the file may vanish at any time.</summary>
     public void EndDelete(string file) => _beingDeleted.Remove(file);
+
+    /// <summary>
+    /// A client asks for a snapshot, and calls the result if it succeeds. The new file must then
+    /// have every record that the old one had before.
+    /// </summary>
+    public Action BeginSnapshot(string from, string to)
+    {
+        var (original, copy) = (Acknowledged(from), Acknowledged(to));
+        var count = original.Count;
+        return () => copy.AddRange(ReferenceEquals(Acknowledged(from), original) ? original[..count] : []);
+    }
 
     /// <summary>Checks the records that a client found when it read a whole file.</summary>
     /// <param name="reader">The client.</param>

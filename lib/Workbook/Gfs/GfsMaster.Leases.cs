@@ -70,16 +70,16 @@ public sealed partial class GfsMaster
     }
 
     /// <summary>
-    /// Stops all mutations of a file's chunks. Returns false, and does nothing, if one of them is
-    /// busy.
+    /// Stops all mutations of a file's chunks. Returns false if one of them is busy, or has got no
+    /// new version. A late copy of an old grant could then still make a primary for it.
     /// </summary>
     private async Task<bool> Quieten(GfsFile file)
     {
         if (file.Chunks.Any(_busyChunks.Contains)) return false;
         _busyChunks.UnionWith(file.Chunks);
-        await Task.WhenAll(file.Chunks.Select(handle => Quieten(handle)));
+        var quiet = await Task.WhenAll(file.Chunks.Select(handle => Quieten(handle)));
         _busyChunks.ExceptWith(file.Chunks);
-        return true;
+        return Array.TrueForAll(quiet, replicas => replicas.Count > 0);
     }
 
     /// <summary>

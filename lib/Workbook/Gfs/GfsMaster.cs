@@ -106,16 +106,22 @@ public sealed partial class GfsMaster(GfsRules rules, GfsOptions options) : Proc
     }
 
     /// <summary>
-    /// Executes a client's order at most once. A retry after a lost reply might otherwise hit
-    /// another file with the same name.
+    /// Executes a client's order at most once. A late copy might otherwise hit another file with
+    /// the same name. For the same reason, an order that was refused stays refused.
     /// </summary>
-    private async Task<Message> Do(FileOrder order) => order switch
+    private async Task<Message> Do(FileOrder order)
     {
-        _ when _log.IsDone(order.Id) => new Done(),
-        Snapshot snapshot => await Copy(snapshot),
-        Delete => await Hide(order),
-        _ => BringBack(order),
-    };
+        if (!IsPath(order.File)) return None(order.File);
+        if (_log.OutcomeOf(order.Id) is { } earlier) return earlier;
+        var reply = order switch
+        {
+            Snapshot snapshot => await Copy(snapshot),
+            Delete => await Hide(order),
+            _ => BringBack(order),
+        };
+        if (reply is Refused { Obstacle: Obstacle.NoSuchFile } refused) _log.Refuse(order.Id, refused.Why);
+        return reply;
+    }
 
     /// <summary>
     /// Deletes a file by giving it a hidden name that no client can choose (§4.4). The leases are
@@ -208,5 +214,5 @@ public sealed partial class GfsMaster(GfsRules rules, GfsOptions options) : Proc
         new(Obstacle.Never, $"“{file}” cannot be a file's name: it has to begin with / and to be without spaces.");
 
     private static Refused Busy(string file) =>
-        new(Obstacle.NotNow, $"Somebody else is changing {file}, or an old lease on it has still to end.");
+        new(Obstacle.NotNow, $"Somebody else is changing {file}, or the servers that have it must answer first.");
 }

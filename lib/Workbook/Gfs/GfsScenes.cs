@@ -1,4 +1,5 @@
 using Workbook.Check;
+using Workbook.Parts;
 using Workbook.Sim;
 
 namespace Workbook.Gfs;
@@ -171,6 +172,44 @@ public static class GfsScenes
                 : null);
         });
     }
+
+    /// <summary>
+    /// The <see cref="HardScenario"/>, with small chunks and two to five chunkservers. A lease
+    /// counts from its arrival, so a late one can make a second primary, which only versions stop.
+    /// In a third of the runs no message is late, and there must never be two primaries.
+    /// </summary>
+    /// <inheritdoc cref="Chaos"/>
+    public static SceneRun Hard(Schedule schedule, GfsRules? rules = null)
+    {
+        var random = new Rng(schedule.Seed).Fork("cluster");
+        var options = Quick with
+        {
+            ChunkSize = random.Pick([256, 1024, 8192]),
+            Replicas = random.Next(2, 4),
+            LongestWrite = 16,
+            KeepDeleted = 1.Seconds(),
+        };
+        var gfs = new GfsCluster(random.Next(2, 6), random.Next(1, 4), schedule, rules, options);
+        gfs.Run.Operations = [.. gfs.Clients.SelectMany(new GfsWorkload(gfs).All)];
+        gfs.Run.SometimesInTheEnd("a copy made again", () => Sum<GfsMaster>(gfs, master => master.Clones) > 0)
+            .SometimesInTheEnd("a refused order", () => Sum<GfsChunkserver>(gfs, server => server.OrdersRefused) > 0);
+
+        // The master waits 10 % longer than a lease, which covers one fast and one slow clock.
+        var swarm = new Swarm(Request: 8.Milliseconds(), Timeout: options.Lease) { ClockDrift = 0.04 };
+        if (random.Next(3) > 0) return HardScenario.Play(gfs, swarm);
+        gfs.Run.Always(() => TwoPrimariesIn(gfs));
+        var punctual = FaultKinds.Crashes | FaultKinds.Partitions | FaultKinds.Cuts | FaultKinds.Losses;
+        return HardScenario.Play(gfs, swarm with { Kinds = punctual });
+    }
+
+    private static Violation? TwoPrimariesIn(GfsCluster gfs) => gfs.Run.LastRan?.Process is GfsChunkserver server
+        ? (from chunk in server.Chunks
+           where server.Leads(chunk.Handle)
+           from other in gfs.Servers
+           where other != server.Self && gfs.Run[other].Process is GfsChunkserver rival && rival.Leads(chunk.Handle)
+           select new Violation(GfsGuarantee.OnePrimary, $"{server.Self} and {other} lead on chunk {chunk.Handle}."))
+            .FirstOrDefault()
+        : null;
 
     private static SceneRun Play(
         Schedule schedule,

@@ -20,7 +20,6 @@ public sealed class GfsStage() : SystemStage<GfsCluster, GfsRules>(GfsRules.Tabl
         CacheFor = 1.Hours(),
     };
 
-
     /// <summary>Clients repeat a question quickly, so only its first try gets a label.</summary>
     private readonly HashSet<Message> _asked = new(ReferenceEqualityComparer.Instance);
     private (GfsMaster? Master, List<NodeId> Copies, int Waits) _known = (null, [], 0);
@@ -57,7 +56,7 @@ public sealed class GfsStage() : SystemStage<GfsCluster, GfsRules>(GfsRules.Tabl
     [
         new("c1", "append", process => Append((GfsClient)process)),
         new("c2", "read", process => Read((GfsClient)process, open: false)),
-        new("c2", "open and read", process => Read((GfsClient)process, open: true)),
+        new("c2", "open and read", process => Read((GfsClient)process, open: true)) { IsRead = true },
     ];
 
     protected internal override IEnumerable<Challenge> Challenges =>
@@ -198,7 +197,9 @@ public sealed class GfsStage() : SystemStage<GfsCluster, GfsRules>(GfsRules.Tabl
 
     private async Task<string> Append(GfsClient client)
     {
-        var letter = $"{(char)('a' + (++_records % 26))}";
+        // After z come a2, b2 and so on, so that a sentence never confuses two records.
+        var round = Math.DivRem(++_records, 26, out var place) + 1;
+        var letter = $"{(char)('a' + place)}{(round > 1 ? round : "")}";
         if (await client.Append(Log, letter) is not Written) return "failed";
         _hasAppendedAlone |= !Run[GfsCluster.Master].IsUp;
         return $"{letter} is stored";
@@ -256,7 +257,7 @@ public sealed class GfsStage() : SystemStage<GfsCluster, GfsRules>(GfsRules.Tabl
 
     private string? StaleReport(TraceRecord record) =>
         record is { Kind: TraceKind.Delivered, Message: HeartBeat { Chunks: [var copy] } }
-        && !Master.Current(Chunk).Contains(record.Peer)
+        && copy.Version < Master.VersionOf(Chunk) && !Master.Current(Chunk).Contains(record.Peer)
             ? $"{record.Peer} reports version {copy.Version}, but the chunk is at version {Master.VersionOf(Chunk)}. "
                 + "So the master knows that this copy is stale, and sends no reader there."
             : null;

@@ -22,7 +22,9 @@ internal sealed class MasterLog
     private readonly IDisk _disk;
     private readonly SortedDictionary<string, GfsFile> _files = new(StringComparer.Ordinal);
     private readonly SortedDictionary<long, (long Version, long Promised)> _versions = [];
-    private readonly HashSet<DataId> _orders = [];
+
+    /// <summary>The orders of clients, each with its refusal; empty if it was executed.</summary>
+    private readonly Dictionary<DataId, string> _orders = [];
 
     /// <summary>Replays the log on the disk, and replaces it with a checkpoint.</summary>
     public MasterLog(IDisk disk)
@@ -34,7 +36,8 @@ internal sealed class MasterLog
         foreach (var line in lines[..^1]) Do(line.Split('\t'));
         var files = _files.Select(file => Line(file.Key, file.Value));
         var chunks = _versions.Select(chunk => Line(chunk.Key, chunk.Value));
-        disk.Write(NewName, Encoding.UTF8.GetBytes(string.Concat([.. files, .. chunks, .. _orders.Select(Line)])));
+        var orders = _orders.Select(order => Line(order.Key, order.Value));
+        disk.Write(NewName, Encoding.UTF8.GetBytes(string.Concat([.. files, .. chunks, .. orders])));
         disk.Flush();
         disk.Rename(NewName, Name);
         disk.Flush();
@@ -48,10 +51,16 @@ internal sealed class MasterLog
     /// </summary>
     public IReadOnlyDictionary<long, (long Version, long Promised)> Versions => _versions;
 
-    /// <summary>
-    /// Whether a client's order was already executed, so that this one is a duplicate.
-    /// </summary>
-    public bool IsDone(DataId order) => _orders.Contains(order);
+    /// <summary>The reply that a client's order has got; null if the order is new.</summary>
+    public Message? OutcomeOf(DataId order) => _orders.GetValueOrDefault(order) switch
+    {
+        null => null,
+        "" => new Done(),
+        var why => new Refused(Obstacle.NoSuchFile, why),
+    };
+
+    /// <summary>Notes that an order was refused, because a file is missing or in the way.</summary>
+    public void Refuse(DataId order, string why) => Write(Line(order, why));
 
     /// <summary>
     /// The number of references to a chunk. It is more than one after a snapshot.
@@ -99,7 +108,7 @@ internal sealed class MasterLog
                 _files.Remove(words[1]);
                 break;
             case "order":
-                _orders.Add(new DataId(words[1], Number(words[2])));
+                _orders[new DataId(words[1], Number(words[2]))] = words[3];
                 break;
             default:
                 _versions[Number(words[1])] = (Number(words[2]), Number(words[3]));
@@ -113,7 +122,7 @@ internal sealed class MasterLog
     private static string Line(long handle, (long Version, long Promised) chunk) =>
         $"chunk\t{handle}\t{chunk.Version}\t{chunk.Promised}\n";
 
-    private static string Line(DataId order) => $"order\t{order.Client}\t{order.Number}\n";
+    private static string Line(DataId order, string why = "") => $"order\t{order.Client}\t{order.Number}\t{why}\n";
 
     private static string Text(Instant? time) =>
         time is { } some ? some.Ticks.ToString(CultureInfo.InvariantCulture) : "-";
