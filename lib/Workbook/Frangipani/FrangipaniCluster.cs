@@ -5,38 +5,6 @@ using Workbook.Sim;
 
 namespace Workbook.Frangipani;
 
-/// <summary>Frangipani's timeouts and intervals.</summary>
-public sealed record FrangipaniOptions
-{
-    /// <summary>The length of a lease (§6).</summary>
-    public TimeSpan Lease { get; init; } = 30.Seconds();
-
-    /// <summary>The time between two renewals of a lease. The paper gives no number.</summary>
-    public TimeSpan Renew { get; init; } = 10.Seconds();
-
-    /// <summary>
-    /// The time that must be left on a lease when a workstation sends a write (§6).
-    /// </summary>
-    public TimeSpan Margin { get; init; } = 15.Seconds();
-
-    /// <summary>The timeout after which a message is sent again.</summary>
-    public TimeSpan Retry { get; init; } = 1.Seconds();
-
-    /// <summary>The polling interval of a waiting operation.</summary>
-    public TimeSpan Often { get; init; } = 1.Milliseconds();
-
-    /// <summary>Rejects options with which workstations would wait forever.</summary>
-    internal void Check()
-    {
-        if (new[] { Renew, Retry, Often }.Min() <= TimeSpan.Zero)
-            throw new ArgumentException("Renew, Retry and Often must be longer than 0.");
-        if (Renew >= Lease)
-            throw new ArgumentException("Renew must be shorter than Lease, or every lease ends before it is renewed.");
-        if (Margin >= Lease)
-            throw new ArgumentException("Margin must be shorter than Lease, or nobody may ever write.");
-    }
-}
-
 /// <summary>
 /// Workstations that share a disk, in virtual time. There are two directories, photos and trash,
 /// empty in the beginning.
@@ -54,6 +22,7 @@ public sealed class FrangipaniCluster : Cluster<FrangipaniCluster>
     private static readonly TimeSpan Longest = 100.Seconds();
 
     private readonly FrangipaniPrograms _programs;
+    private readonly TimeSpan _lease;
 
     /// <summary>
     /// Boots the lock server, the shared disk, and workstations ws1, ws2…, at virtual time 0.
@@ -80,7 +49,7 @@ public sealed class FrangipaniCluster : Cluster<FrangipaniCluster>
             throw new ArgumentException("Give one workstation or more: the file system runs on them.");
         (rules, options) = (rules ?? FrangipaniRules.All, options ?? new FrangipaniOptions());
         options.Check();
-        _programs = new FrangipaniPrograms(Run);
+        (_programs, _lease) = (new FrangipaniPrograms(Run), options.Lease);
         Run.View = FrangipaniPictures.View;
         Workstations = [.. Enumerable.Range(1, workstations).Select(number => (NodeId)$"ws{number}")];
         Run.Add("locks", () => new LockServer(rules, options));
@@ -102,8 +71,12 @@ public sealed class FrangipaniCluster : Cluster<FrangipaniCluster>
     /// </summary>
     public History History => _programs.History;
 
-    /// <inheritdoc/>
-    protected override TimeSpan Patience => Longest;
+    /// <summary>
+    /// Each dead workstation may be asked to replay a log, and so cost the others a lease.
+    /// </summary>
+    protected override TimeSpan Patience => Longest + 3 * _lease;
+
+    internal FrangipaniPrograms Programs => _programs;
 
     /// <summary>Makes an empty file.</summary>
     /// <param name="path">A directory and a name: <c>photos/z</c>.</param>
@@ -178,12 +151,38 @@ public sealed class FrangipaniCluster : Cluster<FrangipaniCluster>
             $"{directory.Name}: {string.Join(", ", Disk[directory.Number]!.Names!.Select(entry => $"{entry.Key} = “{Disk[entry.Value]?.Text}”"))}"));
 
     /// <summary>
-    /// The end of a scene. A workstation that has lost its lease has to mount the disk again (§6).
+    /// The end of a scene. Workstations that have lost their leases mount the disk again. Then one
+    /// of them writes a new file, and all of them must read it.
     /// </summary>
     public override FrangipaniCluster EndInPeace()
     {
-        foreach (var name in Workstations.Where(name => Run[name].Process is Workstation { IsLost: true })) Crash(name);
-        return base.EndInPeace();
+        base.EndInPeace();
+        if (Run.IsCutOff) return this;
+
+        // A lease that could not be renewed during the faults may end only now.
+        RunFor(_lease).Remount();
+        Run.Ask(new ClientOperation(Workstations[0], "write trash/last", process => Answer(process, async machine =>
+        {
+            await machine.Create(B, "last");
+            return $"{await _programs.Write(machine, B, "last", $"{Run.Requests.Count}")}";
+        })));
+        Run.Eventually(Guarantee.Answered, Run.Unanswered, Patience).RunToDeadlines();
+        var reads = Workstations.Select(name => Run.Ask(new ClientOperation(name, "read trash/last", process =>
+            Answer(process, async machine => await _programs.Read(machine, B, "last") is null ? "no file" : ""))));
+        ClientRequest[] asked = [.. reads];
+        base.EndInPeace();
+        if (Array.Find(asked, read => read.Answer is { Length: > 0 }) is { } failed)
+            Run.Judge(Guarantee.Answered, $"All is mended, and yet {failed}");
+        return this;
+    }
+
+    /// <summary>A workstation that has lost its lease has to mount the disk again (§6).</summary>
+    internal void Remount()
+    {
+        foreach (var name in Workstations)
+        {
+            if (Run[name].Process is Workstation machine && _programs.IsGone(machine)) Crash(name).Restart(name);
+        }
     }
 
     internal Task<bool> Write(Workstation on, string path, string text) =>
@@ -192,8 +191,12 @@ public sealed class FrangipaniCluster : Cluster<FrangipaniCluster>
     internal Task<string?> Read(Workstation on, string path) => _programs.Read(on, DirectoryOf(path), NameOf(path));
 
     /// <summary>An anomaly that programs saw is reported before a violation on the disk.</summary>
-    protected override SceneRun Judged(SceneRun played) =>
-        _programs.Wrong is { } seen ? FrangipaniGuarantees.Stale(played, seen) : played;
+    protected override SceneRun Judged(SceneRun played) => _programs.Wrong switch
+    {
+        null => played,
+        { Verdict: Verdict.No } seen => FrangipaniGuarantees.Stale(played, seen),
+        _ => played with { Met = [.. played.Met, "the checker gave up"] },
+    };
 
     /// <summary>The operations that a reader can start on a workstation.</summary>
     private IEnumerable<ClientOperation> Operations(NodeId workstation) =>
@@ -227,7 +230,8 @@ public sealed class FrangipaniCluster : Cluster<FrangipaniCluster>
         })),
     ];
 
-    private static async Task<string> Answer(Process process, Func<Workstation, Task<string>> program)
+    /// <summary>Runs a program. The loss of the lease is an answer, too.</summary>
+    internal static async Task<string> Answer(Process process, Func<Workstation, Task<string>> program)
     {
         try
         {

@@ -10,6 +10,9 @@ namespace Workbook.Frangipani;
 /// </summary>
 internal sealed class FrangipaniPrograms(Simulation run)
 {
+    // The search is bounded in steps, so that every machine reaches the same verdict.
+    private static readonly SearchLimits Limits = new() { Steps = 2_000_000, Time = 1.Hours(), Workers = 1 };
+
     private readonly HistoryRecorder _recorder = new(run);
     private readonly List<(int Operation, Workstation On)> _unsaved = [];
     private readonly HashSet<string> _made = [];
@@ -19,7 +22,7 @@ internal sealed class FrangipaniPrograms(Simulation run)
     {
         get
         {
-            var lost = _unsaved.Where(done => run[done.On.Self].Process != done.On || done.On.IsLost)
+            var lost = _unsaved.Where(done => IsGone(done.On))
                 .Select(done => done.Operation)
                 .ToHashSet();
             return new History(_recorder.ToHistory().Operations.Select((operation, number) =>
@@ -27,11 +30,15 @@ internal sealed class FrangipaniPrograms(Simulation run)
         }
     }
 
-    /// <summary>An anomaly that a single disk without caches could not produce, or null.</summary>
+    /// <summary>
+    /// An anomaly that a single disk without caches could not produce, or a search that gave up.
+    /// Null if the history is linearizable.
+    /// </summary>
     public Linearizability? Wrong => History.Operations.GroupBy(
         operation => operation.Function is FunctionNames.Add or FunctionNames.Read ? Model.Set : Model.KeyValue)
-        .Select(alike => new History(alike).IsLinearizable(alike.Key))
-        .FirstOrDefault(seen => seen.Verdict == Verdict.No);
+        .Select(alike => new History(alike).IsLinearizable(alike.Key, Limits))
+        .Where(seen => seen.Verdict != Verdict.Yes)
+        .MinBy(seen => seen.Verdict == Verdict.No ? 0 : 1);
 
     /// <summary>Writes an existing file.</summary>
     public async Task<bool> Write(Workstation workstation, int directory, string name, string text)
@@ -85,6 +92,10 @@ internal sealed class FrangipaniPrograms(Simulation run)
         await workstation.Sync();
         _unsaved.RemoveAll(done.Contains);
     }
+
+    /// <summary>Whether a workstation has crashed, or its lease is over.</summary>
+    public bool IsGone(Workstation workstation) =>
+        run[workstation.Self].Process != workstation || workstation.IsLost || workstation.LeaseEnds() <= run.Now;
 
     private static string Path(int directory, string name) =>
         $"{FrangipaniPictures.NameOf(directory)}/{name}";

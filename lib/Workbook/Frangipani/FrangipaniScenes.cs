@@ -1,4 +1,5 @@
 using Workbook.Check;
+using Workbook.Parts;
 using Workbook.Sim;
 
 namespace Workbook.Frangipani;
@@ -95,6 +96,40 @@ public static class FrangipaniScenes
                     new CutFault(at, 60.Seconds(), "locks", name),
                 };
             }));
+
+    /// <summary>
+    /// The <see cref="HardScenario"/>, on two to four workstations. The design needs clocks that
+    /// agree, and writes that reach the disk within the margin of 15 s (§6). So messages to the
+    /// disk are late by less than that, and only the other cables hold messages for longer.
+    /// </summary>
+    /// <inheritdoc cref="Sharing"/>
+    public static SceneRun Hard(Schedule schedule, FrangipaniRules? rules = null)
+    {
+        var random = new Rng(schedule.Seed).Fork("cluster");
+        var options = new FrangipaniOptions { Often = 100.Milliseconds() };
+        var fs = new FrangipaniCluster(random.Next(2, 5), schedule, rules, options);
+        var (run, workload) = (fs.Run, new FrangipaniWorkload(fs));
+        workload.Begin();
+        run.Operations = [.. run.Operations, .. fs.Workstations.SelectMany(workload.Operations)];
+        run.Network.Options = new NetworkOptions
+        {
+            Reordering = random.Pick([0, 0.02, 0.2]),
+            Straggling = Delay.Uniform(TimeSpan.Zero, random.Pick([0.01, 2, 14]).Seconds()),
+        };
+        var swarm = new Swarm(Request: 10.Milliseconds(), Timeout: options.Lease);
+        run.Plan(swarm.Draw(run).OfType<SlowLinkFault>().Where(hold => hold.To != "petal"));
+        var isLost = false;
+        RemountSoon();
+        run.SometimesInTheEnd("a workstation loses its lease", () => isLost);
+        return HardScenario.Play(fs, swarm with { Kinds = swarm.Kinds & ~(FaultKinds.Holds | FaultKinds.Stragglers) });
+
+        void RemountSoon() => run.At(run.Now.SinceStart + options.Lease, () =>
+        {
+            isLost |= run.Nodes.Any(node => node.Process is Workstation { IsLost: true });
+            fs.Remount();
+            if (run.Now < run.FaultsEnd) RemountSoon();
+        });
+    }
 
     private static async Task Share(Workstation workstation, FrangipaniCluster fs, Instant until)
     {

@@ -14,13 +14,14 @@ public sealed class FrangipaniStage() : SystemStage<FrangipaniCluster, Frangipan
 
     private readonly HashSet<(NodeId Machine, Message Message)> _explained = [];
     private readonly SortedDictionary<string, int> _logs = new(StringComparer.Ordinal);
-    private readonly Dictionary<Workstation, bool> _sawFile = [];
+    private readonly Dictionary<long, Instant> _writesSent = [];
 
     /// <summary>The workstations that replay a log, each with that log's last version.</summary>
     private readonly Dictionary<Workstation, Inode?> _replays = [];
     private (Workstation By, bool HasFile)? _lastChange;
     private Inode _newestSaved = new(Shared, 1, new Dictionary<string, int>());
     private Violation? _stale;
+    private bool _isWriteLate;
     private bool _isChangeLost;
     private bool _isChangeRescued;
 
@@ -81,25 +82,26 @@ public sealed class FrangipaniStage() : SystemStage<FrangipaniCluster, Frangipan
                 seed 1 until 40s
                 0ms ws1 create f
                 1000ms ws2 list — Make ws1 save its change.
-                1035ms crash ws1 — The log is machine the disk, but the new directory is not.
+                1035ms crash ws1 — The log is on the disk, but the new directory is not.
                 """,
         },
-        new("make ws2 miss a file that ws1 has created", () => Broken?.Guarantee == Coherence)
+        new("let a late write undo a newer change", () => Broken?.Guarantee == Durability && _isWriteLate)
         {
-            Hint = "ws2 has the empty directory in its cache. Create f on ws1. When that is done, list on ws2.",
-            Lesson = "A real workstation caches data only while it holds the lock, and saves its changes before it "
-                + "gives the lock back. So every read sees the latest write. This is cache coherence.",
+            Hint = "Press “list” on ws2. Hold ws1's write of the directory, and crash ws1. "
+                + "After the recovery, delete f on ws2, make ws2 save that, and release the write.",
+            Lesson = "Petal checks no leases, so Frangipani must assume that a write arrives within 15 seconds. "
+                + "The paper admits this hazard. A disk that refuses the writes of an old lease would remove it.",
             Solution = """
-                seed 1; without DropCacheOnRelease
-                0ms ws2 list
-                1000ms ws1 create f — Change the directory that ws2 has cached.
-                2000ms ws2 list — Does ws2 notice?
+                seed 1 until 40s
+                0ms ws1 create f
+                1000ms ws2 list — Make ws1 save its change.
+                1045ms hold message 4 from ws1 to petal — The new directory is stuck on its way to the disk.
+                1100ms crash ws1 — ws2 will replay the log when the lease is over.
+                2000ms restart ws1 — The new ws1 knows nothing of that write.
+                36000ms ws2 delete f — Change the directory again.
+                37000ms ws1 list — Make ws2 save that.
+                38000ms release message 4 from ws1 to petal — Does the disk notice that this write is old?
                 """,
-            Stopped = record => record is { Kind: TraceKind.Sent, Message: BlockRead { Inode.Number: Shared } }
-                && Run[record.Peer].Process is Workstation machine && !_replays.ContainsKey(machine)
-                && _sawFile.TryGetValue(machine, out var sawFile) && sawFile != HasFile(_newestSaved)
-                    ? $"{machine.Self} dropped its old copy when it gave the lock back, so it has to read the disk again."
-                    : null,
         },
         new("make a dead workstation's log delete a new file", () => Broken?.Guarantee == Recovery)
         {
@@ -157,11 +159,13 @@ public sealed class FrangipaniStage() : SystemStage<FrangipaniCluster, Frangipan
         _ => null,
     };
 
+    /// <summary>The cluster's history has no deletions, so the stage follows f itself.</summary>
     protected internal override Violation? Judge() => _stale;
 
     protected internal override string? Explain(TraceRecord record)
     {
         var name = record.Node;
+        if (record is { Kind: TraceKind.Sent, Message: WriteBlock }) _writesSent[record.MessageId] = record.Time;
         return (record.Kind, record.Message, name.Name is null ? null : Run[name].Process) switch
         {
             (TraceKind.Sent, Revoke, _) when IsNew(record) => Run[record.Peer].IsUp
@@ -169,7 +173,7 @@ public sealed class FrangipaniStage() : SystemStage<FrangipaniCluster, Frangipan
                 : $"{record.Peer} holds the lock and might only be slow, so the lock server has to wait.",
             (TraceKind.Sent, WriteLog, _) when IsNew(record) =>
                 $"{name} must save its changes before it gives up the lock. First it writes them to its log on petal.",
-            (TraceKind.Delivered, DiskWrite write, _) when IsNew(record) => Written(record.Peer, write),
+            (TraceKind.Delivered, DiskWrite write, _) when IsNew(record) => Written(record, write),
             (TraceKind.Sent, Released, Workstation machine)
                 when machine.Peek(Shared) is (null, var copy, var isDirty) =>
                 $"{name} gives the lock back, " + (copy is not null ? "but keeps its cached copy."
@@ -235,14 +239,13 @@ public sealed class FrangipaniStage() : SystemStage<FrangipaniCluster, Frangipan
 
     private string Changed(Workstation machine, bool hasFile)
     {
-        (_lastChange, _sawFile[machine]) = ((machine, hasFile), hasFile);
+        _lastChange = (machine, hasFile);
         return "done";
     }
 
     /// <summary>A change may vanish only with the workstation that made it, or its lease.</summary>
     private string Saw(Workstation machine, bool hasFile)
     {
-        _sawFile[machine] = hasFile;
         if (_lastChange is var (by, expected) && expected != hasFile)
         {
             var how = hasFile ? $"still sees f, although {by.Self} deleted" : $"sees no f, although {by.Self} created";
@@ -255,8 +258,9 @@ public sealed class FrangipaniStage() : SystemStage<FrangipaniCluster, Frangipan
         return hasFile ? "f is there" : "there is no f";
     }
 
-    private string? Written(NodeId writer, DiskWrite write)
+    private string? Written(TraceRecord arrival, DiskWrite write)
     {
+        var writer = arrival.Peer;
         if (write is WriteLog) _logs[writer.Name] = write.Lease;
         if (write is not WriteBlock { Inode: { Number: Shared } directory }) return null;
         var isReplay = Run[writer].Process is Workstation machine && _replays.ContainsKey(machine);
@@ -267,6 +271,9 @@ public sealed class FrangipaniStage() : SystemStage<FrangipaniCluster, Frangipan
             return $"Now version {directory.Version} of the directory itself is on the disk.";
         }
 
+        _isWriteLate = arrival.Time - _writesSent[arrival.MessageId] > Options.Margin;
+        if (_isWriteLate)
+            Broken ??= new(Durability, $"A late write from {writer} has replaced version {_newestSaved.Version}.");
         if (!isReplay) Broken ??= Undone(Durability, $"An outdated write from {writer}");
         return $"The disk takes any write, so the directory goes back to version {directory.Version}.";
     }

@@ -10,6 +10,8 @@ internal abstract record TableEntry;
 
 internal sealed record Opened(int Lease, NodeId Owner, long Incarnation) : TableEntry;
 
+internal sealed record Expired(int Lease) : TableEntry;
+
 internal sealed record Closed(int Lease) : TableEntry;
 
 /// <summary>
@@ -74,6 +76,7 @@ public sealed class LockServer(FrangipaniRules rules, FrangipaniOptions options)
             if (entry is Opened opened)
                 _leases[_count = opened.Lease] =
                     new Lease(opened.Owner, opened.Incarnation) { Ends = Now + options.Lease };
+            if (entry is Expired expired) _leases[expired.Lease].Ends = Now;
             if (entry is Closed closed) _leases.Remove(closed.Lease);
         }
 
@@ -181,11 +184,9 @@ public sealed class LockServer(FrangipaniRules rules, FrangipaniOptions options)
         while (_leases.ContainsKey(number))
         {
             var held = await Call<LocksHeld>(lease.Owner, new ReportLocks(number, _grant), options.Retry, tries);
-            if (held is null)
-            {
-                continue;
-            }
 
+            // A report may come so late that the workstation's log has been replayed meanwhile.
+            if (held is null || !_leases.ContainsKey(number)) continue;
             foreach (var reported in held.Locks)
                 Find(reported.Lock).Holders[number] = new Holder(reported.Mode, reported.Grant);
             break;
@@ -201,6 +202,8 @@ public sealed class LockServer(FrangipaniRules rules, FrangipaniOptions options)
         foreach (var (number, lease) in _leases.Where(lease => lease.Value.Ends <= Now && !lease.Value.IsBuried)
             .ToList())
         {
+            // A reboot must not revive this lease, because its replay may have begun.
+            _journal!.Append([new Expired(number)]);
             lease.IsBuried = true;
             Spawn(() => Bury(number, lease.Owner));
         }
@@ -227,9 +230,10 @@ public sealed class LockServer(FrangipaniRules rules, FrangipaniOptions options)
     /// </summary>
     private async Task<bool> Recover(int dead)
     {
-        var (by, lease) = _leases.FirstOrDefault(lease => lease.Value.Ends > Now);
+        // The oldest lease is chosen, so a server that reboots chooses the same one again.
+        var (by, lease) = _leases.FirstOrDefault(lease => !lease.Value.IsBuried);
         var tries = new Tries();
-        while (Lasting(by) is not null)
+        while (lease is { IsBuried: false })
         {
             if (await Call<Recovered>(lease.Owner, new Recover(dead, by), options.Retry, tries) is not null)
                 return true;

@@ -116,6 +116,17 @@ public sealed partial class Workstation
         if (IsLost) throw new IOException($"{Self} has lost its lease before all was saved.");
     }
 
+    /// <summary>Counts how many of two directories have a name, at one moment.</summary>
+    internal async Task<int> CountIn(int first, int second, string name)
+    {
+        await Take(first, LockMode.Read);
+        await Take(second, LockMode.Read);
+        var count = new[] { first, second }.Count(directory => _cache[directory].Names!.ContainsKey(name));
+        Leave(first);
+        Leave(second);
+        return count;
+    }
+
     /// <summary>Looks a file up and locks it. Returns null if there is no such file.</summary>
     private async Task<Inode?> Open(int directory, string name, LockMode mode)
     {

@@ -95,7 +95,7 @@ public sealed partial class Workstation(FrangipaniRules rules, FrangipaniOptions
                 });
                 break;
             case ReportLocks report when report.Lease == _lease && HasLease():
-                _oldGrants = report.After;
+                _oldGrants = Math.Max(_oldGrants, report.After);
                 from.Reply(new LocksHeld(
                     [.. _locks.Select(held => new HeldLock(held.Key, held.Value.Mode, held.Value.Grant))]));
                 break;

@@ -1,0 +1,35 @@
+using Workbook.Sim;
+
+namespace Workbook.Frangipani;
+
+/// <summary>Frangipani's timeouts and intervals.</summary>
+public sealed record FrangipaniOptions
+{
+    /// <summary>The length of a lease (§6).</summary>
+    public TimeSpan Lease { get; init; } = 30.Seconds();
+
+    /// <summary>The time between two renewals of a lease. The paper gives no number.</summary>
+    public TimeSpan Renew { get; init; } = 10.Seconds();
+
+    /// <summary>
+    /// The time that must be left on a lease when a workstation sends a write (§6).
+    /// </summary>
+    public TimeSpan Margin { get; init; } = 15.Seconds();
+
+    /// <summary>The timeout after which a message is sent again.</summary>
+    public TimeSpan Retry { get; init; } = 1.Seconds();
+
+    /// <summary>The polling interval of a waiting operation.</summary>
+    public TimeSpan Often { get; init; } = 1.Milliseconds();
+
+    /// <summary>Rejects options with which workstations would wait forever.</summary>
+    internal void Check()
+    {
+        if (new[] { Renew, Retry, Often }.Min() <= TimeSpan.Zero)
+            throw new ArgumentException("Renew, Retry and Often must be longer than 0.");
+        if (Renew >= Lease)
+            throw new ArgumentException("Renew must be shorter than Lease, or every lease ends before it is renewed.");
+        if (Margin >= Lease)
+            throw new ArgumentException("Margin must be shorter than Lease, or nobody may ever write.");
+    }
+}
