@@ -32,8 +32,12 @@ public sealed class AuroraClient(NodeId control, NodeId first, AuroraOptions opt
 /// All databases. The writer moves the money, and the replicas answer the checks.
 /// </param>
 /// <param name="keys">Keys that clients write meanwhile. No key is ever deleted.</param>
-internal sealed class AuroraAuditor(IReadOnlyList<NodeId> databases, IReadOnlyList<string> keys) : Process
+/// <param name="waitsForOrders">Whether it works only when it is asked to.</param>
+internal sealed class AuroraAuditor(IReadOnlyList<NodeId> databases, IReadOnlyList<string> keys, bool waitsForOrders)
+    : Process
 {
+    internal static readonly NodeId Id = "auditor";
+
     internal static readonly Guarantee Money = new(
         "Consistent reads",
         "A read sees the database at one moment, between two mini-transactions.",
@@ -47,33 +51,46 @@ internal sealed class AuroraAuditor(IReadOnlyList<NodeId> databases, IReadOnlyLi
     /// <summary>The violation that a replica has shown, or null.</summary>
     public Violation? Wrong { get; private set; }
 
+    /// <summary>Its operations. Each is tried once, and may get no answer.</summary>
+    public static IEnumerable<ClientOperation> Operations =>
+    [
+        new(Id, "move money", process => ((AuroraAuditor)process).Move()),
+        new(Id, "count the money", process => ((AuroraAuditor)process).Count()) { IsRead = true },
+    ];
+
     protected override void Start()
     {
-        Spawn(async () =>
-        {
-            while (true)
-            {
-                await Sleep(Random.Next(5.Milliseconds(), 25.Milliseconds()));
-                foreach (var database in databases) Send(database, new Transfer(Random.Next(1, 10)));
-            }
-        });
-        Spawn(async () =>
-        {
-            while (true)
-            {
-                await Sleep(Random.Next(1.Milliseconds(), 10.Milliseconds()));
-                var asked = Random.Pick(databases);
-                if (await Call<Seen>(
-                    asked, new Look([.. Page.Accounts, Random.Pick(keys)]), 50.Milliseconds()) is { } seen)
-                {
-                    Audit(asked, seen);
-                }
-            }
-        });
+        if (waitsForOrders) return;
+        Spawn(() => Repeat(Move, 5.Milliseconds(), 25.Milliseconds()));
+        Spawn(() => Repeat(Count, 1.Milliseconds(), 10.Milliseconds()));
     }
 
     protected override void Receive(Message message, Sender from)
     {
+    }
+
+    private async Task Repeat(Func<Task> work, TimeSpan least, TimeSpan most)
+    {
+        while (true)
+        {
+            await Sleep(Random.Next(least, most));
+            await work();
+        }
+    }
+
+    private Task<string> Move()
+    {
+        foreach (var database in databases) Send(database, new Transfer(Random.Next(1, 10)));
+        return Task.FromResult("sent");
+    }
+
+    private async Task<string> Count()
+    {
+        var asked = Random.Pick(databases);
+        if (await Call<Seen>(asked, new Look([.. Page.Accounts, Random.Pick(keys)]), 50.Milliseconds()) is not { } seen)
+            return "no answer";
+        Audit(asked, seen);
+        return "counted";
     }
 
     private void Audit(NodeId asked, Seen seen)

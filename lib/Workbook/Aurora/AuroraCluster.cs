@@ -26,9 +26,10 @@ public sealed class AuroraCluster : StoreCluster<AuroraCluster>
     public static readonly Guarantee OneRecord = new(
         "One log", "A record number means the same change on every storage node.", "Two records have the same number");
 
-    private readonly HashSet<int> _writers = [];
+    /// <summary>The record numbers that each writer's recovery has annulled.</summary>
+    private readonly Dictionary<int, (NodeId Writer, long End, long First)> _recoveries = [];
+    private readonly SortedSet<long> _shown = [];
     private readonly Dictionary<long, (LogRecord Record, NodeId Node)> _records = [];
-    private long _shown;
 
     /// <summary>
     /// Boots storage nodes A1, A2, B1, B2, C1 and C2, databases db1, db2… and clients c1, c2…, at
@@ -98,10 +99,21 @@ public sealed class AuroraCluster : StoreCluster<AuroraCluster>
             .DistinctBy(record => record.Lsn).OrderBy(record => record.Lsn);
 
     /// <summary>Adds an auditor, which moves money and checks the total.</summary>
-    internal AuroraCluster Audit(IReadOnlyList<string> keys)
+    /// <param name="keys">The keys that clients write meanwhile.</param>
+    /// <param name="waitsForOrders">Whether it works only when it is asked to.</param>
+    internal AuroraCluster Audit(IReadOnlyList<string> keys, bool waitsForOrders = false)
     {
-        Run.Add("auditor", () => new AuroraAuditor(Databases, keys));
+        Run.Add(AuroraAuditor.Id, () => new AuroraAuditor(Databases, keys, waitsForOrders));
         return this;
+    }
+
+    /// <summary>In the end a fresh write must succeed, too, and everybody reads again.</summary>
+    public override AuroraCluster EndInPeace()
+    {
+        base.EndInPeace();
+        if (Run.IsCutOff) return this;
+        Run.Ask(Run.Operations.First(operation => !operation.IsRead));
+        return base.EndInPeace();
     }
 
     /// <summary>Adds the servers' side of the story to the evidence of a violation.</summary>
@@ -136,11 +148,18 @@ public sealed class AuroraCluster : StoreCluster<AuroraCluster>
         if (Run.LastRan is { Process: AuroraAuditor { Wrong: { } wrong } }) return wrong;
         if (Run.LastRan is { Process: StorageNode storage }) return SameNumber(storage);
         if (Run.LastRan is not { Process: AuroraDatabase database }) return null;
-        _shown = Math.Max(_shown, database.Shown);
-        return !database.IsWriter || !_writers.Add(database.Epoch) || _shown <= database.Point.Lsn ? null
-            : new(TakenBack,
-                $"A replica has shown record {_shown}, but {database.Self} ends the log at {database.Point.Lsn}.");
+        var hasRecovered = database.IsWriter
+            && _recoveries.TryAdd(database.Epoch, (database.Self, database.Point.Lsn, database.First));
+        return _shown.Add(database.Shown) || hasRecovered ? ShownAndAnnulled() : null;
     }
+
+    private Violation? ShownAndAnnulled() => (
+        from recovery in _recoveries.Values
+        from shown in _shown.GetViewBetween(recovery.End, recovery.First).Reverse()
+        where shown > recovery.End
+        select new Violation(
+            TakenBack, $"A replica has shown record {shown}, but {recovery.Writer} ends the log at {recovery.End}."))
+        .FirstOrDefault();
 
     private Violation? SameNumber(StorageNode node)
     {

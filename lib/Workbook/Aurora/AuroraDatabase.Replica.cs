@@ -7,6 +7,7 @@ public sealed partial class AuroraDatabase
 {
     private readonly List<LogRecord> _coming = [];
     private readonly List<long> _reads = [];
+    private int _streamEpoch;
     private long _received;
     private long _missed;
 
@@ -21,15 +22,17 @@ public sealed partial class AuroraDatabase
     /// <summary>Applies records to the cached pages, but only up to the durable point.</summary>
     private void Follow(LogStream stream, NodeId writer)
     {
-        Epoch = stream.Epoch;
-        if (stream.After != _received)
+        if (stream.After != _received || stream.Epoch != _streamEpoch)
         {
-            // The replica has missed records, so its pages are stale. It caches no page until the
-            // missed records are durable, and therefore on the disks.
+            // The replica has missed records or a recovery, so its pages are stale. It caches no
+            // page until the missed records are durable, and therefore on the disks.
             _missed = Math.Max(_missed, Math.Max(stream.After, _received));
             Forget();
         }
 
+        // Another writer has overtaken this database's own recovery.
+        if (_isUnsettled) (Point, _marks, _isUnsettled) = (stream.Durable, new LogMarks(0, stream.Durable), false);
+        Epoch = _streamEpoch = stream.Epoch;
         _received = stream.Records.Count > 0 ? stream.Records[^1].Lsn : stream.After;
         _coming.AddRange(stream.Records);
         var end = !rules.ReplicaStopsAtVdl ? _received

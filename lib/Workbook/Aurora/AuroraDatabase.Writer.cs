@@ -4,9 +4,7 @@ using Workbook.Sim;
 
 namespace Workbook.Aurora;
 
-/// <summary>
-/// The writer writes, commits, and takes over from a failed writer (§4.1 to §4.3).
-/// </summary>
+/// <summary>The writer writes and commits (§4.1, §4.2).</summary>
 public sealed partial class AuroraDatabase
 {
     private readonly Dictionary<NodeId, long> _oldest = [];
@@ -21,6 +19,9 @@ public sealed partial class AuroraDatabase
 
     /// <summary>The marks on its log.</summary>
     public LogMarks Marks => _marks;
+
+    /// <summary>The writer's own records have higher numbers than this.</summary>
+    internal long First => _first;
 
     /// <summary>Drops a page from memory as a full cache would: only if it is durable.</summary>
     internal Task Drop(int number) => InTurn(() =>
@@ -179,115 +180,5 @@ public sealed partial class AuroraDatabase
             _waiting.Remove(reply);
             reply.Answer();
         }
-    }
-
-    /// <summary>
-    /// Recovers the log from a read quorum of three, which has every committed record. The log ends
-    /// at its first gap, and the numbers after the gap are annulled (§4.3).
-    /// </summary>
-    private async Task Recover()
-    {
-        var epoch = Epoch;
-        var states = new List<LogState>();
-        foreach (var node in storage)
-        {
-            Spawn(async () =>
-            {
-                var tries = new Tries();
-                while (Epoch == epoch && states.Count < 3)
-                {
-                    if (await Call<LogState>(node, new ReadLogState(epoch), options.Silence, tries) is not { } state)
-                        continue;
-                    states.Add(state);
-                    return;
-                }
-            });
-        }
-
-        while (states.Count < 3) await Sleep(0.2.Milliseconds());
-        if (Epoch != epoch) return;
-        var crossed = states.SelectMany(state => state.Annulled).Distinct().ToList();
-        var (end, records) = FindEnd(states, crossed);
-        NoteRecovery(states, end, records);
-        var last = crossed.Select(range => range.To).Append(end.Lsn).Max();
-        _annulled = [.. crossed, new LsnRange(end.Lsn + 1, last + options.Allocation, epoch)];
-        Forget();
-        (Point, _tails, _marks) = (end, [.. end.Tails], new LogMarks(rules.Quorum, end));
-        _lsn = _first = rules.AnnulLateRecords ? _annulled[^1].To : end.Lsn;
-        if (!await Settle(epoch, records)) return;
-        _oldest.Clear();
-        IsWriter = true;
-        Became($"writer {epoch}");
-        Stream(_lsn, []);
-    }
-
-    /// <summary>
-    /// Finds the last consistency point before the first gap, and the records up to that point.
-    /// </summary>
-    private (ReadPoint End, List<LogRecord> Records) FindEnd(List<LogState> states, List<LsnRange> crossed)
-    {
-        var found = states.SelectMany(state => state.Copies)
-            .SelectMany(copy => copy.Records)
-            .Where(record => !crossed.Any(range => range.Annuls(record)))
-            .GroupBy(record => record.Lsn)
-            .ToDictionary(same => same.Key, same => same.MaxBy(record => record.Epoch)!);
-        var folded = states.SelectMany(state => state.Copies).Max(copy => copy.Folded);
-        var end = folded;
-        for (var lsn = folded + 1; ; lsn++)
-        {
-            if (found.TryGetValue(lsn, out var record))
-                end = record.IsCpl || !rules.TruncateAtConsistencyPoint ? lsn : end;
-            else if (crossed.Find(range => lsn >= range.From && lsn <= range.To) is { } range)
-                lsn = range.To;
-            else
-                break;
-        }
-
-        var counting = found.Values.Where(record => record.Lsn <= end)
-            .OrderBy(record => record.Lsn)
-            .Select(record => record with { Epoch = Epoch })
-            .ToList();
-        long[] tails = [.. Enumerable.Range(0, LogRecord.Groups).Select(group => Math.Max(
-            states.Max(state => state.Copies[group].Tail),
-            counting.LastOrDefault(record => record.Group == group)?.Lsn ?? 0))];
-        return (new ReadPoint(end, tails), counting);
-    }
-
-    /// <summary>
-    /// Writes the end of the log and the annulled ranges to four copies. The paper mentions only
-    /// the ranges.
-    /// </summary>
-    private async Task<bool> Settle(int epoch, List<LogRecord> records)
-    {
-        var nothing = new ReadPoint(0, new long[LogRecord.Groups]);
-        var settled = new HashSet<NodeId>[LogRecord.Groups];
-        for (var group = 0; group < LogRecord.Groups; group++)
-        {
-            var (own, done) = (group, settled[group] = []);
-            var write = new WriteRecords(
-                epoch,
-                own,
-                rules.RepairBeforeServing ? [.. records.Where(record => record.Group == own)] : [],
-                _annulled,
-                nothing);
-            foreach (var node in storage)
-            {
-                Spawn(async () =>
-                {
-                    var tries = new Tries();
-                    while (Epoch == epoch && !done.Contains(node))
-                    {
-                        var isHeard = await SendToStorage(node, write, options.RetryAfter, tries);
-                        if (isHeard && (!rules.RepairBeforeServing || _marks.CompleteAt(node, own) >= Point.Tails[own]))
-                            done.Add(node);
-                        else
-                            await Sleep(options.Beat);
-                    }
-                });
-            }
-        }
-
-        while (Epoch == epoch && settled.Any(done => done.Count < 4)) await Sleep(0.2.Milliseconds());
-        return Epoch == epoch;
     }
 }

@@ -57,7 +57,7 @@ public sealed partial class AuroraDatabase(
             case OldestRead oldest:
                 _oldest[from] = oldest.Lsn;
                 break;
-            case Look look when !IsWriter && Point.Lsn > 0:
+            case Look look when !IsWriter && !_isUnsettled && Point.Lsn > 0:
                 Spawn(() => Answer(look, from.Caller));
                 break;
         }
@@ -180,13 +180,4 @@ public sealed partial class AuroraDatabase(
     /// <summary><c>db1, writer 2, durable up to 14, 3 pages in memory</c></summary>
     public override string ToString() =>
         $"{Self}, {(IsWriter ? "writer" : "replica")} {Epoch}, durable up to {Point.Lsn}, {_cache.Count} pages in memory";
-
-    private void NoteRecovery(List<LogState> states, ReadPoint end, List<LogRecord> records)
-    {
-        if (Epoch > 1) Note($"recovers from {states.Count} nodes, and ends the log at {end.Lsn}");
-        if (records is not [.., var last]) return;
-        if (!last.IsCpl) Note("keeps half of a mini-transaction");
-        var copies = states.Count(state => state.Copies[last.Group].Records.Any(record => record.Lsn == last.Lsn));
-        if (!rules.RepairBeforeServing && copies < states.Count) Note($"leaves record {last.Lsn} on too few nodes");
-    }
 }

@@ -154,6 +154,49 @@ public static class AuroraScenes
             ]);
     }
 
+    /// <summary>
+    /// The <see cref="HardScenario"/>, on one to three databases. Clients use enough keys to split
+    /// leaves, and an auditor moves and counts money.
+    /// </summary>
+    /// <inheritdoc cref="Losses"/>
+    public static SceneRun Hard(Schedule schedule, AuroraRules? rules = null)
+    {
+        var random = new Rng(schedule.Seed).Fork("cluster");
+        var options = new AuroraOptions
+        {
+            CachedPages = random.Pick([0, 2, 9]),
+            Allocation = random.Pick([4, 9, 1000]),
+        };
+        string[] keys = random.Pick<string[]>([["a", "e"], ["a", "b", "bb", "c", "cc", "d", "dd", "e"]]);
+        var db = new AuroraCluster(random.Pick([1, 2, 2, 3]), random.Next(2, 4), schedule, rules, options);
+        db.Audit(keys, waitsForOrders: true).Run.Operations =
+        [
+            .. db.Clients.SelectMany(name => (ClientOperation[])
+            [
+                OnAnyKey(name, "put", (client, key) => client.Put(key, client.NewValue())),
+                OnAnyKey(name, "append", (client, key) => client.Append(key, client.NewValue())),
+                OnAnyKey(name, "get", (client, key) => client.Get(key)),
+                new(name, "get all", GetAll) { IsRead = true },
+            ]),
+            .. Enumerable.Repeat(AuroraAuditor.Operations, 3).SelectMany(operations => operations),
+        ];
+        db.Run.SometimesInTheEnd("a fourth writer", () => db.Run["db1"].Process is AuroraDatabase { Epoch: >= 4 });
+
+        // A lease of 30 ms must end within the control plane's 50 ms of silence.
+        var swarm = new Swarm(Request: 4.Milliseconds(), Timeout: 80.Milliseconds()) { ClockDrift = 0.2 };
+        return HardScenario.Play(db, swarm);
+
+        ClientOperation OnAnyKey(NodeId client, string name, Func<StoreClient, string, Task<KeyValueReply>> request) =>
+            new(client, name, async process =>
+                StoreWords.Of(await request((StoreClient)process, ((StoreClient)process).Dice.Pick(keys))));
+
+        async Task<string> GetAll(Process process)
+        {
+            foreach (var key in keys) await ((StoreClient)process).Get(key);
+            return "done";
+        }
+    }
+
     private static IReadOnlyList<PlannedFault> Slow(ulong seed) => new FaultProfile
     {
         Until = Until,

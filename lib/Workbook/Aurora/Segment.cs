@@ -71,7 +71,10 @@ public sealed class Segment(int group, AuroraRules rules)
             return null;
         }
 
-        return Records.Where(record => record.Page == page && record.Lsn <= point.Lsn)
+        // A copy that has missed a recovery may have annulled records after its group's tail. Only
+        // a database with a rule off reads beyond the last tail.
+        var last = point.Lsn > point.Tails.Max() ? point.Lsn : point.Tails[group];
+        return Records.Where(record => record.Page == page && record.Lsn <= last)
             .Aggregate(Base(page), (read, record) => read.On(record));
     }
 
