@@ -1,4 +1,5 @@
 using Workbook.Check;
+using Workbook.Parts;
 using Workbook.Sim;
 
 namespace Workbook.VirtualMachineFt;
@@ -136,6 +137,46 @@ public static class FtScenes
         pair.Run.Sometimes("a loser that halts", () => pair.Servers.Any(server => pair.Run[server].Halted is not null));
         return pair.Play(cluster => cluster.EndAsItIs());
     }
+
+    /// <summary>
+    /// The <see cref="HardScenario"/>, on two to four computers. The counter is in memory or on the
+    /// disk, and may also have a timer that reads the clock. An operator restarts computers that
+    /// have shut themselves down.
+    /// </summary>
+    /// <inheritdoc cref="ElevenTwice"/>
+    public static SceneRun Hard(Schedule schedule, FtRules? rules = null)
+    {
+        var random = new Rng(schedule.Seed).Fork("cluster");
+        var program = random.Pick<GuestProgram>([Programs.Counter, Programs.Ledger]);
+        var options = Quick with
+        {
+            Tick = 30.Milliseconds(),
+            LogBuffer = random.Pick([1, 4, 1000]),
+            BackupSpeed = random.Pick([1, 0.01]),
+            MostLag = random.Pick([20.Microseconds(), 1.Seconds()]),
+        };
+        var pair = new FtCluster(
+            random.Chance(0.5) ? program : WithTimer(program), schedule, rules, options,
+            random.Next(2, 5), random.Next(1, 5), new NetworkOptions { InOrder = random.Chance(0.3) });
+        pair.Run.SometimesInTheEnd("a third pair", () => pair.Tapes.Any(tape => tape.Pair >= 3));
+        RestartSoon();
+        return HardScenario.Play(pair, new Swarm(Request: 4.Milliseconds(), Timeout: options.Silence));
+
+        void RestartSoon() => pair.Run.At(pair.Run.Now.SinceStart + options.Silence, () =>
+        {
+            foreach (var server in pair.Servers.Where(server => pair.Run[server].Halted is not null))
+                pair.Restart(server);
+            RestartSoon();
+        });
+    }
+
+    private static GuestProgram WithTimer(GuestProgram program) => GuestProgram.Parse($"""
+        now:    word 0
+        {program.Text}
+        timer:  clock h
+                store h now
+                return
+        """) with { Promise = program.Promise };
 
     private static IEnumerable<FtClient> Clients(FtCluster pair) =>
         pair.Run.Nodes.Select(node => node.Process).OfType<FtClient>();

@@ -20,11 +20,15 @@ public sealed partial class Hypervisor
     /// <summary>A final output entry may remain, because the backup repeats that output.</summary>
     private bool HasReplayedAllInput => _log.Count == 0 || (_log.Count == 1 && _log.Peek().Kind == EntryKind.Output);
 
+    /// <summary>
+    /// A spare ignores a clone that answers an offer from an earlier boot. The entries that
+    /// followed that clone may have been acknowledged, and then lost in the crash.
+    /// </summary>
+    internal bool Accepts(Clone clone) => Role == FtRole.Spare && clone.Offer == _offer;
+
     private void Receive(Clone clone, NodeId from)
     {
-        // Ignore a clone that answers an offer from an earlier boot. The entries that followed that
-        // clone may have been acknowledged, and then lost in the crash.
-        if (Role == FtRole.Spare && clone.Offer == _offer) Join(FtRole.Backup, clone.Pair, from, clone.Machine.Copy());
+        if (Accepts(clone)) Join(FtRole.Backup, clone.Pair, from, clone.Machine.Copy());
         if (Role == FtRole.Backup && clone.Pair == Pair) Acknowledge();
     }
 

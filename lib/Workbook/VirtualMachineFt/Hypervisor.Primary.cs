@@ -128,7 +128,7 @@ public sealed partial class Hypervisor
             if (Role != FtRole.Primary || (_unacknowledged.Count == 0 && _clone is null)) return;
             if (_clone is not null) Send(_peer, _clone);
             if (_unacknowledged.Count > 0) Send(_peer, new LogEntries(Pair, _acknowledged + 1, [.. _unacknowledged]));
-            SendAgainAfter(2 * _patience);
+            SendAgainAfter(_patience < options.Silence ? 2 * _patience : _patience);
         });
     }
 
