@@ -71,9 +71,7 @@ public sealed class FrangipaniCluster : Cluster<FrangipaniCluster>
     /// </summary>
     public History History => _programs.History;
 
-    /// <summary>
-    /// Each dead workstation may be asked to replay a log, and so cost the others a lease.
-    /// </summary>
+    /// <summary>A program may have to wait until dead workstations' leases have ended.</summary>
     protected override TimeSpan Patience => Longest + 3 * _lease;
 
     internal FrangipaniPrograms Programs => _programs;

@@ -23,6 +23,9 @@ internal static class FrangipaniGuarantees
     internal static readonly Guarantee Progress = new(
         "No deadlock", "Every operation gets its locks in the end.", "Workstations wait for each other forever");
 
+    internal static readonly Guarantee Exclusion = new(
+        "Mutual exclusion", "A workstation with a write lock is the only one with that lock.", "A lock is given twice");
+
     public static Violation Nowhere(string name) =>
         new(Atomicity, $"{name} is in neither directory, although nobody deleted it.") { Headline = "A file vanishes" };
 

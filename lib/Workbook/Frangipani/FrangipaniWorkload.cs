@@ -13,8 +13,9 @@ internal sealed class FrangipaniWorkload(FrangipaniCluster fs)
 
     private int _texts;
 
-    /// <summary>Puts the ball into photos.</summary>
-    public void Begin() => fs.Create($"photos/{Ball}", fs.Workstations[0]).Sync(fs.Workstations[0]);
+    /// <summary>Puts the ball into photos, and begins to watch the locks.</summary>
+    public void Begin() => fs.Create($"photos/{Ball}", fs.Workstations[0]).Sync(fs.Workstations[0])
+        .Run.Always(() => Clash(A) ?? Clash(B));
 
     public IEnumerable<ClientOperation> Operations(NodeId name) =>
     [
@@ -38,6 +39,18 @@ internal sealed class FrangipaniWorkload(FrangipaniCluster fs)
             await machine.Write(B, "t", "");
         }) with { IsRead = true },
     ];
+
+    private Violation? Clash(int directory)
+    {
+        if (fs.Run.LastRan?.Process is not Workstation machine || LockOf(machine) is not { } mode) return null;
+        var rival = fs.Workstations.Select(name => fs.Run[name].Process).OfType<Workstation>().FirstOrDefault(
+            other => other != machine && (mode, LockOf(other)) is (LockMode.Write, not null) or (_, LockMode.Write));
+        return rival is null ? null : new(
+            FrangipaniGuarantees.Exclusion,
+            $"{machine.Self} and {rival.Self} both have the lock on {FrangipaniPictures.NameOf(directory)}.");
+
+        LockMode? LockOf(Workstation holder) => fs.Programs.IsGone(holder) ? null : holder.Peek(directory).Lock;
+    }
 
     private async Task LookForBall(Workstation machine)
     {

@@ -56,11 +56,48 @@ public sealed class AuroraRecoveryTests
         Assert.Equal("1", Assert.IsType<Seen>(db.Run.Call("c1", "db2", new Look(["a"]))).Values["a"]);
     }
 
+    [Fact]
+    public void A_replica_caches_no_page_while_a_record_that_it_has_missed_is_not_durable()
+    {
+        var db = new AuroraCluster().Put("a", "1").RunFor(10.Milliseconds());
+        db.Run.Network.Hold(held => held is { From.Name: "db1", Message: LogStream });
+        db.Put("a", "2").Crash(AuroraCluster.Control).Crash("db1");
+        Send(db, "db2", new LogStream(1, 1002, [], 1001, db["db2"].Point));
+        Assert.Equal("1", Assert.IsType<Seen>(db.Run.Call("c1", "db2", new Look(["a"]))).Values["a"]);
+
+        Send(db, "db2", new LogStream(1, 1002, [], 1002, new ReadPoint(1002, [1002, 0])));
+
+        Assert.Equal("2", Assert.IsType<Seen>(db.Run.Call("c1", "db2", new Look(["a"]))).Values["a"]);
+    }
+
+    [Fact]
+    public void A_replica_ignores_the_stream_of_an_earlier_writer()
+    {
+        var db = new AuroraCluster(databases: 3).Put("a", "1").Crash("db1").Put("a", "2").Crash(AuroraCluster.Control);
+
+        Send(db, "db3", new LogStream(1, 1001, [], 1001, new ReadPoint(1001, [1001, 0])));
+
+        Assert.Equal(2, db["db3"].Epoch);
+    }
+
+    [Fact]
+    public void A_storage_node_refuses_an_earlier_writer_even_after_a_reboot()
+    {
+        var db = new AuroraCluster();
+        db.Run.Call("c1", "A1", new ReadLogState(5));
+
+        db.Crash("A1").Restart("A1");
+
+        Assert.Null(db.Run.Call("c1", "A1", new ReadLogState(4), 10.Milliseconds()));
+        Assert.Null(db.Run.Call("c1", "A1", new WriteRecords(4, 0, [], [], new(0, [0, 0])), 10.Milliseconds()));
+    }
+
     [Theory, InlineData(3), InlineData(30), InlineData(300)]
     public void A_slow_network_needs_only_the_longer_times_that_the_readme_names(int milliseconds)
     {
         var delay = milliseconds.Milliseconds();
-        var options = new AuroraOptions { Beat = delay, Lease = 4 * delay, Silence = 5 * delay, RetryAfter = 5 * delay };
+        var options =
+            new AuroraOptions { Beat = delay, Lease = 4 * delay, Silence = 5 * delay, RetryAfter = 5 * delay };
         var db = new AuroraCluster(options: options, network: new() { Delay = Delay.Constant(delay) });
 
         db.RunFor(10 * delay).Put("a", "1").Crash("db1").RunFor(20 * delay);

@@ -53,6 +53,15 @@ public sealed class FrangipaniLateMessageTests
         Assert.Equal("f", fs.List("photos", "ws2"));
     }
 
+    [Fact]
+    public void A_lock_server_that_has_rebooted_grants_nothing_before_every_report_has_come()
+    {
+        var fs = Started(2).Create("photos/f", "ws1");
+        fs.Run.Network.Hold(held => held is { From.Name: "ws1", Message: LocksHeld });
+
+        Assert.Null(Reboot(fs).Run.Call("ws2", "locks", new Acquire(Photos, LockMode.Read, 2)));
+    }
+
     [Theory, InlineData(3), InlineData(30), InlineData(300)]
     public void A_slow_network_only_delays_the_answers(int milliseconds)
     {

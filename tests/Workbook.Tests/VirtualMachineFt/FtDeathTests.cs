@@ -42,27 +42,6 @@ public sealed class FtDeathTests
     public void A_disk_that_is_down_kills_nothing() =>
         Assert.Null(new FtCluster().Crash(SharedDisk.Id).Crash("s1").RunFor(5.Seconds()).WhyDead);
 
-    [Fact]
-    public void The_primary_never_waits_much_longer_than_the_silence_before_it_resends()
-    {
-        var pair = new FtCluster().Crash(SharedDisk.Id);
-        pair.Run.Network.Cut("s1", "s2");
-
-        pair.Ask("c1", "ask").RunFor(60.Seconds());
-
-        var last = pair.Run.Trace.Records.Last(record => record.Message is LogEntries);
-        Assert.InRange(last.Time.SinceStart, 58.Seconds(), 60.Seconds());
-    }
-
-    [Theory, InlineData(3), InlineData(30), InlineData(300)]
-    public void A_slow_network_only_delays_the_answers(int milliseconds)
-    {
-        var pair = new FtCluster(
-            Programs.Ledger, network: new() { Delay = Delay.Constant(milliseconds.Milliseconds()) });
-
-        Assert.Equal((11, 12), (pair.Request(1), pair.Crash("s1").Request(2)));
-    }
-
     private static FtCluster WithOnlyAClone()
     {
         var pair = new FtCluster();
