@@ -180,6 +180,7 @@ public static class AuroraScenes
             ]),
             .. Enumerable.Repeat(AuroraAuditor.Operations, 3).SelectMany(operations => operations),
         ];
+        if (random.Chance(0.5)) db.Run.Plan(Rivalry(db.Databases, random));
         db.Run.SometimesInTheEnd("a fourth writer", () => db.Run["db1"].Process is AuroraDatabase { Epoch: >= 4 });
 
         // A lease of 30 ms must end within the control plane's 50 ms of silence.
@@ -194,6 +195,21 @@ public static class AuroraScenes
         {
             foreach (var key in keys) await ((StoreClient)process).Get(key);
             return "done";
+        }
+    }
+
+    /// <summary>
+    /// Databases lose the control plane again and again, and reach some storage nodes only slowly.
+    /// So one recovery often overtakes another.
+    /// </summary>
+    private static IEnumerable<PlannedFault> Rivalry(IReadOnlyList<NodeId> databases, Rng random)
+    {
+        for (var at = 50.Milliseconds(); at < 1.Seconds(); at += random.Next(30.Milliseconds(), 120.Milliseconds()))
+        {
+            yield return new CutFault(at, 70.Milliseconds(), random.Pick(databases), AuroraCluster.Control);
+            var (database, by) = (random.Pick(databases), random.Next(TimeSpan.Zero, 100.Milliseconds()));
+            foreach (var node in AuroraCluster.Storage.Where(_ => random.Chance(0.6)))
+                yield return new SlowLinkFault(at, 100.Milliseconds(), database, node, by);
         }
     }
 

@@ -54,6 +54,7 @@ internal sealed class GfsWorkload(GfsCluster gfs)
         Operation(name, $"append to {Scratch}", async client => Answer(await client.Append(Scratch))),
         Operation(name, $"delete {Scratch}", async client => Answer(await client.Ask(new Delete(Scratch)))),
         Operation(name, $"undelete {Scratch}", async client => Answer(await client.Ask(new Undelete(Scratch)))),
+        Operation(name, $"snapshot as {Scratch}", async client => Answer(await client.Ask(new Snapshot(Log, Scratch)))),
         Read(name, Scratch),
     ];
 

@@ -26,6 +26,19 @@ public sealed class AuroraRecoveryTests
         Assert.Null(db.Run.Call("c1", "db2", new Look(["a"]), 20.Milliseconds()));
     }
 
+    [Fact]
+    public void A_database_whose_recovery_is_overtaken_reads_at_the_new_writers_point()
+    {
+        var db = new AuroraCluster().Put("a", "1").Put("a", "2").Crash("db1");
+        db.Run.Network.Hold(held => held.Message is WriteRecordsReply);
+        db.Run.RunUntil(() => db["db2"].Epoch == 2 && db.Run.Network.Held.Any(held => held.To == "db2"), 1.Seconds());
+
+        Send(db, "db2", new LogStream(3, 2001, [], 1001, new ReadPoint(1001, [1001, 0])));
+        db.Run.Network.ReleaseAll();
+
+        Assert.Equal("1", Assert.IsType<Seen>(db.Run.Call("c1", "db2", new Look(["a"]))).Values["a"]);
+    }
+
     /// <summary>Record 2002 takes money from one account, and 2003 gives it to the other.</summary>
     [Fact]
     public void The_range_of_an_interrupted_recovery_does_not_hide_a_later_gap()
