@@ -74,7 +74,7 @@ internal static class Soak
             failing.WithFaults is null ? failing with { WithSchedule = Again } : failing, 2 * Shrink.MostReplays);
         Console.WriteLine($"  {count:N0} like {name}({seed}): {smallest.Violation}");
         if (smallest.WithFaults is not null) return;
-        Console.WriteLine($"    {string.Join("; ", smallest.Faults)}");
+        Console.WriteLine($"    {smallest.Faults.Count:N0} steps: {string.Join("; ", smallest.Faults.Take(40))}");
         Console.WriteLine($"    {name}(\"{smallest.Run.Schedule}\")");
 
         SceneRun Again(Schedule schedule) => Play(name, play, schedule) with { WithSchedule = Again };

@@ -23,7 +23,8 @@ public sealed record CausalOperation(string Session, bool IsPut, IReadOnlyList<(
 /// CausalHistory.Parse("""
 ///     c1: Wx1 Wy1
 ///     c2: Ry1 Rx-
-///     """).IsCausal()                 // no: c2 read no x. But c1 put x = 1, c1 put y = 1, and c2 read y = 1.
+///     """).IsCausal()                 // no: c2 read no x. But c1 put x = 1, c1 put y = 1, and c2
+/// read y = 1.
 /// </code></example>
 [TypeFormatterSource]
 public sealed partial class CausalHistory : IDisplay

@@ -38,7 +38,9 @@ public sealed record Recording(
     /// <summary>The most frequent reason why a call failed; files do not keep it.</summary>
     internal string? CommonFailure { get; init; }
 
-    /// <summary>Whether the trial was judged before a plan had begun; files do not keep it.</summary>
+    /// <summary>
+    /// Whether the trial was judged before a plan had begun; files do not keep it.
+    /// </summary>
     internal bool IsEarly { get; init; }
 
     /// <summary>Reads a file that <see cref="Save"/> wrote.</summary>

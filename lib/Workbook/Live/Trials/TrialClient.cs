@@ -31,7 +31,9 @@ public sealed class TrialClient
     /// <summary>The longest wait for an answer; 1 s if not set.</summary>
     public TimeSpan Patience { get; set; } = 1.Seconds();
 
-    /// <summary>The wait after a failure, which keeps the history short; 20 ms if not set.</summary>
+    /// <summary>
+    /// The wait after a failure, which keeps the history short; 20 ms if not set.
+    /// </summary>
     public TimeSpan Retry { get; set; } = 20.Milliseconds();
 
     /// <summary>

@@ -74,7 +74,9 @@ public sealed record TrialEvidence(int Calls, int Answers, int Reads, IReadOnlyL
         .. Faults.Select(fault => fault.ToString())]);
 
     /// <param name="recording">The recording, whose calls are counted.</param>
-    /// <param name="model">The model; without one, every read that finds a value sees a write.</param>
+    /// <param name="model">
+    /// The model; without one, every read that finds a value sees a write.
+    /// </param>
     internal static TrialEvidence Of(Recording recording, Model? model) => Of(
         [
             .. recording.History.Operations.Select(call => new Exchange(
