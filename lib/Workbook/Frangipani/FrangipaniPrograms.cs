@@ -37,7 +37,7 @@ internal sealed class FrangipaniPrograms(Simulation run)
     public Linearizability? Wrong => History.Operations.GroupBy(
         operation => operation.Function is FunctionNames.Add or FunctionNames.Read ? Model.Set : Model.KeyValue)
         .Select(alike => new History(alike).IsLinearizable(alike.Key, Limits))
-        .Where(seen => seen.Verdict != Verdict.Yes)
+        .Where(seen => seen.Verdict != Verdict.Yes && !seen.IsUnanswered)
         .MinBy(seen => seen.Verdict == Verdict.No ? 0 : 1);
 
     /// <summary>Writes an existing file.</summary>

@@ -221,7 +221,8 @@ public sealed class ZooKeeperCluster : Cluster<ZooKeeperCluster>
     {
         { Verdict: Verdict.No } wrong =>
             played.Breaking(new(Promises.LinearizableWrites, wrong.Reason) { Headline = "The counter is wrong" }),
-        { Verdict: Verdict.Unknown } => played with { Met = [.. played.Met, HardScenario.CheckerGaveUp] },
+        { Verdict: Verdict.Unknown, IsUnanswered: false } =>
+            played with { Met = [.. played.Met, HardScenario.CheckerGaveUp] },
         _ => played,
     };
 

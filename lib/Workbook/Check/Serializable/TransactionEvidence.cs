@@ -11,7 +11,9 @@ internal sealed class TransactionEvidence(Func<Message, string, bool> returnsKey
     public SceneRun? Judge(SceneRun played, TransactionHistory history, Guarantee promise)
     {
         var seen = history.IsStrictlySerializable();
-        if (seen.Verdict == Verdict.Yes) return null;
+
+        // A run may be judged before its first commit, and nobody has seen anything wrong then.
+        if (seen.Verdict == Verdict.Yes || seen.Reason == HistoryGaps.NoCommit) return null;
         if (seen.Verdict == Verdict.Unknown) return played.Breaking(new("the checker decides", seen.Reason));
         var violation = new Violation(promise, seen.Reason) { Headline = AnomalyWords.Headline(seen, MachineOf) };
         return played.Breaking(violation).ShownBy(trace => Find(trace, seen, played.Run.View));

@@ -156,7 +156,8 @@ public sealed class PaperFigureTests
             Seven.Value.Picture().ToJsonObject()["data"]!.AsArray().Take(4).Select(trace => (string?)trace!["name"]));
         Assert.StartsWith("Figure 12", Twelve.Value.ToString(), StringComparison.Ordinal);
         Assert.Contains("68.8", Twelve.Value.Table().ToText(), StringComparison.Ordinal);
-        Assert.Equal("Figure 12: less memory than points has no number '', '30 %', '': Numbers lists the valid names.",
+        Assert.Equal(
+            "Figure 12 (fitted): less memory than points has no number '', '30 %', '': Numbers lists the valid names.",
             Assert.Throws<ArgumentException>(() => Twelve.Value["", "30 %", ""]).Message);
     }
 
