@@ -44,7 +44,7 @@ internal static class OwnThreads
             (code[at] == OpCodes.Newobj.Value || code[at] == OpCodes.Call.Value || code[at] == OpCodes.Callvirt.Value)
             && code[at + 4] == Imported
             && Called(method, BinaryPrimitives.ReadInt32LittleEndian(code.AsSpan(at + 1))) is
-                { DeclaringType.FullName: "System.Threading.Thread", IsConstructor: true }
+        { DeclaringType.FullName: "System.Threading.Thread", IsConstructor: true }
                 or { DeclaringType.Name: nameof(TaskFactory), Name: nameof(TaskFactory.StartNew) });
     }
 

@@ -91,7 +91,8 @@ internal sealed class GfsWorkload(GfsCluster gfs)
             if (records is not null) return string.Join(", ", records.Select(record => record.Text));
             if (why is not { Obstacle: Obstacle.NotNow }) return why!.Why;
         }
-    }) with { IsRead = true };
+    }) with
+    { IsRead = true };
 
     private static ClientOperation Operation(NodeId client, string name, Func<GfsClient, Task<string>> program) =>
         new(client, name, process => program((GfsClient)process));

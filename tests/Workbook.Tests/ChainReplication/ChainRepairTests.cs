@@ -1,5 +1,4 @@
 using Workbook.ChainReplication;
-using Workbook.Parts;
 using Workbook.Sim;
 
 namespace Workbook.Tests.ChainReplication;
