@@ -39,8 +39,8 @@ public abstract class ConfigurationMaster(Configuration first, IReadOnlyList<Nod
     /// </summary>
     internal Configuration Decided { get; private set; } = first;
 
-    /// <summary>Whether a new server may still report that it has caught up.</summary>
-    internal bool IsTakingIn => _next is { } next && !Configuration.Has(next.Tail);
+    /// <summary>The next configuration, while the master waits for its new tail.</summary>
+    internal Configuration? TakingIn => _next is { } next && !Configuration.Has(next.Tail) ? next : null;
 
     /// <summary>The timeouts and intervals.</summary>
     protected ChainOptions Options => options;

@@ -40,7 +40,7 @@ public abstract class ConfiguredCluster<TSelf, TServer>(Schedule? seed, NetworkO
     /// <inheritdoc/>
     public override string? WhyDead =>
         _master.Decided.Servers.Any(server => Run[server].Process is TServer { Configuration: not null })
-        || (_master.IsTakingIn && Run[Master].IsUp)
+        || (Run[Master].IsUp && _master.TakingIn is { } next && IsCopied(next))
             ? null
             : "The data is lost for good. It was only in memory, and every server that had all of it has crashed. "
                 + "Nobody will answer again, because an empty server would hide the loss.";
@@ -86,6 +86,11 @@ public abstract class ConfiguredCluster<TSelf, TServer>(Schedule? seed, NetworkO
         foreach (var name in first.Servers) Add(name, first);
         AddClients(clients, () => client(first));
     }
+
+    /// <summary>Whether the new tail has the data, or the copy is on its way there.</summary>
+    private bool IsCopied(Configuration next) =>
+        (Run[next.Tail].Process is TServer { Configuration: { } known } && known.Number == next.Number)
+        || Run.Network.Coming().Any(sent => sent.Message is Copy copy && copy.Next.Number == next.Number);
 
     /// <summary>
     /// A rebooted server has no data, so only the first boot of the first servers gets the

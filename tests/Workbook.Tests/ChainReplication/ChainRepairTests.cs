@@ -61,6 +61,16 @@ public sealed class ChainRepairTests
     }
 
     [Fact]
+    public void A_dead_chain_stays_dead_while_the_master_asks_its_crashed_tail_for_a_copy()
+    {
+        var chain = new ChainCluster(1, 1, network: Even).Put("x", "1").Crash("s1").Add("s2");
+
+        chain.Run.Always("the chain is called dead", () => chain.WhyDead is not null).RunFor(1.Seconds());
+
+        Assert.Contains(chain.Run.Trace.Records, record => record.Message is Extend);
+    }
+
+    [Fact]
     public void A_chain_lives_on_in_a_copy_that_was_under_way()
     {
         var chain = new ChainCluster(1, 1, network: Even).Put("x", "1").Add("s2");
