@@ -80,8 +80,10 @@ public sealed partial class BlockstackCluster
         new(peer, name, async process =>
         {
             var own = (BitcoinPeer)process;
-            if (_told.FindLast(known => known.Peer == peer) is not { } told) return "it has no name";
-            await own.Until(() => IsReady(own, told.Name));
+
+            // An earlier operation may give the name away while this one waits for money.
+            await own.Until(() => LastTold(peer) is not { } last || IsReady(own, last.Name));
+            if (LastTold(peer) is not { } told) return "it has no name";
             var coin = Coin.Of(told.Claim.Transaction, 1).OutPoint;
             if (own.Pool.FindOutput(coin) is null || own.Pool.SpenderOf(coin) is not null) return "its coin is gone";
             told.Claim = change(told.Claim);
@@ -104,6 +106,8 @@ public sealed partial class BlockstackCluster
         return Finish<BlockstackUser>(user, async machine => result = await action(machine), Longest) ? result!
             : throw new TimeoutException($"{user} has got no answer.");
     }
+
+    private Told? LastTold(NodeId peer) => _told.FindLast(told => told.Peer == peer);
 
     private string TextOf(SentOperation sent)
     {
