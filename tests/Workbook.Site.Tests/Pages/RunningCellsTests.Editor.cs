@@ -87,7 +87,7 @@ public sealed partial class RunningCellsTests
         await tests.Run.ClickAsync();
 
         await Expect(tests.Status).ToContainTextAsync("Ran in", Soon);
-        await Expect(tests.Output).ToContainTextAsync("5 of 5");
+        await Expect(tests.Output).ToContainTextAsync("7 of 7");
         Assert.Empty(open.Complaints);
     }
 
