@@ -124,15 +124,10 @@ internal static class ChainTroubles
     }
 
     /// <summary>The master allows for clocks that differ by a tenth.</summary>
-    public static SceneRun PlayHard<TCluster>(TCluster cluster) where TCluster : StoreCluster<TCluster>
+    public static SceneRun PlayHard<TCluster>(TCluster cluster, params ClientOperation[] others)
+        where TCluster : StoreCluster<TCluster>
     {
-        cluster.Run.Operations = [.. cluster.Run.Operations, .. cluster.Clients.Select(
-            name => new ClientOperation(name, "compare and set x", async process =>
-            {
-                var client = (StoreClient)process;
-                var seen = (await client.Get("x")).Value ?? "";
-                return $"{(await client.CompareAndSet("x", seen, client.NewValue())).Value}";
-            }))];
+        cluster.Run.Operations = [.. cluster.RequestsOn("x"), .. others];
         return HardScenario.Play(cluster, new Swarm(4.Milliseconds(), 60.Milliseconds()) { ClockDrift = 0.045 });
     }
 

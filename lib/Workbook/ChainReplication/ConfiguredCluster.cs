@@ -54,6 +54,14 @@ public abstract class ConfiguredCluster<TSelf, TServer>(Schedule? seed, NetworkO
     /// <param name="server">Its name, new to the run.</param>
     public TSelf Add(NodeId server) => Add(server, null);
 
+    /// <summary>Ends the faults. Then a new write must succeed.</summary>
+    public override TSelf EndInPeace()
+    {
+        base.EndInPeace();
+        WriteOnceMore();
+        return (TSelf)this;
+    }
+
     /// <summary>One line per server.</summary>
     public override string ToString() => string.Join("\n", _servers.Select(server => Run[server].Process is TServer up
         ? $"{up}{(up.IsMember ? "" : " (does not serve)")}"

@@ -50,8 +50,7 @@ public static class CraqScenes
     {
         var (servers, clients, options) = ChainTroubles.AnyCluster(schedule.Seed);
         var craq = new CraqCluster(servers, clients, schedule, rules, options);
-        craq.Run.Operations = [.. craq.Run.Operations, new("c1", "weak get x", WeakGet)];
-        return ChainTroubles.PlayHard(craq);
+        return ChainTroubles.PlayHard(craq, new ClientOperation("c1", "weak get x", WeakGet));
 
         async Task<string> WeakGet(Process process)
         {
