@@ -197,10 +197,7 @@ public sealed class SpannerCluster : Cluster<SpannerCluster>
     public override SpannerCluster EndInPeace()
     {
         if (!Mend(_members.Values.SelectMany(group => group))) return this;
-
-        // Requests pile up during a fault, and then compete for the same few locks.
-        var patience = 3.Seconds() + (200.Milliseconds() * Run.Requests.Count(request => request.IsOpen));
-        Run.Eventually(SpannerGuarantees.Progress, Unfinished, patience).RunToDeadlines();
+        AwaitAnswers(SpannerGuarantees.Progress, Unfinished, 3.Seconds());
         if (Unfinished() is not null) return this;
 
         // The clients of a scene do their own final reads.
