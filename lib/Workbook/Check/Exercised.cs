@@ -15,6 +15,9 @@ internal readonly record struct Exercised(
     /// <summary>A method of a process that starts a thread; null if there is none.</summary>
     public string? Thread { get; init; }
 
+    /// <summary>The runs whose checker gave up.</summary>
+    public long Undecided { get; init; }
+
     /// <summary>The reason why the runs prove nothing; null if they do.</summary>
     public string? Gap => this switch
     {
@@ -25,6 +28,7 @@ internal readonly record struct Exercised(
             "No property was checked. Call Always or Eventually before RunFor, or Judge or Breaking after it.",
         { Asked: > 0, Answered: 0 } => "No operation was answered. Let the runs last longer, or plan fewer faults.",
         { Finished: 0 } => "Every run was cut off by a limit. Raise the limit, or make the scene shorter.",
+        { Undecided: > 0 } => "The checker gave up on a history. Use fewer clients, or make the scene shorter.",
         _ => null,
     };
 
@@ -40,6 +44,7 @@ internal readonly record struct Exercised(
             run.IsCutOff || run.Chosen is { IsCut: true } ? 0 : 1)
         {
             Thread = run.Nodes.Select(node => OwnThreads.StartedBy(node.Program)).OfType<string>().FirstOrDefault(),
+            Undecided = scene.Met.Contains(SceneRun.CheckerGaveUp) ? 1 : 0,
         };
 
         static bool IsAnswered(Operation call) => call.Outcome == Outcome.Ok;
@@ -54,6 +59,7 @@ internal readonly record struct Exercised(
         Finished + other.Finished)
     {
         Thread = Thread ?? other.Thread,
+        Undecided = Undecided + other.Undecided,
     };
 
     /// <summary><c>The properties held through 1,200 events and 400 messages.</c></summary>

@@ -40,8 +40,9 @@ public sealed record Exploration(
 {
     /// <summary>
     /// No if a run broke a property. Otherwise yes, unless the runs prove nothing: no event
-    /// happened, no property was checked, no operation was answered, every run was cut off, or a
-    /// run cannot be repeated. To learn that, a few runs are played again on first use.
+    /// happened, no property was checked, no operation was answered, every run was cut off, a
+    /// checker gave up, or a run cannot be repeated. To learn that, a few runs are played again on
+    /// first use.
     /// </summary>
     public Verdict Verdict => Violations.Count > 0 ? Verdict.No : Doubt.Value is null ? Verdict.Yes : Verdict.Unknown;
 

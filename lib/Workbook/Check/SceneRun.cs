@@ -9,6 +9,9 @@ namespace Workbook.Check;
 [TypeFormatterSource]
 public sealed record SceneRun(string? Violation, Simulation Run) : IDisplay
 {
+    /// <summary>The situation of a run whose checker reached its limits without a verdict.</summary>
+    internal const string CheckerGaveUp = "the checker gave up";
+
     /// <summary>
     /// The property that was broken; null when a process failed, or the scene does not name its
     /// properties.
@@ -39,6 +42,9 @@ public sealed record SceneRun(string? Violation, Simulation Run) : IDisplay
         Broken = violation,
         IsSafety = !violation.IsLiveness,
     };
+
+    /// <summary>The same run, after its checker gave up. It is no evidence for a yes.</summary>
+    internal SceneRun Undecided() => this with { Met = [.. Met, CheckerGaveUp] };
 
     /// <summary>
     /// Whether a safety property broke: something bad happened. Such a violation still counts in a

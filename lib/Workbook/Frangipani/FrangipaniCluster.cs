@@ -193,7 +193,7 @@ public sealed class FrangipaniCluster : Cluster<FrangipaniCluster>
     {
         null => played,
         { Verdict: Verdict.No } seen => FrangipaniGuarantees.Stale(played, seen),
-        _ => played with { Met = [.. played.Met, HardScenario.CheckerGaveUp] },
+        _ => played.Undecided(),
     };
 
     /// <summary>The operations that a reader can start on a workstation.</summary>

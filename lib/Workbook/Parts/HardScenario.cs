@@ -20,12 +20,6 @@ public static class HardScenario
     /// </summary>
     public const string DeadForGood = "the system is dead for good";
 
-    /// <summary>
-    /// A cluster adds this to a run's situations if its checker has reached its limits without a
-    /// verdict. Such a run does not pass.
-    /// </summary>
-    internal const string CheckerGaveUp = "the checker gave up";
-
     /// <summary>Plays the scenario on a cluster that has booted.</summary>
     /// <param name="cluster">The cluster. Its clients do its run's operations.</param>
     /// <param name="swarm">The system's time scales, and the faults that it allows for.</param>
@@ -48,7 +42,7 @@ public static class HardScenario
 
     /// <summary>A run without a verdict must not count as a correct one.</summary>
     private static SceneRun Decided(SceneRun played) =>
-        played.Violation is not null || !played.Met.Contains(CheckerGaveUp) ? played : played.Breaking(
+        played.Violation is not null || !played.Met.Contains(SceneRun.CheckerGaveUp) ? played : played.Breaking(
             new("the checker gives a verdict", "The checker gave up, so nobody knows if the history is right."));
 
     private static SceneRun Mended(ICluster cluster)

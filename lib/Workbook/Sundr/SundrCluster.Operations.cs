@@ -82,9 +82,9 @@ public sealed partial class SundrCluster
                 $"{intruded.Client} trusts a version of {intruded.Key} that the outsider {_intruder} wrote");
         var seen = ForkConsistency();
         if (seen.Verdict == Verdict.No) return Broken(SundrGuarantees.ForkConsistent, seen.Reason);
-        return _isHonest && history.IsLinearizable(Model.Register) is { Verdict: Verdict.No } old
-            ? Broken(Guarantee.Linearizability, old.Reason)
-            : played;
+        var order = _isHonest ? history.IsLinearizable(Model.Register) : null;
+        if (order?.Verdict == Verdict.No) return Broken(Guarantee.Linearizability, order.Reason);
+        return seen.Reason == ForkSearch.GivenUp || order is { GaveUp: true } ? played.Undecided() : played;
 
         SceneRun Broken(Guarantee promise, string? what) => played.Breaking(new(promise, $"{what}."));
     }

@@ -49,11 +49,6 @@ public static partial class SundrScenes
         return files;
     }
 
-    private static SceneRun PlayHard(SundrCluster files)
-    {
-        var played = HardScenario.Play(files, new Swarm(Request: 5.Milliseconds(), Timeout: SundrWorld.AskAgainAfter));
-        return played.Violation is null && files.ForkConsistency().Reason == ForkSearch.GivenUp
-            ? played.Breaking(new("the checker decides", "The search for forks was given up."))
-            : played;
-    }
+    private static SceneRun PlayHard(SundrCluster files) =>
+        HardScenario.Play(files, new Swarm(Request: 5.Milliseconds(), Timeout: SundrWorld.AskAgainAfter));
 }

@@ -26,7 +26,7 @@ public static class FtJudge
     /// <summary>
     /// Each request is counted once, from 10 on, and a repeated request gets the same answer.
     /// </summary>
-    public static Violation? Counts(History history)
+    internal static (Violation? Violation, bool GaveUp) Counts(History history)
     {
         var (repeats, requests) = (Named("repeat"), Named("increment"));
         foreach (var repeat in repeats.Where(repeat => repeat.Outcome == Outcome.Ok))
@@ -34,20 +34,20 @@ public static class FtJudge
             var first = requests.Last(request => request.Client == repeat.Client && request.Invoked < repeat.Invoked);
             if (first.Result == repeat.Result) continue;
             var told = $"{first.Client} was told {first.Result}, and {repeat.Result} when it asked again.";
-            return new(OutputRequirement, told);
+            return (new(OutputRequirement, told), false);
         }
 
         var answered = requests.Where(operation => operation.Outcome == Outcome.Ok).ToList();
         if (answered.GroupBy(operation => operation.Result).FirstOrDefault(same => same.Count() > 1) is { } twice)
         {
             string[] clients = [.. twice.Select(operation => operation.Client).Distinct()];
-            return new(OneCounter,
-                $"{string.Join(" and ", clients)} {(clients.Length > 1 ? "were both" : "was twice")} told {twice.Key}.");
+            var told = $"{(clients.Length > 1 ? "were both" : "was twice")} told {twice.Key}";
+            return (new(OneCounter, $"{string.Join(" and ", clients)} {told}."), false);
         }
 
         var limits = new SearchLimits { Steps = 200_000, Time = TimeSpan.FromHours(1), Workers = 1 };
         var verdict = new History(requests).IsLinearizable(Model.Counter.StartingAt("10"), limits);
-        return verdict.Verdict == Verdict.No ? new(Guarantee.Linearizability, verdict.Reason) : null;
+        return (verdict.Verdict == Verdict.No ? new(Guarantee.Linearizability, verdict.Reason) : null, verdict.GaveUp);
 
         List<Operation> Named(string function) =>
             [.. history.Operations.Where(operation => operation.Function == function)];

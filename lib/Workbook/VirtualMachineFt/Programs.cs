@@ -79,7 +79,7 @@ public static class Programs
                 store f number
                 store e todo
                 return
-        """) with { Promise = FtJudge.SaysTheSame };
+        """) with { Promise = history => (FtJudge.SaysTheSame(history), false) };
 
     /// <summary>
     /// Counts like <see cref="Counter"/>, but keeps the number in block 0 of the shared disk, which

@@ -221,8 +221,7 @@ public sealed class ZooKeeperCluster : Cluster<ZooKeeperCluster>
     {
         { Verdict: Verdict.No } wrong =>
             played.Breaking(new(Promises.LinearizableWrites, wrong.Reason) { Headline = "The counter is wrong" }),
-        { Verdict: Verdict.Unknown, IsUnanswered: false } =>
-            played with { Met = [.. played.Met, HardScenario.CheckerGaveUp] },
+        { GaveUp: true } => played.Undecided(),
         _ => played,
     };
 

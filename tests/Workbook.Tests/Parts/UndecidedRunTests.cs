@@ -1,3 +1,4 @@
+using Workbook.ChainReplication;
 using Workbook.Check;
 using Workbook.Parts;
 using Workbook.Sim;
@@ -19,11 +20,22 @@ public sealed class UndecidedRunTests
     }
 
     [Fact]
+    public void An_exploration_does_not_say_yes_if_the_checker_gave_up_in_one_run()
+    {
+        var found = Explore.Seeds(3, seed => seed.Seed == 2 ? Play(seed).Undecided() : Play(seed));
+
+        Assert.Equal(Verdict.Unknown, found.Verdict);
+        Assert.Contains("The checker gave up", found.ToString(), StringComparison.Ordinal);
+
+        static SceneRun Play(Schedule seed) => ChainScenes.SlowLinks(seed);
+    }
+
+    [Fact]
     public void A_run_that_shrinking_has_left_without_faults_does_not_throw() =>
         Assert.Null(ZooKeeperScenes.Hard("seed 1 faults none until 1s").Violation);
 
     private sealed class Undecided(Simulation run) : Cluster<Undecided>(run)
     {
-        protected override SceneRun Judged(SceneRun played) => played with { Met = [HardScenario.CheckerGaveUp] };
+        protected override SceneRun Judged(SceneRun played) => played.Undecided();
     }
 }

@@ -127,6 +127,9 @@ public sealed record Linearizability : IDisplay
     /// <summary>Unknown because no operation was answered.</summary>
     internal bool IsUnanswered { get; init; }
 
+    /// <summary>Unknown although there was something to check.</summary>
+    internal bool GaveUp => Verdict == Verdict.Unknown && !IsUnanswered;
+
     /// <summary>A value that was seen and that nothing wrote, if that is the reason.</summary>
     internal string? Nowhere { get; init; }
 

@@ -14,7 +14,8 @@ internal sealed class TransactionEvidence(Func<Message, string, bool> returnsKey
 
         // A run may be judged before its first commit, and nobody has seen anything wrong then.
         if (seen.Verdict == Verdict.Yes || seen.Reason == HistoryGaps.NoCommit) return null;
-        if (seen.Verdict == Verdict.Unknown) return played.Breaking(new("the checker decides", seen.Reason));
+        if (seen.IsRefused) return played.Breaking(new("the history can be checked", seen.Reason));
+        if (seen.Verdict == Verdict.Unknown) return played.Undecided();
         var violation = new Violation(promise, seen.Reason) { Headline = AnomalyWords.Headline(seen, MachineOf) };
         return played.Breaking(violation).ShownBy(trace => Find(trace, seen, played.Run.View));
     }

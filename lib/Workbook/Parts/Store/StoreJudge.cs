@@ -34,8 +34,7 @@ public static class StoreJudge
     {
         if (Duplicate(history) is { } twice) return (twice, false);
         var verdict = Verdict(history);
-        return (verdict.Verdict == Check.Verdict.No ? StoreEvidence.NotLinearizable(verdict) : null,
-            verdict is { Verdict: Check.Verdict.Unknown, IsUnanswered: false });
+        return (verdict.Verdict == Check.Verdict.No ? StoreEvidence.NotLinearizable(verdict) : null, verdict.GaveUp);
     }
 
     /// <summary>
