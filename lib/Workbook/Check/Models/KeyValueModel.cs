@@ -99,7 +99,8 @@ internal sealed class KeyValueModel(string initial)
         };
 
         /// <summary>
-        /// A delete puts the empty text, which is what a key holds that was never put.
+        /// A delete puts the empty text, which is what a key holds that was never put. All puts
+        /// that nobody sees mean the same, so the search tries them in one order only.
         /// </summary>
         protected override Meaning Read(Operation operation) => base.Read(operation) switch
         {
@@ -112,6 +113,8 @@ internal sealed class KeyValueModel(string initial)
                 Result = cas.IsKnown ? Truth(cas.Result ?? "true") : null,
             },
             { Function: FunctionNames.Delete } => new(FunctionNames.Put, "", null, null, IsKnown: true),
+            { Function: FunctionNames.Put } put when _texts.Of(put.Argument ?? "") == ObservedTexts.Unseen =>
+                new(FunctionNames.Put, null, null, null, IsKnown: true) { IsUnseen = true },
             var change =>
                 change with { Argument = change.Argument ?? "", Expected = null, Result = null, IsKnown = true },
         };
@@ -128,7 +131,7 @@ internal sealed class KeyValueModel(string initial)
                 _ => Kind.Found,
             };
             var piece = (kind == Kind.Get ? meaning.Result : meaning.Argument)!;
-            var value = kind == Kind.Append ? ObservedTexts.Unseen : _texts.Of(piece);
+            var value = kind == Kind.Append || meaning.IsUnseen ? ObservedTexts.Unseen : _texts.Of(piece);
             var expected = meaning.Expected is null ? ObservedTexts.Unseen : _texts.Of(meaning.Expected);
             _meanings.Add((kind, piece, value, expected));
             return kind switch

@@ -63,6 +63,21 @@ public sealed class LimitTests
             steps < 10_000 || decided == 100, $"With {steps} steps {decided} of 100 small histories were decided.");
     }
 
+    [Theory]
+    [InlineData("register", "write", "read")]
+    [InlineData("kv", "put", "get")]
+    public void Forty_concurrent_writes_that_nobody_sees_need_few_steps(string model, string write, string read)
+    {
+        var writes = Enumerable.Range(10, 40).Select(client => $"w{client} {client}-{100 + client} {write} {client}");
+        var limits = new SearchLimits { Steps = 10_000 };
+
+        Assert.Equal(Verdict.Yes, Judge($"r 200-201 {read} = 45"));
+        Assert.Equal(Verdict.No, Judge($"r 200-201 {read} = 45; r 202-203 {read} = 44"));
+
+        Verdict Judge(string reads) => Sketch.History(string.Join("; ", writes.Append(reads)))
+            .IsLinearizable(Model.Named(model), limits).Verdict;
+    }
+
     [Fact]
     public void A_million_operations_are_decided()
     {
