@@ -165,6 +165,7 @@ public sealed class ReplayTests
         var changed =
             one.Steps.Select((step, at) => at == 200 ? step with { Changes = [new("s1", "term", 99)] } : step);
         Assert.Equal(200, Beside(one, new("other", one.Nodes, changed)).FirstDifference);
+        Assert.Contains("step 201, where the same event has", Beside(one, new("other", one.Nodes, changed)).Alt);
         Assert.Contains("They first differ in step 2: on: 10 ms b receives Ping from a; off: 10 ms b receives nothing.",
             Beside(ReplaySamples.Story(), ReplaySamples.Story("b receives nothing")).Alt);
 

@@ -63,9 +63,12 @@ internal static class ReplayAlt
     private static string Difference(ReplayPair pair)
     {
         if (pair.FirstDifference is not { } at) return "The two runs are the same.";
-        return $"They first differ in step {Words.Number(at + 1)}: {Side(pair.Left, at)}; {Side(pair.Right, at)}.";
+        var (left, right) = (Event(pair.Left.Run, at), Event(pair.Right.Run, at));
+        return $"They first differ in step {Words.Number(at + 1)}" + (left == right
+            ? $", where the same event has another effect: {left}."
+            : $": {pair.Left.Name}: {left}; {pair.Right.Name}: {right}.");
     }
 
-    private static string Side((string Name, Replay Run) side, int at) =>
-        $"{side.Name}: {(at >= side.Run.Steps.Count ? "the run has ended" : side.Run.IsTimed ? side.Run.Steps[at].ToString() : side.Run.Steps[at].Text)}";
+    private static string Event(Replay run, int at) =>
+        at >= run.Steps.Count ? "the run has ended" : run.IsTimed ? run.Steps[at].ToString() : run.Steps[at].Text;
 }
