@@ -7,8 +7,16 @@ internal sealed partial class TransactionServer
     {
         public string? Holder { get; set; }
 
-        public List<(string Transaction, TaskCompletionSource<bool> Turn)> Queue { get; } = [];
+        public List<Waiter> Queue { get; } = [];
+
+        /// <summary>Ends a wait without the lock, unless the wait is over.</summary>
+        public void Refuse(Waiter waiter)
+        {
+            if (Queue.Remove(waiter)) waiter.Turn.SetResult(false);
+        }
     }
+
+    private sealed record Waiter(string Transaction, TaskCompletionSource<bool> Turn);
 
     /// <summary>
     /// Takes a record's lock, or waits for it in a queue. Returns false after a timeout, because
@@ -23,15 +31,12 @@ internal sealed partial class TransactionServer
             return true;
         }
 
-        var turn = new TaskCompletionSource<bool>();
-        state.Queue.Add((transaction, turn));
+        var waiter = new Waiter(transaction, new());
+        state.Queue.Add(waiter);
         Note($"makes {transaction} wait: {state.Holder} holds {key}");
         if (rules.BreakDeadlocks)
-            After(
-                options.LockTimeout + Random.Next(TimeSpan.Zero, options.LockTimeout), () => turn.TrySetResult(false));
-        var isMine = await turn.Task;
-        if (!isMine) state.Queue.RemoveAll(waiting => waiting.Turn == turn);
-        return isMine;
+            After(options.LockTimeout + Random.Next(TimeSpan.Zero, options.LockTimeout), () => state.Refuse(waiter));
+        return await waiter.Turn.Task;
     }
 
     private Lock LockOf(string key) => _locks.TryGetValue(key, out var state) ? state : _locks[key] = new Lock();
@@ -44,16 +49,12 @@ internal sealed partial class TransactionServer
         var state = LockOf(key);
         if (state.Holder != transaction) return;
         state.Holder = null;
-        while (state.Holder is null && state.Queue.Count > 0)
-        {
-            var (next, turn) = state.Queue[0];
-            state.Queue.RemoveAt(0);
+        if (state.Queue is not [var next, ..]) return;
+        state.Queue.RemoveAt(0);
 
-            // The next transaction resumes at once, and may release the lock before this call
-            // returns.
-            state.Holder = next;
-            if (!turn.TrySetResult(true)) state.Holder = null;
-        }
+        // The next transaction resumes at once, and may release the lock before this call returns.
+        state.Holder = next.Transaction;
+        next.Turn.SetResult(true);
     }
 
     private void Forget(string transaction)
@@ -62,7 +63,7 @@ internal sealed partial class TransactionServer
         foreach (var state in _locks.Values)
         {
             foreach (var waiting in state.Queue.Where(waiting => waiting.Transaction == transaction).ToList())
-                waiting.Turn.TrySetResult(false);
+                state.Refuse(waiting);
         }
 
         foreach (var key in _locks.Keys.ToList()) Unlock(key, transaction);

@@ -20,6 +20,37 @@ public sealed class TransactionGuardTests
     }
 
     [Fact]
+    public void A_late_operation_does_not_open_a_prepared_transaction_again_after_a_reboot()
+    {
+        var first = new Execute("T1", 1, new(Verb.Add, "x", 1));
+        var done = (Executed)_bank.Crash("tc").Run.Call("c1", "A", first)!;
+        _bank.Run.Call("c1", "A", new Prepare("T1", new("A", done.Session, 1)));
+        _bank.Crash("A").Restart("A").RunFor(10.Milliseconds());
+
+        Assert.Null(_bank.Run.Call("c1", "A", first));
+
+        // An open transaction would have become idle by now, and lost its locks.
+        Assert.Contains(("x", "T1"), _bank.Held);
+    }
+
+    [Fact]
+    public void A_lock_passes_over_a_waiter_that_has_timed_out_and_one_that_was_aborted()
+    {
+        Assert.IsType<Executed>(Get("T1"));
+        Assert.IsType<Refused>(Get("T2", 70));
+        Assert.Null(Get("T3"));
+        Assert.Null(Get("T4"));
+
+        _bank.Run.Call("tc", "A", new Decide("T3", false));
+        _bank.Run.Call("tc", "A", new Decide("T1", false));
+
+        Assert.Equal(("x", "T4"), Assert.Single(_bank.Held));
+
+        Message? Get(string name, int milliseconds = 5) =>
+            _bank.Run.Call("c1", "A", new Execute(name, 1, new(Verb.Get, "x")), milliseconds.Milliseconds());
+    }
+
+    [Fact]
     public void A_rebooted_coordinator_does_not_abort_a_commit_that_it_has_forgotten()
     {
         _bank.Transact("t", TransactionStories.Transfer).RunFor(100.Milliseconds()).Crash("tc").Restart("tc");
