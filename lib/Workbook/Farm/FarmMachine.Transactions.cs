@@ -148,7 +148,6 @@ public sealed partial class FarmMachine
                 primary => LockAt(primary, new LockObjects(name, configuration.Number, regions, At(primary)))));
         if (await Task.WhenAny(locks, decided) == decided) return await decided;
         var isFirst = (await locks).All(isLocked => isLocked) && await (early ?? Validate(transaction));
-        if (configuration != _configuration) return await decided;
         if (!isFirst)
         {
             foreach (var primary in primaries) Spawn(() => Write(primary, new Abort(name, configuration.Number)));

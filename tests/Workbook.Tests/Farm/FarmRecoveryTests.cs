@@ -39,6 +39,42 @@ public sealed class FarmRecoveryTests
     }
 
     [Fact]
+    public void A_backup_that_rejoins_does_not_revive_a_transaction_that_aborted_without_it()
+    {
+        var farm = new FarmCluster(regions: 1);
+        bool? isDone = null;
+        farm.Run.Network.Hold(held => held.Message is HardwareAck && held.From == "B1");
+        farm.Do("C1", async client => isDone = await client.Run(FarmStories.Increment)).RunFor(1.Milliseconds());
+        Assert.True(Assert.Single(farm["B1"].KnownTransactions).IsBackedUp);
+        farm.Crash("B1").RunFor(50.Milliseconds()).Run.Network.Hold(null);
+        Assert.False(isDone);
+
+        farm.Restart("B1").RunFor(50.Milliseconds());
+
+        Assert.Equal((0, 0), (farm["P1"].Objects["x"].Value, farm["B1"].Objects["x"].Value));
+    }
+
+    [Fact]
+    public void A_transaction_whose_validation_outlasts_its_configuration_aborts()
+    {
+        var farm = new FarmCluster();
+        bool? isDone = null;
+        farm.Do("C1", async client => isDone = await client.Run(async transaction =>
+        {
+            await transaction.Write("x", await transaction.Read("y") + 1);
+            farm.Run.Network.Hold(held => held.Message is ReadObject);
+        }));
+        farm.RunFor(1.Milliseconds()).Crash("C2").RunFor(50.Milliseconds());
+        Assert.Null(isDone);
+
+        farm.Run.Network.Hold(null);
+        farm.RunFor(100.Milliseconds());
+
+        Assert.False(isDone);
+        Assert.True(farm["P1"].Objects["x"] is { Value: 0, LockedBy: null });
+    }
+
+    [Fact]
     public void A_primary_repeats_a_lost_reply_after_it_has_heard_of_the_clients_configuration()
     {
         var farm = new FarmCluster(regions: 1).Crash("C2");
