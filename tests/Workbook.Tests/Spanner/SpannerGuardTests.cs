@@ -29,6 +29,32 @@ public sealed class SpannerGuardTests
         Assert.True(_bank.Run.Now.SinceStart > 500.Milliseconds());
     }
 
+    /// <summary>
+    /// The rollback sets off a chain. T2 wounds T3, so T4 gets a. Then T4 wounds T5 and gets b, but
+    /// that lets T2 go on, which wounds T4 before T4 has seen its last lock.
+    /// </summary>
+    [Fact]
+    public void A_group_votes_no_on_a_transaction_that_is_wounded_just_as_it_gets_its_last_lock()
+    {
+        var run = new SpannerCluster(groups: 2, replicas: 1).WaitForLeaders().Run;
+        run.Network.Hold(held => held.Message is Prepared);
+        Commit(1, "A", "c");
+        Commit(3, "A", "a", "c");
+        Commit(2, "A", "c", "a");
+        Commit(5, "A", "b", "c");
+        Commit(4, "B", "a", "b");
+
+        run.Call("c1", "A1", new Rollback("T1"), 5.Milliseconds());
+
+        Assert.Equal(new Prepared("T4", "A", At: null), Assert.Single(run.Network.Held).Message);
+
+        void Commit(int age, string coordinator, params string[] keys)
+        {
+            var (ticket, writes) = (new Ticket($"T{age}", age.Milliseconds()), keys.ToDictionary(key => key, _ => 0L));
+            run.Call("c1", "A1", new CommitRequest(ticket, coordinator, 2, null, writes), 3.Milliseconds());
+        }
+    }
+
     private static CommitRequest Write(Ticket ticket, string key) =>
         new(ticket, "A", 1, null, new Dictionary<string, long> { [key] = 0 });
 
