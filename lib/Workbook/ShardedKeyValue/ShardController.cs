@@ -15,7 +15,8 @@ public sealed record ControllerState(
 /// few shards as possible have moved.
 /// </summary>
 /// <param name="rules">The precautions.</param>
-public sealed class ShardController(ShardedKeyValueRules? rules = null)
+/// <param name="maxRaftState">The log's bytes at which it takes a snapshot; null for none.</param>
+public sealed class ShardController(ShardedKeyValueRules? rules = null, long? maxRaftState = null)
     : ReplicatedService<ControllerRequest, ControllerState>
 {
     internal const string Name = "controller";
@@ -30,6 +31,9 @@ public sealed class ShardController(ShardedKeyValueRules? rules = null)
     /// <summary>The controller as a group that clients can ask.</summary>
     internal static Groups At(IReadOnlyList<NodeId> servers) =>
         new(new Dictionary<string, IReadOnlyList<NodeId>> { [Name] = servers });
+
+    /// <inheritdoc/>
+    protected override long? MaxRaftState => maxRaftState;
 
     /// <inheritdoc/>
     protected override ControllerState State

@@ -66,7 +66,8 @@ public sealed partial class ShardedKeyValueCluster : StoreCluster<ShardedKeyValu
         _options = options;
         Run.View = ShardedKeyValuePictures.View;
         Controller = [.. Enumerable.Range(1, replicas).Select(number => (NodeId)$"s{number}")];
-        AddServers(Controller, () => new ShardController(options.Rules));
+        var mostBytes = options.ControllerTakesSnapshots ? options.MaxRaftState : null;
+        AddServers(Controller, () => new ShardController(options.Rules, mostBytes));
         for (var number = 1; number <= groups; number++)
         {
             GroupId id = number;

@@ -44,6 +44,9 @@ public sealed record ShardedKeyValueOptions
     /// </summary>
     public TimeSpan? Patience { get; init; }
 
+    /// <summary>Whether <see cref="MaxRaftState"/> holds for the controller, too.</summary>
+    internal bool ControllerTakesSnapshots { get; init; }
+
     internal StoreClientOptions Client => new() { RetryAfter = RetryAfter, Patience = Patience };
 
     internal ShardedKeyValueOptions Checked()

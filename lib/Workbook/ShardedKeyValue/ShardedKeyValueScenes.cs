@@ -105,6 +105,7 @@ public static class ShardedKeyValueScenes
             Raft = RaftScenes.DrawOptions(random),
             MaxRaftState = random.Pick<long?>([null, 1000, 4000]),
             RetryAfter = random.Pick([60, 250, 600]).Milliseconds(),
+            ControllerTakesSnapshots = true,
         };
         var store = new ShardedKeyValueCluster(
             random.Next(2, 4), random.Next(2, 5), schedule, rules, options, replicas: random.Pick([1, 3, 3]));
