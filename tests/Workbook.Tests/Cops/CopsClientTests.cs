@@ -53,6 +53,20 @@ public sealed class CopsClientTests
     }
 
     [Fact]
+    public void A_server_returns_an_old_version_for_a_while_and_never_another_in_its_place()
+    {
+        var cops = new CopsCluster(options: new() { KeepOldFor = 100.Milliseconds() }).Put("x", "old", "c1");
+        var server = cops.Places.ServerOf("x", "A");
+        var old = Assert.IsType<Found>(cops.Run.Call("c1", server, new GetByVersion("x", null))).Stored;
+        var request = new GetByVersion("x", old.Version);
+
+        cops.Put("x", "new", "c1");
+
+        Assert.Equal("old", Assert.IsType<Found>(cops.Run.Call("c1", server, request)).Stored.Value);
+        Assert.Null(cops.RunFor(100.Milliseconds()).Run.Call("c1", server, request));
+    }
+
+    [Fact]
     public void Two_programs_of_one_user_write_one_after_the_other()
     {
         var cops = new CopsCluster().Do("c1", client => client.Put("x", "1")).Do("c1", client => client.Put("y", "2"));

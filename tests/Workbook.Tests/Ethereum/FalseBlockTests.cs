@@ -40,6 +40,26 @@ public sealed class FalseBlockTests
         Block Mine(ulong drawn) => Tree.Mine(new BlockHeader(default, 0) { PrevRandao = drawn }, []);
     }
 
+    [Theory, InlineData(1UL, 1), InlineData(2UL, 0)]
+    public void A_node_asks_for_the_parent_of_a_block_only_on_its_own_chain(ulong chain, int requests)
+    {
+        var world = new World(seed: 1, nodes: 2);
+        var orphan = Block.Find(new BlockHeader(7, 9) { ChainId = chain }, [], []);
+        world.Run.Network.Hold(held => held.Message is GetBlock { Hash: { } hash } && hash == orphan.Header.Parent);
+
+        world.Run.Call("n2", "n1", new NewBlock(orphan), 5.Seconds());
+
+        Assert.Equal(requests, world.Run.Network.Held.Count);
+    }
+
+    [Fact]
+    public void A_node_refuses_a_payment_without_a_signature()
+    {
+        var refused = Assert.Throws<EthereumException>(() => _world.Submit(new() { To = _world.Bob.Address }));
+
+        Assert.Contains("signature", refused.Message, StringComparison.Ordinal);
+    }
+
     [Fact]
     public void A_wallet_refuses_payments_beyond_its_balance()
     {

@@ -62,6 +62,20 @@ public sealed class FrangipaniLateMessageTests
         Assert.Null(Reboot(fs).Run.Call("ws2", "locks", new Acquire(Photos, LockMode.Read, 2)));
     }
 
+    [Fact]
+    public void A_workstation_with_a_slow_clock_gives_up_when_its_renewal_is_refused()
+    {
+        var fs = Started(1);
+        fs.Run["ws1"].Clock.SetDrift(-0.75);
+
+        // Its first renewal leaves after about 37 s, when it believes that 20 s are left.
+        fs.RunFor(35.Seconds());
+        Assert.False(fs.Run.Process<Workstation>("ws1").IsLost);
+        fs.RunFor(10.Seconds());
+
+        Assert.True(fs.Run.Process<Workstation>("ws1").IsLost);
+    }
+
     [Theory, InlineData(3), InlineData(30), InlineData(300)]
     public void A_slow_network_only_delays_the_answers(int milliseconds)
     {

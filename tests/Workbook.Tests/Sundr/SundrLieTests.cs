@@ -135,6 +135,19 @@ public sealed class SundrLieTests
     }
 
     [Fact]
+    public void A_user_who_finds_a_lie_while_it_recovers_does_not_begin_its_next_operation()
+    {
+        var files = new SundrCluster(users: "A B").Write("A", "f", "1").RunFor(1.Seconds());
+        files.Run.Network.Hold(held => held.Message is Update);
+        files.Do("A", user => user.Write("f", "2")).RunFor(100.Milliseconds()).Crash("A").Run.Network.Hold(null);
+
+        files.Show(new SundrState(), "A").Restart("A");
+
+        Assert.StartsWith("A refuses: its own last vector", files.Read("A", "f"));
+        Assert.DoesNotContain(("A", 3), files.RunFor(1.Seconds()).Server.Declarations.Keys);
+    }
+
+    [Fact]
     public void A_reader_does_not_wait_for_a_writer_who_has_stopped()
     {
         var files = new SundrCluster(users: "A B").Write("A", "f", "1").RunFor(1.Seconds());

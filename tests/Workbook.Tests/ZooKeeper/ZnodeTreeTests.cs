@@ -21,17 +21,23 @@ public sealed class ZnodeTreeTests
         { new Create(1, "/a//b", "", CreateFlags.None), ErrorCode.BadArguments },
         { new Create(1, "/a/..", "", CreateFlags.None), ErrorCode.BadArguments },
         { new Create(1, "/big", new string('x', (1 << 20) + 1), CreateFlags.None), ErrorCode.BadArguments },
+        { new Create(1, "/", "", CreateFlags.None), ErrorCode.NodeExists },
         { new Delete(1, "/none", -1), ErrorCode.NoNode },
         { new Delete(1, "/a", 7), ErrorCode.BadVersion },
         { new Delete(1, "/a", 0), ErrorCode.NotEmpty },
         { new SetData(1, "/none", "", -1), ErrorCode.NoNode },
         { new SetData(1, "/a", "", 1), ErrorCode.BadVersion },
+        { new SetData(1, "/a", new string('x', (1 << 20) + 1), -1), ErrorCode.BadArguments },
     };
 
     [Theory]
     [MemberData(nameof(Refused))]
     public void An_invalid_request_is_refused_with_ZooKeepers_own_error(WriteRequest request, ErrorCode error) =>
         Assert.Equal(error, Assert.IsType<ErrorTxn>(Tree().Prepare(Mine, request)).Error);
+
+    [Fact]
+    public void The_root_of_an_empty_tree_cannot_be_deleted() => Assert.Equal(
+        ErrorCode.BadArguments, Assert.IsType<ErrorTxn>(new ZnodeTree().Prepare(Mine, new Delete(1, "/", -1))).Error);
 
     [Fact]
     public void A_sequential_name_counts_all_that_were_ever_created_there()

@@ -84,6 +84,34 @@ public sealed class ZooKeeperSessionTests
     }
 
     [Fact]
+    public void A_server_hangs_up_on_a_client_that_asks_before_its_session_is_accepted()
+    {
+        var zk = Boot();
+        zk.Run.Network.Hold(held => held.Message is Reset || held is { To.Name: "c2", From.Name: "s2" });
+
+        zk.Tell<ZooKeeperClient>("c2", client =>
+        {
+            client.OwnHost.Send("s2", new Packet(long.MaxValue, 1, new Connect(0, 0, 1.Seconds(), 0)));
+            client.OwnHost.Send("s2", new Packet(long.MaxValue, 2, new Ping(1)));
+        });
+
+        Assert.Equal(new Reset(long.MaxValue), Assert.Single(zk.RunFor(Moment).Run.Network.Held).Message);
+    }
+
+    [Fact]
+    public void A_session_that_comes_back_from_another_address_loses_its_old_connection()
+    {
+        var zk = Boot().RunFor(Moment);
+        var session = zk["c1"].Session;
+        var greeting = new Connect(session, zk.Server("s2").Tree.Sessions[session].Password, 1.Seconds(), 0);
+        zk.Run.Network.Hold(held => held.Message is Reset);
+
+        zk.Tell<ZooKeeperClient>("c2", client => client.OwnHost.Send("s2", new Packet(long.MaxValue, 1, greeting)));
+
+        Assert.Contains(zk.RunFor(Moment).Run.Network.Held, held => held is { From.Name: "s2", To.Name: "c1" });
+    }
+
+    [Fact]
     public void A_write_that_a_leader_drops_while_it_hands_over_stops_the_clients_later_writes()
     {
         var zk = Boot().Create("/x", "old");

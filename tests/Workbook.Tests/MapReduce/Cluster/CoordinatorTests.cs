@@ -83,6 +83,22 @@ public sealed class CoordinatorTests
         Assert.Null(coordinator.Failure);
     }
 
+    [Theory, InlineData("w1", true), InlineData("w2", false)]
+    public void Only_the_worker_that_got_a_task_can_fail_the_job_with_it(string reporter, bool fails)
+    {
+        var coordinator = Start(OneTaskEach);
+        Script("w1", async me =>
+        {
+            await Ask<JobDescription>(me, new AskJob());
+            await Ask<RunMap>(me, new RequestTask(TaskKind.Map, 1));
+        });
+        Script("w2", me => Ask<JobDescription>(me, new AskJob()));
+
+        _run.RunFor(100.Milliseconds()).Call(reporter, Address, new TaskFailed(TaskKind.Map, 0, "it threw"));
+
+        Assert.Equal(fails ? "it threw" : null, coordinator.Failure);
+    }
+
     [Fact]
     public void A_task_is_backed_up_only_when_it_has_run_for_the_time_that_was_set()
     {

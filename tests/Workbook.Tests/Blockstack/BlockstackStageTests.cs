@@ -1,0 +1,21 @@
+using Workbook.Bitcoin;
+using Workbook.Blockstack;
+
+namespace Workbook.Tests.Blockstack;
+
+/// <summary>A reader who lets a preorder grow old.</summary>
+public sealed class BlockstackStageTests
+{
+    [Theory, InlineData(NameTable.PreorderLasts, 1), InlineData(NameTable.PreorderLasts + 1, 2)]
+    public void A_person_may_preorder_again_once_the_first_preorder_has_expired(int blocks, int preorders)
+    {
+        var mining = string.Concat(Enumerable.Range(1, blocks).Select(block => $"{10_000 * block}ms bob mine; "));
+        var script = $"seed 1 until 1500s; 1ms ann preorder; {mining}1480000ms ann preorder";
+
+        var ann = new BlockstackStage { Script = script }.Play().Run.Process<BitcoinPeer>("ann");
+
+        Assert.Equal(preorders, ann.Chain.Blocks.TakeLast(blocks).Sum(Claims) + ann.Pool.Count);
+
+        static int Claims(KnownBlock known) => known.Block!.Transactions.Count - 1;
+    }
+}
