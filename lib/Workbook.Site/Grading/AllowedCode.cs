@@ -1,6 +1,7 @@
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp;
 using Microsoft.CodeAnalysis.CSharp.Syntax;
+using Microsoft.CodeAnalysis.Operations;
 using Workbook.Site.Running.Host;
 
 namespace Workbook.Site.Grading;
@@ -70,10 +71,32 @@ internal sealed class AllowedCode(LabLibrary library, bool mayUseFiles)
             }
 
             if (node is ExpressionSyntax or ConstructorInitializerSyntax or BaseTypeSyntax or AttributeSyntax)
-                Check(model.GetSymbolInfo(node).Symbol, node);
+            {
+                foreach (var symbol in Meanings(model, node)) Check(symbol, node);
+            }
+
             if (node is ExpressionSyntax && model.GetTypeInfo(node).Type is IDynamicTypeSymbol)
                 throw Tampering(node, "dynamic");
         }
+    }
+
+    /// <summary>
+    /// The compiler names no symbol for some valid code, such as <c>Delegate any = Method</c>. So
+    /// its candidates count, too, and so does the member that the bound code uses.
+    /// </summary>
+    private static IEnumerable<ISymbol?> Meanings(SemanticModel model, SyntaxNode node)
+    {
+        var named = model.GetSymbolInfo(node);
+        var used = model.GetOperation(node) switch
+        {
+            IInvocationOperation call => call.TargetMethod,
+            IObjectCreationOperation creation => creation.Constructor,
+            IMemberReferenceOperation reference => reference.Member,
+            _ => null,
+        };
+        return named.Symbol is { } symbol
+            ? [symbol, used]
+            : [used, .. named.CandidateSymbols, .. model.GetMemberGroup(node)];
     }
 
     private void Check(ISymbol? symbol, SyntaxNode node)
