@@ -145,11 +145,12 @@ internal sealed record HistoryAnswer(Verdict Verdict, string Text, IDisplay? Pic
                 (Count(TransactionOutcome.Aborted), "aborted"),
                 (Count(TransactionOutcome.Unknown), "without an answer"));
             said += Hint(isStartKnown ? null : verdict.PossibleStart(limits));
+            var gap = HistoryGaps.Of(history) ?? (level == StrictlySerializable ? HistoryGaps.OfTimes(history) : null);
             return new HistoryAnswer(verdict.Verdict, said, verdict)
             {
                 Refusal = verdict.IsRefused ? verdict.Reason : null,
                 Smallest = () => history.Excerpt(text, verdict.Smallest(limits)),
-            }.WithEvidence(what, HistoryGaps.Of(history), evidence);
+            }.WithEvidence(what, gap, evidence);
         }
         catch (ArgumentException error)
         {

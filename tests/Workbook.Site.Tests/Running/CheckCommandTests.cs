@@ -30,6 +30,7 @@ public sealed class CheckCommandTests : IDisposable
     [InlineData("|-Wx1-| |-Wx2-|", "register")]
     [InlineData("|-Wx1-| |-Rynil-|", "register")]
     [InlineData("T1: w x 1 aborted\nT2: r x 0", "serializable")]
+    [InlineData("T1: w x 1\nT2: r x 0", "strict-serializable")]
     [InlineData("c1: Wx1 Wx2", "causal")]
     public async Task A_history_that_every_store_would_pass_is_unknown(string history, string model)
     {

@@ -1,3 +1,5 @@
+using System.Globalization;
+
 namespace Workbook.Check;
 
 /// <summary>
@@ -10,11 +12,12 @@ internal sealed class EventMembers(int line)
     private Datum? _function;
     private Datum? _key;
     private Datum? _value;
+    private double? _time;
     private List<string>? _leftOut;
 
     /// <summary>
-    /// Takes a member; those that say nothing about the operation (<c>:time</c>, <c>:index</c>,
-    /// <c>:error</c>) are left out.
+    /// Takes a member; those that say nothing about the operation (<c>:index</c>, <c>:error</c>)
+    /// are left out.
     /// </summary>
     public void Take(string name, Datum value, int at)
     {
@@ -25,6 +28,9 @@ internal sealed class EventMembers(int line)
             case "f": Once(ref _function); break;
             case "key": Once(ref _key); break;
             case "value": Once(ref _value); break;
+            case "time" when double.TryParse(value.Text, CultureInfo.InvariantCulture, out var time):
+                _time = time;
+                break;
             case "time" or "index" or "error": break;
             case var _ when name.ToLowerInvariant() is "process" or "type" or "f" or "key" or "value":
                 throw new HistoryFormatException(at, $"the member '{name}' must be written in small letters.");
@@ -59,6 +65,7 @@ internal sealed class EventMembers(int line)
         {
             Key = _key?.ToText(),
             Value = _value,
+            Time = _time,
             LeftOut = _leftOut,
         };
     }

@@ -2,8 +2,8 @@ namespace Workbook.Check;
 
 /// <summary>
 /// Pairs each call in a log with its outcome, to make operations. The order of the lines is the
-/// order of time. Timestamps are ignored, because each thread takes its own and they may disagree
-/// with the log.
+/// order of time. Timestamps order nothing, because each thread takes its own and they may disagree
+/// a little with the log.
 /// </summary>
 internal sealed class EventPairs
 {
@@ -11,6 +11,7 @@ internal sealed class EventPairs
     private readonly Dictionary<string, int> _open = [];
     private readonly SortedSet<string> _leftOut = new(StringComparer.Ordinal);
     private long _now = -1;
+    private Pair? _latest;
 
     /// <summary>A call and its outcome.</summary>
     internal sealed record Pair(RecordedEvent Call, long Invoked)
@@ -18,6 +19,9 @@ internal sealed class EventPairs
         public long Returned { get; set; } = Operation.Never;
 
         public RecordedEvent? End { get; set; }
+
+        /// <summary>Of the operations that ended above this call, the last by its time.</summary>
+        public Pair? Follows { get; init; }
     }
 
     /// <summary>
@@ -72,7 +76,7 @@ internal sealed class EventPairs
             }
 
             _open.Add(happening.Process, _pairs.Count);
-            _pairs.Add(new(happening, _now));
+            _pairs.Add(new(happening, _now) { Follows = _latest });
             return;
         }
 
@@ -84,6 +88,20 @@ internal sealed class EventPairs
         _open.Remove(happening.Process);
         _pairs[number].Returned = _now;
         _pairs[number].End = Checked(_pairs[number].Call, happening);
+        CheckTimes(_pairs[number], happening);
+    }
+
+    /// <summary>
+    /// No delay in writing a log can swap two whole operations. Logs that were joined one after the
+    /// other do, and a stale read would then seem to come before the write.
+    /// </summary>
+    private void CheckTimes(Pair pair, RecordedEvent end)
+    {
+        if (pair.Follows is { Call: var above } && pair.Call.Time < end.Time && end.Time < above.Time)
+            throw new HistoryFormatException(end.Line,
+                $"by its time, this operation ended before that of line {above.Line} began; "
+                    + "sort the events by time, or remove the times if they come from different clocks.");
+        if (pair.Call.Time > (_latest?.Call.Time ?? double.NegativeInfinity)) _latest = pair;
     }
 
     private static RecordedEvent Checked(RecordedEvent call, RecordedEvent end)

@@ -33,6 +33,9 @@ internal readonly record struct RecordedEvent(int Line, string Process, EventTyp
     /// </summary>
     public Datum? Value { get; init; }
 
+    /// <summary>The time that the event bears, if that is a number.</summary>
+    public double? Time { get; init; }
+
     /// <summary>The names of unusual members, which nobody reads; null if it has none.</summary>
     public List<string>? LeftOut { get; init; }
 

@@ -27,6 +27,12 @@ internal static class HistoryGaps
             isRead && transaction.Outcome == TransactionOutcome.Committed,
             !isRead && transaction.Outcome != TransactionOutcome.Aborted));
 
+    /// <summary>Strict serializability is about real time, so it needs times.</summary>
+    public static string? OfTimes(TransactionHistory history) =>
+        history.Transactions.All(transaction => transaction is { Invoked: 0, Returned: 0 or Operation.Never })
+            ? "No transaction has times, so this history proves nothing about real time. Add calls or times."
+            : null;
+
     public static string? Of(CausalHistory history) => Of(history.Operations
         .SelectMany(step => step.Values.Select(pair => ((string?)pair.Key, !step.IsPut, step.IsPut))));
 

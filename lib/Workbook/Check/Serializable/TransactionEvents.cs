@@ -83,6 +83,9 @@ internal static class TransactionEvents
 
     private static RecordedTransaction Transaction(EventPairs.Pair pair, int number)
     {
+        if ((pair.Call.Key ?? pair.End?.Key) is not null)
+            throw new HistoryFormatException(
+                pair.Call.Line, "a transaction has no member 'key'; name the keys in its operations, [[:r :x 1]].");
         CheckAnswer(pair);
         var told = pair.End is { Value.IsNil: false } end ? end : pair.Call;
         var outcome = pair.End?.Type switch

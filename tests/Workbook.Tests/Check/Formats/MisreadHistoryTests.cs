@@ -43,6 +43,9 @@ public sealed partial class MisreadHistoryTests
     [InlineData("txn|[[:w :x 1]]|[[:w :x 2]]; txn|[[:r :x nil]]|[[:r :x 2]]", "line 2:")]
     [InlineData("txn|[[:w :x 1]]|[[:w :x 1]]; txn|[[:r :x nil]]|nil", "line 4:")]
     [InlineData("txn|[[:w :x 1]]|[[:w :x 1]]; txn|[[:r :x]]|[[:r :x]]", "line 4:")]
+    [InlineData("txn|[[:w :x 1]], :key 1|[[:w :x 1]], :key 1; txn|[[:r :x nil]]|[[:r :x 1]]", "line 1:")]
+    [InlineData("read|nil, :time 7|nil, :time 8; write|1, :time 1|1, :time 2", "line 4: by its time")]
+    [InlineData("txn|[[:r 1 nil]], :time 7|[[:r 1 nil]]; txn|[[:w 1 1]], :time 1|nil, :time 2", "line 4: by its time")]
     public void An_answer_that_does_not_fit_is_refused_with_its_line(string steps, string start) =>
         Assert.StartsWith(start, Judge(Edn(steps)));
 
@@ -62,6 +65,10 @@ public sealed partial class MisreadHistoryTests
     [InlineData("|-Wx1-| |-R1-|")]
     [InlineData("|-enqueue(q, 1)--- |-dequeue(q)-|")]
     public void Words_and_lines_are_not_skipped(string text) => Assert.StartsWith("line 1:", Judge(text));
+
+    [Fact]
+    public void Times_may_disagree_a_little_with_the_lines() =>
+        Assert.StartsWith("yes", Judge(Edn("write|1, :time 2|1, :time 5; read|nil, :time 1|1, :time 4")));
 
     [Fact]
     public void A_drawn_delete_names_its_key() =>
