@@ -12,22 +12,32 @@ namespace Workbook.Check;
 internal readonly record struct Exercised(
     long Events, long Messages, long Asked, long Answered, long Checks, long Finished)
 {
-    /// <summary>A method of a process that starts a thread; null if there is none.</summary>
+    /// <summary>Code of a process that starts a thread, in words; null if there is none.</summary>
     public string? Thread { get; init; }
 
     /// <summary>The runs whose checker gave up.</summary>
     public long Undecided { get; init; }
 
+    /// <summary>The messages that were sent.</summary>
+    public long Sent { get; init; }
+
+    /// <summary>The faults that were planned.</summary>
+    public long Planned { get; init; }
+
+    /// <summary>The planned faults that began before their run ended.</summary>
+    public long Begun { get; init; }
+
     /// <summary>The reason why the runs prove nothing; null if they do.</summary>
     public string? Gap => this switch
     {
-        { Thread: { } method } =>
-            $"{method} can start a thread, which a run cannot follow. Use Spawn, Sleep and After instead.",
+        { Thread: { } code } => $"{code}, which a run cannot follow. Use Spawn, Sleep, After and Call instead.",
         { Events: 0 } => "No event happened. Add nodes that do something, and call RunFor.",
         { Checks: 0 } =>
             "No property was checked. Call Always or Eventually before RunFor, or Judge or Breaking after it.",
         { Asked: > 0, Answered: 0 } => "No operation was answered. Let the runs last longer, or plan fewer faults.",
         { Finished: 0 } => "Every run was cut off by a limit. Raise the limit, or make the scene shorter.",
+        { Sent: > 0, Messages: 0 } => "No message arrived. Let the runs last longer, or lose fewer messages.",
+        { Planned: > 0, Begun: 0 } => "The runs ended before any planned fault began. Let them last longer.",
         { Undecided: > 0 } => "The checker gave up on a history. Use fewer clients, or make the scene shorter.",
         _ => null,
     };
@@ -43,7 +53,10 @@ internal readonly record struct Exercised(
             run.Checks + (scene.IsJudged ? 1 : 0),
             run.IsCutOff || run.Chosen is { IsCut: true } ? 0 : 1)
         {
-            Thread = run.Nodes.Select(node => OwnThreads.StartedBy(node.Program)).OfType<string>().FirstOrDefault(),
+            Thread = run.Nodes.Select(OwnThreads.StartedBy).OfType<string>().FirstOrDefault(),
+            Sent = run.Network.Sent,
+            Planned = run.Faults.Count,
+            Begun = run.Faults.Count(fault => fault.At <= run.Now.SinceStart),
             Undecided = scene.Met.Contains(SceneRun.CheckerGaveUp) ? 1 : 0,
         };
 
@@ -59,6 +72,9 @@ internal readonly record struct Exercised(
         Finished + other.Finished)
     {
         Thread = Thread ?? other.Thread,
+        Sent = Sent + other.Sent,
+        Planned = Planned + other.Planned,
+        Begun = Begun + other.Begun,
         Undecided = Undecided + other.Undecided,
     };
 

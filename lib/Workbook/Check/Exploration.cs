@@ -39,10 +39,9 @@ public sealed record Exploration(
     int Runs, TimeSpan Elapsed, IReadOnlyList<Finding> Violations, IReadOnlyDictionary<string, int> Met) : IDisplay
 {
     /// <summary>
-    /// No if a run broke a property. Otherwise yes, unless the runs prove nothing: no event
-    /// happened, no property was checked, no operation was answered, every run was cut off, a
-    /// checker gave up, or a run cannot be repeated. To learn that, a few runs are played again on
-    /// first use.
+    /// No if a run broke a property. Otherwise yes, unless the runs prove nothing: for example, no
+    /// property was checked, no operation was answered, an exception reached nobody, or a run
+    /// cannot be repeated. To learn that, a few runs are played again on first use.
     /// </summary>
     public Verdict Verdict => Violations.Count > 0 ? Verdict.No : Doubt.Value is null ? Verdict.Yes : Verdict.Unknown;
 

@@ -7,55 +7,119 @@ using Workbook.Sim;
 namespace Workbook.Check;
 
 /// <summary>
-/// Finds code that starts a thread of its own. .NET announces timers and work for its pool, but no
-/// thread, so a run can end before it notices one. The search reads a process's compiled methods.
+/// Finds code that starts a thread of its own, or waits for the operating system. .NET announces
+/// timers and work for its pool, but not these, so a run can end before it notices them. The search
+/// reads a process's compiled methods, and those of the reader's other classes that they use.
 /// </summary>
 internal static class OwnThreads
 {
     private const BindingFlags Declared = BindingFlags.Public | BindingFlags.NonPublic
         | BindingFlags.Instance | BindingFlags.Static | BindingFlags.DeclaredOnly;
 
-    // The last byte of a token that names a method of another assembly.
-    private const byte Imported = 0x0A;
+    private static readonly ConditionalWeakTable<MemberInfo, string> Known = [];
 
-    private static readonly ConditionalWeakTable<Type, string> Known = [];
+    private static readonly Dictionary<short, OperandType> Operands = typeof(OpCodes).GetFields()
+        .Select(field => (OpCode)field.GetValue(null)!).ToDictionary(code => code.Value, code => code.OperandType);
 
-    /// <summary>A method of the class that starts a thread; null if there is none.</summary>
-    public static string? StartedBy(Type? process) =>
-        process is null || process.Assembly == typeof(OwnThreads).Assembly ? null
-        : Known.GetValue(process, Search) is { Length: > 0 } method ? method
-        : StartedBy(process.BaseType);
+    /// <summary><c>Start of Server can start a thread</c>; null if no method does.</summary>
+    public static string? StartedBy(Node node) =>
+        node.Program is null || node.Program.Assembly == typeof(OwnThreads).Assembly
+            ? null
+            : From(node.Program) ?? From(node.Factory.Method);
 
-    private static string Search(Type process) =>
-        Methods(process).FirstOrDefault(Starts) is { } method ? $"{CodePlace.Written(method)} of {process.Name}" : "";
+    private static string? From(MemberInfo code) =>
+        Known.GetValue(code, Search) is { Length: > 0 } found ? found : null;
 
-    /// <summary>Lambdas and async methods live in nested types.</summary>
-    private static IEnumerable<MethodBase> Methods(Type type) =>
-    [
-        .. type.GetMethods(Declared),
-        .. type.GetConstructors(Declared),
-        .. type.GetNestedTypes(Declared).SelectMany(Methods),
-    ];
-
-    private static bool Starts(MethodBase method)
+    private static string Search(MemberInfo start)
     {
-        var code = method.GetMethodBody()?.GetILAsByteArray() ?? [];
-        return Enumerable.Range(0, Math.Max(0, code.Length - 4)).Any(at =>
-            (code[at] == OpCodes.Newobj.Value || code[at] == OpCodes.Call.Value || code[at] == OpCodes.Callvirt.Value)
-            && code[at + 4] == Imported
-            && Called(method, BinaryPrimitives.ReadInt32LittleEndian(code.AsSpan(at + 1))) is
-        { DeclaringType.FullName: "System.Threading.Thread", IsConstructor: true }
-                or { DeclaringType.Name: nameof(TaskFactory), Name: nameof(TaskFactory.StartNew) });
+        var open = new Queue<MethodBase>(start is Type type ? Methods(type) : [(MethodBase)start]);
+        var seen = new HashSet<(Module, int)>();
+        while (open.TryDequeue(out var method))
+        {
+            if (!CodePlace.IsReaders(method) || !seen.Add((method.Module, method.MetadataToken))) continue;
+            foreach (var called in Calls(method))
+            {
+                if (Deed(called) is { } deed) return $"{Name(method)} {deed}";
+                if (!CodePlace.IsReaders(called) || !IsNear(called.Module.Assembly, method.Module.Assembly)) continue;
+                // Any method of a new object may be called, through an interface.
+                var isObject = called.IsConstructor && !IsGenerated(called.DeclaringType!);
+                foreach (var next in isObject ? Methods(called.DeclaringType) : [called]) open.Enqueue(next);
+            }
+
+            // The body of an async method or an iterator lives in a class of its own.
+            foreach (var next in Methods(method.GetCustomAttribute<StateMachineAttribute>()?.StateMachineType))
+                open.Enqueue(next);
+        }
+
+        return "";
     }
 
-    /// <summary>Null if the bytes only look like a call, or name a generic parameter.</summary>
-    private static MethodBase? Called(MethodBase caller, int token)
+    private static string? Deed(MethodBase called) =>
+        (called.DeclaringType?.Namespace, called.DeclaringType?.Name.Split('`')[0], called.Name) switch
+        {
+            ("System.Threading", "Thread", ".ctor")
+                or ("System.Threading", _, "RegisterWaitForSingleObject" or "UnsafeRegisterWaitForSingleObject")
+                or ("System.Threading.Tasks", "Task", ".ctor")
+                or ("System.Threading.Tasks", "TaskFactory", "StartNew") => "can start a thread",
+            ("System.Net.Sockets", "Socket" or "UdpClient", ".ctor") => "can open a real socket",
+            ("System.Diagnostics", "Process", "Start") => "can start a program",
+            ("System.IO", "FileSystemWatcher", ".ctor") => "can watch real files",
+            _ => null,
+        };
+
+    /// <summary>
+    /// The search stays in one assembly, or in a notebook's cells, which have no files. A package
+    /// has many threads that its caller never starts.
+    /// </summary>
+    private static bool IsNear(Assembly called, Assembly caller) => called == caller
+        || (called.Location == "" && called.GetName().Name?.Split('.')[0] is not (nameof(Workbook) or "Microsoft"));
+
+    private static bool IsGenerated(Type type) => type.Name.StartsWith('<');
+
+    private static string Name(MethodBase method)
+    {
+        var type = method.DeclaringType!;
+        while (IsGenerated(type) && type.DeclaringType is { } outer) type = outer;
+        return $"{CodePlace.Written(method)} of {type.Name.Split('`')[0]}";
+    }
+
+    private static IEnumerable<MethodBase> Methods(Type? type) => type is null || type == typeof(object)
+        ? []
+        : [.. type.GetMethods(Declared), .. type.GetConstructors(Declared), .. Methods(type.BaseType)];
+
+    /// <summary>The methods that a method calls, or makes a delegate of.</summary>
+    private static IEnumerable<MethodBase> Calls(MethodBase method)
+    {
+        var code = method.GetMethodBody()?.GetILAsByteArray() ?? [];
+        for (var at = 0; at < code.Length;)
+        {
+            var first = code[at++];
+            var operand = Operands[first == 0xFE ? (short)((first << 8) | code[at++]) : first];
+            if (operand == OperandType.InlineMethod && Resolved(method, Number(at)) is { } called) yield return called;
+            at += operand switch
+            {
+                OperandType.InlineNone => 0,
+                OperandType.ShortInlineBrTarget or OperandType.ShortInlineI or OperandType.ShortInlineVar => 1,
+                OperandType.InlineVar => 2,
+                OperandType.InlineI8 or OperandType.InlineR => 8,
+                OperandType.InlineSwitch => 4 + 4 * Number(at),
+                _ => 4,
+            };
+        }
+
+        int Number(int at) => BinaryPrimitives.ReadInt32LittleEndian(code.AsSpan(at));
+    }
+
+    /// <summary>Null if the method can't be loaded, as in a trimmed program.</summary>
+    private static MethodBase? Resolved(MethodBase caller, int token)
     {
         try
         {
-            return caller.Module.ResolveMethod(token);
+            var own = caller.IsGenericMethod ? caller.GetGenericArguments() : null;
+            return caller.Module.ResolveMethod(token, caller.DeclaringType?.GetGenericArguments(), own);
         }
-        catch (Exception error) when (error is ArgumentException or BadImageFormatException)
+        catch (Exception error) when (error is ArgumentException or BadImageFormatException
+            or MissingMemberException or TypeLoadException or IOException)
         {
             return null;
         }

@@ -93,10 +93,12 @@ public sealed record SceneRun(string? Violation, Simulation Run) : IDisplay
     {
         try
         {
-            Simulation.NotAsync(play)(run);
+            var isLibrarys = play.Method.Module == typeof(SceneRun).Module;
+            if (isLibrarys) play(run);
+            else BlindSpot.Watch(run, Simulation.NotAsync(play));
             run.RunToDeadlines().ThrowIfFailed();
             // The library's clusters judge their runs afterwards. A reader's scene says so itself.
-            return new SceneRun(null, run) { IsJudged = play.Method.Module == typeof(SceneRun).Module };
+            return new SceneRun(null, run) { IsJudged = isLibrarys };
         }
         catch (TimeoutException) when (run.Schedule is { Until: not null } or { Messages: not null })
         {

@@ -11,7 +11,9 @@ internal sealed record Summary(
     IReadOnlyList<string> Met,
     IReadOnlyList<string> Wanted,
     long Course,
-    Exercised Exercised)
+    Exercised Exercised,
+    ulong Seed,
+    BlindSpot? BlindSpot)
 {
     public static Summary Of(SceneRun run, Schedule given) => new(
         run.Violation is null || run.Run.Chosen is null ? given : run.Run.Schedule,
@@ -21,7 +23,9 @@ internal sealed record Summary(
         run.Met,
         run.Wanted,
         run.Run.Course,
-        Exercised.Of(run));
+        Exercised.Of(run),
+        run.Run.Seed,
+        run.Run.BlindSpot);
 }
 
 /// <summary>Counts runs, in the order in which they are added.</summary>
@@ -32,9 +36,16 @@ internal sealed class Tally
     private readonly HashSet<string> _known = [];
     private readonly List<string> _wanted = [];
     private readonly List<Summary> _samples = [];
+    private readonly List<BlindSpot> _blindSpots = [];
     private Exercised _exercised;
+    private bool _wasGivenSeeds;
+    private bool _hasUsedSeeds;
 
     public int Runs { get; private set; }
+
+    private string? OneSeed => _wasGivenSeeds && !_hasUsedSeeds
+        ? $"Every run had the seed {_samples[0].Seed}. Hand the scene's schedule to its simulation."
+        : null;
 
     public void Add(Summary run)
     {
@@ -42,6 +53,9 @@ internal sealed class Tally
         _exercised = _exercised.Plus(run.Exercised);
         // Runs 1, 2, 4, 8 … are played again before a yes. That costs little, even among millions.
         if (int.IsPow2(Runs)) _samples.Add(run);
+        if (run.BlindSpot is { } spot) _blindSpots.Add(spot);
+        _wasGivenSeeds |= run.Schedule.Seed != _samples[0].Schedule.Seed;
+        _hasUsedSeeds |= run.Seed != _samples[0].Seed;
         foreach (var name in run.Met.Distinct()) _met[name] = _met.GetValueOrDefault(name) + 1;
         foreach (var name in run.Wanted)
         {
@@ -64,7 +78,8 @@ internal sealed class Tally
         Runs, elapsed, _violations, _met)
     {
         Exercised = _exercised,
-        Doubt = new(() => _exercised.Gap ?? Repeats.Doubt(scene, _samples)),
+        Doubt = new(() => BlindSpot.FirstOf(_blindSpots) ?? _exercised.Gap ?? OneSeed
+            ?? Repeats.Doubt(scene, _samples)),
         NeverMet = [.. _wanted.Where(name => !_met.ContainsKey(name))],
     };
 }

@@ -23,6 +23,15 @@ internal static class CodePlace
         return null;
     }
 
+    /// <summary>Whether the reader's code made the innermost call into .NET.</summary>
+    public static bool IsReadersCall(StackTrace stack) =>
+        Methods(stack).SkipWhile(method => !IsDotNets(method)).SkipWhile(IsDotNets).FirstOrDefault() is { } caller
+        && IsReaders(caller);
+
+    /// <summary>The methods on a stack, from the innermost.</summary>
+    public static IEnumerable<MethodBase> Methods(StackTrace stack) =>
+        stack.GetFrames().Select(frame => frame.GetMethod()).OfType<MethodBase>();
+
     public static bool IsDotNets(MethodBase method) =>
         method.Module.Assembly.GetName().Name?.StartsWith("System.", StringComparison.Ordinal) == true;
 

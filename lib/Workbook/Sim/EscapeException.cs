@@ -19,6 +19,9 @@ internal sealed class EscapeException(string what, StackTrace? stack = null, Met
 
     public const string Network = "uses the real network. In a run use Send and Call";
 
+    public const string Blocking =
+        "blocks the only thread, so nothing can end the wait. In a run use await, not Wait or Result";
+
     public const string Thread = $"came back on another thread. {Advice}";
 
     private const string Advice = "In a run use Sleep, After, Call and Spawn, not Task.Delay, Task.Run or timers";
@@ -32,11 +35,12 @@ internal sealed class EscapeException(string what, StackTrace? stack = null, Met
     {
         if (stack is null || CodePlace.Of(stack) is not { } place)
             return code is null ? "its code" : $"a task in {CodePlace.Written(code)}";
-        var called = stack.GetFrames().Select(frame => frame.GetMethod()).OfType<MethodBase>()
+        var called = CodePlace.Methods(stack)
             .TakeWhile(method => !CodePlace.IsReaders(method))
             .LastOrDefault(IsKnown);
         var type = called?.DeclaringType!.Name.Split('`')[0];
-        return $"{(called is null ? "the code" : called.IsConstructor ? $"new {type}" : $"{type}.{called.Name}")} in {place}";
+        var name = called?.Name.Replace("get_", "", StringComparison.Ordinal);
+        return $"{(called is null ? "the code" : called.IsConstructor ? $"new {type}" : $"{type}.{name}")} in {place}";
     }
 
     /// <summary>

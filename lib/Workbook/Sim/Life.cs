@@ -19,6 +19,9 @@ internal sealed class Life(Node node, Rng random, long incarnation) : RunContext
 
     public Node Node => node;
 
+    /// <summary>Whether the process is not one of the library's own.</summary>
+    public bool IsReaders => Process?.GetType().Assembly != typeof(Life).Assembly;
+
     public NodeId Self => node.Id;
 
     public long Incarnation => incarnation;

@@ -54,6 +54,9 @@ public sealed class Node
     /// <summary>The class of the process that booted last.</summary>
     internal Type? Program { get; private set; }
 
+    /// <summary>The code that builds the process.</summary>
+    internal Func<Process> Factory => _program;
+
     internal Links Links { get; }
 
     internal Lane Lane { get; } = new();

@@ -28,6 +28,7 @@ internal abstract class RunContext : SynchronizationContext
     {
         Simulation = run;
         RuntimeWatch.Start();
+        SetWaitNotificationRequired();
     }
 
     protected Simulation Simulation { get; }
@@ -56,6 +57,22 @@ internal abstract class RunContext : SynchronizationContext
 
     public sealed override void Send(SendOrPostCallback code, object? state) =>
         throw new NotSupportedException("A run has one thread; nothing can be run on it from outside.");
+
+    /// <summary>
+    /// .NET calls this before the thread blocks. Another run may release a lock, but only this
+    /// thread could complete a task of this run.
+    /// </summary>
+    public sealed override int Wait(nint[] waitHandles, bool waitAll, int millisecondsTimeout)
+    {
+        var stack = new StackTrace();
+        var isForTask = CodePlace.Methods(stack).TakeWhile(method => !CodePlace.IsReaders(method))
+            .Any(method => method.DeclaringType?.Name is nameof(ManualResetEventSlim) or nameof(SemaphoreSlim));
+        if (!isForTask || !CodePlace.IsReadersCall(stack) || RuntimeWatch.IsPrinting)
+            return base.Wait(waitHandles, waitAll, millisecondsTimeout);
+        var escape = new EscapeException(EscapeException.Blocking, new StackTrace(true));
+        Fail(escape);
+        throw escape;
+    }
 
     /// <summary>Plans code for the current point in time.</summary>
     protected abstract void Resume(Action code);

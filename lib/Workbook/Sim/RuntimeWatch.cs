@@ -17,6 +17,7 @@ internal sealed class RuntimeWatch : EventListener
     {
         var watch = new RuntimeWatch();
         PoolQueue.AnnounceWork();
+        BlindSpot.Listen();
         return watch;
     });
 
@@ -32,15 +33,20 @@ internal sealed class RuntimeWatch : EventListener
     protected override void OnEventWritten(EventWrittenEventArgs happening)
     {
         PoolQueue.EndDiversion();
-        if (SynchronizationContext.Current is not RunContext context || IsPrinting) return;
-        switch (happening.EventName)
+        var what = happening.EventName switch
         {
-            case "ThreadPoolEnqueueWork": context.HandOver(); break;
-            case "ThreadTransferSend": context.Escape(EscapeException.Timer); break;
-            case "ConnectStart" or "AcceptStart": context.Escape(EscapeException.Network); break;
-        }
+            "ThreadPoolEnqueueWork" => EscapeException.Pool,
+            "ThreadTransferSend" => EscapeException.Timer,
+            "ConnectStart" or "AcceptStart" => EscapeException.Network,
+            _ => null,
+        };
+        var context = SynchronizationContext.Current as RunContext;
+        if (what is null || (context is null && !BlindSpot.IsWatching) || IsPrinting) return;
+        if (context is null) BlindSpot.OnEscape(what);
+        else if (what == EscapeException.Pool) context.HandOver();
+        else context.Escape(what);
     }
 
     /// <summary>A notebook's console may use timers and threads of its own.</summary>
-    private static bool IsPrinting => Monitor.IsEntered(Console.Out) || Monitor.IsEntered(Console.Error);
+    public static bool IsPrinting => Monitor.IsEntered(Console.Out) || Monitor.IsEntered(Console.Error);
 }

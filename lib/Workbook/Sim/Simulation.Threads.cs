@@ -10,6 +10,9 @@ public sealed partial class Simulation
     /// <summary>The thread that runs this simulation now; 0 if none does.</summary>
     internal int OwnThread { get; set; }
 
+    /// <summary>Null unless a reader's code threw, or the script left the run.</summary>
+    internal BlindSpot? BlindSpot { get; set; }
+
     /// <summary>Makes the run the calling thread's, until the result is disposed.</summary>
     internal ThreadClaim Claim() => new(OwnThread == 0 ? this : null);
 

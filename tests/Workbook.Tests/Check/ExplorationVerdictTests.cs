@@ -24,6 +24,8 @@ public sealed class ExplorationVerdictTests
     [InlineData("a late property", "No property was checked.")]
     [InlineData("only sometimes", "No property was checked.")]
     [InlineData("no answer", "No operation was answered.")]
+    [InlineData("no message", "No message arrived.")]
+    [InlineData("a late fault", "The runs ended before any planned fault began.")]
     public void Runs_without_evidence_prove_nothing(string kind, string gap)
     {
         var found = Explore.Seeds(5, schedule => Scene(schedule, run => _ = kind switch
@@ -33,6 +35,8 @@ public sealed class ExplorationVerdictTests
             "no property" => Pinged(run).RunFor(1.Seconds()),
             "a late property" => Watched(Pinged(run).RunFor(1.Seconds())),
             "only sometimes" => Pinged(run).Sometimes("anything", () => true).RunFor(1.Seconds()),
+            "no message" => Watched(Pinged(run)).Crash("server").RunFor(2.Seconds()),
+            "a late fault" => Watched(Pinged(run)).Plan([new CrashFault(2.Seconds(), "server")]).RunFor(1.Seconds()),
             _ => Unanswered(Watched(Pinged(run))).RunFor(1.Seconds()),
         }));
 
@@ -40,6 +44,11 @@ public sealed class ExplorationVerdictTests
         Assert.StartsWith(
             $"unknown: 5 runs prove nothing. {gap}", Assert.Throws<ExplorationException>(found.AssertYes).Message);
     }
+
+    [Fact]
+    public void A_scene_that_ignores_its_schedule_proves_nothing() => Assert.Contains(
+        "unknown: 5 runs prove nothing. Every run had the seed 7.",
+        Explore.Seeds(5, _ => Scene(7, run => Watched(Pinged(run)).RunFor(1.Seconds()))).ToString());
 
     [Fact]
     public void Runs_that_are_all_cut_off_prove_nothing() => Assert.Contains(
