@@ -30,9 +30,7 @@ internal sealed class ProgramText(
             else
             {
                 // A comment cannot be folded, and a prediction's reasons would answer it.
-                Put(
-                    MarkdownComment.Of(Predictions.IsOne(cell) ? MarkdownText.Unfolded(cell.Source).Asked : cell.Source)
-                        + "\n", null);
+                Put(MarkdownComment.Of(Prediction.IsOne(cell) ? Prediction.Of(cell).Asked : cell.Source) + "\n", null);
             }
         }
 

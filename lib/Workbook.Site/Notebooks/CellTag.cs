@@ -49,6 +49,15 @@ internal static class CellTag
     /// </summary>
     internal const string OwnMachine = "own-machine";
 
+    /// <summary>The first line of a solution's code. Editors show no tags, and send none.</summary>
+    internal const string SolutionLine = "// Solution";
+
+    /// <summary>The tags whose code an editor should fold.</summary>
+    internal static readonly string[] FoldingCode = [Solution, HideInput, HideCell, RemoveInput, RemoveCell];
+
+    /// <summary>The tags whose output an editor should fold.</summary>
+    internal static readonly string[] FoldingOutput = [Solution, HideOutput, RemoveOutput];
+
     /// <summary>All of them.</summary>
     internal static readonly string[] All =
     [

@@ -48,10 +48,10 @@ public enum CellKind
 public sealed record Cell(string Id, CellKind Kind, string Source, IReadOnlyList<string> Tags)
 {
     /// <summary>
-    /// Our own <c>metadata.workbook.answer</c>: which of a prediction's choices comes true, from 1
-    /// on; null when none is named.
+    /// Our own <c>metadata.workbook.numbers</c>: for each choice of a prediction, the number under
+    /// which readers' progress saves it. A shuffle keeps them. Null stands for 1, 2, 3 and so on.
     /// </summary>
-    public int? Answer { get; init; }
+    public IReadOnlyList<int>? ChoiceNumbers { get; init; }
 
     /// <summary>The language of a code cell, such as <c>fsharp</c>; null for C#.</summary>
     public string? Language { get; init; }
@@ -59,10 +59,10 @@ public sealed record Cell(string Id, CellKind Kind, string Source, IReadOnlyList
     /// <summary>Pasted pictures, as <c>data:</c> addresses by name; or null.</summary>
     public IReadOnlyDictionary<string, string>? Attachments { get; init; }
 
-    /// <summary>Whether the author collapsed the code in an editor.</summary>
+    /// <summary>Whether the author collapsed the code, and no tag asks for that.</summary>
     public bool IsSourceHidden { get; init; }
 
-    /// <summary>Whether the author collapsed the output in an editor.</summary>
+    /// <summary>Whether the author collapsed the output, and no tag asks for that.</summary>
     public bool IsOutputHidden { get; init; }
 
     /// <summary>One sentence when the code is only shown; null when it runs.</summary>

@@ -23,8 +23,8 @@ public static class NotebookFile
         new(Path.GetFullPath(path), NotebookJson.Cells(path, NotebookJson.Parse(path, Decode(path, bytes))));
 
     /// <summary>
-    /// The canonical JSON of a notebook's file: keys sorted, one space of indent, no outputs, one
-    /// newline at the end.
+    /// The canonical JSON of a notebook's file: keys sorted, one space of indent, no outputs, the
+    /// choices of predictions shuffled, one newline at the end.
     /// </summary>
     /// <param name="path">The file's name, for the message when it can't be read.</param>
     /// <param name="json">The file's text.</param>
@@ -32,7 +32,7 @@ public static class NotebookFile
     public static string Format(string path, string json)
     {
         var root = NotebookJson.Parse(path, json);
-        var cells = NotebookJson.Cells(path, root);
+        var cells = NotebookJson.Cells(path, root).Select(new ChoiceOrder().Shuffled);
         var nodes = root["cells"]!.AsArray();
         return CanonicalNotebook.Write(
             cells.Select((cell, index) => CanonicalNotebook.Cell(cell, nodes[index] as JsonObject)));
@@ -41,8 +41,8 @@ public static class NotebookFile
     /// <summary>
     /// The canonical JSON of a notebook, with the metadata that Polyglot Notebooks writes.
     /// </summary>
-    public static string Format(Notebook notebook) =>
-        CanonicalNotebook.Write(notebook.Cells.Select(cell => CanonicalNotebook.Cell(cell, original: null)));
+    public static string Format(Notebook notebook) => CanonicalNotebook.Write(
+        notebook.Cells.Select(new ChoiceOrder().Shuffled).Select(cell => CanonicalNotebook.Cell(cell, original: null)));
 
     /// <summary>The bytes of a file that may be a notebook.</summary>
     /// <exception cref="NotebookException">The file is missing, too large, or can't be

@@ -35,6 +35,13 @@ internal static partial class Folds
     /// <summary>The part of a text that is outside its <c>details</c> elements.</summary>
     public static string MainPath(string markdown) => AnyDetails().Replace(markdown, "");
 
+    /// <summary>
+    /// A text without the <c>details</c> element around all of it. A solution has one for editors,
+    /// and the page has a fold of its own.
+    /// </summary>
+    public static string Opened(string markdown) =>
+        Details().Match(markdown) is { Success: true } fold ? fold.Groups["body"].Value.Trim() : markdown;
+
     private static string TitleOf(Cell code, CellRun? run)
     {
         if (code.Source.StartsWith("// ", StringComparison.Ordinal)) return code.Source[3..].Split('\n')[0];

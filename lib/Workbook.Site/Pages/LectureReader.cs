@@ -43,7 +43,7 @@ public static class LectureReader
             .ToArray();
         return new StudySteps(
             Math.Max(1, text.Sum(cell => MarkdownText.Sections(cell.Source))),
-            text.Count(Predictions.IsOne),
+            text.Count(Prediction.IsOne),
             text.Count(cell => KindOf(cell) == CellTag.Exercise));
     }
 
@@ -55,11 +55,11 @@ public static class LectureReader
     {
         var read = Visible(notebook).Where(cell => !cell.Has(CellTag.Solution, CellTag.HideCell)).ToList();
         var text = read.Where(cell => cell.Kind == CellKind.Markdown)
-            .Select(cell => Predictions.IsOne(cell) ? cell.Source : Folds.MainPath(cell.Source));
+            .Select(cell => Prediction.IsOne(cell) ? cell.Source : Folds.MainPath(cell.Source));
         var words = text.Sum(source => source.Split([' ', '\n'], StringSplitOptions.RemoveEmptyEntries).Length);
         var seconds = words / 3
             + 40 * read.Count(cell => cell.Kind == CellKind.Code && !SetupLines.AreAll(cell.Source))
-            + 30 * read.Count(Predictions.IsOne)
+            + 30 * read.Count(Prediction.IsOne)
             + 360 * read.Count(cell => cell.Kind == CellKind.Markdown && KindOf(cell) == CellTag.Exercise);
         return Math.Max(5, (int)Math.Round(seconds / 300.0) * 5);
     }
@@ -132,7 +132,7 @@ public static class LectureReader
                     CanRun = runnable.Contains(cell.Id) && cell.WhyNotRun is null,
                 }],
                 _ when cell.Has(CellTag.RemoveCell) => [],
-                CellKind.Markdown when Predictions.IsOne(cell) => [predictions.Read(cell)],
+                CellKind.Markdown when Prediction.IsOne(cell) => [predictions.Read(cell)],
                 CellKind.Markdown => Text(cell, markdown),
                 _ => [new TextBlock($"<pre class=\"code\">{WebUtility.HtmlEncode(cell.Source)}</pre>", KindOf(cell))],
             };
@@ -182,7 +182,7 @@ public static class LectureReader
     /// </summary>
     private static IEnumerable<PageBlock> Text(Cell cell, MarkdownText markdown)
     {
-        var sections = markdown.ToSections(cell.Source);
+        var sections = markdown.ToSections(cell.Has(CellTag.Solution) ? Folds.Opened(cell.Source) : cell.Source);
         if (KindOf(cell) is not { } kind)
             return sections.Select(section => new TextBlock(section.Html, null) { Level = section.Level });
         var isExercise = kind == CellTag.Exercise && !cell.Tags.Contains(CellTag.Solution);

@@ -104,69 +104,25 @@ internal sealed partial class MarkdownText
         }
     }
 
-    /// <summary>
-    /// The HTML of a prediction: its question, the choices that it gives, and the reason for each;
-    /// none when it has no reasons.
-    /// </summary>
-    public (string Question, IReadOnlyList<string> Choices, IReadOnlyList<string> Reasons) ToPrediction(string markdown)
+    /// <summary>The HTML of a prediction's choice or reason, with no paragraph tags.</summary>
+    public string ToPhrase(string markdown, bool isSearched)
     {
-        var (asked, why) = Unfolded(markdown);
-        var document = Parse(asked, isOutput: false, linksTerms: false);
-        var list = ChoiceList(document);
-        if (list is not null) document.Remove(list);
-        using var question = new StringWriter();
-        Renderer(question).Render(document);
-        return (question.ToString(), ChoicesHtml(list), ChoicesHtml(ChoiceList(Parse(why, isOutput: true))));
+        using var writer = new StringWriter();
+        var renderer = Renderer(writer);
+        renderer.ImplicitParagraph = true;
+        renderer.Render(Parse(ListNumber().Replace(markdown, @"$0\"), isOutput: !isSearched, linksTerms: false));
+        return writer.ToString().Trim();
     }
 
-    /// <summary>
-    /// The plain text of a prediction's choices, which are its final list of two to five items;
-    /// empty without such a list.
-    /// </summary>
-    public static IReadOnlyList<string> Choices(string markdown) => Items(Unfolded(markdown).Asked);
-
-    /// <summary>
-    /// The plain text of a prediction's reasons, which are the list in the fold below its choices;
-    /// empty without such a list.
-    /// </summary>
-    public static IReadOnlyList<string> Reasons(string markdown) => Items(Unfolded(markdown).Why);
-
-    /// <summary>A prediction without the fold at its end, and what is in that fold.</summary>
-    public static (string Asked, string Why) Unfolded(string markdown)
-    {
-        var fold = Fold().Match(markdown);
-        return fold.Success ? (markdown[..fold.Index], fold.Groups["why"].Value) : (markdown, "");
-    }
-
-    [GeneratedRegex(@"\n<details><summary>[^<\n]*</summary>\n\n(?<why>.*)\n\n</details>\s*\z", RegexOptions.Singleline)]
-    private static partial Regex Fold();
-
-    private static IReadOnlyList<string> Items(string markdown) =>
-        ChoiceList(Markdown.Parse(markdown, Pipeline)) is not { } list
-            ? []
-            : [.. list.Cast<ListItemBlock>()
-                .Select(item => string.Join(' ', item.Descendants<LeafBlock>().Select(PlainText)))];
+    /// <summary>The number of a choice like "10.", which would begin a list.</summary>
+    [GeneratedRegex(@"\A\d+(?=\.(\s|\z))")]
+    private static partial Regex ListNumber();
 
     /// <summary>
     /// The number of headings of levels 2 and 3 in a cell. A page's contents list these.
     /// </summary>
     public static int Sections(string markdown) =>
         Markdown.Parse(markdown, Pipeline).Descendants<HeadingBlock>().Count(heading => heading.Level is 2 or 3);
-
-    private static ListBlock? ChoiceList(MarkdownDocument document) =>
-        document.LastChild is ListBlock { Count: >= 2 and <= 5 } list ? list : null;
-
-    private IReadOnlyList<string> ChoicesHtml(ListBlock? list) =>
-        list is null ? [] : [.. list.Cast<ListItemBlock>().Select(ChoiceHtml)];
-
-    private string ChoiceHtml(ListItemBlock item)
-    {
-        using var writer = new StringWriter();
-        var renderer = Renderer(writer);
-        renderer.ImplicitParagraph = true;
-        renderer.WriteChildren(item);
-        return writer.ToString().Trim();
-    }
 
     private MarkdownDocument Parse(string markdown, bool isOutput, bool linksTerms = true)
     {

@@ -9,18 +9,20 @@ internal sealed class Predictions(PageIds ids, MarkdownText markdown)
 {
     private readonly ChoiceOrder _order = new();
 
-    /// <summary>Whether a cell asks its reader for a prediction.</summary>
-    public static bool IsOne(Cell cell) => cell.Kind == CellKind.Markdown && cell.Tags.Contains(CellTag.Prediction);
-
     /// <summary>The block of a prediction.</summary>
     public PredictionBlock Read(Cell cell)
     {
-        var (question, choices, reasons) = markdown.ToPrediction(cell.Source);
+        var prediction = Prediction.Of(_order.Shuffled(cell));
+        var choices = prediction.Choices.OrderBy(choice => choice.Number).ToList();
         return new PredictionBlock(
-            ids.Take("cell-" + cell.Id), cell.Id, question, choices, cell.Answer <= choices.Count ? cell.Answer : null)
+            ids.Take("cell-" + cell.Id), cell.Id, markdown.ToHtml(prediction.Question, linksTerms: false),
+            [.. choices.Select(choice => markdown.ToPhrase(choice.Markdown, isSearched: true))],
+            prediction.Answer?.Number)
         {
-            Reasons = reasons,
-            Order = _order.Of(cell),
+            Reasons = choices.Any(choice => choice.Reason.Length > 0)
+                ? [.. choices.Select(choice => markdown.ToPhrase(choice.Reason, isSearched: false))]
+                : [],
+            Order = [.. prediction.Choices.Select(choice => choice.Number)],
             CoverId = ids.Take("after-" + cell.Id),
         };
     }

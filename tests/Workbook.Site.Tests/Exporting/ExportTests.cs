@@ -2,6 +2,7 @@ using Workbook.Site.Exporting;
 using Workbook.Site.Notebooks;
 using Workbook.Site.Publishing;
 using Workbook.Site.Tests.House;
+using Workbook.Site.Tests.Pages;
 using Workbook.Site.Tests.Running;
 using Xunit;
 
@@ -123,11 +124,7 @@ public sealed class ExportTests : IDisposable
                 CellKind.Markdown,
                 $"# Title\n\n{string.Concat(Enumerable.Repeat("word ", 40))}\n- item\n\n| a | b |",
                 []),
-            new(
-                "p",
-                CellKind.Markdown,
-                $"Which?\n\n- a\n- b\n\n{NotebookRules.Fold}\n\n- No: b.\n- Yes.\n\n</details>",
-                ["prediction"]),
+            StudySample.Prediction("p", "Which?\n\n[a|✗ No: b.][b|✓ Yes.]"),
             new("b", CellKind.Code, NotebookRules.Library, []),
         ]);
         var options = new ExportOptions { Output = Path.Combine(Exports.Root, "n.cs"), Root = Exports.Root };
@@ -139,6 +136,7 @@ public sealed class ExportTests : IDisposable
         Assert.Contains("\n// - item\n//\n// | a | b |\n", program.Text);
         Assert.Contains("\n// - b\n", program.Text);
         Assert.DoesNotContain("No: b.", program.Text);
+        Assert.DoesNotContain("✓", program.Text);
         Assert.All(
             program.Text.Split('\n').Where(line => line.StartsWith("// word", StringComparison.Ordinal)),
             line => Assert.InRange(line.Length, 1, 113));

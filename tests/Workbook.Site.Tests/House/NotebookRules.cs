@@ -1,6 +1,5 @@
 using System.Text.RegularExpressions;
 using Workbook.Site.Notebooks;
-using Workbook.Site.Pages;
 
 namespace Workbook.Site.Tests.House;
 
@@ -23,25 +22,11 @@ internal static partial class NotebookRules
     /// <summary>Characters of a line of code: what a page shows without cutting it off.</summary>
     public const int LongestLine = 90;
 
-    /// <summary>Characters of one choice of a prediction.</summary>
-    public const int LongestChoice = 100;
-
-    /// <summary>Characters of one reason: a sentence, or two.</summary>
-    public const int LongestReason = 240;
-
-    /// <summary>
-    /// The opening of the fold with a prediction's reasons. It is the same in all notebooks.
-    /// </summary>
-    public const string Fold = "<details><summary>Choose first, then read why</summary>";
-
     /// <summary>
     /// The library as a notebook loads it: from its own folder, in the configuration that a bare
     /// build makes.
     /// </summary>
     public const string Library = "#r \"../lib/Workbook/bin/Release/net10.0/Workbook.dll\"";
-
-    /// <summary>The first line of a solution's code, because editors show no tags.</summary>
-    public const string SolutionLine = "// Solution";
 
     /// <summary>One sentence for each rule that a notebook breaks.</summary>
     public static IEnumerable<string> Broken(string path)
@@ -62,7 +47,9 @@ internal static partial class NotebookRules
         return [
             .. form,
             .. Beginning(notebook),
-            .. notebook.Cells.SelectMany(CellRules),
+            .. notebook.Cells.SelectMany(
+                cell => cell.Kind == CellKind.Code ? CodeRules(cell) : PredictionRules.Broken(cell)),
+            .. notebook.Cells.SelectMany(cell => EditorRules.Broken(path, cell)),
             .. TagRules(notebook),
             .. LinkRules(path, notebook),
         ];
@@ -76,7 +63,7 @@ internal static partial class NotebookRules
         var (written, right) = (text.Split('\n'), canonical.Split('\n'));
         var line = written.Zip(right).TakeWhile(pair => pair.First == pair.Second).Count();
         yield return $"""
-            {name} is not in the one form that git holds (no outputs, no run counts, sorted keys), from line {line + 1} on:
+            {name} is not in the one form that git holds (no outputs, no run counts, sorted keys, shuffled choices), from line {line + 1} on:
               written  {written.ElementAtOrDefault(line) ?? "(end)"}
               form     {right.ElementAtOrDefault(line) ?? "(end)"}
             """;
@@ -104,8 +91,6 @@ internal static partial class NotebookRules
         {
             foreach (var tag in cell.Tags.Except(CellTag.All))
                 yield return $"Cell {cell.Id} has the tag “{tag}”, which means nothing; there are {string.Join(", ", CellTag.All)}.";
-            if (cell.Source.Contains(Fold, StringComparison.Ordinal) && !cell.Tags.Contains(CellTag.Prediction))
-                yield return $"Cell {cell.Id} has the reasons of a prediction and is not tagged “{CellTag.Prediction}”.";
             if (cell.Tags.Contains(CellTag.Solution)
                 && !before.Contains(CellTag.Exercise)
                 && !before.Contains(CellTag.Solution))
@@ -129,52 +114,16 @@ internal static partial class NotebookRules
         where !File.Exists(Path.Combine(Path.GetDirectoryName(path)!, file))
         select $"Cell {cell.Id} links to {file}, which is not there.";
 
-    private static IEnumerable<string> CellRules(Cell cell) =>
-        cell.Kind == CellKind.Code ? CodeRules(cell) : PredictionRules(cell);
-
-    private static IEnumerable<string> PredictionRules(Cell cell)
-    {
-        var isPrediction = cell.Tags.Contains(CellTag.Prediction);
-        var choices = MarkdownText.Choices(cell.Source);
-        if (cell.Answer is not null && !isPrediction)
-            yield return $"Cell {cell.Id} names an answer and is not tagged “prediction”.";
-        else if (cell.Answer is not null && choices.Count == 0)
-            yield return $"Cell {cell.Id} names an answer, but does not end with a list of two to five choices.";
-        else if (cell.Answer > choices.Count)
-            yield return $"Cell {cell.Id} names answer {cell.Answer} of {choices.Count} choices.";
-        if (isPrediction && choices.FirstOrDefault(choice => choice.Length > LongestChoice) is { } tooLong)
-            yield return $"Cell {cell.Id} has a choice of {tooLong.Length} characters, {LongestChoice} is the most: one short line.";
-        if (isPrediction && BareNumber().Match(cell.Source) is { Success: true } number)
-            yield return $"Cell {cell.Id} has the choice “{number}”, which Markdown reads as a list: drop the period.";
-        if (isPrediction && cell.Source.Contains("<details>", StringComparison.Ordinal))
-        {
-            foreach (var broken in ReasonRules(cell, choices.Count)) yield return broken;
-        }
-
-        if (isPrediction && MarkdownText.Sections(cell.Source) > 0)
-            yield return $"Cell {cell.Id} is a prediction and has a heading: give the heading a cell of its own.";
-    }
-
-    private static IEnumerable<string> ReasonRules(Cell cell, int choices)
-    {
-        var reasons = MarkdownText.Reasons(cell.Source);
-        if (reasons.Count == 0 || !cell.Source.Contains($"\n\n{Fold}\n\n", StringComparison.Ordinal))
-            yield return $"Cell {cell.Id} does not end with its reasons as a list between “{Fold}” and “</details>”, each with a blank line around it.";
-        else if (reasons.Count != choices)
-            yield return $"Cell {cell.Id} gives {reasons.Count} reasons for {choices} choices.";
-        if (reasons.FirstOrDefault(reason => reason.Length > LongestReason) is { } tooLong)
-            yield return $"Cell {cell.Id} has a reason of {tooLong.Length} characters, {LongestReason} is the most: a sentence, or two.";
-    }
-
     private static IEnumerable<string> CodeRules(Cell cell)
     {
         var lines = cell.Source.Split('\n');
         if (lines.FirstOrDefault(line => line.TrimStart().StartsWith("#!", StringComparison.Ordinal)) is { } magic)
             yield return $"Cell {cell.Id} holds “{magic.Trim()}”: cells are plain C#, which every host runs.";
         if (cell.Language is { } language) yield return $"Cell {cell.Id} is written in {language}; only C# runs.";
-        if (cell.Tags.Contains(CellTag.Solution) && lines[0] != SolutionLine)
-            yield return $"Cell {cell.Id} is a solution: begin it with the line “{SolutionLine}”.";
-        var told = lines.Count(line => line.Trim() is not ("" or SolutionLine) && !Preparation().IsMatch(line));
+        if (cell.Tags.Contains(CellTag.Solution) && lines[0] != CellTag.SolutionLine)
+            yield return $"Cell {cell.Id} is a solution: begin it with the line “{CellTag.SolutionLine}”.";
+        var told = lines.Count(
+            line => line.Trim() is not ("" or CellTag.SolutionLine) && !Preparation().IsMatch(line));
         var isWhole = cell.Source.Contains("#:sdk ", StringComparison.Ordinal)
             || (cell.Tags.Contains(CellTag.Exercise) && cell.Source.Contains("class ", StringComparison.Ordinal));
         var most = isWhole ? LongestClass : LongestCell;
@@ -199,9 +148,6 @@ internal static partial class NotebookRules
             yield return $"Cell {cell.Id} holds “{source.Trim()}”: where packages come from is the reader's own configuration.";
         if (string.IsNullOrWhiteSpace(cell.Source)) yield return $"Cell {cell.Id} is empty.";
     }
-
-    [GeneratedRegex(@"(?m)(?<=^- )\d+\.(?=\s)")]
-    private static partial Regex BareNumber();
 
     [GeneratedRegex("^(\\d\\d|2020|lab-\\d)-[a-z0-9]+(-[a-z0-9]+)*$")]
     private static partial Regex FileName();

@@ -1,3 +1,4 @@
+using System.Text;
 using System.Text.RegularExpressions;
 using Workbook.Site.Notebooks;
 using Workbook.Site.Pages;
@@ -10,18 +11,18 @@ namespace Workbook.Site.Tests.Pages;
 public sealed class PredictionTests
 {
     [Fact]
-    public void A_list_at_the_end_of_a_prediction_gives_its_choices()
+    public void The_folds_at_the_end_of_a_prediction_are_its_choices()
     {
-        var prediction = Assert.IsType<PredictionBlock>(
-            Blocks((StudySample.Prediction("p", "How often?\n\n- Once.\n- `b` *twice*.", answer: 2), null))[0]);
+        var prediction = Assert.IsType<PredictionBlock>(Blocks(
+            (StudySample.Prediction("p", "How often?\n\n[1.|✗][<code>b&lt;</code> <em>twice</em>.|✓]"), null))[0]);
 
         Assert.Equal("<p>How often?</p>", prediction.Html.Trim());
-        Assert.Equal(["Once.", "<code>b</code> <em>twice</em>."], prediction.Choices);
+        Assert.Equal(["1.", "<code>b&lt;</code> <em>twice</em>."], prediction.Choices);
         Assert.Equal(2, prediction.Answer);
     }
 
     [Fact]
-    public void The_fold_below_the_choices_gives_the_reason_for_each_and_is_not_searched()
+    public void The_fold_of_a_choice_gives_its_reason_and_is_not_searched()
     {
         var (notebook, run) = Notebook("05-studying", StudySample.Page());
         var page = LectureReader.Page(LectureReader.Card(notebook, run), notebook, run, []);
@@ -35,9 +36,9 @@ public sealed class PredictionTests
 
     [Theory]
     [InlineData("How often?")]
-    [InlineData("- One choice is none.")]
-    [InlineData("- 1\n- 2\n- 3\n- 4\n- 5\n- 6")]
-    [InlineData("- 1\n- 2\n\nWhich?")]
+    [InlineData("[One choice is none.|✓]")]
+    [InlineData("[1|][2|][3|][4|][5|][6|✓]")]
+    [InlineData("[1|][2|✓]Which?")]
     public void Without_two_to_five_choices_at_its_end_a_prediction_is_open(string source)
     {
         var prediction = Assert.IsType<PredictionBlock>(Blocks((StudySample.Prediction("p", source), null))[0]);
@@ -131,33 +132,50 @@ public sealed class PredictionTests
     [Fact]
     public void Answers_that_were_all_written_last_are_spread_over_the_places_the_same_way_each_time()
     {
-        var cells = Enumerable.Range(1, 60)
-            .Select(number => StudySample.Prediction($"p{number}", "Who?\n\n- s1\n- s2\n- s3", answer: 3)).ToList();
+        var orders = Orders(60, "Who?\n\n[s1|✗][s2|✗][s3|✓]");
 
-        var orders = cells.Select(new ChoiceOrder().Of).ToList();
-
-        Assert.All(orders, order => Assert.Equal([1, 2, 3], order.Order()));
-        Assert.All([0, 1, 2], place => Assert.InRange(orders.Count(order => order[place] == 3), 19, 21));
-        Assert.Equal(orders, cells.Select(new ChoiceOrder().Of).ToList());
+        Assert.All(orders, order => Assert.Equal("123", string.Concat(order.Order())));
+        Assert.All([0, 1, 2], place => Assert.InRange(orders.Count(order => order[place] == '3'), 19, 21));
+        Assert.Equal(orders, Orders(60, "Who?\n\n[s1|✗][s2|✗][s3|✓]"));
     }
 
     [Theory]
-    [InlineData("- 0.5 ms\n- 9 ms\n- 10 ms", true)]
-    [InlineData("- All 1,208.\n- About 13.\n- None.", true)]
-    [InlineData("- Two.\n- None.\n- One.", false)]
-    [InlineData("- Nothing.\n- 11\n- 12", false)]
-    public void Only_numbers_in_order_keep_their_order(string choices, bool isKept) => Assert.Equal(
-        isKept,
-        Enumerable.Range(1, 9)
-            .Select(number => StudySample.Prediction($"p{number}", choices, answer: 3))
-            .Select(new ChoiceOrder().Of)
-            .All(order => order is [1, 2, 3]));
+    [InlineData("[0.5 ms|][9 ms|][10 ms|✓]", "123 321")]
+    [InlineData("[All 1,208.|][About 13.|][None.|✓]", "123 321")]
+    [InlineData("[Two.|][None.|][One.|✓]", "132 231")]
+    [InlineData("[Nothing.|][11|][12|✓]", "123 132 213 231 312 321")]
+    public void Only_numbers_rise_or_fall(string choices, string orders) =>
+        Assert.Equal(orders, string.Join(' ', Orders(60, choices).Distinct().Order()));
+
+    [Fact]
+    public void A_saved_pick_means_the_same_choice_after_the_file_is_shuffled()
+    {
+        var written = StudySample.Prediction("p", "Which?\n\n[a|✗ A][b|✗ B][c|✗ C][d|✓ D]");
+        var file = NotebookFile.Format(new Notebook("n.ipynb", [written]));
+        var shuffled = NotebookFile.Read("n.ipynb", Encoding.UTF8.GetBytes(file)).Cells[0];
+
+        Assert.NotEqual(written.Source, shuffled.Source);
+        var before = (PredictionBlock)Blocks((written, null))[0];
+        var after = (PredictionBlock)Blocks((shuffled, null))[0];
+        Assert.Equal(before.Choices, after.Choices);
+        Assert.Equal(before.Order, after.Order);
+        Assert.Equal(4, after.Answer);
+    }
+
+    [Fact]
+    public void A_solution_in_words_is_folded_once()
+    {
+        var solution = Text("<details><summary>Solution</summary>\n\nSo it is.\n\n</details>", "solution");
+
+        var inside = Assert.IsType<SolutionBlock>(Assert.Single(Blocks((solution, null)))).Blocks;
+
+        Assert.Equal("<p>So it is.</p>", Assert.IsType<TextBlock>(Assert.Single(inside)).Html.Trim());
+    }
 
     [Fact]
     public async Task A_shuffled_choice_keeps_its_number_and_its_reason()
     {
-        var prediction = StudySample.Prediction(
-            "p", "- a\n- b\n- c\n- d\n\n<details><summary>Why</summary>\n\n- A\n- B\n- C\n- D\n\n</details>");
+        var prediction = StudySample.Prediction("p", "[a|A][b|B][c|C][d|D]");
         var html = await Rendering.HtmlAsync(Notebook("01-n", (prediction, null)));
 
         var shown = Regex.Matches(html, "(?s)value=\"(.)\".*?words\">(.).*?reason\">(.)")
@@ -167,6 +185,15 @@ public sealed class PredictionTests
     }
 
     private static Cell Prediction(string id) => StudySample.Prediction(id, "Guess.");
+
+    /// <summary>The orders of so many equal predictions on one page, such as "312".</summary>
+    private static List<string> Orders(int count, string sketch) =>
+    [
+        .. Enumerable.Range(1, count)
+            .Select(number => StudySample.Prediction($"p{number}", sketch))
+            .Select(new ChoiceOrder().Shuffled)
+            .Select(cell => string.Concat(cell.ChoiceNumbers!)),
+    ];
 
     private static Cell Shows(string source) => Code($"c{source}", source);
 

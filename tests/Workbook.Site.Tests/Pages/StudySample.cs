@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using Workbook.Site.Notebooks;
 using static Workbook.Site.Tests.Pages.Samples;
 
@@ -7,7 +8,7 @@ namespace Workbook.Site.Tests.Pages;
 /// A lecture to study: predictions with choices and without, an exercise, and parts long enough to
 /// scroll through.
 /// </summary>
-internal static class StudySample
+internal static partial class StudySample
 {
     /// <param name="withFigure">
     /// Whether the first result has a figure. A browser needs a second to load plotly.js for it.
@@ -19,18 +20,10 @@ internal static class StudySample
         (Prediction("guess", """
             **Predict:** how often is it counted?
 
-            - Once.
-            - Twice.
-            - Never: `b` is *lost*.
-
-            <details><summary>Choose first, then read why</summary>
-
-            - One task gives one result, but this one ran on two workers.
-            - Both workers tell what they found, and nobody compares.
-            - A worker died, but `b` had *another*.
-
-            </details>
-            """, answer: 2), null),
+            [Once.|✗ One task gives one result, but this one ran on two workers.]
+            [Twice.|✓ Both workers tell what they found, and nobody compares.]
+            [Never: <code>b</code> is <em>lost</em>.|✗ A worker died, but `b` had *another*.]
+            """), null),
         (Code("result", "count.Run()"), Ran(
             "result", new StreamOutput(false, "counted twice\n"),
             withFigure
@@ -44,7 +37,7 @@ internal static class StudySample
         (Text("The output is renamed when it is whole."), null),
         (Code("afterwards", "rules.All()"), Ran("afterwards", new StreamOutput(false, "all rules\n"))),
         (Text("## No single answer"), null),
-        (Prediction("any", "**Predict:** who wins?\n\n1. The first.\n2. The second."), null),
+        (Prediction("any", "**Predict:** who wins?\n\n[The first.|][The second.|]"), null),
         (Code("winner", "cluster.Leader"), Ran("winner", new StreamOutput(false, "s1\n"))),
         (Text("## Exercises"), null),
         (new Cell("write", CellKind.Markdown, "Write a job that counts lines.", ["exercise"]), null),
@@ -54,8 +47,17 @@ internal static class StudySample
         (Text($"## The end\n\n{Paragraphs(12)}"), null),
     ];
 
-    public static Cell Prediction(string id, string source, int? answer = null) =>
-        new(id, CellKind.Markdown, source, ["prediction"]) { Answer = answer };
+    /// <summary>A prediction whose choices are sketched as <c>[Twice.|✓ Both ran.]</c>.</summary>
+    public static Cell Prediction(string id, string sketch)
+    {
+        var source = Sketched().Replace(sketch, "<details><summary>$1</summary>\n\n$2\n\n</details>\n\n")
+            .Replace("✓", Site.Notebooks.Prediction.Right, StringComparison.Ordinal)
+            .Replace("✗", Site.Notebooks.Prediction.Wrong, StringComparison.Ordinal);
+        return new(id, CellKind.Markdown, source.TrimEnd(), ["prediction"]);
+    }
+
+    [GeneratedRegex(@"\[(.*?)\|(.*?)\]\s*")]
+    private static partial Regex Sketched();
 
     private static string Paragraphs(int count) => string.Join("\n\n", Enumerable.Range(1, count).Select(number =>
         $"Paragraph {number} tells of machines that fail, of messages that are lost, and of what one can build in spite of both: "
