@@ -123,6 +123,15 @@ class Kernel(jupyter_kernel_test.KernelTests):
     def test_an_error_hides_the_folders_of_this_machine(self):
         self.assertIn("file 'tests/", self.failure('#!csharp\nSystem.IO.File.ReadAllText("missing.txt")'))
 
+    def test_a_solution_folds_its_results_but_not_its_errors(self):
+        _, outputs = self.run_cell('// Solution\nConsole.Write("a<b"); display(HTML("<i>c</i>")); 6 * 7')
+        folds = [output["data"]["text/html"] for output in outputs]
+        for fold, answer in zip(folds, ("a&lt;b", "<i>c</i>", "42"), strict=True):
+            self.assertRegex(fold, f"(?s)^<details><summary>The solution's result</summary>.*{answer}.*</details>$")
+        _, outputs = self.run_cell('// Solution\nConsole.Error.Write("a"); throw new Exception("b");')
+        self.assertEqual(["stream", "error"], [output["type"] for output in outputs])
+        self.assertEqual("stream", self.run_cell('// Solutions differ\nConsole.Write(1);')[1][0]["type"])
+
     def test_a_silent_cell_shows_nothing(self):
         self.assertEqual([], self.run_cell("Console.Write(1); 2", silent=True)[1])
 

@@ -1,0 +1,41 @@
+using System.Net;
+using System.Text.Json.Nodes;
+using Workbook.Site.Notebooks;
+
+namespace Workbook.Site.Jupyter;
+
+/// <summary>
+/// Folds the results of a solution, so that "Run All" gives no answer away. A notebook's file can't
+/// do that: VS Code ignores its folds, and JupyterLab opens a cell's output when the cell runs.
+/// </summary>
+internal static class SolutionOutput
+{
+    private const string Html = "text/html", Text = "text/plain";
+
+    /// <summary>A message for the front ends, folded if it shows a solution's result.</summary>
+    /// <param name="cell">The request that the message answers.</param>
+    /// <param name="type">The message's type.</param>
+    /// <param name="content">The message's content.</param>
+    internal static (string Type, JsonObject Content) Folded(JupyterRequest? cell, string type, JsonObject content)
+    {
+        // Errors stay in sight.
+        var isPrinted = type == "stream" && $"{content["name"]}" == "stdout";
+        var isResult = isPrinted || content.ContainsKey("data");
+        if (!isResult || !IsSolution($"{cell?.Content["code"]}")) return (type, content);
+        if (isPrinted)
+        {
+            var printed = new JsonObject { [Text] = $"{content["text"]}" };
+            (type, content) = ("display_data", new() { ["data"] = printed, ["metadata"] = new JsonObject() });
+        }
+
+        if (content["data"] is JsonObject forms && (forms[Html] ?? forms[Text]) is { } shown)
+        {
+            var html = forms.ContainsKey(Html) ? $"{shown}" : $"<pre>{WebUtility.HtmlEncode($"{shown}")}</pre>";
+            forms[Html] = $"<details><summary>The solution's result</summary>{html}</details>";
+        }
+
+        return (type, content);
+    }
+
+    private static bool IsSolution(string code) => code.Split('\n', 2)[0].TrimEnd() == CellTag.SolutionLine;
+}
