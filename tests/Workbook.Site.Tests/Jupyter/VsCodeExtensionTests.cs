@@ -1,0 +1,151 @@
+using System.IO.Compression;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using System.Xml.Linq;
+using Markdig;
+using Workbook.Site.Jupyter;
+using Workbook.Site.Notebooks;
+using Workbook.Site.Tests.Exporting;
+using Workbook.Site.Tests.Pages;
+using Workbook.Site.Tests.Running;
+using Xunit;
+
+namespace Workbook.Site.Tests.Jupyter;
+
+/// <summary>
+/// The extension as it is packed. Its scripts get the course's notebooks in a browser, through the
+/// few calls of VS Code that they use.
+/// </summary>
+public sealed class VsCodeExtensionTests(SiteInBrowser site) : IDisposable
+{
+    private readonly TemporaryFolder _folder = new();
+
+    private static IEnumerable<string> Notebooks =>
+        Directory.EnumerateFiles(Path.Combine(Exports.Root, "notebooks"), "*.ipynb");
+
+    public void Dispose() => _folder.Dispose();
+
+    [Fact]
+    public async Task Install_offers_the_extension_and_uninstall_takes_it_back()
+    {
+        using var jupyter = new JupyterFolder();
+        var file = Path.Combine(Path.GetDirectoryName(jupyter.Spec)!, "workbook.vsix");
+
+        Assert.Contains($"code --install-extension \"{file}\"", (await jupyter.WorkbookAsync("install")).Output);
+        Assert.True(File.Exists(file));
+        Assert.Contains(
+            "code --uninstall-extension workbook-for-6824.folds", (await jupyter.WorkbookAsync("uninstall")).Output);
+        Assert.False(Directory.Exists(Path.GetDirectoryName(file)));
+    }
+
+    [Fact]
+    public void The_package_holds_the_files_that_it_names_and_no_others()
+    {
+        var files = Packed();
+        var package = JsonNode.Parse(files["extension/package.json"])!;
+        var identity = XDocument.Parse(files["extension.vsixmanifest"]).Descendants()
+            .Single(element => element.Name.LocalName == "Identity");
+        string[] named =
+        [
+            "[Content_Types].xml", "extension.vsixmanifest", "extension/package.json", $"extension/{package["main"]}",
+            $"extension/{package["contributes"]!["notebookRenderer"]![0]!["entrypoint"]!["path"]}",
+        ];
+
+        Assert.Equal(named.Order(), files.Keys.Order());
+        Assert.Equal(VsCodeExtension.Id, $"{identity.Attribute("Publisher")!.Value}.{identity.Attribute("Id")!.Value}");
+        Assert.All(files.Keys.Except(["[Content_Types].xml"]),
+            name => Assert.Contains($"Extension=\"{Path.GetExtension(name)}\"", files["[Content_Types].xml"]));
+    }
+
+    [Fact]
+    public async Task The_extension_folds_the_same_code_as_JupyterLab_and_only_once()
+    {
+        var everyTag = NotebookFile.Format(
+            new Notebook("n.ipynb", [.. CellTag.All.Select(tag => new Cell(tag, CellKind.Code, "1", [tag]))]));
+        var script = Packed()["extension/folds.js"];
+        await using var open = await site.OpenServedAsync(new Uri("about:blank"));
+
+        foreach (var json in Notebooks.Select(File.ReadAllText).Append(everyTag))
+        {
+            var folded = await open.Page.EvaluateAsync<int[]>("""
+                async ([script, json]) => {
+                  const cells = JSON.parse(json).cells.map(
+                    ({ cell_type, metadata }, index) => ({ kind: cell_type, metadata: { metadata }, index }));
+                  const editor = { visibleRanges: [], notebook: { getCells: () => cells } };
+                  const folded = [], listeners = [], exports = {}, listen = listener => listeners.push(listener);
+                  new Function("require", "exports", script)(() => ({
+                    NotebookCellKind: { Code: "code" },
+                    commands: { executeCommand: (_, { ranges }) =>
+                      editor.visibleRanges.length && folded.push(...ranges.map(range => range.start)) },
+                    window: { activeNotebookEditor: editor,
+                      onDidChangeActiveNotebookEditor: listen, onDidChangeNotebookEditorVisibleRanges: listen },
+                  }), exports);
+                  await exports.activate({ subscriptions: [] });
+                  editor.visibleRanges.push({});
+                  for (const listener of listeners) await listener();
+                  return folded;
+                }
+                """, new[] { script, json });
+
+            Assert.Equal(
+                from cell in JsonNode.Parse(json)!["cells"]!.AsArray().Index()
+                where cell.Item!["metadata"]!["jupyter"]?["source_hidden"] is not null
+                select cell.Index,
+                folded);
+        }
+    }
+
+    [Fact]
+    public async Task Every_prediction_hides_its_answer_until_a_click_and_then_shows_all_reasons()
+    {
+        var cells = Notebooks.SelectMany(file => NotebookFile.Read(file).Cells).Where(Prediction.IsOne).ToList();
+        var texts = JsonSerializer.Serialize(cells.Select(cell => Markdown.ToHtml(cell.Source)));
+        await using var open = await site.OpenServedAsync(new Uri("about:blank"));
+
+        var seen = await open.Page.EvaluateAsync<string[]>("""
+            async ([script, texts]) => {
+              const markdown = { render: html => html };
+              const { activate } = await import(`data:text/javascript,${encodeURIComponent(script)}`);
+              await activate({ getRenderer: async () => ({ extendMarkdownIt: extend => extend(markdown) }) });
+              const render = (html, ...tags) =>
+                markdown.render(html, { outputItem: { metadata: { metadata: { tags } } } });
+              return JSON.parse(texts).map(html => {
+                if (render(html) !== html) return "changed without the tag";
+                const host = document.body.appendChild(document.createElement("div"));
+                const cell = host.attachShadow({ mode: "open" });
+                cell.innerHTML = `<div>${render(html, "prediction")}</div>`;
+                const look = () => (cell.firstChild.innerText.match(/[✓✗](?= (Right|Wrong))/g) ?? []).join("")
+                  + (cell.querySelector(".gap").offsetHeight >= screen.height ? "covered" : "");
+                const looks = [look()];
+                for (const summary of cell.querySelectorAll("summary")) {
+                  summary.click();
+                  looks.push(look());
+                  summary.click();
+                }
+                host.remove();
+                return looks.join(" ");
+              });
+            }
+            """, new[] { Packed()["extension/predictions.js"], texts });
+
+        // The last click of each prediction skips the guess.
+        Assert.NotEmpty(seen);
+        Assert.Equal(
+            from choices in cells.Select(cell => Prediction.Of(cell).Choices)
+            let marks = string.Concat(choices.Select(choice => choice.IsRight ? '✓' : '✗'))
+            select string.Join(' ', Enumerable.Repeat(marks, choices.Count + 1).Prepend("covered")),
+            seen);
+    }
+
+    private Dictionary<string, string> Packed()
+    {
+        var file = Path.Combine(_folder.Path, "workbook.vsix");
+        VsCodeExtension.Write(file);
+        using var zip = ZipFile.OpenRead(file);
+        return zip.Entries.ToDictionary(entry => entry.FullName, entry =>
+        {
+            using var text = new StreamReader(entry.Open());
+            return text.ReadToEnd();
+        });
+    }
+}
