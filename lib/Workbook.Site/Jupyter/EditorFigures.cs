@@ -1,8 +1,3 @@
-using System.Net;
-using Microsoft.AspNetCore.Builder;
-using Microsoft.AspNetCore.Hosting;
-using Microsoft.AspNetCore.Http;
-using Microsoft.Extensions.Hosting;
 using Workbook.Site.Pages;
 
 namespace Workbook.Site.Jupyter;
@@ -11,13 +6,14 @@ namespace Workbook.Site.Jupyter;
 /// Makes Plotly figures work in editors without a network. From the first figure on, the kernel
 /// serves plotly.js on 127.0.0.1, and each figure tries that copy before the public one.
 /// </summary>
+/// <param name="server">The kernel's web server.</param>
 /// <param name="plotlyFile">This machine's copy of plotly.js, which may be missing.</param>
-internal sealed class EditorFigures(string plotlyFile) : IAsyncDisposable
+internal sealed class EditorFigures(LoopbackServer server, string plotlyFile)
 {
     private const string Html = "text/html";
     private const string Plotly = "application/vnd.plotly.v1+json";
 
-    private WebApplication? _server;
+    private string? _address;
 
     /// <summary>A value's forms by MIME type, with each figure as HTML that draws itself.</summary>
     internal Dictionary<string, string> Prepare(Dictionary<string, string> forms)
@@ -33,8 +29,6 @@ internal sealed class EditorFigures(string plotlyFile) : IAsyncDisposable
         // An editor that can draw the JSON would prefer it, and ignore its own theme.
         return new(forms.Where(form => form.Key != Plotly)) { [Html] = Loader() + html };
     }
-
-    public ValueTask DisposeAsync() => _server?.DisposeAsync() ?? ValueTask.CompletedTask;
 
     private static string Drawing(string json, int height)
     {
@@ -55,9 +49,9 @@ internal sealed class EditorFigures(string plotlyFile) : IAsyncDisposable
     /// </summary>
     private string Loader()
     {
-        if (File.Exists(plotlyFile)) _server ??= Serve(File.ReadAllBytes(plotlyFile));
+        if (File.Exists(plotlyFile)) _address ??= Serve(File.ReadAllBytes(plotlyFile));
         var (remote, integrity) = PlotlyScript.Remote;
-        var nearest = _server is null ? remote : $"{_server.Urls.Single()}/{PinnedScript.Plotly.Name}";
+        var nearest = _address ?? remote;
         return $$"""
             <script>
             (load => window.workbookPlotly ??= load('{{nearest}}').catch(() => load('{{remote}}'))
@@ -70,19 +64,10 @@ internal sealed class EditorFigures(string plotlyFile) : IAsyncDisposable
             """;
     }
 
-    /// <summary>Answers every request with the script, which is public anyway.</summary>
-    private static WebApplication Serve(byte[] script)
+    /// <summary>The script is public, so a request for it needs no secret.</summary>
+    private string Serve(byte[] script) => server.Offer($"/{PinnedScript.Plotly.Name}", async context =>
     {
-        var builder = WebApplication.CreateEmptyBuilder(new() { ContentRootPath = AppContext.BaseDirectory });
-        builder.WebHost.UseKestrelCore().ConfigureKestrel(kestrel => kestrel.Listen(IPAddress.Loopback, 0));
-        var server = builder.Build();
-        server.Run(async (HttpContext context) =>
-        {
-            context.Response.ContentType = "text/javascript; charset=utf-8";
-            context.Response.Headers.AccessControlAllowOrigin = "*";
-            await context.Response.Body.WriteAsync(script, context.RequestAborted);
-        });
-        server.Start();
-        return server;
-    }
+        context.Response.ContentType = "text/javascript; charset=utf-8";
+        await context.Response.Body.WriteAsync(script, context.RequestAborted);
+    });
 }

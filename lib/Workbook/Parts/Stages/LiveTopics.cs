@@ -1,0 +1,22 @@
+namespace Workbook.Parts;
+
+/// <summary>
+/// All questions that an output may ask the library, by topic. A page's WebAssembly and an editor's
+/// kernel both find this class by its name, so a new topic is one more line here.
+/// </summary>
+/// <remarks>
+/// A question may come from a stranger's link. It is data: it must never name a file, an assembly
+/// or code to run. An instance gets one question at a time, and may remember the last one.
+/// </remarks>
+internal sealed class LiveTopics
+{
+    private readonly LiveStages _stages = new();
+
+    /// <exception cref="FormatException">The question makes no sense.</exception>
+    public string Answer(string topic, string question) => topic switch
+    {
+        "reel" => _stages.Reel(question),
+        "close-up" => LiveStages.CloseUp(question),
+        _ => throw new FormatException("The library does not know this question: run the cell again."),
+    };
+}
