@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using System.Text;
 using Microsoft.AspNetCore.Http;
+using Workbook.Site.Notebooks;
 
 namespace Workbook.Site.Jupyter;
 
@@ -19,16 +20,13 @@ internal sealed class EditorChannel(LoopbackServer server, OutputQuestions quest
 {
     private static readonly TimeSpan LongestAnswer = TimeSpan.FromSeconds(30);
 
-    private readonly byte[] _secret = RandomNumberGenerator.GetBytes(32);
+    private readonly string _secret = KernelSecret.New();
     private readonly ECDsa _signer = ECDsa.Create(ECCurve.NamedCurves.nistP256);
     private readonly Lock _signing = new();
 
     /// <summary>All that an output needs: the address, the secret and the public key.</summary>
-    internal string Address => field ??= string.Join(
-        ' ',
-        server.Offer("/ask", AnswerAsync),
-        Convert.ToBase64String(_secret),
-        Convert.ToBase64String(_signer.ExportSubjectPublicKeyInfo()));
+    internal string Address => field ??=
+        $"{server.Offer("/ask", AnswerAsync)} {_secret} {Convert.ToBase64String(_signer.ExportSubjectPublicKeyInfo())}";
 
     public void Dispose() => _signer.Dispose();
 
@@ -53,12 +51,12 @@ internal sealed class EditorChannel(LoopbackServer server, OutputQuestions quest
     }
 
     private bool Proves(string proof, string request) => CryptographicOperations.FixedTimeEquals(
-        Encoding.UTF8.GetBytes(proof),
-        Encoding.UTF8.GetBytes(Convert.ToBase64String(HMACSHA256.HashData(_secret, Encoding.UTF8.GetBytes(request)))));
+        Utf8(proof), Utf8(Convert.ToBase64String(HMACSHA256.HashData(Utf8(_secret), Utf8(request)))));
 
     private string Sign(string text)
     {
-        lock (_signing)
-            return Convert.ToBase64String(_signer.SignData(Encoding.UTF8.GetBytes(text), HashAlgorithmName.SHA256));
+        lock (_signing) return Convert.ToBase64String(_signer.SignData(Utf8(text), HashAlgorithmName.SHA256));
     }
+
+    private static byte[] Utf8(string text) => Encoding.UTF8.GetBytes(text);
 }

@@ -5,7 +5,7 @@ namespace Workbook.Site.Jupyter;
 
 /// <summary>
 /// Prepares outputs for editors: figures get plotly.js, widgets keep their keys, and stages get the
-/// channel to the library. Only the kernel does this, so no page of the site holds its secret.
+/// channel to the library. A render does not come here, so its pages hold no secret.
 /// </summary>
 internal sealed partial class EditorOutputs : IAsyncDisposable
 {

@@ -45,7 +45,7 @@ internal sealed class LoopbackServer : IAsyncDisposable
 
     private Task AnswerAsync(HttpContext context)
     {
-        // A web site can point its own name at 127.0.0.1 (DNS rebinding), but the name gives it away.
+        // A web site can point its name at 127.0.0.1 (DNS rebinding), but the name gives it away.
         if (context.Request.Host.Host != "127.0.0.1" || !_paths.TryGetValue($"{context.Request.Path}", out var answer))
         {
             context.Response.StatusCode = StatusCodes.Status404NotFound;

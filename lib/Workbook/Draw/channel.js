@@ -17,8 +17,9 @@ function openChannel(output, needsCells) {
 // A page has the library, but no class that a cell has declared.
 function pageChannel(page, needsCells) {
   const whyNot = needsCells ? "its class is declared in a cell. Run the notebook in an editor to make it live."
-    : page ? "" : "this page can't run .NET. On the finished site and in an editor, you can touch everything.";
-  return { ...page, whyNot, reach: async () => {}, starting: "The real system is loading into this page…", hasLinks: true };
+    : page ? "" : "this page can't run .NET. The finished site can.";
+  const starting = "The real system is loading into this page…";
+  return { ...page, whyNot, reach: async () => {}, starting, hasLinks: true };
 }
 
 // The other side is Workbook.Site/Jupyter/EditorChannel.cs, which explains the signatures.
@@ -33,8 +34,9 @@ class KernelChannel {
 
   constructor(address) {
     [this.url, this.secret, this.publicKey] = address.split(" ");
-    // A browser would ask the reader whether that page may search the local network.
-    this.isAway = /^https?:$/.test(location.protocol) && !/^(127\.[\d.]+|\[::1\]|(.+\.)?localhost)$/.test(location.hostname);
+    // A page from elsewhere does not even try: the browser would ask its reader for permission.
+    this.isAway = /^https?:$/.test(location.protocol)
+      && !/^(127\.[\d.]+|\[::1\]|(.+\.)?localhost)$/.test(location.hostname);
     if (this.isAway) this.whyNot = KernelChannel.away;
   }
 
@@ -47,6 +49,7 @@ class KernelChannel {
     const timer = setTimeout(() => tell({ stop: () => stopper.abort() }), KernelChannel.longWait);
     const [outcome, text] = await this.post(topic, question, stopper.signal).catch(() => []);
     clearTimeout(timer);
+    if (outcome) this.whyNot = "";
     if (outcome === "answer") return text;
     if (outcome) throw new Error(text);
     if (stopper.signal.aborted)
@@ -61,7 +64,7 @@ class KernelChannel {
     const decode = text => Uint8Array.from(atob(text), letter => letter.charCodeAt(0));
     const encode = bytes => btoa(String.fromCharCode(...new Uint8Array(bytes)));
     const [hmac, ecdsa] = [{ name: "HMAC", hash: "SHA-256" }, { name: "ECDSA", namedCurve: "P-256", hash: "SHA-256" }];
-    const secret = await subtle.importKey("raw", decode(this.secret), hmac, false, ["sign"]);
+    const secret = await subtle.importKey("raw", utf8(this.secret), hmac, false, ["sign"]);
     const publicKey = await subtle.importKey("spki", decode(this.publicKey), ecdsa, false, ["verify"]);
 
     const request = `${encode(crypto.getRandomValues(new Uint8Array(16)))}\n${topic}\n${question}`;
