@@ -1,0 +1,141 @@
+using System.Net;
+using System.Net.NetworkInformation;
+using System.Text.Json.Nodes;
+using Workbook.Raft;
+using Workbook.Site.Jupyter;
+using Workbook.Site.Notebooks;
+using Workbook.Site.Tests.Pages;
+using Workbook.Site.Tests.Publishing;
+using Xunit;
+
+namespace Workbook.Site.Tests.Jupyter;
+
+/// <summary>The kernel's end of the channel through which stages are live in editors.</summary>
+public sealed class ChannelTests
+{
+    private const string Crashes = "s2 crashes";
+
+    private static CancellationToken Stop => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public async Task Only_a_small_request_from_this_computer_that_proves_the_secret_is_answered()
+    {
+        await using var outputs = new EditorOutputs("");
+        var stage = new ShownStage(Election(outputs));
+        var hello = ShownStage.Request(stage.Secret, "hello", "");
+        async Task<HttpStatusCode> StatusAsync(string body, string? host = null) =>
+            (await stage.PostAsync(body, host, Stop)).Status;
+
+        Assert.Equal(HttpStatusCode.OK, await StatusAsync(hello));
+        Assert.Equal(HttpStatusCode.Forbidden, await StatusAsync(""));
+        Assert.Equal(HttpStatusCode.Forbidden, await StatusAsync(ShownStage.Request(KernelSecret.New(), "hello", "")));
+        Assert.Equal(HttpStatusCode.Forbidden, await StatusAsync(hello + "another question"));
+        Assert.Equal(HttpStatusCode.NotFound, await StatusAsync(hello, $"rebound.example:{stage.Url.Port}"));
+        Assert.Equal(
+            HttpStatusCode.RequestEntityTooLarge,
+            await StatusAsync(ShownStage.Request(stage.Secret, "hello", new('x', LoopbackServer.LargestRequest))));
+        Assert.Equal(
+            [IPAddress.Loopback],
+            IPGlobalProperties.GetIPGlobalProperties().GetActiveTcpListeners()
+                .Where(listener => listener.Port == stage.Url.Port).Select(listener => listener.Address));
+    }
+
+    [Fact]
+    public async Task A_notebook_that_was_saved_with_its_outputs_is_published_without_the_secret()
+    {
+        await using var outputs = new EditorOutputs("");
+        var html = Election(outputs);
+        using var repository = new SmallRepository();
+        var file = repository.Add(
+            "01-saved",
+            (Samples.Text("# Saved\n\n[An old copy](../old/copy.ipynb)"), null),
+            (Samples.Code("stage", OpenNotebook.Election), null));
+        var saved = File.ReadAllText(file).Replace(
+            "\"outputs\": []",
+            $"\"outputs\": [{{\"data\": {{\"text/html\": {JsonValue.Create(html).ToJsonString()}}}}}]",
+            StringComparison.Ordinal);
+        File.WriteAllText(file, saved);
+        repository.Write("old/copy.ipynb", saved);
+
+        await repository.RenderAsync(cancellationToken: Stop);
+
+        var secret = new ShownStage(html).Secret;
+        Assert.Contains(secret, saved);
+        Assert.Contains("data-kernel", repository.ReadSite("01-saved.ipynb"));
+        Assert.Contains("data-kernel", repository.ReadSite("files/old/copy.ipynb"));
+        Assert.DoesNotContain(
+            Directory.EnumerateFiles(repository.Site, "*", SearchOption.AllDirectories),
+            published => File.ReadAllText(published).Contains(secret, StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task Each_declaration_of_a_stage_stays_live_even_while_a_cell_runs_and_no_other_class_is()
+    {
+        await using var notebook = await OpenNotebook.StartAsync();
+        var first = new ShownStage(await notebook.ShowAsync(OpenNotebook.Declaring("first look")));
+        var second = new ShownStage(await notebook.ShowAsync(
+            "class Other { public Other() => Environment.Exit(1); }" + OpenNotebook.Declaring("second look")));
+        var running = notebook.RunAsync("Console.Write(1); while (true);");
+        await notebook.Printed.Task;
+
+        Assert.Contains("first look", await first.CrashAsync(Stop));
+        Assert.Contains("second look", await second.CrashAsync(Stop));
+        Assert.Contains("wb-replay", await first.AskAsync("close-up", ShownStage.Question(first.Name), Stop));
+        var other = second.Name.Replace("Mine", "Other", StringComparison.Ordinal);
+        Assert.StartsWith("refusal\nThe class", await second.AskAsync("reel", ShownStage.Question(other), Stop));
+        Assert.StartsWith("refusal\nThe library does not know", await second.AskAsync("editor", "", Stop));
+
+        Assert.False(running.IsCompleted);
+        notebook.Interrupt();
+        await running;
+    }
+
+    [Fact]
+    public async Task A_stage_that_never_ends_is_stopped_and_holds_up_no_other()
+    {
+        await using var notebook = await OpenNotebook.StartAsync();
+        var election = new ShownStage(await notebook.ShowAsync(OpenNotebook.Election));
+        var stuck = new ShownStage(await notebook.ShowAsync(OpenNotebook.Declaring("", "Thread.Sleep(-1);")));
+        var endless = new ShownStage(await notebook.ShowAsync(
+            OpenNotebook.Declaring("", "try { Entered.Release(); while (true); } finally { Left.Release(); }")));
+        using var reader = new CancellationTokenSource();
+        var asked = endless.CrashAsync(reader.Token);
+        await notebook.ShowAsync("await Mine.Entered.WaitAsync();");
+        Assert.Contains(Crashes, await election.CrashAsync(Stop));
+
+        await reader.CancelAsync();
+
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => asked);
+        await notebook.ShowAsync("await Mine.Left.WaitAsync();");
+        foreach (var stage in new[] { endless, stuck })
+        {
+            var reply = await notebook.Outputs.Questions.AskAsync(
+                "reel", ShownStage.Question(stage.Name), TimeSpan.FromSeconds(0.5), Stop);
+            Assert.Matches("^The stage (was stopped|is stuck) after 0.5 s", reply.Text);
+        }
+
+        Assert.Contains(Crashes, await election.CrashAsync(Stop));
+        Assert.StartsWith("answer", await endless.AskAsync("reel", ShownStage.Question(endless.Name, ""), Stop));
+    }
+
+    [Fact]
+    public async Task A_fresh_process_plays_the_librarys_stages_and_takes_no_new_class_for_an_old_one()
+    {
+        await using var notebook = await OpenNotebook.StartAsync();
+        var old = new ShownStage(await notebook.ShowAsync(OpenNotebook.Declaring("old", "Environment.Exit(3);")));
+        var election = new ShownStage(await notebook.ShowAsync(OpenNotebook.Election));
+
+        Assert.StartsWith("refusal\nThe process that runs the cells has ended", await old.CrashAsync(Stop));
+        Assert.Contains("fresh process", $"{await notebook.RunAsync("1")}");
+        Assert.Contains(Crashes, await election.CrashAsync(Stop));
+
+        await notebook.ShowAsync(OpenNotebook.Setup);
+        var again = new ShownStage(await notebook.ShowAsync(OpenNotebook.Declaring("new look")));
+        Assert.Equal(old.Name.Split('@')[0], again.Name.Split('@')[0]);
+        Assert.Contains("new look", await again.CrashAsync(Stop));
+        Assert.EndsWith("run the cells up to this one again.", await old.CrashAsync(Stop));
+    }
+
+    private static string Election(EditorOutputs outputs) =>
+        outputs.Prepare(new() { ["text/html"] = new ElectionStage().ToMimeBundle().Html })["text/html"];
+}

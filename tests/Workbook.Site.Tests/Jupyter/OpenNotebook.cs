@@ -1,0 +1,87 @@
+using System.Text.Json.Nodes;
+using Workbook.Site.Jupyter;
+using Workbook.Site.Tests.Exporting;
+using Xunit;
+
+namespace Workbook.Site.Tests.Jupyter;
+
+/// <summary>A kernel without its sockets: real cells, and outputs as an editor gets them.</summary>
+internal sealed class OpenNotebook : IAsyncDisposable
+{
+    internal const string Election = "new Workbook.Raft.ElectionStage()";
+
+    private readonly CancellationTokenSource _end = new();
+    private readonly KernelNotebook _notebook;
+    private string _html = "";
+
+    private OpenNotebook() =>
+        _notebook = new(AppContext.BaseDirectory, new KernelOutput((_, _, shown) => Take(shown), Outputs), _end.Token);
+
+    /// <summary>The first cell of a notebook.</summary>
+    internal static string Setup { get; } = $"""
+        #r "{Exports.Library}"
+        using System.Threading; using Workbook.Parts; using Workbook.Raft; using Workbook.Sim;
+        """;
+
+    internal EditorOutputs Outputs { get; } = new("");
+
+    /// <summary>Ends when a cell has printed something.</summary>
+    internal TaskCompletionSource Printed { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    internal static async Task<OpenNotebook> StartAsync()
+    {
+        var notebook = new OpenNotebook();
+        await notebook.ShowAsync(Setup);
+        return notebook;
+    }
+
+    /// <summary>A cell that declares and shows a stage, with code for the crash of s2.</summary>
+    internal static string Declaring(string look, string onCrash = "") => $$"""
+        class Mine() : SystemStage<RaftCluster, RaftRules>(RaftRules.Table)
+        {
+            public static readonly SemaphoreSlim Entered = new(0), Left = new(0);
+            protected override string Invitation => "Click.";
+            protected override string Introduction => "Three servers.";
+            protected override string Opening => "seed 1";
+            protected override string Layout => "s1 s2 s3";
+            protected override TimeSpan Pace => TimeSpan.FromMilliseconds(60);
+            protected override RaftCluster Boot(Schedule schedule, RaftRules rules) => new(3, schedule, rules);
+            protected override MachineLook Look(Process process) => new("{{look}}");
+            protected override string Explain(TraceRecord record)
+            {
+                if (!Run["s2"].IsUp) { {{onCrash}} }
+                return null;
+            }
+        }
+        new Mine()
+        """;
+
+    /// <summary>Runs a cell, and returns its reply.</summary>
+    internal Task<JsonObject> RunAsync(string code) =>
+        _notebook.RunAsync(new JupyterRequest(null!, [], [], "execute_request", new() { ["code"] = code }));
+
+    /// <summary>Runs a cell that must succeed, and returns the last HTML that was shown.</summary>
+    internal async Task<string> ShowAsync(string code)
+    {
+        var reply = await RunAsync(code);
+        Assert.True((string?)reply["status"] == "ok", $"{reply}");
+        return _html;
+    }
+
+    internal void Interrupt() => _notebook.Interrupt();
+
+    public async ValueTask DisposeAsync()
+    {
+        if (_end.IsCancellationRequested) return;
+        await _end.CancelAsync();
+        await _notebook.DisposeAsync();
+        await Outputs.DisposeAsync();
+        _end.Dispose();
+    }
+
+    private void Take(JsonObject content)
+    {
+        _html = (string?)content["data"]?["text/html"] ?? _html;
+        if (content["text"] is not null) Printed.TrySetResult();
+    }
+}
