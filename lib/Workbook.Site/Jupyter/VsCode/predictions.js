@@ -2,6 +2,8 @@
 // are not part of this cell's page, so a gap as high as the screen keeps them out of sight instead.
 // The open <details> is the only state, so nothing here has to listen to clicks.
 const style = `
+  .prediction, .prediction div { width: auto; }
+  .prediction { margin-right: 10px; }
   .choice { border: 1px solid #8886; border-radius: 6px; margin: 6px 0; }
   .choice summary { padding: 6px 10px; }
   summary { cursor: pointer; }
