@@ -12,7 +12,7 @@ internal static partial class EditorRules
     /// <summary>One sentence for each rule that a cell of this notebook breaks.</summary>
     public static IEnumerable<string> Broken(string path, Cell cell)
     {
-        foreach (var phrase in OnlyOnTheSite().Matches(cell.Source).Select(match => match.Value))
+        foreach (var phrase in SitePhrases(cell.Source))
             yield return $"Cell {cell.Id} says “{phrase}”, but its reader may be in an editor: write what is true in both places.";
         if (cell.IsSourceHidden || cell.IsOutputHidden)
             yield return $"Cell {cell.Id} is collapsed, and no tag says so: tag it, or delete its metadata “jupyter”.";
@@ -28,6 +28,10 @@ internal static partial class EditorRules
                 yield return $"Cell {cell.Id} links to #{link["anchor"]}: spell it as Jupyter does, like the heading but with hyphens for spaces.";
         }
     }
+
+    /// <summary>A text's common phrases about things that only the site has.</summary>
+    public static IEnumerable<string> SitePhrases(string text) =>
+        OnlyOnTheSite().Matches(text).Select(match => match.Value);
 
     private static bool IsOneFold(string text) =>
         text.StartsWith($"{SolutionFold}\n\n", StringComparison.Ordinal)
