@@ -59,11 +59,14 @@ public sealed record Cell(string Id, CellKind Kind, string Source, IReadOnlyList
     /// <summary>Pasted pictures, as <c>data:</c> addresses by name; or null.</summary>
     public IReadOnlyDictionary<string, string>? Attachments { get; init; }
 
-    /// <summary>Whether the author collapsed the code, and no tag asks for that.</summary>
+    /// <summary>Whether the author collapsed code that is not folded anyway.</summary>
     public bool IsSourceHidden { get; init; }
 
     /// <summary>Whether the author collapsed the output, and no tag asks for that.</summary>
     public bool IsOutputHidden { get; init; }
+
+    /// <summary>Whether editors should fold the code: a tag says so, or it only sets up.</summary>
+    internal bool IsCodeFolded => Has(CellTag.FoldingCode) || SetupLines.AreAll(Source);
 
     /// <summary>One sentence when the code is only shown; null when it runs.</summary>
     internal string? WhyNotRun =>

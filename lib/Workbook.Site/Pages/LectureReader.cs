@@ -1,6 +1,5 @@
 using System.Globalization;
 using System.Net;
-using System.Text.RegularExpressions;
 using Workbook.Site.Notebooks;
 using Workbook.Site.Sources;
 
@@ -221,18 +220,4 @@ public static class LectureReader
         < 100 => elapsed.TotalSeconds.ToString("0.0", CultureInfo.InvariantCulture) + " s",
         _ => elapsed.TotalMinutes.ToString("0.0", CultureInfo.InvariantCulture) + " min",
     };
-}
-
-/// <summary>The <c>#r</c> and <c>using</c> lines that open a cell. The page folds them.</summary>
-internal static partial class SetupLines
-{
-    /// <summary>The number of these lines, including the blank lines that follow them.</summary>
-    public static int Count(string code) =>
-        Setup().Match(code.TrimEnd() + "\n").Value.Count(character => character == '\n');
-
-    /// <summary>Whether the cell has nothing else.</summary>
-    public static bool AreAll(string code) => Count(code) == code.TrimEnd().Split('\n').Length;
-
-    [GeneratedRegex("""\A((#r "[^"\n]*"|using (static |\w+ = )?[\w.]+;)\s*\n)+""")]
-    private static partial Regex Setup();
 }

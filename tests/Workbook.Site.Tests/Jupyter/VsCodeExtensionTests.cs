@@ -67,6 +67,8 @@ public sealed class VsCodeExtensionTests(SiteInBrowser site) : IDisposable
 
         foreach (var json in Notebooks.Select(File.ReadAllText).Append(everyTag))
         {
+            // A reader's own notebook may have tags alone.
+            var opened = json == everyTag ? json.Replace("source_hidden", "other", StringComparison.Ordinal) : json;
             var folded = await open.Page.EvaluateAsync<int[]>("""
                 async ([script, json]) => {
                   const cells = JSON.parse(json).cells.map(
@@ -85,7 +87,7 @@ public sealed class VsCodeExtensionTests(SiteInBrowser site) : IDisposable
                   for (const listener of listeners) await listener();
                   return folded;
                 }
-                """, new[] { script, json });
+                """, new[] { script, opened });
 
             Assert.Equal(
                 from cell in JsonNode.Parse(json)!["cells"]!.AsArray().Index()

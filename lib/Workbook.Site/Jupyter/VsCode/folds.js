@@ -5,8 +5,9 @@ const foldingTags = ["solution", "hide-input", "hide-cell", "remove-input", "rem
 const seen = new WeakSet();
 
 function isFolded(cell) {
-  const tags = cell.metadata.metadata?.tags ?? [];
-  return cell.kind === NotebookCellKind.Code && tags.some(tag => foldingTags.includes(tag));
+  const { tags = [], jupyter } = cell.metadata.metadata ?? {};
+  return cell.kind === NotebookCellKind.Code
+    && (jupyter?.source_hidden || tags.some(tag => foldingTags.includes(tag)));
 }
 
 // An editor forgets the folds that it gets before it shows any cell. And if the command does not

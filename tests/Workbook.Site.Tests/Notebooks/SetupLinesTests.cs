@@ -1,7 +1,7 @@
-using Workbook.Site.Pages;
+using Workbook.Site.Notebooks;
 using Xunit;
 
-namespace Workbook.Site.Tests.Pages;
+namespace Workbook.Site.Tests.Notebooks;
 
 /// <summary>The folding of setup lines at the top of a cell.</summary>
 public sealed class SetupLinesTests

@@ -1,0 +1,17 @@
+using System.Text.RegularExpressions;
+
+namespace Workbook.Site.Notebooks;
+
+/// <summary>The <c>#r</c> and <c>using</c> lines that open a cell. The page folds them.</summary>
+internal static partial class SetupLines
+{
+    /// <summary>The number of these lines, including the blank lines that follow them.</summary>
+    public static int Count(string code) =>
+        Setup().Match(code.TrimEnd() + "\n").Value.Count(character => character == '\n');
+
+    /// <summary>Whether the cell has nothing else.</summary>
+    public static bool AreAll(string code) => Count(code) == code.TrimEnd().Split('\n').Length;
+
+    [GeneratedRegex("""\A((#r "[^"\n]*"|using (static |\w+ = )?[\w.]+;)\s*\n)+""")]
+    private static partial Regex Setup();
+}
