@@ -1,6 +1,5 @@
 using System.Globalization;
 using System.Net;
-using System.Text.RegularExpressions;
 using Workbook.Site.Notebooks;
 using Workbook.Site.Sources;
 
@@ -43,7 +42,7 @@ public static class LectureReader
             .ToArray();
         return new StudySteps(
             Math.Max(1, text.Sum(cell => MarkdownText.Sections(cell.Source))),
-            text.Count(Predictions.IsOne),
+            text.Count(Prediction.IsOne),
             text.Count(cell => KindOf(cell) == CellTag.Exercise));
     }
 
@@ -55,11 +54,11 @@ public static class LectureReader
     {
         var read = Visible(notebook).Where(cell => !cell.Has(CellTag.Solution, CellTag.HideCell)).ToList();
         var text = read.Where(cell => cell.Kind == CellKind.Markdown)
-            .Select(cell => Predictions.IsOne(cell) ? cell.Source : Folds.MainPath(cell.Source));
+            .Select(cell => Prediction.IsOne(cell) ? cell.Source : Folds.MainPath(cell.Source));
         var words = text.Sum(source => source.Split([' ', '\n'], StringSplitOptions.RemoveEmptyEntries).Length);
         var seconds = words / 3
             + 40 * read.Count(cell => cell.Kind == CellKind.Code && !SetupLines.AreAll(cell.Source))
-            + 30 * read.Count(Predictions.IsOne)
+            + 30 * read.Count(Prediction.IsOne)
             + 360 * read.Count(cell => cell.Kind == CellKind.Markdown && KindOf(cell) == CellTag.Exercise);
         return Math.Max(5, (int)Math.Round(seconds / 300.0) * 5);
     }
@@ -132,7 +131,7 @@ public static class LectureReader
                     CanRun = runnable.Contains(cell.Id) && cell.WhyNotRun is null,
                 }],
                 _ when cell.Has(CellTag.RemoveCell) => [],
-                CellKind.Markdown when Predictions.IsOne(cell) => [predictions.Read(cell)],
+                CellKind.Markdown when Prediction.IsOne(cell) => [predictions.Read(cell)],
                 CellKind.Markdown => Text(cell, markdown),
                 _ => [new TextBlock($"<pre class=\"code\">{WebUtility.HtmlEncode(cell.Source)}</pre>", KindOf(cell))],
             };
@@ -182,7 +181,7 @@ public static class LectureReader
     /// </summary>
     private static IEnumerable<PageBlock> Text(Cell cell, MarkdownText markdown)
     {
-        var sections = markdown.ToSections(cell.Source);
+        var sections = markdown.ToSections(cell.Has(CellTag.Solution) ? Folds.Opened(cell.Source) : cell.Source);
         if (KindOf(cell) is not { } kind)
             return sections.Select(section => new TextBlock(section.Html, null) { Level = section.Level });
         var isExercise = kind == CellTag.Exercise && !cell.Tags.Contains(CellTag.Solution);
@@ -221,18 +220,4 @@ public static class LectureReader
         < 100 => elapsed.TotalSeconds.ToString("0.0", CultureInfo.InvariantCulture) + " s",
         _ => elapsed.TotalMinutes.ToString("0.0", CultureInfo.InvariantCulture) + " min",
     };
-}
-
-/// <summary>The <c>#r</c> and <c>using</c> lines that open a cell. The page folds them.</summary>
-internal static partial class SetupLines
-{
-    /// <summary>The number of these lines, including the blank lines that follow them.</summary>
-    public static int Count(string code) =>
-        Setup().Match(code.TrimEnd() + "\n").Value.Count(character => character == '\n');
-
-    /// <summary>Whether the cell has nothing else.</summary>
-    public static bool AreAll(string code) => Count(code) == code.TrimEnd().Split('\n').Length;
-
-    [GeneratedRegex("""\A((#r "[^"\n]*"|using (static |\w+ = )?[\w.]+;)\s*\n)+""")]
-    private static partial Regex Setup();
 }
