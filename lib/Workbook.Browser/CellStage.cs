@@ -15,6 +15,7 @@ internal sealed class CellStage
 {
     private const int MostText = 1 << 20;
     private const int MostValues = 1000;
+    private const int MostOfValues = 64 << 20;
     private const int LeftOut = -1;
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);
 
@@ -26,6 +27,8 @@ internal sealed class CellStage
     private int _printed;
     private int _places;
     private int _values;
+    private long _ofValues;
+    private bool _isFull;
 
     /// <param name="cell">
     /// The cell's name, which prefixes its ids. It is null for a hidden cell that runs only because
@@ -35,13 +38,17 @@ internal sealed class CellStage
     {
         _isSeen = cell is not null;
         _reader = new OutputReader(new PageIds($"run of {cell}"), text => $"<pre>{WebUtility.HtmlEncode(text)}</pre>");
-        Console.SetOut(new StageWriter(this, isError: false));
-        Console.SetError(new StageWriter(this, isError: true));
-        CellFunctions.Stage = this;
+        CurrentStage.Begin(this);
     }
 
     /// <summary>Pictures use the plain text as their description.</summary>
     internal bool WithPlainText => true;
+
+    internal string? WhyNoInput =>
+        "A page can't ask for input, so the console's input is empty. Put the text into a variable.";
+
+    /// <summary>A page's only thread can't wait for the reader.</summary>
+    internal string? AskLine(string _) => null;
 
     internal void Print(bool isError, ReadOnlySpan<char> text)
     {
@@ -62,7 +69,14 @@ internal sealed class CellStage
     internal long Show(Dictionary<string, string> data)
     {
         EndText();
-        if (_values++ >= MostValues) return LeftOut;
+        _ofValues += data.Values.Sum(text => (long)text.Length);
+        if (_values++ >= MostValues || _ofValues > MostOfValues)
+        {
+            if (!_isFull) Send(_places++, new StreamOutput(true, "… further values are not shown.\n"));
+            _isFull = true;
+            return LeftOut;
+        }
+
         Send(_places, new DisplayOutput(data));
         return _places++;
     }
@@ -105,7 +119,8 @@ internal sealed class CellStage
 
     private void Send(int place, CellOutput output)
     {
-        if (!_isSeen) return;
+        // The page puts all output under the running cell, so late output of another is dropped.
+        if (!_isSeen || CurrentStage.Latest != this) return;
         var html = OutputHtml.Of(_reader.Read(output));
         Program.Show(place, html);
         MarkThrown(html);

@@ -67,7 +67,6 @@ internal static class HostProgram
     private static void RunCells(MessagePipe<HostReport, HostRequest> pipe, string mark)
     {
         if (pipe.Receive() is not StartNotebook start) return;
-        Interruption.ProtectProcess();
         var session = new HostSession(pipe, start, mark);
         AppDomain.CurrentDomain.ProcessExit += (_, _) => session.Leave(new ProcessExits(Environment.ExitCode));
         AppDomain.CurrentDomain.UnhandledException += (_, thrown) =>

@@ -10,11 +10,11 @@ namespace Workbook.Cli.Commands;
 /// </summary>
 internal sealed class RunTranscript(IAnsiConsole console, PrivatePaths paths)
 {
-    private readonly HashSet<DisplayOutput> _shown = [];
+    private readonly Dictionary<int, IReadOnlyList<CellOutput>> _shown = [];
 
     internal void Cell(CellProgress progress, CellRun run)
     {
-        _shown.UnionWith(run.Outputs.OfType<DisplayOutput>());
+        _shown[progress.Index] = run.Outputs;
         run = paths.HideInErrors(run);
         var (mark, colour) = run.Outcome switch
         {
@@ -32,13 +32,13 @@ internal sealed class RunTranscript(IAnsiConsole console, PrivatePaths paths)
 
     internal void Summary(Notebook notebook, NotebookRun run)
     {
-        // A terminal can't change its old lines, so updates by later cells come at the end.
+        // A terminal can't change its old lines, so updates and background output come at the end.
         foreach (var (index, cell) in run.Cells.Index())
         {
-            foreach (var updated in cell.Outputs.OfType<DisplayOutput>().Except(_shown))
+            foreach (var updated in News(_shown.GetValueOrDefault(index, []), cell.Outputs))
             {
                 console.MarkupLine($"↻ [bold]{index + 1}[/] [grey]updated later[/]");
-                Show(updated);
+                Show(paths.HideInErrors(cell with { Outputs = [updated] }).Outputs[0]);
             }
         }
 
@@ -50,6 +50,15 @@ internal sealed class RunTranscript(IAnsiConsole console, PrivatePaths paths)
             + $"{(skipped > 0 ? $", {skipped} skipped" : "")}"
             + $"{(notRun > 0 ? $", {notRun} not run" : "")}, {Seconds(run.Elapsed)}");
     }
+
+    private static IEnumerable<CellOutput> News(IReadOnlyList<CellOutput> before, IReadOnlyList<CellOutput> now) =>
+        now.Select((output, place) => (output, before.ElementAtOrDefault(place)) switch
+        {
+            var (_, old) when output == old => null,
+            (StreamOutput text, StreamOutput old) when text.Text.StartsWith(old.Text, StringComparison.Ordinal) =>
+                text with { Text = text.Text[old.Text.Length..] },
+            _ => output,
+        }).OfType<CellOutput>();
 
     private void Show(CellOutput output)
     {

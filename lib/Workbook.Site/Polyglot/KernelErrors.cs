@@ -54,6 +54,7 @@ internal static partial class KernelErrors
             .ToList();
         var text = string.Join('\n', lines.TakeWhile(line => !line.StartsWith("   at ", StringComparison.Ordinal)))
             .Trim();
+        text = CellErrors.Cut(text);
         // The frames below the last cell belong to the kernel.
         var last = frames.FindLastIndex(frame => frame.Contains("Submission#", StringComparison.Ordinal));
         var trace = string.Join('\n', frames.Take(last < 0 ? frames.Count : last + 1).Take(LongestTrace));

@@ -210,6 +210,7 @@ internal sealed class PolyglotRun(
     private Dictionary<string, string>? Fits(int index, Dictionary<string, string> values, bool isNew)
     {
         if (values.Count == 0) return null;
+        if (values.TryGetValue("text/plain", out var text)) values["text/plain"] = ValueForms.Cut(text);
         var bytes = DisplayAllowance.BytesOf(values);
         if (_allowances[index].Take(bytes, isNew)) return values;
         _record.Of(index).Withhold(bytes);

@@ -1,4 +1,5 @@
 using Workbook.Site.Notebooks;
+using Workbook.Site.Running.Host;
 
 namespace Workbook.Site.Running;
 
@@ -10,6 +11,7 @@ internal sealed class RunRecord(IReadOnlyList<Cell> cells, RunOptions options, I
 {
     private readonly CellRecord[] _records = [.. cells.Select(_ => new CellRecord(options))];
     private readonly CellRun[] _runs = new CellRun[cells.Count];
+    private readonly string?[] _failedWork = new string?[cells.Count];
     private volatile int _current;
 
     /// <summary>The index of the cell that runs.</summary>
@@ -28,6 +30,16 @@ internal sealed class RunRecord(IReadOnlyList<Cell> cells, RunOptions options, I
     /// <summary>Tells what the cell that runs is waiting for.</summary>
     internal void Note(string note) => Tell(_current, null, note);
 
+    /// <summary>
+    /// A cell's background work has not caught an exception. A program would have crashed, so the
+    /// cell fails, even if it has ended.
+    /// </summary>
+    internal void FailWork(int index, ErrorOutput error)
+    {
+        _records[index].Add(error);
+        _failedWork[index] ??= $"Its background work has failed. {CellErrors.Sentence(error)}";
+    }
+
     /// <summary>A cell has ended.</summary>
     internal void End(
         int index, CellOutcome outcome, string? reason, IReadOnlyList<ErrorOutput> errors, TimeSpan elapsed)
@@ -37,8 +49,8 @@ internal sealed class RunRecord(IReadOnlyList<Cell> cells, RunOptions options, I
             (outcome, reason) = (CellOutcome.NotRun, why);
         if (outcome == CellOutcome.Failed && cells[index].Has(CellTag.RaisesException))
             outcome = CellOutcome.Succeeded;
-        _runs[index] = new CellRun(cells[index].Id, outcome, reason, _records[index].Outputs(), elapsed);
-        Tell(index, _runs[index], null);
+        _runs[index] = new CellRun(cells[index].Id, outcome, reason, [], elapsed);
+        Tell(index, Latest(index), null);
     }
 
     /// <summary>The cells after one that ended the process are not run.</summary>
@@ -61,8 +73,14 @@ internal sealed class RunRecord(IReadOnlyList<Cell> cells, RunOptions options, I
     /// The whole run. Outputs are read once more: what cells show may have changed after they
     /// ended.
     /// </summary>
-    internal NotebookRun Whole(TimeSpan elapsed) =>
-        new([.. _runs.Select((run, index) => run with { Outputs = _records[index].Outputs() })], elapsed);
+    internal NotebookRun Whole(TimeSpan elapsed) => new([.. _runs.Select((_, index) => Latest(index))], elapsed);
+
+    private CellRun Latest(int index)
+    {
+        var run = _runs[index] with { Outputs = _records[index].Outputs() };
+        var fails = run.Outcome == CellOutcome.Succeeded && !cells[index].Has(CellTag.RaisesException);
+        return fails && _failedWork[index] is { } why ? run with { Outcome = CellOutcome.Failed, Reason = why } : run;
+    }
 
     private void Tell(int index, CellRun? run, string? note) =>
         progress?.Report(new CellProgress(index, cells.Count, cells[index], run, note));

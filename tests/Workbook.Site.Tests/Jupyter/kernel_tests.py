@@ -2,12 +2,18 @@
 import contextlib
 import os
 import socket
+import tempfile
 import unittest
 
 import jupyter_kernel_test
 from jupyter_client.session import Session
 
 PATIENCE = jupyter_kernel_test.TIMEOUT = 300
+
+
+def wait_for(folder):
+    """C# that waits until the test has made the folder "go". The kernel can be idle meanwhile."""
+    return f'System.Threading.SpinWait.SpinUntil(() => System.IO.Directory.Exists("{folder}/go"));'
 
 
 class Kernel(jupyter_kernel_test.KernelTests):
@@ -58,6 +64,115 @@ class Kernel(jupyter_kernel_test.KernelTests):
 
     def complete(self, code):
         return self.kc.complete(code, reply=True, timeout=PATIENCE)["content"]
+
+    def type_into(self, code, *lines):
+        """Runs a cell, answers its questions, and returns its value."""
+        waiting = list(lines)
+        reply, outputs = self.run_cell(code, stdin_hook=lambda _: self.kc.input(waiting.pop(0)))
+        self.assertEqual(("ok", []), (reply["status"], waiting), reply)
+        return outputs[-1]["data"]["text/plain"]
+
+    def next_output(self):
+        """The next text or value of any cell, with the id of its parent."""
+        while True:
+            message = self.kc.get_iopub_msg(timeout=PATIENCE)
+            if message["msg_type"] not in ("status", "execute_input"):
+                content = message["content"]
+                return message["parent_header"]["msg_id"], content.get("text") or content["data"]["text/plain"]
+
+    def start(self, code):
+        """Runs a cell to its end, leaves its output unread, and returns its id."""
+        reply = self.kc.execute(code, reply=True, timeout=PATIENCE)
+        self.assertEqual("ok", reply["content"]["status"], reply)
+        return reply["parent_header"]["msg_id"]
+
+    def test_input_is_asked_for_after_the_text_so_far(self):
+        cell = self.kc.execute('Console.Write("Name? "); $"Hello {Console.ReadLine()}!"')
+        question = self.kc.get_stdin_msg(timeout=PATIENCE)
+        text = self.kc.get_iopub_msg(timeout=PATIENCE)
+        while text["msg_type"] != "stream":
+            text = self.kc.get_iopub_msg(timeout=PATIENCE)
+        self.assertEqual((cell, "Name? "), (question["parent_header"]["msg_id"], text["content"]["text"]))
+        self.assertLessEqual(text["header"]["date"], question["header"]["date"])
+        self.kc.input("课程")
+        self.assertEqual((cell, "Hello 课程!"), self.next_output())
+        self.kc.get_shell_msg(timeout=PATIENCE)
+
+    def test_input_works_with_every_way_to_read(self):
+        self.assertEqual("a|", self.type_into('await Console.In.ReadLineAsync() + "|" + Console.ReadLine()', "a", ""))
+        self.assertEqual("97bc", self.type_into("Console.Read() + Console.ReadLine()", "abc"))
+        self.assertEqual("a\nb\n", self.type_into("Console.In.ReadToEnd()", "a", "b", ""))
+        self.assertEqual("a", self.type_into("await Task.Run(Console.ReadLine)", "a"))
+        self.assertEqual("True", self.type_into("Console.ReadLine() is null", "\x04"))
+
+    def test_input_ignores_stale_unsigned_and_malformed_replies(self):
+        def answer(question):
+            stdin, session = self.kc.stdin_channel.socket, self.kc.session
+            Session(key=b"a guess").send(stdin, "input_reply", {"value": "unsigned"}, question)
+            session.send(stdin, "input_reply", {"value": "stale"}, session.msg("input_request"))
+            for content in (b'{"value":5}', b'{"value":"\\ud800"}', b'{"value":"a","value":"b"}', b"{}"):
+                session.send(stdin, "input_reply", content, question)
+            session.send(stdin, "input_reply", {"value": "right"}, question)
+
+        self.assertEqual("right", self.run_cell("Console.ReadLine()", stdin_hook=answer)[1][0]["data"]["text/plain"])
+
+    def test_input_ends_at_an_interrupt_and_the_variables_stay(self):
+        self.run_cell("var name = \"old\";")
+        for code in ("name = Console.ReadLine();", "await Task.Yield(); name = Console.In.ReadToEnd();"):
+            reply = self.run_cell(code, stdin_hook=lambda _: self.km.interrupt_kernel())[0]
+            self.assertIn("still there", reply["evalue"])
+        self.assertEqual("old new", self.type_into('name + " " + Console.ReadLine()', "new"))
+
+    def test_input_is_empty_where_the_front_end_allows_none(self):
+        notice, value = self.run_cell("Console.ReadLine() is null", allow_stdin=False)[1]
+        self.assertIn("Nobody can type here", notice["text"])
+        self.assertEqual("True", value["data"]["text/plain"])
+
+    def test_input_of_background_work_ends_with_its_cell(self):
+        with tempfile.TemporaryDirectory() as folder:
+            self.run_cell('var reading = Task.Run(() => Console.ReadLine() ?? Console.ReadLine() ?? "none");'
+                          + wait_for(folder), stdin_hook=lambda _: os.mkdir(f"{folder}/go"))
+        self.assertEqual("none new", self.type_into('await reading + " " + Console.ReadLine()', "new"))
+
+    def test_background_output_comes_under_its_cell_while_the_kernel_is_idle(self):
+        with tempfile.TemporaryDirectory() as folder:
+            starter = self.start(f'_ = Task.Run(() => {{ {wait_for(folder)} Console.Write("late"); display(7); }});')
+            self.start("var other = 1;")
+            os.mkdir(f"{folder}/go")
+            self.assertEqual([(starter, "late"), (starter, "7")], [self.next_output(), self.next_output()])
+
+    def test_background_output_comes_under_its_cell_while_another_runs(self):
+        starter = self.start('var door = new TaskCompletionSource();'
+                             'var work = door.Task.ContinueWith(_ => Console.Write("first"));')
+        other = self.start('door.SetResult(); await work; Console.Write("second");')
+        self.assertEqual([(starter, "first"), (other, "second")], [self.next_output(), self.next_output()])
+
+    def test_background_errors_come_under_their_cell_and_the_variables_stay(self):
+        self.start("var survivor = 7; System.Threading.Timer timer;")
+        for work in ("new System.Threading.Thread(Fail).Start();", "_ = Task.Run(Fail);",
+                     "timer = new(_ => Fail(), null, 0, -1);",
+                     "async void Later() { await Task.Yield(); Fail(); } Later();"):
+            with tempfile.TemporaryDirectory() as folder:
+                starter = self.start(f'void Fail() {{ {wait_for(folder)} System.IO.File.OpenRead("gone"); }} {work}')
+                self.start("survivor++;")
+                os.mkdir(f"{folder}/go")
+                parent, text = self.next_output()
+            self.assertEqual(starter, parent, work)
+            self.assertRegex(text, "has failed. FileNotFoundException: .* file 'tests/")
+        self.assertEqual("11", self.value("survivor"))
+
+    def test_background_output_is_cut_with_a_notice(self):
+        starter = self.start("var valve = new TaskCompletionSource();"
+                             "var gush = valve.Task.ContinueWith(_ => Console.Write(new string('x', 3 << 20)));")
+        self.start("valve.SetResult(); await gush;")
+        (first, text), (second, notice) = self.next_output(), self.next_output()
+        self.assertEqual((starter, 1 << 20, starter), (first, len(text), second))
+        self.assertIn("output cut", notice)
+
+    def test_a_huge_value_is_cut(self):
+        text = self.value("new string('x', 50_000_000)")
+        self.assertLess(len(text), 1_100_000)
+        self.assertIn("The rest is cut", text[-200:])
 
     def test_an_interrupt_keeps_the_variables(self):
         self.run_cell("var kept = 7; void Spin() { for (;;) try { } catch { } }")

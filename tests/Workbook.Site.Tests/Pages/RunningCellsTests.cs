@@ -108,6 +108,22 @@ public sealed partial class RunningCellsTests(SiteInBrowser chromium)
     }
 
     [Fact]
+    public async Task A_cell_gets_no_input_and_its_endless_value_is_cut()
+    {
+        SkipWithoutProgram();
+        await using var open = await chromium.OpenFileAsync(
+            Path.Combine(Folder!, "05-raft.html"), "", 1280, 900, ColorScheme.Light, scripts: true);
+        var cell = await CellOnPage.FindAsync(open.Page, "new RaftCluster(servers: 5, seed: 7)");
+
+        await cell.WriteAsync("var self = new List<object>();\nself.Add(self);\nConsole.ReadLine();\nself");
+        await cell.Run.ClickAsync();
+
+        await Assertions.Expect(cell.Output)
+            .ToContainTextAsync("the value contains itself", new() { Timeout = Patience.Timeout });
+        await Assertions.Expect(cell.Output).ToContainTextAsync("A page can't ask for input");
+    }
+
+    [Fact]
     public async Task Editing_a_cell_includes_its_folded_using_lines()
     {
         SkipWithoutProgram();

@@ -22,9 +22,6 @@ public sealed class BrokenCellsTests : IDisposable
     [InlineData(
         "class Peer { public async Task Ask() { await Ask(); } }\nawait new Peer().Ask();",
         "The stack overflowed: Ask in cell 2 calls itself endlessly.")]
-    [InlineData(
-        "new System.Threading.Thread(() => throw new InvalidOperationException(\"lost\")).Start(); await Task.Delay(-1);",
-        "An uncaught exception on a cell's thread ended the process: lost")]
     [InlineData("System.Diagnostics.Process.GetCurrentProcess().Kill(); await Task.Delay(-1);",
         "The process was ended by SIGKILL (someone killed it, or the machine ran out of memory).")]
     public async Task A_cell_that_ends_the_process_fails_with_the_reason(string source, string reason)
@@ -150,7 +147,7 @@ public sealed class BrokenCellsTests : IDisposable
             options,
             "var line = new string('x', 1023);\nfor (var i = 0; i < 100 * 1024; i++) Console.WriteLine(line);\n\"done\"",
             "\"and on\"",
-            "new string('x', 2 << 20)");
+            "HTML(new string('x', 2 << 20))");
 
         Assert.Equal(0, run.Failed);
         Assert.Equal(1 << 20, Assert.IsType<StreamOutput>(run.Cells[0].Outputs[0]).Text.Length);

@@ -13,6 +13,9 @@ namespace Workbook.Site.Running.Host;
 internal static partial class CellErrors
 {
     private const int LongestTrace = 20;
+    private const int MostCauses = 10;
+    private const int LongestText = 100_000;
+    private const int LongestSentence = 1000;
 
     internal static ErrorOutput From(Exception exception)
     {
@@ -32,24 +35,52 @@ internal static partial class CellErrors
         }
 
         var trace = Frames(exception).ToList();
-        for (var cause = exception.InnerException; cause != null; cause = cause.InnerException)
+        var cause = exception.InnerException;
+        for (var told = 0; cause != null && told < MostCauses; told++, cause = cause.InnerException)
         {
-            trace.Add($"because of {NameOf(cause)}: {cause.Message}");
+            trace.Add($"because of {NameOf(cause)}: {MessageOf(cause)}");
             trace.AddRange(Frames(cause));
         }
 
-        return new ErrorOutput(NameOf(exception), exception.Message, string.Join('\n', trace));
+        if (cause != null) trace.Add("… Further causes are left out.");
+        return new ErrorOutput(NameOf(exception), MessageOf(exception), Cut(string.Join('\n', trace)));
     }
+
+    /// <summary>The start of a huge text, with a notice; any other text as it is.</summary>
+    internal static string Cut(string text, int longest = LongestText) => text.Length <= longest
+        ? text
+        : $"{text[..(char.IsHighSurrogate(text[longest - 1]) ? longest - 1 : longest)]}… The rest is cut.";
+
+    /// <summary>Whether a cell's code is on the exception's stack.</summary>
+    internal static bool PassedThroughCell(Exception exception) =>
+        new StackTrace(exception, fNeedFileInfo: true).GetFrames().Any(IsCell);
 
     /// <summary>The error in one sentence, for where there is no room for more.</summary>
     internal static string Sentence(ErrorOutput error)
     {
-        var message = error.Message.ReplaceLineEndings("\n").Split('\n')[0];
+        var message = Cut(error.Message.ReplaceLineEndings("\n").Split('\n')[0], LongestSentence);
         var line = error.Trace.Split('\n', 2)[0];
         var place = line.StartsWith("line ", StringComparison.Ordinal)
             || line.Contains(", line ", StringComparison.Ordinal) ? $" ({line})" : "";
         return $"{error.Name}: {message}{place}";
     }
+
+    private static string MessageOf(Exception exception)
+    {
+        if (exception is InvalidOperationException && new StackTrace(exception).GetFrames().Any(ReadsKey))
+            return "A cell can't read single keys: use Console.ReadLine().";
+        try
+        {
+            return Cut(exception.Message ?? "");
+        }
+        catch (Exception failure)
+        {
+            return $"Its Message has thrown a {NameOf(failure)}.";
+        }
+    }
+
+    private static bool ReadsKey(StackFrame frame) =>
+        frame.GetMethod() is { Name: "ReadKey" or "get_KeyAvailable", DeclaringType.Namespace: "System" };
 
     private static string NameOf(Exception exception)
     {
@@ -65,8 +96,9 @@ internal static partial class CellErrors
         return frames.Take(last < 0 ? frames.Length : last + 1).Where(IsReaders).Select(Text).Take(LongestTrace);
     }
 
+    /// <summary>The compiler puts the notebook's folder before a cell's name.</summary>
     private static bool IsCell(StackFrame frame) =>
-        frame.GetFileName()?.StartsWith("cell ", StringComparison.Ordinal) == true;
+        Path.GetFileName(frame.GetFileName())?.StartsWith("cell ", StringComparison.Ordinal) == true;
 
     private static bool IsReaders(StackFrame frame)
     {

@@ -39,7 +39,7 @@ internal static partial class CompilerErrors
     private static partial Regex UsingDeclaration();
 
     private static ErrorOutput From(Compilation cell, Diagnostic error) =>
-        new(error.Id, Message(cell, error), Place(error.Location));
+        new(error.Id, CellErrors.Cut(Message(cell, error)), CellErrors.Cut(Place(error.Location)));
 
     private static string Message(Compilation cell, Diagnostic error) => error.Id switch
     {

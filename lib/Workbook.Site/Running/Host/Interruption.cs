@@ -1,4 +1,3 @@
-using System.Runtime.ExceptionServices;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp;
 using Microsoft.CodeAnalysis.CSharp.Syntax;
@@ -36,9 +35,8 @@ public static class Interruption
         return pause;
     }
 
-    /// <summary>Keeps the process alive when a check throws in a timer or a thread.</summary>
-    internal static void ProtectProcess() =>
-        ExceptionHandling.SetUnhandledExceptionHandler(thrown => thrown is InterruptedException);
+    /// <summary>Whether a check has thrown this. That is no error of a timer or a thread.</summary>
+    internal static bool Caused(Exception thrown) => thrown.GetBaseException() is InterruptedException;
 
     /// <summary>Makes the caller, and all tasks that it starts, obey an interrupt.</summary>
     internal static void Obey(CancellationToken interrupt) => OfThisCell.Value = interrupt;

@@ -1,0 +1,59 @@
+using System.Net;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+
+namespace Workbook.Site.Jupyter;
+
+/// <summary>Asks the reader for a line, over Jupyter's stdin channel.</summary>
+internal sealed class KernelInput
+{
+    /// <summary>Consoles send this for Ctrl-D.</summary>
+    private const string EndOfInput = "\u0004";
+
+    private readonly MessageFormat _format;
+    private volatile Question? _open;
+
+    internal KernelInput(EndPoint address, MessageFormat format)
+    {
+        _format = format;
+        Socket = new ZmqSocket(address, "ROUTER", (peer, frames) => Take(format.Read(peer, frames)));
+    }
+
+    internal ZmqSocket Socket { get; }
+
+    /// <summary>Whether the front end that sent a cell can answer.</summary>
+    internal static bool IsAllowed(JupyterRequest cell) =>
+        cell.Content["allow_stdin"]?.GetValueKind() == JsonValueKind.True;
+
+    /// <summary>Replaces any open question. The line is null for the end of the input.</summary>
+    internal Task<string?> AskAsync(JupyterRequest cell, string prompt)
+    {
+        var frames = _format.Write([], "input_request", cell, new() { ["prompt"] = prompt, ["password"] = false });
+        var question = _open = new Question([MessageFormat.IdIn(frames[^4]), MessageFormat.IdIn(cell.Header)]);
+        // Every front end gets the question, and the one that sent the cell knows it by its parent.
+        Socket.Publish(frames);
+        return question.Line.Task;
+    }
+
+    private void Take(JupyterRequest? reply)
+    {
+        if (reply?.Type != "input_reply" || _open is not { } question) return;
+        // Jupyter's own client names no parent. An editor does, so its late replies can be told.
+        if (reply.ParentId is not null && !question.Ids.Contains(reply.ParentId)) return;
+        try
+        {
+            if (reply.Content["value"] is JsonValue value && value.TryGetValue(out string? line))
+                question.Line.TrySetResult(line == EndOfInput ? null : line);
+        }
+        catch (InvalidOperationException)
+        {
+            // The text is not valid Unicode, so the question stays open.
+        }
+    }
+
+    /// <param name="Ids">The messages that a reply may name as its parent.</param>
+    private sealed record Question(string?[] Ids)
+    {
+        internal TaskCompletionSource<string?> Line { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    }
+}

@@ -1,0 +1,113 @@
+using System.Collections.Concurrent;
+using System.Diagnostics;
+using System.Runtime.CompilerServices;
+using System.Runtime.ExceptionServices;
+using Workbook.Site.Notebooks;
+
+namespace Workbook.Site.Running.Host;
+
+/// <summary>
+/// Reports the exceptions of background work under the cell that started the work. The process goes
+/// on, so the reader keeps the variables.
+/// </summary>
+internal sealed class BackgroundErrors
+{
+    /// <summary>A task may still be in use just after its exception, so searches repeat.</summary>
+    private const int SearchesInEditor = 3;
+
+    private const int PausePerSearchTime = 10;
+    private static readonly TimeSpan ShortestPause = TimeSpan.FromSeconds(0.5);
+
+    /// <summary>Handlers run outside the work's context, so each throw notes its cell.</summary>
+    private readonly ConditionalWeakTable<Exception, CellStage> _throwers = [];
+
+    private readonly ConcurrentQueue<(CellStage Stage, ErrorOutput Error)> _unobserved = [];
+    private readonly Lock _searching = new();
+    private int _searchesPerThrow = 1;
+    private volatile int _searchesLeft;
+
+    /// <summary>Takes over the handlers of the whole process.</summary>
+    internal BackgroundErrors()
+    {
+        AppDomain.CurrentDomain.FirstChanceException += (_, thrown) => Note(thrown.Exception);
+        TaskScheduler.UnobservedTaskException += (_, lost) => Keep(lost.Exception);
+        ExceptionHandling.SetUnhandledExceptionHandler(ReportUncaught);
+    }
+
+    /// <summary>
+    /// Searches between cells, too. Only editors want that: a rendered page must not depend on
+    /// the time of a search.
+    /// </summary>
+    internal void KeepSearching()
+    {
+        if (Interlocked.Exchange(ref _searchesPerThrow, SearchesInEditor) == SearchesInEditor) return;
+        new Thread(SearchForever) { IsBackground = true, Name = "failed tasks" }.Start();
+    }
+
+    /// <summary>
+    /// Reports the failed tasks that nobody can await any more. Only the garbage collector knows
+    /// them, so it runs if an exception was thrown lately.
+    /// </summary>
+    internal void SearchFailedTasks()
+    {
+        lock (_searching)
+        {
+            if (_searchesLeft > 0)
+            {
+                _searchesLeft--;
+                GC.Collect();
+                // A cell's finalizer that never returns must not stop the notebook.
+                var finalizers = new Thread(GC.WaitForPendingFinalizers) { IsBackground = true };
+                finalizers.Start();
+                finalizers.Join(TimeSpan.FromSeconds(5));
+            }
+
+            var found = new List<(CellStage Stage, ErrorOutput Error)>();
+            while (_unobserved.TryDequeue(out var failure)) found.Add(failure);
+            foreach (var (stage, error) in found.OrderBy(failure => $"{failure.Error}", StringComparer.Ordinal))
+                stage.Fail(error, isUncaught: false);
+        }
+    }
+
+    private void SearchForever()
+    {
+        for (var pause = ShortestPause; ;)
+        {
+            Thread.Sleep(pause);
+            var start = Stopwatch.GetTimestamp();
+            SearchFailedTasks();
+            pause = ShortestPause + (PausePerSearchTime * Stopwatch.GetElapsedTime(start));
+        }
+    }
+
+    private void Note(Exception thrown)
+    {
+        // A simulation reports the exceptions of its nodes itself. Without memory, a note would
+        // throw again.
+        if (SynchronizationContext.Current is not null || CurrentStage.Own is not { } stage) return;
+        if (thrown is OutOfMemoryException) return;
+        _throwers.AddOrUpdate(thrown, stage);
+        if (thrown is not OperationCanceledException) _searchesLeft = _searchesPerThrow;
+    }
+
+    /// <summary>Libraries abandon tasks on purpose, so only the reader's own code counts.</summary>
+    private void Keep(AggregateException lost)
+    {
+        foreach (var thrown in lost.Flatten().InnerExceptions)
+        {
+            if (thrown is not OperationCanceledException
+                && _throwers.TryGetValue(thrown, out var stage) && CellErrors.PassedThroughCell(thrown))
+            {
+                _unobserved.Enqueue((stage, CellErrors.From(thrown)));
+            }
+        }
+    }
+
+    private bool ReportUncaught(Exception thrown)
+    {
+        if (Interruption.Caused(thrown)) return true;
+        var stage = _throwers.TryGetValue(thrown, out var thrower) ? thrower : CurrentStage.Latest;
+        stage?.Fail(CellErrors.From(thrown), isUncaught: true);
+        return stage is not null;
+    }
+}

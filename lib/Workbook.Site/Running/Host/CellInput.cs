@@ -1,0 +1,47 @@
+using System.Collections.Concurrent;
+
+namespace Workbook.Site.Running.Host;
+
+/// <summary>One cell's wait for the lines that the reader types.</summary>
+/// <param name="mayAsk">Whether a reader is there to answer.</param>
+/// <param name="interrupt">The cell's interrupt.</param>
+internal sealed class CellInput(bool mayAsk, CancellationToken interrupt)
+{
+    private readonly BlockingCollection<string?> _lines = [];
+    private readonly CancellationTokenSource _over = CancellationTokenSource.CreateLinkedTokenSource(interrupt);
+
+    /// <summary>The reason why the cell can't ask; null when it can.</summary>
+    internal string? WhyNone => (mayAsk, _over.IsCancellationRequested) switch
+    {
+        (false, _) => "Nobody can type here, so the console's input is empty. "
+            + "Put the text into a variable, or run the cell in VS Code or JupyterLab.",
+        (_, true) => "This cell has ended, so its background work gets no input. Await that work in the cell.",
+        _ => null,
+    };
+
+    /// <summary>Asks for a line and waits; null when the input, or the cell, has ended.</summary>
+    internal string? Wait(Action ask)
+    {
+        try
+        {
+            // An editor shows one question at a time.
+            lock (_lines)
+            {
+                if (WhyNone is null) ask();
+                if (mayAsk) return _lines.Take(_over.Token);
+            }
+        }
+        catch (OperationCanceledException)
+        {
+            Interruption.Check();
+        }
+
+        return null;
+    }
+
+    /// <summary>Hands over the reader's line, or null for the end of the input.</summary>
+    internal void Give(string? line) => _lines.Add(line, CancellationToken.None);
+
+    /// <summary>Ends all waits, because the cell has ended.</summary>
+    internal void Close() => _over.Cancel();
+}

@@ -1,0 +1,88 @@
+using System.Collections.Concurrent;
+using System.Diagnostics;
+
+namespace Workbook.Site.Running.Host;
+
+/// <summary>
+/// The stages of all cells that have run, and the updates of their values. A stage outlives its
+/// cell, because background work may still use it.
+/// </summary>
+internal sealed class CellStages
+{
+    // An editor gets at most so much of a flood of updates. Only a value's latest update waits.
+    private const double UpdatesPerSecond = 500;
+    private const double UpdateBytesPerSecond = 4 << 20;
+    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(50);
+
+    private readonly ConcurrentDictionary<int, CellStage> _stages = [];
+    private readonly Dictionary<long, ShownAgain> _updates = [];
+    private readonly Lock _updating = new();
+    private readonly Stopwatch _clock = Stopwatch.StartNew();
+    private TimeSpan _updatesDue;
+    private long _shown;
+
+    internal CellStages(Action<HostReport> send, StartNotebook limits)
+    {
+        (Send, Limits) = (send, limits);
+        // Output can't start a timer itself: a simulation would take that for an escape. A thread
+        // also works when cells block the whole pool.
+        new Thread(FlushForever) { IsBackground = true, Name = "cell output" }.Start();
+    }
+
+    internal Action<HostReport> Send { get; }
+
+    internal StartNotebook Limits { get; }
+
+    /// <summary>Makes the stage of a cell that is about to run.</summary>
+    internal CellStage Add(RunCell cell, CancellationToken interrupt) =>
+        _stages[cell.Id] = new CellStage(cell.Id, this, new CellInput(cell.MayAsk, interrupt));
+
+    internal void Give(GiveLine given) => _stages.GetValueOrDefault(given.Cell)?.Input.Give(given.Line);
+
+    /// <summary>A new number for a shown value.</summary>
+    internal long NextValue() => Interlocked.Increment(ref _shown);
+
+    internal void Update(ShownAgain update)
+    {
+        lock (_updating)
+        {
+            _updates[update.Id] = update;
+            SendUpdates(evenIfEarly: false);
+        }
+    }
+
+    /// <summary>Sends all output that waits.</summary>
+    internal void Flush() => Flush(evenIfEarly: true);
+
+    private void FlushForever()
+    {
+        try
+        {
+            while (true)
+            {
+                Thread.Sleep(Pause);
+                Flush(evenIfEarly: false);
+            }
+        }
+        catch (Exception error) when (error is IOException or ObjectDisposedException)
+        {
+            // The runner is gone, and this process is about to end.
+        }
+    }
+
+    private void Flush(bool evenIfEarly)
+    {
+        foreach (var (_, stage) in _stages) stage.Flush();
+        lock (_updating) SendUpdates(evenIfEarly);
+    }
+
+    private void SendUpdates(bool evenIfEarly)
+    {
+        if (_updates.Count == 0 || (!evenIfEarly && _clock.Elapsed < _updatesDue)) return;
+        foreach (var update in _updates.Values) Send(update);
+        var bytes = _updates.Values.Sum(update => DisplayAllowance.BytesOf(update.Data));
+        var seconds = (_updates.Count / UpdatesPerSecond) + (bytes / UpdateBytesPerSecond);
+        _updatesDue = _clock.Elapsed + Pause + TimeSpan.FromSeconds(seconds);
+        _updates.Clear();
+    }
+}

@@ -1,0 +1,44 @@
+namespace Workbook.Site.Running.Host;
+
+/// <summary>
+/// Finds the cell to which the running code belongs. Tasks, threads and timers belong to the cell
+/// that started them, also after it has ended.
+/// </summary>
+internal static class CurrentStage
+{
+    private static readonly AsyncLocal<CellStage?> OfStarter = new(change =>
+    {
+        if (SynchronizationContext.Current is null) _ofDriver = change.CurrentValue;
+    });
+
+    /// <summary>
+    /// A simulation is no background work. It resumes its nodes through a synchronization context,
+    /// and they belong to the cell that drives it now, whichever cell started them.
+    /// </summary>
+    [ThreadStatic]
+    private static CellStage? _ofDriver;
+
+    /// <summary>The stage of the last cell that began.</summary>
+    internal static CellStage? Latest { get; private set; }
+
+    /// <summary>The stage of the caller's cell; null for code that no cell started.</summary>
+    internal static CellStage? Own => SynchronizationContext.Current is null ? OfStarter.Value : _ofDriver;
+
+    /// <summary>The stage that takes the caller's output.</summary>
+    internal static CellStage Value => Own ?? Latest
+        ?? throw new InvalidOperationException("Values can only be displayed while a notebook is running.");
+
+    /// <summary>
+    /// Gives the caller, and all work that it starts, to a cell. The console is set again, because
+    /// an earlier cell may have redirected it.
+    /// </summary>
+    internal static void Begin(CellStage stage)
+    {
+        Latest = OfStarter.Value = stage;
+        Console.SetOut(new StageWriter(isError: false));
+        Console.SetError(new StageWriter(isError: true));
+#pragma warning disable CA1416 // A browser has no input of its own, but it can use ours.
+        Console.SetIn(new StageReader());
+#pragma warning restore CA1416
+    }
+}
