@@ -23,15 +23,16 @@ public sealed class BackgroundWorkTests : IDisposable
         var run = await Sketch.RunAsync(
             _folder.Path,
             Gates,
-            "_ = Task.Run(() => Work(\"task\"));",
+            "Task.Run(() => { Work(\"task\"); return 1; })",
             "new Thread(() => Work(\"thread\")).Start();",
             "var timer = new Timer(_ => Work(\"timer\"), null, 0, -1);",
             "async void Later() { await gate.Task; Work(\"async\"); } Later();",
             "var kept = Console.Out; ThreadPool.QueueUserWorkItem(_ => Work(\"pool\"));",
             "gate.SetResult(); done.Wait(); kept.Write(\"own\");");
 
+        const string running = "[The task is still running. Await it to get its result.]";
         Assert.Equal(
-            ["", "task[task]", "thread[thread]", "timer[timer]", "async[async]", "pool[pool]", "own"],
+            ["", running + "task[task]", "thread[thread]", "timer[timer]", "async[async]", "pool[pool]", "own"],
             run.Cells.Select(cell => cell.Text()));
     }
 

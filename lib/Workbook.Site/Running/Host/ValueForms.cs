@@ -41,6 +41,8 @@ internal static class ValueForms
     internal static Dictionary<string, string> Of(
         object? value, IReadOnlyCollection<string> mimeTypes, bool withPlainText)
     {
+        // A formatter would wait for the task's result, and background work may never end.
+        if (value is Task { IsCompleted: false }) value = "The task is still running. Await it to get its result.";
         if (mimeTypes.Count == 0) mimeTypes = Formatter.GetPreferredMimeTypesFor(value?.GetType());
         var forms = new Dictionary<string, string>();
         var notices = "";
