@@ -62,15 +62,17 @@ public sealed partial class AuroraDatabase
             .Where(record => !crossed.Any(range => range.Annuls(record)))
             .GroupBy(record => record.Lsn)
             .ToDictionary(same => same.Key, same => same.MaxBy(record => record.Epoch)!);
+        var bridges = crossed.FindAll(range => !found.Keys.Any(lsn => lsn >= range.From && lsn <= range.To));
         var folded = states.SelectMany(state => state.Copies).Max(copy => copy.Folded);
         var end = folded;
         for (var lsn = folded + 1; ; lsn++)
         {
             // An interrupted recovery leaves a range that later writers have never seen, and it may
-            // cover their records. So only the newest range that begins here bridges a gap.
+            // cover their records. So only the newest range that begins here bridges a gap, and
+            // none in which a later recovery has kept a record.
             if (found.TryGetValue(lsn, out var record))
                 end = record.IsCpl || !rules.TruncateAtConsistencyPoint ? lsn : end;
-            else if (crossed.Where(range => range.From == lsn).MaxBy(range => range.Epoch) is { } range)
+            else if (bridges.Where(range => range.From == lsn).MaxBy(range => range.Epoch) is { } range)
                 lsn = range.To;
             else
                 break;
