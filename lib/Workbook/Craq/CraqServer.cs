@@ -98,8 +98,12 @@ public sealed class CraqServer(NodeId master, Configuration? first, CraqRules ru
     private ObjectVersion? Shown(string key, long committed)
     {
         var versions = Versions(key);
+
+        // A version drops older ones only when it is committed. It may look dirty again later,
+        // after this server has handed the tail's role to a new one.
+        var isOldestCommitted = rules.KeepOldVersions || IsClean(versions[0]);
         var shown = versions.LastOrDefault(version => version.Number <= committed)
-            ?? (rules.TakeNewerIfGone ? versions.FirstOrDefault(IsClean) : null);
+            ?? (rules.TakeNewerIfGone && isOldestCommitted ? versions[0] : null);
         if (shown is null)
             Missing = $"{Self} needs {key} as of update {committed}, but its oldest version is {versions[0].Number}.";
         return shown;
