@@ -185,8 +185,11 @@ public sealed partial class FarmMachine : ScriptedProcess<FarmMachine>
         }
     }
 
-    private bool HoldsItsLocks(KnownTransaction known) =>
-        known.Changes.All(change => _memory.Objects[change.Key].LockedBy == known.Transaction);
+    /// <summary>
+    /// An old primary may have rejoined as a backup, and installed newer values over its locks.
+    /// </summary>
+    private bool HoldsItsLocks(KnownTransaction known) => known.Changes.All(
+        change => !IsPrimaryOf(change.Key) || _memory.Objects[change.Key].LockedBy == known.Transaction);
 
     private void Know(KnownTransaction known) => _memory.Transactions[known.Transaction] = known;
 

@@ -125,4 +125,8 @@ public sealed class FarmRecoveryTests
         Assert.True(farm.Commits("C1", FarmStories.Increment));
         Assert.True(farm.Crash("P1").RunFor(100.Milliseconds()).Commits("C2", FarmStories.Increment));
     }
+
+    [Fact]
+    public void A_late_commit_may_reach_an_old_primary_that_is_a_backup_again() =>
+        Assert.Null(FarmScenes.Hard("seed 4003274 faults 1,4,7,9,16,18,76 until 0.0301429s").Violation);
 }
