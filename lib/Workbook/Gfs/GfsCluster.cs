@@ -224,16 +224,23 @@ public sealed class GfsCluster : Cluster<GfsCluster>
         if (Run.IsCutOff) return this;
         Run.Ask(new GfsWorkload(this).LastCheck);
         Run.Eventually(Sim.Guarantee.Answered, Run.Unanswered, Patience).RunToDeadlines();
-        Run.Eventually(GfsGuarantee.Repaired, LackingReplicas, Patience).RunToDeadlines();
+        AwaitProgress(GfsGuarantee.Repaired, LackingReplicas, () => LackingChunks().Count(), Patience);
         return this;
     }
 
-    private string? LackingReplicas()
+    private int WantedReplicas => Math.Min(_options.Replicas, Servers.Count);
+
+    private string? LackingReplicas() =>
+        LackingChunks().Select(file => $"A chunk of {file} has fewer than {WantedReplicas} replicas").FirstOrDefault();
+
+    /// <summary>The file of each chunk that has too few replicas.</summary>
+    private IEnumerable<string> LackingChunks()
     {
-        var (master, wanted) = (Run.Process<GfsMaster>(Master), Math.Min(_options.Replicas, Servers.Count));
-        return master.Files.Where(file => master.ChunksOf(file).Any(chunk => master.Current(chunk).Count < wanted))
-            .Select(file => $"A chunk of {file} has fewer than {wanted} replicas")
-            .FirstOrDefault();
+        var master = Run.Process<GfsMaster>(Master);
+        return from file in master.Files
+               from chunk in master.ChunksOf(file)
+               where master.Current(chunk).Count < WantedReplicas
+               select file;
     }
 
     private static byte[] Filled(int bytes)
