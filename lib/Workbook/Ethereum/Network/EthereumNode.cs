@@ -33,7 +33,9 @@ public sealed class EthereumNode : Process
     private readonly NodeSettings _settings;
     private readonly bool _hasAllRules;
     private readonly List<Transaction> _pool = [];
-    private readonly Dictionary<UInt256, Block> _waiting = [];
+
+    /// <summary>Blocks whose parents are missing. Several may have the same parent.</summary>
+    private readonly List<Block> _waiting = [];
 
     internal EthereumNode(NodeSettings settings)
     {
@@ -171,7 +173,7 @@ public sealed class EthereumNode : Process
         {
             if (Tree.Find(block.Header.Parent) is null)
             {
-                _waiting[block.Header.Parent] = block;
+                if (!_waiting.Exists(known => known.Hash == block.Hash)) _waiting.Add(block);
                 if (from is { } sender) Send(sender, new GetBlock(block.Header.Parent));
                 return;
             }
@@ -192,7 +194,9 @@ public sealed class EthereumNode : Process
             foreach (var node in _settings.Others) Send(node, new NewBlock(block));
         }
 
-        if (_waiting.Remove(block.Hash, out var next)) Take(next, from);
+        var children = _waiting.FindAll(child => child.Header.Parent == block.Hash);
+        _waiting.RemoveAll(children.Contains);
+        foreach (var child in children) Take(child, from);
     }
 
     private string? Run(Block block)
