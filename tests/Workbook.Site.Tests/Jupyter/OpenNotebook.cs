@@ -1,3 +1,4 @@
+using System.Net;
 using System.Text.Json.Nodes;
 using Workbook.Site.Jupyter;
 using Workbook.Site.Tests.Exporting;
@@ -5,17 +6,18 @@ using Xunit;
 
 namespace Workbook.Site.Tests.Jupyter;
 
-/// <summary>A kernel without its sockets: real cells, and outputs as an editor gets them.</summary>
+/// <summary>A kernel without an editor: real cells, and outputs as an editor gets them.</summary>
 internal sealed class OpenNotebook : IAsyncDisposable
 {
     internal const string Election = "new Workbook.Raft.ElectionStage()";
 
     private readonly CancellationTokenSource _end = new();
+    private readonly KernelInput _input = new(new IPEndPoint(IPAddress.Loopback, 0), new MessageFormat("key"));
     private readonly KernelNotebook _notebook;
     private string _html = "";
 
-    private OpenNotebook() =>
-        _notebook = new(AppContext.BaseDirectory, new KernelOutput((_, _, shown) => Take(shown), Outputs), _end.Token);
+    private OpenNotebook() => _notebook = new(
+        AppContext.BaseDirectory, new KernelOutput((_, _, shown) => Take(shown), Outputs), _input, _end.Token);
 
     /// <summary>The first cell of a notebook.</summary>
     internal static string Setup { get; } = $"""
@@ -76,6 +78,7 @@ internal sealed class OpenNotebook : IAsyncDisposable
         await _end.CancelAsync();
         await _notebook.DisposeAsync();
         await Outputs.DisposeAsync();
+        await _input.Socket.DisposeAsync();
         _end.Dispose();
     }
 
