@@ -70,6 +70,21 @@ public sealed class FalseBlockTests
     }
 
     [Fact]
+    public void A_node_that_catches_up_asks_once_for_each_block_although_messages_are_duplicated()
+    {
+        var world = new World(seed: 1, nodes: 2).Crash("n2").RunFor(10.Minutes());
+        world.Run.Network.Options = world.Run.Network.Options with { Duplication = 0.3 };
+        var before = world.Run.Trace.Total;
+
+        world.Restart("n2").RunFor(1.Minutes());
+
+        var asked = world.Run.Trace.Since(before)
+            .Count(record => record is { Kind: TraceKind.Sent, Message: GetBlock });
+        Assert.InRange(world["n2"].Height, 10UL, 100UL);
+        Assert.InRange(asked, 10, 2 * (int)world["n2"].Height);
+    }
+
+    [Fact]
     public void A_forged_block_does_not_displace_an_honest_one_that_waits_for_the_same_parent() =>
         Assert.Null(new EthereumStage
         {

@@ -34,8 +34,8 @@ public sealed class EthereumNode : Process
     private readonly bool _hasAllRules;
     private readonly List<Transaction> _pool = [];
 
-    /// <summary>Blocks whose parents are missing. Several may have the same parent.</summary>
-    private readonly List<Block> _waiting = [];
+    /// <summary>Blocks whose parents are missing, by their hashes. They may be siblings.</summary>
+    private readonly OrderedDictionary<UInt256, Block> _waiting = [];
 
     internal EthereumNode(NodeSettings settings)
     {
@@ -173,8 +173,7 @@ public sealed class EthereumNode : Process
         {
             if (Tree.Find(block.Header.Parent) is null)
             {
-                if (!_waiting.Exists(known => known.Hash == block.Hash)) _waiting.Add(block);
-                if (from is { } sender) Send(sender, new GetBlock(block.Header.Parent));
+                Hold(block, from);
                 return;
             }
 
@@ -194,9 +193,22 @@ public sealed class EthereumNode : Process
             foreach (var node in _settings.Others) Send(node, new NewBlock(block));
         }
 
-        var children = _waiting.FindAll(child => child.Header.Parent == block.Hash);
-        _waiting.RemoveAll(children.Contains);
-        foreach (var child in children) Take(child, from);
+        foreach (var child in _waiting.Values.Where(child => child.Header.Parent == block.Hash).ToList())
+        {
+            _waiting.Remove(child.Hash);
+            Take(child, from);
+        }
+    }
+
+    /// <summary>
+    /// Keeps a block whose parent is missing, and asks for its newest missing ancestor. A duplicate
+    /// asks for nothing, or the requests would multiply with each block of a long gap.
+    /// </summary>
+    private void Hold(Block block, NodeId? from)
+    {
+        if (!_waiting.TryAdd(block.Hash, block) || from is not { } sender) return;
+        while (_waiting.TryGetValue(block.Header.Parent, out var parent)) block = parent;
+        Send(sender, new GetBlock(block.Header.Parent));
     }
 
     private string? Run(Block block)
