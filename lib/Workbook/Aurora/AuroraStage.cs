@@ -172,7 +172,7 @@ public sealed class AuroraStage() : SystemStage<AuroraCluster, AuroraRules>(Auro
         (TraceKind.Sent, ReadPage) when IsFirst("read", Run.Requests.Count) =>
             "The block of data with x, its page, is not in memory. A read needs no quorum: db1 asks one node.",
         (TraceKind.Sent, ReadPageReply { Page.Keys.Count: > 0 }) =>
-            $"{record.Node} was never sent this page. It builds the page from the records in its log.",
+            $"{record.Node} was never sent the page. It builds it from the records in its log.",
         (TraceKind.Sent, ReadLogState read) when IsFirst("recovery", read.Epoch) =>
             "db1 does not know where its log ends. It asks all six nodes and needs three answers, its read quorum.",
         (TraceKind.State, _) => "The recovered log is on four nodes, so db1 serves again. It had nothing to replay.",

@@ -136,7 +136,7 @@ public sealed class ExportTests : IDisposable
         Assert.Contains("\n// - item\n//\n// | a | b |\n", program.Text);
         Assert.Contains("\n// - b\n", program.Text);
         Assert.DoesNotContain("No: b.", program.Text);
-        Assert.DoesNotContain("✓", program.Text);
+        Assert.DoesNotContain("Right.", program.Text);
         Assert.All(
             program.Text.Split('\n').Where(line => line.StartsWith("// word", StringComparison.Ordinal)),
             line => Assert.InRange(line.Length, 1, 113));
