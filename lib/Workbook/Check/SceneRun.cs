@@ -9,7 +9,7 @@ namespace Workbook.Check;
 [TypeFormatterSource]
 public sealed record SceneRun(string? Violation, Simulation Run) : IDisplay
 {
-    /// <summary>The situation of a run whose checker reached its limits without a verdict.</summary>
+    /// <summary>The situation of a run whose checker gave up at its limits.</summary>
     internal const string CheckerGaveUp = "the checker gave up";
 
     /// <summary>

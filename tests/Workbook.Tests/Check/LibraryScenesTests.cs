@@ -25,7 +25,7 @@ public sealed class LibraryScenesTests
             from scene in scenes
             where scene.Name != "HalfAPacket" // Its program never answers.
             let defaults = scene.GetParameters().Skip(1).Select(_ => Type.Missing).ToArray()
-            let found = Explore.Seeds(1, schedule => (SceneRun)scene.Invoke(null, [schedule, .. defaults])!)
+            let found = Explore.Seeds(3, schedule => (SceneRun)scene.Invoke(null, [schedule, .. defaults])!)
             where found.Verdict == Verdict.Unknown
                 || found.Violations.Any(run => run.Violation.Contains("In a run use"))
             select $"{scene.DeclaringType!.Name}.{scene.Name}: {found}");

@@ -41,7 +41,7 @@ internal sealed class BackgroundErrors
     internal void KeepSearching()
     {
         if (Interlocked.Exchange(ref _searchesPerThrow, SearchesInEditor) == SearchesInEditor) return;
-        new Thread(SearchForever) { IsBackground = true, Name = "failed tasks" }.Start();
+        _ = SearchForeverAsync();
     }
 
     /// <summary>
@@ -69,11 +69,11 @@ internal sealed class BackgroundErrors
         }
     }
 
-    private void SearchForever()
+    private async Task SearchForeverAsync()
     {
         for (var pause = ShortestPause; ;)
         {
-            Thread.Sleep(pause);
+            await Task.Delay(pause);
             var start = Stopwatch.GetTimestamp();
             SearchFailedTasks();
             pause = ShortestPause + (PausePerSearchTime * Stopwatch.GetElapsedTime(start));

@@ -24,9 +24,8 @@ internal sealed class CellStages
     internal CellStages(Action<HostReport> send, StartNotebook limits)
     {
         (Send, Limits) = (send, limits);
-        // Output can't start a timer itself: a simulation would take that for an escape. A thread
-        // also works when cells block the whole pool.
-        new Thread(FlushForever) { IsBackground = true, Name = "cell output" }.Start();
+        // Output can't start a timer itself: a simulation would take that for an escape.
+        _ = FlushForeverAsync();
     }
 
     internal Action<HostReport> Send { get; }
@@ -54,13 +53,13 @@ internal sealed class CellStages
     /// <summary>Sends all output that waits.</summary>
     internal void Flush() => Flush(evenIfEarly: true);
 
-    private void FlushForever()
+    private async Task FlushForeverAsync()
     {
         try
         {
             while (true)
             {
-                Thread.Sleep(Pause);
+                await Task.Delay(Pause);
                 Flush(evenIfEarly: false);
             }
         }
