@@ -90,6 +90,21 @@ public sealed class ChannelTests
         await running;
     }
 
+    [Theory]
+    [InlineData("Console.Write(1);")]
+    [InlineData("Console.ReadLine();")]
+    public async Task A_live_stage_uses_the_console_of_the_cell_that_declared_it(string onCrash)
+    {
+        await using var notebook = await OpenNotebook.StartAsync();
+        var declaring = OpenNotebook.Declaring("", onCrash);
+        var stage = new ShownStage(await notebook.ShowAsync(declaring));
+        await notebook.ShowAsync("var later = 1;");
+
+        await stage.CrashAsync(Stop);
+
+        Assert.Equal(declaring, await notebook.Printed.Task);
+    }
+
     [Fact]
     public async Task A_stage_that_never_ends_is_stopped_and_holds_up_no_other()
     {

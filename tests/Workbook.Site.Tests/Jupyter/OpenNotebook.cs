@@ -17,7 +17,7 @@ internal sealed class OpenNotebook : IAsyncDisposable
     private string _html = "";
 
     private OpenNotebook() => _notebook = new(
-        AppContext.BaseDirectory, new KernelOutput((_, _, shown) => Take(shown), Outputs), _input, _end.Token);
+        AppContext.BaseDirectory, new KernelOutput(Take, Outputs), _input, _end.Token);
 
     /// <summary>The first cell of a notebook.</summary>
     internal static string Setup { get; } = $"""
@@ -27,8 +27,8 @@ internal sealed class OpenNotebook : IAsyncDisposable
 
     internal EditorOutputs Outputs { get; } = new("");
 
-    /// <summary>Ends when a cell has printed something.</summary>
-    internal TaskCompletionSource Printed { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    /// <summary>Gives the code of the first cell under which text appears.</summary>
+    internal TaskCompletionSource<string> Printed { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     internal static async Task<OpenNotebook> StartAsync()
     {
@@ -82,9 +82,9 @@ internal sealed class OpenNotebook : IAsyncDisposable
         _end.Dispose();
     }
 
-    private void Take(JsonObject content)
+    private void Take(string _, JupyterRequest cell, JsonObject content)
     {
         _html = (string?)content["data"]?["text/html"] ?? _html;
-        if (content["text"] is not null) Printed.TrySetResult();
+        if (content["text"] is not null) Printed.TrySetResult($"{cell.Content["code"]}");
     }
 }

@@ -28,6 +28,9 @@ internal static class CurrentStage
     internal static CellStage Value => Own ?? Latest
         ?? throw new InvalidOperationException("Values can only be displayed while a notebook is running.");
 
+    /// <summary>Makes the caller background work of a cell that has begun already.</summary>
+    internal static void Join(CellStage stage) => OfStarter.Value = stage;
+
     /// <summary>
     /// Gives the caller, and all work that it starts, to a cell. The console is set again, because
     /// an earlier cell may have redirected it.

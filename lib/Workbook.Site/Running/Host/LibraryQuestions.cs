@@ -15,6 +15,9 @@ internal sealed class LibraryQuestions
     private readonly Action<HostReport> _send;
     private readonly ConcurrentDictionary<Guid, Topics> _busy = [];
 
+    /// <summary>The cell that loaded each compilation. A stage's name ends in such a key.</summary>
+    private readonly ConcurrentDictionary<string, CellStage> _loaders = [];
+
     /// <summary>Holds the library in a process that has replaced the one that loaded it.</summary>
     private readonly AssemblyLoadContext _spare = new("library for outputs");
 
@@ -28,6 +31,9 @@ internal sealed class LibraryQuestions
         _send = send;
         AppDomain.CurrentDomain.AssemblyLoad += (_, loaded) => Notice(loaded.LoadedAssembly);
     }
+
+    /// <summary>The cell that is being compiled or run, or that ran last.</summary>
+    internal CellStage? LatestCell { get; set; }
 
     internal void Start(AskLibrary asked)
     {
@@ -51,6 +57,8 @@ internal sealed class LibraryQuestions
 
     private void Notice(Assembly assembly)
     {
+        if (!assembly.IsDynamic && LatestCell is { } cell)
+            _loaders[$"{assembly.ManifestModule.ModuleVersionId:N}"] = cell;
         if (assembly.GetName().Name != Library || AssemblyLoadContext.GetLoadContext(assembly) == _spare) return;
         _ofCells = assembly;
         _send(new LibraryLoaded(assembly.Location));
@@ -61,6 +69,9 @@ internal sealed class LibraryQuestions
         LibraryReplied reply;
         try
         {
+            // A reader's stage may print or read, which must not disturb the cell that runs now.
+            var compilation = asked.Question.Split('\n', 2)[0].Split('@')[^1];
+            if (_loaders.TryGetValue(compilation, out var cell)) CurrentStage.Join(cell);
             Interruption.Obey(topics.Interrupt.Token);
             reply = new(asked.Id, topics.Answer(asked.Topic, asked.Question), IsRefusal: false);
         }
