@@ -18,10 +18,11 @@ internal static class SolutionOutput
     /// <param name="content">The message's content.</param>
     internal static (string Type, JsonObject Content) Folded(JupyterRequest? cell, string type, JsonObject content)
     {
-        // Errors stay in sight.
-        var isPrinted = type == "stream" && $"{content["name"]}" == "stdout";
+        var code = $"{cell?.Content["code"]}";
+        // Errors stay in sight, and so does text that may be the question above an input box.
+        var isPrinted = type == "stream" && $"{content["name"]}" == "stdout" && !ReadsInput(code);
         var isResult = isPrinted || content.ContainsKey("data");
-        if (!isResult || !IsSolution($"{cell?.Content["code"]}")) return (type, content);
+        if (!isResult || !IsSolution(code)) return (type, content);
         if (isPrinted)
         {
             var printed = new JsonObject { [Text] = $"{content["text"]}" };
@@ -36,6 +37,10 @@ internal static class SolutionOutput
 
         return (type, content);
     }
+
+    private static bool ReadsInput(string code) =>
+        code.Contains("Console.Read", StringComparison.Ordinal)
+        || code.Contains("Console.In.", StringComparison.Ordinal);
 
     private static bool IsSolution(string code) => code.Split('\n', 2)[0].TrimEnd() == CellTag.SolutionLine;
 }

@@ -247,6 +247,13 @@ class Kernel(jupyter_kernel_test.KernelTests):
         self.assertEqual(["stream", "error"], [output["type"] for output in outputs])
         self.assertEqual("stream", self.run_cell('// Solutions differ\nConsole.Write(1);')[1][0]["type"])
 
+    def test_a_solution_that_asks_for_a_line_shows_its_question(self):
+        for read in ("Console.ReadLine()", "Console.In.ReadLine()"):
+            code = f'// Solution\nConsole.Write("Name? "); {read}'
+            question, result = self.run_cell(code, stdin_hook=lambda _: self.kc.input("Ann"))[1]
+            self.assertEqual("Name? ", question["text"])
+            self.assertIn("<details>", result["data"]["text/html"])
+
     def test_a_silent_cell_shows_nothing(self):
         self.assertEqual([], self.run_cell("Console.Write(1); 2", silent=True)[1])
 
