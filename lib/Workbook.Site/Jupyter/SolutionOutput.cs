@@ -18,7 +18,7 @@ internal static class SolutionOutput
     /// <param name="content">The message's content.</param>
     internal static (string Type, JsonObject Content) Folded(JupyterRequest? cell, string type, JsonObject content)
     {
-        var code = $"{cell?.Content["code"]}";
+        var code = cell?.Code ?? "";
         // Errors stay in sight, and so does text that may be the question above an input box.
         var isPrinted = type == "stream" && $"{content["name"]}" == "stdout" && !ReadsInput(code);
         var isResult = isPrinted || content.ContainsKey("data");
