@@ -19,7 +19,9 @@ internal sealed record CellOnPage(IPage Page, string Id)
 
     public ILocator Run => Page.Locator($"#cell-{Id} .run");
 
-    public ILocator Output => Page.Locator($"#cell-{Id} > .output").First;
+    public ILocator Outputs => Page.Locator($"#cell-{Id} > .output");
+
+    public ILocator Output => Outputs.First;
 
     public ILocator WrongLine => Page.Locator($"#cell-{Id} .wrong-line");
 

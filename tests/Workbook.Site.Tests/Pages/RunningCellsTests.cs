@@ -118,9 +118,8 @@ public sealed partial class RunningCellsTests(SiteInBrowser chromium)
         await cell.WriteAsync("var self = new List<object>();\nself.Add(self);\nConsole.ReadLine();\nself");
         await cell.Run.ClickAsync();
 
-        await Assertions.Expect(cell.Output)
-            .ToContainTextAsync("the value contains itself", new() { Timeout = Patience.Timeout });
-        await Assertions.Expect(cell.Output).ToContainTextAsync("A page can't ask for input");
+        await Assertions.Expect(cell.Outputs).ToContainTextAsync(
+            ["A page can't ask for input", "the value contains itself"], new() { Timeout = Patience.Timeout });
     }
 
     [Fact]
