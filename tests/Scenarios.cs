@@ -11,7 +11,7 @@ namespace Workbook.Tests;
 /// </summary>
 internal static class Scenarios
 {
-    private static readonly Type[] Types = typeof(ICluster).Assembly.GetExportedTypes();
+    private static readonly Type[] Types = [.. Library.PublicTypes];
 
     /// <summary>Every public function that needs only a schedule to play a run.</summary>
     public static SortedDictionary<string, Func<Schedule, SceneRun>> All { get; } = new(

@@ -25,7 +25,7 @@ internal static class CheckCommand
         Description =
             "The history: a drawing such as |-Wx1-| |-Rx1-|, transactions such as T1: r x 0, w x 1, "
                 + "a Jepsen log, EDN or JSON. "
-                + "lib/Workbook/Check/Formats/README.md shows each format. Use - to read standard input.",
+                + "lib/Workbook.Engine/Check/Formats/README.md shows each format. Use - to read standard input.",
     };
 
     private static readonly Option<string?> ModelName = new("--model")

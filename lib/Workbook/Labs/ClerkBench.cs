@@ -84,7 +84,7 @@ public abstract class ClerkBench : GroupBench
     private protected T Guarded<T>(T process)
         where T : Process
     {
-        if (Setting.GuardMessages && process.GetType().Assembly != typeof(Bench).Assembly) Traffic.Guard();
+        if (Setting.GuardMessages && !CodePlace.IsLibrarys(process.GetType())) Traffic.Guard();
         return process;
     }
 

@@ -73,7 +73,7 @@ internal static class ProcessFields
     /// <summary>The reader's classes, down to the first that is the library's.</summary>
     private static IEnumerable<Type> Ancestry(Type type)
     {
-        for (var current = type; current.Assembly != typeof(ProcessFields).Assembly; current = current.BaseType!)
+        for (var current = type; !CodePlace.IsLibrarys(current); current = current.BaseType!)
             yield return current;
     }
 

@@ -16,7 +16,8 @@ public sealed partial class LayerTests
             .Select(row => row.Groups["folder"].Value),
     ];
 
-    private static readonly IReadOnlyList<LibraryUse> Uses = LibraryUses.Read(typeof(Notebook).Assembly.Location);
+    private static readonly IReadOnlyList<LibraryUse> Uses =
+        LibraryUses.Read(typeof(Notebook).Assembly.Location, "Workbook.Site");
 
     [Fact]
     public void The_README_lists_exactly_the_folders_that_have_code() =>

@@ -29,7 +29,7 @@ internal static class Names
 
     public static void AddTo(SmallRepository repository)
     {
-        foreach (var path in new[] { "lib/Workbook/Raft/RaftCluster.cs", "lib/Workbook/Raft/RaftRules.cs" })
+        foreach (var path in new[] { "lib/Workbook/Systems/Raft/Scenarios/RaftCluster.cs", "lib/Workbook/Systems/Raft/RaftRules.cs" })
             repository.Write(path, File.ReadAllText(Path.Combine(Root, path)));
         repository.Add(Page, Cells);
     }

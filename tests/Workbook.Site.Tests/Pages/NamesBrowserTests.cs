@@ -6,7 +6,7 @@ namespace Workbook.Site.Tests.Pages;
 
 public sealed class NamesBrowserTests(SiteInBrowser site)
 {
-    private const string Source = "source/lib/Workbook/Raft/RaftCluster.cs.html";
+    private const string Source = "source/lib/Workbook/Systems/Raft/Scenarios/RaftCluster.cs.html";
 
     [Fact]
     public async Task Pointing_at_a_name_tells_what_it_is()

@@ -106,15 +106,15 @@ public sealed partial class PageTests
     [Theory]
     [InlineData("https://pdos.csail.mit.edu/6.824", "https://pdos.csail.mit.edu/6.824")]
     [InlineData("#two-functions", "#two-functions")]
-    [InlineData("../lib/Workbook/MapReduce/README.md", "source/lib/Workbook/MapReduce/README.md.html#top")]
+    [InlineData("../lib/Workbook/Systems/MapReduce/README.md", "source/lib/Workbook/Systems/MapReduce/README.md.html#top")]
     [InlineData("01-sample.ipynb", "01-sample.html")]
     [InlineData("01-sample.ipynb#t", "01-sample.html#t")]
     [InlineData("./01-sample.ipynb", "01-sample.html")]
     [InlineData("%30%31-sample.ipynb#t", "01-sample.html#t")]
     [InlineData("../notebooks/01-sample.ipynb", "01-sample.html")]
     [InlineData("../old/01-sample.ipynb", "files/old/01-sample.ipynb")]
-    [InlineData("../lib/Workbook/Raft/RaftLog.cs", "source/lib/Workbook/Raft/RaftLog.cs.html#L1")]
-    [InlineData("../lib/Workbook/Raft/RaftLog.cs#L9", "source/lib/Workbook/Raft/RaftLog.cs.html#L9")]
+    [InlineData("../lib/Workbook/Systems/Raft/RaftLog.cs", "source/lib/Workbook/Systems/Raft/RaftLog.cs.html#L1")]
+    [InlineData("../lib/Workbook/Systems/Raft/RaftLog.cs#L9", "source/lib/Workbook/Systems/Raft/RaftLog.cs.html#L9")]
     [InlineData("99-elsewhere.ipynb", "files/notebooks/99-elsewhere.ipynb")]
     public async Task A_link_leads_where_it_says_and_to_the_page_of_a_notebook(string written, string shown)
     {

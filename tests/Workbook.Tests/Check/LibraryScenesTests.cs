@@ -12,7 +12,7 @@ public sealed class LibraryScenesTests
     {
         MethodInfo[] scenes =
         [
-            .. typeof(SceneRun).Assembly.GetExportedTypes()
+            .. Library.PublicTypes
                 .SelectMany(type => type.GetMethods(BindingFlags.Public | BindingFlags.Static))
                 .Where(method => method.ReturnType == typeof(SceneRun)
                     && method.GetParameters() is [var first, .. var others]

@@ -153,7 +153,7 @@ public sealed partial class RuleFindingTests
     }
 
     private static Type Find(string name) =>
-        typeof(RuleFinding).Assembly.GetExportedTypes().Single(type => type.Name == name);
+        Library.PublicTypes.Single(type => type.Name == name);
 
     private static SceneRun Odd(Schedule schedule, ulong least)
     {

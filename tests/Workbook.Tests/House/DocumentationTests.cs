@@ -1,5 +1,4 @@
 using System.IO.Enumeration;
-using System.Reflection;
 using System.Text.RegularExpressions;
 using System.Xml.Linq;
 
@@ -13,13 +12,14 @@ public sealed partial class DocumentationTests
     [Fact]
     public void Every_public_type_of_the_library_has_a_summary()
     {
-        var summaries = XDocument.Load(Path.ChangeExtension(LibraryUses.Path, ".xml")).Descendants("member")
+        var summaries = Library.Assemblies
+            .SelectMany(part => XDocument.Load(Path.ChangeExtension(part.Location, ".xml")).Descendants("member"))
             .Where(member => !string.IsNullOrWhiteSpace(member.Element("summary")?.Value))
             .Select(member => (string?)member.Attribute("name"))
             .ToHashSet();
         // The compiler names the containers of extension blocks with characters that no source can
         // hold.
-        var types = Assembly.LoadFrom(LibraryUses.Path).GetExportedTypes().Where(type => !type.FullName!.Contains('<'));
+        var types = Library.PublicTypes.Where(type => !type.FullName!.Contains('<'));
 
         Assert.NotEmpty(summaries);
         Complaints.None(types.Where(type => !summaries.Contains($"T:{type.FullName!.Replace('+', '.')}"))

@@ -7,12 +7,11 @@ namespace Workbook.Tests.House;
 
 /// <summary>
 /// The determinism fence stands: an analyzer refuses wall clock, threads and process-dependent
-/// hashes in lib/Workbook, in every build, everywhere except in the places listed here.
+/// hashes in the engine and the library, in every build, except in the places listed here.
 /// </summary>
 public sealed partial class FenceTests
 {
-    private const string Project = "lib/Workbook/Workbook.csproj";
-    private const string Bans = "lib/Workbook/BannedSymbols.txt";
+    private const string Bans = "lib/Workbook.Engine/BannedSymbols.txt";
     private const string Rule = "RS0030";
     private const string Error = $"dotnet_diagnostic.{Rule}.severity = error";
 
@@ -23,21 +22,25 @@ public sealed partial class FenceTests
     /// </summary>
     private static readonly string[] Exempt =
     [
-        "lib/Workbook/{Live,MapReduce/Real,Memcache/Real,Spark/Real,ZooKeeper/Real}/**.cs",
-        "lib/Workbook/{Bitcoin/Mining/MiningRun,Check/Explore,Check/Linearizable/SearchClock,Data/AllCores,Data/OutputFolder,Data/TextInput,Draw/GalleryPage,Labs/LabRunner,Parts/SourceLines,Rpc/RpcProcesses}.cs",
+        "lib/Workbook.Engine/Live/**.cs",
+        "lib/Workbook.Engine/{Check/Explore,Check/Linearizable/SearchClock,Draw/GalleryPage,Parts/SourceLines}.cs",
+        "lib/Workbook/Systems/{MapReduce,Memcache,Spark,ZooKeeper}/Real/**.cs",
+        "lib/Workbook/Systems/{Bitcoin/Mining/MiningRun,Rpc/Lesson/RpcProcesses}.cs",
+        "lib/Workbook/{Labs/LabRunner,Shared/Data/AllCores,Shared/Data/OutputFolder,Shared/Data/TextInput}.cs",
     ];
 
-    [Fact]
-    public void The_analyzer_reads_the_bans_and_its_warning_is_an_error()
+    [Theory]
+    [InlineData("lib/Workbook.Engine/Workbook.Engine.csproj", "BannedSymbols.txt")]
+    [InlineData("lib/Workbook/Workbook.csproj", "../Workbook.Engine/BannedSymbols.txt")]
+    public void The_analyzer_reads_the_bans_and_its_warning_is_an_error(string file, string bans)
     {
-        var project = XDocument.Parse(Repository.Text(Project));
+        var project = XDocument.Parse(Repository.Text(file));
         Assert.Contains(
             project.Descendants("PackageReference"),
             item => (string?)item.Attribute("Include") == "Microsoft.CodeAnalysis.BannedApiAnalyzers");
-        Assert.Contains(
-            project.Descendants("AdditionalFiles"), item => (string?)item.Attribute("Include") == "BannedSymbols.txt");
+        Assert.Contains(project.Descendants("AdditionalFiles"), item => (string?)item.Attribute("Include") == bans);
 
-        Assert.Contains($"[lib/Workbook/**.cs]\n{Error}\n", Repository.Text(".editorconfig"));
+        Assert.Contains($"[lib/{{Workbook.Engine,Workbook}}/**.cs]\n{Error}\n", Repository.Text(".editorconfig"));
     }
 
     [Fact]
@@ -61,7 +64,7 @@ public sealed partial class FenceTests
     [Fact]
     public void No_static_field_can_be_changed() =>
         Complaints.None(
-            from type in typeof(Workbook.Sim.Simulation).Assembly.GetTypes()
+            from type in Library.Types
             where !type.FullName!.Contains('<')
             from field in type.GetFields(BindingFlags.Static | BindingFlags.Public | BindingFlags.NonPublic)
             where field is { IsInitOnly: false, IsLiteral: false } && !field.IsDefined(typeof(ThreadStaticAttribute))
@@ -75,7 +78,7 @@ public sealed partial class FenceTests
     [Fact]
     public void No_shared_object_can_be_changed() =>
         Complaints.None(
-            from type in typeof(Workbook.Sim.Simulation).Assembly.GetExportedTypes()
+            from type in Library.PublicTypes
             from shared in type.GetProperties(BindingFlags.Static | BindingFlags.Public)
             where shared.GetMethod!.IsDefined(typeof(CompilerGeneratedAttribute))
             where shared.PropertyType.Name != "RuleTable`1"

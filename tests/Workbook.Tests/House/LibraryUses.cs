@@ -11,22 +11,18 @@ namespace Workbook.Tests.House;
 internal sealed record LibraryUse(string From, string To, string Member, string Used);
 
 /// <summary>
-/// Finds the types that Workbook.dll uses in signatures, fields, attributes and method bodies. It
+/// Finds the types that an assembly uses in signatures, fields, attributes and method bodies. It
 /// reads the compiled library, because a <c>var</c> or a chained call uses a type that the source
 /// never spells out.
 /// </summary>
 internal static class LibraryUses
 {
-    /// <summary>The library that these tests run against.</summary>
-    public static string Path { get; } = System.IO.Path.Combine(AppContext.BaseDirectory, "Workbook.dll");
-
-    public static IReadOnlyList<LibraryUse> Read() => Read(Path);
-
-    /// <summary>The same for any assembly whose name is also its root namespace.</summary>
-    public static IReadOnlyList<LibraryUse> Read(string assembly)
+    /// <param name="assembly">The assembly's file.</param>
+    /// <param name="rootNamespace">The namespace around those of its folders.</param>
+    public static IReadOnlyList<LibraryUse> Read(string assembly, string rootNamespace)
     {
         using var library = ModuleDefinition.ReadModule(assembly);
-        var root = library.Assembly.Name.Name + ".";
+        var root = rootNamespace + ".";
         return [.. library.GetTypes().SelectMany(type => Of(type).SelectMany(use => use.Types.SelectMany(Parts)
             .Select(used => (Folder: Folder(used, root), Name: used.FullName))
             .Where(used => used.Folder is not null && Folder(type, root) is not null)
@@ -34,8 +30,8 @@ internal static class LibraryUses
     }
 
     /// <summary>
-    /// The folder of lib/Workbook that a namespace of the library names; null for what the compiler
-    /// adds and for other assemblies.
+    /// The folder that a type's namespace names; null for what the compiler adds and for other
+    /// people's types.
     /// </summary>
     private static string? Folder(TypeReference type, string root)
     {

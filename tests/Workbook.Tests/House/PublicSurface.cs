@@ -5,7 +5,7 @@ using System.Runtime.CompilerServices;
 namespace Workbook.Tests.House;
 
 /// <summary>
-/// The public types and members of some of an assembly's namespaces, one line each, in an order
+/// The public types and members of some namespaces, one line each, in an order
 /// that depends on names alone. Types stand without their namespaces, as in a source.
 /// </summary>
 internal static class PublicSurface
@@ -29,8 +29,8 @@ internal static class PublicSurface
         [typeof(object)] = "object",
     };
 
-    public static IEnumerable<string> Lines(Assembly assembly, IReadOnlyCollection<string> namespaces) =>
-        assembly.GetExportedTypes().Where(type => !type.FullName!.Contains('<') && namespaces.Contains(type.Namespace))
+    public static IEnumerable<string> Lines(IEnumerable<Type> publicTypes, IReadOnlyCollection<string> namespaces) =>
+        publicTypes.Where(type => !type.FullName!.Contains('<') && namespaces.Contains(type.Namespace))
             .GroupBy(type => type.Namespace).OrderBy(types => types.Key, StringComparer.Ordinal)
             .SelectMany(types => types.OrderBy(Name, StringComparer.Ordinal)
                 .SelectMany(type => Members(type).Prepend(Header(type)))

@@ -1,5 +1,3 @@
-using Workbook.Sim;
-
 namespace Workbook.Tests.House;
 
 /// <summary>
@@ -17,7 +15,7 @@ public sealed class PublicSurfaceTests
     [Fact]
     public void The_public_surface_is_the_one_that_is_written_down()
     {
-        string[] now = [.. PublicSurface.Lines(typeof(Simulation).Assembly, Ground)];
+        string[] now = [.. PublicSurface.Lines(Library.PublicTypes, Ground)];
         if (Environment.GetEnvironmentVariable(Accept) == "1")
             File.WriteAllText(Repository.FullPath(Snapshot), string.Join('\n', now) + "\n");
 
@@ -39,7 +37,7 @@ public sealed class PublicSurfaceTests
 
     [Fact]
     public void No_system_has_a_type_with_the_name_of_one_that_all_notebooks_use() => Assert.Empty(
-        typeof(Simulation).Assembly.GetExportedTypes().Where(type => !type.IsNested)
+        Library.PublicTypes.Where(type => !type.IsNested)
             .GroupBy(type => type.Name)
             .Where(alike => alike.Count() > 1 && alike.Any(type => Ground.Contains(type.Namespace)))
             .Select(alike => string.Join(" and ", alike)));
@@ -47,7 +45,7 @@ public sealed class PublicSurfaceTests
     [Fact]
     public void A_member_is_written_as_one_would_declare_it()
     {
-        var lines = PublicSurface.Lines(typeof(PublicSurfaceTests).Assembly, ["Workbook.Tests.House"]).ToList();
+        var lines = PublicSurface.Lines([typeof(SurfaceSample<>)], ["Workbook.Tests.House"]).ToList();
         var start = lines.IndexOf("sealed class SurfaceSample<T> : IDisposable");
 
         Assert.Equal(

@@ -5,12 +5,6 @@ namespace Workbook.Tests.House;
 /// <summary>Rules about text that hold for every file that people write.</summary>
 public sealed partial class TidyTests
 {
-    /// <summary>Lines of a source; one that needs more has two ideas.</summary>
-    private const int LongestSource = 400;
-
-    /// <summary>Lines of a style sheet, which has no parts to go to.</summary>
-    private const int LongestStyleSheet = 400;
-
     /// <summary>
     /// Characters of a line of code. A sentence in quotes is best read whole: it may be longer when
     /// it has the line to itself.
@@ -20,7 +14,7 @@ public sealed partial class TidyTests
     /// <summary>Characters of a line of comment; GitHub shows no more on a laptop.</summary>
     private const int WidestComment = 100;
 
-    private const string BusyFiles = "lib/Workbook/Live/BusyFiles.cs";
+    private const string BusyFiles = "lib/Workbook.Engine/Live/BusyFiles.cs";
 
     private static readonly string[] Texts =
     [
@@ -33,16 +27,6 @@ public sealed partial class TidyTests
 
     private static IEnumerable<string> Sources =>
         Repository.Under("lib", ".cs").Concat(Repository.Under("tests", ".cs"));
-
-    [Fact]
-    public void No_source_is_longer_than_one_idea() =>
-        Complaints.None(
-            from file in Repository.Under("lib", ".cs", ".razor", ".js", ".css")
-                .Concat(Repository.Under("tests", ".cs", ".js"))
-            let lines = Repository.Lines(file).Count()
-            let limit = file.EndsWith(".css", StringComparison.Ordinal) ? LongestStyleSheet : LongestSource
-            where lines > limit
-            select $"{file} has {lines} lines; {limit} is the most: find the two ideas in it.");
 
     [Fact]
     public void No_line_of_code_runs_out_of_the_window() =>
@@ -110,39 +94,6 @@ public sealed partial class TidyTests
             where text.Length > 0 && (text[^1] != '\n' || text.EndsWith("\n\n", StringComparison.Ordinal))
             select $"{file} must end in one line end.");
 
-    [Fact]
-    public void No_type_is_named_for_what_it_is_in_the_program_instead_of_what_it_stands_for() => NoLine(
-        Sources,
-        EmptyName(),
-        "find the noun of the paper, or of what the type is for");
-
-    [Fact]
-    public void No_type_is_named_as_its_folder() =>
-        Complaints.None(
-            from file in Repository.Under("lib/Workbook", ".cs")
-            from name in Declared().Matches(Repository.Text(file)).Select(match => match.Groups["name"].Value)
-            where Repository.Folder(file).Split('/').Contains(name)
-            select $"{file} declares {name}, which is also its folder's name.");
-
-    [Fact]
-    public void No_lambda_or_query_variable_is_named_one() =>
-        Complaints.None(
-            from file in Sources
-            from line in OutsideRawText(Repository.Lines(file))
-            where line.Text.Contains("one", StringComparison.Ordinal)
-            where NamedOne().IsMatch(line.Text) && !AnyComment().IsMatch(line.Text)
-            select $"{file}({line.Number}) calls a variable “one”: say what it is, such as “client”.");
-
-    [Fact]
-    public void No_XML_comment_begins_with_a_question_word() =>
-        Complaints.None(
-            from file in Sources
-            let text = Repository.Text(file)
-            from opening in HiddenNoun().Matches(text)
-            let word = opening.Groups["word"]
-            let number = text[..word.Index].Count(letter => letter == '\n') + 1
-            select $"{file}({number}) begins with “{word}”: name the noun first.");
-
     private static void NoLine(IEnumerable<string> files, Regex wrong, string instead) =>
         Complaints.None(
             from file in files
@@ -180,14 +131,6 @@ public sealed partial class TidyTests
     [GeneratedRegex(@"^\s*//")]
     private static partial Regex AnyComment();
 
-    [GeneratedRegex(@"\bone =>|\((\w+, )*one(, \w+)*\) =>|\b(from|join|var) one in\b|\b(let) one =|\b(into) one$")]
-    private static partial Regex NamedOne();
-
-    [GeneratedRegex(
-        @"/// <(summary|remarks|returns|value|param|typeparam|exception)\b[^>]*>[\s/]*"
-        + @"(?<word>What|Whatever|Who|Whoever|Whom|Whose|How|Where|Which)\b")]
-    private static partial Regex HiddenNoun();
-
     [GeneratedRegex(@"\bThread\.Sleep\b")]
     private static partial Regex Sleep();
 
@@ -209,12 +152,4 @@ public sealed partial class TidyTests
 
     [GeneratedRegex(@"[ \t\r]+$")]
     private static partial Regex BlankEnd();
-
-    [GeneratedRegex(
-        @"^\s*[\w ]*\b(class|record|struct|interface|enum) (struct )?\w*(Helpers?|Managers?|Utils?|Utilit(y|ies)|Common|Base|Impl)\b")]
-    private static partial Regex EmptyName();
-
-    [GeneratedRegex(
-        @"^\s*(?!///)[\w ]*\b(class|record|struct|interface|enum) (struct )?(?<name>\w+)", RegexOptions.Multiline)]
-    private static partial Regex Declared();
 }

@@ -182,9 +182,7 @@ public sealed class MessageTravelTests
     public void Every_message_of_the_library_can_travel()
     {
         Type[] ours = [typeof(Everything), typeof(Bytes), typeof(Nothing), typeof(Picky)];
-        var library = typeof(Message).Assembly
-            .GetTypes()
-            .Where(type => type.IsSubclassOf(typeof(Message)) && !type.IsAbstract);
+        var library = Library.Types.Where(type => type.IsSubclassOf(typeof(Message)) && !type.IsAbstract);
         foreach (var type in library.Concat(ours))
         {
             if (type.IsDefined(typeof(InProcessAttribute), false))

@@ -19,7 +19,7 @@ public sealed class FittedNumbersTests
         "Throughput.Figure4", "Throughput.Figure5",
     ];
 
-    private static readonly Dictionary<string, MethodInfo> Comparisons = typeof(Comparison).Assembly.GetExportedTypes()
+    private static readonly Dictionary<string, MethodInfo> Comparisons = Library.PublicTypes
         .SelectMany(type => type.GetMethods(BindingFlags.Static | BindingFlags.Public | BindingFlags.DeclaredOnly))
         .Where(method => method.ReturnType == typeof(Comparison)
             || method.ReturnType.IsAssignableTo(typeof(PaperFigure)))

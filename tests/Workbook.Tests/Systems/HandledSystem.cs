@@ -49,7 +49,7 @@ internal sealed class HandledSystem
     /// The names of all clusters in the library; a new one is tested from its first day.
     /// </summary>
     public static IEnumerable<string> Names =>
-        typeof(ICluster).Assembly.GetExportedTypes()
+        Library.PublicTypes
             .Where(type => type is { IsAbstract: false, IsClass: true } && type.IsAssignableTo(typeof(ICluster)))
             .Select(type => type.Name).Order(StringComparer.Ordinal);
 
@@ -82,7 +82,7 @@ internal sealed class HandledSystem
 
     private static ConstructorInfo Find(string name)
     {
-        var system = typeof(ICluster).Assembly.GetExportedTypes()
+        var system = Library.PublicTypes
             .Single(type => type.Name == name && type.IsAssignableTo(typeof(ICluster)));
         var constructor = system.GetConstructors().FirstOrDefault(constructor => constructor.GetParameters()
             .All(parameter => parameter.HasDefaultValue || parameter.ParameterType == typeof(Schedule)));

@@ -1,0 +1,60 @@
+using System.Runtime.CompilerServices;
+
+namespace Workbook.Sim;
+
+// A run has one thread at a time. It may change between two calls, as in a notebook.
+public sealed partial class Simulation
+{
+    private volatile EscapedNode? _astray;
+
+    /// <summary>The thread that runs this simulation now; 0 if none does.</summary>
+    internal int OwnThread { get; set; }
+
+    /// <summary>Null unless a reader's code threw, or the script left the run.</summary>
+    internal BlindSpot? BlindSpot { get; set; }
+
+    /// <summary>Makes the run the calling thread's, until the result is disposed.</summary>
+    internal ThreadClaim Claim() => new(OwnThread == 0 ? this : null);
+
+    /// <summary>
+    /// Whether the caller is code that has left the run. It must then do nothing, and not throw
+    /// either: an exception on a timer's thread would end the whole program.
+    /// </summary>
+    internal bool IsAstray(NodeId node)
+    {
+        if (OwnThread == Environment.CurrentManagedThreadId) return false;
+        if (OwnThread == 0) return Failure?.InnerException is EscapeException;
+        _astray ??= new(node);
+        return true;
+    }
+
+    /// <summary>Refuses an async lambda. It would go on outside the run, unwatched.</summary>
+    internal static T NotAsync<T>(T step) where T : Delegate =>
+        CodePlace.IsLibrarys(step.Target?.GetType())
+        || !step.Method.IsDefined(typeof(AsyncStateMachineAttribute), inherit: false)
+            ? step
+            : throw new ArgumentException(
+                "A run's script cannot be async: let time pass with RunFor, and await inside a process (Spawn, Tell).");
+
+    internal void ThrowIfFailed()
+    {
+        if (_astray is { } astray) Fail(astray.Node, new EscapeException(EscapeException.Thread));
+        if (Failure is not null) throw Failure;
+    }
+
+    /// <summary>The time during which a run belongs to one thread.</summary>
+    internal readonly ref struct ThreadClaim
+    {
+        private readonly Simulation? _run;
+
+        public ThreadClaim(Simulation? run)
+        {
+            _run = run;
+            _run?.OwnThread = Environment.CurrentManagedThreadId;
+        }
+
+        public void Dispose() => _run?.OwnThread = 0;
+    }
+
+    private sealed record EscapedNode(NodeId Node);
+}

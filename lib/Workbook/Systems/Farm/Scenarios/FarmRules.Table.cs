@@ -1,0 +1,51 @@
+using Workbook.Check;
+using Workbook.Draw;
+
+namespace Workbook.Farm;
+
+public sealed partial record FarmRules
+{
+    /// <summary>Each rule, with a scene that goes wrong without it.</summary>
+    public static RuleTable<FarmRules> Table { get; } = new("FaRM", staged: Staged)
+    {
+        { nameof(LockAtVersion), "§4",
+            "two transactions change the same old value, and one update is lost",
+            FarmScenes.Quiet },
+        { nameof(ValidateReads), "§4, L14", "two transactions each miss the other's write", FarmScenes.Quiet },
+        { nameof(ValidateSeesLocks), "L14",
+            "a transaction relies on a value that is just being replaced",
+            FarmScenes.Quiet },
+        { nameof(ValidateAfterLocking), "§4",
+            "two rivals both pass validation before either has locked",
+            FarmScenes.Quiet },
+        { nameof(RereadLocked), "2014",
+            "a client reads the old value after the writer was told “done”",
+            FarmScenes.Quiet },
+        { nameof(BackupsFirst), "§4",
+            "a value that a client has read is lost with the primary",
+            FarmScenes.WithoutBackup },
+        { nameof(AwaitCommitPrimary), "§4",
+            "recovery aborts a transaction that was reported as committed",
+            FarmScenes.WithoutPrimary },
+        { nameof(ApplyNewerOnly), "§5.4", "a late log record brings back an old value", FarmScenes.Loss },
+        { nameof(DrainLogs), "§5.3", "recovery overlooks a commit record, and a write is lost", FarmScenes.Busy },
+        { nameof(BlockRecovering), "§5.3", "a new primary serves old values", FarmScenes.Loss },
+        { nameof(RememberTruncated), "§5.3",
+            "recovery undoes half of a committed transaction",
+            FarmScenes.PuttingAway },
+        { nameof(PreciseMembership), "§5.2",
+            "a client reads old values from an expelled primary",
+            FarmScenes.Expelled, 100 },
+        new Cure(nameof(AwaitCommitPrimary), "C1 reports nothing until a primary has the record", "reports"),
+        new Cure(nameof(RereadLocked), "C2 reads again until the lock is gone"),
+        new Cure(nameof(ValidateAfterLocking), "both lock first, so at least one sees its rival's lock", "validates"),
+    };
+
+    private static Story? Staged(string rule) => rule switch
+    {
+        nameof(ValidateReads) => Table.Tell(rule, FarmStories.Skew),
+        nameof(RereadLocked) => Table.Tell(rule, FarmStories.EarlyRead),
+        nameof(AwaitCommitPrimary) => Table.Tell(rule, FarmStories.LostCommit),
+        _ => null,
+    };
+}

@@ -1,0 +1,42 @@
+using Workbook.Check;
+
+namespace Workbook.Gfs;
+
+public sealed partial record GfsRules
+{
+    /// <summary>Each rule, with a scene that goes wrong without it.</summary>
+    public static RuleTable<GfsRules> Table { get; } = new("GFS", staged: GfsStories.Of)
+    {
+        { nameof(WaitForAllReplicas), "§3.1",
+            "a reader at another replica misses an acknowledged record",
+            GfsScenes.Chaos },
+        { nameof(FollowSerialOrder), "§3.1",
+            "two successful writes leave the replicas different",
+            GfsScenes.TwoWriters },
+        { nameof(NewVersionPerLease), "§4.5", "a replica that missed appends passes for up to date", GfsScenes.Chaos },
+        { nameof(CompleteVersionRound), "ours",
+            "a server that was left out still gets the new version, and passes for up to date",
+            GfsScenes.Chaos },
+        { nameof(LogVersionFirst), "L3",
+            "the master reuses a version number, so a stale replica looks current",
+            GfsScenes.Chaos, 100 },
+        { nameof(OrdersCarryVersion), "ours",
+            "a late order from the old primary overwrites a newer record",
+            GfsScenes.LateMessages, 100 },
+        { nameof(OutwaitOldLease), "§3.1",
+            "two primaries write at the same offset (if orders carry no version)",
+            GfsScenes.TwoPrimaries },
+        { nameof(QuietWhileCloning), "L3",
+            "a new replica misses the records that were appended during the copy",
+            GfsScenes.Chaos },
+        { nameof(FlushBeforeReply), "ours", "a power cut wipes out an acknowledged record", GfsScenes.Reboots },
+        { nameof(VerifyChecksums), "§5.2", "damaged bytes reach the reader", GfsScenes.FlippedBits },
+        { nameof(ForgetLocations), "§2.7.1", "a client keeps reading a stale replica forever", GfsScenes.OldCopy },
+        { nameof(FilterRecords), "§2.7.2", "a record that was sent again is counted twice", GfsScenes.Chaos },
+        new Cure(nameof(FilterRecords), "the reader skips an id that it has already seen"),
+        new Cure(nameof(ForgetLocations), "the client asks the master again, and gets a current replica"),
+        new Cure(nameof(LogVersionFirst), "the master logs each version first, and never reuses one", "no record"),
+        new Cure(nameof(NewVersionPerLease), "the others get a new version, which exposes the stale one", "leaves"),
+        new Cure(nameof(OrdersCarryVersion), "the server refuses an order with an old version", "same offset"),
+    };
+}

@@ -1,0 +1,69 @@
+using System.Globalization;
+using Workbook.Check;
+using Workbook.MapReduce.Model;
+
+namespace Workbook.MapReduce.Cluster;
+
+public sealed partial record MapReduceRules
+{
+    /// <summary>
+    /// Each rule with a scene that shows its purpose. The last two rules only save time, so the
+    /// table measures their cost.
+    /// </summary>
+    public static RuleTable<MapReduceRules> Table { get; } = new("MapReduce", MapReduceScenes.WordCount)
+    {
+        { nameof(AtomicRename), "§3.3",
+            "two workers write the same output file at once, and garble it",
+            MapReduceScenes.WordCount },
+        { nameof(FirstCompletionOnly), "§3.3",
+            "a map task finishes twice, and its words are counted twice",
+            MapReduceScenes.WordCount },
+        { nameof(RerunCompletedMaps), "§3.3",
+            "a reduce task waits forever for map output that was on a dead worker's disk",
+            MapReduceScenes.WordCount },
+        { nameof(ReduceWaitsForAllMaps), "§3.1",
+            "a reduce task starts too early, and misses the words of the last map tasks",
+            MapReduceScenes.WordCount },
+        { nameof(SamePartitionEverywhere), "§4.1",
+            "workers send the same word to different reduce tasks, so it gets two counts",
+            MapReduceScenes.WordCount },
+        { "a deterministic map", "§3.3",
+            "a map task runs again with a different result, and the output mixes both runs",
+            MapReduceScenes.Lots },
+        { "an associative combiner", "§4.3",
+            "the job computes a mean of means, which is not the mean",
+            MapReduceScenes.MeanLength },
+        { nameof(BackupTasks), "§3.6", "one slow machine holds up the whole job", CostOfStragglers },
+        { nameof(Locality), "§3.4", "the input crosses the network", CostOfDistance },
+        new Cure("a deterministic map", "the second run draws the same number", "again"),
+        new Cure("an associative combiner", "map tasks send sums and counts, which add up correctly", "averages"),
+        new Cure(nameof(ReduceWaitsForAllMaps), "the reduce task waits for the output of every map task"),
+        new Cure(nameof(RerunCompletedMaps), "the coordinator has that map task run again", "notices"),
+        new Cure(nameof(SamePartitionEverywhere),
+            "every worker picks the same reduce task for a word", "instead"),
+    };
+
+    /// <summary>
+    /// Runs a tenth of Figure 3's sort. Only one task in twenty may get a backup, so the share of
+    /// slow machines must be smaller than that.
+    /// </summary>
+    private static string CostOfStragglers()
+    {
+        var cluster = Clusters.Osdi2004 with { Machines = 175, StragglerShare = 0.02 };
+        var sort = Workloads.Sort with { InputBytes = 1e11, Maps = 1500, Reducers = 400 };
+        var (with, without) = (cluster.Run(sort).Elapsed, cluster.Run(sort, All with { BackupTasks = false }).Elapsed);
+        return "A sort of 100 GB on 175 machines, one in fifty of them slow, "
+            + Said($"takes {without.TotalSeconds:N0} s instead of {with.TotalSeconds:N0} s.");
+    }
+
+    private static string CostOfDistance()
+    {
+        var cluster = new ClusterModel { Machines = 200, RootRate = 10e9 / 8, StartUpSeconds = 5 };
+        var grep = Workloads.Grep with { InputBytes = 1e11, Maps = 1600 };
+        var (with, without) = (cluster.Run(grep), cluster.Run(grep, All with { Locality = false }));
+        return Said(
+            $"A grep of 100 GB moves {without.Bytes.Network / 1e9:N1} GB over the network instead of {with.Bytes.Network / 1e9:N1} GB.");
+    }
+
+    private static string Said(FormattableString text) => text.ToString(CultureInfo.InvariantCulture);
+}

@@ -1,0 +1,65 @@
+using Workbook.Check;
+using Workbook.Draw;
+
+namespace Workbook.Memcache;
+
+public sealed partial record MemcacheRules
+{
+    /// <summary>Each rule, with a scene that goes wrong without it.</summary>
+    public static RuleTable<MemcacheRules> Table { get; } = new("Memcache", staged: Staged)
+    {
+        { nameof(CheckTokenOnSet), "§3.2.1",
+            "an old value arrives after the delete and stays in the cache",
+            MemcacheScenes.Site },
+        { nameof(DeleteFromCommitLog), "§4.1",
+            "the other clusters never hear of a write and stay stale",
+            MemcacheScenes.Site },
+        { nameof(RepeatLostDeletes), "§4.1", "one lost delete leaves a stale value forever", MemcacheScenes.Site, 100 },
+        { nameof(DeleteInOwnCluster), "§4.1",
+            "a user still finds the old value in the cache after their own write",
+            MemcacheScenes.Site },
+        { nameof(WriteBeforeDelete), "§2",
+            "a reader refills the cache before the database has changed",
+            MemcacheScenes.Site },
+        { nameof(DeleteRatherThanSet), "§2",
+            "two values reach the cache in the wrong order, and the older one stays",
+            MemcacheScenes.TwoWriters, 60 },
+        { nameof(DeletesFollowData), "§5",
+            "a remote region refills its cache from a database that lags behind",
+            MemcacheScenes.Site },
+        { nameof(HoldOffInColdCluster), "§4.3",
+            "a stale value is copied from the warm cluster and stays",
+            MemcacheScenes.ColdCluster },
+        { nameof(RemoteMarkers), "§5",
+            "a user in a remote region reads the old value after their own write",
+            MemcacheScenes.Site },
+        { nameof(ExpireInGutter), "§3.3",
+            "the gutter keeps stale values, and serves them after the next failure",
+            MemcacheScenes.DeadServer },
+        {
+            nameof(LimitTokens), "§3.2.1", "every reader of a deleted key queries the database at once",
+            () => "At 1,000 reads per second, a delete causes "
+                + $"{MemcacheFigures.QueriesOfAWrite(1000, All with { LimitTokens = false }):0.#} queries "
+                + $"instead of {MemcacheFigures.QueriesOfAWrite(1000):0.#}."
+        },
+        {
+            nameof(UseGutter), "§3.3", "the database gets the whole load of a dead cache",
+            () => "While a cache is dead, about 1,000 reads cause "
+                + $"{MemcacheFigures.QueriesOfADeadServer(All with { UseGutter = false }):N0} queries "
+                + $"instead of {MemcacheFigures.QueriesOfADeadServer()}."
+        },
+        new Cure(nameof(CheckTokenOnSet), "the delete has cancelled c1's lease, so X refuses the fill"),
+        new Cure(nameof(DeleteFromCommitLog), "the database sends a delete to every cluster", "no deletes"),
+        new Cure(nameof(ExpireInGutter), "the gutter soon drops the old value by itself"),
+        new Cure(nameof(HoldOffInColdCluster), "X refuses a copy so soon after a delete"),
+    };
+
+    private static Story? Staged(string rule) => rule switch
+    {
+        nameof(CheckTokenOnSet) => Table.Tell(rule, MemcacheStories.LateFill),
+        nameof(DeleteRatherThanSet) => Table.Tell(rule, MemcacheStories.TwoWriters),
+        nameof(HoldOffInColdCluster) => Table.Tell(rule, MemcacheStories.ColdCopy),
+        nameof(RemoteMarkers) => Table.Tell(rule, MemcacheStories.FromAfar),
+        _ => null,
+    };
+}

@@ -1,0 +1,32 @@
+namespace Workbook.ShardedKeyValue;
+
+/// <summary>The precautions of the driven design, all on.</summary>
+public sealed partial record DrivenRules
+{
+    /// <summary>All precautions.</summary>
+    public static readonly DrivenRules All = new();
+
+    /// <summary>
+    /// Groups remember the highest number that they have obeyed, and refuse lower ones. Without it:
+    /// a late order takes away a shard in use.
+    /// </summary>
+    public bool FenceByNumber { get; init; } = true;
+
+    /// <summary>
+    /// A mover stores its plan before it moves a shard. Otherwise nobody knows where a frozen shard
+    /// was going when the mover dies.
+    /// </summary>
+    public bool StoreNextFirst { get; init; } = true;
+
+    /// <summary>
+    /// A mover replaces only the configuration that it has read. Otherwise two movers make two
+    /// configurations with the same number.
+    /// </summary>
+    public bool PostByVersionedPut { get; init; } = true;
+
+    /// <summary>
+    /// A client whose retry finds another version reports an unknown outcome. Otherwise it reports
+    /// that its put failed, although an earlier try succeeded.
+    /// </summary>
+    public bool RememberEarlierTry { get; init; } = true;
+}

@@ -1,0 +1,58 @@
+using Workbook.Check;
+
+namespace Workbook.ShardedKeyValue;
+
+public sealed partial record ShardedKeyValueRules
+{
+    /// <summary>Each rule, with a scene that goes wrong without it.</summary>
+    public static RuleTable<ShardedKeyValueRules> Table { get; } = new(
+        "Sharded key/value store", isShrunk: false, staged: ShardedKeyValueStories.Of)
+    {
+        { nameof(ConfigureThroughLog), "lab 4B",
+            "servers of a group disagree on whether a request came in time",
+            ShardedKeyValueScenes.Changes },
+        { nameof(CheckShardWhenApplied), "lab 4B",
+            "a group executes a request after it has given the shard away",
+            ShardedKeyValueScenes.Changes },
+        { nameof(OneConfigurationAtATime), "lab 4B",
+            "a group skips a configuration, and another group waits forever for a shard",
+            ShardedKeyValueScenes.Changes },
+        { nameof(FinishBeforeNext), "lab 4B",
+            "a group passes on a shard that it never had",
+            ShardedKeyValueScenes.EverythingAtOnce },
+        { nameof(ServeOnlyArrivedShards), "lab 4B",
+            "the new owner answers from an empty shard",
+            ShardedKeyValueScenes.Changes },
+        { nameof(MoveDuplicateTable), "lab 4B", "an append is done once in each group",
+            ShardedKeyValueScenes.EverythingAtOnce },
+        { nameof(InstallOnce), "lab 4B",
+            "a shard that arrives twice wipes out newer writes",
+            ShardedKeyValueScenes.FarApart, 40 },
+        { nameof(KeepUntilInstalled), "lab 4B",
+            "the only copy of a shard is lost with the message that carried it",
+            ShardedKeyValueScenes.LostShards },
+        { nameof(BreakTiesByNumber), "lab 4A",
+            "the controller's servers differ, and a group asks the wrong owner for a shard",
+            ShardedKeyValueScenes.NewController },
+        { nameof(ReleaseMovedShards), "lab 4B, challenge 1", "old copies of shards fill the disks", CostOfCopies },
+        { nameof(ServeOtherShardsMeanwhile), "lab 4B, challenge 2",
+            "a dead group blocks the groups that are alive",
+            CostOfWaiting },
+        new Cure(nameof(InstallOnce), "the group ignores a shard that it already has", "reinstalls"),
+        new Cure(nameof(OneConfigurationAtATime), "2a first fetches the shard, and then passes it on"),
+    };
+
+    private static string CostOfCopies()
+    {
+        var (without, with) = (
+            ShardedKeyValueFigures.Copies(All with { ReleaseMovedShards = false }), ShardedKeyValueFigures.Copies(All));
+        return $"After two round trips, 30 kB of data fill {without / 1000} kB of disk instead of {with / 1000} kB.";
+    }
+
+    private static string CostOfWaiting()
+    {
+        var without = ShardedKeyValueFigures.AnsweredByTheLiving(All with { ServeOtherShardsMeanwhile = false });
+        var with = ShardedKeyValueFigures.AnsweredByTheLiving(All);
+        return $"While it waits for a dead group, a healthy group serves {without} of its keys instead of {with}.";
+    }
+}

@@ -1,0 +1,50 @@
+using Workbook.Check;
+using Workbook.Draw;
+
+namespace Workbook.Spanner;
+
+public sealed partial record SpannerRules
+{
+    /// <summary>Each rule, with a scene that goes wrong without it.</summary>
+    public static RuleTable<SpannerRules> Table { get; } = new("Spanner", staged: Staged)
+    {
+        { nameof(CommitWait), "§4.1.2",
+            "a read misses a write that finished before the read began",
+            SpannerScenes.Bank },
+        { nameof(ReadAtLatest), "§4.1.4, L13",
+            "a reader with a slow clock misses a finished write",
+            SpannerScenes.Bank },
+        { nameof(WaitForSafeTime), "§4.1.3", "a replica that lags behind returns an old value", SpannerScenes.Bank },
+        { nameof(PreparedHoldsSafeTime), "§4.1.3",
+            "a reader misses a prepared transaction that then commits with an earlier timestamp",
+            SpannerScenes.Bank },
+        { nameof(CommitAfterPrepares), "§4.2.1",
+            "a write gets a timestamp for which another group has already answered reads",
+            SpannerScenes.Bank },
+        { nameof(MonotonicTimestamps), "§4.1.2",
+            "a leader stamps a write with a time that has already been read",
+            SpannerScenes.Bank },
+        { nameof(ReadSnapshots), "L13",
+            "a reader sees one account before a transfer and the other after it",
+            SpannerScenes.Bank },
+        { nameof(RefuseLostLocks), "L13",
+            "two transactions change the same old value, and one update is lost",
+            SpannerScenes.Bank },
+        { nameof(WoundWait), "§4.2.1", "two transactions wait for each other forever", SpannerScenes.Bank },
+        { nameof(AdvanceWhenIdle), "§4.2.4", "a reader waits for a write that never comes", SpannerScenes.Bank },
+        new Cure(nameof(ReadAtLatest), "the reader takes the latest time that it could be", "own clock"),
+        new Cure(nameof(ReadSnapshots), "c2 asks for y as of the same time as x", "goes on"),
+        new Cure(nameof(RefuseLostLocks), "the group aborts that transaction", "lost its locks"),
+        new Cure(nameof(WaitForSafeTime), "the replica waits until its log reaches that time", "serves"),
+        new Cure(nameof(WoundWait), "the older transaction aborts the younger one, and takes its lock"),
+    };
+
+    private static Story? Staged(string rule) => rule switch
+    {
+        nameof(CommitWait) => Table.Tell(rule, SpannerStories.Late),
+        nameof(ReadSnapshots) => Table.Tell(rule, SpannerStories.SlowAudit),
+        nameof(WoundWait) => Table.Tell(rule, SpannerStories.Rivals),
+        nameof(AdvanceWhenIdle) => Table.Tell(rule, SpannerStories.IdleGroup),
+        _ => null,
+    };
+}
