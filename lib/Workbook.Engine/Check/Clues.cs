@@ -42,7 +42,7 @@ internal static class Clues
         trace.Where(record => record.Kind == TraceKind.Delivered && matches(record.Message!));
 
     public static IEnumerable<TraceRecord> Crashes(this IEnumerable<TraceRecord> trace) =>
-        trace.Where(record => record is { Kind: TraceKind.Fault, Text: "crash" });
+        trace.Where(record => record.Event is NodeCrashed);
 
     /// <summary>The machines' remarks that begin with these words.</summary>
     public static IEnumerable<TraceRecord> Remarks(this IEnumerable<TraceRecord> trace, string start = "") => trace

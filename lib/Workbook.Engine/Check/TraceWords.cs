@@ -1,11 +1,10 @@
-using System.Text.RegularExpressions;
 using Workbook.Draw;
 using Workbook.Sim;
 
 namespace Workbook.Check;
 
 /// <summary>Says what the records of one run mean, in the words of its view.</summary>
-internal sealed partial class TraceWords
+internal sealed class TraceWords
 {
     private readonly TraceView _view;
     private readonly Dictionary<long, string> _partitionLabels = [];
@@ -14,22 +13,20 @@ internal sealed partial class TraceWords
     {
         _view = run.View;
         var open = new Dictionary<string, int>();
-        foreach (var record in run.Trace.Records.Where(record => record is { Kind: TraceKind.Fault, Node.Name: null }))
+        foreach (var record in run.Trace.Records.Where(record => record.Event is NetworkPartitioned or NetworkHealed))
         {
-            var match = Partition().Match(record.Text!);
-            if (!match.Success) continue;
-            var name = match.Groups["name"];
+            var name = record.Event is NetworkHealed healed ? healed.Name : ((NetworkPartitioned)record.Event!).Name;
             _partitionLabels[record.Index] = "the network is whole again";
-            foreach (var ended in open.Keys.Where(key => !name.Success || key == name.Value).ToList())
+            foreach (var ended in open.Keys.Where(key => name is null || key == name).ToList())
             {
                 open.Remove(ended, out var index);
                 Partitions[index] = Partitions[index] with { To = record.Time.SinceStart };
-                if (name.Success) _partitionLabels[record.Index] = $"{Are(Partitions[index].Nodes)} reconnected";
+                if (name is not null) _partitionLabels[record.Index] = $"{Are(Partitions[index].Nodes)} reconnected";
             }
 
-            if (match.Groups["sides"] is not { Success: true, Value: var text }) continue;
-            var sides = SmallerSides(text, run);
-            open[name.Value] = Partitions.Count;
+            if (record.Event is not NetworkPartitioned partition) continue;
+            var sides = SmallerSides(partition, run);
+            open[partition.Name] = Partitions.Count;
             Partitions.Add(
                 new([.. sides.SelectMany(side => side)], record.Time.SinceStart, null, StretchKind.Partitioned));
             _partitionLabels[record.Index] =
@@ -44,8 +41,8 @@ internal sealed partial class TraceWords
     /// The label of a remark, a state or a fault; null when pictures leave it out.
     /// </summary>
     public string? Label(TraceRecord record) => _partitionLabels.TryGetValue(record.Index, out var label) ? label
-        : record.Kind is TraceKind.Note or TraceKind.State ? _view.Mark(record.Text ?? "")
-        : record.Kind == TraceKind.Fault ? FaultLabel(_view.Mark(record.Text ?? ""))
+        : record.Kind is TraceKind.Note or TraceKind.State ? _view.Mark(record)
+        : record.Kind == TraceKind.Fault ? FaultLabel(record)
         : null;
 
     /// <summary>
@@ -58,8 +55,8 @@ internal sealed partial class TraceWords
         { Kind: TraceKind.Sent } => $"{record.Node} sends {Quoted(record)} to {record.Peer}",
         { Kind: TraceKind.Delivered } => $"{record.Node} gets {Quoted(record)} from {record.Peer}",
         { Kind: TraceKind.Dropped } => $"{record.Peer}'s {Quoted(record)} never reaches {record.Node}",
-        { Kind: TraceKind.Fault, Text: "crash" } => $"{record.Node} crashes",
-        { Kind: TraceKind.Fault, Text: "restart" } => $"{record.Node} restarts",
+        { Event: NodeCrashed } => $"{record.Node} crashes",
+        { Event: NodeRestarted } => $"{record.Node} restarts",
         _ when Label(record) is null => null,
         { Kind: TraceKind.Fault } when LinkFault(record) is { } fault => fault,
         { Node.Name: null } => Label(record),
@@ -68,24 +65,24 @@ internal sealed partial class TraceWords
     };
 
     /// <summary>Whether the record ends a fault.</summary>
-    public static bool IsRepair(TraceRecord record) => record.Kind == TraceKind.Fault && Repair().IsMatch(record.Text!);
+    public static bool IsRepair(TraceRecord record) => record.Event is FaultEvent { IsRepair: true };
 
     /// <summary>A trace is terse about links. Their faults hold for one direction only.</summary>
-    private static string? FaultLabel(string? text) => text?.Split(' ') switch
+    private string? FaultLabel(TraceRecord record) => (record.Event, _view.Mark(record)) switch
     {
-        ["cut", "to", var peer] => $"no link to {peer}",
-        ["mended", "to", _] => "link is back",
-        ["slow", "to", var peer, ..] => $"slow link to {peer}",
-        ["no", "longer", "slow", "to", var peer] => $"link to {peer} is fast again",
-        _ => text,
+        (_, var mark) when mark != record.Text => mark,
+        (LinkCut link, _) => $"no link to {link.To}",
+        (LinkMended, _) => "link is back",
+        (LinkSlowed link, _) => link.IsRepair ? $"link to {link.To} is fast again" : $"slow link to {link.To}",
+        _ => record.Text,
     };
 
-    private static string? LinkFault(TraceRecord record) => record.Text!.Split(' ') switch
+    private static string? LinkFault(TraceRecord record) => record.Event switch
     {
-        ["cut", "to", var peer] => $"the link from {record.Node} to {peer} is cut",
-        ["slow", "to", var peer, ..] => $"the link from {record.Node} to {peer} becomes slow",
-        ["mended", "to", _] or ["no", "longer", "slow", "to", _] =>
-            $"the link from {record.Node} to {record.Text.Split(' ')[^1]} works again",
+        LinkCut link => $"the link from {record.Node} to {link.To} is cut",
+        LinkMended link => $"the link from {record.Node} to {link.To} works again",
+        LinkSlowed link =>
+            $"the link from {record.Node} to {link.To} {(link.IsRepair ? "works again" : "becomes slow")}",
         _ => null,
     };
 
@@ -95,20 +92,14 @@ internal sealed partial class TraceWords
         ? record with { Kind = TraceKind.Sent, Node = record.Peer, Peer = record.Node }
         : record;
 
-    private static List<string[]> SmallerSides(string text, Simulation run)
+    private static List<string[]> SmallerSides(NetworkPartitioned partition, Simulation run)
     {
-        var named = text.Split(" | ").Select(side => run.Nodes.Select(node => node.Id.Name)
-            .Where(node => $" {side} ".Contains($" {node} ", StringComparison.Ordinal)).ToArray()).ToList();
+        var named = partition.Groups.Select(group => run.Nodes.Select(node => node.Id)
+            .Where(group.Contains).Select(node => node.Name).ToArray()).ToList();
         string[] rest = [.. run.Nodes.Select(node => node.Id.Name).Except(named.SelectMany(side => side))];
         return [.. named.Append(rest).Where(side => side.Length > 0).OrderBy(side => side.Length).SkipLast(1)];
     }
 
     private static string Are(IReadOnlyList<string> nodes) =>
         $"{Words.List(nodes)} {(nodes.Count == 1 ? "is" : "are")}";
-
-    [GeneratedRegex(@"^(partition “(?<name>.*)”: (?<sides>.*) \| the rest|healed “(?<name>.*)”|all cuts .* healed)$")]
-    private static partial Regex Partition();
-
-    [GeneratedRegex("^(mended|healed|no longer|restart$|0 %)| (healed|again|released)$")]
-    private static partial Regex Repair();
 }

@@ -124,7 +124,7 @@ internal sealed class LiveHost : IHost
         Observe(code);
     }
 
-    public void Note(TraceKind kind, string text)
+    public void Note(TraceKind kind, string text, TraceEvent? happened = null)
     {
         _loop.RequireOwnThread();
         _note(kind, text);

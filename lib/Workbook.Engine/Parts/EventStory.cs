@@ -59,12 +59,12 @@ internal sealed record EventStory(NodeId? Node, string What, Message? Message = 
         return SourceLines.Of(SourceLines.Handler(process.GetType(), Message.GetType()));
     }
 
-    private static string Fault(TraceRecord record, Simulation run) => record.Text switch
+    private static string Fault(TraceRecord record, Simulation run) => record.Event switch
     {
-        "crash" => $"{record.Node} crashes",
-        "restart" => $"{record.Node} restarts",
-        var text when record.Node.Name is null => new TraceWords(run).Label(record) ?? $"{text}",
-        var text => $"{record.Node}: {text}",
+        NodeCrashed => $"{record.Node} crashes",
+        NodeRestarted => $"{record.Node} restarts",
+        _ when record.Node.Name is null => new TraceWords(run).Label(record) ?? $"{record.Text}",
+        _ => $"{record.Node}: {record.Text}",
     };
 
     private static string Arrival(TraceRecord record, TraceView view)

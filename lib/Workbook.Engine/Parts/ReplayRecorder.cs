@@ -140,8 +140,8 @@ public sealed class ReplayRecorder
                 .Distinct()
                 .Select(id => _run[id])
             : _run.Nodes;
-        var crashed = faults.Where(fault => fault.Text == "crash").Select(fault => fault.Node).ToList();
-        var restarted = faults.Where(fault => fault.Text == "restart")
+        var crashed = faults.Where(fault => fault.Event is NodeCrashed).Select(fault => fault.Node).ToList();
+        var restarted = faults.Where(fault => fault.Event is NodeRestarted)
             .Select(fault => _run[fault.Node])
             .Where(node => node.IsUp)
             .ToList();

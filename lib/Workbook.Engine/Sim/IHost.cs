@@ -76,7 +76,10 @@ public interface IHost
     void Halt(string why);
 
     /// <summary>Writes a line into the trace: a change of state, or a remark.</summary>
-    void Note(TraceKind kind, string text);
+    /// <param name="kind"><see cref="TraceKind.State"/> or <see cref="TraceKind.Note"/>.</param>
+    /// <param name="text">The line.</param>
+    /// <param name="happened">The same as data, if the process gave that.</param>
+    void Note(TraceKind kind, string text, TraceEvent? happened = null);
 }
 
 /// <summary>An action scheduled to run later.</summary>

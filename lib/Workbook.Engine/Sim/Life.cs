@@ -137,11 +137,11 @@ internal sealed class Life(Node node, Rng random, long incarnation) : RunContext
         throw new LifeIsOverException();
     }
 
-    public void Note(TraceKind kind, string text)
+    public void Note(TraceKind kind, string text, TraceEvent? happened = null)
     {
         if (IsAstray) return;
         Alive();
-        Simulation.Record(kind, node.Id, text);
+        Simulation.Record(kind, node.Id, text, happened);
     }
 
     /// <summary>

@@ -16,8 +16,7 @@ public sealed partial class Network
     {
         var link = Link(from, to);
         link.Slowness = link.Slowness + by > TimeSpan.Zero ? link.Slowness + by : TimeSpan.Zero;
-        _simulation.Fault(from, link.Slowness == TimeSpan.Zero ? $"no longer slow to {to}"
-            : FormattableString.Invariant($"slow to {to} by {link.Slowness.TotalMilliseconds:0.###}ms"));
+        _simulation.Fault(from, new LinkSlowed(to, link.Slowness));
     }
 
     /// <summary>Cuts one link in one direction: nothing sent from now on gets through.</summary>
@@ -27,7 +26,7 @@ public sealed partial class Network
         if (link.IsCut) return;
         link.IsCut = true;
         _cuts.Add(link);
-        _simulation.Fault(from, $"cut to {to}");
+        _simulation.Fault(from, new LinkCut(to));
     }
 
     /// <summary>Mends one link, one way.</summary>
@@ -35,7 +34,7 @@ public sealed partial class Network
     {
         var link = Link(from, to);
         link.IsCut = false;
-        if (_cuts.Remove(link)) _simulation.Fault(from, $"mended to {to}");
+        if (_cuts.Remove(link)) _simulation.Fault(from, new LinkMended(to));
     }
 
     /// <summary>Cuts all links of a node, both ways.</summary>
@@ -55,14 +54,13 @@ public sealed partial class Network
         }
 
         _partitions[name] = group;
-        var sides = string.Join(" | ", groups.Select(side => string.Join(" ", side)));
-        _simulation.Fault(default, $"partition “{name}”: {sides} | the rest");
+        _simulation.Fault(default, new NetworkPartitioned(name, [.. groups.Select(side => side.ToArray())]));
     }
 
     /// <summary>Ends the partition of that name, if there is one.</summary>
     public void Heal(string name)
     {
-        if (_partitions.Remove(name)) _simulation.Fault(default, $"healed “{name}”");
+        if (_partitions.Remove(name)) _simulation.Fault(default, new NetworkHealed(name));
     }
 
     /// <summary>Ends all cuts and partitions.</summary>
@@ -72,7 +70,7 @@ public sealed partial class Network
         foreach (var link in _cuts) link.IsCut = false;
         _cuts.Clear();
         _partitions.Clear();
-        _simulation.Fault(default, "all cuts and partitions healed");
+        _simulation.Fault(default, new NetworkHealed(null));
     }
 
     /// <summary>
@@ -120,7 +118,7 @@ public sealed partial class Network
             _simulation.Replan(InTurn(link, _simulation.Now + parked.Left), parked.Delivery);
         }
 
-        _simulation.Fault(from, $"a message to {to} is released");
+        _simulation.Fault(from, $"a message to {to} is released", isRepair: true);
     }
 
     /// <summary>The messages that may still arrive: they are travelling, or held back.</summary>
@@ -144,12 +142,12 @@ public sealed partial class Network
     internal void BeginLoss(double share)
     {
         _bursts.Add(share);
-        _simulation.Fault(default, FormattableString.Invariant($"{Loss * 100:0.#} % of all messages are lost"));
+        _simulation.FaultOfShare(Loss, "are lost");
     }
 
     internal void EndLoss(double share)
     {
         _bursts.Remove(share);
-        _simulation.Fault(default, FormattableString.Invariant($"{Loss * 100:0.#} % of all messages are lost"));
+        _simulation.FaultOfShare(Loss, "are lost");
     }
 }

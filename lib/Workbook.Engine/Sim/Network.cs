@@ -18,7 +18,7 @@ public sealed record HeldMessage(NodeId From, NodeId To, Message Message)
 public sealed partial class Network
 {
     /// <summary>The reason in the trace when shrinking drops a message.</summary>
-    internal const string LeftOut = "left out";
+    private static readonly MessageLeftOut LeftOut = new();
 
     private readonly Simulation _simulation;
     private readonly List<Link> _cuts = [];
@@ -100,7 +100,7 @@ public sealed partial class Network
 
         if (_only is not null && !_only.Contains(delivery.From.Id, delivery.To.Id, place))
         {
-            _simulation.Record(TraceKind.Dropped, delivery, LeftOut);
+            _simulation.Record(TraceKind.Dropped, delivery, LeftOut.Text, LeftOut);
             return;
         }
 

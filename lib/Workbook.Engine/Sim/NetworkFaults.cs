@@ -50,7 +50,7 @@ public sealed record DuplicationFault(TimeSpan At, TimeSpan Length, double Share
     private static void Set(Simulation run, double share)
     {
         run.Network.Options = run.Network.Options with { Duplication = share };
-        run.Fault(default, FormattableString.Invariant($"{share * 100:0.#} % of all messages arrive twice"));
+        run.FaultOfShare(share, "arrive twice");
     }
 
     public override string ToString() => While($"duplicate {Share * 100:0.#} % of all messages");
@@ -71,7 +71,7 @@ public sealed record StragglerFault(TimeSpan At, TimeSpan Length, double Share, 
     {
         run.Network.Options =
             run.Network.Options with { Reordering = share, Straggling = Delay.Uniform(TimeSpan.Zero, Longest) };
-        run.Fault(default, FormattableString.Invariant($"{share * 100:0.#} % of all messages are late"));
+        run.FaultOfShare(share, "are late");
     }
 
     public override string ToString() =>

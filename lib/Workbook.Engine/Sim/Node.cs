@@ -101,7 +101,7 @@ public sealed class Node
     {
         Crash();
         Halted = why;
-        _simulation.Fault(Id, $"halts: {why}");
+        _simulation.Fault(Id, new NodeHalted(why));
     }
 
     public override string ToString() => IsUp ? $"{Id}" : $"{Id} (down)";

@@ -100,7 +100,7 @@ public sealed record FailingDiskFault(TimeSpan At, TimeSpan Length, NodeId Node)
     private protected override void End(Simulation run)
     {
         run[Node].Disk.IsFailing = false;
-        run.Fault(Node, "the disk works again");
+        run.Fault(Node, "the disk works again", isRepair: true);
     }
 
     public override string ToString() => While($"disk of {Node} fails");
@@ -121,7 +121,7 @@ public sealed record FullDiskFault(TimeSpan At, TimeSpan Length, NodeId Node, lo
     private protected override void End(Simulation run)
     {
         run[Node].Disk.Capacity = null;
-        run.Fault(Node, "the disk has room again");
+        run.Fault(Node, "the disk has room again", isRepair: true);
     }
 
     public override string ToString() => While($"disk of {Node} has room for {Room} bytes more");

@@ -142,6 +142,18 @@ public abstract class Process
         if (text.IsRead) Host.Note(TraceKind.Note, text.TakeText());
     }
 
+    /// <summary>Adds a remark to the trace that code can recognize by its type.</summary>
+    protected void Note(TraceEvent remark)
+    {
+        if (IsRead) Host.Note(TraceKind.Note, remark.Text, remark);
+    }
+
+    /// <summary>Records a change of state that code can recognize by its type.</summary>
+    protected void Became(TraceEvent state)
+    {
+        if (IsRead) Host.Note(TraceKind.State, state.Text, state);
+    }
+
     /// <summary>Records a change of state in the trace, such as <c>leader of term 3</c>.</summary>
     protected void Became(string state) => Host.Note(TraceKind.State, state);
 

@@ -106,7 +106,7 @@ public sealed class SimulatedDisk : IDisk
             throw new ArgumentException(
                 $"{_node.Id} has no bit {bit} in a file {file}; it has {string.Join(", ", Files())}.");
 
-        _node.Simulation.Fault(_node.Id, $"bit {bit} of {file} flipped");
+        _node.Simulation.Fault(_node.Id, new BitFlipped(file, bit));
         List<FileBytes> flipped = [];
         Flip(bytes);
 

@@ -36,19 +36,32 @@ public sealed partial class Simulation
         });
     }
 
-    internal void Fault(NodeId node, string what) => Record(TraceKind.Fault, node, what);
+    internal void Fault(NodeId node, FaultEvent fault) => Record(TraceKind.Fault, node, fault);
 
-    internal void Record(TraceKind kind, NodeId node, string text)
+    internal void Fault(NodeId node, string what, bool isRepair = false) => Fault(node, new OtherFault(what, isRepair));
+
+    /// <summary>Records the share of all messages, from 0 to 1, that now have this fate.</summary>
+    internal void FaultOfShare(double share, string fate) =>
+        Fault(default, FormattableString.Invariant($"{share * 100:0.#} % of all messages {fate}"), share == 0);
+
+    internal void Record(TraceKind kind, NodeId node, TraceEvent happened)
     {
-        if (IsRecording) Watch(Trace.Add(Now, kind, node, default, 0, null, text));
+        if (IsRecording) Record(kind, node, happened.Text, happened);
     }
 
-    internal void Record(TraceKind kind, Delivery delivery, string? text = null)
+    internal void Record(TraceKind kind, NodeId node, string text, TraceEvent? happened = null)
+    {
+        if (!IsRecording) return;
+        Watch(Trace.Add(new(Trace.Total, Now, kind, node, default, 0, null, text) { Event = happened }));
+    }
+
+    internal void Record(TraceKind kind, Delivery delivery, string? text = null, TraceEvent? happened = null)
     {
         if (!IsRecording) return;
         var (node, peer) =
             kind == TraceKind.Sent ? (delivery.From.Id, delivery.To.Id) : (delivery.To.Id, delivery.From.Id);
-        Watch(Trace.Add(Now, kind, node, peer, delivery.MessageId, delivery.Message, text));
+        Watch(Trace.Add(
+            new(Trace.Total, Now, kind, node, peer, delivery.MessageId, delivery.Message, text) { Event = happened }));
     }
 
     internal void Fail(NodeId node, Exception exception) =>

@@ -42,6 +42,12 @@ public enum TraceKind
 public readonly record struct TraceRecord(
     long Index, Instant Time, TraceKind Kind, NodeId Node, NodeId Peer, long MessageId, Message? Message, string? Text)
 {
+    /// <summary>
+    /// The fault, remark or state as data; null for a message, a timer, or a remark or state that
+    /// has only a text.
+    /// </summary>
+    public TraceEvent? Event { get; init; }
+
     /// <summary>One line for a reader: <c>0.001200s s2 → s1 Vote(term 3)</c>.</summary>
     public override string ToString() => Kind switch
     {
@@ -152,10 +158,9 @@ public sealed class Trace
 
     internal bool IsOn => _limit.Most > 0;
 
-    internal TraceRecord Add(
-        Instant time, TraceKind kind, NodeId node, NodeId peer, long messageId, Message? message, string? text)
+    /// <summary>Adds the record whose index is <see cref="Total"/>.</summary>
+    internal TraceRecord Add(in TraceRecord record)
     {
-        var record = new TraceRecord(Total, time, kind, node, peer, messageId, message, text);
         if (!IsOn) return record;
         if (Total < _limit.Most && Total % BlockLength == 0)
             _blocks.Add(new TraceRecord[Math.Min(BlockLength, _limit.Most - Total)]);

@@ -50,7 +50,7 @@ public sealed record TraceView
     /// <summary>
     /// A state's label and colour on the node's line; null leaves the line unchanged.
     /// </summary>
-    public Func<string, (string Label, int Hue)?> State { get; init; } = _ => null;
+    public Func<TraceRecord, (string Label, int Hue)?> State { get; init; } = _ => null;
 
     /// <summary>
     /// The names of recorded fields, such as <c>log</c>, that are drawn beside a node's line when
@@ -80,5 +80,5 @@ public sealed record TraceView
     /// <summary>
     /// The label of a remark, a state or a fault beside the node's line; null leaves it out.
     /// </summary>
-    public Func<string, string?> Mark { get; init; } = text => text;
+    public Func<TraceRecord, string?> Mark { get; init; } = record => record.Text;
 }

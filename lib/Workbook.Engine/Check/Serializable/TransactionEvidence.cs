@@ -40,7 +40,7 @@ internal sealed class TransactionEvidence(Func<Message, string, bool> returnsKey
         // A crash matters if it hit a machine that made a mistake, or one that never came back.
         var crashes = before.Crashes().Reverse().DistinctBy(crash => crash.Node).Where(crash =>
             causes.Exists(cause => cause.Node == crash.Node)
-            || !trace.Exists(record => record.Node == crash.Node && record.Text == "restart"));
+            || !trace.Exists(record => record.Node == crash.Node && record.Event is NodeRestarted));
         return [last, .. causes, .. crashes.Take(2), .. proof];
 
         IEnumerable<TraceRecord> Read(RecordedTransaction transaction, string key) =>

@@ -27,8 +27,8 @@ internal static class AuroraPictures
             ("state of the log", message => message is ReadLogState or LogState),
             ("page", message => message is ReadPage or ReadPageReply),
         ],
-        State = state => (state, 4 + int.Parse(state.Split(' ')[1], CultureInfo.InvariantCulture)),
-        Mark = text => text.StartsWith("writer ", StringComparison.Ordinal) ? null : text,
+        State = record => (record.Text!, 4 + int.Parse(record.Text!.Split(' ')[1], CultureInfo.InvariantCulture)),
+        Mark = record => record.Kind == TraceKind.State ? null : record.Text,
     };
 
     private static string? Narrate(Message? message, NodeId from, NodeId to) => message switch

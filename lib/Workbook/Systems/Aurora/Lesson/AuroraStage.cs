@@ -164,8 +164,8 @@ public sealed class AuroraStage() : SystemStage<AuroraCluster, AuroraRules>(Auro
 
     protected internal override string? Explain(TraceRecord record) => (record.Kind, record.Message) switch
     {
-        (TraceKind.Fault, _) when record.Text == "crash" && record.Node != "c1" => Crash(record.Node),
-        (TraceKind.Fault, _) when record.Text == "restart" && record.Node == "db1" => "db1 boots again, with no data.",
+        (TraceKind.Fault, _) when record.Event is NodeCrashed && record.Node != "c1" => Crash(record.Node),
+        (TraceKind.Fault, _) when record.Event is NodeRestarted && record.Node == "db1" => "db1 boots again, with no data.",
         (TraceKind.Sent, WriteRecords { Records: [.., var last] } write) => Write(write, last),
         (TraceKind.Delivered, WriteRecordsReply) when Database is { IsWriter: true } writer => Count(writer),
         (TraceKind.Sent, KeyValueReply reply) => Answer(reply),

@@ -71,9 +71,9 @@ internal sealed class ChainNarrator
         (TraceKind.Sent, StateChange change, _) => Resent(record, change),
         (TraceKind.Delivered, Copy, ChainServer { IsMember: false }) =>
             $"{record.Node} may have missed updates, so it gets a copy of all data from {record.Peer} before it joins.",
-        (TraceKind.Fault, _, null) when record.Text == "crash" && record.Node == ChainCluster.Master =>
+        (TraceKind.Fault, _, null) when record.Event is NodeCrashed && record.Node == ChainCluster.Master =>
             "The master crashes. Now nobody repairs the chain, or renews the servers' permission to answer gets.",
-        (TraceKind.Fault, _, ChainServer) when record.Text == "restart" =>
+        (TraceKind.Fault, _, ChainServer) when record.Event is NodeRestarted =>
             $"{record.Node} boots again with no data. It can rejoin only by copying from a working tail.",
         _ => null,
     };

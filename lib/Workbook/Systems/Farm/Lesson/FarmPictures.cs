@@ -11,7 +11,7 @@ internal static class FarmPictures
         Title = "FaRM",
         Shows = message => message is not (StillHere or Lease or HardwareAck or WriteRecord { Record: Truncate }),
         Label = LabelOf,
-        Mark = text => text.Replace("reports that ", "", StringComparison.Ordinal),
+        Mark = record => record.Text!.Replace("reports that ", "", StringComparison.Ordinal),
         Narrates = record => record.Kind == TraceKind.Note
             ? $"{record.Node} {record.Text}"
             : Narrate(record.Message, record.Node, record.Peer),

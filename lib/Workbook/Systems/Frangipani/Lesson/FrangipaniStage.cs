@@ -178,7 +178,7 @@ public sealed class FrangipaniStage() : SystemStage<FrangipaniCluster, Frangipan
                 when machine.Peek(Shared) is (null, var copy, var isDirty) =>
                 $"{name} gives the lock back, " + (copy is not null ? "but keeps its cached copy."
                     : isDirty ? "without having saved its changes." : "and drops its copy, which could become stale."),
-            (TraceKind.Fault, _, null) when record.Text == "crash" && Cluster.Workstations.Contains(name) =>
+            (TraceKind.Fault, _, null) when record.Event is NodeCrashed && Cluster.Workstations.Contains(name) =>
                 $"{name} crashes and loses its cache. Any lock it holds stays taken until a timer, its lease, ends.",
             (TraceKind.Note, _, LockServer) when record.Text!.Split(' ') is ["assumes", "that", var dead, ..] =>
                 $"{dead} has been silent for 30 s, "

@@ -101,7 +101,7 @@ internal sealed class GfsEvidence
         }
 
         var faults = _trace.FindAll(step => step.Index > stored.Index && step.Node == server);
-        var crash = faults.Find(step => step.Text == "crash");
+        var crash = faults.Find(step => step.Event is NodeCrashed);
         if (!flushes && crash != default && stored.Message is Apply)
         {
             Say(After(stored, stored.Peer).FirstOrDefault(step => step.Peer == server && step.Message is Done),

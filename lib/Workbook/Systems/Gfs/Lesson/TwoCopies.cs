@@ -23,7 +23,7 @@ public sealed class TwoCopies : StoreCluster<TwoCopies>
             Title = "Two copies, and nobody in charge",
             Label = StoreWords.Of,
             Shows = message => message is not KeyValueReply { Err: Err.Ok, Value: null },
-            Mark = text => text.StartsWith("slow", StringComparison.Ordinal) ? null : text,
+            Mark = record => record.Event is LinkSlowed { IsRepair: false } ? null : record.Text,
         };
         foreach (var server in Servers) Run.Add(server, () => new Server());
         AddClients(4, () => new CopyClient());

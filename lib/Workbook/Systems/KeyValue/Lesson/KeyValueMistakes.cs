@@ -172,7 +172,7 @@ public static class KeyValueMistakes
 
     private static string? Caption(TraceRecord record, string election = "") => record switch
     {
-        { Text: "restart" } => "All servers crash, and restart from their snapshots.",
+        { Event: NodeRestarted } => "All servers crash, and restart from their snapshots.",
         { Node.Name: "s2", Text: { } state } when state.StartsWith("leader", StringComparison.Ordinal) =>
             $"s2 becomes the new leader. {election}",
         { Text: { } fault } when fault.StartsWith("partition", StringComparison.Ordinal) =>

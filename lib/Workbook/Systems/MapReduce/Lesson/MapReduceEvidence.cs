@@ -97,7 +97,7 @@ internal sealed class MapReduceEvidence(MapReduceCluster cluster)
         Tell(_records.Find(record => record.Kind == TraceKind.Sent && record.MessageId == start.MessageId),
             $"Reduce {reduce} starts to add up, without waiting for the rest.");
         var mark = _view.Mark;
-        _view = _view with { Mark = text => text == "ignores the duplicate" ? null : mark(text) };
+        _view = _view with { Mark = record => record.Text == "ignores the duplicate" ? null : mark(record) };
     }
 
     private void Scattered()
@@ -152,7 +152,7 @@ internal sealed class MapReduceEvidence(MapReduceCluster cluster)
     }
 
     private void TellCrash(TraceRecord report) => Tell(
-        After(report).Where(record => record.Text == "crash" && record.Node == report.Peer).Take(1),
+        After(report).Where(record => record.Event is NodeCrashed && record.Node == report.Peer).Take(1),
         crash => $"{crash.Node} crashes, and its map output is lost.");
 
     private void Tell(TraceRecord record, string caption) =>

@@ -166,9 +166,9 @@ public sealed class MapReduceStage() : SystemStage<MapReduceCluster, MapReduceRu
         { Kind: TraceKind.Note, Text: { } note } when note.Contains(" dead ", StringComparison.Ordinal) =>
             Noticed(note),
         { Kind: TraceKind.State, Text: "done" } => Finished(),
-        { Kind: TraceKind.Fault, Text: "restart" } when record.Node == MapReduceCluster.CoordinatorId =>
+        { Event: NodeRestarted } when record.Node == MapReduceCluster.CoordinatorId =>
             "A new coordinator knows nothing of earlier work, so the job starts from the beginning.",
-        { Kind: TraceKind.Fault, Text: "restart" } when Coordinator.Attempts.Count > 0 =>
+        { Event: NodeRestarted } when Coordinator.Attempts.Count > 0 =>
             $"{record.Node} boots again, as a new worker without any of its old pairs.",
         _ when SecondReport(record) is { } map => PerJob($"{record.Peer} reports map {map}, which is already done. "
             + $"The coordinator {(Cluster.Rules.FirstCompletionOnly ? "ignores that" : "accepts both results")}."),

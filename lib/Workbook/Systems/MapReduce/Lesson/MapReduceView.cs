@@ -11,7 +11,7 @@ internal static class MapReduceView
         Shows = message => Hue(message) is not null,
         Label = Label,
         ColourBy = Hue,
-        Mark = Mark,
+        Mark = record => Mark(record.Text!),
         Narrates = Narrate,
         Explains = record => ExplainCrash(run, record),
     };
@@ -67,7 +67,7 @@ internal static class MapReduceView
     /// <summary>Follows the tasks of the workers that are down.</summary>
     private static string? ExplainCrash(Simulation run, TraceRecord record)
     {
-        if (record.Text == "crash" && record.Node != MapReduceCluster.CoordinatorId)
+        if (record.Event is NodeCrashed && record.Node != MapReduceCluster.CoordinatorId)
             return $"{record.Node} crashes. Nobody tells the coordinator.";
         if (record is not { Kind: TraceKind.Sent, Message: RunMap or RunReduce }) return null;
         var task = Label(record.Message);

@@ -38,7 +38,7 @@ internal sealed class RaftEvidence(Simulation run)
         yield return new(early, $"{early.Node} votes for {Name(early)} in term {term}.");
         yield return Last(
             early.Node,
-            record => record.Text == "restart" && record.Index > early.Index && record.Index < late.Index
+            record => record.Event is NodeRestarted && record.Index > early.Index && record.Index < late.Index
                 ? $"{early.Node} has crashed, and restarts "
                     + (Rules.PersistVote ? "from its disk." : "with no memory of that vote.")
                 : null);
@@ -121,7 +121,7 @@ internal sealed class RaftEvidence(Simulation run)
         var stored = Last(server, record => record.Kind == TraceKind.Sent && Confirmed(record.Message) >= index
             ? $"{server} tells {record.Peer} that it has the log up to entry {Confirmed(record.Message)}."
             : null);
-        var restart = Last(server, record => record.Text == "restart" && record.Index > stored?.Record.Index
+        var restart = Last(server, record => record.Event is NodeRestarted && record.Index > stored?.Record.Index
             ? $"{server} restarts with what its disk holds."
             : null);
         yield return stored is null || restart is null || Rules.PersistLog
@@ -137,7 +137,7 @@ internal sealed class RaftEvidence(Simulation run)
             ? $"{server} replaces its log up to entry {index} with a snapshot"
                 + (Rules.PersistSnapshotWithLog ? "." : ", and starts to rewrite its whole log file.")
             : null);
-        yield return Last(server, record => record.Text == "crash"
+        yield return Last(server, record => record.Event is NodeCrashed
             ? $"{server} crashes{(Rules.PersistSnapshotWithLog ? "" : " before the rewrite is finished")}."
             : null);
         yield return restart;

@@ -15,7 +15,7 @@ public static class RaftPictures
     {
         var end = (run.Failure?.Time ?? run.Now).SinceStart;
         var changes = run.Trace.Records
-            .Where(record => record.Kind == TraceKind.State || record.Text is "crash" or "restart")
+            .Where(record => record.Kind == TraceKind.State || record.Event is NodeCrashed or NodeRestarted)
             .ToLookup(record => record.Node.Name, record => (At: record.Time.SinceStart, Text: record.Text!));
         var names = run.View.Nodes.Count > 0 ? run.View.Nodes : run.Nodes.Select(node => node.Id.Name);
         return new("Who is a candidate, and who leads", names.Select(name => new Strip(name, [.. Bars(name)])))
@@ -104,12 +104,12 @@ public static class RaftPictures
         Label = LabelOf,
         Narrates = record => record.Message is null ? NarrateChange(record) : NarrateMessage(record),
         ColourBy = TermOf,
-        State = StateOf,
+        State = record => StateOf(record.Text!),
         Lifelines = ["log"],
         // A follower needs no mark, because the colour of its line shows its term.
-        Mark = text => text.StartsWith("follower", StringComparison.Ordinal) ? null
-            : text == "election timeout" ? "timed out"
-            : text.Split(" of term ")[0],
+        Mark = record => record.Text!.StartsWith("follower", StringComparison.Ordinal) ? null
+            : record.Text == "election timeout" ? "timed out"
+            : record.Text.Split(" of term ")[0],
     };
 
     private static string LabelOf(Message message) => message switch

@@ -11,9 +11,7 @@ internal static class RpcPictures
         Title = "Calls to a server",
         Label = Label,
         ColourBy = message => (message as RpcRequest)?.Body.Sequence,
-        Mark = text => text.StartsWith("slow to", StringComparison.Ordinal) ? "slow link"
-            : text.StartsWith("no longer slow", StringComparison.Ordinal) ? "fast again"
-            : text,
+        Mark = record => record.Event is LinkSlowed link ? link.IsRepair ? "fast again" : "slow link" : record.Text,
         Narrates = Narrate,
     };
 
@@ -24,7 +22,7 @@ internal static class RpcPictures
             ? $"{record.Node} has no reply yet, so it sends call #{call.Sequence} again."
             : $"{Narrate(record)}.",
         { Kind: TraceKind.Dropped, Message: KeyValueReply } => "The server executes the call, but its reply is lost.",
-        { Text: "crash" } => "The server crashes, and loses everything that is only in memory.",
+        { Event: NodeCrashed } => "The server crashes, and loses everything that is only in memory.",
         { Text: "answers again" } => "The server has a saved reply for this client ID and number, and just sends that.",
         { Text: "ignores an old call" } => "The late copy arrives. Its number is old, so the server ignores it.",
         _ when IsWrite(record) && Until(run, record).Count(IsWrite) > Writes(Until(run, record)) =>

@@ -22,7 +22,7 @@ public static class ShardedKeyValuePictures
             ("a shard moves", message => message is FetchShard or ShardContents),
             ("its old copy may go", message => message is ReleaseShard or Released),
         ],
-        Mark = text => text.Contains(" shard", StringComparison.Ordinal) ? text : null,
+        Mark = record => record.Text!.Contains(" shard", StringComparison.Ordinal) ? record.Text : null,
         Narrates = record => Action(record) is { } action ? $"{record.Node} {action}" : StoreWords.Narrate(record),
     };
 
@@ -36,7 +36,7 @@ public static class ShardedKeyValuePictures
     internal static TraceView DrivenView { get; } = View with
     {
         Title = "A mover gives numbered orders",
-        Mark = text => text == DrivenServer.Repeated ? text : View.Mark(text),
+        Mark = record => record.Text == DrivenServer.Repeated ? record.Text : View.Mark(record),
         Shows = message => View.Shows(message)
             && message is not (Get { Key: ConfigurationStore.Current or ConfigurationStore.Next }
                 or KeyValueReply { Value: ['[', ..] }),
@@ -101,7 +101,7 @@ public static class ShardedKeyValuePictures
     }
 
     private static bool IsMove(TraceRecord record) =>
-        record.Kind == TraceKind.Note && View.Mark(record.Text!) is not null;
+        record.Kind == TraceKind.Note && View.Mark(record) is not null;
 
     private static string? Action(TraceRecord record) => record.Message switch
     {

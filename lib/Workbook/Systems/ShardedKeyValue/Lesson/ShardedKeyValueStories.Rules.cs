@@ -43,7 +43,7 @@ public static partial class ShardedKeyValueStories
     });
 
     private static SceneRun SleepingOwner(ShardedKeyValueRules? rules) => Play(rules, store => store
-        .Explain(record => record.Text == "restart"
+        .Explain(record => record.Event is NodeRestarted
             ? "2a restarts. Configuration 2 gave it shard 0, and 3 passed it on. "
                 + (rules?.OneConfigurationAtATime == false ? "2a jumps straight to 3." : "2a works through both.")
             : Caption(record, "gives", "awaits"))
@@ -90,7 +90,7 @@ public static partial class ShardedKeyValueStories
     {
         (TraceKind.Note, _) when verbs.Contains(record.Text!.Split(' ')[0]) =>
             $"{ShardedKeyValuePictures.View.Narrates(record)}.",
-        (TraceKind.Fault, _) when record.Text == "crash" => $"{record.Node} crashes.",
+        (TraceKind.Fault, _) when record.Event is NodeCrashed => $"{record.Node} crashes.",
         (TraceKind.Dropped, FetchShard) => $"{record.Peer} can't reach {record.Node} to fetch the shard.",
         (TraceKind.Dropped, ShardContents) => $"{record.Peer} sends the shard, with x in it, but the message is lost.",
         (TraceKind.Dropped, KeyValueReply { Err: Err.Ok }) =>

@@ -12,7 +12,7 @@ internal static class SpannerPictures
         Title = "Spanner",
         Shows = message => message is not (RaftMessage or AskAnother or Advance or Advanced or Rollback),
         Label = LabelOf,
-        Mark = text => text.Split(':')[0],
+        Mark = record => record.Text!.Split(':')[0],
         Narrates = record => record.Kind == TraceKind.Note
             ? $"{record.Node} {record.Text}"
             : Narrate(record.Message, record.Node, record.Peer),

@@ -54,7 +54,7 @@ internal sealed class SparkEvidence(Simulation run)
 
     private static string? Loss(TraceRecord record, int partition) => record switch
     {
-        { Text: "crash" } => $"{record.Node} crashes, and loses everything in its memory.",
+        { Event: NodeCrashed } => $"{record.Node} crashes, and loses everything in its memory.",
         { Kind: TraceKind.Note } when record.Text!.Split(' ') is [var worker, "is", "lost"] =>
             $"The driver has lost touch with {worker}, and gives up the partitions there.",
         { Kind: TraceKind.Delivered, Message: TaskFinished report }

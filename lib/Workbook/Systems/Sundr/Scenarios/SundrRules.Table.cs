@@ -34,14 +34,7 @@ public sealed partial record SundrRules
         { nameof(FlushBeforeReplying), "§5.3",
             "an honest server looks like a liar after a power failure",
             SundrScenes.PowerFailure, 100 },
-        {
-            nameof(TimestampBox), "§3.2", "nobody ever learns of a fork",
-            () =>
-                $"A fork is detected after {SundrFigures.UntilKnown(6, 20).Mean:0.0} s on average; without the box "
-                    + (SundrFigures.UntilKnown(6, 1, All with { TimestampBox = false }) is { } known
-                        ? $"{known:0.0} s."
-                        : "it is still hidden after an hour.")
-        },
+        { nameof(TimestampBox), "§3.2", "nobody ever learns of a fork", () => CostOfNoBox() },
         {
             nameof(DeclareOperations), "§3.4", "one slow user holds up all",
             () =>
@@ -49,4 +42,10 @@ public sealed partial record SundrRules
                     + $"without {SundrFigures.Rate(SundrDesign.Serialized):0}."
         },
     };
+
+    private static string CostOfNoBox() =>
+        $"A fork is detected after {SundrFigures.UntilKnown(6, 20).Mean:0.0} s on average; without the box "
+        + (SundrFigures.UntilKnown(6, 1, All with { TimestampBox = false }) is { } known
+            ? $"{known:0.0} s."
+            : "it is still hidden after an hour.");
 }

@@ -174,7 +174,7 @@ public sealed class TransactionStage() : SystemStage<TransactionCluster, Transac
             (TraceKind.Sent, Inquire inquire) => Inquiry(name, inquire.Transaction),
             (TraceKind.Delivered, Decide { IsCommitted: true } commit) when IsComplete(commit.Transaction) =>
                 "Both servers have done their halves. First vote, then decide: this is two-phase commit.",
-            (TraceKind.Fault, _) when record.Text == "restart" && server.Promises.Any() =>
+            (TraceKind.Fault, _) when record.Event is NodeRestarted && server.Promises.Any() =>
                 $"{name} boots, finds its promise on disk, and waits for tc's decision.",
             _ => null,
         };

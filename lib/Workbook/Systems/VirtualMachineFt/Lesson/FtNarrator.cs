@@ -20,14 +20,14 @@ internal sealed class FtNarrator(GuestProgram program, Simulation run)
             ("who goes live", message => message is TestAndSet or TestAndSetReply or Advertise),
             ("from and to clients", message => message is Packet),
         ],
-        State = state => state.Split(' ')[0] switch
+        State = record => record.Text!.Split(' ')[0] switch
         {
             "primary" => ("primary", 1),
             "backup" => ("backup", 2),
-            _ => (state, 3),
+            _ => (record.Text, 3),
         },
         // The lane's colour and name already show the role.
-        Mark = text => text == "live" || text.Contains(" of pair ", StringComparison.Ordinal) ? null : text,
+        Mark = record => record.Kind == TraceKind.State ? null : record.Text,
     };
 
     /// <summary>The events that decide what clients see around a failover.</summary>
@@ -52,7 +52,7 @@ internal sealed class FtNarrator(GuestProgram program, Simulation run)
         { Kind: TraceKind.Note, Text: Hypervisor.SkipsLog } => $"{record.Node} {record.Text}.",
         { Kind: TraceKind.Sent, Message: ReadBlock } when run.Failure is { IsLiveness: true } =>
             $"The program on {record.Node} begins to update the counter on the disk, and waits for the disk.",
-        { Kind: TraceKind.Fault, Text: "crash" } => $"{record.Node} crashes.",
+        { Event: NodeCrashed } => $"{record.Node} crashes.",
         _ => null,
     };
 

@@ -101,7 +101,7 @@ public sealed class VirtualMachineStage() : SystemStage<FtCluster, FtRules>(FtRu
                 100ms crash s1 — c1 has seen 11, but s2 is still at 10.
                 1150ms c2 add 1 — Which number comes next?
                 """,
-            Stopped = record => record.Text == "crash" && _holding.Contains(record.Node)
+            Stopped = record => record.Event is NodeCrashed && _holding.Contains(record.Node)
                 ? $"{record.Node} was still holding its answer, because the backup had not acknowledged the input. "
                     + "So no client has seen a count that the backup lacks."
                 : null,
@@ -147,7 +147,7 @@ public sealed class VirtualMachineStage() : SystemStage<FtCluster, FtRules>(FtRu
     protected internal override string? Explain(TraceRecord record)
     {
         if (record.Node.Name is null) return null;
-        if (record.Text == "crash") _crashed.Add(record.Node);
+        if (record.Event is NodeCrashed) _crashed.Add(record.Node);
         return Run[record.Node].Process switch
         {
             Hypervisor server => OnServer(server, record),

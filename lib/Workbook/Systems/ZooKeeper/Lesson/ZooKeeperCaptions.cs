@@ -106,7 +106,7 @@ internal static class ZooKeeperCaptions
         Exists when record.Peer == "c3" => "c1 holds the lock. c3 waits, and watches the znode just ahead of its own.",
         Notification => "c3's watch fires: the znode ahead of its own is gone. "
             + (looksAgain ? "c3 lists the znodes again." : "c3 takes the lock without listing the znodes again."),
-        _ when record.Text == "crash" => "That znode belongs to c2, which is also waiting. c2 crashes.",
+        _ when record.Event is NodeCrashed => "That znode belongs to c2, which is also waiting. c2 crashes.",
         _ => IsExpiry(record) ? "The leader ends c2's session, which deletes c2's znode." : null,
     };
 

@@ -126,7 +126,7 @@ public static class ZooKeeperPictures
                 if (task.Length > 0) open[path[12..]] = (now, task);
             }
 
-            if (record is { Kind: TraceKind.Fault, Text: "crash" }
+            if (record is { Event: NodeCrashed }
                 or { Kind: TraceKind.Sent, Message: WriteFile { Name: "done" } })
             {
                 End(record.Node.Name, now);

@@ -1,0 +1,88 @@
+using static System.FormattableString;
+
+namespace Workbook.Sim;
+
+/// <summary>Something broke or was mended. The trace record names the node.</summary>
+public abstract record FaultEvent : TraceEvent
+{
+    /// <summary>Whether the event ends a fault.</summary>
+    public virtual bool IsRepair => false;
+}
+
+/// <summary>A node crashed.</summary>
+public sealed record NodeCrashed : FaultEvent
+{
+    public override string Text => "crash";
+}
+
+/// <summary>A node that was down booted again.</summary>
+public sealed record NodeRestarted : FaultEvent
+{
+    public override string Text => "restart";
+
+    public override bool IsRepair => true;
+}
+
+/// <summary>A process stopped its own node.</summary>
+public sealed record NodeHalted(string Why) : FaultEvent
+{
+    public override string Text => $"halts: {Why}";
+}
+
+/// <summary>The node's link to a peer was cut, in that direction only.</summary>
+public sealed record LinkCut(NodeId To) : FaultEvent
+{
+    public override string Text => $"cut to {To}";
+}
+
+/// <summary>The node's link to a peer works again.</summary>
+public sealed record LinkMended(NodeId To) : FaultEvent
+{
+    public override string Text => $"mended to {To}";
+
+    public override bool IsRepair => true;
+}
+
+/// <summary>The node's messages to a peer now take that much longer; zero ends the fault.</summary>
+public sealed record LinkSlowed(NodeId To, TimeSpan By) : FaultEvent
+{
+    public override string Text =>
+        IsRepair ? $"no longer slow to {To}" : Invariant($"slow to {To} by {By.TotalMilliseconds:0.###}ms");
+
+    public override bool IsRepair => By == TimeSpan.Zero;
+}
+
+/// <summary>The network fell into groups. The nodes that no group lists form one more.</summary>
+public sealed record NetworkPartitioned(string Name, IReadOnlyList<IReadOnlyList<NodeId>> Groups) : FaultEvent
+{
+    public override string Text =>
+        $"partition “{Name}”: {string.Join(" | ", Groups.Select(group => string.Join(" ", group)))} | the rest";
+}
+
+/// <summary>The partition of that name ended. With no name, all cuts and partitions did.</summary>
+public sealed record NetworkHealed(string? Name) : FaultEvent
+{
+    public override string Text => Name is null ? "all cuts and partitions healed" : $"healed “{Name}”";
+
+    public override bool IsRepair => true;
+}
+
+/// <summary>A bit of a file on the node's disk flipped. Bits count from 0.</summary>
+public sealed record BitFlipped(string File, long Bit) : FaultEvent
+{
+    public override string Text => $"bit {Bit} of {File} flipped";
+}
+
+/// <summary>A fault that no code needs to tell from others.</summary>
+internal sealed record OtherFault(string Text, bool IsRepair) : FaultEvent
+{
+    public override string Text { get; } = Text;
+
+    public override bool IsRepair { get; } = IsRepair;
+}
+
+/// <summary>Shrinking took a message out of the run.</summary>
+internal sealed record MessageLeftOut : TraceEvent
+{
+    public override string Text => "left out";
+}
