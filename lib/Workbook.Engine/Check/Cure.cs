@@ -1,4 +1,5 @@
 using Workbook.Draw;
+using Workbook.Sim;
 
 namespace Workbook.Check;
 
@@ -11,10 +12,17 @@ namespace Workbook.Check;
 /// the sentence goes under the last frame.</param>
 public sealed record Cure(string Rule, string Clause, string? At = null)
 {
+    /// <summary>
+    /// Picks the event of the first frame in which the rule would act. Without a match, the
+    /// sentence goes under the last frame.
+    /// </summary>
+    public Func<TraceRecord, bool>? When { get; init; }
+
     internal Story AddTo(Story story)
     {
         var place = story.Frames.SkipLast(1)
             .TakeWhile(frame => At is null || !frame.Sentence.Contains(At, StringComparison.Ordinal))
+            .TakeWhile(frame => frame.Subject is not TraceRecord record || When?.Invoke(record) != true)
             .Count();
         var frames = story.Frames.Select(
             (frame, index) => frame with { Otherwise = index == place ? $"With the rule, {Clause}." : "" });

@@ -93,7 +93,7 @@ public sealed record SceneRun(string? Violation, Simulation Run) : IDisplay
     {
         try
         {
-            var isLibrarys = play.Method.Module == typeof(SceneRun).Module;
+            var isLibrarys = CodePlace.IsLibrarys(play.Method.DeclaringType);
             if (isLibrarys) play(run);
             else BlindSpot.Watch(run, Simulation.NotAsync(play));
             run.RunToDeadlines().ThrowIfFailed();

@@ -12,6 +12,9 @@ public sealed record StoryFrame(string Sentence, IDisplay Picture)
     /// The alternative at this step: <c>With the rule, s2 says no.</c> Empty in most frames.
     /// </summary>
     public string Otherwise { get; init; } = "";
+
+    /// <summary>The event that the frame tells, if it tells one.</summary>
+    internal object? Subject { get; init; }
 }
 
 /// <summary>A run told like a comic strip: a few numbered pictures with a sentence each.</summary>
