@@ -57,6 +57,8 @@ internal sealed class TraceWords
         { Kind: TraceKind.Dropped } => $"{record.Peer}'s {Quoted(record)} never reaches {record.Node}",
         { Event: NodeCrashed } => $"{record.Node} crashes",
         { Event: NodeRestarted } => $"{record.Node} restarts",
+        { Event: NodePaused } => $"{record.Node} is paused",
+        { Event: NodeResumed } => $"{record.Node} resumes",
         _ when Label(record) is null => null,
         { Kind: TraceKind.Fault } when LinkFault(record) is { } fault => fault,
         { Node.Name: null } => Label(record),

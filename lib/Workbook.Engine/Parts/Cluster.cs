@@ -106,6 +106,20 @@ public abstract class Cluster<TSelf>(Simulation run) : ICluster, IDisplay where 
         return Self;
     }
 
+    /// <inheritdoc cref="Simulation.Pause"/>
+    public TSelf Pause(NodeId node)
+    {
+        run.Pause(node);
+        return Self;
+    }
+
+    /// <inheritdoc cref="Simulation.Resume"/>
+    public TSelf Resume(NodeId node)
+    {
+        run.Resume(node);
+        return Self;
+    }
+
     /// <summary>
     /// Cuts the given nodes off from all others until <see cref="Heal"/> is called. They can still
     /// talk to each other.
@@ -173,6 +187,7 @@ public abstract class Cluster<TSelf>(Simulation run) : ICluster, IDisplay where 
         if (run.FaultsEnd > run.Now) RunFor(run.FaultsEnd - run.Now);
         if (run.IsCutOff) return false;
         Heal();
+        foreach (var node in run.Nodes) run.Resume(node.Id);
         run.Network.Options = new NetworkOptions { InOrder = run.Network.Options.InOrder };
         foreach (var node in nodes) Restart(node);
         return true;
@@ -196,6 +211,7 @@ public abstract class Cluster<TSelf>(Simulation run) : ICluster, IDisplay where 
         if (run.FaultsEnd > run.Now) RunFor(run.FaultsEnd - run.Now);
         if (run.IsCutOff) return Self;
         Heal();
+        foreach (var node in run.Nodes) run.Resume(node.Id);
         run.Network.Options =
             run.Network.Options with { Loss = 0, Duplication = 0, Reordering = 0, AnswerReordering = 0 };
         foreach (var node in run.Nodes) Restart(node.Id);

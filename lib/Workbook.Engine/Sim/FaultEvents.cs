@@ -23,6 +23,20 @@ public sealed record NodeRestarted : FaultEvent
     public override bool IsRepair => true;
 }
 
+/// <summary>A node's process stands still.</summary>
+public sealed record NodePaused : FaultEvent
+{
+    public override string Text => "pause";
+}
+
+/// <summary>A node's paused process goes on.</summary>
+public sealed record NodeResumed : FaultEvent
+{
+    public override string Text => "resume";
+
+    public override bool IsRepair => true;
+}
+
 /// <summary>A process stopped its own node.</summary>
 public sealed record NodeHalted(string Why) : FaultEvent
 {

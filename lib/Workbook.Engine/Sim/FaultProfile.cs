@@ -20,6 +20,12 @@ public sealed record FaultProfile
     /// <summary>The effect of crashes on unflushed writes; null uses each disk's setting.</summary>
     public CrashLoss? CrashLoss { get; init; }
 
+    /// <summary>Mean time between pauses of one node's process.</summary>
+    public TimeSpan? PauseEvery { get; init; }
+
+    /// <summary>Mean time a pause lasts.</summary>
+    public TimeSpan PauseFor { get; init; } = 500.Milliseconds();
+
     /// <summary>Mean time between partitions.</summary>
     public TimeSpan? PartitionEvery { get; init; }
 
@@ -94,6 +100,7 @@ public sealed record FaultProfile
             OnLink(draw, nodes, (from, to) => new SlowLinkFault(at, length, from, to, Exponential(draw, SlowLinkBy))));
         foreach (var node in nodes) DrawClock(random.Fork("clocks").Fork(node.Name), node, plan);
         foreach (var node in nodes) DrawDisk(random.Fork("disks").Fork(node.Name), node, plan);
+        foreach (var node in nodes) DrawPauses(random.Fork("pauses").Fork(node.Name), node, plan);
         return [.. plan.OrderBy(fault => fault.At)];
     }
 
@@ -109,6 +116,16 @@ public sealed record FaultProfile
             if (RestartAfter is not { } after) return;
             time += Exponential(random, after);
             plan.Add(new RestartFault(time < Until ? time : Until, node));
+        }
+    }
+
+    private void DrawPauses(Rng random, NodeId node, List<PlannedFault> plan)
+    {
+        for (var time = Next(random, PauseEvery); time < Until; time += Next(random, PauseEvery))
+        {
+            var length = Within(time, Exponential(random, PauseFor));
+            plan.Add(new PauseFault(time, length, node));
+            time += length;
         }
     }
 

@@ -7,6 +7,7 @@ public sealed class Node
 {
     private readonly Simulation _simulation;
     private readonly Func<Process> _program;
+    private List<SimEvent>? _held;
     private int _boots;
     private long _lastCall;
 
@@ -32,6 +33,9 @@ public sealed class Node
 
     /// <summary>Whether a process runs on it.</summary>
     public bool IsUp => Life is not null;
+
+    /// <summary>Whether its process is paused (<see cref="Simulation.Pause"/>).</summary>
+    public bool IsPaused => _held is not null;
 
     /// <summary>
     /// The reason why its process halted; null if it did not halt, or has restarted since.
@@ -89,12 +93,25 @@ public sealed class Node
     {
         Life?.End();
         Life = null;
+        Resume();
         _simulation.Crashed?.Invoke(Id);
         Processor.Clear();
         DiskArm.Clear();
         CardOut.Clear();
         CardIn.Clear();
         Disk.Crash();
+    }
+
+    internal void Pause() => _held = [];
+
+    /// <summary>Keeps an event that came due during the pause.</summary>
+    internal void Hold(SimEvent happening) => _held!.Add(happening);
+
+    /// <summary>Ends a pause, if there is one. The held events happen now, in their order.</summary>
+    internal void Resume()
+    {
+        foreach (var happening in _held ?? []) _simulation.Plan(_simulation.Now, happening);
+        _held = null;
     }
 
     internal void Halt(string why)
@@ -104,5 +121,5 @@ public sealed class Node
         _simulation.Fault(Id, new NodeHalted(why));
     }
 
-    public override string ToString() => IsUp ? $"{Id}" : $"{Id} (down)";
+    public override string ToString() => IsPaused ? $"{Id} (paused)" : IsUp ? $"{Id}" : $"{Id} (down)";
 }

@@ -68,6 +68,16 @@ public abstract record LastingFault(TimeSpan At, TimeSpan Length) : PlannedFault
         Line(what) + string.Create(CultureInfo.InvariantCulture, $" for {Length.TotalSeconds:0.###}s");
 }
 
+/// <summary>A node's process stands still for a while (<see cref="Simulation.Pause"/>).</summary>
+public sealed record PauseFault(TimeSpan At, TimeSpan Length, NodeId Node) : LastingFault(At, Length)
+{
+    private protected override void Begin(Simulation run) => run.Pause(Node);
+
+    private protected override void End(Simulation run) => run.Resume(Node);
+
+    public override string ToString() => While($"pause {Node}");
+}
+
 /// <summary>
 /// A disk is slow: each <c>Transfer</c> takes that much longer. Processes that never wait for their
 /// disk are not affected.

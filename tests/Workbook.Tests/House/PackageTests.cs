@@ -1,0 +1,84 @@
+using System.Diagnostics;
+using System.Text.RegularExpressions;
+
+namespace Workbook.Tests.House;
+
+/// <summary>Follows the engine's README, in a folder outside the repository.</summary>
+public sealed class PackageTests : IDisposable
+{
+    private static readonly string Readme = Repository.Text("lib/Workbook.Engine/README.md");
+
+    private readonly DirectoryInfo _outside = Directory.CreateTempSubdirectory("package ");
+
+    public void Dispose() => _outside.Delete(recursive: true);
+
+    /// <summary>The test is explicit, because it restores a new project's packages.</summary>
+    [Fact(Explicit = true)]
+    public async Task The_example_fails_as_the_README_shows_and_passes_with_the_fix()
+    {
+        var project = await FollowCommandsAsync();
+        var (protocol, test, fix) = (Blocks("csharp")[0], Blocks("csharp")[1], Blocks("csharp")[2]);
+        var (protocolFile, testFile) = ($"{project}/LeaseLock.cs", $"{project}/LeaseLockTests.cs");
+        File.WriteAllText(protocolFile, protocol);
+        File.WriteAllText(testFile, test);
+
+        var output = await DotnetAsync(project, ["test"], exitCode: 1);
+        Assert.All(Blocks("text")[0].Split('\n'), line => Assert.Contains(line.Trim(), output));
+        Assert.DoesNotContain("warning", output);
+
+        File.WriteAllText(protocolFile, Regex.Replace(protocol, @"(?ms)^class Storage.*?^}\n", _ => fix));
+        await DotnetAsync(project, ["test"]);
+
+        File.WriteAllText(testFile, test.Replace("[\"w1\", ", "[\"locks\", \"w1\", ", StringComparison.Ordinal));
+        Assert.Contains("crash locks", await DotnetAsync(project, ["test"], exitCode: 1));
+    }
+
+    /// <summary>Runs the README's commands, and returns the folder in which they end.</summary>
+    private async Task<string> FollowCommandsAsync()
+    {
+        var folder = Path.Combine(_outside.FullName, "workbook");
+        foreach (var command in Blocks("sh")[0].TrimEnd().Split('\n').Select(line => line.Split(' ')))
+        {
+            if (command is ["cd", var next])
+            {
+                folder = Path.GetFullPath(next, folder);
+            }
+            else if (command is ["dotnet", "pack", var project, "-o", var feed])
+            {
+                // Other tests may be using the built files.
+                await DotnetAsync(
+                    Repository.FullPath(""), ["pack", project, "--no-build", "-o", Path.GetFullPath(feed, folder)]);
+            }
+            else
+            {
+                await DotnetAsync(folder, command[1..]);
+            }
+        }
+
+        return folder;
+    }
+
+    private async Task<string> DotnetAsync(string folder, string[] arguments, int exitCode = 0)
+    {
+        var start = new ProcessStartInfo("dotnet", arguments)
+        {
+            WorkingDirectory = folder,
+            RedirectStandardOutput = true,
+            StandardOutputEncoding = System.Text.Encoding.UTF8,
+        };
+        // The user's cache may hold an older package of the same version.
+        start.Environment["NUGET_PACKAGES"] = Path.Combine(_outside.FullName, "cache");
+        start.Environment["MSBUILDDISABLENODEREUSE"] = "1";
+        start.Environment["UseSharedCompilation"] = "false";
+        using var dotnet = Process.Start(start)!;
+        var output = await dotnet.StandardOutput.ReadToEndAsync();
+        await dotnet.WaitForExitAsync();
+        Assert.True(
+            dotnet.ExitCode == exitCode,
+            $"dotnet {string.Join(' ', arguments)} ended with {dotnet.ExitCode}:\n{output}");
+        return output;
+    }
+
+    private static string[] Blocks(string language) =>
+        [.. Regex.Matches(Readme, $"(?s)```{language}\n(.*?)```").Select(block => block.Groups[1].Value)];
+}
