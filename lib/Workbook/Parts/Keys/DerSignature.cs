@@ -67,7 +67,7 @@ internal static class DerSignature
         if (bytes[0] >= 0x80) return $"The signature's {name} is negative.";
         if (bytes is [0, < 0x80, ..])
             return $"The signature's {name} is padded with a zero byte that it does not need.";
-        number = EcdsaSignature.Number(bytes);
+        number = Secp256k1.Number(bytes);
         rest = rest[(2 + length)..];
         return null;
     }
@@ -92,7 +92,7 @@ internal static class DerSignature
         if (ReadLength(name, ref rest, out var length) is { } complaint) return complaint;
         if (length > rest.Length)
             return $"The signature's {name} says {length}{(length > uint.MaxValue ? " or more" : "")} bytes, and only {rest.Length} follow.";
-        number = EcdsaSignature.Number(rest[..(int)length]);
+        number = Secp256k1.Number(rest[..(int)length]);
         rest = rest[(int)length..];
         return null;
     }

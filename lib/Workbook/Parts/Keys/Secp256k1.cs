@@ -1,0 +1,81 @@
+using System.Numerics;
+using NBitcoin;
+using NBitcoin.Crypto;
+
+namespace Workbook.Parts.Keys;
+
+/// <summary>
+/// The curve's arithmetic, which NBitcoin does. A point has 65 bytes here: 04, x and y.
+/// </summary>
+/// <remarks>
+/// Only bytes go in and out. So keys stay plain data, and nothing loads NBitcoin until a key is
+/// used.
+/// </remarks>
+internal static class Secp256k1
+{
+    /// <summary>p, the modulus of a point's coordinates (SEC 2, §2.4.1).</summary>
+    public static readonly BigInteger Prime = BigInteger.Pow(2, 256) - BigInteger.Pow(2, 32) - 977;
+
+    /// <summary>n, the order of the generator G.</summary>
+    public static readonly BigInteger Order =
+        Number(Convert.FromHexString("FFFFFFFFFFFFFFFFFFFFFFFFFFFFFFFEBAAEDCE6AF48A03BBFD25E8CD0364141"));
+
+    /// <summary>The number of some bytes, the highest first.</summary>
+    public static BigInteger Number(ReadOnlySpan<byte> bytes) => new(bytes, isUnsigned: true, isBigEndian: true);
+
+    /// <summary>The 32 bytes of a number below 2²⁵⁶, the highest first.</summary>
+    public static byte[] Bytes(BigInteger number)
+    {
+        var digits = number.ToByteArray(isUnsigned: true, isBigEndian: true);
+        return [.. new byte[32 - digits.Length], .. digits];
+    }
+
+    /// <summary>The point d·G of a private key d.</summary>
+    public static byte[] PointOf(byte[] privateKey)
+    {
+        using var key = new Key(privateKey, fCompressedIn: false);
+        return key.PubKey.ToBytes();
+    }
+
+    /// <summary>The point of a public key in any form, or null if it is not on the curve.</summary>
+    public static byte[]? ReadPoint(ReadOnlySpan<byte> publicKey) =>
+        PubKey.TryCreatePubKey(publicKey, out var key) ? key.Decompress().ToBytes() : null;
+
+    public static (EcdsaSignature Signature, int RecoveryId) Sign(byte[] privateKey, ReadOnlySpan<byte> hash)
+    {
+        // RFC 6979 derives the nonce from the hash modulo n (§2.3.4), and NBitcoin from the hash as
+        // it is. By default, NBitcoin also tries further nonces until r is short.
+        using var key = new Key(privateKey);
+        var signed = key.SignCompact(new uint256(Bytes(Number(hash) % Order)), forceLowR: false);
+        return (EcdsaSignature.ParseCompact(signed.Signature), signed.RecoveryId);
+    }
+
+    /// <summary>Verifies a signature whose r and s are in range.</summary>
+    public static bool Verify(byte[] point, ReadOnlySpan<byte> hash, EcdsaSignature signature) =>
+        // NBitcoin accepts only the lower s, but blocks may hold either.
+        ECDSASignature.TryParseFromCompact(signature.ToCompact(), out var parsed)
+        && new PubKey(point).Verify(new uint256(hash), parsed.MakeCanonical());
+
+    /// <summary>
+    /// The x of the nonce's point is r, or r + n for the recovery ids 2 and 3. Returns the signer's
+    /// point, or throws a <see cref="KeyException"/> that says why there is none.
+    /// </summary>
+    public static byte[] Recover(ReadOnlySpan<byte> hash, EcdsaSignature signature, int recoveryId)
+    {
+        const string NoNonce = "No point of the curve has the x that the signature's r and the recovery id say.";
+
+        // NBitcoin does not refuse an x that is too large, and would return a wrong key.
+        var x = recoveryId < 2 ? signature.R : signature.R + Order;
+        if (x >= Prime) throw new KeyException(NoNonce);
+        try
+        {
+            var compact = new CompactSignature(recoveryId, signature.ToCompact());
+            return PubKey.RecoverCompact(new uint256(hash), compact).Decompress().ToBytes();
+        }
+        catch (InvalidOperationException)
+        {
+            throw new KeyException(
+                ReadPoint([2, .. Bytes(x)]) is null ? NoNonce : "The signature's key would be the point at infinity.");
+        }
+    }
+}
