@@ -23,8 +23,6 @@ switch (args.FirstOrDefault())
         return MiningBenchmark.Run(args[1..]);
     case "bitcoin-year":
         return BitcoinYearBenchmark.Run(args[1..]);
-    case "keys":
-        return KeysBenchmark.Run(args[1..]);
     case "chain":
         return ChainBenchmark.Run(args[1..]);
     case "memcache":
@@ -37,6 +35,6 @@ switch (args.FirstOrDefault())
         return Soak.Run(args[1..]);
     default:
         Console.Error.WriteLine(
-            "Say which: wordcount, spark, sim, explore, live, linearizability, serializability, mining, bitcoin-year, keys, chain, memcache, proofs, evm, soak.");
+            "Say which: wordcount, spark, sim, explore, live, linearizability, serializability, mining, bitcoin-year, chain, memcache, proofs, evm, soak.");
         return 2;
 }

@@ -3,7 +3,7 @@ using Workbook.Parts.Keys;
 
 namespace Workbook.Tests.Parts.Keys;
 
-/// <summary>Ours against the platform's cryptography, where that has the curve.</summary>
+/// <summary>Our keys against the platform's cryptography, where that has the curve.</summary>
 public sealed class PlatformTests
 {
     private static readonly ECCurve curve = ECCurve.CreateFromValue("1.3.132.0.10");

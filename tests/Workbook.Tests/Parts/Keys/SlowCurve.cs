@@ -4,8 +4,8 @@ using System.Numerics;
 namespace Workbook.Tests.Parts.Keys;
 
 /// <summary>
-/// secp256k1, y² = x³ + 7 modulo p, by its definition and with .NET's big integers: what ours is
-/// compared with. Null is the point at infinity.
+/// secp256k1, y² = x³ + 7 modulo p, by its definition and with .NET's big integers: the keys are
+/// compared with it. Null is the point at infinity.
 /// </summary>
 internal static class SlowCurve
 {
@@ -57,8 +57,6 @@ internal static class SlowCurve
         if (root * root % P != square) return null;
         return root.IsEven == odd ? P - root : root;
     }
-
-    public static bool IsOnCurve(BigInteger x, BigInteger y) => (y * y - x * x * x - 7) % P == 0;
 
     public static (BigInteger X, BigInteger Y)? Add(
         (BigInteger X, BigInteger Y)? left, (BigInteger X, BigInteger Y)? right)

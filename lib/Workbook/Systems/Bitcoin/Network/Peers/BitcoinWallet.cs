@@ -27,7 +27,7 @@ public sealed class BitcoinWallet
     internal BitcoinWallet(string name, int confirmations, BlockChain chain, MemoryPool pool)
     {
         Key = PrivateKey.FromText(name);
-        Script = ScriptOf(name);
+        Script = StandardOutput.ToWitnessOf(Key.PublicKey);
         (Confirmations, _chain, _pool) = (confirmations, chain, pool);
     }
 

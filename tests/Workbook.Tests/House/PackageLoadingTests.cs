@@ -1,0 +1,81 @@
+using System.Reflection;
+using System.Runtime.Loader;
+using Workbook.Bitcoin;
+using Workbook.Parts.Keys;
+using Workbook.Raft;
+
+namespace Workbook.Tests.House;
+
+/// <summary>
+/// A page fetches a package only when it needs one. So the library must not load a package before
+/// it uses it. Each test works on a fresh copy of the library.
+/// </summary>
+public sealed class PackageLoadingTests
+{
+    [Fact]
+    public void Reflection_over_the_whole_library_loads_no_package() =>
+        Assert.Empty(PackagesLoadedBy(ReadEveryMember));
+
+    [Fact]
+    public void A_system_without_keys_loads_no_package() => Assert.Empty(PackagesLoadedBy(RunRaft));
+
+    [Fact]
+    public void Keys_and_addresses_load_only_NBitcoin() =>
+        Assert.Equal(["NBitcoin"], PackagesLoadedBy(UseKeysAndAddresses));
+
+    [Fact]
+    public void Keccak_does_not_load_the_large_packages_of_the_pairing() =>
+        Assert.Equal(["Nethereum.Util"], PackagesLoadedBy(Hash));
+
+    private static void ReadEveryMember()
+    {
+        const BindingFlags All = BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Instance
+            | BindingFlags.Static | BindingFlags.DeclaredOnly;
+        foreach (var member in typeof(PrivateKey).Assembly.GetTypes().SelectMany(type => type.GetMembers(All)))
+        {
+            // The text of a member names the types of its signature.
+            _ = member.ToString();
+            _ = member.GetCustomAttributesData();
+        }
+    }
+
+    private static void RunRaft() => RaftRules.Table.Explore(1);
+
+    private static void UseKeysAndAddresses()
+    {
+        var (key, hash) = (PrivateKey.FromText("Alice"), new byte[32]);
+        var (signature, recoveryId) = key.SignRecoverable(hash);
+        PublicKey.Recover(hash, signature, recoveryId).Verify(hash, signature);
+        Base58.Decode(Base58.Encode(hash));
+        Bech32.Decode(Bech32.Encode("bc", 0, StandardOutput.ToWitnessOf(key.PublicKey).WitnessProgram));
+    }
+
+    private static void Hash() => Workbook.Ethereum.Keccak256.Hash("Alice");
+
+    private static SortedSet<string> PackagesLoadedBy(Action work)
+    {
+        var copy = new FreshLibrary();
+        var tests = copy.LoadFromAssemblyName(typeof(PackageLoadingTests).Assembly.GetName());
+        tests.ManifestModule.ResolveMethod(work.Method.MetadataToken)!.Invoke(null, null);
+        return copy.Packages;
+    }
+
+    /// <summary>Loads our own assemblies again, and notes which packages they ask for.</summary>
+    private sealed class FreshLibrary : AssemblyLoadContext
+    {
+        public SortedSet<string> Packages { get; } = new(StringComparer.Ordinal);
+
+        protected override Assembly? Load(AssemblyName assemblyName)
+        {
+            var name = assemblyName.Name!;
+            var file = Path.Combine(AppContext.BaseDirectory, $"{name}.dll");
+            if (name.StartsWith("Workbook", StringComparison.Ordinal)) return LoadFromAssemblyPath(file);
+            if (File.Exists(file))
+            {
+                lock (Packages) Packages.Add(name);
+            }
+
+            return null;
+        }
+    }
+}
