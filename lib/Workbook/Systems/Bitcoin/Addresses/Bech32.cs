@@ -65,7 +65,7 @@ public static class Bech32
             : lower[..split];
     }
 
-    /// <summary>Says why NBitcoin refused a text. Its own messages don't name the mistake.</summary>
+    /// <summary>Says why NBitcoin refused a text. Its own messages are too vague.</summary>
     private static BitcoinException Refusal(string text, string prefix)
     {
         byte[] values;
