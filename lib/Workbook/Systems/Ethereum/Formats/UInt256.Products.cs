@@ -124,37 +124,6 @@ public readonly partial struct UInt256
         return Product(result, Product(u, m + Product(u, second + Product(u, third))) + 1);
     }
 
-    /// <summary>a · b / 2²⁵⁶ modulo an odd m below 2²⁵⁴, for a, b below m (Montgomery).</summary>
-    /// <param name="a">A number below m.</param>
-    /// <param name="b">Another number below m.</param>
-    /// <param name="m">The modulus.</param>
-    /// <param name="factor">
-    /// −1/m modulo 2⁶⁴. It gives the multiple of m that makes the lowest digit 0.
-    /// </param>
-    internal static UInt256 MultiplyReduced(in UInt256 a, in UInt256 b, in UInt256 m, ulong factor)
-    {
-        ulong t0 = 0, t1 = 0, t2 = 0, t3 = 0;
-        for (var at = 0; at < 4; at++)
-        {
-            var digit = at switch { 0 => a.W0, 1 => a.W1, 2 => a.W2, _ => a.W3 };
-            ulong carry = 0;
-            t0 = Add(digit, b.W0, t0, ref carry);
-            t1 = Add(digit, b.W1, t1, ref carry);
-            t2 = Add(digit, b.W2, t2, ref carry);
-            t3 = Add(digit, b.W3, t3, ref carry);
-            var (t4, times) = (carry, t0 * factor);
-            carry = 0;
-            Add(times, m.W0, t0, ref carry);
-            t0 = Add(times, m.W1, t1, ref carry);
-            t1 = Add(times, m.W2, t2, ref carry);
-            t2 = Add(times, m.W3, t3, ref carry);
-            t3 = t4 + carry;
-        }
-
-        var result = new UInt256(t0, t1, t2, t3);
-        return result >= m ? result - m : result;
-    }
-
     private static UInt256 Absolute(in UInt256 a) => a.IsNegative ? Negate(a) : a;
 
     /// <summary>
