@@ -86,9 +86,12 @@ public abstract class Cluster<TSelf>(Simulation run) : ICluster, IDisplay where 
     }
 
     /// <summary>Adds a frame to the story of this run, which then shows only such frames.</summary>
-    internal TSelf Frame(string sentence, IDisplay picture)
+    internal TSelf Frame(string sentence, IDisplay picture) => Frame(new StoryFrame(sentence, picture));
+
+    /// <inheritdoc cref="Frame(string, IDisplay)"/>
+    internal TSelf Frame(StoryFrame frame)
     {
-        _frames.Add(new(sentence, picture));
+        _frames.Add(frame);
         return Self;
     }
 
