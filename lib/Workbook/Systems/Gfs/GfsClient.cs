@@ -17,7 +17,6 @@ public sealed class GfsClient(NodeId master, GfsRules rules, GfsOptions options)
 
     private readonly Dictionary<(string File, int Index), (ChunkLocation Place, Instant Until)> _places = [];
     private readonly Dictionary<string, ChunkLocation> _leaders = [];
-    private GfsGuarantee? _guarantee;
     private int _records;
     private int _pushed;
     private int _orders;
@@ -31,6 +30,9 @@ public sealed class GfsClient(NodeId master, GfsRules rules, GfsOptions options)
     /// <summary>The number of duplicate records that this client has found.</summary>
     public int Duplicates { get; private set; }
 
+    /// <summary>Hears of this client's operations; null if nobody watches.</summary>
+    internal IGfsObserver? Observer { get; init; }
+
     /// <summary>
     /// Appends a record, at least once: <see cref="Written"/> with its place in the file.
     /// </summary>
@@ -40,9 +42,10 @@ public sealed class GfsClient(NodeId master, GfsRules rules, GfsOptions options)
     {
         // A client forgets its counter in a crash, so each boot has a new unique name.
         var id = $"{UniqueName}.{++_records}";
-        var (record, acknowledged) = (new GfsRecord(id, text ?? id), _guarantee?.Acknowledged(file));
+        var record = new GfsRecord(id, text ?? id);
+        var ends = Observer?.BeginAppend(file, record);
         var reply = await Append(file, record.ToBytes());
-        if (reply is Written) acknowledged?.Add(record);
+        ends?.Invoke(reply);
         return reply;
     }
 
@@ -118,14 +121,13 @@ public sealed class GfsClient(NodeId master, GfsRules rules, GfsOptions options)
         string file, bool filter = true, bool open = true)
     {
         if (open) Open(file);
-        var acknowledged = _guarantee?.Acknowledged(file) ?? [];
-        var (count, records, seen) = (acknowledged.Count, new List<GfsRecord>(), new HashSet<string>());
+        var ends = filter && open ? Observer?.BeginRead(Self, file) : null;
+        var (records, seen) = (new List<GfsRecord>(), new HashSet<string>());
         for (var index = 0; ; index++)
         {
             var reply = await ReadChunk(file, index, 0, options.ChunkSize);
             if (reply is Refused { Obstacle: Obstacle.EndOfFile }) break;
-            if (reply is Refused { Obstacle: Obstacle.NoSuchFile } && filter && open)
-                _guarantee?.Read(Self, file, acknowledged, count, records);
+            if (reply is Refused { Obstacle: Obstacle.NoSuchFile }) ends?.Invoke(records);
             if (reply is not ChunkData data) return (null, (Refused)reply);
             foreach (var record in GfsRecord.In(data.Bytes))
             {
@@ -135,7 +137,7 @@ public sealed class GfsClient(NodeId master, GfsRules rules, GfsOptions options)
             }
         }
 
-        if (filter && open) _guarantee?.Read(Self, file, acknowledged, count, records);
+        ends?.Invoke(records);
         return (records, null);
     }
 
@@ -146,19 +148,10 @@ public sealed class GfsClient(NodeId master, GfsRules rules, GfsOptions options)
     public async Task<Message> Ask(FileOrder order)
     {
         order = order with { Id = new DataId(UniqueName, ++_orders) };
-        if (order is Delete) _guarantee?.BeginDelete(order.File);
-        var endSnapshot = order is Snapshot snapshot ? _guarantee?.BeginSnapshot(snapshot.From, snapshot.To) : null;
+        var ends = Observer?.BeginOrder(order);
         var reply = await AskMaster(order, options.KeepTrying);
-        if (reply is Done) endSnapshot?.Invoke();
-        if (order is Delete && reply is not Refused { Obstacle: Obstacle.NotNow }) _guarantee?.EndDelete(order.File);
+        ends?.Invoke(reply);
         return reply;
-    }
-
-    /// <summary>Attaches the checker that watches this client's appends and reads.</summary>
-    internal GfsClient With(GfsGuarantee guarantee)
-    {
-        _guarantee = guarantee;
-        return this;
     }
 
     /// <summary>

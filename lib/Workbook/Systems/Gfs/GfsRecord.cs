@@ -44,30 +44,8 @@ public sealed record GfsRecord(string Id, string Text)
         }
     }
 
-    /// <summary>
-    /// A chunk in a few characters: records by their texts, plain text as it is, and <c>·</c> for
-    /// holes and junk.
-    /// </summary>
-    internal static string Sketch(byte[] chunk) => string.Join(' ', Pieces(chunk).Select(piece => piece.Text ?? "·"));
-
-    /// <summary>A chunk's records and plain text, by offset. A hole has no text.</summary>
-    internal static List<(int From, int To, string? Text)> Pieces(byte[] chunk)
-    {
-        List<(int From, int To, string? Text)> pieces = [];
-        for (var at = 0; at < chunk.Length; at = pieces[^1].To)
-        {
-            var record = Read(chunk.AsSpan(at), out var length);
-            var plain = record is null ? chunk.AsSpan(at).IndexOfAnyExceptInRange((byte)' ', (byte)'~') : 0;
-            if (plain < 0) plain = chunk.Length - at;
-            var text = record?.Text ?? (plain > 0 ? Encoding.ASCII.GetString(chunk, at, plain) : null);
-            if (text is null && pieces is [.., (var from, _, null)]) pieces[^1] = (from, at + 1, null);
-            else pieces.Add((at, at + Math.Max(length, plain), text));
-        }
-
-        return pieces;
-    }
-
-    private static GfsRecord? Read(ReadOnlySpan<byte> bytes, out int length)
+    /// <summary>The record that begins here and its length; null and 1 for junk.</summary>
+    internal static GfsRecord? Read(ReadOnlySpan<byte> bytes, out int length)
     {
         length = 1;
         if (bytes.Length < Heading || bytes[0] != Mark) return null;

@@ -52,7 +52,11 @@ public enum Obstacle
 /// <summary>A request was not done, or not everywhere.</summary>
 /// <param name="Obstacle">The kind of reason.</param>
 /// <param name="Why">The reason, in a sentence.</param>
-public sealed record Refused(Obstacle Obstacle, string Why) : Message;
+public sealed record Refused(Obstacle Obstacle, string Why) : Message
+{
+    /// <summary>The primary's reply when a secondary has not confirmed a mutation.</summary>
+    internal static Refused Unconfirmed => new(Obstacle.NotNow, "Not all replicas have it.");
+}
 
 /// <summary>A request has succeeded.</summary>
 public sealed record Done : Message;

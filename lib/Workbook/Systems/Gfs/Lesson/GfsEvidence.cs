@@ -109,8 +109,7 @@ internal sealed class GfsEvidence
         }
 
         Say(crash, $"{server} crashes. Only data that reached its disk survives.");
-        Say(faults.FindLast(step => step.Text?.Contains("flip", StringComparison.Ordinal) == true),
-            $"A bit flips on {server}'s disk.");
+        Say(faults.FindLast(step => step.Event is BitFlipped), $"A bit flips on {server}'s disk.");
     }
 
     private TraceRecord? FindRead(NodeId reader, Mutate append)

@@ -43,7 +43,7 @@ internal sealed class GfsPictures(Simulation run)
 
         List<(int From, int To, string? Text)> Pieces(ChunkCopy copy) =>
             run.Process<GfsChunkserver>(copy.Server).Content(handles[copy.Chunk]) is { } bytes
-                ? GfsRecord.Pieces(bytes)
+                ? ChunkSketch.Pieces(bytes)
                 : [(0, Math.Max(1, copies.Max(other => other.Length)), copy.Content)];
     }
 
@@ -58,7 +58,7 @@ internal sealed class GfsPictures(Simulation run)
         return _names[id] = $"“{Words.Cut(text, 14)}”";
     }
 
-    private static string Contents(ChunkData data) => GfsRecord.Sketch(data.Bytes) switch
+    private static string Contents(ChunkData data) => ChunkSketch.Of(data.Bytes) switch
     {
         "" => "nothing",
         { Length: > 16 } text => $"“…{text[^15..]}”",

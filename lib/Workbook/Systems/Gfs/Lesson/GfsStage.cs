@@ -7,9 +7,11 @@ namespace Workbook.Gfs;
 /// <summary>Lecture 3's stage: records are appended to three copies of a chunk (§3.1).</summary>
 public sealed class GfsStage() : SystemStage<GfsCluster, GfsRules>(GfsRules.Table)
 {
-    private const string Log = "/log";
-    private const string Unconfirmed = "Not all replicas have it.";
-    private const long Chunk = 1;
+    /// <summary>The stage's only file.</summary>
+    internal const string Log = "/log";
+
+    /// <summary>The handle of that file's only chunk.</summary>
+    internal const long Chunk = 1;
 
     private static readonly GfsOptions Options = new()
     {
@@ -20,15 +22,10 @@ public sealed class GfsStage() : SystemStage<GfsCluster, GfsRules>(GfsRules.Tabl
         CacheFor = 1.Hours(),
     };
 
-    /// <summary>Clients repeat a question quickly, so only its first try gets a label.</summary>
-    private readonly HashSet<Message> _asked = new(ReferenceEqualityComparer.Instance);
-    private (GfsMaster? Master, List<NodeId> Copies, int Waits) _known = (null, [], 0);
-    private NodeId? _primary;
+    private GfsNarrator _narrator = null!;
     private int _records;
-    private string _letter = "a";
     private bool _hasAppendedAlone;
     private bool _hasReadStale;
-    private bool _hasFailedOver;
 
     protected internal override string Invitation =>
         "Append records, and lose a message or crash a server on the way. Do the three copies stay the same?";
@@ -84,7 +81,7 @@ public sealed class GfsStage() : SystemStage<GfsCluster, GfsRules>(GfsRules.Tabl
                 1200ms c2 read — c2 still remembers s3.
                 """,
         },
-        new("make the master replace a failed primary", () => _hasFailedOver)
+        new("make the master replace a failed primary", () => _narrator.HasFailedOver)
         {
             Hint = "Press “append”, and crash the server that becomes the primary. The repair takes half a minute.",
             Lesson = "The master can't tell a dead primary from one that is cut off and still at work. So it waits "
@@ -108,18 +105,17 @@ public sealed class GfsStage() : SystemStage<GfsCluster, GfsRules>(GfsRules.Tabl
                 2700ms restart s3 — s3 comes back without it.
                 2800ms c2 open and read — Can the master tell?
                 """,
-            Stopped = StaleReport,
+            Stopped = record => _narrator.StaleReport(record),
         },
     ];
-
-    private GfsMaster Master => Run.Process<GfsMaster>(GfsCluster.Master);
 
     /// <summary>The file has one record, c2 knows where it is, and nobody has a lease.</summary>
     protected override GfsCluster Boot(Schedule schedule, GfsRules rules)
     {
         var network = new NetworkOptions { Delay = Delay.Constant(10.Milliseconds()) };
         var cluster = new GfsCluster(chunkservers: 3, clients: 2, schedule, rules, Options, network);
-        cluster.Append(Log, _letter, "c2");
+        _narrator = new GfsNarrator(cluster, rules, Once);
+        cluster.Append(Log, "a", "c2");
         cluster.Records(Log, "c2");
         return cluster.RunFor(Options.LongestLease + Options.HeartBeatEvery);
     }
@@ -137,20 +133,20 @@ public sealed class GfsStage() : SystemStage<GfsCluster, GfsRules>(GfsRules.Tabl
 
     protected internal override string? Label(Message message) => message switch
     {
-        FindLeaseHolder or FindLocation when _asked.Contains(message) => "",
+        FindLeaseHolder or FindLocation when _narrator.IsRepeated(message) => "",
         FindLeaseHolder => "who is primary?",
         FindLocation ask => ask.Index == 0 ? "where is the chunk?" : "more chunks?",
         ChunkLocation { Primary: { } primary } => $"{primary} is primary",
         ChunkLocation place => $"at {string.Join(", ", place.Replicas)}",
         RaiseVersion raise => $"version {raise.Version}",
         GrantLease => "you are primary",
-        PushData data => $"data: {GfsRecord.Sketch(data.Bytes)}",
+        PushData data => $"data: {ChunkSketch.Of(data.Bytes)}",
         Mutate => "append it",
         Apply order => $"write at byte {order.Offset}",
         Written => "done",
         Refused { Obstacle: Obstacle.EndOfFile } => "no",
         Refused { Obstacle: Obstacle.NotHere } => "ask the master",
-        Refused { Why: Unconfirmed } => "try again",
+        Refused refused when refused == Refused.Unconfirmed => "try again",
         ReadChunk => "read",
         ChunkData data => Words.Cut(string.Join(", ", Chips(data.Bytes).Select(chip => chip.Text)), 24),
         CloneChunk order => $"copy from {order.From}",
@@ -158,30 +154,11 @@ public sealed class GfsStage() : SystemStage<GfsCluster, GfsRules>(GfsRules.Tabl
         _ => "",
     };
 
-    protected internal override string? Explain(TraceRecord record) => (record.Kind, record.Message) switch
-    {
-        (TraceKind.Delivered, GrantLease) when Server(record.Node).Leads(Chunk) => NewPrimary(record.Node),
-        (TraceKind.Sent, FindLeaseHolder or FindLocation) => Asking(record.Node, record.Message),
-        (TraceKind.Sent, PushData data) => Pushing(data),
-        (TraceKind.Dropped, Mutate) =>
-            Once("c1's request does not reach the primary. c1 tries up to three times, then asks the master again."),
-        (TraceKind.Sent, Apply) =>
-            Once($"{record.Node} picks the record's place, writes it there, and orders the others to do the same."),
-        (TraceKind.Sent, Refused { Why: Unconfirmed }) when Without != nameof(GfsRules.WaitForAllReplicas) =>
-            Once($"A copy has not confirmed {_letter}, so {record.Node} tells c1 to try again. "
-                + $"Nobody removes the {_letter} that is already written."),
-        (TraceKind.Sent, Refused { Obstacle: Obstacle.NotHere }) when record.Peer.Name == "c1" =>
-            $"The lease that c1 remembers is over, so {record.Node} refuses. c1 must ask the master again.",
-        (TraceKind.Delivered, ChunkData data) when record.Node.Name == "c2" => Reading(record.Peer, data.Bytes),
-        (TraceKind.Sent, CloneChunk order) =>
-            Once($"The master wants three copies of version {order.Version}, so it tells {record.Peer} to fetch one."),
-        (TraceKind.Delivered, HeartBeat) => MasterNews() ?? Once(StaleReport(record)),
-        _ => null,
-    };
+    protected internal override string? Explain(TraceRecord record) => _narrator.Explain(record);
 
     private static IEnumerable<Chip> Chips(byte[] chunk) =>
-        from part in GfsRecord.Sketch(chunk).Split(' ', StringSplitOptions.RemoveEmptyEntries)
-        select part == "·" ? new Chip("hole", IsTentative: true) : new Chip(part, part[0] - 'a');
+        from piece in ChunkSketch.Pieces(chunk)
+        select piece.Text is { } text ? new Chip(text, text[0] - 'a') : new Chip("hole", IsTentative: true);
 
     private MachineLook Role(GfsChunkserver server)
     {
@@ -192,8 +169,6 @@ public sealed class GfsStage() : SystemStage<GfsCluster, GfsRules>(GfsRules.Tabl
     }
 
     private (Instant, TimeSpan)? Until(Instant end, TimeSpan length) => end > Run.Now ? (end + -length, length) : null;
-
-    private GfsChunkserver Server(NodeId name) => Run.Process<GfsChunkserver>(name);
 
     private async Task<string> Append(GfsClient client)
     {
@@ -213,52 +188,4 @@ public sealed class GfsStage() : SystemStage<GfsCluster, GfsRules>(GfsRules.Tabl
         _hasReadStale |= !open && acknowledged.Except(records).Any();
         return string.Join(' ', records.Select(record => record.Text));
     }
-
-    private string NewPrimary(NodeId server)
-    {
-        _hasFailedOver |= _primary is { } old && old != server
-            && !(Run[old].IsUp && Run.Network.Connects(old, GfsCluster.Master));
-        _primary = server;
-        return $"The master gives {server} a lease: until its ring runs out, it is the primary and orders all writes.";
-    }
-
-    private string? Asking(NodeId client, Message question) => _asked.Add(question) && !Run[GfsCluster.Master].IsUp
-        ? $"{client} has a question that only the master can answer. The master is down, so {client} keeps asking."
-        : null;
-
-    private string? Pushing(PushData data)
-    {
-        _letter = GfsRecord.Sketch(data.Bytes);
-        return Once("The data travels from server to server, never through the master. Nobody writes it yet.");
-    }
-
-    private string? Reading(NodeId server, byte[] chunk)
-    {
-        var records = GfsRecord.In(chunk).ToList();
-        if (Cluster.Guarantee.Acknowledged(Log).Except(records).FirstOrDefault() is { } missed)
-            return $"The data from {server} lacks {missed.Text}, but neither {server} nor c2 knows that.";
-        if (records.Distinct().Count() < records.Count && Without != nameof(GfsRules.FilterRecords))
-            return $"{server}'s copy has a record more than once. c2 recognises the duplicate by its id, and drops it.";
-        return Chips(chunk).Any(chip => chip.IsTentative)
-            ? $"c2 skips the hole in {server}'s copy. GFS promises each record at least once, not identical copies."
-            : null;
-    }
-
-    private string? MasterNews()
-    {
-        var before = _known.Master == Master ? _known : (Master, Copies: [], Waits: 0);
-        _known = (Master, Master.Current(Chunk), Master.LeasesOutwaited);
-        if (_known.Waits > before.Waits)
-            return "An old primary may still be at work, so the master waits until that lease has run out.";
-        var gone = before.Copies.Except(_known.Copies).Select(server => server.Name).ToList();
-        return gone.Count == 0 ? null : $"Answers from {Words.List(gone)} are missing. The master now lists "
-            + $"only {Words.Count(_known.Copies.Count, "copy", "copies")} as up to date.";
-    }
-
-    private string? StaleReport(TraceRecord record) =>
-        record is { Kind: TraceKind.Delivered, Message: HeartBeat { Chunks: [var copy] } }
-        && copy.Version < Master.VersionOf(Chunk) && !Master.Current(Chunk).Contains(record.Peer)
-            ? $"{record.Peer} reports version {copy.Version}, but the chunk is at version {Master.VersionOf(Chunk)}. "
-                + "So the master knows that this copy is stale, and sends no reader there."
-            : null;
 }

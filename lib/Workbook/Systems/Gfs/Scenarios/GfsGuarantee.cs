@@ -7,7 +7,7 @@ namespace Workbook.Gfs;
 /// that opens the file later and reads all of it finds the record. It also checks that programs
 /// count each record once.
 /// </summary>
-internal sealed class GfsGuarantee(Simulation run, GfsRules rules)
+internal sealed class GfsGuarantee(Simulation run, GfsRules rules) : IGfsObserver
 {
     public static readonly Guarantee AtLeastOnce = new(
         "Record append",
@@ -39,8 +39,8 @@ internal sealed class GfsGuarantee(Simulation run, GfsRules rules)
     public Violation? Broken { get; private set; }
 
     /// <summary>
-    /// The acknowledged records of a file. A client gets this list before an append, and adds to it
-    /// afterwards. If the file was deleted meanwhile, the list no longer counts.
+    /// The acknowledged records of a file. An operation keeps the list that the file had when it
+    /// began. If the file was deleted meanwhile, that list no longer counts.
     /// </summary>
     public List<GfsRecord> Acknowledged(string file)
     {
@@ -48,27 +48,49 @@ internal sealed class GfsGuarantee(Simulation run, GfsRules rules)
         return _files.TryGetValue(file, out var records) ? records : _files[file] = [];
     }
 
-    /// <summary>
-    /// A client asks for a file to be deleted: from now on its records may be gone.
-    /// </summary>
-    public void BeginDelete(string file)
+    public Action<Message> BeginAppend(string file, GfsRecord record)
+    {
+        var acknowledged = Acknowledged(file);
+        return reply =>
+        {
+            if (reply is Written) acknowledged.Add(record);
+        };
+    }
+
+    public Action<IReadOnlyList<GfsRecord>> BeginRead(NodeId reader, string file)
+    {
+        var acknowledged = Acknowledged(file);
+        var count = acknowledged.Count;
+        return records => Check(reader, file, acknowledged, count, records);
+    }
+
+    public Action<Message> BeginOrder(FileOrder order) => order switch
+    {
+        Delete => BeginDelete(order.File),
+        Snapshot snapshot => BeginSnapshot(snapshot.From, snapshot.To),
+        _ => _ => { },
+    };
+
+    /// <summary>The file may vanish at any time, until the client has a final answer.</summary>
+    private Action<Message> BeginDelete(string file)
     {
         _files.Remove(file);
         _beingDeleted.Add(file);
+        return reply =>
+        {
+            if (reply is not Refused { Obstacle: Obstacle.NotNow }) _beingDeleted.Remove(file);
+        };
     }
 
-    /// <summary>The client has its answer. Until then, the file may vanish at any time.</summary>
-    public void EndDelete(string file) => _beingDeleted.Remove(file);
-
-    /// <summary>
-    /// A client asks for a snapshot, and calls the result if it succeeds. The new file must then
-    /// have every record that the old one had before.
-    /// </summary>
-    public Action BeginSnapshot(string from, string to)
+    /// <summary>The new file must have every record that the old one had before.</summary>
+    private Action<Message> BeginSnapshot(string from, string to)
     {
         var (original, copy) = (Acknowledged(from), Acknowledged(to));
         var count = original.Count;
-        return () => copy.AddRange(ReferenceEquals(Acknowledged(from), original) ? original[..count] : []);
+        return reply =>
+        {
+            if (reply is Done && ReferenceEquals(Acknowledged(from), original)) copy.AddRange(original[..count]);
+        };
     }
 
     /// <summary>Checks the records that a client found when it read a whole file.</summary>
@@ -77,7 +99,7 @@ internal sealed class GfsGuarantee(Simulation run, GfsRules rules)
     /// <param name="acknowledged">The file's list when the client opened it.</param>
     /// <param name="count">The number of records on the list at that time.</param>
     /// <param name="records">The records that the client found.</param>
-    public void Read(
+    private void Check(
         NodeId reader, string file, List<GfsRecord> acknowledged, int count, IReadOnlyList<GfsRecord> records)
     {
         if (Broken is not null) return;

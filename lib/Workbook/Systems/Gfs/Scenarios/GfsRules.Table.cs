@@ -1,4 +1,5 @@
 using Workbook.Check;
+using Workbook.Sim;
 
 namespace Workbook.Gfs;
 
@@ -35,8 +36,17 @@ public sealed partial record GfsRules
         { nameof(FilterRecords), "§2.7.2", "a record that was sent again is counted twice", GfsScenes.Chaos },
         new Cure(nameof(FilterRecords), "the reader skips an id that it has already seen"),
         new Cure(nameof(ForgetLocations), "the client asks the master again, and gets a current replica"),
-        new Cure(nameof(LogVersionFirst), "the master logs each version first, and never reuses one", "no record"),
-        new Cure(nameof(NewVersionPerLease), "the others get a new version, which exposes the stale one", "leaves"),
-        new Cure(nameof(OrdersCarryVersion), "the server refuses an order with an old version", "same offset"),
+        new Cure(nameof(LogVersionFirst), "the master logs each version first, and never reuses one")
+        {
+            When = record => record is { Kind: TraceKind.Sent, Message: RaiseVersion },
+        },
+        new Cure(nameof(NewVersionPerLease), "the others get a new version, which exposes the stale one")
+        {
+            When = record => record.Message is GrantLease,
+        },
+        new Cure(nameof(OrdersCarryVersion), "the server refuses an order with an old version")
+        {
+            When = record => record.Message is Apply,
+        },
     };
 }

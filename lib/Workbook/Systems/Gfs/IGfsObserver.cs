@@ -1,0 +1,17 @@
+using Workbook.Sim;
+
+namespace Workbook.Gfs;
+
+/// <summary>
+/// Watches clients from outside; it is no part of GFS. A client reports that an operation begins,
+/// and later passes the outcome to the action that it got back.
+/// </summary>
+internal interface IGfsObserver
+{
+    Action<Message> BeginAppend(string file, GfsRecord record);
+
+    /// <summary>A client has opened a file, and reads all its records without duplicates.</summary>
+    Action<IReadOnlyList<GfsRecord>> BeginRead(NodeId reader, string file);
+
+    Action<Message> BeginOrder(FileOrder order);
+}
