@@ -44,13 +44,9 @@ public sealed class Watch
 /// </summary>
 /// <param name="servers">The servers, in the order in which the client tries them.</param>
 /// <param name="options">Its session's timeout.</param>
-/// <param name="guarantees">The checker that watches its replies; null for none.</param>
 /// <param name="script">The script that it runs when it boots; none when left out.</param>
-public sealed partial class ZooKeeperClient(
-    IReadOnlyList<NodeId> servers,
-    ZooKeeperOptions options,
-    ZooKeeperGuarantees? guarantees = null,
-    Func<ZooKeeperClient, Task>? script = null)
+public sealed class ZooKeeperClient(
+    IReadOnlyList<NodeId> servers, ZooKeeperOptions options, Func<ZooKeeperClient, Task>? script = null)
     : ScriptedProcess<ZooKeeperClient>
 {
     private const long WatchesXid = -8;
@@ -84,6 +80,9 @@ public sealed partial class ZooKeeperClient(
 
     /// <summary>The number of requests that are waiting for a reply.</summary>
     public int OpenRequests => _open.Count + _unsent.Count;
+
+    /// <summary>Hears of its requests and replies; null if nobody watches.</summary>
+    internal IZooKeeperObserver? Observer { get; init; }
 
     /// <summary>Creates a znode; the reply has its path.</summary>
     public Task<ZooKeeperReply> Create(string path, string data = "", CreateFlags flags = CreateFlags.None) =>
@@ -131,12 +130,13 @@ public sealed partial class ZooKeeperClient(
     /// <summary>
     /// Sends a request to a machine outside ZooKeeper, and retries until it answers.
     /// </summary>
-    public Task<FileReply> Call(NodeId files, Message request) => Insist<FileReply>(files, request, 100.Milliseconds());
+    public Task<TReply> CallOutside<TReply>(NodeId machine, Message request) where TReply : Message =>
+        Insist<TReply>(machine, request, 100.Milliseconds());
 
     /// <inheritdoc/>
     protected override void Start()
     {
-        guarantees?.Booted(this);
+        Observer?.Booted(this);
         _numbers = new ConnectionNumbers(Incarnation);
         ConnectToNext();
         KeepAlive();
@@ -158,11 +158,11 @@ public sealed partial class ZooKeeperClient(
                 GoOn(connected);
                 break;
             case Expired:
-                guarantees?.Expired(this);
+                Observer?.Expired(this);
                 End(SessionState.Expired);
                 break;
             case Notification told:
-                guarantees?.Told(this, told);
+                Observer?.Told(this, told);
                 Fire(told);
                 break;
             case ZooKeeperReply reply:
@@ -174,7 +174,7 @@ public sealed partial class ZooKeeperClient(
     private Task<ZooKeeperReply> Ask(Request request, Watch? watch = null)
     {
         var open = new OpenRequest(request, watch, new());
-        guarantees?.Asked(this, request);
+        Observer?.Asked(this, request);
         if (State == SessionState.Expired) Complete(open, new ZooKeeperReply(request.Xid, 0, ErrorCode.SessionExpired));
         else if (State == SessionState.Connected) Send(open);
         else _unsent.Enqueue(open);
@@ -220,7 +220,7 @@ public sealed partial class ZooKeeperClient(
             watches.Add(watch);
         }
 
-        guarantees?.Answered(this, open.Request, reply);
+        Observer?.Answered(this, open.Request, reply);
         open.Reply.TrySetResult(reply);
 
         // No server will ever fire the watch of a session that is over.
@@ -261,5 +261,86 @@ public sealed partial class ZooKeeperClient(
             if (!_watches.Remove((kind, told.Path), out var watches)) continue;
             foreach (var watch in watches) watch.Fire(told);
         }
+    }
+
+    /// <summary>Tries the next server. The session lives on across connections (§4.4).</summary>
+    private void ConnectToNext()
+    {
+        _server = _server < 0 ? 0 : (_server + 1) % servers.Count;
+        var server = Server;
+        var channel = _channel = new Channel(_numbers.Next(), message => Send(server, message));
+        _heardAt = Now;
+        Say(new Connect(Session, _password, options.SessionTimeout, LastZxidSeen));
+        After(options.SessionTimeout / 3, () =>
+        {
+            if (_channel == channel && State == SessionState.Disconnected) Disconnect();
+        });
+    }
+
+    /// <summary>
+    /// A server has accepted the session. The client sets its watches again before it reads
+    /// anything (§4.4).
+    /// </summary>
+    private void GoOn(Connected connected)
+    {
+        (Session, _password, State) = (connected.Session, connected.Password, SessionState.Connected);
+        Became($"at {Server}");
+        Observer?.Connected(this);
+        if (_watches.Count > 0)
+            Say(new SetWatches(
+                WatchesXid, LastZxidSeen, Paths(WatchKind.Data), Paths(WatchKind.Missing), Paths(WatchKind.Children)));
+        while (State == SessionState.Connected && _unsent.TryDequeue(out var open)) Send(open);
+
+        List<string> Paths(WatchKind kind) =>
+            [.. _watches.Keys.Where(watch => watch.Kind == kind).Select(watch => watch.Path)];
+    }
+
+    /// <summary>
+    /// Ends the connection, and tries the next server after a short pause. The outcome of requests
+    /// in flight is unknown.
+    /// </summary>
+    private void Disconnect()
+    {
+        var channel = _channel!;
+        channel.Close();
+        if (State == SessionState.Expired) return;
+        if (State == SessionState.Connected) Became("disconnected");
+        State = SessionState.Disconnected;
+        Fail(_open, ErrorCode.ConnectionLoss);
+        After(Random.Next(1.Milliseconds(), 20.Milliseconds()), () =>
+        {
+            if (_channel == channel && State == SessionState.Disconnected) ConnectToNext();
+        });
+    }
+
+    private void End(SessionState state)
+    {
+        State = state;
+        Became("session over");
+        _channel!.Close();
+        OpenRequest[] all = [.. _open, .. _unsent];
+        _unsent.Clear();
+        Watch[] watches = [.. _watches.Values.SelectMany(watch => watch)];
+        _watches.Clear();
+        Observer?.Booted(this);
+        _open.Clear();
+        Fail([.. all], ErrorCode.SessionExpired);
+        foreach (var watch in watches) watch.Fire(new Notification("", EventKind.SessionExpired));
+    }
+
+    /// <summary>
+    /// Pings after sending nothing for a third of the timeout. Moves to another server after
+    /// hearing nothing for two thirds (§4.4).
+    /// </summary>
+    private void KeepAlive()
+    {
+        var timeout = options.SessionTimeout;
+        if (State == SessionState.Connected)
+        {
+            if (Now - _heardAt >= timeout * 2 / 3) Disconnect();
+            else if (Now - _sentAt >= timeout / 3) Say(new Ping(++_lastXid));
+        }
+
+        After(timeout / 12, KeepAlive);
     }
 }

@@ -138,7 +138,7 @@ public sealed partial class ZooKeeperServer
         foreach (var (session, lease) in _leases.ToArray())
         {
             if (lease.Until > Now) continue;
-            Note($"session {session} is over");
+            Note(new SessionTimedOut(session));
             Decide(session, new CloseSession(0));
         }
     }

@@ -22,9 +22,7 @@ public sealed record ZooKeeperState(
 /// parts of this class handle clients, watches and the leader's work.
 /// </summary>
 /// <param name="options">Timing and precautions.</param>
-/// <param name="guarantees">The checker that watches this server; null for none.</param>
-public sealed partial class ZooKeeperServer(ZooKeeperOptions options, ZooKeeperGuarantees? guarantees = null)
-    : ReplicatedService<Transaction, ZooKeeperState>
+public sealed partial class ZooKeeperServer(ZooKeeperOptions options) : ReplicatedService<Transaction, ZooKeeperState>
 {
     private readonly List<(long Zxid, Action Do)> _whenApplied = [];
     private readonly bool _hasAllRules = options.Rules == ZooKeeperRules.All;
@@ -41,6 +39,9 @@ public sealed partial class ZooKeeperServer(ZooKeeperOptions options, ZooKeeperG
     /// takes some replay.
     /// </summary>
     public bool IsWhole => LastApplied >= _wholeFrom;
+
+    /// <summary>Hears of each transaction that it applies; null if nobody watches.</summary>
+    internal IZooKeeperObserver? Observer { get; init; }
 
     /// <inheritdoc/>
     protected override ZooKeeperState State
@@ -79,7 +80,7 @@ public sealed partial class ZooKeeperServer(ZooKeeperOptions options, ZooKeeperG
         if (transaction is RequestTxn undone) transaction = Tree.Prepare(undone.Session, undone.Request);
         if (ChecksBeliefs && zxid > _wholeFrom) BelieveThatItFits(transaction);
         Tree.Apply(zxid, transaction);
-        guarantees?.Applied(this, zxid, transaction);
+        Observer?.Applied(this, zxid, transaction);
         Notify(transaction);
         var reply = new ZooKeeperReply(transaction.Xid, zxid, (transaction as ErrorTxn)?.Error ?? ErrorCode.Ok)
         {
@@ -106,7 +107,7 @@ public sealed partial class ZooKeeperServer(ZooKeeperOptions options, ZooKeeperG
     protected override Message AskAnother() => new Expired();
 
     /// <inheritdoc/>
-    protected override string Label(Transaction transaction) => ZooKeeperPictures.LabelOf(transaction);
+    protected override string Label(Transaction transaction) => ZooKeeperLabels.Of(transaction);
 
     /// <summary>
     /// The leader computed the transaction from the state that this tree now has (§4.1). Only the

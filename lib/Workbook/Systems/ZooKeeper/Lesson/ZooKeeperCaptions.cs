@@ -17,7 +17,7 @@ internal static class ZooKeeperCaptions
         Refused => $"{record.Node} refuses the request from {record.Peer}",
         ZooKeeperReply { Data: { } data } => $"{record.Node} answers {record.Peer}'s read with “{data}”",
         ZooKeeperReply or FileReply or Notification or Expired =>
-            $"{record.Node} tells {record.Peer} “{ZooKeeperPictures.LabelOf(Content(record)!).Trim('“', '”')}”",
+            $"{record.Node} tells {record.Peer} “{ZooKeeperPictures.LabelOf(Content(record)!)}”",
         AppendEntries { Entries.Count: > 0 } append =>
             $"{record.Node} sends write {append.PrevLogIndex + append.Entries.Count} to {record.Peer}",
         AppendEntries commit => $"{record.Node} tells {record.Peer} that write {commit.LeaderCommit} is committed",
@@ -81,15 +81,20 @@ internal static class ZooKeeperCaptions
     }
 
     public static string? Race(TraceRecord record) =>
-        record is { Kind: TraceKind.Sent, Message: AppendEntries { Entries: [.., { Command: { } command }] } }
-        && RecordText.Parse<Transaction>(command) is CreateTxn create
+        record.Kind == TraceKind.Sent && Logged(record) is CreateTxn create
             ? $"{record.Node} finds no {create.Path} in its tree, and logs that {create.Data} creates it."
             : Writes(record);
 
-    public static string? Snapshot(TraceRecord record) => record.Text switch
+    /// <summary>The last transaction that a message from the leader carries, if any.</summary>
+    public static Transaction? Logged(TraceRecord record) =>
+        record.Message is AppendEntries { Entries: [.., { Command: { } command }] }
+            ? RecordText.Parse<Transaction>(command)
+            : null;
+
+    public static string? Snapshot(TraceRecord record) => record.Event switch
     {
-        "crash" => "s3 crashes. It wrote its snapshot during those writes, so the snapshot holds some of them.",
-        "restart" => "s3 loads the snapshot, and replays all three writes on top of it.",
+        NodeCrashed => "s3 crashes. It wrote its snapshot during those writes, so the snapshot holds some of them.",
+        NodeRestarted => "s3 loads the snapshot, and replays all three writes on top of it.",
         _ => Writes(record),
     };
 
@@ -98,7 +103,9 @@ internal static class ZooKeeperCaptions
         ZooKeeperReply { Path: "/mr/c" } => $"{record.Node} creates /mr/c, and so becomes the coordinator.",
         WriteFile write when showsFiles => $"{record.Peer}'s write reaches the file server: epoch {write.Epoch}.",
         Forward { Connection.Client.Name: "c1" } => Writes(record),
-        _ => IsExpiry(record) ? "The leader no longer hears from c1, and ends its session. c1 does not know." : null,
+        _ when record.Event is SessionTimedOut =>
+            "The leader no longer hears from c1, and ends its session. c1 does not know.",
+        _ => null,
     };
 
     public static string? Waiter(TraceRecord record, bool looksAgain) => Arrived(record) switch
@@ -107,11 +114,9 @@ internal static class ZooKeeperCaptions
         Notification => "c3's watch fires: the znode ahead of its own is gone. "
             + (looksAgain ? "c3 lists the znodes again." : "c3 takes the lock without listing the znodes again."),
         _ when record.Event is NodeCrashed => "That znode belongs to c2, which is also waiting. c2 crashes.",
-        _ => IsExpiry(record) ? "The leader ends c2's session, which deletes c2's znode." : null,
+        _ when record.Event is SessionTimedOut => "The leader ends c2's session, which deletes c2's znode.",
+        _ => null,
     };
-
-    private static bool IsExpiry(TraceRecord record) =>
-        record.Kind == TraceKind.Note && record.Text!.StartsWith("session", StringComparison.Ordinal);
 
     private static Message? Content(TraceRecord record) => (record.Message as Packet)?.Content ?? record.Message;
 

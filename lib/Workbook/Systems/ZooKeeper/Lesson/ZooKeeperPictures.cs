@@ -2,6 +2,7 @@ using Workbook.Check;
 using Workbook.Draw;
 using Workbook.Raft;
 using Workbook.Sim;
+using static Workbook.ZooKeeper.ZooKeeperLabels;
 
 namespace Workbook.ZooKeeper;
 
@@ -146,16 +147,12 @@ public static class ZooKeeperPictures
 
     internal static string LabelOf(Message message) => message switch
     {
-        Create create when create.Flags.HasFlag(CreateFlags.Sequential) =>
-            $"create {create.Path[..(create.Path.LastIndexOf('/') + 1)]}…",
-        Create create => $"create {create.Path}",
-        Delete delete => $"delete {delete.Path}",
-        SetData set => $"{set.Path} = {Short(set.Data)}",
         Exists exists => $"{(exists.Watch ? "watch" : "find")} {Short(exists.Path)}",
         GetData get => $"read {get.Path}",
         GetChildren list => $"list {list.Path}",
         Connect { Session: 0 } => "connect",
         Connect connect => $"session {connect.Session}?",
+        WriteRequest write => Of(write),
         Revalidated word => word.IsAlive ? "still alive" : "expired",
         Connected connected => $"session {connected.Session}",
         Expired => "session is over",
@@ -172,20 +169,4 @@ public static class ZooKeeperPictures
         ZooKeeperReply => "ok",
         _ => message.GetType().Name,
     };
-
-    internal static string LabelOf(Transaction transaction) => transaction switch
-    {
-        CreateSessionTxn begin => $"session of {begin.Connection.Client}",
-        CreateTxn create => $"create {create.Path}",
-        SetDataTxn set => $"{set.Path} = {Short(set.Data)}, v{set.Version}",
-        DeleteTxn delete => $"delete {delete.Path}",
-        CloseSessionTxn close => $"end of {close.Session}",
-        ErrorTxn error => $"{error.Error}",
-        RequestTxn request => $"do: {LabelOf(request.Request)}",
-        _ => transaction.GetType().Name,
-    };
-
-    /// <summary>A text's beginning; of a long path the end, where its number is.</summary>
-    private static string Short(string text) =>
-        text.Length <= 12 ? text : text[0] == '/' ? $"…{text.AsSpan(text.Length - 4)}" : $"{text.AsSpan(0, 11)}…";
 }

@@ -1,13 +1,15 @@
 using System.Globalization;
 using Workbook.Parts;
+using Workbook.Raft;
 using Workbook.Sim;
 
 namespace Workbook.ZooKeeper;
 
 /// <summary>Lecture 9's stage: a lock that ends with its session, and local reads (§2).</summary>
-public sealed partial class ZooKeeperStage() : SystemStage<ZooKeeperCluster, ZooKeeperRules>(ZooKeeperRules.Table)
+public sealed class ZooKeeperStage() : SystemStage<ZooKeeperCluster, ZooKeeperRules>(ZooKeeperRules.Table)
 {
-    private const string X = "/x", Lock = "/lock";
+    /// <summary>The stage's two znodes.</summary>
+    internal const string X = "/x", Lock = "/lock";
 
     private static readonly ZooKeeperOptions Timing = new()
     {
@@ -25,6 +27,7 @@ public sealed partial class ZooKeeperStage() : SystemStage<ZooKeeperCluster, Zoo
     /// <summary>The session in which each client was told that it has the lock.</summary>
     private readonly Dictionary<ZooKeeperClient, long> _holders = [];
     private readonly HashSet<ZooKeeperClient> _busy = [];
+    private ZooKeeperNarrator _narrator = null!;
     private int _lastSent = 1;
     private int _lastDone = 1;
     private bool _hasReadStale;
@@ -99,7 +102,7 @@ public sealed partial class ZooKeeperStage() : SystemStage<ZooKeeperCluster, Zoo
                 1ms c1 write x — The write must travel to the leader and back.
                 8ms c1 read x — The read goes only as far as s2.
                 """,
-            Stopped = record => IsReadQueued(record) && record.Peer.Name == "c1"
+            Stopped = record => _narrator.IsReadQueued(record) && record.Peer.Name == "c1"
                 ? $"{record.Node} holds the read back until c1's earlier request is done."
                 : null,
         },
@@ -113,20 +116,75 @@ public sealed partial class ZooKeeperStage() : SystemStage<ZooKeeperCluster, Zoo
                 1ms c1 lock/unlock — c1 asks through s2.
                 5ms c2 lock/unlock — c2 asks through s3, before c1's create is committed.
                 """,
-            Stopped = record => Decision(record) is ErrorTxn { Error: ErrorCode.NodeExists }
+            Stopped = record => _narrator.Decision(record) is ErrorTxn { Error: ErrorCode.NodeExists }
                 && Cluster.Server(record.Node).Tree[Lock] is null
                     ? $"{record.Node} has no /lock yet, but knows that a create is under way, and refuses the second."
                     : null,
         },
     ];
 
-    private bool IsLockCreatedTwice => Cluster.Guarantees.Violation?.Sentence.Contains($"created {Lock}") == true;
+    private bool IsLockCreatedTwice => Cluster.Guarantees.Misfit is CreateTxn { Path: Lock };
 
     protected override ZooKeeperCluster Boot(Schedule schedule, ZooKeeperRules rules)
     {
         var network = new NetworkOptions { Delay = Delay.Uniform(9.Milliseconds(), 11.Milliseconds()) };
         var cluster = new ZooKeeperCluster(3, 2, schedule, rules, Timing, network);
+        _narrator = new ZooKeeperNarrator(cluster, Holds, name => _busy.Any(client => client.Self == name));
         return cluster.Create(X, "1").RunFor(5.Milliseconds());
+    }
+
+    protected internal override MachineLook Look(Process process)
+    {
+        if (process is ZooKeeperClient client)
+        {
+            var status = client.State switch
+            {
+                SessionState.Connected => $"client of {client.Server}",
+                SessionState.Expired => "session expired",
+                _ => "seeks a server",
+            };
+            return new MachineLook(status, Holds(client) ? Emphasis.Active : Emphasis.None, 1)
+                .With("has", Holds(client) ? [new("the lock", 1)] : []);
+        }
+
+        var tree = Cluster.Server(process.Self).Tree;
+        MachineLook look = Cluster.Raft[process.Self].Role switch
+        {
+            Role.Leader => new("leader", Emphasis.Leader),
+            Role.Candidate => new("has no leader"),
+            _ => new("follower"),
+        };
+        return look.With(X, tree[X] is { } value ? [new(value.Data, 0)] : [])
+            .With(Lock, tree[Lock] is { } held ? [new(held.Data, 1)] : []);
+    }
+
+    protected internal override string? Label(Message message) => message switch
+    {
+        Packet packet => Label(packet.Content),
+        Forward forward => Label(forward.Request),
+        Create => "create /lock",
+        Delete => "delete /lock",
+        Exists exists => exists.Watch ? "watch /lock" : "",
+        SetData write => $"write x = {write.Data}",
+        GetData => "read x",
+        Sync => "sync",
+        Synced => "catch up to here",
+        Notification => "/lock has changed",
+        Expired => "session expired",
+        ZooKeeperReply { Error: ErrorCode.NodeExists } => "it exists",
+        ZooKeeperReply { Data: { } value } => $"x = {value}",
+        ZooKeeperReply { Path: not null } => "created",
+        ZooKeeperReply { Stat.Owner: 0 } => "done",
+        AppendEntries { Entries: [_, ..] } => "copy",
+        AppendEntriesReply reply => reply.MatchIndex > reply.PrevLogIndex ? "" : null,
+        Heard => null,
+        _ => "",
+    };
+
+    protected internal override string? Explain(TraceRecord record)
+    {
+        if (Broken is not null) Broken = Broken with { Sentence = Harm() ?? Broken.Sentence };
+        return _narrator.Explain(record);
     }
 
     /// <summary>The guarantees are watched after every event, so answers need no judge.</summary>
@@ -152,6 +210,17 @@ public sealed partial class ZooKeeperStage() : SystemStage<ZooKeeperCluster, Zoo
             if ((await Recipes.Surely(() => client.Exists(Lock))).Stat?.Owner != client.Session) return;
         }
     }
+
+    /// <summary>The checker speaks of zxids, which the stage does not show.</summary>
+    private string? Harm() => Without switch
+    {
+        nameof(ZooKeeperRules.ReadsWaitForOwnWrites) =>
+            "A client sent a write and then a read, but the read shows the state from before that write.",
+        nameof(ZooKeeperRules.CheckAgainstPending) => IsLockCreatedTwice
+            ? "Both creates of /lock succeed, so both clients will be told that they have the lock."
+            : "The leader has based two writes on the same old state: the second ignores the first.",
+        _ => null,
+    };
 
     private async Task<string> Write(ZooKeeperClient client)
     {

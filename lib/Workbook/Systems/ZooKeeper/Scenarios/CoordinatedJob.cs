@@ -106,7 +106,7 @@ public static class CoordinatedJob
                 .ToList();
             if (client.State == SessionState.Connected && open.Count == 0)
             {
-                await client.Call(Files, new WriteFile("done", Encoding.UTF8.GetBytes(client.Self.Name), epoch));
+                await client.AskFiles(new WriteFile("done", Encoding.UTF8.GetBytes(client.Self.Name), epoch));
                 return;
             }
 
@@ -144,6 +144,10 @@ public static class CoordinatedJob
         }
     }
 
+    /// <summary>Sends a request to the file server, and retries until it answers.</summary>
+    internal static Task<FileReply> AskFiles(this ZooKeeperClient client, Message request) =>
+        client.CallOutside<FileReply>(Files, request);
+
     private static bool IsMap(string task) => task.StartsWith("map", StringComparison.Ordinal);
 
     private static async Task Do(ZooKeeperClient client, string task)
@@ -154,14 +158,14 @@ public static class CoordinatedJob
             var text = Encoding.UTF8.GetBytes(Texts[number]);
             var segments = Jobs.WordCount.RunMapTask(Split.Whole($"{number}", text.Length), text, Reducers).Segments;
             for (var part = 0; part < Reducers; part++)
-                await client.Call(Files, new WriteFile($"map-{number}-{part}", segments[part]));
+                await client.AskFiles(new WriteFile($"map-{number}-{part}", segments[part]));
             return;
         }
 
         var inputs = new List<ReadOnlyMemory<byte>>();
         for (var map = 0; map < Texts.Length; map++)
-            inputs.Add((await client.Call(Files, new ReadFile($"map-{map}-{number}"))).Bytes);
-        await client.Call(Files, new WriteFile($"out-{number}", Jobs.WordCount.RunReduceTask(inputs).Output));
+            inputs.Add((await client.AskFiles(new ReadFile($"map-{map}-{number}"))).Bytes);
+        await client.AskFiles(new WriteFile($"out-{number}", Jobs.WordCount.RunReduceTask(inputs).Output));
     }
 
     /// <summary>

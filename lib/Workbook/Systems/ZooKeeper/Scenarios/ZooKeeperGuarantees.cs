@@ -9,7 +9,7 @@ namespace Workbook.ZooKeeper;
 /// a sync is not stale. It also checks the two invariants behind these: all trees are equal at the
 /// same zxid, and an ended session changes nothing.
 /// </summary>
-public sealed class ZooKeeperGuarantees
+public sealed class ZooKeeperGuarantees : IZooKeeperObserver
 {
     private readonly Dictionary<long, ulong> _digests = [];
     private readonly Dictionary<string, List<(long Zxid, Znode? Znode)>> _past = new(StringComparer.Ordinal)
@@ -58,8 +58,15 @@ public sealed class ZooKeeperGuarantees
     /// </summary>
     public int LateEvents { get; private set; }
 
-    /// <summary>A server has applied a transaction.</summary>
-    internal void Applied(ZooKeeperServer server, long zxid, Transaction transaction)
+    /// <summary>
+    /// The transaction that did not fit the tree before it, if that is the <see cref="Violation"/>.
+    /// </summary>
+    internal Transaction? Misfit { get; private set; }
+
+    /// <summary>Whether some server has applied the end of the session.</summary>
+    internal bool IsOver(long session) => _over.Contains(session);
+
+    void IZooKeeperObserver.Applied(ZooKeeperServer server, long zxid, Transaction transaction)
     {
         if (zxid > Newest) Add(server.Tree, zxid, transaction);
         if (!server.IsWhole) return;
@@ -70,34 +77,26 @@ public sealed class ZooKeeperGuarantees
             $"{server.Self} has {path} at {Words(server.Tree[path])} after write {zxid}, and another server at {Words(At(path, zxid))}");
     }
 
-    /// <summary>
-    /// A client begins without anything to remember: it booted, or its session is over.
-    /// </summary>
-    internal void Booted(ZooKeeperClient client) => _clients[client.Self] = new Client();
+    void IZooKeeperObserver.Booted(ZooKeeperClient client) => _clients[client.Self] = new Client();
 
-    /// <summary>A client goes on with its session at that server.</summary>
-    internal void Connected(ZooKeeperClient client)
+    void IZooKeeperObserver.Connected(ZooKeeperClient client)
     {
         var known = _clients[client.Self];
         if (known.Server is { } before && before != client.Server) Moves++;
         (known.Server, known.HasMoved) = (client.Server, true);
     }
 
-    /// <summary>Whether some server has applied the end of the session.</summary>
-    internal bool IsOver(long session) => _over.Contains(session);
-
-    /// <summary>A server tells a client that its session is over.</summary>
-    internal void Expired(ZooKeeperClient client)
+    void IZooKeeperObserver.Expired(ZooKeeperClient client)
     {
         if (!IsOver(client.Session))
             Break(Promises.TrueExpiry,
                 $"{client.Server} tells {client.Self} that session {client.Session} is over, but it is not");
     }
 
-    internal void Asked(ZooKeeperClient client, Request request) =>
+    void IZooKeeperObserver.Asked(ZooKeeperClient client, Request request) =>
         _clients[client.Self].NewestWhenAsked[request.Xid] = _newestAnswered;
 
-    internal void Told(ZooKeeperClient client, Notification told)
+    void IZooKeeperObserver.Told(ZooKeeperClient client, Notification told)
     {
         var watches = _clients[client.Self].Watches;
         if (_clients[client.Self].HasMoved) LateEvents++;
@@ -111,7 +110,7 @@ public sealed class ZooKeeperGuarantees
         }
     }
 
-    internal void Answered(ZooKeeperClient client, Request request, ZooKeeperReply reply)
+    void IZooKeeperObserver.Answered(ZooKeeperClient client, Request request, ZooKeeperReply reply)
     {
         var known = _clients[client.Self];
         if (!known.NewestWhenAsked.Remove(request.Xid, out var newestWhenAsked) || reply.Zxid == 0) return;
@@ -193,7 +192,12 @@ public sealed class ZooKeeperGuarantees
             Break(Promises.ClientOrder,
                 $"The client's request {xid} takes effect after its request {_lastXids[session]}");
         if (xid > 0) _lastXids[session] = xid;
-        if (Mistake(transaction) is { } mistake) Break(Promises.LinearizableWrites, mistake);
+        if (Violation is null && Mistake(transaction) is { } mistake)
+        {
+            Misfit = transaction;
+            Break(Promises.LinearizableWrites, mistake);
+        }
+
         foreach (var path in Changed(transaction))
         {
             Remember(path);

@@ -1,0 +1,26 @@
+namespace Workbook.ZooKeeper;
+
+/// <summary>Watches servers and clients from outside. It is no part of ZooKeeper.</summary>
+internal interface IZooKeeperObserver
+{
+    /// <summary>A server has applied a transaction.</summary>
+    void Applied(ZooKeeperServer server, long zxid, Transaction transaction);
+
+    /// <summary>A client remembers nothing: it has booted, or its session is over.</summary>
+    void Booted(ZooKeeperClient client);
+
+    /// <summary>A server has accepted a client's session.</summary>
+    void Connected(ZooKeeperClient client);
+
+    /// <summary>A server tells a client that its session is over.</summary>
+    void Expired(ZooKeeperClient client);
+
+    /// <summary>A program makes a request.</summary>
+    void Asked(ZooKeeperClient client, Request request);
+
+    /// <summary>A program gets the reply to a request.</summary>
+    void Answered(ZooKeeperClient client, Request request, ZooKeeperReply reply);
+
+    /// <summary>A client hears that a watch has fired.</summary>
+    void Told(ZooKeeperClient client, Notification told);
+}
