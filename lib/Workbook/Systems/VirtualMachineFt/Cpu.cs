@@ -205,19 +205,22 @@ public sealed class Cpu
         }
     }
 
-    /// <summary>The differences between two machines, each with its name and both values.</summary>
-    internal IEnumerable<(string Name, string Here, string There)> DifferencesTo(Cpu other)
+    /// <summary>
+    /// The differences between two machines, each with its name and both values. A difference in
+    /// memory or a register also has the index of that word.
+    /// </summary>
+    internal IEnumerable<(int? Word, string Name, string Here, string There)> DifferencesTo(Cpu other)
     {
         for (var place = 0; place < MemorySize + RegisterCount; place++)
         {
             if (_words[place] != other._words[place])
-                yield return (Program.NameOf(place), $"{_words[place]}", $"{other._words[place]}");
+                yield return (place, Program.NameOf(place), $"{_words[place]}", $"{other._words[place]}");
         }
 
-        if (_pc != other._pc) yield return ("the next instruction", $"“{Next}”", $"“{other.Next}”");
+        if (_pc != other._pc) yield return (null, "the next instruction", $"“{Next}”", $"“{other.Next}”");
         if (_back != other._back && InHandler)
-            yield return ("the way back from the handler", $"“{_code[_back]}”", $"“{_code[other._back]}”");
-        if (Ticks != other.Ticks) yield return ("the number of ticks", $"{Ticks}", $"{other.Ticks}");
+            yield return (null, "the way back from the handler", $"“{_code[_back]}”", $"“{_code[other._back]}”");
+        if (Ticks != other.Ticks) yield return (null, "the number of ticks", $"{Ticks}", $"{other.Ticks}");
     }
 
     /// <summary><c>68 instructions, next: wait</c></summary>

@@ -5,7 +5,6 @@ namespace Workbook.VirtualMachineFt;
 // The backup replays each logged event at the logged instruction, and never runs ahead of the log.
 public sealed partial class Hypervisor
 {
-    internal const string SkipsLog = "skips the rest of its log";
     private const int Stretch = 1000;
 
     private readonly Queue<LogEntry> _log = [];
@@ -102,7 +101,7 @@ public sealed partial class Hypervisor
         _takesOver = true;
         if (!rules.ReplayWholeLog)
         {
-            Note(SkipsLog);
+            Note(new LogSkipped());
             _log.Clear();
         }
 

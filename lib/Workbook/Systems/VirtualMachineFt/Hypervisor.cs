@@ -104,7 +104,7 @@ public sealed partial class Hypervisor(
         (Role, Pair, _peer, Guest, _heard) = (role, pair, peer, guest, Now);
         _charged = guest.Executed;
         _tapes.Add(new Tape(pair, Self, guest));
-        Became($"{(role == FtRole.Primary ? "primary" : "backup")} of pair {pair}");
+        Became(new PairJoined(role, pair));
     }
 
     /// <summary>
@@ -220,7 +220,7 @@ public sealed partial class Hypervisor(
     private async Task AskToGoLive()
     {
         _isAsking = true;
-        Note($"no longer hears {_peer}");
+        Note(new PeerFellSilent(_peer));
         if (rules.TestAndSet && await AskDisk(new TestAndSet(Pair)) is TestAndSetReply { Won: false })
             Halt($"{_peer} was first");
         _isAsking = false;
@@ -241,7 +241,7 @@ public sealed partial class Hypervisor(
 
         (Role, _takesOver) = (FtRole.Live, false);
         _tapes[^1].End();
-        Became("live");
+        Became(new WentLive());
         LetGo();
     }
 

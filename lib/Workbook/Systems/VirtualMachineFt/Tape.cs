@@ -38,41 +38,6 @@ public sealed class Tape(int pair, NodeId node, Cpu begin)
 
     internal void End() => _end = begin.Executed;
 
-    /// <summary>
-    /// A sentence that says where the two machines diverge; null if they never do. They are
-    /// compared after the same instruction, not at the same time.
-    /// </summary>
-    /// <param name="other">The other side of the pair.</param>
-    public string? PartsFrom(Tape other)
-    {
-        var upTo = Math.Min(Last, other.Last);
-        var (mine, theirs) = (Play(), other.Play());
-
-        // A machine is deterministic between two events. So machines that agree after one event
-        // agree until the next.
-        var moments = Entries.Concat(other.Entries)
-            .SelectMany(entry => new[] { entry.At, entry.At + 1 })
-            .Where(at => at < upTo)
-            .Distinct()
-            .Order();
-        foreach (var moment in moments)
-        {
-            var (here, there) = (mine.To(moment), theirs.To(moment));
-            if (here.DifferencesTo(there).FirstOrDefault() is not { Name: { } name } first) continue;
-            var sentence = FormattableString.Invariant(
-                $"After instruction {moment:N0}, “{name}” is {first.Here} on {Node} and {first.There} on {other.Node}");
-            var kept = mine.To(upTo - 1).DifferencesTo(theirs.To(upTo - 1))
-                .LastOrDefault(difference => IsOwn(difference.Name));
-            return kept.Name is null || kept.Name == name
-                ? $"{sentence}."
-                : $"{sentence}. In the end, “{kept.Name}” is {kept.Here} on {Node} and {kept.There} on {other.Node}.";
-        }
-
-        return null;
-    }
-
-    private bool IsOwn(string name) => _begin.Program.Own.Any(word => name.Split('+')[0] == word.Name);
-
     /// <summary>A machine that replays a tape.</summary>
     internal sealed class Player(Tape tape)
     {

@@ -20,11 +20,12 @@ internal sealed class FtNarrator(GuestProgram program, Simulation run)
             ("who goes live", message => message is TestAndSet or TestAndSetReply or Advertise),
             ("from and to clients", message => message is Packet),
         ],
-        State = record => record.Text!.Split(' ')[0] switch
+        State = record => record.Event switch
         {
-            "primary" => ("primary", 1),
-            "backup" => ("backup", 2),
-            _ => (record.Text, 3),
+            PairJoined { Role: FtRole.Primary } => ("primary", 1),
+            PairJoined => ("backup", 2),
+            WentLive => ("live", 3),
+            _ => null,
         },
         // The lane's colour and name already show the role.
         Mark = record => record.Kind == TraceKind.State ? null : record.Text,
@@ -41,15 +42,14 @@ internal sealed class FtNarrator(GuestProgram program, Simulation run)
             + (IsUnlogged(record) ? $" But {record.Peer} logs no “Output” entry, so its backup still waits." : ""),
         { Kind: TraceKind.Delivered, Message: WriteBlock write } when !run[record.Peer].IsUp =>
             $"{record.Peer}'s write of {write.Words[0]} reaches the disk.",
-        { Kind: TraceKind.State, Text: "live" } when IsUngraded(record) =>
+        { Event: WentLive } when IsUngraded(record) =>
             $"{record.Node} goes live, but midnight (at 50 ms) has passed. "
             + "It takes the overdue tick first, and only then grades.",
-        { Kind: TraceKind.State, Text: "live" } =>
-            $"{record.Node} assumes that its partner is dead, and goes live.",
+        { Event: WentLive } => $"{record.Node} assumes that its partner is dead, and goes live.",
         { Kind: TraceKind.Delivered, Message: LogEntries { Entries: [{ Kind: EntryKind.Packet }] } }
             when program == Programs.Homework =>
             $"{record.Node} gets the homework, but can't grade it yet: a backup never runs past the end of its log.",
-        { Kind: TraceKind.Note, Text: Hypervisor.SkipsLog } => $"{record.Node} {record.Text}.",
+        { Event: LogSkipped } => $"{record.Node} {record.Text}.",
         { Kind: TraceKind.Sent, Message: ReadBlock } when run.Failure is { IsLiveness: true } =>
             $"The program on {record.Node} begins to update the counter on the disk, and waits for the disk.",
         { Event: NodeCrashed } => $"{record.Node} crashes.",
@@ -105,7 +105,7 @@ internal sealed class FtNarrator(GuestProgram program, Simulation run)
         WriteBlock write => $"writes {write.Words[0]} to the disk",
         DiskReply => $"carries out {record.Peer}'s request",
         TooOld => $"refuses {record.Peer}'s outdated write",
-        _ => record.Kind == TraceKind.Note ? record.Text : record.Text == "live" ? "goes live" : null,
+        _ => record.Kind == TraceKind.Note ? record.Text : record.Event is WentLive ? "goes live" : null,
     };
 
     private string LabelOf(Message message) => message switch

@@ -39,7 +39,10 @@ public static class FtPictures
                 inputs.Contains(at) ? $"{Words.List(inputs[at].Distinct())}."
                     : index == 0 ? "The next input is about to arrive."
                     : at < end - 1 ? "Both execute one more instruction." : "Both run on to the end.",
-                SideBySide(sides, at)));
+                SideBySide(sides, at))
+            {
+                IsWhereRuleActs = inputs.Contains(at),
+            });
         var broken = FtJudge.LockStep(sides);
         return new(broken?.Headline ?? "Both machines stay identical", [.. frames])
         {
@@ -65,8 +68,7 @@ public static class FtPictures
         {
             var (before, next) = (cpu.Copy(), cpu.Next);
             if (cpu.RunUnheard(cpu.Executed + 1) != CpuStop.Reached) break;
-            var changes = before.DifferencesTo(cpu)
-                .Where(change => !change.Name.StartsWith("the ", StringComparison.Ordinal));
+            var changes = before.DifferencesTo(cpu).Where(change => change.Word is not null);
             var leaves = string.Join(' ', cpu.Words.Slice(Cpu.PacketOut, 3).ToArray());
             var changed = string.Join(", ", changes.Select(change => $"{change.Name}: {change.Here} → {change.There}"));
             rows.Add((cpu.Executed, next.Text, next.Op == Op.Send ? $"a packet leaves: {leaves}" : changed));

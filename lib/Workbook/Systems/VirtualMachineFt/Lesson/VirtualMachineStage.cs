@@ -183,7 +183,7 @@ public sealed class VirtualMachineStage() : SystemStage<FtCluster, FtRules>(FtRu
                 Once(Without == nameof(FtRules.HoldOutput)
                     ? $"{name} answers at once, without knowing whether its backup has the input."
                     : $"The backup has the input, so {name} may answer. Waiting for that is the Output Rule."),
-            { Kind: TraceKind.Note } when server.IsAsking =>
+            { Event: PeerFellSilent } when server.IsAsking =>
                 $"{name} has waited a second for its partner. Is it dead, or only cut off? "
                 + $"{name} can't tell, so it asks the shared disk.",
             { Kind: TraceKind.State } => NewRole(server),

@@ -73,10 +73,47 @@ public static class FtJudge
     {
         foreach (var pair in tapes.GroupBy(tape => tape.Pair))
         {
-            if (pair.ToList() is [var first, var other] && first.PartsFrom(other) is { } parts)
+            if (pair.ToList() is [var first, var other] && Divergence(first, other) is { } parts)
                 return new(Replay, parts);
         }
 
         return null;
     }
+
+    /// <summary>
+    /// A sentence that says where the two machines diverge; null if they never do. They are
+    /// compared after the same instruction, not at the same time.
+    /// </summary>
+    private static string? Divergence(Tape tape, Tape other)
+    {
+        var upTo = Math.Min(tape.Last, other.Last);
+        var (mine, theirs) = (tape.Play(), other.Play());
+        var (left, right) = (tape.Node, other.Node);
+
+        // A machine is deterministic between two events. So machines that agree after one event
+        // agree until the next.
+        var moments = tape.Entries.Concat(other.Entries)
+            .SelectMany(entry => new[] { entry.At, entry.At + 1 })
+            .Where(at => at < upTo)
+            .Distinct()
+            .Order();
+        foreach (var moment in moments)
+        {
+            var (here, there) = (mine.To(moment), theirs.To(moment));
+            if (here.DifferencesTo(there).FirstOrDefault() is not { Name: { } name } first) continue;
+            var sentence = FormattableString.Invariant(
+                $"After instruction {moment:N0}, “{name}” is {first.Here} on {left} and {first.There} on {right}");
+            var kept = mine.To(upTo - 1).DifferencesTo(theirs.To(upTo - 1))
+                .LastOrDefault(difference => IsOwn(here.Program, difference.Word));
+            return kept.Name is null || kept.Name == name
+                ? $"{sentence}."
+                : $"{sentence}. In the end, “{kept.Name}” is {kept.Here} on {left} and {kept.There} on {right}.";
+        }
+
+        return null;
+    }
+
+    /// <summary>Whether a word belongs to one of the program's variables.</summary>
+    private static bool IsOwn(GuestProgram program, int? word) =>
+        program.Own.Any(own => word >= own.Place && word < own.Place + own.Count);
 }

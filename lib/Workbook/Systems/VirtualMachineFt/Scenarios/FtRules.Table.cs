@@ -31,11 +31,17 @@ public sealed partial record FtRules
         { nameof(SlowPrimary), "§3.2",
             "a slow backup falls further and further behind",
             FtFigures.CostOfFallingBehind },
-        new Cure(nameof(LogOutput), "the answer waits for a log entry that takes s2 past the grading", "s1 answers"),
-        new Cure(nameof(NumberWrites), "the disk refuses this outdated write", "reaches the disk"),
-        new Cure(nameof(ReplayAtInstruction), "s2 ignores its own timer, and takes the packet here", "takes"),
-        new Cure(nameof(ReplayClock), "s2 takes s1's time from the log", "takes"),
-        new Cure(nameof(StayBehindLog), "s2 waits for the log, and takes the tick here, too", "takes"),
-        new Cure(nameof(UseBounceBuffer), "the packet stays hidden until its interrupt", "takes"),
+        new Cure(nameof(LogOutput), "the answer waits for a log entry that takes s2 past the grading")
+        {
+            When = record => record is { Kind: TraceKind.Delivered, Peer.Name: "s1", Message: Packet },
+        },
+        new Cure(nameof(NumberWrites), "the disk refuses this outdated write")
+        {
+            When = record => record is { Kind: TraceKind.Delivered, Peer.Name: "s1", Message: WriteBlock },
+        },
+        new Cure(nameof(ReplayAtInstruction), "s2 ignores its own timer, and takes the packet here"),
+        new Cure(nameof(ReplayClock), "s2 takes s1's time from the log"),
+        new Cure(nameof(StayBehindLog), "s2 waits for the log, and takes the tick here, too"),
+        new Cure(nameof(UseBounceBuffer), "the packet stays hidden until its interrupt"),
     };
 }

@@ -1,0 +1,63 @@
+using Workbook.Sim;
+
+namespace Workbook.VirtualMachineFt;
+
+/// <summary>The timeouts, speeds and buffer size of a pair.</summary>
+public sealed record FtOptions
+{
+    /// <summary>
+    /// The failure timeout: after this much silence, the other side is presumed dead. The paper
+    /// waits a few seconds.
+    /// </summary>
+    public TimeSpan Silence { get; init; } = 1.Seconds();
+
+    /// <summary>The interval between heartbeats, on both sides of a pair.</summary>
+    public TimeSpan Heartbeat { get; init; } = 50.Milliseconds();
+
+    /// <summary>The time after which a client resends its request.</summary>
+    public TimeSpan RetryAfter { get; init; } = 200.Milliseconds();
+
+    /// <summary>
+    /// The time after which unacknowledged entries are resent. It doubles with each try, until it
+    /// reaches <see cref="Silence"/>.
+    /// </summary>
+    public TimeSpan ResendAfter { get; init; } = 5.Milliseconds();
+
+    /// <summary>The interval between timer interrupts.</summary>
+    public TimeSpan Tick { get; init; } = 10.Milliseconds();
+
+    /// <summary>
+    /// The guest pauses when this many entries wait for an acknowledgement (§3.2).
+    /// </summary>
+    public int LogBuffer { get; init; } = 1000;
+
+    /// <summary>
+    /// The backup's speed as a fraction of the primary's: above 0, and at most 1.
+    /// </summary>
+    public double BackupSpeed { get; init; } = 1;
+
+    /// <summary>The primary slows down when the backup lags by more than this (§3.2).</summary>
+    public TimeSpan MostLag { get; init; } = 1.Seconds();
+
+    /// <summary>Rejects settings that cannot work, before a run can hang on them.</summary>
+    internal FtOptions Checked()
+    {
+        (string Name, TimeSpan Time)[] times =
+        [
+            (nameof(Heartbeat), Heartbeat), (nameof(RetryAfter), RetryAfter), (nameof(ResendAfter), ResendAfter),
+            (nameof(Tick), Tick),
+        ];
+        foreach (var (name, time) in times)
+        {
+            if (time <= TimeSpan.Zero) throw new ArgumentException($"{name} is {time}: give it more than no time.");
+        }
+
+        if (Silence <= Heartbeat)
+            throw new ArgumentException("Make Silence longer than Heartbeat, or each side seems dead between two.");
+        if (LogBuffer < 1)
+            throw new ArgumentException("Without room in the log the guest never begins: give LogBuffer 1 or more.");
+        if (BackupSpeed is not (> 0 and <= 1))
+            throw new ArgumentException($"BackupSpeed is {BackupSpeed}: give it a number above 0, and 1 at most.");
+        return this;
+    }
+}

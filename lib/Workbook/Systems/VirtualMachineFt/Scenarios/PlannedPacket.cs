@@ -1,0 +1,18 @@
+using Workbook.Sim;
+
+namespace Workbook.VirtualMachineFt;
+
+/// <summary>
+/// A request that a client will make, unless it is still waiting for an earlier answer. Shrinking a
+/// run may remove it.
+/// </summary>
+/// <param name="At">The time of the request.</param>
+/// <param name="Client">The client that asks.</param>
+/// <param name="Data">The request's further words.</param>
+public sealed record PlannedPacket(TimeSpan At, NodeId Client, params IReadOnlyList<int> Data) : PlannedFault(At)
+{
+    internal override void Apply(Simulation run) => run.Tell<FtClient>(Client, client => client.Ask(Data));
+
+    /// <summary><c>0.005s c1 asks</c></summary>
+    public override string ToString() => Line($"{Client} asks");
+}
