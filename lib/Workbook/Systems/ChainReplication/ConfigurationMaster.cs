@@ -122,9 +122,10 @@ public abstract class ConfigurationMaster(Configuration first, IReadOnlyList<Nod
 
     private async Task TakeOut(Configuration next)
     {
-        Note($"takes out {string.Join(" and ", Configuration.Servers.Where(server => !next.Has(server)))}");
+        NodeId[] gone = [.. Configuration.Servers.Where(server => !next.Has(server))];
+        Note(new ServersTakenOut(gone));
         _next = next;
-        foreach (var server in Configuration.Servers.Where(server => !next.Has(server)))
+        foreach (var server in gone)
         {
             if (_leases.TryGetValue(server, out var end) && end > Now) await Sleep(end - Now);
         }

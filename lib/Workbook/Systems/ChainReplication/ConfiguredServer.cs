@@ -2,30 +2,6 @@ using Workbook.Sim;
 
 namespace Workbook.ChainReplication;
 
-/// <summary>The timeouts and intervals, which the servers and the master share.</summary>
-public sealed record ChainOptions
-{
-    /// <summary>The time between a server's heartbeats to the master.</summary>
-    public TimeSpan Beat { get; init; } = 10.Milliseconds();
-
-    /// <summary>The time without heartbeats after which the master removes a server.</summary>
-    public TimeSpan Silence { get; init; } = 50.Milliseconds();
-
-    /// <summary>
-    /// The length of a server's lease, counted from when it sent the heartbeat. The lease must end
-    /// before the master names another tail.
-    /// </summary>
-    public TimeSpan Lease { get; init; } = 30.Milliseconds();
-
-    /// <summary>The time that it takes to copy all objects to a new server.</summary>
-    public TimeSpan CopyTime { get; init; } = 5.Milliseconds();
-
-    /// <summary>
-    /// The timeout after which a client resends a request, or a server an update.
-    /// </summary>
-    public TimeSpan RetryAfter { get; init; } = 100.Milliseconds();
-}
-
 /// <summary>
 /// A server under a master. It sends heartbeats, learns the configuration, and trusts that while
 /// its lease lasts. It has no disk (fail-stop, §2), so a rebooted server is empty, even under its

@@ -133,3 +133,12 @@ public sealed record TakeOver(Configuration Next, long Sequence) : Message;
 
 /// <summary>The new tail tells the master that it has everything.</summary>
 public sealed record CaughtUp(long Configuration) : Message;
+
+// Only primary/backup needs the last message.
+
+/// <summary>
+/// Before it names a new primary, the master tells a backup to stop accepting updates, and to
+/// report its last one.
+/// </summary>
+/// <param name="Configuration">The number of the configuration that will come.</param>
+public sealed record Stop(long Configuration) : Message;

@@ -203,13 +203,6 @@ public sealed class PrimaryBackupServer(
         $"{Self}{(IsPrimary ? ", primary" : "")}, {LastSequence} updates: {string.Join(' ', _objects.Select(pair => $"{pair.Key}={pair.Value}"))}";
 }
 
-/// <summary>
-/// Before it names a new primary, the master tells a backup to stop accepting updates, and to
-/// report its last one.
-/// </summary>
-/// <param name="Configuration">The number of the configuration that will come.</param>
-public sealed record Stop(long Configuration) : Message;
-
 /// <summary>The master of a primary with backups.</summary>
 public sealed class PrimaryBackupMaster(
     Configuration first, IReadOnlyList<NodeId> clients, PrimaryBackupRules rules, ChainOptions options)

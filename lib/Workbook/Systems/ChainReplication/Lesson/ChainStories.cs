@@ -119,10 +119,10 @@ public static class ChainStories
         (TraceKind.Delivered, StateChange) when record.Node == "s3" => "“new” reaches the tail.",
         (TraceKind.Dropped, StateChange) => $"{record.Peer} has “new”, but the update never reaches {record.Node}.",
         (TraceKind.Dropped, Ack) => $"The tail's acknowledgement never reaches {record.Node}.",
-        (TraceKind.Fault, _) when record.Text!.Split(' ') is ["slow", "to", var peer, ..] =>
-            $"The link from {record.Node} to {peer} is slow.",
-        (TraceKind.Note, _) when record.Node == ChainCluster.Master =>
-            $"The master no longer hears from {record.Text!.Split(' ')[^1]}, and removes it.",
+        _ when record.Event is LinkSlowed { IsRepair: false } link =>
+            $"The link from {record.Node} to {link.To} is slow.",
+        _ when record.Event is ServersTakenOut removal =>
+            $"The master no longer hears from {removal.Servers[^1]}, and removes it.",
         _ => null,
     };
 

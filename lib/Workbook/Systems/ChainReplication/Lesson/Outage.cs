@@ -36,8 +36,7 @@ public static class Outage
         store.Do("c1", client => Forever(() => client.Put("x", "1")))
             .Do("c2", client => Forever(() => client.Get("x")));
         store.RunFor(50.Milliseconds()).Crash(failed).RunFor(200.Milliseconds());
-        var known = store.Run.Trace.Records.First(
-            record => record.Kind == TraceKind.Note && record.Node == ChainCluster.Master).Time;
+        var known = store.Run.Trace.Records.First(record => record.Event is ServersTakenOut).Time;
         var next = store.Run.Trace.Records.First(record =>
             record is { Kind: TraceKind.Delivered, Message: { } message }
             && record.Time > known

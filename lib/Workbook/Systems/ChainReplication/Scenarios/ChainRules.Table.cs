@@ -1,4 +1,5 @@
 using Workbook.Check;
+using Workbook.Parts;
 
 namespace Workbook.ChainReplication;
 
@@ -30,8 +31,14 @@ public sealed partial record ChainRules
             ChainScenes.Crashes },
         { nameof(RememberRequests), "§2, L10", "an append that is sent again is done twice", ChainScenes.Partitions },
         { nameof(ForgetAcknowledged), "§3", "every server keeps every update forever", ChainScenes.CostOfKeepingAll },
-        new Cure(nameof(IgnoreOldHead), "s2 ignores s1, which is no longer its predecessor", "s1 passes"),
+        new Cure(nameof(IgnoreOldHead), "s2 ignores s1, which is no longer its predecessor")
+        {
+            When = record => record.Message is StateChange { Key: "x" },
+        },
         new Cure(nameof(KeepOrder), "s2 does not apply update 3 before update 2"),
-        new Cure(nameof(QueryAtTail), "c2 asks only the tail, so it never sees “new” early", "c2 reads"),
+        new Cure(nameof(QueryAtTail), "c2 asks only the tail, so it never sees “new” early")
+        {
+            When = record => record.Message is KeyValueReply { Value: not null },
+        },
     };
 }
