@@ -1,3 +1,4 @@
+using Workbook.ChainReplication;
 using Workbook.Check;
 
 namespace Workbook.Craq;
@@ -32,6 +33,9 @@ public sealed partial record CraqRules
         { nameof(ReadAnywhere), "§2.3",
             "the tail answers alone, and the others stand idle",
             CraqFigures.CostOfTheTailAlone },
-        new Cure(nameof(CommitOnTakeover), "s2 marks “new” clean as it becomes the tail", "master"),
+        new Cure(nameof(CommitOnTakeover), "s2 marks “new” clean as it becomes the tail")
+        {
+            When = record => record.Event is ServersTakenOut,
+        },
     };
 }
