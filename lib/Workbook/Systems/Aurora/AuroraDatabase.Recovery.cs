@@ -48,7 +48,7 @@ public sealed partial class AuroraDatabase
         if (!await Settle(epoch, records)) return;
         _oldest.Clear();
         (IsWriter, _isUnsettled) = (true, false);
-        Became($"writer {epoch}");
+        Became(new BecameWriter(epoch));
         Stream(_lsn, []);
     }
 
@@ -128,10 +128,10 @@ public sealed partial class AuroraDatabase
 
     private void NoteRecovery(List<LogState> states, ReadPoint end, List<LogRecord> records)
     {
-        if (Epoch > 1) Note($"recovers from {states.Count} nodes, and ends the log at {end.Lsn}");
+        if (Epoch > 1) Note(new LogRecovered(states.Count, end.Lsn));
         if (records is not [.., var last]) return;
-        if (!last.IsCpl) Note("keeps half of a mini-transaction");
+        if (!last.IsCpl) Note(new KeptHalfATransaction());
         var copies = states.Count(state => state.Copies[last.Group].Records.Any(record => record.Lsn == last.Lsn));
-        if (!rules.RepairBeforeServing && copies < states.Count) Note($"leaves record {last.Lsn} on too few nodes");
+        if (!rules.RepairBeforeServing && copies < states.Count) Note(new LeftUnrepaired(last.Lsn));
     }
 }

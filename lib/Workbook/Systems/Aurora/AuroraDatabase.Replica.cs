@@ -55,8 +55,7 @@ public sealed partial class AuroraDatabase
     private async Task Answer(Look look, Caller client)
     {
         var point = Point;
-        if (point.Lsn > point.Tails.Max())
-            Note($"reads {(rules.ReplicaStopsAtVdl ? "in the middle of a mini-transaction" : "past the durable log")}");
+        if (point.Lsn > point.Tails.Max()) Note(new ReadPastVdl(IsComplete: rules.ReplicaStopsAtVdl));
         _reads.Add(point.Lsn);
         var values = new Dictionary<string, string?>();
         foreach (var key in look.Keys.TakeWhile(_ => !IsWriter))

@@ -174,9 +174,9 @@ public sealed partial class AuroraDatabase
         {
             var isDurable = reply.Lsn <= Point.Lsn || (!rules.WaitForVdl && _marks.HasCopies(reply.Group, reply.Lsn));
             if (!isDurable || (reply.IsRead && !mayRead)) continue;
-            if (reply.Lsn > Point.Lsn) Note($"confirms record {reply.Lsn}, although {_marks.Complete + 1} is missing");
-            if (reply.IsRead && Now >= _leaseUntil) Note("answers from its cache, although its lease has expired");
-            if (!reply.IsRead && rules.Quorum < 4) Note($"settles for {rules.Quorum} copies of record {reply.Lsn}");
+            if (reply.Lsn > Point.Lsn) Note(new ConfirmedAfterGap(reply.Lsn, _marks.Complete + 1));
+            if (reply.IsRead && Now >= _leaseUntil) Note(new AnsweredWithoutLease());
+            if (!reply.IsRead && rules.Quorum < 4) Note(new QuorumTooSmall(rules.Quorum, reply.Lsn));
             _waiting.Remove(reply);
             reply.Answer();
         }

@@ -171,7 +171,7 @@ public sealed partial class AuroraDatabase(
         {
             if (_cache.Count <= options.CachedPages) return;
             if (IsWriter && rules.EvictOnlyDurablePages && _cache[number].Lsn > Point.Lsn) continue;
-            if (IsWriter && _cache[number].Lsn > Point.Lsn) Note($"evicts page {number} before its change is durable");
+            if (IsWriter && _cache[number].Lsn > Point.Lsn) Note(new EvictedEarly(number));
             _cache.Remove(number);
             _used.Remove(number);
         }

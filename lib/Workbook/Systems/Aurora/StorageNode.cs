@@ -57,7 +57,7 @@ public sealed class StorageNode(IReadOnlyList<NodeId> others, AuroraRules rules,
         {
             case WriteRecords write:
                 if (write.Epoch < Epoch && rules.RefuseOldEpoch) break;
-                if (write.Epoch < Epoch) Note($"accepts epoch {write.Epoch} after epoch {Epoch}");
+                if (write.Epoch < Epoch) Note(new AcceptedOldEpoch(write.Epoch, Epoch));
                 Keep(write.Group, write.Records, write.Annulled, write.Epoch);
                 if (!options.KeepsWholeLog) _copies[write.Group].Fold(write.MinReadPoint);
                 Believe(_isRuleOff || write.Epoch == Epoch);
@@ -125,8 +125,8 @@ public sealed class StorageNode(IReadOnlyList<NodeId> others, AuroraRules rules,
 
         // A page has all changes up to the read point, and no later one (§4.2.3).
         Believe(_isRuleOff || (copy.Complete >= needed && page.Lsn <= read.Point.Lsn));
-        if (copy.Complete < needed) Note($"serves page {read.Page}, although it lacks records up to {needed}");
-        if (page.Lsn > read.Point.Lsn) Note($"serves page {read.Page} as of {page.Lsn} instead of {read.Point.Lsn}");
+        if (copy.Complete < needed) Note(new ServedIncompletePage(read.Page, needed));
+        if (page.Lsn > read.Point.Lsn) Note(new ServedNewerPage(read.Page, page.Lsn, read.Point.Lsn));
         return page;
     }
 }

@@ -1,4 +1,3 @@
-using System.Globalization;
 using Workbook.Draw;
 using Workbook.Parts;
 using Workbook.Sim;
@@ -27,7 +26,7 @@ internal static class AuroraPictures
             ("state of the log", message => message is ReadLogState or LogState),
             ("page", message => message is ReadPage or ReadPageReply),
         ],
-        State = record => (record.Text!, 4 + int.Parse(record.Text!.Split(' ')[1], CultureInfo.InvariantCulture)),
+        State = record => record.Event is BecameWriter writer ? (writer.Text, 4 + writer.Epoch) : null,
         Mark = record => record.Kind == TraceKind.State ? null : record.Text,
     };
 

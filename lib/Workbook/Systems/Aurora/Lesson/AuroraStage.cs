@@ -1,4 +1,3 @@
-using Workbook.Draw;
 using Workbook.Parts;
 using Workbook.Sim;
 
@@ -10,17 +9,14 @@ public sealed class AuroraStage() : SystemStage<AuroraCluster, AuroraRules>(Auro
     private static readonly Guarantee Durability = new(
         "Durability", "A write that was acknowledged survives a crash.", "A finished put is lost");
 
-    private const int ReadQuorum = 3;
+    internal const int ReadQuorum = 3;
 
     private static readonly int PageOfX = Page.First(Page.Root).LeafOf("x");
     private static readonly int Group = LogRecord.GroupOf(PageOfX);
 
     private readonly RisingValue _x = new();
     private int _quorum;
-    private long _answeredUpTo;
-    private long _onThreeCopies;
-    private bool _isStuck;
-    private bool _hasGossiped;
+    private AuroraNarrator _narrator = null!;
 
     protected internal override string Invitation =>
         "Click storage nodes to crash them, then put x. How many can the database do without? Crash db1, too.";
@@ -54,7 +50,7 @@ public sealed class AuroraStage() : SystemStage<AuroraCluster, AuroraRules>(Auro
 
     protected internal override IEnumerable<Challenge> Challenges =>
     [
-        new("block a put while half of the storage still works", () => _isStuck)
+        new("block a put while half of the storage still works", () => _narrator.IsStuck)
         {
             Hint = "Crash a whole zone and one more storage node. Then press “put x”.",
             Lesson = "A write needs four copies, so it waits. But nothing is lost: every finished write is on at least "
@@ -67,7 +63,7 @@ public sealed class AuroraStage() : SystemStage<AuroraCluster, AuroraRules>(Auro
                 0.4ms c1 put x — Will this put finish?
                 """,
         },
-        new("get a write to a node that db1 can't reach", () => _hasGossiped)
+        new("get a write to a node that db1 can't reach", () => _narrator.HasGossiped)
         {
             Hint = "Cut the cable between db1 and one storage node. Press “put x”, and wait a few seconds.",
             Lesson = "Storage nodes compare their logs and fill each other's gaps. This is called gossip. "
@@ -106,13 +102,11 @@ public sealed class AuroraStage() : SystemStage<AuroraCluster, AuroraRules>(Auro
                 1.9ms restart C2 — So has C2.
                 2.1ms restart db1 — db1 trusts the first three logs that it gets.
                 """,
-            Stopped = _ => _quorum > ReadQuorum && HasRecoveredBefore(_onThreeCopies)
+            Stopped = _ => _quorum > ReadQuorum && HasRecoveredBefore(_narrator.OnThreeCopies)
                 ? "db1 drops the put, but that put was never done. It had three copies, and “done” takes four."
                 : null,
         },
     ];
-
-    private AuroraDatabase? Database => Run["db1"].Process as AuroraDatabase;
 
     protected override AuroraCluster Boot(Schedule schedule, AuroraRules rules)
     {
@@ -128,8 +122,9 @@ public sealed class AuroraStage() : SystemStage<AuroraCluster, AuroraRules>(Auro
         };
         var network = new NetworkOptions { Delay = Delay.Constant(0.2.Milliseconds()) };
         var aurora = new AuroraCluster(1, 1, schedule, rules, options, network);
+        _narrator = new AuroraNarrator(aurora, rules.Quorum, IsFirst);
         aurora.RunFor(2.1.Milliseconds()).Put("x", "0");
-        aurora.Run.Always(() => HasRecoveredBefore(_answeredUpTo)
+        aurora.Run.Always(() => HasRecoveredBefore(_narrator.AnsweredUpTo)
             ? new Violation(Durability, "db1 had said “done”, but finds the put in none of the logs it got.")
             : null);
         return aurora;
@@ -162,27 +157,13 @@ public sealed class AuroraStage() : SystemStage<AuroraCluster, AuroraRules>(Auro
 
     protected internal override Violation? Judge() => _x.Reword(base.Judge());
 
-    protected internal override string? Explain(TraceRecord record) => (record.Kind, record.Message) switch
-    {
-        (TraceKind.Fault, _) when record.Event is NodeCrashed && record.Node != "c1" => Crash(record.Node),
-        (TraceKind.Fault, _) when record.Event is NodeRestarted && record.Node == "db1" => "db1 boots again, with no data.",
-        (TraceKind.Sent, WriteRecords { Records: [.., var last] } write) => Write(write, last),
-        (TraceKind.Delivered, WriteRecordsReply) when Database is { IsWriter: true } writer => Count(writer),
-        (TraceKind.Sent, KeyValueReply reply) => Answer(reply),
-        (TraceKind.Sent, ReadPage) when IsFirst("read", Run.Requests.Count) =>
-            "The block of data with x, its page, is not in memory. A read needs no quorum: db1 asks one node.",
-        (TraceKind.Sent, ReadPageReply { Page.Keys.Count: > 0 }) =>
-            $"{record.Node} was never sent the page. It builds it from the records in its log.",
-        (TraceKind.Sent, ReadLogState read) when IsFirst("recovery", read.Epoch) =>
-            "db1 does not know where its log ends. It asks all six nodes and needs three answers, its read quorum.",
-        (TraceKind.State, _) => "The recovered log is on four nodes, so db1 serves again. It had nothing to replay.",
-        (TraceKind.Delivered, GossipReply) => CatchUp(record),
-        _ => null,
-    };
+    protected internal override string? Explain(TraceRecord record) => _narrator.Explain(record);
 
-    private static string? ValueOf(LogRecord record) => ((SetKey)record.Change).Value;
+    /// <summary>The value of x that a record sets.</summary>
+    internal static string? ValueOf(LogRecord record) => ((SetKey)record.Change).Value;
 
-    private static int Copies(AuroraDatabase writer, LogRecord record) =>
+    /// <summary>The number of nodes that have acknowledged a record.</summary>
+    internal static int Copies(AuroraDatabase writer, LogRecord record) =>
         AuroraCluster.Storage.Count(node => writer.Marks.CompleteAt(node, Group) >= record.Lsn);
 
     private static async Task<string> Forget(Process process)
@@ -202,58 +183,5 @@ public sealed class AuroraStage() : SystemStage<AuroraCluster, AuroraRules>(Auro
     }
 
     private bool HasRecoveredBefore(long lsn) =>
-        Database is { IsWriter: false, Point.Lsn: > 0 and var end } && end < lsn;
-
-    private int Reach() => AuroraCluster.Storage.Count(node => Run[node].IsUp && Run.Network.Connects("db1", node));
-
-    private string Crash(NodeId crashed)
-    {
-        if (crashed == AuroraCluster.Control)
-            return "The control plane is down. db1 needs its permission to answer gets, and to recover.";
-        var down = Cluster.Servers.Where(node => !Run[node].IsUp).Select(node => node.Name).ToList();
-        return $"{Words.List(down)} {(down.Count == 1 ? "is" : "are")} down."
-            + (crashed == "db1" ? " db1 loses its memory, but its log is on the storage nodes." : "");
-    }
-
-    private string? Write(WriteRecords write, LogRecord last)
-    {
-        if (Database is { IsWriter: true })
-        {
-            return IsFirst("write", last.Lsn)
-                ? $"db1 sends all six nodes just a log record: x = {ValueOf(last)}."
-                : null;
-        }
-
-        return IsFirst("end", write.Epoch)
-            ? $"The newest record in these answers is x = {ValueOf(last)}, so db1 ends the log "
-                + "there. It serves again when four nodes have that log."
-            : null;
-    }
-
-    private string? Count(AuroraDatabase writer)
-    {
-        if (writer.Marks.Open.FirstOrDefault() is not { } open) return null;
-        var copies = Copies(writer, open);
-        if (copies == ReadQuorum) _onThreeCopies = open.Lsn;
-        if (copies < Reach()) return null;
-        _isStuck |= copies == ReadQuorum;
-        return IsFirst("stuck", open.Lsn)
-            ? $"db1 has heard from only {copies} of the 6 nodes. It needs {_quorum}, so the put has to wait."
-            : null;
-    }
-
-    private string? Answer(KeyValueReply reply)
-    {
-        _answeredUpTo = Database!.Point.Lsn;
-        return reply.Value is not { Length: > 0 } && IsFirst("done", _answeredUpTo)
-            ? $"db1 says “done” as soon as {_quorum} of the 6 nodes have the record. That number is its write quorum."
-            : null;
-    }
-
-    private string? CatchUp(TraceRecord record)
-    {
-        if (Run.Process<StorageNode>(record.Node).News.Count == 0) return null;
-        _hasGossiped |= !Run.Network.Connects("db1", record.Node);
-        return $"{record.Node} has compared logs with {record.Peer}, and copies the records that it missed.";
-    }
+        Run["db1"].Process is AuroraDatabase { IsWriter: false, Point.Lsn: > 0 and var end } && end < lsn;
 }

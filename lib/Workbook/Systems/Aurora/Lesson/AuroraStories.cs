@@ -84,7 +84,8 @@ public static class AuroraStories
         db.Do("c2", client => client.Put("e", "new")).RunFor(8.Milliseconds());
         var isDone = db.History.Operations[^1].Outcome != Outcome.Unknown;
         var answer = isDone ? "c2 is told “done”" : "c2 still has to wait";
-        frames.Add(Frame(db, $"c2 writes e = new. Its record reaches all six nodes, and {answer}."));
+        var afterGap = Frame(db, $"c2 writes e = new. Its record reaches all six nodes, and {answer}.");
+        frames.Add(afterGap with { IsWhereRuleActs = true });
         var read = db.Crash("db1").Crash("c1").Crash("c2").Restart("c2").Get("e", "c2");
         frames.Add(Frame(
             db, $"The database crashes. Recovery discards the record after the gap, and c2 reads e = {read}."));

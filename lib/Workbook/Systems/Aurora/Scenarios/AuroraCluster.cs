@@ -126,7 +126,7 @@ public sealed class AuroraCluster : StoreCluster<AuroraCluster>
             var end = judged.SeenBy?.Invoke() ?? Run.Now.SinceStart;
             trace.RemoveAll(record => record.Time.SinceStart > end);
             var own = trace.FindAll(record => Servers.Contains(record.Node));
-            var remarks = own.Remarks().Reverse().OnePerVerb().Take(2);
+            var remarks = own.Remarks().Reverse().DistinctBy(remark => remark.Event?.GetType()).Take(2);
             return [.. remarks, .. own.Crashes().TakeLast(1), .. Proof(trace, broken)];
         });
         return judged.Breaking(broken with { Explains = record => causes(record) ?? broken.Explains?.Invoke(record) });

@@ -37,9 +37,15 @@ public sealed partial record AuroraRules
         { nameof(WholeMiniTransactions), "§4.2.4", "a replica shows half of a mini-transaction", AuroraScenes.Losses },
         { nameof(LeaseForReads), "ours", "a replaced writer serves old values from its cache", AuroraScenes.OldWriter },
         { nameof(FourAreEnough), "§2.1, §3.1", "every commit waits for the slowest disk", AuroraFigures.CostOfSix },
-        new Cure(nameof(RefuseOldEpoch), "the nodes ignore db1's old epoch, so db1 gets no quorum", "acknowledge"),
-        new Cure(nameof(WaitForVdl), "c2 hears nothing until the gap is filled", "c2 writes"),
-        new Cure(nameof(WriteQuorumOfFour), "a write waits for four copies, so any three nodes include one", "settles"),
+        new Cure(nameof(RefuseOldEpoch), "the nodes ignore db1's old epoch, so db1 gets no quorum")
+        {
+            When = record => record.Message is WriteRecordsReply,
+        },
+        new Cure(nameof(WaitForVdl), "c2 hears nothing until the gap is filled"),
+        new Cure(nameof(WriteQuorumOfFour), "a write waits for four copies, so any three nodes include one")
+        {
+            When = record => record.Event is QuorumTooSmall,
+        },
     };
 
     private static Story? Staged(string rule) => rule switch
