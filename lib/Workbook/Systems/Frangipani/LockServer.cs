@@ -211,10 +211,10 @@ public sealed class LockServer(FrangipaniRules rules, FrangipaniOptions options)
 
     private async Task Bury(int lease, NodeId owner)
     {
-        Note($"assumes that {owner} is dead");
+        Note(new AssumedDead(owner));
         if (!rules.ReplayBeforeRelease)
         {
-            Note($"frees {owner}'s locks before the replay");
+            Note(new LocksFreedEarly(owner));
             Free(lease);
         }
 

@@ -12,21 +12,6 @@ public enum LockMode
     Write,
 }
 
-/// <summary>A directory, or a file, as stored on the disk.</summary>
-/// <param name="Number">The block number, which is also the number of its lock.</param>
-/// <param name="Version">
-/// Counts the changes to the metadata. A change to a file's text does not count (§4).
-/// </param>
-/// <param name="Names">A directory's entries: name and number; null for a file.</param>
-/// <param name="Text">A file's contents, which are not logged.</param>
-public sealed record Inode(int Number, long Version, IReadOnlyDictionary<string, int>? Names, string Text = "");
-
-/// <summary>
-/// A log record with all changes of one operation, so that another workstation can redo it. The
-/// record is atomic.
-/// </summary>
-public sealed record MetadataRecord(IReadOnlyList<Inode> Changes);
-
 /// <summary>A workstation mounts the file system.</summary>
 /// <param name="Incarnation">The sender's boot count. Each boot gets its own lease.</param>
 public sealed record OpenTable(long Incarnation) : Message;

@@ -25,17 +25,17 @@ internal static class FrangipaniPictures
 
     private static string? Narrate(Message? message, NodeId from, NodeId to) => message switch
     {
-        Acquire acquire => $"{from} requests the lock on {NameOf(acquire.Lock)}",
+        Acquire acquire => $"{from} requests the lock on {Inode.NameOf(acquire.Lock)}",
         Granted => $"{to} is granted the lock",
-        Revoke revoke => $"{to} is asked to release the lock on {NameOf(revoke.Lock)}",
+        Revoke revoke => $"{to} is asked to release the lock on {Inode.NameOf(revoke.Lock)}",
         Released => $"{from} releases the lock",
         Recover => $"{to} is asked to replay the dead workstation's log",
         Recovered => $"{from} has finished the replay",
-        ReadBlock read => $"{from} asks Petal for {NameOf(read.Number)}",
+        ReadBlock read => $"{from} asks Petal for {Inode.NameOf(read.Number)}",
         BlockRead => $"{to} gets {LabelOf(message)} from Petal",
         WriteBlock { Inode: { Names: not null } block } =>
-            $"{from} writes version {block.Version} of {NameOf(block.Number)}, with {Contents(block)} in it",
-        WriteBlock write => $"{from} writes {Contents(write.Inode)} back to Petal",
+            $"{from} writes version {block.Version} of {Inode.NameOf(block.Number)}, with {block.Contents()} in it",
+        WriteBlock write => $"{from} writes {write.Inode.Contents()} back to Petal",
         WriteLog => $"{from} writes its log to Petal",
         ReadLog => $"{from} asks Petal for the dead workstation's log",
         Stored => $"Petal confirms {to}'s write",
@@ -44,29 +44,21 @@ internal static class FrangipaniPictures
 
     private static string LabelOf(Message message) => message switch
     {
-        Acquire acquire => $"request {NameOf(acquire.Lock)}",
+        Acquire acquire => $"request {Inode.NameOf(acquire.Lock)}",
         Granted => "grant",
-        Revoke revoke => $"revoke {NameOf(revoke.Lock)}",
+        Revoke revoke => $"revoke {Inode.NameOf(revoke.Lock)}",
         Released => "release",
         Recover => "replay its log",
         Recovered => "done",
-        ReadBlock read => $"read {NameOf(read.Number)}",
-        BlockRead { Inode: { } inode } => inode.Names is null ? Contents(inode) : NameOf(inode.Number),
+        ReadBlock read => $"read {Inode.NameOf(read.Number)}",
+        BlockRead { Inode: { } inode } => inode.Names is null ? inode.Contents() : Inode.NameOf(inode.Number),
         BlockRead => "nothing",
-        WriteBlock write => $"write {NameOf(write.Inode.Number)}",
+        WriteBlock write => $"write {Inode.NameOf(write.Inode.Number)}",
         WriteLog => "write log",
         Stored => "ok",
         ReadLog => "read log",
         LogRead log => log.Records.Count == 0 ? "empty log" : "log",
         _ => message.GetType().Name,
-    };
-
-    /// <summary>A file's text, or a directory's names.</summary>
-    public static string Contents(Inode inode) => inode.Names switch
-    {
-        null => inode.Text.Length == 0 ? "an empty file" : $"“{inode.Text}”",
-        { Count: 0 } => "nothing",
-        var names => Words.List(names.Keys),
     };
 
     /// <summary>
@@ -80,7 +72,7 @@ internal static class FrangipaniPictures
         DiagramBox[] shared =
         [
             new("lock server", 0, 1, $"holder: {Words.List(holders.DefaultIfEmpty("nobody"))}"),
-            new("Petal", 1, 1, $"photos: {Contents(fs.Disk[Photos]!)}\nlog records: {logged}"),
+            new("Petal", 1, 1, $"photos: {fs.Disk[Photos]!.Contents()}\nlog records: {logged}"),
         ];
         return new("The directory photos", [.. fs.Workstations.Select(Box), .. shared], []);
 
@@ -89,16 +81,9 @@ internal static class FrangipaniPictures
             var workstation = fs.Run.Process<Workstation>(name);
             var (mode, copy, _) = workstation.Peek(Photos);
             var held = mode switch { LockMode.Read => "read lock", LockMode.Write => "write lock", _ => "no lock" };
-            var cached = copy is null ? "no copy" : $"photos: {Contents(copy)}";
+            var cached = copy is null ? "no copy" : $"photos: {copy.Contents()}";
             var detail = $"{held}\n{cached}\nlog records: {workstation.Unlogged()}";
             return new(name.Name, column, 0, detail, mode is null ? null : 1);
         }
     }
-
-    public static string NameOf(int number) => number switch
-    {
-        FrangipaniCluster.A => "photos",
-        FrangipaniCluster.B => "trash",
-        _ => "the file",
-    };
 }

@@ -1,5 +1,6 @@
 using Workbook.Parts;
 using Workbook.Sim;
+using static Workbook.Frangipani.DirectoryJudge;
 using static Workbook.Frangipani.FrangipaniGuarantees;
 
 namespace Workbook.Frangipani;
@@ -7,23 +8,12 @@ namespace Workbook.Frangipani;
 /// <summary>Lecture 12's stage: workstations cache a directory under a lock (§4, §5).</summary>
 public sealed class FrangipaniStage() : SystemStage<FrangipaniCluster, FrangipaniRules>(FrangipaniRules.Table)
 {
-    private const int Shared = FrangipaniCluster.A;
     private const int Hues = 5;
 
     private static readonly FrangipaniOptions Options = new() { Retry = 12.Seconds(), Often = 100.Milliseconds() };
 
-    private readonly HashSet<(NodeId Machine, Message Message)> _explained = [];
-    private readonly SortedDictionary<string, int> _logs = new(StringComparer.Ordinal);
-    private readonly Dictionary<long, Instant> _writesSent = [];
-
-    /// <summary>The workstations that replay a log, each with that log's last version.</summary>
-    private readonly Dictionary<Workstation, Inode?> _replays = [];
-    private (Workstation By, bool HasFile)? _lastChange;
-    private Inode _newestSaved = new(Shared, 1, new Dictionary<string, int>());
-    private Violation? _stale;
-    private bool _isWriteLate;
-    private bool _isChangeLost;
-    private bool _isChangeRescued;
+    private DirectoryJudge _judge = null!;
+    private FrangipaniNarrator _narrator = null!;
 
     protected internal override string Invitation =>
         "Create a file on one workstation, and list the directory on the other. Then crash the one that has the lock.";
@@ -52,16 +42,16 @@ public sealed class FrangipaniStage() : SystemStage<FrangipaniCluster, Frangipan
     protected internal override IEnumerable<ClientOperation> Buttons => Cluster.Workstations.SelectMany(name => new[]
     {
         Button(name, "create f", async machine =>
-            await machine.Create(Shared, "f") ? Changed(machine, true) : Saw(machine, true)),
+            await machine.Create(Shared, "f") ? _judge.Changed(machine, true) : _judge.Saw(machine, true)),
         Button(name, "delete f", async machine =>
-            await machine.Remove(Shared, "f") ? Changed(machine, false) : Saw(machine, false)),
+            await machine.Remove(Shared, "f") ? _judge.Changed(machine, false) : _judge.Saw(machine, false)),
         Button(name, "list", async machine =>
-            Saw(machine, (await machine.List(Shared)).Count > 0)) with { IsRead = true },
+            _judge.Saw(machine, (await machine.List(Shared)).Count > 0)) with { IsRead = true },
     });
 
     protected internal override IEnumerable<Challenge> Challenges =>
     [
-        new("lose a file without deleting it", () => _isChangeLost)
+        new("lose a file without deleting it", () => _judge.IsChangeLost)
         {
             Hint = "Create f on ws1, and crash ws1 while only its cache has f. Then press “list” on ws2, and wait.",
             Lesson = "A write-back cache loses its latest changes in a crash, as on any laptop. "
@@ -73,7 +63,7 @@ public sealed class FrangipaniStage() : SystemStage<FrangipaniCluster, Frangipan
                 2000ms ws2 list — ws2 needs a lock that a dead machine holds.
                 """,
         },
-        new("make ws2 finish the work of a crashed ws1", () => _isChangeRescued)
+        new("make ws2 finish the work of a crashed ws1", () => _judge.IsChangeRescued)
         {
             Hint = "ws1 has created f. Press “list” on ws2. Pause while ws1's log travels to petal, and crash ws1.",
             Lesson = "A workstation writes its log before it changes the directory on disk: write-ahead logging. "
@@ -85,7 +75,7 @@ public sealed class FrangipaniStage() : SystemStage<FrangipaniCluster, Frangipan
                 1035ms crash ws1 — The log is on the disk, but the new directory is not.
                 """,
         },
-        new("let a late write undo a newer change", () => Broken?.Guarantee == Durability && _isWriteLate)
+        new("let a late write undo a newer change", () => Broken?.Guarantee == Durability && _judge.IsWriteLate)
         {
             Hint = "Press “list” on ws2. Hold ws1's write of the directory, and crash ws1. "
                 + "After the recovery, delete f on ws2, make ws2 save that, and release the write.",
@@ -115,25 +105,25 @@ public sealed class FrangipaniStage() : SystemStage<FrangipaniCluster, Frangipan
                 2000ms ws1 list — Make ws2 save the new f.
                 3000ms crash ws1 — The last entry in ws1's log still says that f is gone.
                 """,
-            Stopped = record => record is { Kind: TraceKind.Delivered, Message: BlockRead { Inode.Number: Shared } }
-                && _replays.GetValueOrDefault(Run.Process<Workstation>(record.Node)) is { } logged
-                && logged.Version < _newestSaved.Version && HasFile(logged) != HasFile(_newestSaved) && Without == ""
-                    ? $"The log ends at version {logged.Version}, and the disk has version {_newestSaved.Version}. "
-                        + $"{record.Node} skips every entry that is not newer than the disk."
-                    : null,
+            Stopped = record => Without == "" ? _narrator.SkippedEntry(record) : null,
         },
     ];
 
-    protected override FrangipaniCluster Boot(Schedule schedule, FrangipaniRules rules) =>
-        new FrangipaniCluster(2, schedule, rules, Options, new() { Delay = Delay.Constant(10.Milliseconds()) })
-            .RunFor(100.Milliseconds());
+    protected override FrangipaniCluster Boot(Schedule schedule, FrangipaniRules rules)
+    {
+        var network = new NetworkOptions { Delay = Delay.Constant(10.Milliseconds()) };
+        var fs = new FrangipaniCluster(2, schedule, rules, Options, network);
+        _judge = new DirectoryJudge(fs, Options.Margin);
+        _narrator = new FrangipaniNarrator(fs, _judge);
+        return fs.RunFor(100.Milliseconds());
+    }
 
     protected internal override MachineLook Look(Process process) => process switch
     {
         Workstation { IsLost: true } => new("lost its lease", Emphasis.Alarm),
         Workstation workstation => LookOfWorkstation(workstation),
         LockServer server => LookOfLocks(server),
-        _ => _logs.Aggregate(
+        _ => _narrator.Logs.Aggregate(
             new MachineLook("shared disk").With("directory", ChipOf(Cluster.Disk[Shared]!)),
             (look, log) => look.With($"{log.Key}'s log", Versions(Cluster.Disk.Log(log.Value)).Select(ChipOf))),
     };
@@ -159,45 +149,17 @@ public sealed class FrangipaniStage() : SystemStage<FrangipaniCluster, Frangipan
         _ => null,
     };
 
-    /// <summary>The cluster's history has no deletions, so the stage follows f itself.</summary>
-    protected internal override Violation? Judge() => _stale;
+    protected internal override Violation? Judge() => _judge.Stale;
 
     protected internal override string? Explain(TraceRecord record)
     {
-        var name = record.Node;
-        if (record is { Kind: TraceKind.Sent, Message: WriteBlock }) _writesSent[record.MessageId] = record.Time;
-        return (record.Kind, record.Message, name.Name is null ? null : Run[name].Process) switch
-        {
-            (TraceKind.Sent, Revoke, _) when IsNew(record) => Run[record.Peer].IsUp
-                ? $"{record.Peer} still holds the lock, so the lock server asks for it back. This is a revoke."
-                : $"{record.Peer} holds the lock and might only be slow, so the lock server has to wait.",
-            (TraceKind.Sent, WriteLog, _) when IsNew(record) =>
-                $"{name} must save its changes before it gives up the lock. First it writes them to its log on petal.",
-            (TraceKind.Delivered, DiskWrite write, _) when IsNew(record) => Written(record, write),
-            (TraceKind.Sent, Released, Workstation machine)
-                when machine.Peek(Shared) is (null, var copy, var isDirty) =>
-                $"{name} gives the lock back, " + (copy is not null ? "but keeps its cached copy."
-                    : isDirty ? "without having saved its changes." : "and drops its copy, which could become stale."),
-            (TraceKind.Fault, _, null) when record.Event is NodeCrashed && Cluster.Workstations.Contains(name) =>
-                $"{name} crashes and loses its cache. Any lock it holds stays taken until a timer, its lease, ends.",
-            (TraceKind.Note, _, LockServer) when record.Text!.Split(' ') is ["assumes", "that", var dead, ..] =>
-                $"{dead} has been silent for 30 s, "
-                + "so its lease is over. The lock server looks for a live workstation to replay its log.",
-            (TraceKind.Note, _, Workstation) when record.Text == "has lost its lease" =>
-                $"{name} could not renew its lease, so it throws away its locks and its cache. Crash and restart it.",
-            (TraceKind.Delivered, LogRead log, Workstation machine) => BeginReplay(machine, log),
-            (TraceKind.Sent, Recovered, Workstation machine) when _replays.Remove(machine) => EndReplay(),
-            _ => null,
-        };
+        var sentence = _narrator.Explain(record);
+        Broken ??= _judge.Undone;
+        return sentence;
     }
-
-    private static bool HasFile(Inode directory) => directory.Names!.Count > 0;
 
     private static Chip ChipOf(Inode directory) =>
         new($"v{directory.Version}: {(HasFile(directory) ? "f" : "empty")}", (int)(directory.Version % Hues));
-
-    private static IEnumerable<Inode> Versions(IEnumerable<MetadataRecord> log) =>
-        log.SelectMany(entry => entry.Changes).Where(inode => inode.Number == Shared);
 
     /// <summary>The ring is the lease of the lock's holder.</summary>
     private static MachineLook LookOfLocks(LockServer server)
@@ -234,63 +196,4 @@ public sealed class FrangipaniStage() : SystemStage<FrangipaniCluster, Frangipan
                 return "error, no lease";
             }
         });
-
-    private bool IsNew(TraceRecord record) => _explained.Add((record.Node, record.Message!));
-
-    private string Changed(Workstation machine, bool hasFile)
-    {
-        _lastChange = (machine, hasFile);
-        return "done";
-    }
-
-    /// <summary>A change may vanish only with the workstation that made it, or its lease.</summary>
-    private string Saw(Workstation machine, bool hasFile)
-    {
-        if (_lastChange is var (by, expected) && expected != hasFile)
-        {
-            var how = hasFile ? $"still sees f, although {by.Self} deleted" : $"sees no f, although {by.Self} created";
-            if (Run[by.Self].Process == by && by.LeaseEnds() > Run.Now)
-                _stale = new(Coherence, $"{machine.Self} {how} it.");
-            else
-                _isChangeLost |= expected;
-        }
-
-        return hasFile ? "f is there" : "there is no f";
-    }
-
-    private string? Written(TraceRecord arrival, DiskWrite write)
-    {
-        var writer = arrival.Peer;
-        if (write is WriteLog) _logs[writer.Name] = write.Lease;
-        if (write is not WriteBlock { Inode: { Number: Shared } directory }) return null;
-        var isReplay = Run[writer].Process is Workstation machine && _replays.ContainsKey(machine);
-        _isChangeRescued |= isReplay && directory.Version > _newestSaved.Version;
-        if (directory.Version >= _newestSaved.Version)
-        {
-            _newestSaved = directory;
-            return $"Now version {directory.Version} of the directory itself is on the disk.";
-        }
-
-        _isWriteLate = arrival.Time - _writesSent[arrival.MessageId] > Options.Margin;
-        if (_isWriteLate)
-            Broken ??= new(Durability, $"A late write from {writer} has replaced version {_newestSaved.Version}.");
-        if (!isReplay) Broken ??= Undone(Durability, $"An outdated write from {writer}");
-        return $"The disk takes any write, so the directory goes back to version {directory.Version}.";
-    }
-
-    private string BeginReplay(Workstation machine, LogRead log) =>
-        (_replays[machine] = Versions(log.Records).LastOrDefault()) is null
-            ? $"The log is empty, so {machine.Self} has nothing to repair."
-            : $"{machine.Self} goes through the log, because its owner may have stopped in the middle of saving.";
-
-    private string EndReplay()
-    {
-        Broken ??= Undone(Recovery, "The replay of an old log");
-        return "Recovery is over. Only now may the lock server hand out the old locks again.";
-    }
-
-    private Violation? Undone(Guarantee property, string cause) =>
-        Run["petal"].IsUp && HasFile(Cluster.Disk[Shared]!) is var hasFile && hasFile != HasFile(_newestSaved)
-            ? new(property, $"{cause} has {(hasFile ? "brought back the deleted" : "deleted the new")} file f.")
-            : null;
 }

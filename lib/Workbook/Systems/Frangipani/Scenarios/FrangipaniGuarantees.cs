@@ -50,12 +50,15 @@ internal static class FrangipaniGuarantees
         return played.Breaking(new(Coherence, sentence)).ShownBy(trace =>
         {
             trace.RemoveAll(record => record.Time.Ticks > read.Returned);
+            var atReader = trace.FindAll(record => record.Node == read.Client);
+            var unseen = trace.Where(record => record.Event is ContentsEvent file && file.Contents == write.Argument);
+            var kept = trace.Where(record => record.Event is CachedWithoutLock file && file.Contents == read.Result);
             return
             [
-                .. trace.Remarks("reads").RemarksOn([read.Client]).Take(1),
-                .. trace.RemarksOn([write.Argument], write.Client).Take(2),
-                .. trace.Remarks("keeps").RemarksOn([read.Result], read.Client).Take(1),
-                .. trace.Arrivals(message => message is Granted).Where(grant => grant.Node == read.Client).TakeLast(1),
+                .. atReader.Where(record => record.Event is FileRead).TakeLast(1),
+                .. unseen.Reverse().OrderByDescending(record => record.Node == write.Client).Take(2),
+                .. kept.Reverse().OrderByDescending(record => record.Node == read.Client).Take(1),
+                .. atReader.Arrivals(message => message is Granted).TakeLast(1),
             ];
         });
     }
@@ -75,12 +78,14 @@ internal static class FrangipaniGuarantees
         [
             .. changes.TakeLast(2),
             .. crash.Take(1),
-            .. trace.Remarks("frees").RemarksOn(["frees"], last.Peer.Name).Take(1),
-            .. trace.Remarks("finds").TakeLast(1),
+            .. trace.Where(record => record.Event is LocksFreedEarly).Reverse()
+                .OrderByDescending(record => record.Event == new LocksFreedEarly(last.Peer)).Take(1),
+            .. trace.Where(record => record.Event is FileMissing).TakeLast(1),
             .. before.Arrivals(message => message is Recover).Where(order => order.Node == last.Peer).TakeLast(1),
-            .. before.Remarks("sends").RemarksOn([last.Peer.Name]).Take(1),
-            .. before.Remarks("assumes").RemarksOn([last.Peer.Name]),
-            .. trace.Remarks("creates").Concat(trace.Remarks("deletes")).RemarksOn([name]).Take(1),
+            .. before.Where(record => record.Event is LateWriteSent && record.Node == last.Peer).TakeLast(1),
+            .. before.Where(record => record.Event == new AssumedDead(last.Peer)).Reverse(),
+            .. trace.Where(record => record.Event == new FileCreated(name))
+                .Concat(trace.Where(record => record.Event == new FileDeleted(name))).TakeLast(1),
         ];
 
         bool Lists(TraceRecord write) => ((WriteBlock)write.Message!).Inode.Names!.ContainsKey(name);

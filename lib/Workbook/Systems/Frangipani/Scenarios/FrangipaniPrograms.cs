@@ -98,7 +98,7 @@ internal sealed class FrangipaniPrograms(Simulation run)
         run[workstation.Self].Process != workstation || workstation.IsLost || workstation.LeaseEnds() <= run.Now;
 
     private static string Path(int directory, string name) =>
-        $"{FrangipaniPictures.NameOf(directory)}/{name}";
+        $"{Inode.NameOf(directory)}/{name}";
 
     private (int Number, HistoryRecorder.Call Call) Invoke(
         Workstation workstation, string function, string key, string? argument = null) =>

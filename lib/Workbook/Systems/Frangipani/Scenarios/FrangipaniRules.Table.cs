@@ -31,7 +31,10 @@ public sealed partial record FrangipaniRules
             "a delayed write overwrites the next lock holder's changes",
             FrangipaniScenes.CutOff, 1000 },
         new Cure(nameof(ReplayOnlyNewer), "recovery skips this record, because the disk is newer"),
-        new Cure(nameof(StopWritingEarly), "a workstation sends no write so late in its lease", "sends a write"),
+        new Cure(nameof(StopWritingEarly), "a workstation sends no write so late in its lease")
+        {
+            When = record => record.Event is LateWriteSent,
+        },
     };
 
     private static Story? Staged(string rule) => rule switch

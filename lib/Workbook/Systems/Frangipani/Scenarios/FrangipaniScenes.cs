@@ -66,9 +66,11 @@ public static class FrangipaniScenes
                 left--;
             }
         }).ShownBy(trace => missing.Length == 0
-            ? trace.Remarks("has locked").Concat(trace.Arrivals(message => message is Revoke))
+            ? trace.Where(record => record.Event is FirstLockTaken)
+                .Concat(trace.Arrivals(message => message is Revoke))
                 .Reverse().DistinctBy(record => (record.Node, record.Kind)).Where(record => record.Node != "ws3")
-            : [.. trace.Remarks("takes").RemarksOn([missing]), .. trace.Remarks("sees").TakeLast(2)]);
+            : trace.Where(record => record.Event is FileTakenOut move && move.Name == missing).Reverse()
+                .Concat(trace.Where(record => record.Event is DirectoryListed).TakeLast(2)));
     }
 
     /// <summary>
@@ -195,10 +197,10 @@ public static class FrangipaniScenes
             while (fs.Run.Now.SinceStart < until)
             {
                 await workstation.Pause(workstation.Dice.Next(TimeSpan.Zero, 4.Seconds()));
-                if (workstation.Dice.Chance(0.3))
+                if (workstation.Dice.Chance(0.3) && await FirstDangling(workstation) is { } dangling)
                 {
-                    foreach (var seen in await workstation.List(FrangipaniCluster.A))
-                        await workstation.Read(FrangipaniCluster.A, seen);
+                    found(dangling);
+                    return;
                 }
 
                 var name = $"{workstation.Dice.Pick(["x", "y", "z"])}{own}";
@@ -213,13 +215,27 @@ public static class FrangipaniScenes
                 foreach (var (saved, state) in now) possible[saved] = [state];
             }
         }
-        catch (InvalidDataException half)
-        {
-            found(half.Message.Split(' ')[0]);
-        }
         catch (IOException)
         {
             // The workstation has lost its lease. Its saved changes must still be there.
         }
+    }
+
+    /// <summary>Reads the files in photos, up to the first name that leads to no file.</summary>
+    private static async Task<string?> FirstDangling(Workstation workstation)
+    {
+        foreach (var name in await workstation.List(FrangipaniCluster.A))
+        {
+            try
+            {
+                await workstation.Read(FrangipaniCluster.A, name);
+            }
+            catch (InvalidDataException)
+            {
+                return name;
+            }
+        }
+
+        return null;
     }
 }

@@ -47,7 +47,7 @@ internal sealed class FrangipaniWorkload(FrangipaniCluster fs)
             other => other != machine && (mode, LockOf(other)) is (LockMode.Write, not null) or (_, LockMode.Write));
         return rival is null ? null : new(
             FrangipaniGuarantees.Exclusion,
-            $"{machine.Self} and {rival.Self} both have the lock on {FrangipaniPictures.NameOf(directory)}.");
+            $"{machine.Self} and {rival.Self} both have the lock on {Inode.NameOf(directory)}.");
 
         LockMode? LockOf(Workstation holder) => fs.Programs.IsGone(holder) ? null : holder.Peek(directory).Lock;
     }
