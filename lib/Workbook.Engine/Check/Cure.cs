@@ -21,6 +21,7 @@ public sealed record Cure(string Rule, string Clause, string? At = null)
     internal Story AddTo(Story story)
     {
         var place = story.Frames.SkipLast(1)
+            .TakeWhile(frame => !frame.IsWhereRuleActs)
             .TakeWhile(frame => At is null || !frame.Sentence.Contains(At, StringComparison.Ordinal))
             .TakeWhile(frame => frame.Subject is not TraceRecord record || When?.Invoke(record) != true)
             .Count();

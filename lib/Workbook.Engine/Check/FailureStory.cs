@@ -44,6 +44,7 @@ internal sealed class FailureStory(SceneRun scene, SceneRun? withRule)
             return new StoryFrame(sentence, state is null ? picture : picture.Showing(state, _run.View.Lifelines))
             {
                 Subject = record,
+                IsWhereRuleActs = _run.View.RuleActsAt is { } place && AreOne(place, record),
                 Otherwise = parting is not null && index == events.FindIndex(other => AreOne(parting.Record, other))
                     ? parting.Otherwise
                     : isLast && parting is null && withRule is { Violation: null }

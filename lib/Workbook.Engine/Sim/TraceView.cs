@@ -23,6 +23,11 @@ public sealed record TraceView
     /// </summary>
     public Func<Message, bool> Shows { get; init; } = _ => true;
 
+    /// <summary>
+    /// The event at which the missing rule would have acted, if the run's explanation has found it.
+    /// </summary>
+    internal TraceRecord? RuleActsAt { get; init; }
+
     /// <summary>The label on a message's arrow.</summary>
     public Func<Message, string> Label { get; init; } = message => message.GetType().Name;
 

@@ -4,8 +4,8 @@ namespace Workbook.Check;
 
 /// <summary>Judges the transactions of a run, and finds a cycle's events in the trace.</summary>
 /// <param name="returnsKey">Whether a message brings a client the value of this key.</param>
-/// <param name="routine">The beginning of remarks that healthy runs make, too.</param>
-internal sealed class TransactionEvidence(Func<Message, string, bool> returnsKey, string routine)
+/// <param name="isRoutine">Whether healthy runs make this remark, too.</param>
+internal sealed class TransactionEvidence(Func<Message, string, bool> returnsKey, Func<TraceRecord, bool> isRoutine)
 {
     /// <summary>The run with its anomaly; null if the history is strictly serializable.</summary>
     public SceneRun? Judge(SceneRun played, TransactionHistory history, Guarantee promise)
@@ -57,7 +57,7 @@ internal sealed class TransactionEvidence(Func<Message, string, bool> returnsKey
     /// </summary>
     private List<TraceRecord> Causes(List<TraceRecord> trace, Serializability seen, IEnumerable<string> servers)
     {
-        var unusual = trace.Remarks().Except(trace.Remarks(routine));
+        var unusual = trace.Remarks().Where(remark => !isRoutine(remark));
         var (names, keys) = (seen.Core.Select(transaction => transaction.Name), seen.Cycle.Select(step => step.Key));
         var named = unusual.Reverse().RemarksOn(names, keys.Concat(servers)).OnePerVerb().Take(2).ToList();
         return named.Count > 0 ? named : [.. unusual.RemarksOn(keys).Take(1)];

@@ -15,6 +15,9 @@ public sealed record StoryFrame(string Sentence, IDisplay Picture)
 
     /// <summary>The event that the frame tells, if it tells one.</summary>
     internal object? Subject { get; init; }
+
+    /// <summary>Whether the run's explanation says that the missing rule would act here.</summary>
+    internal bool IsWhereRuleActs { get; init; }
 }
 
 /// <summary>A run told like a comic strip: a few numbered pictures with a sentence each.</summary>
