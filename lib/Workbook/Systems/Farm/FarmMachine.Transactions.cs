@@ -4,40 +4,6 @@ using Workbook.Sim;
 
 namespace Workbook.Farm;
 
-/// <summary>A running transaction. It reads without locks, and buffers its writes.</summary>
-public sealed class FarmTransaction
-{
-    private readonly Func<string, Task<FarmObject>> _read;
-
-    internal FarmTransaction(string name, Func<string, Task<FarmObject>> read) => (Name, _read) = (name, read);
-
-    /// <summary>The transaction's unique name.</summary>
-    public string Name { get; }
-
-    internal Dictionary<string, FarmObject> Seen { get; } = [];
-
-    internal SortedDictionary<string, long> Writes { get; } = new(StringComparer.Ordinal);
-
-    /// <summary>
-    /// Reads an object. If the transaction has already read or written the object, it gets that
-    /// same value again.
-    /// </summary>
-    public async Task<long> Read(string key)
-    {
-        if (Writes.TryGetValue(key, out var own)) return own;
-        if (!Seen.TryGetValue(key, out var seen)) Seen[key] = seen = await _read(key);
-        return seen.Value;
-    }
-
-    /// <summary>Buffers a new value for an object, which the commit will install.</summary>
-    public async Task Write(string key, long value)
-    {
-        // The commit needs the object's version.
-        if (!Seen.ContainsKey(key)) Seen[key] = await _read(key);
-        Writes[key] = value;
-    }
-}
-
 /// <summary>A machine runs transactions and commits them (§4).</summary>
 public sealed partial class FarmMachine
 {
@@ -69,7 +35,7 @@ public sealed partial class FarmMachine
         var isDone = await Commit(transaction);
         if (isDone) recorded.Commit();
         else recorded.Abort();
-        Note($"reports that {name} {(isDone ? "committed" : "aborted")}");
+        Note(new OutcomeReported(name, isDone));
         _open--;
         return isDone;
 
@@ -141,7 +107,7 @@ public sealed partial class FarmMachine
         int[] regions = [.. changes.Select(change => configuration.RegionOf(change.Key)).Distinct()];
         NodeId[] primaries = [.. regions.Select(region => configuration.Regions[region][0]).Distinct()];
 
-        if (!_rules.ValidateAfterLocking) Note($"validates {name} before it holds its locks");
+        if (!_rules.ValidateAfterLocking) Note(new ValidatedBeforeLocking(name));
         var early = _rules.ValidateAfterLocking ? null : Validate(transaction);
         var locks = Task.WhenAll(
             primaries.Select(
@@ -232,7 +198,7 @@ public sealed partial class FarmMachine
         var read = transaction.Seen.Where(seen => !transaction.Writes.ContainsKey(seen.Key)).ToList();
         if (!_rules.ValidateReads)
         {
-            foreach (var (key, _) in read) Note($"does not check whether {key} has changed");
+            foreach (var (key, _) in read) Note(new ValidationSkipped(key));
             return true;
         }
 

@@ -20,6 +20,16 @@ public sealed class FarmMaster(FarmConfiguration first, FarmRules rules) : Proce
     /// <summary>The decisions that some member may not have heard yet.</summary>
     private sealed record Unannounced(Dictionary<string, IReadOnlyList<Change>?> Transactions);
 
+    /// <summary>The most that a region's replicas know of a transaction (§5.3).</summary>
+    private enum RegionVote
+    {
+        CommitPrimary,
+        CommitBackup,
+        Lock,
+        Truncated,
+        Unknown,
+    }
+
     /// <summary>The current configuration.</summary>
     public FarmConfiguration Configuration { get; private set; } = first;
 
@@ -68,8 +78,8 @@ public sealed class FarmMaster(FarmConfiguration first, FarmRules rules) : Proce
             var full = Configuration.Regions.Select(region => region.Where(there.Contains).Except(filling).ToList())
                 .ToList();
             if (full.Exists(region => region.Count == 0)) continue;
-            if (lost.Count > 0) Note($"expels {string.Join(" and ", lost)}");
-            if (back.Count > 0) Note($"sees that {string.Join(" and ", back)} restarted");
+            if (lost.Count > 0) Note(new MachinesExpelled(lost));
+            if (back.Count > 0) Note(new RestartsNoticed(back));
             isUnsure = !await Recover(Configuration with
             {
                 Number = Configuration.Number + 1,
@@ -141,20 +151,20 @@ public sealed class FarmMaster(FarmConfiguration first, FarmRules rules) : Proce
     {
         var regions = known.SelectMany(report => report.Transaction.Regions).Distinct();
         var votes = regions.Select(region => Vote(At(configuration.Regions[region]))).ToList();
-        var isDone = votes.Contains("commit-primary")
-            || (votes.Contains("commit-backup") && !votes.Contains("unknown"));
+        var isDone = votes.Contains(RegionVote.CommitPrimary)
+            || (votes.Contains(RegionVote.CommitBackup) && !votes.Contains(RegionVote.Unknown));
         return isDone ? [.. known.SelectMany(report => report.Transaction.Changes).Distinct()] : null;
 
         List<KnownTransaction> At(IReadOnlyList<NodeId> replicas) =>
             [.. known.Where(report => replicas.Contains(report.Machine)).Select(report => report.Transaction)];
     }
 
-    private static string Vote(List<KnownTransaction> replicas) =>
-        replicas.Exists(known => known.IsCommitted) ? "commit-primary"
-            : replicas.Exists(known => known.IsBackedUp) ? "commit-backup"
-            : replicas.Exists(known => known.IsLocked) ? "lock"
-            : replicas.Exists(known => known.IsTruncated) ? "truncated"
-            : "unknown";
+    private static RegionVote Vote(List<KnownTransaction> replicas) =>
+        replicas.Exists(known => known.IsCommitted) ? RegionVote.CommitPrimary
+            : replicas.Exists(known => known.IsBackedUp) ? RegionVote.CommitBackup
+            : replicas.Exists(known => known.IsLocked) ? RegionVote.Lock
+            : replicas.Exists(known => known.IsTruncated) ? RegionVote.Truncated
+            : RegionVote.Unknown;
 
     /// <summary>
     /// Sends a message to every machine of the configuration, and retries until each has answered

@@ -11,7 +11,7 @@ internal static class FarmPictures
         Title = "FaRM",
         Shows = message => message is not (StillHere or Lease or HardwareAck or WriteRecord { Record: Truncate }),
         Label = LabelOf,
-        Mark = record => record.Text!.Replace("reports that ", "", StringComparison.Ordinal),
+        Mark = record => record.Event is OutcomeReported report ? report.Outcome : record.Text,
         Narrates = record => record.Kind == TraceKind.Note
             ? $"{record.Node} {record.Text}"
             : Narrate(record.Message, record.Node, record.Peer),

@@ -43,7 +43,7 @@ public static class FarmStories
                 $"{record.Node} has found both objects at 0, so it locks {change.Key}.",
             (TraceKind.Delivered, ObjectRead { Object.LockedBy: not null } read) =>
                 $"{record.Node} validates {read.Key}, and finds it locked.",
-            (TraceKind.Note, _) when record.Text!.Contains("does not check") => $"{record.Node} {record.Text}.",
+            _ when record.Event is ValidationSkipped => $"{record.Node} {record.Text}.",
             _ => null,
         });
 
@@ -80,7 +80,7 @@ public static class FarmStories
         {
             (TraceKind.Delivered, WriteRecord { Record: CommitBackup }) => "P1 has locked x, and B1 gets x = 1.",
             (TraceKind.Dropped, WriteRecord { Record: CommitPrimary }) => "The commit record is lost on its way to P1.",
-            (TraceKind.Note, _) when record.Text == "reports that C1.1 committed" => "C1 reports success anyway.",
+            _ when record.Event is OutcomeReported("C1.1", IsCommitted: true) => "C1 reports success anyway.",
             (TraceKind.Fault, _) when record.Node == "B1" => "C1 and B1 crash.",
             (TraceKind.Delivered, Known { Transactions: [_] }) => "Recovery finds only P1's lock, so it aborts C1.1.",
             _ => null,
@@ -110,36 +110,4 @@ public static class FarmStories
         var before = farm.Run.Now;
         return farm.Transact("C1", code).Run.Now - before;
     }
-}
-
-/// <summary>
-/// Checks the exercises of lecture 14. Each check says what is wrong, not just that something is.
-/// </summary>
-public static class FarmExercises
-{
-    /// <summary>
-    /// Exercise 1: a transaction has read x at version 3 and y at version 7, and writes x. Now x's
-    /// version word is 3, and y's is 7 with the lock bit set. Does the transaction commit?
-    /// </summary>
-    public static ExerciseResult CheckCommits(bool commits) => commits
-        ? ExerciseResult.NotYet(
-            "The version is the same, but the lock shows that another transaction is about to change y.")
-        : ExerciseResult.Right(
-            "A set lock bit counts as a change. Otherwise two transactions could each rely on what the other one changes.");
-
-    /// <summary>
-    /// Exercise 2: a transaction writes to three objects. Two are on one primary, the third on
-    /// another one; each primary has one backup of its own. How many writes into other machines'
-    /// memory does its commit take, replies included?
-    /// </summary>
-    public static ExerciseResult CheckWrites(int writes) => writes switch
-    {
-        8 =>
-            ExerciseResult.Right("For each of the two primaries: lock, its reply, the copy at the backup, and commit."),
-        12 => ExerciseResult.NotYet(
-            "That would be four for each object. But two of them are on one machine, and go together."),
-        6 => ExerciseResult.NotYet(
-            "Lock, backup and commit, twice, make six. A primary also answers whether the locks are taken."),
-        _ => ExerciseResult.NotYet("Count for each primary: lock, its reply, the copy at its backup, commit."),
-    };
 }

@@ -36,9 +36,15 @@ public sealed partial record FarmRules
         { nameof(PreciseMembership), "§5.2",
             "a client reads old values from an expelled primary",
             FarmScenes.Expelled, 100 },
-        new Cure(nameof(AwaitCommitPrimary), "C1 reports nothing until a primary has the record", "reports"),
+        new Cure(nameof(AwaitCommitPrimary), "C1 reports nothing until a primary has the record")
+        {
+            When = record => record.Event is OutcomeReported,
+        },
         new Cure(nameof(RereadLocked), "C2 reads again until the lock is gone"),
-        new Cure(nameof(ValidateAfterLocking), "both lock first, so at least one sees its rival's lock", "validates"),
+        new Cure(nameof(ValidateAfterLocking), "both lock first, so at least one sees its rival's lock")
+        {
+            When = record => record.Event is ValidatedBeforeLocking,
+        },
     };
 
     private static Story? Staged(string rule) => rule switch
