@@ -28,6 +28,9 @@ internal sealed record Finished(string Transaction) : CoordinatorEntry;
 internal sealed class TransactionCoordinator(Groups groups, TransactionRules rules, TransactionOptions options)
     : GroupMember<CoordinatorEntry>(groups)
 {
+    /// <summary>The name under which clients and servers reach the coordinator.</summary>
+    public const string Group = "tc";
+
     private const int MostTries = 4;
 
     private readonly SortedDictionary<string, Committed> _committed = new(StringComparer.Ordinal);
@@ -124,7 +127,7 @@ internal sealed class TransactionCoordinator(Groups groups, TransactionRules rul
         var committed = new Committed(name, servers);
         if (rules.ForceDecision) await Force(committed, life);
         else Apply(committed);
-        if (!rules.ForceDecision) Note($"keeps its decision on {name} in memory only");
+        if (!rules.ForceDecision) Note(new DecisionKeptInMemory(name));
         Spawn(() => Tell(committed));
         return true;
     }

@@ -14,12 +14,8 @@ public sealed class TransactionStage() : SystemStage<TransactionCluster, Transac
     private static readonly Guarantee Isolated =
         Guarantee.StrictSerializability with { Headline = "The audit sees half a transfer" };
 
-    private readonly Dictionary<string, NodeId> _clients = [];
-    private readonly Dictionary<NodeId, bool> _votes = [];
-    private readonly Dictionary<(NodeId Server, string Transaction), int> _inquiries = [];
-    private readonly HashSet<string> _audits = [];
+    private TransactionNarrator _narrator = null!;
     private Violation? _wrongAudit;
-    private bool _hasDeadlocked;
 
     protected internal override string Invitation =>
         "Start a transfer, then crash a machine or lose a message at the worst moment. Do x and y still add up to 20?";
@@ -56,7 +52,7 @@ public sealed class TransactionStage() : SystemStage<TransactionCluster, Transac
 
     protected internal override IEnumerable<Challenge> Challenges =>
     [
-        new("make two transactions wait for each other", () => _hasDeadlocked)
+        new("make two transactions wait for each other", () => _narrator.HasDeadlocked)
         {
             Hint = "“transfer” locks x first, and “transfer back” locks y first. Press both while time stands still.",
             Lesson = "Locks can deadlock. Here a transaction that has waited too long is aborted. "
@@ -90,8 +86,9 @@ public sealed class TransactionStage() : SystemStage<TransactionCluster, Transac
                 13ms c2 audit — x has changed, and y has not. Count the money now.
                 """,
             Stopped = record => record is { Kind: TraceKind.Delivered, Message: Execute read }
-                && _audits.Contains(read.Transaction)
-                && Server(record.Node) is { } server && server.Copies.Any() && server.Waiting.Contains(read.Transaction)
+                && _narrator.Audits.Contains(read.Transaction)
+                && Cluster.ServerOn(record.Node) is { } server && server.Copies.Any()
+                && server.Waiting.Contains(read.Transaction)
                     ? $"The audit must wait: the transfer keeps {read.Step.Key} locked until it has ended there."
                     : null,
         },
@@ -106,7 +103,7 @@ public sealed class TransactionStage() : SystemStage<TransactionCluster, Transac
                 9.5ms isolate B — tc will get both votes. Make sure that only A hears the decision.
                 """,
             Stopped = record => record is { Kind: TraceKind.Sent, Message: Inquire inquire }
-                && _inquiries[(record.Node, inquire.Transaction)] > 1
+                && _narrator.Inquiries[(record.Node, inquire.Transaction)] > 1
                     ? $"{record.Node} hears nothing, but it has voted yes. So it never gives up: it keeps asking."
                     : null,
         },
@@ -125,6 +122,7 @@ public sealed class TransactionStage() : SystemStage<TransactionCluster, Transac
         var bank = new TransactionCluster(
             seed: schedule, rules: rules, options: options, network: new() { Delay = Delay.Constant(Pace / 10) });
         bank.Run.Always(HalfTransfer);
+        _narrator = new(bank, rules);
         return bank;
     }
 
@@ -142,51 +140,14 @@ public sealed class TransactionStage() : SystemStage<TransactionCluster, Transac
         _ => new("client"),
     };
 
-    protected internal override string? Label(Message message) => message switch
-    {
-        Begin => "begin",
-        Execute { Step: var step } => step.Verb == Verb.Get ? $"read {step.Key}" : $"{step.Key} {step.Number:+ 0;− 0}",
-        Executed done => $"{done.Result.Number}",
-        Refused => "refused",
-        TryToCommit => "please finish",
-        Prepare => "can you commit?",
-        Vote vote => vote.IsYes ? "yes" : "no",
-        Decide decide => decide.IsCommitted ? "commit" : "abort",
-        Ended ended => Outcome(ended.IsCommitted),
-        Inquire => "what was decided?",
-        _ => "",
-    };
+    protected internal override string? Label(Message message) => TransactionNarrator.Label(message);
 
-    protected internal override string? Explain(TraceRecord record)
-    {
-        if (record.Node == Coordinator) return AtCoordinator(record);
-        if (record.Node.Name is null || Server(record.Node) is not { } server) return null;
-        var name = server.Self;
-        return (record.Kind, record.Message) switch
-        {
-            (TraceKind.Delivered, Execute execute) => Locking(server, execute),
-            (TraceKind.Sent, Refused) => $"{name} has given up on {record.Peer}'s transaction, so it must abort.",
-            (TraceKind.Sent, Vote { IsYes: false }) => $"{name} no longer has this transaction's work, so it votes no.",
-            (TraceKind.Delivered, Prepare(var asked, _)) when HavePromised(asked) && IsFirst(asked, "yes") =>
-                Without == nameof(TransactionRules.ForcePrepared)
-                    ? "A and B vote yes, but their promises are only in memory."
-                    : "A and B save their halves on disk and vote yes. Now they are prepared, and must obey tc.",
-            (TraceKind.Sent, Inquire inquire) => Inquiry(name, inquire.Transaction),
-            (TraceKind.Delivered, Decide { IsCommitted: true } commit) when IsComplete(commit.Transaction) =>
-                "Both servers have done their halves. First vote, then decide: this is two-phase commit.",
-            (TraceKind.Fault, _) when record.Event is NodeRestarted && server.Promises.Any() =>
-                $"{name} boots, finds its promise on disk, and waits for tc's decision.",
-            _ => null,
-        };
-    }
+    protected internal override string? Explain(TraceRecord record) => _narrator.Explain(record);
 
     private static long Balance(TransactionServer server) => server.Records.Values.First().Number;
 
-    private static string Outcome(bool? isCommitted) =>
-        isCommitted switch { true => "done", false => "aborted", null => "outcome unknown" };
-
     private static async Task<string> Transfer(TransactionClient client, string from, string to) =>
-        Outcome(await client.Try("transfer", async transaction =>
+        TransactionNarrator.Outcome(await client.Try("transfer", async transaction =>
         {
             await transaction.Add(to, 1);
             await transaction.Add(from, -1);
@@ -197,77 +158,37 @@ public sealed class TransactionStage() : SystemStage<TransactionCluster, Transac
         var (x, y) = (0L, 0L);
         var outcome = await client.Try("audit", async transaction =>
         {
-            _audits.Add(transaction.Name);
+            _narrator.Audits.Add(transaction.Name);
             (x, y) = (await transaction.Get("x"), await transaction.Get("y"));
         });
-        if (outcome != true) return Outcome(outcome);
+        if (outcome != true) return TransactionNarrator.Outcome(outcome);
         if (x + y != Total) _wrongAudit = new(Isolated, $"The audit counts {x + y} dollars, but the bank has {Total}.");
         return $"{x} + {y} = {x + y}";
     }
 
     private Violation? HalfTransfer() =>
-        (Server("A"), Server("B")) is ({ } a, { } b) && !a.Promises.Any() && !b.Promises.Any()
-        && Balance(a) + Balance(b) != Total
+        (Cluster.ServerOn("A"), Cluster.ServerOn("B")) is ({ } a, { } b)
+        && !a.Promises.Any() && !b.Promises.Any() && Balance(a) + Balance(b) != Total
             ? new(Atomic, $"One server has dropped its half of a transfer: x = {Balance(a)} and y = {Balance(b)} "
                 + $"no longer add up to {Total}.")
             : null;
-
-    private string? AtCoordinator(TraceRecord record)
-    {
-        if (record is { Kind: TraceKind.Delivered, Message: Vote vote }) _votes[record.Peer] = vote.IsYes;
-        if (record.Kind != TraceKind.Sent) return null;
-        if (record.Message is Begun begun) _clients[begun.Transaction] = record.Peer;
-        if (record.Message is Prepare prepare && IsFirst(prepare.Transaction, "prepare")) _votes.Clear();
-        if (record.Message is not Decide decide || _audits.Contains(decide.Transaction)) return null;
-        if (!IsFirst(decide.Transaction, Outcome(decide.IsCommitted))) return null;
-        if (!decide.IsCommitted) return "tc has no record of two yes votes, so it says “abort”.";
-        return Without == nameof(TransactionRules.ForceDecision)
-            ? "tc has two yes votes, so it says “commit”. Its decision is only in memory."
-            : "tc has two yes votes, so it writes “commit” to its disk. From now on there is no way back.";
-    }
-
-    private string? Locking(TransactionServer server, Execute execute)
-    {
-        var (name, key, holder) = (execute.Transaction, execute.Step.Key, server.Held.FirstOrDefault().Holder);
-        if (holder == name && execute.Step.Verb == Verb.Add && IsFirst("", "lock"))
-            return $"{server.Self} locks {key} for {_clients[name]}, and changes only a copy for now.";
-        if (!server.Waiting.Contains(name) || !IsFirst(name, key)) return null;
-        var other = Server(server.Self == "A" ? "B" : "A");
-        var isCircle = other is not null && other.Waiting.Contains(holder) && other.Held.First().Holder == name;
-        _hasDeadlocked |= isCircle;
-        return $"{_clients[name]} must wait, because {_clients[holder]} has locked {key}."
-            + (isCircle ? " Now each waits for the other: a deadlock." : "");
-    }
-
-    private string? Inquiry(NodeId server, string transaction)
-    {
-        var count = _inquiries[(server, transaction)] = _inquiries.GetValueOrDefault((server, transaction)) + 1;
-        return count > 1 ? null : $"{server} has voted yes and heard no decision, so it asks tc.";
-    }
 
     private MachineLook Status(TransactionServer server) =>
         IsBlocked(server.Self) ? new("blocked", Emphasis.Alarm)
         : server.Promises.Any() ? new("has voted yes", Emphasis.Active)
         : new("server");
 
-    private Chip Owner(string transaction) => new(_clients[transaction].Name, _clients[transaction] == "c1" ? 1 : 2);
+    private Chip Owner(string transaction) =>
+        new(_narrator.Clients[transaction].Name, _narrator.Clients[transaction] == "c1" ? 1 : 2);
 
     private Chip CopyOf(Cell copy) => Owner(copy.Writer!) with { Text = $"{copy.Number}", IsTentative = true };
 
-    private Chip VoteOf(string server) =>
-        _votes.TryGetValue(server, out var isYes) ? new Chip(isYes ? "yes" : "no") : new("?", IsTentative: true);
+    private Chip VoteOf(string server) => _narrator.Votes.TryGetValue(server, out var isYes)
+        ? new Chip(isYes ? "yes" : "no")
+        : new("?", IsTentative: true);
 
-    private bool IsBlocked(NodeId server) => _inquiries.Count > 0
+    private bool IsBlocked(NodeId server) => _narrator.Inquiries.Count > 0
         && Without != nameof(TransactionRules.BlockAfterYes)
         && !(Run[Coordinator].IsUp && Run.Network.Connects(server, Coordinator))
-        && Server(server)?.Promises.Any(name => _inquiries.ContainsKey((server, name))) == true;
-
-    private bool HavePromised(string transaction) => !_audits.Contains(transaction)
-        && Cluster.Servers.All(server => Server(server)?.Promises.Contains(transaction) == true);
-
-    private bool IsComplete(string transaction) =>
-        Cluster.Servers.All(server => Server(server)?.Records.Values.First().Writer == transaction)
-        && IsFirst(transaction, "complete");
-
-    private TransactionServer? Server(NodeId name) => (Run[name].Process as Replica)?.Service as TransactionServer;
+        && Cluster.ServerOn(server)?.Promises.Any(name => _narrator.Inquiries.ContainsKey((server, name))) == true;
 }

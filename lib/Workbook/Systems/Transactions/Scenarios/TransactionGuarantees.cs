@@ -17,10 +17,8 @@ internal static class TransactionGuarantees
         "Once the faults are over, every transaction ends and releases its locks.",
         "A transaction waits forever");
 
-    private const string Wait = "makes";
-
     private static readonly TransactionEvidence Evidence =
-        new((message, key) => message is Executed done && done.Request.Step.Key == key, Wait);
+        new((message, key) => message is Executed done && done.Request.Step.Key == key, IsWait);
 
     /// <summary>An anomaly that clients saw comes before any other violation.</summary>
     public static SceneRun Judge(SceneRun played, TransactionCluster bank) =>
@@ -29,11 +27,14 @@ internal static class TransactionGuarantees
 
     /// <summary>The last wait of each transaction that still holds a lock.</summary>
     private static IEnumerable<TraceRecord> Deadlock(List<TraceRecord> trace, TransactionCluster bank) =>
-        bank.Held.SelectMany(held => trace.Remarks($"{Wait} {held.Holder} ").TakeLast(1));
+        bank.Held.SelectMany(held =>
+            trace.Where(record => record.Event is LockAwaited wait && wait.Transaction == held.Holder).TakeLast(1));
+
+    private static bool IsWait(TraceRecord record) => record.Event is LockAwaited;
 
     private static IEnumerable<TraceRecord> Mistakes(List<TraceRecord> trace) =>
     [
-        .. trace.Remarks().Except(trace.Remarks(Wait)).TakeLast(2),
+        .. trace.Remarks().Where(remark => !IsWait(remark)).TakeLast(2),
         .. trace.Crashes().TakeLast(1),
         .. trace.Arrivals(message => message is Ended).TakeLast(1),
     ];

@@ -38,8 +38,14 @@ public sealed partial record TransactionRules
             "a deposit that arrives twice is added twice",
             TransactionScenes.Crashes },
         new Cure(nameof(BreakDeadlocks), "a transaction times out and aborts, which frees its lock"),
-        new Cure(nameof(ForceDecision), "the decision goes to disk first, and survives a crash", "memory only"),
-        new Cure(nameof(NoticeRestarts), "the participant refuses, and the transaction aborts", "continues"),
+        new Cure(nameof(ForceDecision), "the decision goes to disk first, and survives a crash")
+        {
+            When = record => record.Event is DecisionKeptInMemory,
+        },
+        new Cure(nameof(NoticeRestarts), "the participant refuses, and the transaction aborts")
+        {
+            When = record => record.Event is ForgottenWorkContinued,
+        },
     };
 
     private static Story? Staged(string rule) => rule switch

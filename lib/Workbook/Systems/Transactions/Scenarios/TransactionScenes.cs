@@ -126,7 +126,7 @@ public static class TransactionScenes
             await client.Pause(client.Dice.Next(1.Milliseconds(), 20.Milliseconds()));
             if (client.Dice.Chance(0.3))
             {
-                await Audit(client, accounts);
+                await Audit(client, bank);
             }
             else
             {
@@ -141,16 +141,16 @@ public static class TransactionScenes
         }
     }
 
-    private static async Task Audit(TransactionClient client, IReadOnlyList<string> accounts)
+    private static async Task Audit(TransactionClient client, TransactionCluster bank)
     {
         var sum = 0L;
         var isDone = await client.Run("audit", async transaction =>
         {
             sum = 0;
-            foreach (var key in accounts) sum += await transaction.Get(key);
+            foreach (var key in bank.Accounts) sum += await transaction.Get(key);
         });
-        var total = TransactionCluster.Initially * accounts.Count;
-        if (isDone == true && sum != total)
-            client.Wrong = new(TransactionGuarantees.Money, $"{client.Self} counts {sum} dollars instead of {total}.");
+        var total = TransactionCluster.Initially * bank.Accounts.Count;
+        if (isDone != true || sum == total) return;
+        bank.WrongAudit = new(TransactionGuarantees.Money, $"{client.Self} counts {sum} dollars instead of {total}.");
     }
 }
