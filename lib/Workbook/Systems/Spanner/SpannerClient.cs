@@ -52,7 +52,7 @@ public sealed class SpannerClient : GroupClient<SpannerClient>
 {
     private const int MostAttempts = 30;
 
-    private readonly SpannerCluster _cluster;
+    private readonly Placement _placement;
     private readonly SpannerOptions _options;
     private readonly SpannerRules _rules;
     private readonly TrueTime _clock;
@@ -61,14 +61,14 @@ public sealed class SpannerClient : GroupClient<SpannerClient>
     private int _underWay;
 
     internal SpannerClient(
-        SpannerCluster cluster,
+        Placement placement,
         Groups groups,
         SpannerOptions options,
         SpannerRules rules,
         TrueTime clock,
         TransactionRecorder history)
         : base(groups, options.ClientPatience, options.RetryAfter) =>
-        (_cluster, _options, _rules, _clock, _history) = (cluster, options, rules, clock, history);
+        (_placement, _options, _rules, _clock, _history) = (placement, options, rules, clock, history);
 
     /// <summary>Whether one of this client's transactions is running.</summary>
     public bool IsBusy => _underWay > 0;
@@ -110,13 +110,13 @@ public sealed class SpannerClient : GroupClient<SpannerClient>
     /// <returns>The numbers; null when there was no answer.</returns>
     public async Task<IReadOnlyList<long>?> Look(IReadOnlyList<string> keys, int? replica = null, TimeSpan? past = null)
     {
-        var groups = keys.GroupBy(_cluster.GroupOf).ToList();
-        if (replica is { } number && groups.Any(group => number < 1 || number > _cluster.Members(group.Key).Count))
+        var groups = keys.GroupBy(_placement.GroupOf).ToList();
+        if (replica is { } number && groups.Any(group => number < 1 || number > _placement.Members(group.Key).Count))
             throw new ArgumentException($"There is no replica {number}; the first one is 1.");
         _underWay++;
         var recorded = past is null ? _history.Begin(_history.FreeName(Self.Name), NextName()) : null;
         var (at, values) = (past ?? ReadTime(), new Dictionary<string, Dated>());
-        if (!_rules.ReadAtLatest && past is null) Note($"trusts its own clock for {recorded?.Name}'s timestamp");
+        if (!_rules.ReadAtLatest && past is null) Note(new OwnClockTrusted(recorded?.Name));
         if (!_rules.ReadSnapshots) Note($"picks a new timestamp for each read of {recorded?.Name}");
         foreach (var group in groups)
         {
@@ -148,7 +148,7 @@ public sealed class SpannerClient : GroupClient<SpannerClient>
 
     private async Task<SnapshotReply?> AskAny(string group, SnapshotRead read, int? replica)
     {
-        var (members, until, tries) = (_cluster.Members(group), Now + _options.ClientPatience, new Tries());
+        var (members, until, tries) = (_placement.Members(group), Now + _options.ClientPatience, new Tries());
         while (Now < until)
         {
             var asked = replica is { } number ? members[number - 1] : Random.Pick(members);
@@ -161,7 +161,7 @@ public sealed class SpannerClient : GroupClient<SpannerClient>
     private async Task<bool?> Try(Ticket ticket, Func<SpannerTransaction, Task> code)
     {
         var recorded = _history.Begin(_history.FreeName(Self.Name), ticket.Name);
-        var transaction = new SpannerTransaction(ticket, _cluster.GroupOf, Read);
+        var transaction = new SpannerTransaction(ticket, _placement.GroupOf, Read);
         var isWhole = false;
         try
         {
@@ -177,7 +177,7 @@ public sealed class SpannerClient : GroupClient<SpannerClient>
             if (!isWhole)
             {
                 recorded.Abort();
-                var members = transaction.Groups.SelectMany(_cluster.Members);
+                var members = transaction.Groups.SelectMany(_placement.Members);
                 foreach (var member in members) Send(member, new Rollback(ticket.Name));
             }
         }
@@ -191,7 +191,7 @@ public sealed class SpannerClient : GroupClient<SpannerClient>
 
         async Task<long> Read(SpannerTransaction transaction, string key)
         {
-            var group = _cluster.GroupOf(key);
+            var group = _placement.GroupOf(key);
             if (await Ask<Message>(
                 group, new Read(ticket, key)) is not ReadReply { Value: var value, Session: var session })
             {
@@ -217,6 +217,6 @@ public sealed class SpannerClient : GroupClient<SpannerClient>
 
         CommitRequest ShareOf(string group) =>
             new(transaction.Ticket, groups[0], groups.Count, transaction.Sessions.GetValueOrDefault(group),
-                transaction.Writes.Where(write => _cluster.GroupOf(write.Key) == group).ToDictionary());
+                transaction.Writes.Where(write => _placement.GroupOf(write.Key) == group).ToDictionary());
     }
 }

@@ -137,7 +137,7 @@ internal sealed partial class SpannerServer
     {
         var turn = _locks.Take(key, ticket, isExclusive);
         var holders = Held.Where(held => held.Key == key).Select(held => held.Holder).Except([ticket.Name]);
-        if (!turn.IsCompleted) Note($"makes {ticket.Name} wait: {holders.FirstOrDefault()} holds {key}");
+        if (!turn.IsCompleted && IsRead) Note(new LockAwaited(ticket.Name, holders.FirstOrDefault(), key));
         return turn;
     }
 
@@ -198,7 +198,7 @@ internal sealed partial class SpannerServer
         foreach (var key in request.Writes.Keys) isWhole &= await Lock(key, request.Ticket, isExclusive: true);
         if (life != Life) return;
         isWhole &= _open.GetValueOrDefault(name) == work;
-        if (!isWhole && !rules.RefuseLostLocks) Note($"accepts {name}, which has lost its locks");
+        if (!isWhole && !rules.RefuseLostLocks) Note(new LostLocksAccepted(name));
         isWhole |= !rules.RefuseLostLocks;
         if (request.Coordinator == group) await Coordinate(request, isWhole, arrived);
         else if (isWhole) await PrepareFor(request);

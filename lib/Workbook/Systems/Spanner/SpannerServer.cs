@@ -33,7 +33,7 @@ internal sealed record Decision(string Name, TimeSpan At, bool IsCommitted, IRea
 /// <param name="clock">Its clock.</param>
 /// <param name="rules">The precautions.</param>
 /// <param name="options">The timeouts.</param>
-/// <param name="served">The checker that watches this replica's reads and writes.</param>
+/// <param name="observer">Hears of this replica's reads and writes.</param>
 internal sealed partial class SpannerServer(
     string group,
     Groups groups,
@@ -41,7 +41,7 @@ internal sealed partial class SpannerServer(
     TrueTime clock,
     SpannerRules rules,
     SpannerOptions options,
-    ServedVersions served)
+    IVersionObserver observer)
     : GroupMember<SpannerEntry>(groups)
 {
     private static readonly TimeSpan Tick = TimeSpan.FromTicks(1);
@@ -119,7 +119,7 @@ internal sealed partial class SpannerServer(
     /// </summary>
     private async Task Answer(SnapshotRead read, Sender from)
     {
-        if (rules.WaitForSafeTime && SafeTime < read.At) Note($"makes {from.Node} wait: safe time is {Text(SafeTime)}");
+        if (rules.WaitForSafeTime && SafeTime < read.At) Note(new SafeTimeAwaited(from.Node.Name, SafeTime));
         var until = Now + options.ClientPatience;
         while (rules.WaitForSafeTime && SafeTime < read.At)
         {
@@ -130,12 +130,11 @@ internal sealed partial class SpannerServer(
                 await Sleep(_logged < read.At ? options.RetryAfter : options.Often);
         }
 
-        if (_logged < read.At)
-            Note($"serves {string.Join(", ", read.Keys)} as of {Text(read.At)}, but its log ends at {Text(_logged)}");
+        if (_logged < read.At) Note(new ServedBeyondLog(read, _logged));
         foreach (var undecided in _prepared.Values.Where(prepare => prepare.At <= read.At))
             Note($"answers as of {Text(read.At)}, although {undecided.Name} is undecided");
         var values = read.Keys.Select(key => VersionAt(key, read.At)).ToList();
-        foreach (var (key, value) in read.Keys.Zip(values)) served.Served(key, read.At, value);
+        foreach (var (key, value) in read.Keys.Zip(values)) observer.Served(key, read.At, value);
 
         // A replica may have a commit before its commit wait is over, and must not show it early.
         await Passed(values.Max(value => value.At));
@@ -155,8 +154,7 @@ internal sealed partial class SpannerServer(
             var value = new Dated(number, end.At, end.Name);
             Believe(_isRuleOff || value.At > _versions[key][^1].At);
             _versions[key].Add(value);
-            served.Written(key, value);
-            if (served.Missed?.Key == key) Note($"stores {end.Name}'s {key} = {number} at {Text(end.At)}");
+            observer.Stored(Self, key, value);
         }
     }
 
@@ -182,7 +180,7 @@ internal sealed partial class SpannerServer(
         return at;
     }
 
-    private static string Text(TimeSpan time) => SpannerPictures.Text(time);
+    private static string Text(TimeSpan time) => TrueTime.Text(time);
 
     private static TimeSpan Max(TimeSpan first, TimeSpan second) => first > second ? first : second;
 

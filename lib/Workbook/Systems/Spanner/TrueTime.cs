@@ -38,6 +38,9 @@ public sealed class TrueTime(Func<Instant> truth, TrueTimeOptions options, doubl
 
     /// <summary>Whether that time has surely passed.</summary>
     public bool After(TimeSpan time) => Now().Earliest > time;
+
+    /// <summary>A timestamp as traces and pictures show it, in milliseconds.</summary>
+    internal static string Text(TimeSpan time) => $"{time.TotalMilliseconds:0.#}";
 }
 
 /// <summary>

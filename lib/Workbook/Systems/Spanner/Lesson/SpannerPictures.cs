@@ -12,7 +12,7 @@ internal static class SpannerPictures
         Title = "Spanner",
         Shows = message => message is not (RaftMessage or AskAnother or Advance or Advanced or Rollback),
         Label = LabelOf,
-        Mark = record => record.Text!.Split(':')[0],
+        Mark = record => record.Event is Wait wait ? wait.Brief : record.Text,
         Narrates = record => record.Kind == TraceKind.Note
             ? $"{record.Node} {record.Text}"
             : Narrate(record.Message, record.Node, record.Peer),
@@ -56,6 +56,5 @@ internal static class SpannerPictures
         _ => message.GetType().Name,
     };
 
-    /// <summary>A timestamp, in milliseconds.</summary>
-    public static string Text(TimeSpan time) => $"{time.TotalMilliseconds:0.#}";
+    private static string Text(TimeSpan time) => TrueTime.Text(time);
 }

@@ -7,15 +7,12 @@ namespace Workbook.Spanner;
 /// <summary>Lecture 13's stage: one record in three cities whose clocks disagree (§4.1).</summary>
 public sealed class SpannerStage() : SystemStage<SpannerCluster, SpannerRules>(SpannerRules.Table)
 {
-    private const string Key = "x", BrokenClock = "its clock breaks";
+    internal const string Key = "x";
 
     /// <summary>About ten times the paper's ε, so that a reader can act within it.</summary>
     private static readonly TimeSpan Error = 50.Milliseconds();
 
-    private readonly Dictionary<long, TimeSpan> _stamps = new() { [SpannerCluster.Initially] = TimeSpan.Zero };
-    private readonly Dictionary<Process, (Instant Since, TimeSpan Stamp)> _commitWaits = [];
-    private readonly HashSet<Message> _sent = new(ReferenceEqualityComparer.Instance);
-    private readonly HashSet<Message> _reads = [];
+    private SpannerNarrator _narrator = null!;
     private long _written = SpannerCluster.Initially;
     private long _done = SpannerCluster.Initially;
     private Violation? _staleRead;
@@ -53,7 +50,7 @@ public sealed class SpannerStage() : SystemStage<SpannerCluster, SpannerRules>(S
         new("A1", "break clock", _ =>
         {
             Cluster.Clock("A1").Ahead = 6;
-            Run.Fault("A1", BrokenClock);
+            Run.Fault("A1", new ClockBroken());
             return Task.FromResult("");
         }),
     ];
@@ -83,7 +80,8 @@ public sealed class SpannerStage() : SystemStage<SpannerCluster, SpannerRules>(S
                 112ms c2 read x — The write is done, and A2 has never heard of it.
                 """,
             Stopped = record => record is { Kind: TraceKind.Delivered, Message: SnapshotRead read }
-                && Server(record.Node) is { } copy && copy.SafeTime < read.At && copy.Newest(Key).At < _stamps[_done]
+                && Cluster.ServerOn(record.Node) is { } copy && copy.SafeTime < read.At
+                && copy.Newest(Key).At < _narrator.Stamps[_done]
                     ? $"A2 makes c2 wait. It is asked about time {Text(read.At)}, but it is sure to have "
                         + $"all writes only up to {Text(copy.SafeTime)}, its safe time."
                     : null,
@@ -99,7 +97,7 @@ public sealed class SpannerStage() : SystemStage<SpannerCluster, SpannerRules>(S
                 25ms c2 read x — Read before that time has come.
                 """,
             Stopped = record => record is { Kind: TraceKind.Delivered, Message: SnapshotRead { At.Ticks: > 0 } read }
-                && _commitWaits.Values.Any(wait => read.At < wait.Stamp) && !IsBroken("A1")
+                && _narrator.CommitWaits.Values.Any(wait => read.At < wait.Stamp) && !IsBroken("A1")
                     ? "c2 gets the old value, but the write had not finished: commit wait held “done” back. "
                         + "A read that begins after “done” always gets a later timestamp."
                     : null,
@@ -117,10 +115,6 @@ public sealed class SpannerStage() : SystemStage<SpannerCluster, SpannerRules>(S
                 """,
         },
     ];
-
-    private bool ReadsAtLatest => Without != nameof(SpannerRules.ReadAtLatest);
-
-    private bool WaitsToCommit => Without != nameof(SpannerRules.CommitWait);
 
     /// <summary>A1 is elected over an instant network, so that timestamps begin near 0.</summary>
     protected override SpannerCluster Boot(Schedule schedule, SpannerRules rules)
@@ -140,6 +134,7 @@ public sealed class SpannerStage() : SystemStage<SpannerCluster, SpannerRules>(S
             world.Run.Network.SetDelay(from, to, Delay.Constant(1.Milliseconds()));
         foreach (var node in world.Run.Nodes)
             world.Clock(node.Id).Ahead = node.Id.Name switch { "A1" => 0.8, "c2" => -0.8, _ => 0 };
+        _narrator = new(world, rules);
         return world;
     }
 
@@ -149,59 +144,27 @@ public sealed class SpannerStage() : SystemStage<SpannerCluster, SpannerRules>(S
     {
         var ahead = (Cluster.Clock(process.Self).Ahead * Error).TotalMilliseconds;
         Chip[] clock = ahead == 0 ? [] : [new($"{ahead:+0;−0} ms", IsBroken(process.Self) ? 5 : null)];
-        if (Server(process.Self) is not { } server)
+        if (Cluster.ServerOn(process.Self) is not { } server)
             return new MachineLook(process.Self == "c1" ? "in Paris" : "in London").With("clock", clock);
         var look = server.Life > 0
             ? new MachineLook("leader", Emphasis.Leader)
             : new($"safe up to {Text(server.SafeTime)}");
-        if (_commitWaits.TryGetValue(server, out var wait) && Left(server, wait.Stamp) is { Ticks: >= 0 } left)
+        if (_narrator.CommitWaits.TryGetValue(server, out var wait)
+            && _narrator.Left(server, wait.Stamp) is { Ticks: >= 0 } left)
+        {
             look = look with { Status = "commit wait", Countdown = (wait.Since, Run.Now + left - wait.Since) };
+        }
+
         var versions = server.Versions(Key).TakeLast(2)
             .Select(version => new Chip($"{version.Number}@{Text(version.At)}", (int)version.Number % 5));
         return look.With(Key, versions).With("clock", clock);
     }
 
-    protected internal override string? Label(Message message) => message switch
-    {
-        CommitRequest request => $"x = {request.Writes[Key]}",
-        Decided outcome => outcome.IsCommitted ? "done" : "try again",
-        SnapshotRead read => $"x at time {Text(read.At)}?",
-        SnapshotReply reply => $"x = {reply.Values[0].Number}",
-        Advance advance => _sent.Contains(advance) ? "" : $"anything up to {Text(advance.To)}?",
-        AppendEntries append when Carries(append, nameof(Decision)) => "new version",
-        AppendEntries append when Carries(append, nameof(Promise)) => "that is all",
-        AppendEntries or RequestVote or AskAnother => "",
-        _ => null,
-    };
+    protected internal override string? Label(Message message) => _narrator.Label(message);
 
-    protected internal override string? Explain(TraceRecord record)
-    {
-        if (record is { Kind: TraceKind.Sent, Message: Advance advance }) _sent.Add(advance);
-        if (record is { Kind: TraceKind.Sent, Message: SnapshotRead { At.Ticks: not 0 } read } && _sent.Add(read))
-        {
-            return $"c2 takes no lock. It asks for x as of time {Text(read.At)}, "
-                + (ReadsAtLatest ? "its clock plus the largest possible error." : "which its clock shows.");
-        }
+    protected internal override string? Explain(TraceRecord record) => _narrator.Explain(record);
 
-        if (record.Node.Name is null || Server(record.Node) is not { } server) return null;
-        return NewVersion(server) ?? (record.Kind, record.Message) switch
-        {
-            (TraceKind.Fault, _) when record.Text == BrokenClock =>
-                "A1's clock is now 300 ms fast, but A1 still believes that it is at most 50 ms wrong.",
-            (TraceKind.State, _) when Run.Process<Replica>(record.Node).Raft.GetState().IsLeader =>
-                $"{server.Self} has won an election. From now on, the timestamps of writes come from its clock.",
-            (TraceKind.Sent, Decided { IsCommitted: true } done) when _sent.Add(done) && WaitsToCommit =>
-                $"{server.Self}'s clock is now 50 ms past {Text(done.At)}, so it trusts that this time is over, "
-                    + "and says “done”.",
-            (TraceKind.Delivered, SnapshotRead asked) when _reads.Add(asked) => Reading(server, asked.At),
-            _ => null,
-        };
-    }
-
-    private static string Text(TimeSpan stamp) => $"{stamp.TotalMilliseconds:0}";
-
-    private static bool Carries(AppendEntries append, string kind) =>
-        append.Entries.Any(entry => entry.Command.Contains(kind, StringComparison.Ordinal));
+    private static string Text(TimeSpan stamp) => SpannerNarrator.Text(stamp);
 
     private async Task<string> Write(SpannerClient client)
     {
@@ -212,19 +175,20 @@ public sealed class SpannerStage() : SystemStage<SpannerCluster, SpannerRules>(S
             return Task.CompletedTask;
         });
         if (outcome != true) return outcome is null ? "outcome unknown" : "aborted";
-        if (_stamps[number] > _stamps[_done]) _done = number;
-        _isDoneWithoutParis |= Server("A1") is not { } paris || paris.Newest(Key).At < _stamps[number];
+        if (_narrator.Stamps[number] > _narrator.Stamps[_done]) _done = number;
+        _isDoneWithoutParis |= Cluster.ServerOn("A1") is not { } paris
+            || paris.Newest(Key).At < _narrator.Stamps[number];
         return "done";
     }
 
     private async Task<string> Read(SpannerClient client, TimeSpan? past)
     {
         var (done, clock) = (_done, Cluster.Clock(client.Self));
-        var at = ReadsAtLatest ? clock.Now().Latest : clock.Reading;
+        var at = Without == nameof(SpannerRules.ReadAtLatest) ? clock.Reading : clock.Now().Latest;
         if (await client.Look([Key], replica: 2, past) is not [var number]) return "timed out";
-        if (past is null && _stamps[number] < _stamps[done])
+        if (past is null && _narrator.Stamps[number] < _narrator.Stamps[done])
         {
-            _isStampTooEarly = at < _stamps[done];
+            _isStampTooEarly = at < _narrator.Stamps[done];
             var sentence = $"c2 reads the old x = {number}, but x = {done} was done before it asked.";
             _staleRead =
                 new(SpannerGuarantees.ExternalConsistency, sentence) { Headline = "c2 misses a finished write" };
@@ -233,32 +197,5 @@ public sealed class SpannerStage() : SystemStage<SpannerCluster, SpannerRules>(S
         return $"{number}";
     }
 
-    private string? NewVersion(SpannerServer server)
-    {
-        var known = _stamps.Count;
-        foreach (var version in server.Versions(Key)) _stamps.TryAdd(version.Number, version.At);
-        if (_stamps.Count == known) return null;
-        var (number, at, _) = server.Newest(Key);
-        var stored = $"A majority has x = {number}, with timestamp {Text(at)}.";
-        if (Left(server, at) < TimeSpan.Zero) return stored;
-        if (!WaitsToCommit) return $"{stored} That time may still be in the future, but {server.Self} does not wait.";
-        _commitWaits[server] = (Run.Now, at);
-        return $"{stored} That time may still be in the future, so {server.Self} holds its answer back: commit wait.";
-    }
-
-    private string Reading(SpannerServer copy, TimeSpan at)
-    {
-        var safe = $"{copy.Self} is sure to have all writes up to {Text(copy.SafeTime)}, its safe time.";
-        if (at <= copy.SafeTime) return $"{safe} That covers time {Text(at)}, so it needs no other city.";
-        return Without == nameof(SpannerRules.WaitForSafeTime)
-            ? $"{safe} It may have missed later ones, but answers anyway."
-            : $"{safe} Before it answers, the leader must confirm that nothing is missing up to {Text(at)}.";
-    }
-
-    /// <summary>The time until a server is sure that a timestamp has passed.</summary>
-    private TimeSpan Left(SpannerServer server, TimeSpan stamp) => stamp - Cluster.Clock(server.Self).Now().Earliest;
-
     private bool IsBroken(NodeId clock) => Cluster.Clock(clock).Ahead > 1;
-
-    private SpannerServer? Server(NodeId name) => (Run[name].Process as Replica)?.Service as SpannerServer;
 }

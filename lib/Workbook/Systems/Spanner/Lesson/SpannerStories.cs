@@ -187,7 +187,7 @@ public static class SpannerStories
         return bank.Transact(Set("x", 1)).RunFor(Pause).Wait("c2", client => client.Look(["x"], leader));
     }
 
-    private static string Text(TimeSpan time) => SpannerPictures.Text(time);
+    private static string Text(TimeSpan time) => TrueTime.Text(time);
 
     private static Func<SpannerTransaction, Task> Set(string key, long number) => transaction =>
     {

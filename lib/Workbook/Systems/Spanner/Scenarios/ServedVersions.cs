@@ -6,7 +6,7 @@ namespace Workbook.Spanner;
 /// Checks from outside that the past does not change. Once a record was read as of some time, no
 /// write to it may get a timestamp up to that time.
 /// </summary>
-internal sealed class ServedVersions
+internal sealed class ServedVersions(Simulation run) : IVersionObserver
 {
     private readonly Dictionary<string, List<(TimeSpan At, TimeSpan Version)>> _served = [];
 
@@ -22,7 +22,18 @@ internal sealed class ServedVersions
         served.Add((at, value.At));
     }
 
-    public void Written(string key, Dated value)
+    /// <summary>A write to the record whose past has changed goes into the trace.</summary>
+    public void Stored(NodeId replica, string key, Dated value)
+    {
+        Check(key, value);
+        if (Missed?.Key != key) return;
+        run.Record(TraceKind.Note, replica, FormattableString.Invariant(
+            $"stores {value.Writer}'s {key} = {value.Number} at {Text(value.At)}"));
+    }
+
+    private static string Text(TimeSpan time) => TrueTime.Text(time);
+
+    private void Check(string key, Dated value)
     {
         if (Wrong is not null || !_served.TryGetValue(key, out var served)) return;
         var missed = served.Find(read => read.Version < value.At && value.At <= read.At);
@@ -30,7 +41,5 @@ internal sealed class ServedVersions
         Missed = (key, missed.At, value.Writer);
         Wrong = new(SpannerGuarantees.StableSnapshots, $"A client has already read {key} as of {Text(missed.At)}, "
             + $"and did not get this version from {Text(value.At)}.");
-
-        static string Text(TimeSpan time) => SpannerPictures.Text(time);
     }
 }

@@ -23,27 +23,27 @@ internal static class SpannerGuarantees
         "Once the faults are over, every transaction ends and releases its locks.",
         "A transaction waits forever");
 
-    private const string Wait = "makes";
-
-    private static readonly TransactionEvidence Evidence = new(Returns, Wait);
+    private static readonly TransactionEvidence Evidence = new(Returns, IsWait);
 
     /// <summary>An anomaly that clients saw comes before any other violation.</summary>
     public static SceneRun Judge(SceneRun played, TransactionHistory history, ServedVersions served) =>
         Evidence.Judge(played, history, ExternalConsistency)
         ?? played.ShownBy(trace => served.Missed is var (key, at, writer)
             ? ChangedPast(trace, key, at, writer)
-            : trace.Remarks(Wait).DistinctBy(remark => remark.Text).TakeLast(4));
+            : trace.Where(IsWait).DistinctBy(remark => remark.Text).TakeLast(4));
 
     private static IEnumerable<TraceRecord> ChangedPast(
         List<TraceRecord> trace, string key, TimeSpan at, string? writer) =>
     [
-        .. trace.Remarks().Except(trace.Remarks(Wait)).RemarksOn([writer, SpannerPictures.Text(at)], key).Take(2),
+        .. trace.Remarks().Where(remark => !IsWait(remark)).RemarksOn([writer, TrueTime.Text(at)], key).Take(2),
         .. trace.Remarks().TakeLast(1),
         .. trace.Arrivals(message => message is SnapshotRead read && read.At == at && read.Keys.Contains(key)),
         .. trace.Arrivals(message => message is CommitRequest request
             && request.Ticket.Name == writer
             && request.Writes.ContainsKey(key)).TakeLast(1),
     ];
+
+    private static bool IsWait(TraceRecord record) => record.Event is Wait;
 
     private static bool Returns(Message message, string key) => message switch
     {

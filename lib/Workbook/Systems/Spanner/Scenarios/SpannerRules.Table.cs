@@ -32,10 +32,22 @@ public sealed partial record SpannerRules
             SpannerScenes.Bank },
         { nameof(WoundWait), "§4.2.1", "two transactions wait for each other forever", SpannerScenes.Bank },
         { nameof(AdvanceWhenIdle), "§4.2.4", "a reader waits for a write that never comes", SpannerScenes.Bank },
-        new Cure(nameof(ReadAtLatest), "the reader takes the latest time that it could be", "own clock"),
-        new Cure(nameof(ReadSnapshots), "c2 asks for y as of the same time as x", "goes on"),
-        new Cure(nameof(RefuseLostLocks), "the group aborts that transaction", "lost its locks"),
-        new Cure(nameof(WaitForSafeTime), "the replica waits until its log reaches that time", "serves"),
+        new Cure(nameof(ReadAtLatest), "the reader takes the latest time that it could be")
+        {
+            When = record => record.Event is OwnClockTrusted,
+        },
+        new Cure(nameof(ReadSnapshots), "c2 asks for y as of the same time as x")
+        {
+            When = record => record.Message is SnapshotRead { Keys: ["y"] },
+        },
+        new Cure(nameof(RefuseLostLocks), "the group aborts that transaction")
+        {
+            When = record => record.Event is LostLocksAccepted,
+        },
+        new Cure(nameof(WaitForSafeTime), "the replica waits until its log reaches that time")
+        {
+            When = record => record.Event is ServedBeyondLog,
+        },
         new Cure(nameof(WoundWait), "the older transaction aborts the younger one, and takes its lock"),
     };
 
