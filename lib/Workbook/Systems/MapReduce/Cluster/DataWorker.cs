@@ -87,7 +87,7 @@ public class DataWorker(WorkerSettings settings) : MapReduceWorker(settings.Coor
         for (var reduce = 0; reduce < result.Segments.Count; reduce++)
             Disk.Write(SegmentFile(order.Map, reduce), result.Segments[reduce]);
         _mapsDone.Add(order.Map);
-        Note($"map {order.Map} done");
+        Note(new TaskDone(TaskKind.Map, order.Map));
         await Ask<Noted>(new MapFinished(order.Map, order.Attempt, Session));
     }
 
@@ -105,7 +105,7 @@ public class DataWorker(WorkerSettings settings) : MapReduceWorker(settings.Coor
         var result = await Compute(() => _job.RunReduceTask(segments));
         await Write(order, result.Output);
         Input = null;
-        Note($"reduce {order.Reduce} done");
+        Note(new TaskDone(TaskKind.Reduce, order.Reduce));
         await Ask<Noted>(new ReduceFinished(order.Reduce, order.Attempt, Session));
     }
 
@@ -166,7 +166,7 @@ public class DataWorker(WorkerSettings settings) : MapReduceWorker(settings.Coor
     {
         var final = $"mr-out-{order.Reduce}";
         var file = Rules.AtomicRename ? $"{final}.{Self.Name.Replace(':', '-')}.{Session}.{order.Attempt}" : final;
-        Note($"writes {(Rules.AtomicRename ? "a temporary file" : final)}");
+        Note(new OutputBegun(order.Reduce, IsTemporary: Rules.AtomicRename));
         _files.Create(file);
         var chunk = Math.Max(1, (output.Length + settings.Costs.Chunks - 1) / settings.Costs.Chunks);
         for (var from = 0; from < output.Length; from += chunk)

@@ -41,7 +41,7 @@ public sealed record CoordinatorSettings(JobDescription Description)
 /// reassigns the tasks of dead workers. It is a single process, so the job fails when it dies
 /// (§3.3).
 /// </summary>
-public sealed partial class MapReduceCoordinator : Process
+public sealed class MapReduceCoordinator : Process
 {
     private readonly CoordinatorSettings _settings;
     private readonly bool _isRuleOff;
@@ -51,6 +51,10 @@ public sealed partial class MapReduceCoordinator : Process
     private readonly List<TaskAttempt> _attempts = [];
     private readonly TaskAttempt?[] _madeBy;
     private readonly HashSet<NodeId> _knowTheJob = [];
+    private readonly List<WorkerState> _workers = [];
+    private readonly Dictionary<NodeId, WorkerState> _workersByNode = [];
+    private readonly Queue<WaitingSlot> _waitingForMap = [];
+    private readonly Queue<WaitingSlot> _waitingForReduce = [];
     private readonly TaskCompletionSource _ended = new();
 
     /// <summary>A coordinator for one job.</summary>
@@ -167,7 +171,7 @@ public sealed partial class MapReduceCoordinator : Process
 
         var isFirst = !_maps.IsCompleted(finished.Map);
         End(attempt, isFirst ? AttemptOutcome.Completed : AttemptOutcome.TooLate);
-        if (!isFirst) Note($"{(Rules.FirstCompletionOnly ? "ignores" : "accepts")} the duplicate");
+        if (!isFirst) Note(new DuplicateReported(IsAccepted: !Rules.FirstCompletionOnly));
         if (!isFirst && Rules.FirstCompletionOnly) return;
 
         _outputs.Add(new MapOutput(finished.Map, from, finished.Session));
@@ -207,7 +211,7 @@ public sealed partial class MapReduceCoordinator : Process
         End(attempt, isFirst ? AttemptOutcome.Completed : AttemptOutcome.TooLate);
         if (!isFirst || Failure is not null) return;
         _reduces.Complete(finished.Reduce);
-        if (IsDone) Finish("done");
+        if (IsDone) Finish();
         else Assign();
     }
 
@@ -222,7 +226,7 @@ public sealed partial class MapReduceCoordinator : Process
         }
 
         Failure = failed.Reason;
-        Finish($"failed: {failed.Reason}");
+        Finish();
     }
 
     /// <summary>
@@ -237,10 +241,10 @@ public sealed partial class MapReduceCoordinator : Process
             : null;
     }
 
-    private void Finish(string how)
+    private void Finish()
     {
         Believe(_isRuleOff || !Ended.IsCompleted);
-        Became(how);
+        Became(new JobEnded(Failure));
         Finished?.Invoke();
         _ended.SetResult();
         foreach (var slot in _waitingForMap.Concat(_waitingForReduce)) slot.From.Reply(new JobIsDone());
@@ -260,4 +264,156 @@ public sealed partial class MapReduceCoordinator : Process
     }
 
     private TaskBoard Board(TaskKind kind) => kind == TaskKind.Map ? _maps : _reduces;
+
+    private Queue<WaitingSlot> Waiting(TaskKind kind) => kind == TaskKind.Map ? _waitingForMap : _waitingForReduce;
+
+    // Assigning tasks (§3.1 step 2, §3.4 locality, §3.6 backup tasks).
+
+    /// <summary>
+    /// Gives tasks to waiting slots, in the order of their requests: first maps, then reduces.
+    /// </summary>
+    private void Assign()
+    {
+        foreach (var kind in (ReadOnlySpan<TaskKind>)[TaskKind.Map, TaskKind.Reduce])
+        {
+            while (Waiting(kind).TryPeek(out var slot))
+            {
+                if (!slot.IsCurrent)
+                {
+                    Waiting(kind).Dequeue();
+                    continue;
+                }
+
+                if (!TryChoose(slot.Worker, kind, out var task, out var isLocal)) break;
+                Waiting(kind).Dequeue();
+                slot.Worker.Slots[(int)kind] = null;
+                HandOut(kind, task, slot, isLocal);
+            }
+        }
+    }
+
+    private bool TryChoose(WorkerState worker, TaskKind kind, out int task, out bool isLocal)
+    {
+        var board = Board(kind);
+        if (board.TryTakeIdle(worker.Node, out task, out isLocal)) return true;
+        return Rules.BackupTasks && IsCloseToCompletion(board) && board.Backups < _settings.MostBackups * board.Count
+            && board.TryFindStraggler(worker.Node, Now - _settings.BackupAfter, out task);
+    }
+
+    /// <summary>
+    /// Reduce tasks get backups only after all maps are done. Until then they are waiting, not
+    /// slow.
+    /// </summary>
+    private bool IsCloseToCompletion(TaskBoard board) =>
+        board.Completed >= _settings.BackupWhenDone * board.Count
+        && (board.Kind == TaskKind.Map || _maps.Completed == _maps.Count);
+
+    private void HandOut(TaskKind kind, int task, WaitingSlot slot, bool isLocal)
+    {
+        Believe(_isRuleOff || !Board(kind).IsCompleted(task));
+        Believe(_isRuleOff || slot.Worker.Current[(int)kind]?.Outcome != AttemptOutcome.Running);
+        var isBackup = Board(kind).Running[task].Count > 0;
+        var attempt = new TaskAttempt(_attempts.Count, kind, task, slot.Worker.Node, slot.Worker.Session, Now)
+        {
+            IsLocal = isLocal,
+            IsBackup = isBackup,
+        };
+        _attempts.Add(attempt);
+        Board(kind).Begin(attempt);
+        slot.Worker.Current[(int)kind] = attempt;
+        Message order = kind == TaskKind.Map
+            ? new RunMap(task, attempt.Number, isLocal)
+            : new RunReduce(task, attempt.Number);
+        slot.From.Reply(order);
+    }
+
+    // Detecting dead workers, and running their lost work again (§3.3).
+
+    /// <summary>
+    /// Records a sign of life. A higher session number means that the worker has restarted. Returns
+    /// null for a late message from an older session.
+    /// </summary>
+    private WorkerState? Hear(NodeId node, long session)
+    {
+        if (_workersByNode.TryGetValue(node, out var worker) && session < worker.Session) return null;
+        if (worker?.Session == session)
+        {
+            worker.LastHeard = Now;
+            if (!worker.IsDead) return worker;
+            worker.IsDead = false;
+            Note(new WorkerReturned(node));
+            return worker;
+        }
+
+        if (worker is { IsDead: false }) PresumeDead(worker, hasRestarted: true);
+        worker = new WorkerState(node, session) { LastHeard = Now };
+        _workers.RemoveAll(old => old.Node == node);
+        _workers.Add(worker);
+        _workersByNode[node] = worker;
+        return worker;
+    }
+
+    private void PingWorkers()
+    {
+        if (IsDone || Failure is not null) return;
+        foreach (var worker in _workers.ToArray())
+        {
+            if (!worker.IsDead && Now - worker.LastHeard > _settings.WorkerTimeout)
+                PresumeDead(worker, hasRestarted: false);
+            Send(worker.Node, new Ping());
+        }
+
+        // A task can become slow without any message, so we look for stragglers here, too.
+        if (_settings.BackupAfter > TimeSpan.Zero) Assign();
+        After(_settings.PingEvery, PingWorkers);
+    }
+
+    private void PresumeDead(WorkerState worker, bool hasRestarted)
+    {
+        worker.IsDead = true;
+        Note(new WorkerPresumedDead(worker.Node, hasRestarted));
+        foreach (var attempt in worker.Current) TakeBack(attempt);
+        RerunLostMaps();
+        Assign();
+    }
+
+    private void TakeBack(TaskAttempt? attempt)
+    {
+        if (attempt is not { Outcome: AttemptOutcome.Running }) return;
+        End(attempt, AttemptOutcome.Lost);
+        var board = Board(attempt.Kind);
+        if (board.Running[attempt.Task].Count == 0 && !board.IsCompleted(attempt.Task)) board.MakeIdle(attempt.Task);
+    }
+
+    /// <summary>
+    /// Runs finished maps again if their output is on a dead worker. That is unnecessary if every
+    /// reduce task has finished, or has fetched all its input on a live worker.
+    /// </summary>
+    private void RerunLostMaps()
+    {
+        if (!SomeReduceNeedsInput()) return;
+        for (var map = 0; map < _maps.Count; map++)
+        {
+            if (_madeBy[map] is not { } attempt || IsAlive(attempt)) continue;
+            Believe(_isRuleOff || _maps.IsCompleted(map));
+            attempt.Outcome = AttemptOutcome.OutputLost;
+            if (!Rules.RerunCompletedMaps) continue;
+            _madeBy[map] = null;
+            _maps.MakeIdle(map);
+        }
+    }
+
+    private bool IsAlive(TaskAttempt attempt) =>
+        _workersByNode[attempt.Worker] is { IsDead: false } worker && worker.Session == attempt.Session;
+
+    private bool SomeReduceNeedsInput()
+    {
+        for (var reduce = 0; reduce < _reduces.Count; reduce++)
+        {
+            if (!_reduces.IsCompleted(reduce) && !_reduces.Running[reduce].Exists(attempt => attempt.HasInput))
+                return true;
+        }
+
+        return false;
+    }
 }

@@ -158,7 +158,7 @@ public abstract class MapReduceWorker(NodeId coordinator) : Process
     {
         if (HasLeft) return;
         HasLeft = true;
-        Became("gone home");
+        Became(new WorkerLeft());
         Left?.Invoke();
     }
 }

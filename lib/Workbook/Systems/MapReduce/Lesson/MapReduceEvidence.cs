@@ -25,7 +25,7 @@ internal sealed class MapReduceEvidence(MapReduceCluster cluster)
     /// <summary>Looks for the harm that the missing rule allows.</summary>
     public void MissingRule()
     {
-        if (cluster.Status != "done") LostOutput();
+        if (!cluster.IsDone) LostOutput();
         else if (!cluster.Rules.SamePartitionEverywhere) Scattered();
         else if (!cluster.Rules.ReduceWaitsForAllMaps) EarlyReduce();
         else if (!cluster.Rules.FirstCompletionOnly) CountedTwice();
@@ -45,6 +45,7 @@ internal sealed class MapReduceEvidence(MapReduceCluster cluster)
             fetch => $"Reduce {Segment(fetch).Reduce} fetches the number from {fetch.Peer}.");
         TellCrash(first);
         Tell(last, $"{last.Peer} runs map {map} again, and draws a different number.");
+        RuleActsAt([last]);
         Tell(fetches.TakeLast(1), fetch => $"Reduce {Segment(fetch).Reduce} fetches the new number.");
     }
 
@@ -59,6 +60,7 @@ internal sealed class MapReduceEvidence(MapReduceCluster cluster)
             var many => $"averages its lengths for “{_key}” ({string.Join(", ", many)}) two at a time, "
                 + "and sends a single number.",
         });
+        RuleActsAt(fetches.Where(fetch => lengths(Segment(fetch).Map, _key!).Count != 1));
         Tell(fetches.Take(1).SelectMany(Finish), _ => "The reduce task gives each number the same weight.");
     }
 
@@ -74,7 +76,7 @@ internal sealed class MapReduceEvidence(MapReduceCluster cluster)
         Tell(orders.Skip(1).Take(1), order => $"{order.Node} is idle, so it gets map {map}, too.");
         Tell(first, $"{first.Peer} is the first to report that map {map} is done.");
         Tell(twice.Last(), $"{reducer} fetches the output of map {map} a second time, and counts its words again.");
-        Tell(After(second).Where(record => record.Text == "accepts the duplicate").Take(1),
+        Tell(After(second).Where(record => record.Event is DuplicateReported { IsAccepted: true }).Take(1),
             _ => "The coordinator accepts the second report as well, so reduce tasks will fetch from both workers.");
     }
 
@@ -97,7 +99,10 @@ internal sealed class MapReduceEvidence(MapReduceCluster cluster)
         Tell(_records.Find(record => record.Kind == TraceKind.Sent && record.MessageId == start.MessageId),
             $"Reduce {reduce} starts to add up, without waiting for the rest.");
         var mark = _view.Mark;
-        _view = _view with { Mark = record => record.Text == "ignores the duplicate" ? null : mark(record) };
+        _view = _view with
+        {
+            Mark = record => record.Event is DuplicateReported { IsAccepted: false } ? null : mark(record),
+        };
     }
 
     private void Scattered()
@@ -105,6 +110,7 @@ internal sealed class MapReduceEvidence(MapReduceCluster cluster)
         var fetches = Arrivals<FetchedSegment>(HasKey).DistinctBy(fetch => Segment(fetch).Reduce).ToList();
         Tell(fetches, fetch => $"{fetch.Peer}'s hash function sends “{_key}” to reduce {Segment(fetch).Reduce}"
             + $"{(fetch == fetches[0] ? "" : " instead")}. That task runs on {fetch.Node}.");
+        RuleActsAt(fetches.Skip(1));
         Tell(fetches.SelectMany(Finish).OrderBy(end => end.Index),
             end => $"{end.Peer} counts only the “{_key}” pairs that it received, "
                 + $"and {Writes(end.Message!) ?? "finishes"}.");
@@ -128,8 +134,8 @@ internal sealed class MapReduceEvidence(MapReduceCluster cluster)
     {
         var reduce = cluster.Sequential.Files.Zip(cluster.Output).ToList()
             .FindIndex(file => !file.First.SequenceEqual(file.Second ?? []));
-        if (_records.FindAll(record => record.Text == $"writes mr-out-{reduce}") is not [.., var first, var second])
-            return;
+        var writes = _records.FindAll(record => record.Event is OutputBegun(var task, false) && task == reduce);
+        if (writes is not [.., var first, var second]) return;
         Tell(Arrivals<RunReduce>(order => order.Reduce == reduce).TakeLast(1),
             order => $"Reduce {reduce} is not done yet, so the coordinator gives it to {order.Node}, too.");
         Tell(first, $"{first.Node} starts to write straight into mr-out-{reduce}.");
@@ -145,8 +151,7 @@ internal sealed class MapReduceEvidence(MapReduceCluster cluster)
         if (Arrivals<MapFinished>(report => report.Map == map) is not [var done, ..]) return;
         Tell(done, $"{done.Peer} finishes map {map}. The output is only on its own disk.");
         TellCrash(done);
-        var noticed = After(done).Where(
-            record => record.Text?.StartsWith($"{done.Peer} is presumed", StringComparison.Ordinal) == true);
+        var noticed = After(done).Where(record => record.Event is WorkerPresumedDead dead && dead.Worker == done.Peer);
         Tell(noticed.Take(1), _ => $"The coordinator notices the crash, but still counts map {map} as done.");
         Tell(asked, $"Reduce {reduce} asks {asked.Peer} for the output of map {map}, again and again.");
     }
@@ -161,6 +166,12 @@ internal sealed class MapReduceEvidence(MapReduceCluster cluster)
     private void Tell(IEnumerable<TraceRecord> records, Func<TraceRecord, string> caption)
     {
         foreach (var record in records) Tell(record, caption(record));
+    }
+
+    /// <summary>The missing rule would have acted at the first of these events.</summary>
+    private void RuleActsAt(IEnumerable<TraceRecord> records)
+    {
+        foreach (var record in records.Take(1)) _view = _view with { RuleActsAt = record };
     }
 
     private IEnumerable<TraceRecord> After(TraceRecord earlier) =>

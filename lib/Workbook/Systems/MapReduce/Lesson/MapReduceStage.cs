@@ -23,6 +23,7 @@ public sealed class MapReduceStage() : SystemStage<MapReduceCluster, MapReduceRu
         .Reduce((_, ones) => ones.Sum());
 
     private readonly HashSet<Process> _stalled = [];
+    private MapReduceNarrator _narrator = null!;
     private int _survivors;
 
     protected internal override string Invitation =>
@@ -67,7 +68,8 @@ public sealed class MapReduceStage() : SystemStage<MapReduceCluster, MapReduceRu
                 + "accepts that: among thousands of machines some always fail, but rarely this particular one.",
             Solution = "seed 1; 500ms crash coordinator — Workers can be replaced. Can the coordinator?",
         },
-        new("make one worker overtake another on the same task", () => Coordinator.Attempts.Any(HasOvertaken))
+        new("make one worker overtake another on the same task",
+            () => Coordinator.Attempts.Any(_narrator.HasOvertaken))
         {
             Hint = "Press “slow down” on a worker before it starts its task. Then watch the coordinator.",
             Lesson = "One slow machine, a straggler, would hold up the whole job. So near the end, idle workers run "
@@ -97,7 +99,7 @@ public sealed class MapReduceStage() : SystemStage<MapReduceCluster, MapReduceRu
                 1265ms hold message 5 from w3 to coordinator — Let the coordinator believe that map 2 is not done.
                 4300ms release message 5 from w3 to coordinator — Now two workers have the same pairs.
                 """,
-            Stopped = record => Cluster.Rules.FirstCompletionOnly && SecondReport(record) is { } map
+            Stopped = record => Cluster.Rules.FirstCompletionOnly && _narrator.SecondReport(record) is { } map
                 && !Coordinator.Attempts.Any(attempt => attempt.HasInput)
                 ? $"Map {map} has finished twice, but the coordinator tells the reduce tasks only of the first result."
                 : null,
@@ -109,18 +111,21 @@ public sealed class MapReduceStage() : SystemStage<MapReduceCluster, MapReduceRu
     private IEnumerable<string> Counts => Cluster.Lines.Select(line => line.Replace(' ', '='));
 
     /// <summary>Maps end just after the reduce tasks poll, which leaves time to act.</summary>
-    protected override MapReduceCluster Boot(Schedule schedule, MapReduceRules rules) => new(
-        Count,
-        [.. Files.Select((text, map) => new InputFile($"input{map}", Encoding.UTF8.GetBytes(text)))],
-        schedule,
-        new ClusterOptions
+    protected override MapReduceCluster Boot(Schedule schedule, MapReduceRules rules)
+    {
+        var options = new ClusterOptions
         {
             Rules = rules,
             Network = new NetworkOptions { Delay = Delay.Constant(10.Milliseconds()) },
             Costs = new(1220.Milliseconds(), 600.Milliseconds(), 100.Milliseconds(), Chunks: 1),
             BackupAfter = 2.5.Seconds(),
             LongestFetch = 4.Seconds(),
-        });
+        };
+        var inputs = Files.Select((text, map) => new InputFile($"input{map}", Encoding.UTF8.GetBytes(text)));
+        var cluster = new MapReduceCluster(Count, [.. inputs], schedule, options);
+        _narrator = new(cluster, Files.Length);
+        return cluster;
+    }
 
     protected internal override MachineLook Look(Process process) => process switch
     {
@@ -148,36 +153,8 @@ public sealed class MapReduceStage() : SystemStage<MapReduceCluster, MapReduceRu
         _ => null,
     };
 
-    protected internal override string? Explain(TraceRecord record) => record switch
-    {
-        { Kind: TraceKind.Sent, Message: RunMap order } => Assigned(Coordinator.Attempts[order.Attempt]),
-        { Kind: TraceKind.Sent, Message: RunReduce order } => Assigned(Coordinator.Attempts[order.Attempt]),
-        { Kind: TraceKind.Delivered, Message: RunMap } =>
-            PerJob("Each map task reads one file, and makes a pair such as (a,1) for every word in it."),
-        { Kind: TraceKind.Sent, Message: MapFinished } =>
-            PerJob("The pairs stay on the worker's own disk. The coordinator only learns where they are."),
-        { Kind: TraceKind.Sent, Message: FetchSegment } =>
-            PerJob("Two reduce tasks fetch the pairs: one collects every a, the other every b and c. "
-                + "This is the shuffle."),
-        { Kind: TraceKind.Sent, Message: ReduceHasInput } =>
-            PerJob(Run.Process<DataWorker>(record.Node).Input?.Maps < Files.Length
-                ? "A reduce task starts to add up, although it lacks the pairs of some map tasks."
-                : "Once a reduce task has its pairs from all three map tasks, it adds up the ones for each word."),
-        { Kind: TraceKind.Note, Text: { } note } when note.Contains(" dead ", StringComparison.Ordinal) =>
-            Noticed(note),
-        { Kind: TraceKind.State, Text: "done" } => Finished(),
-        { Event: NodeRestarted } when record.Node == MapReduceCluster.CoordinatorId =>
-            "A new coordinator knows nothing of earlier work, so the job starts from the beginning.",
-        { Event: NodeRestarted } when Coordinator.Attempts.Count > 0 =>
-            $"{record.Node} boots again, as a new worker without any of its old pairs.",
-        _ when SecondReport(record) is { } map => PerJob($"{record.Peer} reports map {map}, which is already done. "
-            + $"The coordinator {(Cluster.Rules.FirstCompletionOnly ? "ignores that" : "accepts both results")}."),
-        _ when Reported(record) is { } attempt && HasOvertaken(attempt) => PerJob(
-            $"{record.Peer}'s backup of map {attempt.Task} is the first to report, so the job can use its pairs."),
-        { Kind: TraceKind.Dropped, Message: FetchSegment } when Run[record.Node].IsUp && Run[record.Peer].IsUp =>
-            PerJob("A request for pairs is lost. The reduce task will ask again, until it has them all."),
-        _ => null,
-    };
+    protected internal override string? Explain(TraceRecord record) =>
+        record.Event is JobEnded { Failure: null } ? Finished() : _narrator.Explain(record);
 
     private static int ReduceOf(string word) => word[0] == 'a' ? 0 : 1;
 
@@ -219,48 +196,14 @@ public sealed class MapReduceStage() : SystemStage<MapReduceCluster, MapReduceRu
         return _stalled.Contains(worker) ? new($"slow, {look.Status}", Emphasis.Alarm) : look;
     }
 
-    private IEnumerable<TaskAttempt> AttemptsAt(TaskKind kind, int task) =>
-        Coordinator.Attempts.Where(attempt => attempt.Kind == kind && attempt.Task == task);
-
     private Chip Progress(TaskKind kind, int task)
     {
-        var workers = AttemptsAt(kind, task).ToLookup(attempt => attempt.Outcome, attempt => attempt.Worker.Name);
+        var workers = _narrator.AttemptsAt(kind, task)
+            .ToLookup(attempt => attempt.Outcome, attempt => attempt.Worker.Name);
         var hue = kind == TaskKind.Map ? 0 : 1 + task;
         return workers[AttemptOutcome.Completed].FirstOrDefault() is { } worker
             ? new($"{worker} ✓", hue)
             : new(string.Join('+', workers[AttemptOutcome.Running].DefaultIfEmpty("?")), hue, IsTentative: true);
-    }
-
-    private bool HasOvertaken(TaskAttempt attempt) => attempt is { IsBackup: true, Outcome: AttemptOutcome.Completed }
-        && AttemptsAt(attempt.Kind, attempt.Task)
-            .Any(other => other.Outcome == AttemptOutcome.Running && Run[other.Worker].IsUp);
-
-    private string? Assigned(TaskAttempt attempt)
-    {
-        var isPointless = attempt.Outcome == AttemptOutcome.Lost
-            || (attempt.IsBackup && Run.UnderWay().Any(delivery => delivery.Message is ReduceFinished));
-        if (isPointless) return null;
-        var task = $"{attempt.Kind} {attempt.Task}";
-        if (attempt.IsBackup) return $"{task} is taking long, so {attempt.Worker} runs it too, as a backup task.";
-        return AttemptsAt(attempt.Kind, attempt.Task).LastOrDefault(other => other.Number < attempt.Number) switch
-        {
-            null => null,
-            { Outcome: AttemptOutcome.OutputLost } lost =>
-                $"{task} was done, but its pairs are on {lost.Worker}'s disk, so {attempt.Worker} runs it again.",
-            _ => $"{task} starts again on {attempt.Worker}.",
-        };
-    }
-
-    private string Noticed(string note)
-    {
-        var worker = note.Split(' ')[0];
-        if (note.EndsWith("after all", StringComparison.Ordinal)) return $"{worker} answers again: it was not dead.";
-        var isStranded = !Cluster.Rules.RerunCompletedMaps && Coordinator.Attempts.Any(
-            attempt => attempt.Outcome == AttemptOutcome.OutputLost && attempt.Worker.Name == worker);
-        var sentence = note.EndsWith("(silent)", StringComparison.Ordinal)
-            ? $"{worker} stays silent, so it counts as dead."
-            : $"The coordinator notices that {worker} has rebooted.";
-        return sentence + (isStranded ? " Nobody makes its pairs again, so a reduce task may wait forever." : "");
     }
 
     private string Finished()
@@ -272,16 +215,4 @@ public sealed class MapReduceStage() : SystemStage<MapReduceCluster, MapReduceRu
         Broken ??= new(MapReduceGuarantees.SequentialOutput, $"The job counted {counts}, instead of {RightCounts}.");
         return "The job is done, and nobody has reported an error.";
     }
-
-    /// <summary>The map task that has just been reported by a second worker, if any.</summary>
-    private int? SecondReport(TraceRecord record) =>
-        Reported(record) is { Outcome: AttemptOutcome.TooLate } attempt ? attempt.Task : null;
-
-    /// <summary>The map attempt of this job whose report has just arrived, if any.</summary>
-    private TaskAttempt? Reported(TraceRecord record) =>
-        record is { Kind: TraceKind.Delivered, Message: MapFinished report }
-        && Coordinator.Attempts.ElementAtOrDefault(report.Attempt) is { } attempt
-        && (attempt.Worker, attempt.Session) == (record.Peer, report.Session) ? attempt : null;
-
-    private string? PerJob(string sentence) => IsFirst(sentence, Coordinator) ? sentence : null;
 }

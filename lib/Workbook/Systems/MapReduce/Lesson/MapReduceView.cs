@@ -11,14 +11,10 @@ internal static class MapReduceView
         Shows = message => Hue(message) is not null,
         Label = Label,
         ColourBy = Hue,
-        Mark = record => Mark(record.Text!),
+        Mark = Mark,
         Narrates = Narrate,
         Explains = record => ExplainCrash(run, record),
     };
-
-    /// <summary>The worker that the coordinator gives up on in this event, if any.</summary>
-    public static string? GivenUp(TraceRecord record) =>
-        record.Text?.Split(' ') is [var worker, "is", "presumed", ..] ? worker : null;
 
     private static string Label(Message message) => message switch
     {
@@ -42,11 +38,11 @@ internal static class MapReduceView
     };
 
     /// <summary>An arrow already says that a task is done.</summary>
-    private static string? Mark(string text) => text.Split(' ') switch
+    private static string? Mark(TraceRecord record) => record.Event switch
     {
-        [_, _, "done"] or ["gone", "home"] or ["writes", _, "temporary", _] => null,
-        [var worker, "is", "presumed", ..] => $"gives up on {worker}",
-        _ => text,
+        TaskDone or WorkerLeft or OutputBegun { IsTemporary: true } => null,
+        WorkerPresumedDead dead => $"gives up on {dead.Worker}",
+        _ => record.Text,
     };
 
     private static string? Narrate(TraceRecord record) => record.Message switch
@@ -56,10 +52,10 @@ internal static class MapReduceView
         FetchedSegment { Bytes: null } segment => $"{record.Node} no longer has the output of map {segment.Map}",
         FetchedSegment => $"{record.Peer} fetches the {Label(record.Message)} from "
             + (record.Node == record.Peer ? "its own disk" : record.Node.Name),
-        _ => record.Text?.Split(' ') switch
+        _ => record.Event switch
         {
-            ["writes", ..] => $"{record.Node} {record.Text}",
-            [.., "duplicate"] or [_, "is", "presumed", ..] => $"the coordinator {Mark(record.Text)}",
+            OutputBegun => $"{record.Node} {record.Text}",
+            DuplicateReported or WorkerPresumedDead => $"the coordinator {Mark(record)}",
             _ => null,
         },
     };
@@ -76,7 +72,7 @@ internal static class MapReduceView
         if (run[first.Peer].IsUp) return null;
         if (first.Index == record.Index) return $"The coordinator gives {task} to {record.Peer}.";
         var hasGivenUp = run.Trace.Records.TakeWhile(other => other.Index < record.Index)
-            .Any(other => GivenUp(other) == first.Peer.Name);
+            .Any(other => other.Event is WorkerPresumedDead dead && dead.Worker == first.Peer);
         var kind = record.Message is RunMap ? "map" : "reduce";
         return hasGivenUp
             ? $"The coordinator has given up on {first.Peer}, so it gives {task} to {record.Peer}."

@@ -35,12 +35,14 @@ public sealed partial record MapReduceRules
             MapReduceScenes.MeanLength },
         { nameof(BackupTasks), "§3.6", "one slow machine holds up the whole job", CostOfStragglers },
         { nameof(Locality), "§3.4", "the input crosses the network", CostOfDistance },
-        new Cure("a deterministic map", "the second run draws the same number", "again"),
-        new Cure("an associative combiner", "map tasks send sums and counts, which add up correctly", "averages"),
+        new Cure("a deterministic map", "the second run draws the same number"),
+        new Cure("an associative combiner", "map tasks send sums and counts, which add up correctly"),
         new Cure(nameof(ReduceWaitsForAllMaps), "the reduce task waits for the output of every map task"),
-        new Cure(nameof(RerunCompletedMaps), "the coordinator has that map task run again", "notices"),
-        new Cure(nameof(SamePartitionEverywhere),
-            "every worker picks the same reduce task for a word", "instead"),
+        new Cure(nameof(RerunCompletedMaps), "the coordinator has that map task run again")
+        {
+            When = record => record.Event is WorkerPresumedDead,
+        },
+        new Cure(nameof(SamePartitionEverywhere), "every worker picks the same reduce task for a word"),
     };
 
     /// <summary>

@@ -184,17 +184,17 @@ public static class MapReduceScenes
 
     private static SceneRun Judge(MapReduceCluster cluster, Func<Violation?> wrong, Action<MapReduceEvidence> explain)
     {
-        var played = cluster.Play(_ => cluster.Run.Judge(cluster.RunToEnd(Deadline).Status switch
+        var played = cluster.Play(_ => cluster.Run.Judge(cluster.RunToEnd(Deadline) switch
         {
-            "done" => wrong(),
+            { IsDone: true } => wrong(),
             // Shrinking may remove every restart. A job without workers breaks no promise.
-            "running" when !cluster.Workers.Any(worker => cluster.Run[worker].IsUp) => null,
-            "running" => new(MapReduceGuarantees.Finishes,
+            { IsRunning: true } when !cluster.Workers.Any(worker => cluster.Run[worker].IsUp) => null,
+            { IsRunning: true } => new(MapReduceGuarantees.Finishes,
                 $"The job is not done after {Deadline.TotalMinutes:0} minutes, because a reduce task still waits.")
             {
                 IsLiveness = true,
             },
-            var failed => new(MapReduceGuarantees.Finishes, $"The job {failed}."),
+            _ => new(MapReduceGuarantees.Finishes, $"The job {cluster.Status}."),
         }));
         if (played.Broken is null || !cluster.Run.Trace.IsOn) return played;
         var evidence = new MapReduceEvidence(cluster);
