@@ -1,19 +1,20 @@
 using System.Collections.Immutable;
 using Workbook.Data;
 using Workbook.Spark.Lineage;
+using Workbook.Spark.Readers;
 using Workbook.Spark.Shuffle;
 
 namespace Workbook.Spark;
 
 /// <summary>
-/// Transformations of key/value pairs (Table 2). Grouping by key needs a shuffle, unless the
-/// dataset already has the right partitioner.
+/// Transformations and actions of key/value pairs (Table 2). Grouping by key needs a shuffle,
+/// unless the dataset already has the right partitioner.
 /// </summary>
 /// <remarks>
 /// A key must be plain data whose hash is the same on every machine: numbers, texts, tuples and
 /// records of these.
 /// </remarks>
-public static partial class PairRdd
+public static class PairRdd
 {
     /// <summary>The keys.</summary>
     public static Rdd<TKey> Keys<TKey, TValue>(this Rdd<(TKey Key, TValue Value)> pairs) =>
@@ -198,5 +199,121 @@ public static partial class PairRdd
             foreach (var (key, value) in records) sums.Add(key, value, aggregator.Create, aggregator.Add);
             return sums.ToArray();
         }
+    }
+
+    // Joins. Each side is moved to its keys' partitions first, unless it is there already.
+
+    /// <summary>
+    /// Pairs up the records of two datasets that have the same key. Keys that only one side has are
+    /// left out.
+    /// </summary>
+    /// <param name="left">The side whose order is kept, and whose partitioner is taken if it has
+    /// one.</param>
+    /// <param name="right">The other side.</param>
+    /// <param name="partitions">
+    /// The number of partitions. The default is that of a side with a partitioner, or else that of
+    /// the left side.
+    /// </param>
+    public static Rdd<(TKey Key, (TLeft Left, TRight Right) Value)> Join<TKey, TLeft, TRight>(
+        this Rdd<(TKey Key, TLeft Value)> left, Rdd<(TKey Key, TRight Value)> right, int? partitions = null)
+    {
+        ArgumentNullException.ThrowIfNull(right);
+        return left.Join(right, Common(left, right, partitions));
+    }
+
+    /// <inheritdoc cref="Join{TKey, TLeft, TRight}(Rdd{ValueTuple{TKey, TLeft}}, Rdd{ValueTuple{TKey, TRight}}, int?)"/>
+    public static Rdd<(TKey Key, (TLeft Left, TRight Right) Value)> Join<TKey, TLeft, TRight>(
+        this Rdd<(TKey Key, TLeft Value)> left, Rdd<(TKey Key, TRight Value)> right, Partitioner partitioner)
+    {
+        ArgumentNullException.ThrowIfNull(right);
+        RefuseUnhashed<TKey>("join", left);
+        return JoinedRdd<TKey, TLeft, TRight, (TLeft Left, TRight Right)>.Of(
+            left.PartitionBy(partitioner),
+            right.PartitionBy(partitioner),
+            "join",
+            (value, other, _) => (value, other!),
+            wantsAllOfLeft: false);
+    }
+
+    /// <summary>
+    /// A join that also keeps the left records without a match, with <c>Found</c> false.
+    /// </summary>
+    public static Rdd<(TKey Key, (TLeft Left, TRight? Right, bool Found) Value)> LeftOuterJoin<TKey, TLeft, TRight>(
+        this Rdd<(TKey Key, TLeft Value)> left, Rdd<(TKey Key, TRight Value)> right, int? partitions = null)
+    {
+        ArgumentNullException.ThrowIfNull(right);
+        RefuseUnhashed<TKey>("leftOuterJoin", left);
+        var partitioner = Common(left, right, partitions);
+        var (lefts, rights) = (left.PartitionBy(partitioner), right.PartitionBy(partitioner));
+        return JoinedRdd<TKey, TLeft, TRight, (TLeft Left, TRight? Right, bool Found)>.Of(
+            lefts, rights, "leftOuterJoin", (value, other, isFound) => (value, other, isFound), wantsAllOfLeft: true);
+    }
+
+    /// <summary>All values of each key on both sides.</summary>
+    public static Rdd<
+        (TKey Key, (ImmutableArray<TLeft> Left, ImmutableArray<TRight> Right) Value)> CoGroup<TKey, TLeft, TRight>(
+            this Rdd<(TKey Key, TLeft Value)> left, Rdd<(TKey Key, TRight Value)> right, int? partitions = null)
+    {
+        ArgumentNullException.ThrowIfNull(right);
+        RefuseUnhashed<TKey>("cogroup", left);
+        var partitioner = Common(left, right, partitions);
+        return CoGroupedRdd<TKey, TLeft, TRight>.Of(left.PartitionBy(partitioner), right.PartitionBy(partitioner));
+    }
+
+    private static Partitioner Common(Rdd left, Rdd right, int? partitions) =>
+        partitions is { } given
+            ? new HashPartitioner(given)
+            : left.Partitioner ?? right.Partitioner ?? new HashPartitioner(left.Partitions);
+
+    // Actions.
+
+    /// <summary>Counts the records of each key.</summary>
+    public static IReadOnlyDictionary<TKey, long> CountByKey<TKey, TValue>(this Rdd<(TKey Key, TValue Value)> pairs)
+        where TKey : notnull => pairs.MapValues(_ => 1L).ReduceByKey((left, right) => left + right).CollectAsMap();
+
+    /// <summary>Counts the occurrences of each record.</summary>
+    public static IReadOnlyDictionary<T, long> CountByValue<T>(this Rdd<T> rdd)
+        where T : notnull
+    {
+        ArgumentNullException.ThrowIfNull(rdd);
+        return rdd.Map("countByValue", record => (Key: record, Value: true)).CountByKey();
+    }
+
+    /// <summary>
+    /// Collects all pairs into a dictionary. If a key has several values, the last wins.
+    /// </summary>
+    public static IReadOnlyDictionary<TKey, TValue> CollectAsMap<TKey, TValue>(this Rdd<(TKey Key, TValue Value)> pairs)
+        where TKey : notnull
+    {
+        var map = new Dictionary<TKey, TValue>();
+        foreach (var (key, value) in pairs.Collect()) map[key] = value;
+        return map;
+    }
+
+    /// <summary>
+    /// The values of a key. If the dataset has a partitioner, only one partition is computed.
+    /// </summary>
+    public static TValue[] Lookup<TKey, TValue>(this Rdd<(TKey Key, TValue Value)> pairs, TKey key)
+    {
+        if (key is null) throw new SparkException($"Lookup on {pairs.Label} was given null, which is no key.");
+        var places = pairs.Partitioner is { } partitioner
+            ? [partitioner.PartitionOf(key)]
+            : Enumerable.Range(0, pairs.Partitions);
+        return [.. pairs.Context.Run("lookup", pairs, places, (reader, _) => Found(reader, key))
+            .SelectMany(values => values)];
+    }
+
+    private static TValue[] Found<TKey, TValue>(Reader<(TKey Key, TValue Value)> reader, TKey key)
+    {
+        var found = new RecordList<TValue>();
+        while (reader.Read(out var batch))
+        {
+            foreach (ref readonly var record in batch)
+            {
+                if (EqualityComparer<TKey>.Default.Equals(record.Key, key)) found.Add(record.Value);
+            }
+        }
+
+        return found.TakeArray();
     }
 }

@@ -34,7 +34,7 @@ public sealed class StaleNewsTests
     [Fact]
     public void A_late_heartbeat_of_an_earlier_session_does_not_cost_a_worker_its_cache()
     {
-        var earlier = _cluster.LastSession;
+        var earlier = _cluster.Machines.LastSession;
         _cluster.Crash("w1").Restart("w1").RunFor(1.Seconds());
         _numbers.Count();
 

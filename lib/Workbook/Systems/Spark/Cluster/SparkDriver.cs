@@ -7,21 +7,21 @@ namespace Workbook.Spark.Cluster;
 /// The driver (Figure 2, §5.1) assigns tasks to workers, near their input if possible, and detects
 /// lost workers. The program runs in the driver and crashes with it.
 /// </summary>
-internal sealed class SparkDriver(SparkCluster cluster, MapOutputTracker tracker, KeptBlocks kept) : Process
+internal sealed class SparkDriver(SparkMachines machines, MapOutputTracker tracker, KeptBlocks kept) : Process
 {
-    private readonly List<WorkerState> _workers = [.. cluster.Workers.Select(name => new WorkerState(name))];
+    private readonly List<WorkerState> _workers = [.. machines.Workers.Select(name => new WorkerState(name))];
     private readonly Dictionary<string, int> _places =
-        cluster.Workers.Index().ToDictionary(worker => worker.Item, worker => worker.Index);
+        machines.Workers.Index().ToDictionary(worker => worker.Item, worker => worker.Index);
     private readonly Dictionary<long, Attempt> _running = [];
-    private readonly SilentPairs _silent = new(cluster.Options.LostAfter);
+    private readonly SilentPairs _silent = new(machines.Options.LostAfter);
     private ClusterJob? _job;
     private Alarm? _retry;
     private Instant _someoneThere;
-    private readonly long _lastSession = cluster.LastSession;
+    private readonly long _lastSession = machines.LastSession;
     private Task _questions = Task.CompletedTask;
     private long _attempts;
 
-    private ClusterOptions Options => cluster.Options;
+    private ClusterOptions Options => machines.Options;
 
     /// <summary>Begins a job. Results of the previous job's tasks are ignored.</summary>
     public void Begin(ClusterJob job) => Spawn(async () =>
@@ -120,7 +120,7 @@ internal sealed class SparkDriver(SparkCluster cluster, MapOutputTracker tracker
     private void Lose(WorkerState worker)
     {
         Believe(worker.IsThere);
-        Note($"{worker.Name} is lost");
+        Note(new WorkerLost(worker.Name));
         foreach (var attempt in worker.Lost())
         {
             _running.Remove(attempt.Number);
@@ -258,7 +258,7 @@ internal sealed class SparkDriver(SparkCluster cluster, MapOutputTracker tracker
     {
         var holders = inputs.Kept.Count > 0
             ? inputs.Kept.SelectMany(input => input.Holders)
-            : inputs.Sources.Concat(inputs.Checkpoints).SelectMany(input => cluster.Storage.Holders(input.Partition));
+            : inputs.Sources.Concat(inputs.Checkpoints).SelectMany(input => machines.Storage.Holders(input.Partition));
         var counts = holders.CountBy(holder => _places[holder]).ToList();
         if (counts.Count == 0) return [];
         var most = counts.Max(count => count.Value);

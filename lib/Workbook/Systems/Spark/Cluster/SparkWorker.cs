@@ -14,14 +14,14 @@ namespace Workbook.Spark.Cluster;
 /// A task fetches its inputs, computes its real result at once, and then sleeps for the simulated
 /// cost. Its output becomes visible after that sleep.
 /// </remarks>
-internal sealed class SparkWorker(SparkCluster cluster, SparkOptions spark) : Process
+internal sealed class SparkWorker(SparkMachines machines, SparkOptions spark) : Process
 {
     /// <summary>
     /// The number of unanswered requests after which a worker's blocks count as missing.
     /// </summary>
     private const int Askings = 2;
 
-    private static readonly NodeId Driver = SparkCluster.Driver;
+    private static readonly NodeId Driver = SparkMachines.Driver;
 
     private readonly HashSet<long> _attempts = [];
     private readonly HashSet<int> _broadcasts = [];
@@ -37,7 +37,7 @@ internal sealed class SparkWorker(SparkCluster cluster, SparkOptions spark) : Pr
     /// <summary>The partitions that it keeps.</summary>
     public BlockStore Kept => _kept;
 
-    private ClusterOptions Options => cluster.Options;
+    private ClusterOptions Options => machines.Options;
 
     private long Memory => (long)(spark.Memory / Options.Scale);
 
@@ -90,7 +90,7 @@ internal sealed class SparkWorker(SparkCluster cluster, SparkOptions spark) : Pr
     private void Empty()
     {
         var sessionBefore = _session;
-        _session = cluster.NextSession();
+        _session = machines.NextSession();
         Believe(_session > sessionBefore);
         _attempts.Clear();
         _broadcasts.Clear();
@@ -106,7 +106,7 @@ internal sealed class SparkWorker(SparkCluster cluster, SparkOptions spark) : Pr
     {
         foreach (var old in _outputs.Where(each => each.Value.Job < launch.Job).Select(each => each.Key).ToList())
             _outputs.Remove(old);
-        var executor = new TaskExecutor(Self.Name, _kept, cluster.Storage, Options);
+        var executor = new TaskExecutor(Self.Name, _kept, machines.Storage, Options);
         var silent = new HashSet<string>();
         var missing = await Fetch(launch.Inputs, executor, silent);
         if (_session != launch.Session) return;

@@ -17,7 +17,9 @@ internal sealed class SparkEvidence(Simulation run)
     /// <param name="picks">Selects the tasks that do that work.</param>
     /// <param name="does">Describes such a task, to follow the worker's name.</param>
     /// <param name="why">Why the driver asks for the work again.</param>
-    public void Repeated(Func<TaskFinished, bool> picks, Func<TaskFinished, string> does, string why)
+    /// <param name="isNeedless">Whether the driver would not ask again with the rule.</param>
+    public void Repeated(
+        Func<TaskFinished, bool> picks, Func<TaskFinished, string> does, string why, bool isNeedless = false)
     {
         var twice = Reports(picks).GroupBy(record => Report(record).Launch.Partition)
             .FirstOrDefault(reports => reports.Count() > 1);
@@ -30,6 +32,7 @@ internal sealed class SparkEvidence(Simulation run)
 
         if (_captions.Count == 1) Tell(Order(first), $"The driver asks {first.Peer} for partition {twice.Key}.");
         Tell(Order(again), why);
+        if (isNeedless) RuleActsAt(Order(again));
         Tell(again, $"The second time, {again.Peer} {does(Report(again))}.");
     }
 
@@ -40,13 +43,16 @@ internal sealed class SparkEvidence(Simulation run)
         TellFirst("links", "groups the links by page. Each page that has links starts with rank 1");
         TellFirst("ranks 1", $"computes round 1. A page that nobody links to drops out ({Pages(sources, targets)})");
         TellFirst("ranks 2", $"computes round 2. A page without links passes no rank on ({Pages(targets, sources)})");
+        foreach (var leak in First("ranks 2")) RuleActsAt(leak);
         foreach (var last in Reports(Computes(ranks)).TakeLast(1)) Tell(last, $"{last.Peer} finishes the last round.");
 
         void TellFirst(string name, string does)
         {
-            var dataset = SparkContext.Lineage(ranks).First(dataset => dataset.Name == name);
-            foreach (var report in Reports(Computes(dataset)).Take(1)) Tell(report, $"{report.Peer} {does}.");
+            foreach (var report in First(name)) Tell(report, $"{report.Peer} {does}.");
         }
+
+        IEnumerable<TraceRecord> First(string name) =>
+            Reports(Computes(SparkContext.Lineage(ranks).First(dataset => dataset.Name == name))).Take(1);
 
         static string Pages(IEnumerable<int> pages, IEnumerable<int> except) =>
             $"here: {Words.List(pages.Except(except).Order().Select(page => $"page {page}").DefaultIfEmpty("none"))}";
@@ -55,7 +61,7 @@ internal sealed class SparkEvidence(Simulation run)
     private static string? Loss(TraceRecord record, int partition) => record switch
     {
         { Event: NodeCrashed } => $"{record.Node} crashes, and loses everything in its memory.",
-        { Kind: TraceKind.Note } when record.Text!.Split(' ') is [var worker, "is", "lost"] =>
+        { Event: WorkerLost { Worker: var worker } } =>
             $"The driver has lost touch with {worker}, and gives up the partitions there.",
         { Kind: TraceKind.Delivered, Message: TaskFinished report }
             when report.Changes.Any(change => !change.IsKept && change.Partition == partition) =>
@@ -73,6 +79,8 @@ internal sealed class SparkEvidence(Simulation run)
             IsFatal = record => record.Index == told.Index,
         };
     }
+
+    private void RuleActsAt(TraceRecord record) => run.View = run.View with { RuleActsAt = record };
 
     private IEnumerable<TraceRecord> Reports(Func<TaskFinished, bool> picks) => run.Trace.Records
         .Where(record => record is { Kind: TraceKind.Delivered, Message: TaskFinished report } && picks(report))

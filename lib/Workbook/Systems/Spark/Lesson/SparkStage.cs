@@ -27,19 +27,13 @@ public sealed class SparkStage() : SystemStage<SparkCluster, SparkRules>(SparkRu
         Network = new NetworkOptions { Delay = Delay.Constant(10.Milliseconds()) },
     };
 
-    private readonly HashSet<long> _launched = [];
-    private readonly HashSet<long> _reported = [];
-    private readonly SortedDictionary<long, LaunchTask> _running = [];
-
-    /// <summary>The partitions that have been computed at least once.</summary>
-    private readonly HashSet<(int Rdd, int Partition)> _computed = [];
     private readonly Dictionary<Rdd, string> _firstAnswers = [];
     private SparkContext _spark = null!;
     private Rdd<string> _errors = null!;
     private Rdd<string> _counts = null!;
     private Rdd<string> _numbers = null!;
+    private SparkNarrator _narrator = null!;
     private Violation? _wrong;
-    private bool _hasFault;
     private bool _hasReadAllAgain;
     private bool _hasShuffledAgain;
 
@@ -74,7 +68,7 @@ public sealed class SparkStage() : SystemStage<SparkCluster, SparkRules>(SparkRu
 
     protected internal override IEnumerable<Challenge> Challenges =>
     [
-        new("make Spark read the whole log twice, with no failure", () => _hasReadAllAgain && !_hasFault)
+        new("make Spark read the whole log twice, with no failure", () => _hasReadAllAgain && !_narrator.HasFault)
         {
             Hint = "Press “list errors”, wait for the answer, and press it again.",
             Lesson = "A dataset, or RDD, is only a recipe, and every question runs it again, as a chain of MapReduce "
@@ -84,13 +78,14 @@ public sealed class SparkStage() : SystemStage<SparkCluster, SparkRules>(SparkRu
                 1ms driver list errors — The first question must read the log.
                 1600ms driver list errors — Must the second?
                 """,
-            Stopped = record => !_hasFault && record is { Kind: TraceKind.Delivered, Message: LaunchTask task }
+            Stopped = record => !_narrator.HasFault
+                && record is { Kind: TraceKind.Delivered, Message: LaunchTask task }
                 && task.Inputs.Kept.Any(input => input.Rdd == _errors)
                     ? "The program has asked Spark to cache the errors, so the workers find them in memory."
                     : null,
         },
         new("destroy every cached partition, and still get the answer",
-            () => _hasReadAllAgain && _hasFault && Without != Cache)
+            () => _hasReadAllAgain && _narrator.HasFault && Without != Cache)
         {
             Hint = "Crash all three workers, restart one of them, and ask again.",
             Lesson = "The log is safe in the file system, and the driver knows how each partition was made from it. "
@@ -151,13 +146,14 @@ public sealed class SparkStage() : SystemStage<SparkCluster, SparkRules>(SparkRu
         _numbers = _spark.Generate<string>(Partitions, partition =>
             [$"{(Without == FixedSeed ? dice : new Rng((ulong)partition)).Next(10, 100)}"]).Named("numbers");
         foreach (var dataset in Without == Cache ? [] : Datasets) dataset.Cache();
+        _narrator = new(cluster.Run, _errors, _counts, isCaching: Without != Cache);
         return cluster.RunFor(20.Milliseconds());
     }
 
     protected internal override MachineLook Look(Process process)
     {
         if (process is not SparkWorker worker) return new("log → errors → counts", Emphasis.Leader);
-        var tasks = _running.Values.Where(task => task.Session == worker.Session).ToList();
+        var tasks = _narrator.Running.Where(task => task.Session == worker.Session).ToList();
         var look = tasks.Count == 0
             ? new MachineLook("idle")
             : new(tasks.Exists(ReadsLog) ? "reads the log" : "runs a task", Emphasis.Active);
@@ -176,43 +172,24 @@ public sealed class SparkStage() : SystemStage<SparkCluster, SparkRules>(SparkRu
         _ => "",
     };
 
-    protected internal override string? Explain(TraceRecord record)
-    {
-        Follow(record);
-        return record switch
-        {
-            { Kind: TraceKind.Delivered, Message: LaunchTask task } when !_launched.Contains(task.Attempt) =>
-                Plan(task),
-            { Kind: TraceKind.Delivered, Message: FetchFailed } =>
-                $"{record.Peer} could not fetch its input, so the driver must have that input computed again.",
-            _ when LostWorker(record) is { } worker =>
-                $"The driver has lost touch with {worker}, and assumes that its cached partitions are gone.",
-            _ => null,
-        };
-    }
+    protected internal override string? Explain(TraceRecord record) => _narrator.Explain(record);
 
     /// <summary>The cluster can't judge, because it does not know the program.</summary>
     protected internal override Violation? Judge() => _wrong;
-
-    private static string? LostWorker(TraceRecord record) =>
-        record is { Kind: TraceKind.Note, Text: { } note } && note.Split(' ') is [var name, "is", "lost"] ? name : null;
 
     private string Name(Rdd dataset) => dataset == _errors ? "errors" : dataset == _counts ? "counts" : "numbers";
 
     private bool ReadsLog(LaunchTask task) => task.Inputs.Sources.Any(source => source.Rdd != _numbers);
 
-    /// <summary>The cached dataset of which a task computes or reads a partition.</summary>
-    private Rdd DatasetOf(LaunchTask task) => task.Task.Stage.Shuffle is null ? task.Work.Rdd : _errors;
-
     private IEnumerable<Chip> Cached(SparkWorker worker, Rdd dataset, List<LaunchTask> tasks) =>
         from partition in worker.Kept.Partitions(dataset).Order()
         let isUnfinished = tasks.Exists(
-            task => DatasetOf(task) == dataset && task.Partition == partition && task.Inputs.Kept.Count == 0)
+            task => _narrator.DatasetOf(task) == dataset && task.Partition == partition && task.Inputs.Kept.Count == 0)
         let records = ((Block<string>)worker.Kept.Peek(dataset, partition)).Records
         select new Chip($"{partition}: {(isUnfinished ? "…" : string.Join(' ', records))}", partition, isUnfinished);
 
     private ClientOperation Button(string name, Rdd<string> dataset) =>
-        new(SparkCluster.Driver, name, driver => ((SparkDriver)driver).InTurn(() => Collect(dataset)))
+        new(SparkMachines.Driver, name, driver => ((SparkDriver)driver).InTurn(() => Collect(dataset)))
         {
             IsRead = true,
         };
@@ -239,39 +216,8 @@ public sealed class SparkStage() : SystemStage<SparkCluster, SparkRules>(SparkRu
         var wasRead = _firstAnswers.ContainsKey(_errors) || _firstAnswers.ContainsKey(_counts);
         _hasReadAllAgain |= wasRead && job.ComputedPartitions(_errors) >= Partitions;
         if (_firstAnswers.TryAdd(dataset, answer)) return;
-        _hasShuffledAgain |= _hasFault && job.ShuffledRecords > 0;
+        _hasShuffledAgain |= _narrator.HasFault && job.ShuffledRecords > 0;
         if (_firstAnswers[dataset] is var first && first != answer)
             _wrong = new(SparkGuarantees.Immutability, $"The same dataset was {first} before, and is {answer} now.");
-    }
-
-    private void Follow(TraceRecord record)
-    {
-        _hasFault |= record.Kind is TraceKind.Fault or TraceKind.Dropped || record.Message is StartOver or FetchFailed
-            || LostWorker(record) is not null;
-        if (record is { Kind: TraceKind.Delivered, Message: LaunchTask task } && !_reported.Contains(task.Attempt))
-            _running[task.Attempt] = task;
-        if (record is not { Kind: TraceKind.Sent, Message: Report report }) return;
-        _reported.Add(report.Attempt);
-        _running.Remove(report.Attempt);
-        if (report is TaskFinished finished) _computed.UnionWith(finished.Context.Metrics.Computed);
-    }
-
-    /// <summary>One sentence for all tasks that the driver has launched together.</summary>
-    private string? Plan(LaunchTask first)
-    {
-        var tasks = Run.UnderWay().Select(delivery => delivery.Message).OfType<LaunchTask>().Prepend(first)
-            .Where(task => task.Task.Stage == first.Task.Stage && _launched.Add(task.Attempt)).ToList();
-        var missing = tasks.Where(task => task.Inputs.Kept.Count == 0).Select(task => task.Partition).Order().ToList();
-        var dataset = DatasetOf(first);
-        var isRepeated = missing.Exists(partition => _computed.Contains((dataset.Id, partition)));
-        if (first.Task.Stage.Shuffle is not null)
-            return "Any partition may hold errors of any kind. So even one count needs all three, split by kind.";
-        if (missing.Count == 0) return "The driver sends each task to the worker that has its partition in memory.";
-        if (dataset == _counts) return "Each counting task fetches its kind from all partitions. This is a shuffle.";
-        var recipe = dataset == _errors ? "read a piece of the log, and keep the errors" : "draw a random number";
-        if (Without == Cache) return $"Nothing is cached, so each partition is computed from scratch: {recipe}.";
-        if (!isRepeated) return $"Each task computes one partition: {recipe}. The result is cached in memory.";
-        var lost = missing is [var only] ? $"Partition {only} is" : $"{missing.Count} partitions are";
-        return $"{lost} gone, but the driver knows the recipe, or lineage: {recipe}. Only lost work is repeated.";
     }
 }

@@ -22,8 +22,6 @@ namespace Workbook.Spark.Cluster;
 [TypeFormatterSource]
 public sealed class SparkCluster : Cluster<SparkCluster>
 {
-    internal static readonly NodeId Driver = "driver";
-
     private readonly List<(int Job, TimeSpan After, string Worker)> _inJobs = [];
     private bool _isTaken;
 
@@ -44,7 +42,7 @@ public sealed class SparkCluster : Cluster<SparkCluster>
         Options = options ?? new ClusterOptions();
         Options.Check(workers);
         Workers = [.. Enumerable.Range(1, workers).Select(number => $"w{number}")];
-        Storage = new StableStorage(Workers, Options.Replicas);
+        Machines = new SparkMachines(Workers, Options);
     }
 
     /// <summary>The machines and their costs.</summary>
@@ -56,7 +54,7 @@ public sealed class SparkCluster : Cluster<SparkCluster>
     /// <summary>The virtual time since the start.</summary>
     public TimeSpan Now => Run.Now.SinceStart;
 
-    internal StableStorage Storage { get; }
+    internal SparkMachines Machines { get; }
 
     /// <summary>
     /// Crashes a worker now or at a given virtual time. It loses its cached partitions and map
@@ -117,18 +115,13 @@ public sealed class SparkCluster : Cluster<SparkCluster>
     /// </summary>
     protected override SceneRun Judged(SceneRun played) => played with { IsSafety = false };
 
-    /// <summary>The last session number given to a worker.</summary>
-    internal long LastSession { get; private set; }
-
-    internal long NextSession() => ++LastSession;
-
     /// <summary>Boots the machines, for a context.</summary>
     internal void Begin(Func<SparkDriver> driver, SparkOptions spark)
     {
         if (_isTaken) throw new SparkException("The cluster has a context already: make a cluster for each.");
         _isTaken = true;
-        Run.Add(Driver, driver);
-        foreach (var worker in Workers) Run.Add(worker, () => new SparkWorker(this, spark));
+        Run.Add(SparkMachines.Driver, driver);
+        foreach (var worker in Workers) Run.Add(worker, () => new SparkWorker(Machines, spark));
         if (Options.MeanTimeBetweenCrashes is not { } mean) return;
         for (var number = 0; number < Workers.Count; number++)
             PlanCrash(Workers[number], mean, Run.Random.Fork("crashes").Fork(number));

@@ -31,13 +31,12 @@ public sealed partial record SparkRules
             "a dataset larger than memory evicts each partition just before it is needed",
             SparkScenes.TooLarge },
         { nameof(PageRankRules.KeepAllMass), "", "rank leaks at pages without links", SparkScenes.Mass },
-        new Cure("a checkpoint every third round", "recovery goes back only to the last checkpoint", "round before"),
-        new Cure(nameof(PageRankRules.CoPartition), "the links keep their partitioner, and stay in place", "next join"),
+        new Cure("a checkpoint every third round", "recovery goes back only to the last checkpoint"),
+        new Cure(nameof(PageRankRules.CoPartition), "the links keep their partitioner, and stay in place"),
         new Cure(nameof(CountUpdatesOnce), "the driver ignores this partition's second update"),
         new Cure("deterministic functions", "the second run gives the same records"),
-        new Cure(nameof(PageRankRules.KeepAllMass),
-            "the rank of such a page is shared among all pages", "without links"),
-        new Cure(nameof(PageRankRules.PersistLinks), "the next round finds the links in memory", "next round"),
-        new Cure(nameof(SkipNeedlessShuffles), "the join uses the partitions as they are", "next join"),
+        new Cure(nameof(PageRankRules.KeepAllMass), "the rank of such a page is shared among all pages"),
+        new Cure(nameof(PageRankRules.PersistLinks), "the next round finds the links in memory"),
+        new Cure(nameof(SkipNeedlessShuffles), "the join uses the partitions as they are"),
     };
 }

@@ -129,7 +129,8 @@ public static class SparkScenes
                 new SparkEvidence(cluster.Run).Repeated(
                     SparkEvidence.Computes(rounds[oldest]),
                     report => $"computes partition {report.Launch.Partition} of round {oldest}",
-                    "A lost partition needs the whole round before it, which has lost partitions too, and so on.");
+                    "A lost partition needs the whole round before it, which has lost partitions too, and so on.",
+                    isNeedless: true);
                 return new(SparkGuarantees.ShortRecovery,
                     $"To compute round {round}, all rounds back to round {oldest} ran again.");
             }
@@ -160,7 +161,8 @@ public static class SparkScenes
                     report => $"sends partition {report.Launch.Partition} of the links through a shuffle",
                     program is { CoPartition: false }
                         ? "A Map may have changed the keys, so the next join can't rely on where the links are."
-                        : "The links are already in the right partitions, but the next join doesn't check that.");
+                        : "The links are already in the right partitions, but the next join doesn't check that.",
+                    isNeedless: true);
                 return new(SparkGuarantees.ControlledPartitioning,
                     $"Round {round.Number} moves {round.ShuffledBytes} bytes "
                         + $"in {shuffles} shuffles, where one would do.");
@@ -233,7 +235,8 @@ public static class SparkScenes
         new SparkEvidence(cluster.Run).Repeated(
             report => report.Context.Metrics.SourceBytes > 0,
             report => $"reads partition {report.Launch.Partition} of the input",
-            "The next round needs the links, too. They were not cached, so the driver starts over from the input.");
+            "The next round needs the links, too. They were not cached, so the driver starts over from the input.",
+            isNeedless: true);
         return new(SparkGuarantees.Reuse, $"Round {round.Number} has to read the links again, and group them again.");
     }
 

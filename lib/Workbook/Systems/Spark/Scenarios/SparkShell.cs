@@ -18,10 +18,11 @@ namespace Workbook.Spark.Cluster;
 [TypeFormatterSource]
 public sealed class SparkShell : Cluster<SparkShell>
 {
-    private const string None = "no answer: ";
-
     private readonly SparkContext _spark;
     private readonly Dictionary<string, string> _rightAnswers;
+
+    /// <summary>The replies of jobs that have failed. They are no wrong answers.</summary>
+    private readonly HashSet<string> _failures = [];
 
     /// <summary>Boots the driver and the workers at virtual time 0.</summary>
     /// <param name="seed">Decides every draw of the run. 1 when left out.</param>
@@ -39,7 +40,7 @@ public sealed class SparkShell : Cluster<SparkShell>
             .ToDictionary(question => question.Name, question => question.Said(question.Records.Collect()));
         Run.Operations =
         [
-            .. questions(_spark).Select(question => new ClientOperation(SparkCluster.Driver, question.Name, driver =>
+            .. questions(_spark).Select(question => new ClientOperation(SparkMachines.Driver, question.Name, driver =>
                 ((SparkDriver)driver).InTurn(() => Answer(question))) { IsRead = true }),
         ];
     }
@@ -70,7 +71,7 @@ public sealed class SparkShell : Cluster<SparkShell>
     /// Checks that each answer matches a single machine's, whatever happened to the workers.
     /// </summary>
     protected override SceneRun Judged(SceneRun played) => played.Breaking(
-        FirstWrong(Run.Requests.Where(request => request.Answer?.StartsWith(None, StringComparison.Ordinal) == false)));
+        FirstWrong(Run.Requests.Where(request => request.Answer is { } answer && !_failures.Contains(answer))));
 
     private Violation? FirstWrong(IEnumerable<ClientRequest> requests) => (
         from request in requests
@@ -89,7 +90,9 @@ public sealed class SparkShell : Cluster<SparkShell>
         }
         catch (SparkException exception)
         {
-            return None + exception.Message;
+            var failure = $"no answer: {exception.Message}";
+            _failures.Add(failure);
+            return failure;
         }
     }
 }

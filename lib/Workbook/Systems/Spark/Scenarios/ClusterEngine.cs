@@ -35,7 +35,7 @@ internal sealed class ClusterEngine : IEngine
         }
     }
 
-    public bool HasCheckpoint(Rdd rdd, int partition) => _cluster.Storage.HasCheckpoint(rdd, partition);
+    public bool HasCheckpoint(Rdd rdd, int partition) => _cluster.Machines.Storage.HasCheckpoint(rdd, partition);
 
     public (IReadOnlyList<object?> Results, JobReport Report) Run(SparkJob job)
     {
@@ -82,10 +82,10 @@ internal sealed class ClusterEngine : IEngine
     private SparkDriver BootDriver()
     {
         (_tracker, _kept) = (new MapOutputTracker(), new KeptBlocks());
-        return _driver = new SparkDriver(_cluster, _tracker, _kept);
+        return _driver = new SparkDriver(_cluster.Machines, _tracker, _kept);
     }
 
-    private bool IsUp(SparkDriver driver) => _cluster.Run[SparkCluster.Driver].Process == driver;
+    private bool IsUp(SparkDriver driver) => _cluster.Run[SparkMachines.Driver].Process == driver;
 
     private ClusterJob Begin(SparkJob job)
     {

@@ -1,0 +1,37 @@
+using Workbook.Spark.Cluster;
+using Workbook.Spark.Scheduling;
+
+namespace Workbook.Spark;
+
+/// <content>A context whose jobs run on a simulated cluster.</content>
+public sealed partial class SparkContext
+{
+    /// <summary>
+    /// Creates a context on a simulated cluster that does not have one yet. Actions run in virtual
+    /// time, and give the same results as on this machine.
+    /// </summary>
+    /// <param name="cluster">The cluster.</param>
+    /// <param name="options">
+    /// The options. The threads are ignored, and the memory is that of each worker.
+    /// </param>
+    /// <exception cref="SparkException">A number is less than 1, or the cluster has a
+    /// context.</exception>
+    public SparkContext(SparkCluster cluster, SparkOptions? options = null)
+        : this(options, context => new ClusterEngine(
+            context, cluster ?? throw new ArgumentNullException(nameof(cluster))))
+    {
+    }
+
+    /// <summary>
+    /// Collects a dataset for a process inside the simulation, which must await the job instead of
+    /// advancing time.
+    /// </summary>
+    internal async Task<T[]> CollectInside<T>(Rdd<T> rdd)
+    {
+        int[] all = [.. Enumerable.Range(0, rdd.Partitions)];
+        var job = new SparkJob<T, T[]>("collect", rdd, all, (reader, _) => reader.Drain());
+        var (results, report) = await ((ClusterEngine)_engine).RunInside(job);
+        _jobs = _jobs.Add(report);
+        return [.. results.SelectMany(part => (T[])part!)];
+    }
+}
