@@ -22,7 +22,7 @@ public sealed class Channel<T> : SharedObject
     public async Task Send(T item)
     {
         var place = 0;
-        await Threads.Step("sends to", this, thread =>
+        await Threads.Step(StepKind.Send, "sends to", this, thread =>
         {
             place = _sent++;
             _parcels.Enqueue(new Parcel(item, thread.Clock.Copy()));
@@ -30,12 +30,12 @@ public sealed class Channel<T> : SharedObject
             return item;
         });
         if (HasRoom(place)) return;
-        await Threads.Step("has sent to", this, thread => Learn(thread, place), wait: new(
+        await Threads.Step(StepKind.FinishSend, "has sent to", this, thread => Learn(thread, place), wait: new(
             () => HasRoom(place), () => $"a receiver on {this}"));
     }
 
     /// <summary>Waits until an item is available, and takes it.</summary>
-    public Task<T> Receive() => Threads.Step("receives from", this, thread =>
+    public Task<T> Receive() => Threads.Step(StepKind.Receive, "receives from", this, thread =>
     {
         var parcel = _parcels.Dequeue();
         thread.Clock.Learn(parcel.Sender);

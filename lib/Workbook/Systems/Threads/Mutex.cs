@@ -20,11 +20,11 @@ public sealed class Mutex : SharedObject
     /// <summary>
     /// Waits until the lock is free, and takes it. A thread that takes it twice waits forever.
     /// </summary>
-    public Task Lock() => Threads.Step("locks", this, Take, wait: new(() => IsFree, () => Held));
+    public Task Lock() => Threads.Step(StepKind.Lock, "locks", this, Take, wait: new(() => IsFree, () => Held));
 
     /// <summary>Releases the lock.</summary>
     /// <exception cref="InvalidOperationException">The thread does not hold the lock.</exception>
-    public Task Unlock() => Threads.Step("unlocks", this, thread => Release(thread, "unlocks"));
+    public Task Unlock() => Threads.Step(StepKind.Unlock, "unlocks", this, thread => Release(thread, "unlocks"));
 
     internal object? Take(GroupThread thread)
     {
@@ -63,13 +63,13 @@ public sealed class Condition : SharedObject
     public async Task Wait()
     {
         var waiter = new Waiter();
-        await Threads.Step($"waits on {this} and frees", _mutex, thread =>
+        await Threads.Step(StepKind.Wait, $"waits on {this} and frees", _mutex, thread =>
         {
             _mutex.Release(thread, $"waits for {this} under");
             _waiting.Enqueue(waiter);
             return (object?)null;
         });
-        await Threads.Step("wakes and locks", _mutex, thread =>
+        await Threads.Step(StepKind.Wake, "wakes and locks", _mutex, thread =>
         {
             thread.Clock.Learn(waiter.Signal!);
             return _mutex.Take(thread);
@@ -78,11 +78,11 @@ public sealed class Condition : SharedObject
     }
 
     /// <summary>Wakes the thread that has waited longest, if there is one.</summary>
-    public Task Signal() => Threads.Step($"signals {this} of", _mutex, thread => Wake(thread, 1));
+    public Task Signal() => Threads.Step(StepKind.Signal, $"signals {this} of", _mutex, thread => Wake(thread, 1));
 
     /// <summary>Wakes all waiting threads.</summary>
     public Task Broadcast() =>
-        Threads.Step($"signals all at {this} of", _mutex, thread => Wake(thread, _waiting.Count));
+        Threads.Step(StepKind.Signal, $"signals all at {this} of", _mutex, thread => Wake(thread, _waiting.Count));
 
     private object? Wake(GroupThread thread, int most)
     {
@@ -114,11 +114,11 @@ public sealed class WaitGroup : SharedObject
     /// <summary>
     /// Adds to the count. Call it before you start a thread, because nobody waits for a count of 0.
     /// </summary>
-    public Task Add(int count) => Threads.Step("adds to", this, _ => _count += count);
+    public Task Add(int count) => Threads.Step(StepKind.AddToGroup, "adds to", this, _ => _count += count);
 
     /// <summary>Subtracts 1 from the count.</summary>
     /// <exception cref="InvalidOperationException">The count is already 0.</exception>
-    public Task Done() => Threads.Step("is done with one of", this, thread =>
+    public Task Done() => Threads.Step(StepKind.LeaveGroup, "is done with one of", this, thread =>
     {
         if (_count == 0)
             throw new InvalidOperationException(
@@ -129,6 +129,7 @@ public sealed class WaitGroup : SharedObject
 
     /// <summary>Waits until the count is 0.</summary>
     public Task Wait() => Threads.Step(
+        StepKind.WaitForGroup,
         "has waited for",
         this,
         thread =>

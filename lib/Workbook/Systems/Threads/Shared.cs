@@ -44,7 +44,7 @@ public sealed class Shared<T> : SharedObject
     /// <summary>
     /// Reads a part of the value, in one step: <c>fetched.Read(pages => pages.Contains(url))</c>.
     /// </summary>
-    public Task<TPart> Read<TPart>(Func<T, TPart> part) => Threads.Step("reads", this, thread =>
+    public Task<TPart> Read<TPart>(Func<T, TPart> part) => Threads.Step(StepKind.Read, "reads", this, thread =>
     {
         NoteRaces(thread, _write);
         _reads.RemoveAll(read => read.Thread == thread);
@@ -53,12 +53,12 @@ public sealed class Shared<T> : SharedObject
     }, changes: false);
 
     /// <summary>Writes the variable, in one step.</summary>
-    public Task Write(T value) => Threads.Step("writes", this, thread => Written(thread, value));
+    public Task Write(T value) => Threads.Step(StepKind.Write, "writes", this, thread => Written(thread, value));
 
     /// <summary>
     /// Changes a collection in place, in one step: <c>fetched.Change(pages => pages.Add(url))</c>.
     /// </summary>
-    public Task Change(Action<T> change) => Threads.Step("changes", this, thread =>
+    public Task Change(Action<T> change) => Threads.Step(StepKind.Change, "changes", this, thread =>
     {
         change(Value);
         return Written(thread, Value);
@@ -68,7 +68,7 @@ public sealed class Shared<T> : SharedObject
     /// Changes a collection and returns a result, in one step: <c>queue.Take(items =>
     /// items.Dequeue())</c>.
     /// </summary>
-    public Task<TPart> Take<TPart>(Func<T, TPart> take) => Threads.Step("takes from", this, thread =>
+    public Task<TPart> Take<TPart>(Func<T, TPart> take) => Threads.Step(StepKind.Take, "takes from", this, thread =>
     {
         Written(thread, Value);
         return take(Value);

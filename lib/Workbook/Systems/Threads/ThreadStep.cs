@@ -38,10 +38,12 @@ internal sealed record Wait(Func<bool> IsOver, Func<string> What);
 /// A thread's next step. When its turn comes, the step happens, and the thread's code runs up to
 /// the following step.
 /// </summary>
-internal abstract class ThreadStep(GroupThread thread, string what, SharedObject? on, bool changes, Wait? wait)
-    : SimEvent
+internal abstract class ThreadStep(
+    GroupThread thread, StepKind kind, string what, SharedObject? on, bool changes, Wait? wait) : SimEvent
 {
     public GroupThread Thread => thread;
+
+    public StepKind Kind => kind;
 
     public string What => what;
 
@@ -75,8 +77,14 @@ internal abstract class ThreadStep(GroupThread thread, string what, SharedObject
 
 /// <summary>A step that returns a result to its thread.</summary>
 internal sealed class ThreadStep<T>(
-    GroupThread thread, string what, SharedObject? on, Func<GroupThread, T> effect, bool changes, Wait? wait)
-    : ThreadStep(thread, what, on, changes, wait)
+    GroupThread thread,
+    StepKind kind,
+    string what,
+    SharedObject? on,
+    Func<GroupThread, T> effect,
+    bool changes,
+    Wait? wait)
+    : ThreadStep(thread, kind, what, on, changes, wait)
 {
     private readonly TaskCompletionSource<T> _result = new();
     private T _value = default!;

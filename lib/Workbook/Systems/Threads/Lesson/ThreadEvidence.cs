@@ -29,61 +29,67 @@ internal static class ThreadEvidence
         return played.Breaking(broken with { Explains = caption, Headline = headline }) with { Frames = [.. frames] };
     }
 
-    public static string? FetchedTwice(TraceRecord step, string page) => Words(step) switch
+    public static string? FetchedTwice(TraceRecord step, string page) => step.Event switch
     {
         _ when step.Node.Name?.EndsWith($"→{page}", StringComparison.Ordinal) != true => null,
-        ["reads", _, "no"] => $"Thread {step.Node} asks whether {page} is in the set of fetched pages. It is not.",
-        ["changes", ..] => $"Thread {step.Node} adds {page} to the set, and fetches it.",
+        StepTaken(StepKind.Read, _, false) =>
+            $"Thread {step.Node} asks whether {page} is in the set of fetched pages. It is not.",
+        StepTaken { Kind: StepKind.Change } => $"Thread {step.Node} adds {page} to the set, and fetches it.",
         _ => null,
     };
 
-    public static string? Uncounted(TraceRecord step) => Words(step) switch
+    public static string? Uncounted(TraceRecord step) => step.Event switch
     {
-        ["reads", _, "no"] => $"Thread {step.Node} finds that its page is new.",
-        ["changes", ..] => $"Thread {step.Node} adds the page to the set of fetched pages.",
-        ["sleeps", ..] => $"Thread {step.Node} fetches its page, and starts a child for each link.",
-        ["has", "waited", ..] =>
+        StepTaken(StepKind.Read, _, false) => $"Thread {step.Node} finds that its page is new.",
+        StepTaken { Kind: StepKind.Change } => $"Thread {step.Node} adds the page to the set of fetched pages.",
+        StepTaken { Kind: StepKind.Sleep } => $"Thread {step.Node} fetches its page, and starts a child for each link.",
+        StepTaken { Kind: StepKind.WaitForGroup } =>
             $"Thread {step.Node} finds its wait group at 0, and returns. A child that hasn't run yet isn't counted.",
         _ => null,
     };
 
-    public static string? Unanswered(TraceRecord step, Web web) => Words(step) switch
+    public static string? Unanswered(TraceRecord step, Web web) => step.Event switch
     {
-        ["sleeps", ..] when web.Links(step.Node.Name) is null =>
+        StepTaken { Kind: StepKind.Sleep } when web.Links(step.Node.Name) is null =>
             $"The worker for {step.Node} finds that its page is missing, and ends without sending a list.",
-        ["sends", ..] when step.Node.Name == web.First => $"The worker for {step.Node} sends its list of links.",
-        ["receives", ..] => "The coordinator, main, starts a worker per new page, and expects a list from each.",
-        ["is", "stuck"] => "All workers have ended, but the coordinator still expects one more list.",
+        StepTaken { Kind: StepKind.Send } when step.Node.Name == web.First =>
+            $"The worker for {step.Node} sends its list of links.",
+        StepTaken { Kind: StepKind.Receive } =>
+            "The coordinator, main, starts a worker per new page, and expects a list from each.",
+        ThreadStuck => "All workers have ended, but the coordinator still expects one more list.",
         _ => null,
     };
 
-    public static string? EmptyQueue(TraceRecord step, string loser) => Words(step) switch
+    public static string? EmptyQueue(TraceRecord step, string loser) => step.Event switch
     {
-        ["waits", ..] when step.Node.Name == loser => $"{loser} finds the queue empty, so it unlocks and sleeps.",
-        ["signals", ..] => "P has put an item into the queue, and signals.",
-        ["takes", .., "a"] => $"{step.Node} gets the lock first, and takes the item.",
-        ["wakes", ..] when step.Node.Name == loser => $"{loser} wakes up, and gets the lock back.",
-        ["takes", .., "nothing"] => $"{loser} doesn't check again.",
+        StepTaken { Kind: StepKind.Wait } when step.Node.Name == loser =>
+            $"{loser} finds the queue empty, so it unlocks and sleeps.",
+        StepTaken { Kind: StepKind.Signal } => "P has put an item into the queue, and signals.",
+        StepTaken(StepKind.Take, _, "a") => $"{step.Node} gets the lock first, and takes the item.",
+        StepTaken { Kind: StepKind.Wake } when step.Node.Name == loser => $"{loser} wakes up, and gets the lock back.",
+        StepTaken(StepKind.Take, _, ThreadScenes.NoItem) => $"{loser} doesn't check again.",
         _ => null,
     };
 
     /// <summary>Only the last step of each kind matters here.</summary>
-    public static string? LostSignal(TraceRecord step, Simulation run) => Words(step) switch
+    public static string? LostSignal(TraceRecord step, Simulation run) => step.Event switch
     {
-        [var verb, ..] when run.Trace.Records.Last(other => Words(other)[0] == verb).Index != step.Index => null,
-        ["reads", _, var votes] => $"The candidate, main, sees {votes} of 3 votes, and decides to wait.",
-        ["changes", ..] => $"{step.Node} adds the last vote, without taking the lock.",
-        ["signals", ..] => $"{step.Node} signals. Nobody is waiting yet, so the signal is lost.",
-        ["waits", ..] => "Only now does the candidate go to sleep.",
+        StepTaken taken when LastOf(taken.Kind, run).Index != step.Index => null,
+        StepTaken(StepKind.Read, _, int votes) => $"The candidate, main, sees {votes} of 3 votes, and decides to wait.",
+        StepTaken { Kind: StepKind.Change } => $"{step.Node} adds the last vote, without taking the lock.",
+        StepTaken { Kind: StepKind.Signal } => $"{step.Node} signals. Nobody is waiting yet, so the signal is lost.",
+        StepTaken { Kind: StepKind.Wait } => "Only now does the candidate go to sleep.",
         _ => null,
     };
 
-    public static string? CrossedCalls(TraceRecord step) => Words(step) switch
+    public static string? CrossedCalls(TraceRecord step) => step.Event switch
     {
-        ["locks", ..] => $"Server {step.Node} takes its own lock, and keeps it while it calls the other server.",
-        ["is", "stuck"] => $"{step.Node}'s call needs the other server's lock, so it waits.",
+        StepTaken { Kind: StepKind.Lock } =>
+            $"Server {step.Node} takes its own lock, and keeps it while it calls the other server.",
+        ThreadStuck => $"{step.Node}'s call needs the other server's lock, so it waits.",
         _ => null,
     };
 
-    private static string[] Words(TraceRecord step) => (step.Text ?? "").Split(' ');
+    private static TraceRecord LastOf(StepKind kind, Simulation run) =>
+        run.Trace.Records.Last(step => step.Event is StepTaken taken && taken.Kind == kind);
 }

@@ -10,7 +10,6 @@ namespace Workbook.Threads;
 public static class ThreadPictures
 {
     private const int Most = 60;
-    private const int MostItems = 8;
 
     /// <summary>
     /// Runs two threads that each add 1 to n, interleaved in the order you choose, and draws them.
@@ -55,7 +54,7 @@ public static class ThreadPictures
         var crawl = new WebCrawl(Web.Tutorial);
         crawl.Run();
         var fetchers = crawl.Threads.Simulation.Trace.Records
-            .Where(step => step.Text?.StartsWith("changes", StringComparison.Ordinal) == true)
+            .Where(step => step.Event is StepTaken { Kind: StepKind.Change })
             .Select(step => step.Node.Name).ToHashSet();
         DiagramBox[] pages =
         [
@@ -97,33 +96,29 @@ public static class ThreadPictures
         var rows = steps.Index().GroupBy(step => step.Item.Node.Name).Select((own, row) => new Strip(own.Key,
         [
             .. own.Where(step => step.Index <= now).Select(step => new StripCell(
-                step.Index, step.Index + 1, Brief(step.Item.Text!), row, step.Index == now ? accent : Accent.Normal)),
+                step.Index, step.Index + 1, Brief(step.Item), row, step.Index == now ? accent : Accent.Normal)),
         ]));
         return new("The steps so far", rows) { Ticks = [(steps.Count, "time →")] };
     }
 
-    /// <summary>A value as a person would say it.</summary>
-    internal static string Said(object value) => value switch
+    /// <summary>A word or two for each kind of step that the stories tell.</summary>
+    private static string Brief(TraceRecord step) => step.Event switch
     {
-        bool isSo => isSo ? "yes" : "no",
-        string text => text,
-        IEnumerable items => Said([.. items.Cast<object>().Take(MostItems + 1)]),
-        IFormattable number => number.ToString(null, CultureInfo.InvariantCulture),
-        _ => value.ToString() ?? "",
+        StepTaken(StepKind.Read, _, { } value) => $"reads {StepTaken.Said(value)}",
+        StepTaken(StepKind.Take, _, ThreadScenes.NoItem) => "takes none",
+        StepTaken(StepKind.Take, _, { } item) => $"takes {StepTaken.Said(item)}",
+        StepTaken { Kind: StepKind.Change } => "adds",
+        StepTaken { Kind: StepKind.Lock } => "locks",
+        StepTaken { Kind: StepKind.Wait } => "waits",
+        StepTaken { Kind: StepKind.Wake } => "wakes",
+        StepTaken { Kind: StepKind.Signal } => "signals",
+        StepTaken { Kind: StepKind.WaitForGroup } => "returns",
+        StepTaken { Kind: StepKind.Send } => "sends",
+        StepTaken { Kind: StepKind.Receive } => "receives",
+        StepTaken { Kind: StepKind.Sleep } => "fetches",
+        ThreadStuck => "stuck",
+        _ => step.Text!,
     };
-
-    private static string Brief(string step) => step.Split(' ') switch
-    {
-        ["reads" or "takes", .., var value] words => $"{words[0]} {(value == "nothing" ? "none" : value)}",
-        ["changes", ..] => "adds",
-        ["sleeps", ..] => "fetches",
-        ["has", "waited", ..] => "returns",
-        ["is", "stuck"] => "stuck",
-        var words => words[0],
-    };
-
-    private static string Said(object[] items) =>
-        $"[{string.Join(' ', items.Take(MostItems).Select(Said))}{(items.Length > MostItems ? " …" : "")}]";
 
     private static Table Steps(Simulation run, string title)
     {

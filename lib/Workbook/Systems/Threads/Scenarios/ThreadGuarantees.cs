@@ -5,12 +5,6 @@ namespace Workbook.Threads;
 /// <summary>The promises of the lecture's small programs.</summary>
 internal static class ThreadGuarantees
 {
-    public static readonly Guarantee NoDeadlock = new(
-        "Freedom from deadlock", "Until the program ends, some thread can always take a step.", "The program hangs");
-
-    public static readonly Guarantee Termination = new(
-        "Termination", "The program comes to an end.", "A thread loops forever");
-
     public static readonly Guarantee Atomicity = new(
         "Atomicity", "Each addition takes effect as if it were a single step.", "An addition is lost");
 

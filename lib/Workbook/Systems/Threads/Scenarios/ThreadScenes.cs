@@ -11,6 +11,9 @@ namespace Workbook.Threads;
 /// </summary>
 public static class ThreadScenes
 {
+    /// <summary>The result of taking from an empty queue.</summary>
+    internal const string NoItem = "nothing";
+
     /// <summary>
     /// Threads that each add 1 to the same number, a few times. An addition is two steps: read,
     /// write.
@@ -134,7 +137,7 @@ public static class ThreadScenes
                 if (rules?.LookAgainAfterWait == false) break;
             }
 
-            if (await queue.Take(items => items.TryDequeue(out var item) ? item : "nothing") == "nothing") loser = name;
+            if (await queue.Take(items => items.TryDequeue(out var item) ? item : NoItem) == NoItem) loser = name;
             await mutex.Unlock();
         }
 

@@ -1,4 +1,3 @@
-using Workbook.Check;
 using Workbook.Sim;
 
 namespace Workbook.Threads;
@@ -32,7 +31,7 @@ public sealed record CrawlRun(CrawlStyle Style, int Fetches, TimeSpan Time, int 
 /// Fetches each page of a web once, as the lecture's <c>crawler.go</c> does. Every fetch takes
 /// time, even for a missing page.
 /// </summary>
-public sealed class WebCrawl
+public sealed partial class WebCrawl
 {
     private readonly Web _web;
     private readonly CrawlStyle _style;
@@ -83,25 +82,6 @@ public sealed class WebCrawl
             _fetches.Count,
             TimeSpan.FromMilliseconds(Math.Round(Threads.Time.TotalMilliseconds)),
             Threads.Threads.Count);
-    }
-
-    /// <summary>
-    /// Runs the crawl as a scene that can be explored. Every page must be fetched exactly once.
-    /// </summary>
-    public SceneRun Play()
-    {
-        var played = Threads.Play(ThreadGuarantees.EachPageOnce, Wrong, Main);
-        if (_style == CrawlStyle.Channel)
-        {
-            return played.Explained(step => ThreadEvidence.Unanswered(step, _web),
-                "The coordinator waits forever", "a worker whose page is missing sends an empty list");
-        }
-
-        return Repeated().Key is { } page
-            ? played.Explained(step => ThreadEvidence.FetchedTwice(step, page),
-                "A page is fetched twice", "one thread checks and adds under the lock, so the other finds the page")
-            : played.Explained(ThreadEvidence.Uncounted,
-                "The crawler stops too early", "a parent counts each child before starting it, and so has to wait");
     }
 
     private Task Main() => _style switch
@@ -171,16 +151,5 @@ public sealed class WebCrawl
         _fetches.Add(url);
         await Threads.Sleep(_pageTime);
         return _web.Links(url);
-    }
-
-    private KeyValuePair<string, int> Repeated() =>
-        _fetches.CountBy(page => page).FirstOrDefault(page => page.Value > 1);
-
-    private string? Wrong()
-    {
-        var pages = _web.Reachable();
-        var (again, times) = Repeated();
-        if (times > 1) return $"Page {again} was fetched {times} times.";
-        return _fetches.Count < pages.Count ? $"Only {_fetches.Count} of {pages.Count} pages were fetched." : null;
     }
 }

@@ -1,0 +1,37 @@
+using Workbook.Check;
+
+namespace Workbook.Threads;
+
+/// <content>The judge of a crawl.</content>
+public sealed partial class WebCrawl
+{
+    /// <summary>
+    /// Runs the crawl as a scene that can be explored. Every page must be fetched exactly once.
+    /// </summary>
+    public SceneRun Play()
+    {
+        var played = Threads.Play(ThreadGuarantees.EachPageOnce, Wrong, Main);
+        if (_style == CrawlStyle.Channel)
+        {
+            return played.Explained(step => ThreadEvidence.Unanswered(step, _web),
+                "The coordinator waits forever", "a worker whose page is missing sends an empty list");
+        }
+
+        return Repeated().Key is { } page
+            ? played.Explained(step => ThreadEvidence.FetchedTwice(step, page),
+                "A page is fetched twice", "one thread checks and adds under the lock, so the other finds the page")
+            : played.Explained(ThreadEvidence.Uncounted,
+                "The crawler stops too early", "a parent counts each child before starting it, and so has to wait");
+    }
+
+    private KeyValuePair<string, int> Repeated() =>
+        _fetches.CountBy(page => page).FirstOrDefault(page => page.Value > 1);
+
+    private string? Wrong()
+    {
+        var pages = _web.Reachable();
+        var (again, times) = Repeated();
+        if (times > 1) return $"Page {again} was fetched {times} times.";
+        return _fetches.Count < pages.Count ? $"Only {_fetches.Count} of {pages.Count} pages were fetched." : null;
+    }
+}
