@@ -1,6 +1,3 @@
-using System.Globalization;
-using Workbook.MapReduce.Model;
-
 namespace Workbook.MapReduce.Cluster;
 
 /// <summary>

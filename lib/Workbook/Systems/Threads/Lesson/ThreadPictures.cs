@@ -1,5 +1,3 @@
-using System.Collections;
-using System.Globalization;
 using Workbook.Check;
 using Workbook.Draw;
 using Workbook.Sim;
