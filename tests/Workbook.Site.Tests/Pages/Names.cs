@@ -29,7 +29,8 @@ internal static class Names
 
     public static void AddTo(SmallRepository repository)
     {
-        foreach (var path in new[] { "lib/Workbook/Systems/Raft/Scenarios/RaftCluster.cs", "lib/Workbook/Systems/Raft/RaftRules.cs" })
+        const string raft = "lib/Workbook/Systems/Raft";
+        foreach (var path in new[] { $"{raft}/Scenarios/RaftCluster.cs", $"{raft}/RaftRules.cs" })
             repository.Write(path, File.ReadAllText(Path.Combine(Root, path)));
         repository.Add(Page, Cells);
     }

@@ -106,7 +106,7 @@ public sealed partial class PageTests
     [Theory]
     [InlineData("https://pdos.csail.mit.edu/6.824", "https://pdos.csail.mit.edu/6.824")]
     [InlineData("#two-functions", "#two-functions")]
-    [InlineData("../lib/Workbook/Systems/MapReduce/README.md", "source/lib/Workbook/Systems/MapReduce/README.md.html#top")]
+    [InlineData("../lib/Workbook/Systems/Raft/README.md", "source/lib/Workbook/Systems/Raft/README.md.html#top")]
     [InlineData("01-sample.ipynb", "01-sample.html")]
     [InlineData("01-sample.ipynb#t", "01-sample.html#t")]
     [InlineData("./01-sample.ipynb", "01-sample.html")]
