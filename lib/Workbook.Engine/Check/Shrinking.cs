@@ -205,7 +205,12 @@ internal sealed class Shrinking
 
         // A run that is cut off proves no liveness violation.
         if (_smallest.IsSafety && !smaller.IsSafety) return false;
+        if (smaller.Broken is { IsLiveness: true } && LeavesANodeDown(smaller)) return false;
         _smallest = smaller;
         return true;
     }
+
+    /// <summary>A run without a node's restart may wait for ever, but for another reason.</summary>
+    private bool LeavesANodeDown(SceneRun smaller) =>
+        smaller.Run.Nodes.Any(node => !node.IsUp && _smallest.Run.Nodes.Any(was => was.Id == node.Id && was.IsUp));
 }

@@ -24,6 +24,19 @@ public sealed class ShrinkTests
     }
 
     [Fact]
+    public void A_run_that_waits_for_ever_keeps_the_restart_after_its_crash()
+    {
+        var found = Explore.Seeds(1, schedule => SceneRun.Play(schedule, null, run =>
+        {
+            var first = run.Add("server", () => new Idle()).Process;
+            run.Plan([new CrashFault(1.Seconds(), "server"), new RestartFault(2.Seconds(), "server")]);
+            run.RunFor(3.Seconds()).Eventually("it remembers", () => run["server"].Process == first, 1.Seconds());
+        }));
+
+        Assert.Equal(["1s crash server", "2s restart server"], found.Smallest!.Faults.Select(fault => $"{fault}"));
+    }
+
+    [Fact]
     public void The_smallest_run_is_repeated_by_the_line_that_is_printed()
     {
         var found = Explore.Seeds(50, schedule => SmallScenes.Forgetful(schedule));
@@ -181,4 +194,11 @@ public sealed class ShrinkTests
 
     private static NodeId NodeOf(PlannedFault fault) =>
         fault is CrashFault crash ? crash.Node : ((RestartFault)fault).Node;
+
+    private sealed class Idle : Process
+    {
+        protected override void Receive(Message message, Sender from)
+        {
+        }
+    }
 }
