@@ -107,7 +107,9 @@ public sealed class Node
     /// <summary>Keeps an event that came due during the pause.</summary>
     internal void Hold(SimEvent happening) => _held!.Add(happening);
 
-    /// <summary>Ends a pause, if there is one. The held events happen now, in their order.</summary>
+    /// <summary>
+    /// Ends a pause, if there is one. The held events happen now, in their order.
+    /// </summary>
     internal void Resume()
     {
         foreach (var happening in _held ?? []) _simulation.Plan(_simulation.Now, happening);

@@ -14,7 +14,9 @@ namespace Workbook.Sim;
 /// </example>
 public abstract record TraceEvent
 {
-    /// <summary>The event in words. It is read at once, and only if the run keeps a trace.</summary>
+    /// <summary>
+    /// The event in words. It is read at once, and only if the run keeps a trace.
+    /// </summary>
     public abstract string Text { get; }
 
     public sealed override string ToString() => Text;

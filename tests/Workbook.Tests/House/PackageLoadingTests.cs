@@ -8,8 +8,11 @@ namespace Workbook.Tests.House;
 
 /// <summary>
 /// A page fetches a package only when it needs one. So the library must not load a package before
-/// it uses it. Each test works on a fresh copy of the library.
+/// it uses it. Each test works on a fresh copy of the library. The tests run alone, because others
+/// search all loaded assemblies, and would load packages into that copy.
 /// </summary>
+[Collection(typeof(PackageLoadingTests))]
+[CollectionDefinition(DisableParallelization = true)]
 public sealed class PackageLoadingTests
 {
     [Fact]
