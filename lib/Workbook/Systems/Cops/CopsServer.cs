@@ -94,8 +94,8 @@ public sealed class CopsServer(CopsPlaces places, CopsRules rules, CopsOptions o
         _clock = rules.LamportTime ? seen + 1 : Now.SinceStart.Ticks;
         var needs = rules.AllDependencies ? put.Needs : put.Nearest;
         if (put.Nearest.Any(needed => needed.Version.Time >= _clock))
-            Note($"gives {put.Key} = {put.Value} a version that is not above its causes");
-        if (!rules.AllDependencies) Note($"stores {put.Key} = {put.Value} with only its nearest dependencies");
+            Note(new VersionTooLow(put.Key, put.Value));
+        if (!rules.AllDependencies) Note(new DependenciesLeftOut(put.Key, put.Value));
         var stored = new Stored(put.Value, new Stamp(_clock, Self.Name), needs);
 
         // A new write wins over every version that this server has seen (§4.4).
@@ -110,7 +110,7 @@ public sealed class CopsServer(CopsPlaces places, CopsRules rules, CopsOptions o
         Unsent++;
         if (rules.RepeatWrites) await Insist<Written>(other, put, options.RepeatAfter);
         else if (await Call<Written>(other, put, options.RepeatAfter) is null)
-            Note($"gives up sending {put.Key} = {put.Stored.Value} to {other}");
+            Note(new ReplicationAbandoned(put.Key, put.Stored.Value, other));
         Unsent--;
     }
 

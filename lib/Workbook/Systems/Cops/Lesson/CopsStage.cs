@@ -6,20 +6,15 @@ namespace Workbook.Cops;
 /// <summary>Lecture 17's stage: a photo and its album cross an ocean separately (§4.4).</summary>
 public sealed class CopsStage() : SystemStage<CopsCluster, CopsRules>(CopsRules.Table)
 {
-    private const string Album = "album";
+    internal const string Album = "album";
 
     /// <summary>The photos' keys. They all belong to server 1, and the album to server 2.</summary>
     private static readonly string[] Photos = ["cat", "dog", "owl", "bee", "pig", "elk", "ram", "eel"];
 
-    private readonly List<(CopsServer Server, PutThere Put)> _waiting = [];
-    private readonly HashSet<Stamp> _delayed = [];
-    private readonly Dictionary<NodeId, Stamp> _shown = [];
-    private readonly Dictionary<Stamp, string[]> _albums = [];
-    private readonly HashSet<Stamp> _arrived = [];
     private readonly List<string> _added = [];
+    private CopsNarrator _narrator = null!;
     private Violation? _missingPhoto;
     private bool _hasSeenOldAlbum;
-    private bool _hasBrokenTie;
     private int _taken;
 
     protected internal override string Invitation =>
@@ -78,7 +73,7 @@ public sealed class CopsStage() : SystemStage<CopsCluster, CopsRules>(CopsRules.
                 80ms c2 view album — The album has arrived alone.
                 """,
             Stopped = record => record is { Kind: TraceKind.Sent, Message: Found }
-                && _waiting.Exists(waiting => waiting.Server == Server(record.Node) && waiting.Put.Key == Album)
+                && _narrator.HiddenAt(Server(record.Node)).Any(put => put.Key == Album)
                     ? $"{record.Node} answers with the old album. It hides the new one until the photo has arrived."
                     : null,
         },
@@ -103,7 +98,7 @@ public sealed class CopsStage() : SystemStage<CopsCluster, CopsRules>(CopsRules.
                 1ms c1 add photo — America's album will get version 2.
                 2ms c2 add photo — So will Europe's.
                 """,
-            Stopped = _ => _hasBrokenTie
+            Stopped = _ => _narrator.HasBrokenTie
                 ? "The version numbers are equal, so the servers' names decide. B2's album wins on both sides."
                 : null,
         },
@@ -114,6 +109,7 @@ public sealed class CopsStage() : SystemStage<CopsCluster, CopsRules>(CopsRules.
         var (near, far) = (Delay.Constant(2.Milliseconds()), Delay.Constant(50.Milliseconds()));
         var options = new CopsOptions { RetryAfter = 5 * Pace, RepeatAfter = 10 * Pace, Far = far };
         var cops = new CopsCluster(2, 2, 2, schedule, rules, options, new() { Delay = near });
+        _narrator = new(cops, Without);
         cops.Run.Always(() => Settled() is var (a, b) && a != b
             ? new(CopsGuarantees.Convergence,
                 $"All writes have arrived, yet the album is “{a}” in America and “{b}” in Europe.")
@@ -127,8 +123,7 @@ public sealed class CopsStage() : SystemStage<CopsCluster, CopsRules>(CopsRules.
     {
         if (process is not CopsServer server) return new(process.Self == "c1" ? "user in America" : "user in Europe");
         var shown = server.Values.SelectMany(stored => Names(stored.Value)).ToList();
-        var hidden = _waiting.Where(waiting => waiting.Server == server)
-            .SelectMany(waiting => Names(waiting.Put.Stored.Value)).Except(shown).ToList();
+        var hidden = _narrator.HiddenAt(server).SelectMany(put => Names(put.Stored.Value)).Except(shown).ToList();
         var status = server.Self.Name is "A1" or "B1" ? "photos" : $"album, v{server.VersionOf(Album).Time}";
         return new MachineLook(status, hidden.Count > 0 ? Emphasis.Active : Emphasis.None)
             .With("shows", shown.Select(ChipOf).DefaultIfEmpty("nothing"))
@@ -146,32 +141,9 @@ public sealed class CopsStage() : SystemStage<CopsCluster, CopsRules>(CopsRules.
         _ => "",
     };
 
-    protected internal override string? Explain(TraceRecord record)
-    {
-        if (record.Node.Name is null || Server(record.Node) is not { } server) return null;
-        if (record is { Kind: TraceKind.Delivered, Message: PutThere put } && !_waiting.Contains((server, put)))
-        {
-            var isNew = !HasStored(server, put) || _arrived.Add(put.Stored.Version);
-            if (isNew) _waiting.Add((server, put));
-            if (!HasStored(server, put) && Missing(server, put) is { } needed && _delayed.Add(put.Stored.Version))
-                return $"{server.Self} hides {Name(put.Key)}: it depends on {Name(needed.Key)}, which is missing.";
-        }
+    protected internal override string? Explain(TraceRecord record) => _narrator.Explain(record);
 
-        var sentence = record is { Kind: TraceKind.Sent, Message: PutThere sent } ? Sending(server, sent) : null;
-        foreach (var stored in _waiting.FindAll(waiting => HasStored(waiting.Server, waiting.Put)))
-        {
-            _waiting.Remove(stored);
-            _arrived.Add(stored.Put.Stored.Version);
-            if (stored.Put.Key == Album) sentence = Showing(server, stored.Put);
-        }
-
-        _shown[server.Self] = server.VersionOf(Album);
-        return sentence;
-    }
-
-    private static string[] Names(string? album) => album?.Split(", ") ?? [];
-
-    private static string Name(string key) => key == Album ? "a new album" : $"the {key} photo";
+    internal static string[] Names(string? album) => album?.Split(", ") ?? [];
 
     private static string Short(string? album) =>
         Names(album) is [_, _, _, .., var last] ? $"…, {last}" : album ?? "nothing";
@@ -179,9 +151,6 @@ public sealed class CopsStage() : SystemStage<CopsCluster, CopsRules>(CopsRules.
     private static string Text(string key, string? value) => key == Album ? $"album: {Short(value)}" : $"photo: {key}";
 
     private static Chip ChipOf(string photo) => new(photo, Array.IndexOf(Photos, photo) % 5);
-
-    private static bool HasStored(CopsServer server, PutThere put) =>
-        server.HasStored(new(put.Key, put.Stored.Version));
 
     private async Task<string> AddPhoto(CopsClient client)
     {
@@ -210,38 +179,7 @@ public sealed class CopsStage() : SystemStage<CopsCluster, CopsRules>(CopsRules.
         return album ?? "empty";
     }
 
-    private string? Sending(CopsServer server, PutThere put) =>
-        put.Key == Album && _albums.TryAdd(put.Stored.Version, Names(put.Stored.Value))
-            ? $"{server.Self} answers at once, and sends the album overseas in the background, with a note: "
-                + $"it depends on the {Names(put.Stored.Value)[^1]} photo."
-            : null;
-
-    private string Showing(CopsServer server, PutThere put)
-    {
-        var (name, version) = (server.Self, put.Stored.Version);
-        var before = _shown.GetValueOrDefault(name, Stamp.None);
-        var winner = server.VersionOf(Album);
-        if (before.Server == name.Name && _albums[before].Except(_albums[version]).Any())
-        {
-            _hasBrokenTie |= before.Time == version.Time && winner == version;
-            var reason = before.Time != version.Time ? "has the higher version"
-                : Without == nameof(CopsRules.BreakTies) ? "was here first"
-                : "wins the tie by its server's name";
-            var origin = winner.Server == "A2" ? "America" : "Europe";
-            return $"{name} has two albums that conflict. It keeps the one from {origin}, which {reason}.";
-        }
-
-        if (winner != version) return $"{name} already has a later album, and keeps it.";
-        return Without == nameof(CopsRules.CheckDependencies)
-            ? $"{name} shows the new album at once, without asking whether the photo has arrived."
-            : $"The photo is here, so {name} shows the new album. Causes appear before effects: causal consistency.";
-    }
-
     private bool HasLostPhoto() => Settled() is var (a, b) && a == b && _added.Except(Names(a)).Any();
-
-    private Needed? Missing(CopsServer server, PutThere put) => put.Nearest.FirstOrDefault(needed =>
-        Server(Cluster.Places.ServerOf(needed.Key, Cluster.Places.DatacenterOf(server.Self)))
-            ?.HasStored(needed) != true);
 
     /// <summary>The two albums, once each side has acknowledged all of the other's.</summary>
     private (string? America, string? Europe)? Settled() =>

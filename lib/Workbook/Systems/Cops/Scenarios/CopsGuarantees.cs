@@ -31,7 +31,13 @@ internal static class CopsGuarantees
         var end = last.Concat(links).Select(record => record.Index).DefaultIfEmpty().Max();
         var before = trace.FindAll(record => record.Index <= end + 1);
         place.AddRange(steps.Select(step => step.Session));
-        var causes = before.RemarksOn(values, place).Concat(before.RemarksOn(place));
+        var causes =
+            from remark in before.Remarks().Reverse()
+            let isAboutChain = remark.Event is WriteEvent write && values.Contains(write.Value)
+            let nearness = Machines(remark).Intersect(place).Count()
+            where isAboutChain || nearness > 0
+            orderby isAboutChain descending, nearness descending
+            select remark;
         var disagreement = steps is [.., { IsPut: true }]
             ? trace.Arrivals(message => message is Found found && values.Contains(found.Stored.Value)).TakeLast(1)
             : [];
@@ -44,4 +50,7 @@ internal static class CopsGuarantees
             _ => false,
         }).Where(record => step.IsPut || record.Node == step.Session);
     }
+
+    private static string[] Machines(TraceRecord remark) =>
+        remark.Event is ReplicationAbandoned { To: var to } ? [remark.Node.Name, to.Name] : [remark.Node.Name];
 }

@@ -1,5 +1,6 @@
 using Workbook.Check;
 using Workbook.Draw;
+using Workbook.Sim;
 
 namespace Workbook.Cops;
 
@@ -34,13 +35,23 @@ public sealed partial record CopsRules
             CopsScenes.Albums },
         { nameof(AllDependencies), "§4.3", "a get transaction overlooks an indirect dependency", CopsScenes.Albums },
         { nameof(KeepOldVersions), "§5.1", "the second round waits for a version that is gone", CopsScenes.Albums },
-        new Cure(nameof(AllDependencies), "the value also lists its indirect dependencies", "nearest"),
-        new Cure(nameof(BreakTies), "the servers' names break the tie, so both keep the same value", "no higher"),
-        new Cure(nameof(ClockFromDependencies),
-            "the second write gets a higher version than the first", "second write"),
-        new Cure(nameof(DependOnGets), "y depends on x, so C hides y until x arrives", "c2 writes"),
-        new Cure(nameof(LamportTime), "the write gets a version above the one that c2 has read", "c2 writes"),
+        new Cure(nameof(AllDependencies), "the value also lists its indirect dependencies")
+        {
+            When = record => record.Event is DependenciesLeftOut,
+        },
+        new Cure(nameof(BreakTies), "the servers' names break the tie, so both keep the same value")
+        {
+            When = record => record is { Kind: TraceKind.Delivered, Message: PutThere },
+        },
+        new Cure(nameof(ClockFromDependencies), "the second write gets a higher version than the first")
+        {
+            When = record => record.Message is PutThere { Stored.Value: "second" },
+        },
+        new Cure(nameof(DependOnGets), "y depends on x, so C hides y until x arrives") { When = IsWriteOfC2 },
+        new Cure(nameof(LamportTime), "the write gets a version above the one that c2 has read") { When = IsWriteOfC2 },
     };
+
+    private static bool IsWriteOfC2(TraceRecord record) => record.Message is PutAfter { Client: "c2" };
 
     private static Story? Staged(string rule) => rule switch
     {
