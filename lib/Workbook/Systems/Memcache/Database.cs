@@ -102,7 +102,7 @@ public sealed class Database(
     {
         if (!rules.DeleteFromCommitLog)
         {
-            Note($"sends no deletes for {delete.Key}");
+            Note(new LogDeletesSkipped(delete.Key));
             return;
         }
 
@@ -120,7 +120,7 @@ public sealed class Database(
         await Sleep(options.LogReadAfter);
         if (rules.RepeatLostDeletes) await Insist<Done>(cache, delete, options.RepeatAfter);
         else if (await Call<Done>(cache, delete, options.RepeatAfter) is null)
-            Note($"gives up deleting {delete.Key} in {cache}");
+            Note(new DeleteAbandoned(delete.Key, cache));
         _unsent--;
     }
 

@@ -3,6 +3,27 @@ using Workbook.Sim;
 
 namespace Workbook.Memcache;
 
+/// <summary>The servers that a web server uses.</summary>
+/// <param name="Cache">Its cluster's cache.</param>
+/// <param name="Gutter">The server that takes over when that cache fails.</param>
+/// <param name="Warm">The warm cache from which a cold cluster copies.</param>
+/// <param name="Database">Its region's database.</param>
+/// <param name="Master">The database that accepts writes.</param>
+internal sealed record MemcachePlace(NodeId Cache, NodeId? Gutter, NodeId? Warm, NodeId Database, NodeId Master);
+
+/// <summary>Watches a web server's reads and writes from outside.</summary>
+internal interface IWebServerObserver
+{
+    /// <summary>A read begins. The web server passes its result to the returned action.</summary>
+    Action<Row> BeginRead(string key);
+
+    /// <summary>The database has acknowledged a write.</summary>
+    void OnCommitted(string key, Row row);
+
+    /// <summary>A write is over, and the web server's own cache knows of it.</summary>
+    void OnWritten(string key, Row row);
+}
+
 /// <summary>
 /// A web server with the client library (§2, §3.1). It asks its cluster's cache first, and the
 /// database after a miss.
@@ -15,20 +36,18 @@ public sealed class WebServer : ScriptedProcess<WebServer>
     private readonly MemcachePlace _place;
     private readonly MemcacheRules _rules;
     private readonly MemcacheOptions _options;
-    private readonly Dictionary<string, long> _acknowledged;
-    private readonly Dictionary<string, Row> _own = [];
     private int _count;
     private int _values;
 
     internal WebServer(
-        MemcachePlace place, MemcacheRules rules, MemcacheOptions options, Dictionary<string, long> acknowledged) =>
-        (_place, _rules, _options, _acknowledged) = (place, rules, options, acknowledged);
+        MemcachePlace place, MemcacheRules rules, MemcacheOptions options, IWebServerObserver observer) =>
+        (_place, _rules, _options, Observer) = (place, rules, options, observer);
 
     /// <summary>The number of user requests that are still running.</summary>
     public int Busy { get; private set; }
 
-    /// <summary>The latest read that missed this server's own write.</summary>
-    internal StaleValue? Missed { get; private set; }
+    /// <summary>The observer of this server's reads and writes.</summary>
+    internal IWebServerObserver Observer { get; }
 
     /// <summary>The number of reads that gave up on the cache.</summary>
     internal int Bypasses { get; private set; }
@@ -40,10 +59,10 @@ public sealed class WebServer : ScriptedProcess<WebServer>
     public async Task<string> Read(string key)
     {
         Busy++;
-        var own = _own.GetValueOrDefault(key);
+        var endRead = Observer.BeginRead(key);
         var row = await Find(key);
         Busy--;
-        if (row.Version < own?.Version && _place.JudgesOwnWrites) Missed = new(Self, key, row, own);
+        endRead(row);
         return row.Value;
     }
 
@@ -58,12 +77,12 @@ public sealed class WebServer : ScriptedProcess<WebServer>
         var isKnown = !hasMarker || await Tell(new SetMarker(key));
         if (!_rules.WriteBeforeDelete) isKnown &= await Forget(key);
         var write = new Write(key, value, hasMarker, UniqueName, ++_count);
-        var version = (await Ask<Committed>(_place.Master, write)).Row.Version;
-        _acknowledged[key] = Math.Max(_acknowledged.GetValueOrDefault(key), version);
-        if (!_rules.DeleteInOwnCluster) Note($"does not delete {key} in {_place.Cache}");
+        var row = (await Ask<Committed>(_place.Master, write)).Row;
+        Observer.OnCommitted(key, row);
+        if (!_rules.DeleteInOwnCluster) Note(new OwnDeleteSkipped(key, _place.Cache));
         if (_rules.WriteBeforeDelete) isKnown &= await Forget(key);
-        if (!_rules.DeleteRatherThanSet) await Tell(new Replace(key, new Row(value, version)));
-        if (isKnown && version > (_own.GetValueOrDefault(key)?.Version ?? 0)) _own[key] = new Row(value, version);
+        if (!_rules.DeleteRatherThanSet) await Tell(new Replace(key, row));
+        if (isKnown) Observer.OnWritten(key, row);
         Busy--;
     }
 

@@ -21,13 +21,10 @@ public sealed class MemcacheStage() : SystemStage<MemcacheSite, MemcacheRules>(M
         RepeatAfter = 80.Milliseconds(),
     };
 
-    private readonly Dictionary<NodeId, (ulong Token, NodeId Holder)> _leases = [];
-    private readonly Dictionary<string, long> _versions = [];
+    private MemcacheNarrator _narrator = null!;
     private long _doneVersion;
     private int _writes;
     private bool _hasReadOld;
-    private bool _hasBypassed;
-    private bool _isHerd;
 
     protected internal override string Invitation =>
         "Read and write k, and click a message to hold it back. Can you leave an old value in a cache?";
@@ -77,14 +74,14 @@ public sealed class MemcacheStage() : SystemStage<MemcacheSite, MemcacheRules>(M
                 18ms c3 read k — Nobody has told Y yet.
                 """,
         },
-        new("make a read bypass its cache", () => _hasBypassed)
+        new("make a read bypass its cache", () => _narrator.HasBypassed)
         {
             Hint = "Crash a cache. Then read k on a web server that uses it, and wait.",
             Lesson = "No data is lost, but all of this cache's reads now hit the database and may overload it. "
                 + "Facebook keeps idle caches, called Gutter, that stand in for dead ones.",
             Solution = "seed 1 until 0.08s; 1ms crash X — Take the cache away.; 2ms c1 read k — Who answers now?",
         },
-        new("make X send two readers to the database at once", () => _isHerd)
+        new("make X send two readers to the database at once", () => _narrator.IsHerd)
         {
             Hint = "X is empty. Press “read k” on c1, and then on c2 before c1 has filled the cache.",
             Lesson = "With a popular key, thousands would ask at once: a thundering herd. "
@@ -122,6 +119,7 @@ public sealed class MemcacheStage() : SystemStage<MemcacheSite, MemcacheRules>(M
     {
         var network = new NetworkOptions { Delay = Delay.Constant(1.Milliseconds()) };
         var site = new MemcacheSite(seed: schedule, rules: rules, options: Options, network: network);
+        _narrator = new(site, () => _writes);
         site.Run.Always(StaleForever);
         return site;
     }
@@ -132,7 +130,7 @@ public sealed class MemcacheStage() : SystemStage<MemcacheSite, MemcacheRules>(M
         MemcachedServer when Cached(process.Self) is { } row => new MachineLook("cache").With("k =", ChipOf(row)),
         MemcachedServer cache when cache.LeasedAt("k") is { } since =>
             new MachineLook("cache, empty") { Countdown = (since, Options.LeaseFor) }
-                .With("lease for", _leases[cache.Self].Holder.Name),
+                .With("lease for", _narrator.LeaseHolder(cache.Self).Name),
         MemcachedServer => new("cache, empty"),
         _ => new("web server"),
     };
@@ -153,30 +151,7 @@ public sealed class MemcacheStage() : SystemStage<MemcacheSite, MemcacheRules>(M
         _ => "",
     };
 
-    protected internal override string? Explain(TraceRecord record)
-    {
-        if (record.Kind != TraceKind.Sent) return null;
-        var (from, to) = (record.Node, record.Peer);
-        if (record.Message is Committed committed) _versions[committed.Row.Value] = committed.Row.Version;
-        return record.Message switch
-        {
-            Miss miss => Lease(from, to, miss.Token),
-            Hit hit => Run[MemcacheSite.West].IsUp && hit.Row != Cluster.Database["k"]
-                ? $"{from} answers with k = {hit.Row.Value}. It can't know that the database has a newer value."
-                : $"{from} has k, so the database is not asked at all. This is a hit.",
-            Wait when IsFirst($"{to} waits", Run.Requests.Count) =>
-                $"{from} has already given {_leases[from].Holder} the lease to fill in k, so it tells {to} to wait.",
-            Query when Run[from].Process is WebServer { Bypasses: > 0 } server
-                && IsFirst("bypass", (server, server.Bypasses)) => Bypass(from),
-            Fill => $"The cache never asks the database, so {from} fills it. This is a look-aside cache.",
-            Filled { IsStored: false } => $"{from} refuses the set, because {to}'s lease is no longer valid.",
-            Delete when from != MemcacheSite.West && IsFirst($"{from} deletes", _writes) =>
-                $"The database has the new value. {from} deletes k from {to}, so that the next read there fetches it.",
-            Delete when from == MemcacheSite.West && IsFirst("log", Cluster.Database["k"].Version) =>
-                "A little later, the database goes through its log of changes, and deletes k from every cache.",
-            _ => null,
-        };
-    }
+    protected internal override string? Explain(TraceRecord record) => _narrator.Explain(record);
 
     private static Chip ChipOf(Row row) => new(row.Value, (int)(row.Version % Hues));
 
@@ -186,7 +161,7 @@ public sealed class MemcacheStage() : SystemStage<MemcacheSite, MemcacheRules>(M
     {
         var done = _doneVersion;
         var value = await ((WebServer)server).Read("k");
-        _hasReadOld |= _versions.GetValueOrDefault(value) < done;
+        _hasReadOld |= _narrator.VersionOf(value) < done;
         return value;
     }
 
@@ -194,24 +169,8 @@ public sealed class MemcacheStage() : SystemStage<MemcacheSite, MemcacheRules>(M
     {
         var value = $"{++_writes}";
         await ((WebServer)server).Write("k", value);
-        _doneVersion = Math.Max(_doneVersion, _versions[value]);
+        _doneVersion = Math.Max(_doneVersion, _narrator.VersionOf(value));
         return $"{value} is stored";
-    }
-
-    private string Lease(NodeId cache, NodeId server, ulong token)
-    {
-        var isShared = _leases.TryGetValue(cache, out var lease) && lease.Token == token && lease.Holder != server;
-        _leases[cache] = (token, server);
-        _isHerd |= isShared;
-        return isShared
-            ? $"{cache} has sent {lease.Holder} to the database already, and now sends {server} there, too."
-            : $"{cache} does not have k: a miss. It gives {server} permission to fill in k, called a lease.";
-    }
-
-    private string Bypass(NodeId server)
-    {
-        _hasBypassed = true;
-        return $"{server} has waited long enough for its cache, and goes straight to the database.";
     }
 
     /// <summary>Whether the database and all writers have finished sending deletes.</summary>

@@ -49,7 +49,10 @@ public sealed partial record MemcacheRules
                 + $"instead of {MemcacheFigures.QueriesOfADeadServer()}."
         },
         new Cure(nameof(CheckTokenOnSet), "the delete has cancelled c1's lease, so X refuses the fill"),
-        new Cure(nameof(DeleteFromCommitLog), "the database sends a delete to every cluster", "no deletes"),
+        new Cure(nameof(DeleteFromCommitLog), "the database sends a delete to every cluster")
+        {
+            When = record => record.Event is LogDeletesSkipped,
+        },
         new Cure(nameof(ExpireInGutter), "the gutter soon drops the old value by itself"),
         new Cure(nameof(HoldOffInColdCluster), "X refuses a copy so soon after a delete"),
     };

@@ -5,59 +5,6 @@ using Workbook.Sim;
 
 namespace Workbook.Memcache;
 
-/// <summary>The timeouts and delays of a site.</summary>
-public sealed record MemcacheOptions
-{
-    /// <summary>The time that the database needs for a query.</summary>
-    public TimeSpan QueryTakes { get; init; } = 5.Milliseconds();
-
-    /// <summary>The delay from a commit until the daemon reads it in the log.</summary>
-    public TimeSpan LogReadAfter { get; init; } = 20.Milliseconds();
-
-    /// <summary>The replication lag of the other region's database.</summary>
-    public TimeSpan Lag { get; init; } = 1.Seconds();
-
-    /// <summary>
-    /// The length of a lease, during which only one web server may fill a key (§3.2.1).
-    /// </summary>
-    public TimeSpan LeaseFor { get; init; } = 10.Seconds();
-
-    /// <summary>
-    /// The delay before a web server asks again, after the cache has told it to wait.
-    /// </summary>
-    public TimeSpan AskAgainAfter { get; init; } = 3.Milliseconds();
-
-    /// <summary>
-    /// The longest time that a web server waits for a key's lease holder, before it asks the
-    /// database itself. The paper does not say what happens if the holder has crashed.
-    /// </summary>
-    public TimeSpan WaitAtMost { get; init; } = 100.Milliseconds();
-
-    /// <summary>The timeout of a cache lookup.</summary>
-    public TimeSpan GetTimeout { get; init; } = 10.Milliseconds();
-
-    /// <summary>The timeout after which any other message is sent again.</summary>
-    public TimeSpan RepeatAfter { get; init; } = 50.Milliseconds();
-
-    /// <summary>
-    /// The time after a delete for which a cold cluster accepts no copies (§4.3).
-    /// </summary>
-    public TimeSpan HoldOff { get; init; } = 2.Seconds();
-
-    /// <summary>The time for which the gutter keeps a value. The paper gives no number.</summary>
-    public TimeSpan GutterFor { get; init; } = 10.Seconds();
-}
-
-/// <summary>The servers that a web server uses.</summary>
-/// <param name="Cache">Its cluster's cache.</param>
-/// <param name="Gutter">The server that takes over when that cache fails.</param>
-/// <param name="Warm">The warm cache from which a cold cluster copies.</param>
-/// <param name="Database">Its region's database.</param>
-/// <param name="Master">The database that accepts writes.</param>
-/// <param name="JudgesOwnWrites">Whether its users must always see their own changes.</param>
-internal sealed record MemcachePlace(
-    NodeId Cache, NodeId? Gutter, NodeId? Warm, NodeId Database, NodeId Master, bool JudgesOwnWrites);
-
 /// <summary>
 /// A site in virtual time. The west region accepts all writes, and has clusters X and Y, each with
 /// a cache and web servers. The optional east region has cluster Z, whose database lags behind.
@@ -134,9 +81,9 @@ public sealed class MemcacheSite : Cluster<MemcacheSite>
             var cluster = clusters[number / webServers];
             var place = new MemcachePlace(
                 cluster, hasGutter && cluster == "X" ? GutterName : (NodeId?)null,
-                isCold && cluster == "X" ? "Y" : (NodeId?)null, cluster == "Z" ? East : West, West,
-                judgesOwnWrites && !hasGutter);
-            Run.Add(name, () => new WebServer(place, rules, options, _acknowledged));
+                isCold && cluster == "X" ? "Y" : (NodeId?)null, cluster == "Z" ? East : West, West);
+            Run.Add(name, () => new WebServer(
+                place, rules, options, new WebServerJudge(name, judgesOwnWrites && !hasGutter, _acknowledged)));
         }
 
         foreach (var cluster in clusters)
@@ -153,7 +100,7 @@ public sealed class MemcacheSite : Cluster<MemcacheSite>
         // cache.
         var inTurn = WebServers.Select((name, number) => (name, number)).OrderBy(server => server.number % webServers);
         Run.Operations = [.. inTurn.SelectMany(server => OperationsOf(server.name))];
-        Run.Always(() => Run.LastRan is { Process: WebServer { Missed: { } read } } && !MayMiss(read)
+        Run.Always(() => MissedWrite is { } read && !MayMiss(read)
             ? new(OwnWrites, $"{read.Holder} wrote {read.Key} = {read.New.Value}, but then reads {read.Old.Value}.")
             : null);
     }
@@ -170,6 +117,10 @@ public sealed class MemcacheSite : Cluster<MemcacheSite>
 
     /// <summary>Picks the reads that may miss their own write, because of a known race.</summary>
     internal Func<StaleValue, bool> MayMiss { get; set; } = _ => false;
+
+    /// <summary>The read, if any, in which the last node to run missed its own write.</summary>
+    private StaleValue? MissedWrite =>
+        Run.LastRan?.Process is WebServer { Observer: WebServerJudge judge } ? judge.Missed : null;
 
     /// <summary>
     /// Starts a script on a web server. The script continues as the run advances.
@@ -213,7 +164,7 @@ public sealed class MemcacheSite : Cluster<MemcacheSite>
     /// <inheritdoc/>
     protected override SceneRun Judged(SceneRun played)
     {
-        if (played.Property == OwnWrites.Name && Run.LastRan?.Process is WebServer { Missed: { } read })
+        if (played.Property == OwnWrites.Name && MissedWrite is { } read)
             return played.ShownBy(read.Origin);
         if (played.Broken is not { IsLiveness: true } || !Run.Nodes.All(node => node.IsUp) || !IsQuiet) return played;
         if (StaleEntries().FirstOrDefault() is not { } stale) return played;

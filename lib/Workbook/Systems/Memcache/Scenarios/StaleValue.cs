@@ -22,13 +22,25 @@ internal sealed record StaleValue(NodeId Holder, string Key, Row Old, Row New)
         return
         [
             last, .. writes.Take(1), .. deletes.TakeLast(1), .. way, .. copies.Take(cache == "Z" ? 1 : 0),
-            .. trace.RemarksOn([Key], cache.Name, cache == "Z" ? "east" : "west").Take(1),
+            .. MissedDeletes(trace, cache).TakeLast(1),
             .. trace.Arrivals(message => message is Miss && last.Message is Answer)
                 .Where(miss => miss.Node == Holder).TakeLast(1),
         ];
     }
 
     public override string ToString() => $"{Holder} has {Key} = {Old.Value}, but the database has {New.Value}";
+
+    /// <summary>
+    /// The deletes of the key that were not done. Those that concern this cache or its region's
+    /// database come last.
+    /// </summary>
+    private IEnumerable<TraceRecord> MissedDeletes(List<TraceRecord> trace, NodeId cache) =>
+        from record in trace
+        let missed = record.Event as DeleteMissed
+        where missed?.Key == Key
+        let database = cache == "Z" ? MemcacheSite.East : MemcacheSite.West
+        orderby (missed.Cache == cache ? 1 : 0) + (record.Node == database ? 1 : 0)
+        select record;
 
     private bool Invalidates(Message? message) =>
         (message is Delete delete && delete.Key == Key) || (message is Replace replace && replace.Row == New);

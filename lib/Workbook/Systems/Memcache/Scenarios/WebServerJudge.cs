@@ -1,0 +1,36 @@
+using Workbook.Sim;
+
+namespace Workbook.Memcache;
+
+/// <summary>Checks that a web server reads its own writes. Each boot gets a new judge.</summary>
+/// <param name="server">The web server.</param>
+/// <param name="judgesOwnWrites">Whether its users must always see their own changes.</param>
+/// <param name="acknowledged">
+/// The highest acknowledged version of each key. All judges of a site add to it.
+/// </param>
+internal sealed class WebServerJudge(NodeId server, bool judgesOwnWrites, Dictionary<string, long> acknowledged)
+    : IWebServerObserver
+{
+    private readonly Dictionary<string, Row> _own = [];
+
+    /// <summary>The latest read that missed the server's own write.</summary>
+    public StaleValue? Missed { get; private set; }
+
+    public Action<Row> BeginRead(string key)
+    {
+        // Only a write that was over before the read began must show.
+        var own = _own.GetValueOrDefault(key);
+        return row =>
+        {
+            if (judgesOwnWrites && row.Version < own?.Version) Missed = new(server, key, row, own);
+        };
+    }
+
+    public void OnCommitted(string key, Row row) =>
+        acknowledged[key] = Math.Max(acknowledged.GetValueOrDefault(key), row.Version);
+
+    public void OnWritten(string key, Row row)
+    {
+        if (row.Version > (_own.GetValueOrDefault(key)?.Version ?? 0)) _own[key] = row;
+    }
+}
