@@ -55,6 +55,9 @@ public sealed record ForkConsistency : IDisplay
     /// </summary>
     public string Reason { get; init; } = "";
 
+    /// <summary>Whether the search ran out of steps before it reached a verdict.</summary>
+    internal bool GaveUp { get; init; }
+
     /// <summary>The tree of the clients' views; null unless the verdict is yes.</summary>
     public ForkTree? Tree { get; init; }
 

@@ -10,8 +10,6 @@ namespace Workbook.Check;
 /// </summary>
 internal sealed class ForkSearch
 {
-    public const string GivenUp = "the search was given up";
-
     private const int MostClients = 16, MostSteps = 500_000;
 
     private readonly string[] _clients;
@@ -53,7 +51,7 @@ internal sealed class ForkSearch
 
     public ForkConsistency Run() =>
         Search() is { } tree ? new() { Verdict = Verdict.Yes, Tree = tree }
-        : _tried > MostSteps ? new() { Verdict = Verdict.Unknown, Reason = GivenUp }
+        : _tried > MostSteps ? new() { Verdict = Verdict.Unknown, Reason = "the search was given up", GaveUp = true }
         : new() { Verdict = Verdict.No, Reason = Reason() };
 
     /// <summary>

@@ -81,7 +81,7 @@ internal sealed class StructureClient(SundrWorld world) : SundrClient(world)
             }
             catch (LieException lie)
             {
-                Accuse(lie.Message);
+                Accuse(lie);
             }
         }
     }

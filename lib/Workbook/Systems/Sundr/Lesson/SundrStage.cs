@@ -82,7 +82,7 @@ public sealed class SundrStage() : SystemStage<SundrCluster, SundrRules>(SundrRu
                 500ms C read net — C gets B's change.
                 700ms C read login — Does it get A's, too?
                 """,
-            Stopped = record => Misfit(record) is { } signer && signer != record.Node.Name
+            Stopped = record => record.Event is LieCaught { Signer: { } signer } && signer != record.Node.Name
                 ? $"{signer} signed the whole log up to its own line. The server can't change that part unnoticed."
                 : null,
         },
@@ -97,7 +97,7 @@ public sealed class SundrStage() : SystemStage<SundrCluster, SundrRules>(SundrRu
                 500ms server merge logs — Now cover your tracks.
                 600ms C read login — Does C accept the merged log?
                 """,
-            Stopped = record => Misfit(record) == "C"
+            Stopped = record => record.Event is LieCaught { Signer: "C" }
                 ? "C signed the log that it saw when it read. That signature fits no other log, so the lie shows."
                 : null,
         },
@@ -145,8 +145,8 @@ public sealed class SundrStage() : SystemStage<SundrCluster, SundrRules>(SundrRu
     {
         if (record is { Kind: TraceKind.Delivered, Message: SignedLog log }) _shown[record.Node.Name] = log.Entries;
         if (record is { Kind: TraceKind.Delivered, Message: Acquire acquire }) return Waits(acquire);
-        if (record is not { Kind: TraceKind.Note, Text: { } note }) return null;
-        var evidence = Misfit(record) is { } signer
+        if (record.Event is not LieCaught caught) return null;
+        var evidence = caught.Signer is { } signer
             ? $"{signer}'s signature does not fit the lines before it"
             : "its own last line is missing";
         return $"{record.Node} checks the log: {evidence}. So the server has lied, and {record.Node} stops using it.";
@@ -166,10 +166,6 @@ public sealed class SundrStage() : SystemStage<SundrCluster, SundrRules>(SundrRu
 
     private static string Text(LogEntry line) =>
         line.Contents is null ? $"{line.User} read" : $"{NameOf(line.Path)}={line.Contents}";
-
-    /// <summary>The user whose signature has just failed verification, if any.</summary>
-    private static string? Misfit(TraceRecord record) =>
-        record.Text?.Split(' ') is ["has", "stopped:", var signer, "signature", ..] ? signer[..1] : null;
 
     private ClientOperation Lie(string name, Func<string> lie) => Button<Process>(SundrWorld.Server, name, _ => lie());
 
