@@ -80,14 +80,15 @@ public abstract class LogWatcher(NodeId friend, TimeSpan every, TransparencyRule
     protected abstract Task Examine(TreeHead head);
 
     /// <summary>Records a problem, unless the watcher has already found one.</summary>
-    /// <param name="what">The problem, in one sentence.</param>
-    /// <param name="isLie">Whether the log cheated.</param>
-    protected void Find(string what, bool isLie = true)
+    private protected void Raise(AlarmRaised alarm)
     {
         if (Found is not null) return;
-        Note(what);
-        Notes.Append([Found = new Complaint(what, isLie)]);
+        Note(alarm);
+        Notes.Append([Found = alarm.Complaint]);
     }
+
+    /// <summary>Raises the alarm about a signed tree, and says what is wrong with it.</summary>
+    private protected void Refute(string how) => Raise(new TreeRefuted(how));
 
     private async Task LookNow()
     {
@@ -95,8 +96,8 @@ public abstract class LogWatcher(NodeId friend, TimeSpan every, TransparencyRule
         var asked = Now.SinceStart;
         var head = (await Ask<GetTreeHeadReply>(Log, new GetTreeHead())).Head;
         var isOld = asked - head.Signed > TransparencyLog.MergeWithin;
-        if (isOld && rules.RefuseStaleTreeHeads) Find("The log shows a tree that is older than a day.");
-        if (head.Signed > Now.SinceStart) Find("The log shows a tree with a date in the future.");
+        if (isOld && rules.RefuseStaleTreeHeads) Refute("The log shows a tree that is older than a day.");
+        if (head.Signed > Now.SinceStart) Refute("The log shows a tree with a date in the future.");
         if (rules.CheckConsistency && Head is not null) await Compare(Head, head);
         _heads.Add(head);
         Notes.Append([new Gossip(head)]);
@@ -120,7 +121,7 @@ public abstract class LogWatcher(NodeId friend, TimeSpan every, TransparencyRule
             ? "it gives no proof"
             : HashTree.CheckProof((ulong)small.Count, (ulong)large.Count, small.Root, large.Root, proof);
         if (wrong is null) return;
-        Find(small.Count == large.Count
+        Refute(small.Count == large.Count
             ? "The log has signed two different trees of the same size."
             : "The log fails to prove that one of its signed trees extends the other.");
     }
@@ -128,6 +129,6 @@ public abstract class LogWatcher(NodeId friend, TimeSpan every, TransparencyRule
     private void CompareDates(TreeHead small, TreeHead large)
     {
         if (rules.RefuseSmallerTrees && small.Count < large.Count && small.Signed > large.Signed)
-            Find($"The log had {large.Count} entries, but later signed a tree with only {small.Count}.");
+            Refute($"The log had {large.Count} entries, but later signed a tree with only {small.Count}.");
     }
 }

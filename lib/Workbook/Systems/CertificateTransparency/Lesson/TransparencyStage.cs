@@ -8,15 +8,8 @@ public sealed class TransparencyStage() : SystemStage<TransparencyCluster, Trans
 {
     private const int Red = 5;
 
-    /// <summary>The entries behind each root hash that the log has signed.</summary>
-    private readonly Dictionary<TreeHash, LogEntry[]> _trees = [];
-    private readonly Dictionary<NodeId, TreeHash> _seen = [];
     private readonly HashSet<string> _explained = [];
-    private bool _hasPromise;
-    private bool _isFooledInSecret;
-    private bool _hasOwnerReadFork;
-    private bool _isForkUnnoticed;
-    private bool _isErasureUnnoticed;
+    private TransparencyJudge _judge = null!;
 
     protected internal override string Invitation =>
         "Play the thief M, and a log that helps M. Can you fool the browser so that the shop's owner never finds out?";
@@ -58,7 +51,7 @@ public sealed class TransparencyStage() : SystemStage<TransparencyCluster, Trans
 
     protected internal override IEnumerable<Challenge> Challenges =>
     [
-        new("fool the browser without telling the log", () => _isFooledInSecret)
+        new("fool the browser without telling the log", () => _judge.IsFooledInSecret)
         {
             Hint = "Don't submit the fake. Just let the browser visit the shop.",
             Lesson = "This was the web before Certificate Transparency: a fake worked, and left no trace. "
@@ -71,7 +64,7 @@ public sealed class TransparencyStage() : SystemStage<TransparencyCluster, Trans
                 ? "The browser refuses the certificate, because no log has promised to publish it."
                 : null,
         },
-        new("catch the log in a lie", () => Watchers.Any(watcher => watcher.Found is { IsLie: true }))
+        new("catch the log in a lie", () => Cluster.Watchers.Any(watcher => watcher.Found is { IsLie: true }))
         {
             Hint = "Press “fork”, so that the log shows the fake only to the browser. Then let the browser check.",
             Lesson = "Nobody has to trust the log. It signs the hash of every list that it shows, and must prove that "
@@ -82,7 +75,7 @@ public sealed class TransparencyStage() : SystemStage<TransparencyCluster, Trans
                 10000ms browser check log — After each check, the browser tells the owner which hash it got.
                 """,
         },
-        new("erase the fake after the browser saw it, unnoticed", () => _isErasureUnnoticed)
+        new("erase the fake after the browser saw it, unnoticed", () => _judge.IsErasureUnnoticed)
         {
             Hint = "Publish the fake, and let the browser check the log. Then erase the fake, and let it check again.",
             Lesson = "A log could show the fake to its victim, and erase it before the owner looks. The browser keeps "
@@ -94,12 +87,11 @@ public sealed class TransparencyStage() : SystemStage<TransparencyCluster, Trans
                 20000ms log erase fake — Remove the evidence before the owner looks.
                 25000ms browser check log — Does the browser notice?
                 """,
-            Stopped = record => record is { Kind: TraceKind.Note, Node.Name: "browser" }
-                && record.Text == Cluster.Browser.Found?.What && record.Text != Browser.BrokenPromise && !IsForked
-                    ? "The browser has kept the log's earlier signed hash, and the new list does not extend that one."
-                    : null,
+            Stopped = record => record is { Event: TreeRefuted, Node.Name: "browser" } && !_judge.IsForked
+                ? "The browser has kept the log's earlier signed hash, and the new list does not extend that one."
+                : null,
         },
-        new("keep two lists, and get away with it", () => _isForkUnnoticed)
+        new("keep two lists, and get away with it", () => _judge.IsForkUnnoticed)
         {
             Hint = "They must not compare what they see. Cut the cable between them, fork, and let both check the log.",
             Lesson = "Each sees a list that only grows, so every proof works. But the log must keep the two apart "
@@ -114,11 +106,6 @@ public sealed class TransparencyStage() : SystemStage<TransparencyCluster, Trans
         },
     ];
 
-    private IEnumerable<LogWatcher> Watchers => Run.Nodes.Select(node => node.Process).OfType<LogWatcher>();
-
-    private bool IsForked =>
-        Run["log"].Process is TransparencyLog log && log.Shown("browser").Count > log.Entries.Count;
-
     /// <summary>The log starts with two honest entries, and both watchers have seen them.</summary>
     protected override TransparencyCluster Boot(Schedule schedule, TransparencyRules rules)
     {
@@ -126,21 +113,20 @@ public sealed class TransparencyStage() : SystemStage<TransparencyCluster, Trans
         web.Run.Network.Options = new() { Delay = Delay.Constant(100.Milliseconds()) };
         web.Ask("owner", "log a certificate").RunFor(11.Minutes()).Ask("log", "take entries in");
         web.Ask("owner", "read the log").Ask("browser", "look at the log").RunFor(1.Seconds());
-        var root = _seen["browser"] = _seen["owner"] = TransparencyLog.TreeOf(web.Log.Entries).Root;
-        _trees[root] = [.. web.Log.Entries];
+        _judge = new(web, Without);
         return web;
     }
 
     protected internal override MachineLook Look(Process process) => process switch
     {
-        TransparencyLog log => (IsForked ? new MachineLook("keeps two lists", Emphasis.Alarm) : new("public log"))
-            .With(IsForked ? "owner" : "list", log.Entries.Select(ChipOf))
-            .With("browser", IsForked ? log.Shown("browser").Select(ChipOf) : [])
+        TransparencyLog log => LogStatus
+            .With(_judge.IsForked ? "owner" : "list", log.Entries.Select(ChipOf))
+            .With("browser", _judge.IsForked ? log.Shown("browser").Select(ChipOf) : [])
             .With("promised", log.Waiting.Select(entry => ChipOf(entry) with { IsTentative = true })),
         LogWatcher watcher => Status(watcher)
-            .With("saw", $"{_trees[_seen[watcher.Self]].Length} entries", Text(_seen[watcher.Self])),
+            .With("saw", $"{_judge.SeenBy(watcher.Self).Count} entries", Text(_judge.SeenBy(watcher.Self).Root)),
         _ => new MachineLook("thief", Emphasis.Alarm)
-            .With("has", _hasPromise ? [new("fake", Red), "promise"] : [new("fake", Red)]),
+            .With("has", _judge.HasThiefPromise ? [new("fake", Red), "promise"] : [new("fake", Red)]),
     };
 
     protected internal override string? Label(Message message) => message switch
@@ -163,12 +149,12 @@ public sealed class TransparencyStage() : SystemStage<TransparencyCluster, Trans
 
     protected internal override string? Explain(TraceRecord record)
     {
-        Remember(record);
-        var watcher = Watchers.FirstOrDefault(candidate => candidate.Self == record.Node);
+        _judge.Watch(record);
+        var watcher = Cluster.Watchers.FirstOrDefault(candidate => candidate.Self == record.Node);
         return (record.Kind, record.Message) switch
         {
             (TraceKind.Note, _) when record.Node == "log" => record.Text,
-            (TraceKind.Note, _) when watcher?.Found is { } found && found.What == record.Text => Alarm(watcher),
+            (TraceKind.Note, _) when record.Event is AlarmRaised alarm => Alarm(record.Node, alarm),
             (TraceKind.Delivered, Promise) when record.Node == "M" =>
                 "The log can't tell a fake from a real certificate. It signs a promise to publish it within a day.",
             (TraceKind.Delivered, ServerHello { Promise: not null }) =>
@@ -188,12 +174,12 @@ public sealed class TransparencyStage() : SystemStage<TransparencyCluster, Trans
         };
     }
 
-    private static string Alarm(LogWatcher watcher) => watcher.Found switch
+    private static string Alarm(NodeId watcher, AlarmRaised alarm) => alarm switch
     {
-        { IsLie: false } => "The owner finds a certificate that it never asked for, and can have it revoked. "
+        ForgeryFound => "The owner finds a certificate that it never asked for, and can have it revoked. "
             + "The log did not prevent the attack, but exposed it.",
-        { What: Browser.BrokenPromise } => $"The browser has caught the log. {Browser.BrokenPromise}",
-        _ => $"The {watcher.Self} has caught the log: it has signed two lists, "
+        PromiseBroken => $"The browser has caught the log. {alarm.Text}",
+        _ => $"The {watcher} has caught the log: it has signed two lists, "
             + "and can't prove that the later one only adds to the earlier.",
     };
 
@@ -223,6 +209,9 @@ public sealed class TransparencyStage() : SystemStage<TransparencyCluster, Trans
         return "The log appends what it has promised. Anybody can read the list.";
     }
 
+    private MachineLook LogStatus =>
+        _judge.IsForked ? new("keeps two lists", Emphasis.Alarm) : new("public log");
+
     private string Hide(TransparencyLog log, bool fromEverybody)
     {
         if (!log.Shown("browser").Concat(log.Waiting).Any(TransparencyLog.IsForged))
@@ -238,32 +227,4 @@ public sealed class TransparencyStage() : SystemStage<TransparencyCluster, Trans
         Run.Record(TraceKind.Note, log.Self, act((TransparencyLog)log));
         return Task.FromResult("");
     });
-
-    private void Remember(TraceRecord record)
-    {
-        switch (record.Kind, record.Message)
-        {
-            case (TraceKind.Delivered, Promise):
-                _hasPromise |= record.Node == "M";
-                break;
-            case (TraceKind.Delivered, ServerHello { Promise: null }):
-                _isFooledInSecret |= Without == nameof(TransparencyRules.RequirePromise) && Cluster.Browser.IsFooled;
-                break;
-            case (TraceKind.Sent, GetTreeHeadReply reply):
-                _trees[reply.Head.Root] = [.. Cluster.Log.Shown(record.Peer)];
-                _hasOwnerReadFork |= record.Peer == "owner" && IsForked;
-                break;
-            case (TraceKind.Sent, Gossip gossip):
-                var hadFake = SeesFake("browser");
-                _seen[record.Node] = gossip.Head.Root;
-                _isErasureUnnoticed |= hadFake && !SeesFake("browser") && Cluster.Browser.Found is null;
-                break;
-            case (_, Gossip) when record.Kind == TraceKind.Dropped || Without == nameof(TransparencyRules.Gossip):
-                _isForkUnnoticed |= _hasOwnerReadFork && SeesFake("browser")
-                    && Watchers.Count(watcher => watcher.Found is null) == 2;
-                break;
-        }
-    }
-
-    private bool SeesFake(NodeId watcher) => _trees[_seen[watcher]].Any(TransparencyLog.IsForged);
 }

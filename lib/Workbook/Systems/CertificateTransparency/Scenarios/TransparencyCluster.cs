@@ -129,7 +129,8 @@ public sealed class TransparencyCluster : Cluster<TransparencyCluster>
         return played.Breaking(new(TransparencyGuarantees.NoFalseAlarm, $"The {wrong.Self} says: {wrong.Found!.What}"));
     }
 
-    private IEnumerable<LogWatcher> Watchers => Run.Nodes.Select(node => node.Process).OfType<LogWatcher>();
+    /// <summary>The browser and the owner, as far as they are up.</summary>
+    internal IEnumerable<LogWatcher> Watchers => Run.Nodes.Select(node => node.Process).OfType<LogWatcher>();
 
     private async Task<string> Certify(Process owner)
     {

@@ -1,0 +1,75 @@
+using Workbook.Parts;
+using Workbook.Sim;
+
+namespace Workbook.CertificateTransparency;
+
+/// <summary>
+/// A browser (§5.2, §5.4). It opens a page, receives a forged certificate, and later checks that
+/// the log has kept its promise.
+/// </summary>
+/// <param name="rules">The rules in force.</param>
+public sealed class Browser(TransparencyRules rules) : LogWatcher("owner", 6.Hours(), rules)
+{
+    private readonly TransparencyRules _rules = rules;
+    private Promise? _promise;
+
+    /// <summary>Whether the browser has accepted the forged certificate.</summary>
+    public bool IsFooled { get; private set; }
+
+    /// <summary>Opens a page. M intercepts the request, and answers it.</summary>
+    /// <returns>A description of what the user sees.</returns>
+    public async Task<string> Open(string name)
+    {
+        var hello = await Ask<ServerHello>(TransparencyLog.Thief, new Hello(name));
+
+        // The signature is valid and the name matches. Before Certificate Transparency, browsers
+        // checked nothing else.
+        if (_rules.RequirePromise && !HasPromise(hello))
+        {
+            Note("refuses a certificate that no log knows");
+            return "refused: no log knows the certificate";
+        }
+
+        Notes.Append([hello]);
+        Trust(hello);
+        Note("sees a green lock");
+        return $"a green lock, and the page is {hello.Certificate.Key}'s";
+    }
+
+    /// <inheritdoc/>
+    protected override void Start()
+    {
+        if (Notes.Read().OfType<ServerHello>().LastOrDefault() is { } hello) Trust(hello);
+        base.Start();
+    }
+
+    /// <inheritdoc/>
+    protected override async Task Examine(TreeHead head)
+    {
+        if (!_rules.AuditPromises || _promise is not { Entry: var entry }) return;
+        var leaf = HashTree.Leaf(entry.ToBytes());
+        var reply = await Ask<GetProofByHashReply>(Log, new GetProofByHash(leaf, head.Count));
+        var isIn = reply.Path is { } path
+            && HashTree.CheckPath((ulong)reply.Index, (ulong)head.Count, leaf, path, head.Root) is null;
+        if (isIn)
+            _promise = null;
+        else if (head.Signed > entry.Promised + TransparencyLog.MergeWithin)
+            Raise(new PromiseBroken());
+    }
+
+    /// <summary>
+    /// §5.2: a promise counts only for its own certificate. It must not have a date in the future,
+    /// or it might never be due.
+    /// </summary>
+    private bool HasPromise(ServerHello hello) =>
+        hello.Promise is { Entry: var entry }
+        && entry.Certificate == hello.Certificate
+        && entry.Promised <= Now.SinceStart;
+
+    private void Trust(ServerHello hello)
+    {
+        // §5.2: the browser trusts only certificates that a log has promised to publish.
+        if (_rules == TransparencyRules.All) Believe(hello.Promise is not null);
+        (IsFooled, _promise) = (true, hello.Promise);
+    }
+}

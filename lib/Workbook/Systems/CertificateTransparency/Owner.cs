@@ -1,0 +1,40 @@
+using Workbook.Parts;
+using Workbook.Sim;
+
+namespace Workbook.CertificateTransparency;
+
+/// <summary>
+/// The owner of a name, who searches the log for certificates that it did not request (§5.3).
+/// </summary>
+/// <param name="rules">The rules in force.</param>
+public sealed class Owner(TransparencyRules rules) : LogWatcher("browser", 24.Hours(), rules)
+{
+    private readonly TransparencyRules _rules = rules;
+    private readonly HashTree _tree = new();
+
+    /// <summary>Submits a genuine certificate for the owner's name to the log.</summary>
+    public Task<Promise> Certify() =>
+        Ask<Promise>(Log, new AddChain(new Certificate(TransparencyLog.Victim, TransparencyLog.Victim)));
+
+    /// <inheritdoc/>
+    protected override async Task Examine(TreeHead head)
+    {
+        if (head.Count <= _tree.Count) return;
+        foreach (var entry in (await Ask<GetEntriesReply>(Log, new GetEntries(_tree.Count, head.Count - 1))).Entries)
+        {
+            _tree.Add(entry.ToBytes());
+            if (_rules.WatchNames
+                && entry.Certificate.Name == TransparencyLog.Victim
+                && entry.Certificate.Key != TransparencyLog.Victim)
+            {
+                Raise(new ForgeryFound(TransparencyLog.Victim));
+            }
+        }
+
+        if (_rules.RebuildRoot && _tree.Root != head.Root)
+            Refute("The log's entries do not hash to its signed root.");
+
+        // §5.3: the owner has read every entry under the signed root, or has raised the alarm.
+        if (_rules == TransparencyRules.All) Believe(Found is not null || _tree.Count == head.Count);
+    }
+}

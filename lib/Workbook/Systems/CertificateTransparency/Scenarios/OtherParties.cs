@@ -1,0 +1,48 @@
+using Workbook.Parts;
+using Workbook.Sim;
+
+namespace Workbook.CertificateTransparency;
+
+/// <summary>
+/// A thief who can persuade an authority to certify the thief's key as the shop's.
+/// </summary>
+/// <param name="trick">The trick decides whether the forgery is submitted to a log.</param>
+internal sealed class ThiefServer(Trick trick) : Party
+{
+    private Journal<Promise> Promises => new(Disk);
+
+    /// <summary>Gets the forged certificate, with a log's promise.</summary>
+    public async Task<string> Forge()
+    {
+        if (trick == Trick.NotLogged) return "signed, and no log knows of it";
+        var name = trick == Trick.OtherPromise ? "thief.example" : TransparencyLog.Victim;
+        Promises.Append([await Ask<Promise>(LogWatcher.Log, new AddChain(new(name, TransparencyLog.Thief)))]);
+        return "signed, and the log promises to take it in";
+    }
+
+    protected override void Receive(Message message, Sender from)
+    {
+        if (message is Hello hello)
+            from.Reply(
+                new ServerHello(new Certificate(hello.Name, TransparencyLog.Thief), Promises.Read().LastOrDefault()));
+    }
+}
+
+/// <summary>Other sites that submit certificates, so that the tree keeps growing.</summary>
+internal sealed class OtherSites : Party
+{
+    protected override void Start() => Spawn(async () =>
+    {
+        await Sleep(10.Minutes());
+        for (var count = 1; ; count++)
+        {
+            var name = $"site{count}.example";
+            await Ask<Promise>(LogWatcher.Log, new AddChain(new Certificate(name, name)));
+            await Sleep(5.Hours());
+        }
+    });
+
+    protected override void Receive(Message message, Sender from)
+    {
+    }
+}
