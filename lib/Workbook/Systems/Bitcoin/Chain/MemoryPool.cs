@@ -4,7 +4,7 @@ namespace Workbook.Bitcoin;
 /// The valid transactions that wait for a block (§5, steps 1 and 2). Each spends unspent outputs of
 /// the chain or of the pool, and no two spend the same output.
 /// </summary>
-public sealed partial class MemoryPool
+public sealed class MemoryPool
 {
     private readonly BlockChain _chain;
     private readonly int _most;
@@ -138,4 +138,63 @@ public sealed partial class MemoryPool
 
     private static BitcoinException Wrong(BitcoinError error, Transaction transaction, string what) =>
         new(error, $"Transaction {transaction.Txid} {what}.");
+
+    /// <summary>
+    /// Follows a change of the chain. Transactions that new blocks contain, or conflict with, leave
+    /// the pool. Transactions of disconnected blocks return to it, parents first, if they are still
+    /// valid.
+    /// </summary>
+    /// <param name="change">The effect of the last block on the chain.</param>
+    /// <returns>
+    /// The transactions that were dropped, because their inputs are spent by others or no longer
+    /// exist.
+    /// </returns>
+    public IReadOnlyList<Transaction> Follow(ChainChange change)
+    {
+        ArgumentNullException.ThrowIfNull(change);
+        if (!change.IsChanged) return [];
+        return change.Disconnected.Count == 0 ? Forward(change.Connected) : Rebuild(change.Disconnected);
+    }
+
+    private List<Transaction> Forward(IReadOnlyList<KnownBlock> connected)
+    {
+        var dropped = new List<Transaction>();
+        foreach (var transaction in connected.SelectMany(block => block.Block!.Transactions))
+        {
+            if (Find(transaction.Txid) is { } confirmed) Remove(confirmed);
+            if (!_chain.Precautions.SpendOnlyUnspentOnThisBranch) continue;
+            foreach (var input in transaction.Inputs)
+            {
+                if (SpenderOf(input.Previous) is not { } loser) continue;
+                var lost = PooledTransaction.Closure(loser, pooled => pooled.Children);
+                dropped.AddRange(lost.Select(pooled => pooled.Transaction));
+                foreach (var pooled in lost) Remove(pooled);
+            }
+        }
+
+        return dropped;
+    }
+
+    private List<Transaction> Rebuild(IReadOnlyList<KnownBlock> disconnected)
+    {
+        List<Transaction> returned = _chain.Precautions.ReturnOrphanedTransactions
+            ? [.. disconnected.Reverse().SelectMany(block => block.Block!.Transactions.Skip(1))] : [];
+        List<Transaction> candidates = [.. returned, .. Transactions.Select(pooled => pooled.Transaction)];
+        _byId.Clear();
+        _spender.Clear();
+        return [.. candidates.Where(transaction => _chain.BlockOf(transaction.Txid) is null
+            && Take(transaction) is { Error: not BitcoinError.AlreadyKnown })];
+    }
+
+    private void Remove(PooledTransaction pooled)
+    {
+        _byId.Remove(pooled.Transaction.Txid);
+        foreach (var input in pooled.Transaction.Inputs)
+        {
+            if (_spender.GetValueOrDefault(input.Previous) == pooled) _spender.Remove(input.Previous);
+        }
+
+        foreach (var parent in pooled.Parents) parent.ChildList.Remove(pooled);
+        foreach (var child in pooled.Children) child.ParentList.Remove(pooled);
+    }
 }

@@ -8,13 +8,19 @@ namespace Workbook.Bitcoin;
 /// <param name="Header">The 80 bytes that are hashed.</param>
 /// <param name="Transactions">The transactions, the coinbase first.</param>
 [TypeFormatterSource]
-public sealed partial record Block(BlockHeader Header, IReadOnlyList<Transaction> Transactions) : IDisplay
+public sealed record Block(BlockHeader Header, IReadOnlyList<Transaction> Transactions) : IDisplay
 {
     /// <summary>
     /// The most that a block may weigh: a million bytes outside of witnesses, each of which weighs
     /// four.
     /// </summary>
     public const int MostWeight = 4_000_000;
+
+    /// <summary>
+    /// The most that scripts of a block may ask for in signature checks; one outside of witnesses
+    /// counts four.
+    /// </summary>
+    public const int MostSignatureChecks = 80_000;
 
     // Transactions that are listed by their ids.
     private const int Shown = 10;
@@ -101,4 +107,156 @@ public sealed partial record Block(BlockHeader Header, IReadOnlyList<Transaction
             text.Append(CultureInfo.InvariantCulture, $"\n  and {Transactions.Count - Shown} more");
         return text.ToString();
     }
+
+    // The checks that need only the block itself, and not its chain.
+
+    // OP_RETURN, a push of 36 bytes, and four bytes that say what they are (BIP 141).
+    private static ReadOnlySpan<byte> CommitmentStart => [0x6a, 0x24, 0xaa, 0x21, 0xa9, 0xed];
+
+    /// <summary>
+    /// The height that the coinbase's script begins with (BIP 34); null when it begins with no
+    /// number, as before block 227,931 it need not.
+    /// </summary>
+    public int? CoinbaseHeight =>
+        Transactions.Count > 0
+        && Transactions[0].IsCoinbase
+        && Transactions[0].Inputs[0].ScriptSig.FirstNumber() is { } height and >= 0 ? (int)height : null;
+
+    /// <summary>Checks the block on its own, and throws on an error.</summary>
+    /// <param name="proofOfWork">Whether the hash must not exceed the header's own target.</param>
+    /// <param name="witnesses">Whether blocks have witnesses at its height.</param>
+    /// <exception cref="BitcoinException">See <see cref="Fault"/>.</exception>
+    public void Check(bool proofOfWork = true, bool witnesses = true)
+    {
+        if (Fault(proofOfWork, witnesses) is { } fault) throw fault;
+    }
+
+    /// <summary>
+    /// The error found by checking the block on its own, or null if there is none. The checks cover
+    /// the proof of work for the claimed target, the Merkle root, the witness commitment, that only
+    /// the first transaction is a coinbase, the weight, each transaction on its own, and signature
+    /// checks.
+    /// </summary>
+    /// <param name="proofOfWork">Whether the hash must not exceed the header's own target.</param>
+    /// <param name="witnesses">
+    /// Whether blocks have witnesses at its height (BIP 141), as the main network's have from
+    /// 481,824 on. Before that, what looks like a commitment to them means nothing.
+    /// </param>
+    public BitcoinException? Fault(bool proofOfWork = true, bool witnesses = true) =>
+        (proofOfWork ? ProofOfWorkFault() : null) ?? BodyFault(witnesses) ?? ContentFault();
+
+    /// <summary>
+    /// The reason why the transactions and witnesses may not be the miner's, or null if they match
+    /// the header. Anybody can attach others to a valid header, so this error says nothing about
+    /// the real block with that hash.
+    /// </summary>
+    internal BitcoinException? BodyFault(bool witnesses) =>
+        MerkleFault() ?? (Transactions[0].IsCoinbase ? WitnessFault(witnesses) : NodeFault());
+
+    /// <summary>
+    /// The error in the block's contents, once <see cref="BodyFault"/> has found none.
+    /// </summary>
+    internal BitcoinException? ContentFault() => CoinbaseFault() ?? TransactionFault();
+
+    /// <summary>
+    /// The error in the coinbase's height, or null if it is correct. The height makes every
+    /// coinbase unique (BIP 34).
+    /// </summary>
+    /// <param name="height">The block's height in its chain.</param>
+    public BitcoinException? HeightFault(int height)
+    {
+        var wanted = Script.Of(height).Span;
+        return Transactions.Count > 0
+            && Transactions[0].IsCoinbase
+            && Transactions[0].Inputs[0].ScriptSig.Span.StartsWith(wanted) ? null
+            : Wrong(BitcoinError.CoinbaseHeight,
+                $"is at height {height}, but its coinbase does not begin with {Hex.Of(wanted)}, which is that number as a script pushes it");
+    }
+
+    private BitcoinException? ProofOfWorkFault()
+    {
+        if (!Header.Bits.IsValid)
+            return Wrong(BitcoinError.BadTarget, $"has the bits {Header.Bits}, which are no target");
+        return Header.HasProofOfWork ? null
+            : Wrong(BitcoinError.ProofOfWork, $"has a hash above the target of its bits {Header.Bits}");
+    }
+
+    private BitcoinException? MerkleFault()
+    {
+        if (Transactions.Count == 0)
+            return Wrong(BitcoinError.Coinbase, "has no transactions; it needs at least a coinbase");
+        var tree = MerkleTree;
+        if (tree.Root != Header.MerkleRoot)
+            return Wrong(BitcoinError.MerkleRoot,
+                $"has the Merkle root {Header.MerkleRoot} in its header, but its transactions have {tree.Root}");
+        return !tree.HasDuplicates ? null
+            : Wrong(BitcoinError.MerkleDuplicate,
+                "repeats transactions at its end, which its Merkle root does not show; the same block without them may be a good one");
+    }
+
+    /// <summary>
+    /// A level of inner nodes has the same root as the transactions below it, so it could pose as a
+    /// block's body. But nobody can make a node that is also a coinbase.
+    /// </summary>
+    private BitcoinException? NodeFault() =>
+        Transactions.All(transaction => transaction.StrippedSize != MerkleProof.NodeSize) ? null
+            : Wrong(BitcoinError.Coinbase,
+                $"does not begin with a coinbase, and has a transaction of {MerkleProof.NodeSize} bytes, which could as well be a node of its Merkle tree");
+
+    private BitcoinException? CoinbaseFault()
+    {
+        if (!Transactions[0].IsCoinbase) return Wrong(BitcoinError.Coinbase, "does not begin with a coinbase");
+        var second = Enumerable.Range(1, Transactions.Count - 1)
+            .FirstOrDefault(index => Transactions[index].IsCoinbase);
+        return second == 0 ? null : Wrong(BitcoinError.Coinbase, $"has a second coinbase, transaction {second}");
+    }
+
+    private BitcoinException? TransactionFault()
+    {
+        if (Weight > MostWeight) return Wrong(BitcoinError.Weight, $"weighs {Weight}; {MostWeight} is the most");
+        var checks = 0L;
+        foreach (var transaction in Transactions)
+        {
+            if (transaction.Fault() is { } fault) return fault;
+            checks += 4L * (transaction.Inputs.Sum(input => (long)input.ScriptSig.SignatureChecks(exact: false))
+                + transaction.Outputs.Sum(output => (long)output.ScriptPubKey.SignatureChecks(exact: false)));
+        }
+
+        return checks <= MostSignatureChecks ? null
+            : Wrong(BitcoinError.SignatureChecks,
+                $"asks for signature checks that count {checks}; {MostSignatureChecks} is the most");
+    }
+
+    /// <summary>
+    /// The coinbase commits to a Merkle tree over the ids with witnesses, its own taken as zero,
+    /// hashed together with a value that its own witness holds. Without it nothing in the block
+    /// would say what the witnesses are, so there must be none.
+    /// </summary>
+    private BitcoinException? WitnessFault(bool witnesses)
+    {
+        var coinbase = Transactions[0];
+        var commitment = !witnesses ? null
+            : coinbase.Outputs.LastOrDefault(
+                output => output.ScriptPubKey.Length >= 38 && output.ScriptPubKey.Span.StartsWith(CommitmentStart));
+        if (commitment is null)
+        {
+            return !Transactions.Any(transaction => transaction.HasWitness) ? null
+                : Wrong(
+                    BitcoinError.WitnessCommitment,
+                    witnesses
+                        ? "has witnesses, but its coinbase does not commit to them"
+                        : "has witnesses, before there are any");
+        }
+
+        if (coinbase.Inputs[0].Witness is not { Count: 1 } reserved || reserved[0].Length != Hash256.Size)
+            return Wrong(
+                BitcoinError.WitnessCommitment, "must have in its coinbase's witness just one item of 32 bytes");
+        var root =
+            new MerkleTree([Hash256.Zero, .. Transactions.Skip(1).Select(transaction => transaction.Wtxid)]).Root;
+        var wanted = Hash256.Twice(root, new Hash256(reserved[0].Span));
+        return new Hash256(commitment.ScriptPubKey.Span.Slice(CommitmentStart.Length, Hash256.Size)) == wanted ? null
+            : Wrong(BitcoinError.WitnessCommitment, "has other witnesses than its coinbase commits to");
+    }
+
+    private BitcoinException Wrong(BitcoinError error, string what) => new(error, $"Block {Hash} {what}.");
 }

@@ -8,8 +8,14 @@ namespace Workbook.Bitcoin;
 /// outputs are the only coins that exist.
 /// </summary>
 [TypeFormatterSource]
-public sealed partial record Transaction : IDisplay
+public sealed record Transaction : IDisplay
 {
+    /// <summary>The fewest bytes that a transaction takes.</summary>
+    internal const int Smallest = 4 + 1 + 1 + 4;
+
+    private const int ShortestCoinbaseScript = 2;
+    private const int LongestCoinbaseScript = 100;
+
     // The ids are computed on first use. A copy computes its own, because it may differ.
     private Named? _named;
 
@@ -104,4 +110,178 @@ public sealed partial record Transaction : IDisplay
         foreach (var output in Outputs) text.Append($"\n  pays {output}");
         return (LockTime == 0 ? text : text.Append($"\n  locked until {LockTime}")).ToString();
     }
+
+    // The bytes of a transaction, in its first form and in the witness form of BIP 144.
+
+    // The witness form has an impossible input count of 0, followed by a flag.
+    private const byte Marker = 0;
+    private const byte WitnessFlag = 1;
+
+    /// <summary>The size in bytes without witnesses.</summary>
+    public int StrippedSize =>
+        8 + CompactSize.Length((ulong)Inputs.Count) + Inputs.Sum(input => input.Size)
+        + CompactSize.Length((ulong)Outputs.Count) + Outputs.Sum(output => output.Size);
+
+    /// <summary>The size in bytes.</summary>
+    public int Size => StrippedSize + (HasWitness ? 2 + Inputs.Sum(input => input.Witness.Size) : 0);
+
+    /// <summary>
+    /// Four for each byte outside of witnesses and one for each byte of them (BIP 141).
+    /// </summary>
+    public int Weight => (3 * StrippedSize) + Size;
+
+    /// <summary>A quarter of the weight, rounded up. Fee rates refer to this size.</summary>
+    public int VirtualSize => (Weight + 3) / 4;
+
+    /// <summary>Parses the bytes of a transaction, in either form.</summary>
+    /// <exception cref="BitcoinException">
+    /// The bytes are malformed. The message says where, and what was expected.
+    /// </exception>
+    public static Transaction Parse(ReadOnlySpan<byte> bytes)
+    {
+        var reader = new ByteReader(bytes);
+        var transaction = Read(ref reader);
+        reader.End("the transaction");
+        return transaction;
+    }
+
+    /// <summary>Parses a transaction in hexadecimal.</summary>
+    /// <exception cref="BitcoinException">The digits are not a valid transaction.</exception>
+    public static Transaction Parse(string hex) => Parse(Hex.Parse(hex));
+
+    /// <summary>
+    /// The bytes: in the witness form if there are witnesses, and they are wanted.
+    /// </summary>
+    public byte[] ToBytes(bool withWitness = true)
+    {
+        var bytes = new byte[withWitness ? Size : StrippedSize];
+        var writer = new ByteWriter(bytes);
+        Write(ref writer, withWitness);
+        return bytes;
+    }
+
+    /// <summary>The bytes in hexadecimal.</summary>
+    public string ToHex() => Hex.Of(ToBytes());
+
+    internal static Transaction Read(ref ByteReader reader)
+    {
+        var version = reader.Int32("the transaction's version");
+        var hasWitness = reader.Peek() == Marker && reader.Peek(1) > 0;
+        if (hasWitness)
+        {
+            reader.Byte("the marker of the witness form");
+            if (reader.Peek() != WitnessFlag)
+                throw reader.Wrong(BitcoinError.WitnessForm,
+                    $"expected the flag 1 of the witness form; the flag {reader.Peek()} has no meaning yet");
+            reader.Byte("the flag of the witness form");
+        }
+
+        var inputs = new TxInput[reader.Count(TxInput.Smallest, "the transaction's inputs")];
+        for (var index = 0; index < inputs.Length; index++) inputs[index] = TxInput.Read(ref reader);
+        var outputs = new TxOutput[reader.Count(TxOutput.Smallest, "the transaction's outputs")];
+        for (var index = 0; index < outputs.Length; index++) outputs[index] = TxOutput.Read(ref reader);
+        if (hasWitness) ReadWitnesses(ref reader, inputs);
+        return new Transaction(inputs, outputs, version, reader.UInt32("the transaction's lock time"));
+    }
+
+    internal void Write(ref ByteWriter writer, bool withWitness = true)
+    {
+        withWitness &= HasWitness;
+        writer.Int32(Version);
+        if (withWitness)
+        {
+            writer.Byte(Marker);
+            writer.Byte(WitnessFlag);
+        }
+
+        writer.Count(Inputs.Count);
+        foreach (var input in Inputs) input.Write(ref writer);
+        writer.Count(Outputs.Count);
+        foreach (var output in Outputs) output.Write(ref writer);
+        if (withWitness)
+        {
+            foreach (var input in Inputs) input.Witness.Write(ref writer);
+        }
+
+        writer.UInt32(LockTime);
+    }
+
+    private static void ReadWitnesses(ref ByteReader reader, TxInput[] inputs)
+    {
+        var any = false;
+        for (var index = 0; index < inputs.Length; index++)
+        {
+            var witness = Witness.Read(ref reader);
+            if (witness.Count == 0) continue;
+            inputs[index] = inputs[index] with { Witness = witness };
+            any = true;
+        }
+
+        if (!any)
+            throw reader.Wrong(BitcoinError.WitnessForm,
+                "the transaction has the witness form, but no input has a witness; then the other form is the only one allowed");
+    }
+
+    // The checks that need only the transaction itself, and not the outputs that it spends.
+
+    /// <summary>Checks the transaction on its own, and throws on an error.</summary>
+    /// <exception cref="BitcoinException">No inputs or outputs, an impossible amount, the same
+    /// input twice, or no output to spend.</exception>
+    public void Check()
+    {
+        if (Fault() is { } fault) throw fault;
+    }
+
+    /// <summary>
+    /// The error found by checking the transaction on its own, or null if there is none.
+    /// </summary>
+    public BitcoinException? Fault()
+    {
+        if (Inputs.Count == 0) return Wrong(BitcoinError.NoInputs, "has no inputs; it must spend something");
+        if (Outputs.Count == 0) return Wrong(BitcoinError.NoOutputs, "has no outputs; it must pay somebody");
+        if (4L * StrippedSize > Block.MostWeight) return Wrong(BitcoinError.Weight, "is larger than a block can be");
+        return AmountFault() ?? InputFault();
+    }
+
+    private BitcoinException? AmountFault()
+    {
+        var total = 0L;
+        for (var index = 0; index < Outputs.Count; index++)
+        {
+            var amount = Outputs[index].Amount;
+            if (!Money.IsPossible(amount))
+                return Wrong(BitcoinError.Amount,
+                    $"pays {Money.Text(amount)} in output {index}; an amount is from 0 to {Money.Text(Money.Most)}");
+            total += amount;
+            if (!Money.IsPossible(total))
+                return Wrong(BitcoinError.Amount,
+                    $"pays more in its outputs than the {Money.Text(Money.Most)} that there will be");
+        }
+
+        return null;
+    }
+
+    private BitcoinException? InputFault()
+    {
+        if (IsCoinbase)
+        {
+            return Inputs[0].ScriptSig.Length is >= ShortestCoinbaseScript and <= LongestCoinbaseScript ? null
+                : Wrong(BitcoinError.Coinbase,
+                    $"is a coinbase with a script of {Inputs[0].ScriptSig.Length} bytes; it must have {ShortestCoinbaseScript} to {LongestCoinbaseScript}");
+        }
+
+        var spent = new HashSet<OutPoint>(Inputs.Count);
+        for (var index = 0; index < Inputs.Count; index++)
+        {
+            var previous = Inputs[index].Previous;
+            if (previous.IsNull)
+                return Wrong(BitcoinError.NullOutPoint,
+                    $"spends nothing in input {index}; only a coinbase, whose one input this is, may do so");
+            if (!spent.Add(previous)) return Wrong(BitcoinError.DuplicateInput, $"spends {previous} twice");
+        }
+
+        return null;
+    }
+
+    private BitcoinException Wrong(BitcoinError error, string what) => new(error, $"Transaction {Txid} {what}.");
 }

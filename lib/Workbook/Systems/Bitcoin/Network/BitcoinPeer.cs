@@ -1,3 +1,4 @@
+using Workbook.Parts;
 using Workbook.Sim;
 
 namespace Workbook.Bitcoin;
@@ -17,12 +18,22 @@ public partial class BitcoinPeer : Process
     /// <summary>The timeout after which a request is repeated.</summary>
     private static readonly TimeSpan AskAgain = TimeSpan.FromSeconds(30);
 
+    /// <summary>
+    /// The number of retries for a block. After that, the peer waits for a new announcement of that
+    /// block, or of a later one.
+    /// </summary>
+    private const int MostTries = 30;
+
+    private const string PaymentsFile = "payments";
+
     private readonly PeerSettings _settings;
     private readonly bool _hasAllRules;
     private readonly List<NodeId> _neighbours;
     private readonly HashSet<Hash256> _announced = [];
     private readonly HashSet<Hash256> _refused = [];
     private readonly List<ChainSwitch> _switches = [];
+    private readonly Dictionary<Hash256, Instant> _asked = [];
+    private readonly List<Transaction> _payments = [];
 
     internal BitcoinPeer(PeerSettings settings)
     {
@@ -169,7 +180,7 @@ public partial class BitcoinPeer : Process
         if (change.Disconnected.Count > 0)
         {
             _switches.Add(new ChainSwitch(Now.SinceStart, Self, before, Chain.Tip, change.Disconnected.Count));
-            Note($"leaves {change.Disconnected.Count} blocks");
+            Note(new BranchAbandoned(change.Disconnected.Count));
 
             // Announce the transactions that returned to the pool, because others may not know
             // them.
@@ -245,5 +256,109 @@ public partial class BitcoinPeer : Process
             Tell(new Inventory(tip, [.. Pool.Transactions.Select(pooled => pooled.Transaction.Txid)]), null);
             Remind();
         });
+    }
+
+    // Requests for the blocks and transactions that the peer has heard of (§5).
+
+    private void AskFor(Inventory inventory, NodeId from)
+    {
+        Hash256[] blocks = [.. inventory.Blocks.Select(Chain.Missing).OfType<Hash256>().Distinct().Where(IsToAsk)];
+        Hash256[] transactions = [.. inventory.Transactions
+            .Where(txid =>
+                Pool.Find(txid) is null && Chain.BlockOf(txid) is null && !_refused.Contains(txid) && IsToAsk(txid))];
+        if (blocks.Length + transactions.Length == 0) return;
+        foreach (var txid in transactions) _asked[txid] = Now;
+        foreach (var hash in blocks) Expect(hash, from);
+        Send(from, new GetData(blocks, transactions));
+    }
+
+    private bool IsToAsk(Hash256 hash) => !_asked.TryGetValue(hash, out var at) || Now - at > AskAgain;
+
+    /// <summary>
+    /// Retries a request for a block, alternating between the first peer and a random neighbour.
+    /// </summary>
+    private void Expect(Hash256 hash, NodeId from, int tries = 0)
+    {
+        _asked[hash] = Now;
+        After(AskAgain, () =>
+        {
+            if (tries >= MostTries || Chain.Has(hash)) return;
+            var next = tries % 2 == 0 || _neighbours.Count == 0 ? from : Random.Pick(_neighbours);
+            Expect(hash, from, tries + 1);
+            Send(next, new GetData([hash], []));
+        });
+    }
+
+    // The payments of the peer's own user, and recovery after a crash.
+
+    /// <summary>Pays somebody from the peer's own wallet, and tells the neighbours.</summary>
+    /// <param name="to">The payee's output script.</param>
+    /// <param name="amount">Satoshis.</param>
+    /// <exception cref="BitcoinException">The wallet does not have enough money.</exception>
+    public Transaction Pay(Script to, long amount)
+    {
+        var transaction = Wallet.Pay(to, amount);
+        return Submit(transaction) is { } fault ? throw fault : transaction;
+    }
+
+    /// <summary>
+    /// Pays as soon as the wallet has enough coins, and waits until the payment is mined or lost. A
+    /// lost payment is not repeated with other coins, because its own coins may yet come back.
+    /// </summary>
+    internal async Task<Transaction> PayAndWait(Script to, long amount)
+    {
+        await Until(() => Wallet.Coins.Sum(coin => coin.Amount) > amount + BitcoinWallet.UsualFee);
+        var payment = Pay(to, amount);
+        await Until(() => Pool.Find(payment.Txid) is null);
+        return payment;
+    }
+
+    /// <summary>
+    /// Whether a transaction is in neither the chain nor the pool, as when the block with its input
+    /// was abandoned.
+    /// </summary>
+    internal bool IsLost(Hash256 txid) => Chain.Confirmations(txid) == 0 && Pool.Find(txid) is null;
+
+    /// <summary>Polls until a condition holds.</summary>
+    internal async Task Until(Func<bool> hasHappened)
+    {
+        while (!hasHappened()) await Sleep(AskAgain);
+    }
+
+    /// <summary>Submits a transaction to the peer, as its own user would.</summary>
+    /// <returns>Why the peer does not take it; null when it does.</returns>
+    public BitcoinException? Submit(Transaction transaction)
+    {
+        ArgumentNullException.ThrowIfNull(transaction);
+        if (Take(transaction, null) is { } fault) return fault;
+        new Journal<KeptBytes>(Disk, PaymentsFile).Append([new(transaction.ToHex())]);
+        _payments.Add(transaction);
+        return null;
+    }
+
+    /// <summary>
+    /// Puts the user's lost payments back into the pool once their coins exist again. Otherwise the
+    /// wallet would spend those coins anew, although it has reported the payments as made.
+    /// </summary>
+    private void RenewPayments()
+    {
+        if (!_settings.Rules.ReturnOrphanedTransactions) return;
+        foreach (var payment in _payments.Where(payment => IsLost(payment.Txid))) Pool.Add(payment);
+    }
+
+    private void Keep(Block block) => new Journal<KeptBytes>(Disk).Append([new(block.ToHex())]);
+
+    /// <summary>Recovers the peer's blocks and its unconfirmed payments from disk.</summary>
+    private void Remember()
+    {
+        foreach (var block in new Journal<KeptBytes>(Disk).Read()) Chain.Add(Block.Parse(block.Hex), Clock);
+        _payments.AddRange(new Journal<KeptBytes>(Disk, PaymentsFile).Read().Select(own => Transaction.Parse(own.Hex)));
+        foreach (var payment in _payments) Pool.Add(payment);
+        for (var height = _settings.History.Count + 1; height <= Chain.Height; height++)
+        {
+            foreach (var transaction in Chain[height].Block!.Transactions) Wallet.Hear(transaction);
+        }
+
+        Look();
     }
 }

@@ -27,27 +27,6 @@ internal sealed record PeerSettings(NodeId Name, ChainRules Chain, BitcoinRules 
 /// <summary>A block or a transaction on a peer's disk, in hexadecimal digits.</summary>
 internal sealed record KeptBytes(string Hex);
 
-/// <summary>A peer's mining strategy.</summary>
-public enum PeerStrategy
-{
-    /// <summary>Follows the protocol of §5.</summary>
-    Honest,
-
-    /// <summary>
-    /// Keeps its blocks until others are about to catch up (Eyal and Sirer 2014).
-    /// </summary>
-    Selfish,
-
-    /// <summary>Pays, and mines in private a chain in which it keeps its coin (§11).</summary>
-    DoubleSpend,
-
-    /// <summary>
-    /// Mines in private a chain from the first block on, with times that keep it easy, and shows it
-    /// when it looks better.
-    /// </summary>
-    TimeWarp,
-}
-
 /// <summary>A peer has abandoned blocks of its chain for a better branch.</summary>
 /// <param name="Time">When, since the start of the run.</param>
 /// <param name="Peer">The peer that switched.</param>
@@ -60,14 +39,4 @@ public sealed record ChainSwitch(TimeSpan Time, NodeId Peer, KnownBlock From, Kn
     public override string ToString() => string.Create(System.Globalization.CultureInfo.InvariantCulture,
         $"After {Time.TotalMinutes:0.0} minutes, {Peer} dropped {Depth} block{(Depth == 1 ? "" : "s")} "
             + $"and switched to a branch that ends at block {To.Height}");
-}
-
-/// <summary>A block, who found it, and when.</summary>
-/// <param name="Block">The block.</param>
-/// <param name="Miner">The peer that found it.</param>
-/// <param name="Time">When, since the start of the run.</param>
-public sealed record FoundBlock(Block Block, NodeId Miner, TimeSpan Time)
-{
-    /// <summary>The hash that names it.</summary>
-    public Hash256 Hash { get; } = Block.Hash;
 }

@@ -65,7 +65,7 @@ public partial class BitcoinPeer
     internal void Mine()
     {
         var block = MiningTemplate().Mine(OneCore);
-        Note($"finds a block at height {MiningHeight + 1}");
+        Note(new BlockMined(MiningHeight + 1));
         _settings.OnFound?.Invoke(Self, block);
         Found(block);
         StartClock();

@@ -1,4 +1,12 @@
+using Workbook.Sim;
+
 namespace Workbook.Bitcoin;
+
+/// <summary>An attacker publishes this many blocks that it has mined in secret.</summary>
+internal sealed record BranchRevealed(int Blocks) : TraceEvent
+{
+    public override string Text => $"shows {Blocks} blocks that it has kept";
+}
 
 /// <summary>A peer that mines a private chain beside the public one.</summary>
 internal abstract class PrivateBranchPeer(PeerSettings settings) : BitcoinPeer(settings)
@@ -33,7 +41,7 @@ internal abstract class PrivateBranchPeer(PeerSettings settings) : BitcoinPeer(s
         var shown = Branch!.Blocks.Where(block => Chain.Find(block.Hash) is null)
             .Select(block => block.Block!)
             .ToList();
-        Note($"shows {shown.Count} blocks that it has kept");
+        Note(new BranchRevealed(shown.Count));
         End();
         foreach (var block in shown) Take(block, null);
     }

@@ -1,0 +1,69 @@
+using Workbook.Sim;
+
+namespace Workbook.Bitcoin;
+
+/// <summary>A peer's mining strategy.</summary>
+public enum PeerStrategy
+{
+    /// <summary>Follows the protocol of §5.</summary>
+    Honest,
+
+    /// <summary>
+    /// Keeps its blocks until others are about to catch up (Eyal and Sirer 2014).
+    /// </summary>
+    Selfish,
+
+    /// <summary>Pays, and mines in private a chain in which it keeps its coin (§11).</summary>
+    DoubleSpend,
+
+    /// <summary>
+    /// Mines in private a chain from the first block on, with times that keep it easy, and shows it
+    /// when it looks better.
+    /// </summary>
+    TimeWarp,
+}
+
+/// <summary>The configuration of a <see cref="BitcoinCluster"/>.</summary>
+public sealed record BitcoinClusterOptions
+{
+    /// <summary>
+    /// The number of honest peers, <c>p1</c>, <c>p2</c>…, 2 or more. All have the same hash power.
+    /// </summary>
+    public int Peers { get; init; } = 8;
+
+    /// <summary>The number of connections that each peer opens.</summary>
+    public int Links { get; init; } = 2;
+
+    /// <summary>
+    /// The network's constants. By default, the target is easy and never changes.
+    /// </summary>
+    public ChainRules Chain { get; init; } = ChainRules.Small;
+
+    /// <summary>The rules in force.</summary>
+    public BitcoinRules Rules { get; init; } = BitcoinRules.All;
+
+    /// <summary>The network. Passing a block to a neighbour takes three messages.</summary>
+    public NetworkOptions Network { get; init; } = new() { Delay = Delay.Uniform(0.1.Seconds(), 1.Seconds()) };
+
+    /// <summary>
+    /// The number of confirmations that wallets wait for. With that rule off, they accept
+    /// unconfirmed payments.
+    /// </summary>
+    public int Confirmations { get; init; } = 6;
+
+    /// <summary>
+    /// The strategy of an extra peer, <c>attacker</c>, which exists only if its share is above 0.
+    /// </summary>
+    public PeerStrategy Attacker { get; init; }
+
+    /// <summary>The attacker's share of all hashing, 0 to below 1; with 0 there is none.</summary>
+    public double AttackerShare { get; init; }
+
+    /// <summary>
+    /// All hashing together: with 1 the first target gives a block each interval.
+    /// </summary>
+    public double Power { get; init; } = 1;
+
+    /// <summary>Other names for the peers, the attacker's last; empty for the usual ones.</summary>
+    internal IReadOnlyList<string> Names { get; init; } = [];
+}
