@@ -170,7 +170,7 @@ public sealed class BlockstackUser : ScriptedProcess<BlockstackUser>
 
         Visit Nothing(NodeId asked, string why)
         {
-            Note($"gives up, because {why}");
+            Note(new VisitAbandoned(why));
             Step(asked, "nothing", why);
             return new Visit(name, null, path);
         }

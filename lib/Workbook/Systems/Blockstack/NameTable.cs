@@ -38,7 +38,11 @@ public sealed record SentOperation(
 /// <param name="Height">The height of its block.</param>
 /// <param name="Txid">Its transaction.</param>
 /// <param name="Reason">The reason why it was ignored.</param>
-public sealed record Rejection(int Height, Hash256 Txid, string Reason);
+public sealed record Rejection(int Height, Hash256 Txid, string Reason)
+{
+    /// <summary>Whether it registers a name that its sender has not preordered in time.</summary>
+    internal bool LacksPreorder { get; init; }
+}
 
 /// <summary>The effect of one block on the names.</summary>
 /// <param name="Height">Its height.</param>
@@ -122,10 +126,8 @@ public sealed class NameTable
         next._preorders = _preorders.RemoveAll(preorder => next.Height > preorder.Height + PreorderLasts);
         foreach (var sent in operations)
         {
-            if (next.Take(sent) is { } reason)
-                next._rejected = next._rejected.Add(new Rejection(next.Height, sent.Txid, reason));
-            else
-                accepted.Add(sent.Txid);
+            if (next.Take(sent) is { } rejection) next._rejected = next._rejected.Add(rejection);
+            else accepted.Add(sent.Txid);
         }
 
         next.Close(accepted);
@@ -135,42 +137,42 @@ public sealed class NameTable
     /// <summary>
     /// Applies an operation and returns null, or changes nothing and returns the reason.
     /// </summary>
-    private string? Take(SentOperation sent)
+    private Rejection? Take(SentOperation sent)
     {
-        if (NameOperation.Read(sent.Bytes.Span, out var operation) is { } unread) return unread;
+        if (NameOperation.Read(sent.Bytes.Span, out var operation) is { } unread) return Reject(sent, unread);
         var known = Find(operation.Name);
         switch (operation.Kind)
         {
             case NameOperationKind.Preorder:
-                if (!IsRecent(operation.ConsensusHash)) return Unknown(operation);
+                if (!IsRecent(operation.ConsensusHash)) return Unknown(operation, sent);
                 _preorders = _preorders.Add(new OpenPreorder(operation.NameHash, sent.Sender, sent.Burned, Height));
                 return null;
             case NameOperationKind.Register:
                 return known is null ? Register(operation, sent) : Renew(known, operation, sent);
             case NameOperationKind.Revoke:
-                if (known is null) return "nobody has this name";
+                if (known is null) return Reject(sent, "nobody has this name");
                 return Change(known, sent, known with { IsRevoked = true });
             case NameOperationKind.Update:
                 return Owned(sent, name => Recent.Any(
                     block => NameOperation.Short16(name + block.ConsensusHash) == operation.NameHash)) is { } updated
                     ? Change(updated, sent, updated with { ZoneFileHash = operation.ZoneFileHash })
-                    : "its sender has no such name, or has seen other names";
+                    : Reject(sent, "its sender has no such name, or has seen other names");
             default:
-                if (!IsRecent(operation.ConsensusHash)) return Unknown(operation);
+                if (!IsRecent(operation.ConsensusHash)) return Unknown(operation, sent);
                 return Owned(sent, name => NameOperation.Short16(name) == operation.NameHash) is { } given
                     ? Change(given, sent, given with
                     {
                         Owner = sent.Receiver,
                         ZoneFileHash = operation.KeepsZoneFile ? given.ZoneFileHash : "",
                     })
-                    : "its sender has no such name";
+                    : Reject(sent, "its sender has no such name");
         }
     }
 
     /// <summary>
     /// The first complete pair of preorder and registration in the chain wins the name.
     /// </summary>
-    private string? Register(NameOperation operation, SentOperation sent)
+    private Rejection? Register(NameOperation operation, SentOperation sent)
     {
         var paid = sent.Burned;
         if (_rules.PreorderFirst)
@@ -179,20 +181,21 @@ public sealed class NameTable
             var last = _rules.PreorderInEarlierBlock ? Height - 1 : Height;
             var preorder =
                 _preorders.Find(open => open.Hash == claim && open.Sender.Equals(sent.Sender) && open.Height <= last);
-            if (preorder is null) return "not preordered in an earlier block";
+            if (preorder is null)
+                return Reject(sent, "not preordered in an earlier block") with { LacksPreorder = true };
             paid = preorder.Price;
         }
 
-        if (Unpaid(operation.Name, paid) is { } fault) return fault;
+        if (Unpaid(sent, operation.Name, paid) is { } fault) return fault;
         _names = _names.SetItem(
             operation.Name, new NameRecord(operation.Name, sent.Receiver, operation.ZoneFileHash, Height));
         return null;
     }
 
-    private string? Renew(NameRecord known, NameOperation operation, SentOperation sent)
+    private Rejection? Renew(NameRecord known, NameOperation operation, SentOperation sent)
     {
-        if (!known.Owner.Equals(sent.Sender)) return $"taken since block {known.Height}";
-        return Unpaid(known.Name, sent.Burned) ?? Change(known, sent, known with
+        if (!known.Owner.Equals(sent.Sender)) return Reject(sent, $"taken since block {known.Height}");
+        return Unpaid(sent, known.Name, sent.Burned) ?? Change(known, sent, known with
         {
             Owner = sent.Receiver,
             Height = Height,
@@ -201,10 +204,10 @@ public sealed class NameTable
     }
 
     /// <summary>Only the owner's key can change a name.</summary>
-    private string? Change(NameRecord known, SentOperation sent, NameRecord changed)
+    private Rejection? Change(NameRecord known, SentOperation sent, NameRecord changed)
     {
-        if (!known.Owner.Equals(sent.Sender)) return "not its sender's name";
-        if (known.IsRevoked) return "the name was revoked";
+        if (!known.Owner.Equals(sent.Sender)) return Reject(sent, "not its sender's name");
+        if (known.IsRevoked) return Reject(sent, "the name was revoked");
         _names = _names.SetItem(known.Name, changed);
         return null;
     }
@@ -212,8 +215,11 @@ public sealed class NameTable
     private NameRecord? Owned(SentOperation sent, Func<string, bool> isMeant) =>
         Names.FirstOrDefault(record => record.Owner.Equals(sent.Sender) && isMeant(record.Name));
 
-    private string? Unpaid(string name, long paid) => !_rules.BurnPrice || paid >= NameOperation.PriceOf(name) ? null
-        : $"costs {Money.Text(NameOperation.PriceOf(name))}, and {Money.Text(paid)} were burned";
+    private Rejection? Unpaid(SentOperation sent, string name, long paid) =>
+        !_rules.BurnPrice || paid >= NameOperation.PriceOf(name) ? null
+            : Reject(sent, $"costs {Money.Text(NameOperation.PriceOf(name))}, and {Money.Text(paid)} were burned");
+
+    private Rejection Reject(SentOperation sent, string reason) => new(Height, sent.Txid, reason);
 
     private IEnumerable<NameBlock> Recent =>
         _rules.CheckConsensusHash ? _blocks.Skip(_blocks.Count - RecentBlocks) : _blocks;
@@ -221,8 +227,8 @@ public sealed class NameTable
     private bool IsRecent(string hash) =>
         !_rules.CheckConsensusHash || Recent.Any(block => block.ConsensusHash == hash);
 
-    private static string Unknown(NameOperation operation) =>
-        $"the consensus hash {operation.ConsensusHash[..8]}… is not known here";
+    private Rejection Unknown(NameOperation operation, SentOperation sent) =>
+        Reject(sent, $"the consensus hash {operation.ConsensusHash[..8]}… is not known here");
 
     /// <summary>
     /// Computes the consensus hash (§4.5) from the accepted operations and the hashes 1, 2, 4, 8…

@@ -22,8 +22,7 @@ internal static class BlockstackPictures
             GetZoneFile => $"{record.Node} asks {record.Peer} for the zone file",
             GetFile get => $"{record.Node} asks {record.Peer} for the file “{get.Name}”",
             PutFileReply reply => $"{record.Node} {(reply.IsKept ? "accepts" : "refuses")} the write",
-            null when record.Text?.StartsWith("gives up", StringComparison.Ordinal) == true =>
-                $"{record.Node} {record.Text}",
+            null when record.Event is VisitAbandoned => $"{record.Node} {record.Text}",
             _ => null,
         },
         Colours = [("a signed file", message => message is GetFileReply or PutFile)],

@@ -11,15 +11,11 @@ namespace Workbook.Blockstack;
 /// </summary>
 public sealed class BlockstackStage() : SystemStage<BlockstackCluster, BlockstackRules>(BlockstackRules.Table)
 {
-    private const string Name = "pizza.id", Ann = "ann", Eve = "eve";
+    internal const string Name = "pizza.id", Ann = "ann", Eve = "eve";
 
-    private static readonly string[] People = [Ann, Eve, "bob"];
+    internal static readonly string[] People = [Ann, Eve, "bob"];
 
-    private readonly OrderedDictionary<Hash256, NameClaim> _sent = [];
-    private readonly Dictionary<string, NameClaim> _preorders = [];
-    private readonly Dictionary<NodeId, string> _owners = [];
-    private readonly HashSet<Hash256> _ignored = [], _heard = [];
-    private bool _hasPaidInVain;
+    private NameContest _contest = null!;
 
     protected internal override string Invitation =>
         "Claim the name pizza.id for ann or for eve, and mine the blocks yourself. Who gets it, and who decides?";
@@ -60,7 +56,7 @@ public sealed class BlockstackStage() : SystemStage<BlockstackCluster, Blockstac
 
     protected internal override IEnumerable<Challenge> Challenges =>
     [
-        new("make somebody pay for the name and not get it", () => _hasPaidInVain)
+        new("make somebody pay for the name and not get it", () => _contest.HasPaidInVain)
         {
             Hint = "Both have paid for a preorder. Let both register. When bob has both claims, mine twice.",
             Lesson = "Miners know nothing about names, so both claims got into the chain. But everybody reads them in "
@@ -85,7 +81,7 @@ public sealed class BlockstackStage() : SystemStage<BlockstackCluster, Blockstac
                 30000ms bob mine — Confirm that block.
                 """,
             Stopped = record => record.Kind == TraceKind.State && Cluster.Server(record.Node).Names.Rejected.Any(
-                ignored => _sent[ignored.Txid].Peer.Name == Eve && LacksPreorder(ignored))
+                ignored => _contest.Sent[ignored.Txid].Peer.Name == Eve && ignored.LacksPreorder)
                 ? "eve's register is in the chain, but it does not count: she has no preorder in an earlier block."
                 : null,
         },
@@ -111,27 +107,28 @@ public sealed class BlockstackStage() : SystemStage<BlockstackCluster, Blockstac
         var bitcoin = new BitcoinCluster(schedule, BitcoinStage.MinedByHand with { Names = People });
         var cluster = new BlockstackCluster(bitcoin, rules, confirmations: 2, Trick.None);
         cluster.RunFor(2.Seconds());
-        cluster.Run.Always(() => cluster.Bitcoin.Peers.Select(Theft).OfType<Violation>().FirstOrDefault());
+        _contest = new(cluster);
+        cluster.Run.Always(() => cluster.Bitcoin.Peers.Select(_contest.Theft).OfType<Violation>().FirstOrDefault());
         return cluster;
     }
 
     protected internal override MachineLook Look(Process process)
     {
         var (peer, names) = ((BitcoinPeer)process, Cluster.Server(process.Self).Names);
-        var owner = Owner(peer);
+        var owner = _contest.Owner(peer);
         var look = new MachineLook(
             $"{Name}: {owner ?? "free"}", owner == peer.Self.Name ? Emphasis.Leader : Emphasis.None, Hue(peer.Self));
         foreach (var block in peer.Chain.Blocks.Skip(Cluster.Bitcoin.HistoryLength).TakeLast(3))
         {
             var claims = block.Block!.Transactions.Skip(1).Select(claim => ChipOf(claim, block.Height > names.Height));
-            look = look.With($"block {Number(block.Height)}", claims.DefaultIfEmpty("empty"));
+            look = look.With($"block {_contest.Number(block.Height)}", claims.DefaultIfEmpty("empty"));
         }
 
         return look.With("waiting", peer.Pool.Transactions.Select(pooled => ChipOf(pooled.Transaction, true)));
 
         Chip ChipOf(Transaction transaction, bool isTentative)
         {
-            var claim = _sent[transaction.Txid];
+            var claim = _contest.Sent[transaction.Txid];
             return names.Rejected.Any(ignored => ignored.Txid == claim.Txid)
                 ? $"{claim.Peer}: ignored"
                 : new Chip($"{claim.Peer}: {(IsPreorder(claim) ? "hash" : "pizza")}", Hue(claim.Peer), isTentative);
@@ -140,38 +137,19 @@ public sealed class BlockstackStage() : SystemStage<BlockstackCluster, Blockstac
 
     protected internal override string? Label(Message message) => message switch
     {
-        TransactionMessage sent => IsPreorder(_sent[sent.Txid]) ? "preorder (a hash)" : $"register {Name}",
-        BlockMessage sent => $"block {Number(sent.Block.CoinbaseHeight ?? 0)}",
+        TransactionMessage sent => IsPreorder(_contest.Sent[sent.Txid]) ? "preorder (a hash)" : $"register {Name}",
+        BlockMessage sent => $"block {_contest.Number(sent.Block.CoinbaseHeight ?? 0)}",
         Inventory => "",
         _ => null,
     };
 
-    protected internal override string? Explain(TraceRecord record)
-    {
-        if (record.Kind == TraceKind.State) return Reading(Cluster[record.Node]);
-        if (record is { Kind: TraceKind.Delivered, Message: TransactionMessage sent } && _heard.Add(sent.Txid))
-        {
-            return IsPreorder(_sent[sent.Txid])
-                ? $"{_sent[sent.Txid].Peer} has sent a preorder: she pays for a name, but hides it behind a hash."
-                : null;
-        }
-
-        if (record is not { Kind: TraceKind.Note, Text: { } note }) return null;
-        return note.Split(' ')[0] switch
-        {
-            "finds" => Mined(Cluster[record.Node]),
-            "leaves" => $"{record.Node} switches to a longer chain, and works out the names again.",
-            _ => null,
-        };
-    }
+    protected internal override string? Explain(TraceRecord record) => _contest.Explain(record);
 
     private static int Hue(NodeId person) => Array.IndexOf(People, person.Name);
 
     private static long Fee(BitcoinPeer peer) => BitcoinWallet.UsualFee * (peer.Self.Name == Eve ? 10 : 1);
 
-    private static bool IsPreorder(NameClaim claim) => claim.Bytes.Span[2] == (byte)NameOperationKind.Preorder;
-
-    private static bool LacksPreorder(Rejection ignored) => ignored.Reason.Contains("not preordered");
+    internal static bool IsPreorder(NameClaim claim) => claim.Bytes.Span[2] == (byte)NameOperationKind.Preorder;
 
     private static string NoCoin(BitcoinPeer peer) =>
         $"{peer.Self}'s money is tied up until a block has her last claim.";
@@ -179,15 +157,10 @@ public sealed class BlockstackStage() : SystemStage<BlockstackCluster, Blockstac
     private ClientOperation Button(string person, string name, Func<BitcoinPeer, string?> act) =>
         Button<BitcoinPeer>(person, name, act);
 
-    private int Number(int height) => height - Cluster.Bitcoin.HistoryLength + 1;
-
-    private string? Owner(BitcoinPeer peer) =>
-        Cluster.Server(peer.Self).Lookup(Name) is { } known ? Cluster.OwnerOf(known.Owner) : null;
-
     private string? Preorder(BitcoinPeer peer)
     {
-        var old = _preorders.GetValueOrDefault(peer.Self.Name);
-        if (old is not null && !peer.IsLost(old.Txid) && !_ignored.Contains(old.Txid)
+        var old = _contest.Preorders.GetValueOrDefault(peer.Self.Name);
+        if (old is not null && !peer.IsLost(old.Txid) && !_contest.IsIgnored(old)
             && peer.Chain.Confirmations(old.Txid) <= NameTable.PreorderLasts)
         {
             return $"{peer.Self} has already sent a preorder.";
@@ -195,71 +168,23 @@ public sealed class BlockstackStage() : SystemStage<BlockstackCluster, Blockstac
 
         if (peer.Wallet.Coins.Count == 0) return NoCoin(peer);
         var claim = Cluster.Preorder(peer.Self, Name, Fee(peer));
-        _sent[claim.Txid] = _preorders[peer.Self.Name] = claim;
+        _contest.Sent[claim.Txid] = _contest.Preorders[peer.Self.Name] = claim;
         return null;
     }
 
     private string Register(BitcoinPeer peer)
     {
-        var waiting = _sent.Values
+        var waiting = _contest.Sent.Values
             .LastOrDefault(sent => sent.Peer == peer.Self && peer.Pool.Find(sent.Txid) is not null);
         if (waiting is not null && !IsPreorder(waiting)) return $"{peer.Self}'s register still waits for a block.";
 
         // It spends the change of a waiting preorder, so that miners keep the two in order.
         var change = waiting is null ? null : Coin.Of(waiting.Transaction, waiting.Transaction.Outputs.Count - 1);
         if (change is null && peer.Wallet.Coins.Count == 0) return NoCoin(peer);
-        var wish = _preorders.GetValueOrDefault(peer.Self.Name) ?? Cluster.Want(peer.Self, Name);
+        var wish = _contest.Preorders.GetValueOrDefault(peer.Self.Name) ?? Cluster.Want(peer.Self, Name);
         var claim = Cluster.Register(wish, "", change, Fee(peer));
-        _sent[claim.Txid] = claim;
+        _contest.Sent[claim.Txid] = claim;
         return $"{peer.Self} claims {Name} in plain text, "
             + (peer.Self.Name == Eve ? "and offers miners ten times the usual fee." : "which any peer can read.");
-    }
-
-    private string Mined(BitcoinPeer miner)
-    {
-        var claims = miner.Chain.Tip.Block!.Transactions.Skip(1).Select(sent => _sent[sent.Txid]).ToList();
-        var texts = claims.Select(claim => $"{claim.Peer}'s {(IsPreorder(claim) ? "preorder" : "register")}");
-        var isEarly = Cluster.Confirmations > 1 && !claims.TrueForAll(IsPreorder);
-        return $"{miner.Self} mines block {Number(miner.Chain.Height)}"
-            + (claims.Count == 0 ? ". No new claim has reached it." : $" with {string.Join(", then ", texts)}.")
-            + (isEarly ? " It does not count yet, because the newest block may still be replaced." : "");
-    }
-
-    /// <summary>The news that a name server finds in its peer's chain.</summary>
-    private string? Reading(BitcoinPeer peer)
-    {
-        List<string> news = [];
-        if (Owner(peer) is { } owner && _owners.TryAdd(peer.Self, owner))
-        {
-            var agreeing = _owners.Values.Count(other => other == owner);
-            if (agreeing == 1)
-                news.Add($"In {peer.Self}'s chain, the first valid claim is {owner}'s, so she owns {Name}.");
-            if (agreeing == People.Length)
-                news.Add($"All three apply the same rules to the same blocks, so they agree that {owner} owns {Name}.");
-        }
-
-        foreach (var ignored in Cluster.Server(peer.Self).Names.Rejected)
-        {
-            if (!_ignored.Add(ignored.Txid)) continue;
-            var (claim, loser) = (_sent[ignored.Txid], _sent[ignored.Txid].Peer.Name);
-            _hasPaidInVain |= _preorders.ContainsKey(loser) && Owner(peer) is { } winner && winner != loser;
-            news.Add(IsPreorder(claim) ? $"{loser}'s preorder is ignored: it refers to an old or abandoned block."
-                : LacksPreorder(ignored) ? $"{loser}'s register is ignored: no earlier block has its preorder."
-                : $"{loser}'s register is ignored: the name is already taken.");
-        }
-
-        return news.Count > 0 ? string.Join(' ', news) : null;
-    }
-
-    private Violation? Theft(BitcoinPeer peer)
-    {
-        var owner = Owner(peer);
-        if (_owners.TryGetValue(peer.Self, out var before) && before != owner)
-            return new(Stable, $"{before} has lost {Name}: {peer.Self}'s new chain gives it to {owner ?? "nobody"}.");
-        if (owner != Eve || _sent.Values.First(claim => !IsPreorder(claim)).Peer.Name == Eve) return null;
-        var height = Cluster.Server(peer.Self).Lookup(Name)!.Height;
-        var hasPreordered = _sent.Values.Any(
-            claim => claim.Peer.Name == Eve && IsPreorder(claim) && peer.Chain.BlockOf(claim.Txid)?.Height < height);
-        return hasPreordered ? null : new(FirstCome, $"ann asked for {Name} first, but eve overtook her and owns it.");
     }
 }

@@ -39,7 +39,13 @@ public sealed partial record BlockstackRules
         { nameof(OnlyAnnouncedZoneFiles), "§4.3.3",
             "every Atlas peer stores everybody's rubbish",
             BlockstackFigures.Rubbish },
-        new Cure(nameof(CheckZoneFileHash), "ann compares the hashes, and rejects this zone file", "old zone file"),
-        new Cure(nameof(KeyPerApplication), "the game's key does not open the list's locker", "A game"),
+        new Cure(nameof(CheckZoneFileHash), "ann compares the hashes, and rejects this zone file")
+        {
+            When = BlockstackScenes.GivesOldZoneFile,
+        },
+        new Cure(nameof(KeyPerApplication), "the game's key does not open the list's locker")
+        {
+            When = BlockstackScenes.IsWriteOfGame,
+        },
     };
 }

@@ -1,5 +1,7 @@
+using System.Globalization;
 using Workbook.Bitcoin;
 using Workbook.Check;
+using Workbook.Parts;
 using Workbook.Sim;
 using static Workbook.Blockstack.BlockstackGuarantees;
 
@@ -9,10 +11,12 @@ namespace Workbook.Blockstack;
 /// Scenes that show why each rule is needed. Names are registered in a real chain. A scene is a
 /// function of its schedule, which can be just a seed.
 /// </summary>
-public static partial class BlockstackScenes
+public static class BlockstackScenes
 {
     private const string Wanted = "rtm.id";
     private const long Fee = 1000, HighFee = 10 * Fee;
+
+    private const string List = "todo", Items = "items", Advert = "buy coins";
 
     /// <summary>
     /// p1 registers a name. A thief at p5 sees the waiting transaction, and claims the same name
@@ -183,4 +187,212 @@ public static partial class BlockstackScenes
 
     private static void Step(BlockstackCluster names, string sentence, NodeId[] rows) =>
         names.Frame(sentence, names.Bitcoin.Chains(rows, sent => names.Labels.GetValueOrDefault(sent.Txid)));
+
+    // Scenes about Atlas peers and storage providers, which keep files but are not trusted.
+
+    /// <summary>
+    /// rtm's phone is stolen. rtm moves to another provider with new keys, and records that in the
+    /// chain. But an Atlas peer still hands out the old zone file, and the thief writes to the old
+    /// locker. The scene fails if a visitor reads the thief's file.
+    /// </summary>
+    /// <param name="schedule">The seed or schedule of the run.</param>
+    /// <param name="rules">The rules in force. The default is all of them.</param>
+    public static SceneRun LostPhone(Schedule schedule, BlockstackRules? rules = null) =>
+        Store(schedule, rules, Trick.OldZoneFile, Authentic);
+
+    /// <summary>
+    /// The provider forges rtm's to-do list. The scene fails if a visitor accepts the forgery.
+    /// </summary>
+    /// <inheritdoc cref="LostPhone"/>
+    public static SceneRun ForgedFile(Schedule schedule, BlockstackRules? rules = null) =>
+        Store(schedule, rules, Trick.Forged, Authentic);
+
+    /// <summary>
+    /// The provider answers a visitor's third read with an old version that has a valid signature.
+    /// The scene fails if the visitor accepts it.
+    /// </summary>
+    /// <inheritdoc cref="LostPhone"/>
+    public static SceneRun OldFile(Schedule schedule, BlockstackRules? rules = null) =>
+        Store(schedule, rules, Trick.OldVersion, Monotonic);
+
+    /// <summary>
+    /// rtm gives a key to a game, which tries to overwrite the to-do list. The scene fails if a
+    /// visitor reads the game's text.
+    /// </summary>
+    /// <inheritdoc cref="LostPhone"/>
+    public static SceneRun GreedyGame(Schedule schedule, BlockstackRules? rules = null) =>
+        Store(schedule, rules, Trick.Game, Isolated);
+
+    private static SceneRun Store(Schedule schedule, BlockstackRules? rules, Trick trick, Guarantee property)
+    {
+        var names = new BlockstackCluster(
+            new BitcoinCluster(schedule, new BitcoinClusterOptions { Peers = 2 }),
+            rules ?? BlockstackRules.All,
+            1,
+            trick);
+        var looks = 0;
+        names.Run.Sometimes("a visitor has read the list", () => looks > 0);
+        return names.Play(_ =>
+        {
+            var (rtm, ann) = (names.AddUser("rtm", "p1"), names.AddUser("ann", "p2"));
+            var claim = Settle(names, rtm, "p1", Wanted, List, "game");
+            names.Run.View = names.Run.View with
+            {
+                Shows = sent => sent is GetFile or GetFileReply || (trick == Trick.Game && sent is PutFileReply),
+            };
+            names.FromNow().Explain(record => Explain(record, trick));
+            string[] versions = ["milk", "milk, bread"];
+            foreach (var version in versions) names.Ask(rtm.Self, device => device.Save(List, Items, version));
+            if (trick == Trick.OldZoneFile) LosePhone(names, rtm, claim, versions[^1]);
+            if (trick == Trick.Game)
+                names.Ask(rtm.Self, device => device.Write(device.KeyOf("game"), Items, Advert, device.KeyOf(List)));
+            for (var look = 1; look <= 3; look++)
+            {
+                names.RunFor(10.Minutes());
+                var seen = names.Ask(ann.Self, device => device.Read(Wanted, List, Items));
+                if (seen.Text is null) continue;
+                looks++;
+                names.Run.Judge(property, seen.Text == versions[^1] ? null
+                    : $"ann's app shows “{seen.Text}”, but rtm's real list says “{versions[^1]}”.");
+            }
+        });
+    }
+
+    /// <summary>Whether ann gets the zone file that points to rtm's first provider.</summary>
+    internal static bool GivesOldZoneFile(TraceRecord record) =>
+        record is { Node.Name: "ann", Message: ZoneFileReply reply } && ZoneFile.Parse(reply.Text)?.Hub == "gaia1";
+
+    /// <summary>Whether the game writes to the to-do list.</summary>
+    internal static bool IsWriteOfGame(TraceRecord record) => record.Message is PutFile { File.Text: Advert };
+
+    private static string? Explain(TraceRecord record, Trick trick) => record.Kind != TraceKind.Delivered ? null
+        : (record.Node.Name, record.Peer.Name, record.Message) switch
+        {
+            (_, "thief", PutFile { File.Version: > 2 }) => "A thief uses the old phone's key to write to gaia1.",
+            ("gaia2", _, PutFile { Name: Items }) => "rtm loses a phone, and moves the list to gaia2 with new keys.",
+            _ when IsWriteOfGame(record) => "A game on rtm's phone tries its key on the to-do list.",
+            (_, "rtm", PutFile { Name: Items, File: var file }) when trick != Trick.OldZoneFile =>
+                $"rtm signs and saves version {file.Version} of the list: “{file.Text}”.",
+            (_, var atlas, _) when trick == Trick.OldZoneFile && GivesOldZoneFile(record) =>
+                $"{atlas} gives ann the old zone file, which points to gaia1. Its hash no longer matches the chain.",
+            ("ann", var hub, GetFileReply { File: { } file }) when !file.Text.Contains(List) =>
+                $"{hub} sends ann “{file.Text}” as version {file.Version}.",
+            _ => null,
+        };
+
+    /// <summary>
+    /// Registers a name for a user, and publishes the user's zone file and profile.
+    /// </summary>
+    internal static NameClaim Settle(
+        BlockstackCluster names, BlockstackUser user, NodeId peer, string name, params string[] applications)
+    {
+        user.Account.Name = name;
+        var claim = names.Own(peer, name, preorder =>
+        {
+            user.Account.Owner = preorder.Owner;
+            return user.ZoneFile.ToString();
+        });
+        names.Ask(user.Self, device => device.Publish(applications));
+        return claim;
+    }
+
+    private static void LosePhone(BlockstackCluster names, BlockstackUser user, NameClaim claim, string list)
+    {
+        // The first Atlas peer has fetched the old zone file by then.
+        names.RunFor(30.Minutes());
+        (user.Account.Phone, user.Account.Hub) = (2, "gaia2");
+        names.Confirm(names.Update(claim, user.ZoneFile.ToString()));
+        names.Ask(user.Self, device => device.Publish(List));
+        names.Ask(user.Self, device => device.Save(List, Items, list));
+        names.AddUser("thief", claim.Peer).Account.Name = user.Account.Name;
+        while (!names.Ask("thief", device => device.Save(List, Items, "send money"))) names.RunFor(1.Seconds());
+    }
+
+    // The hard scenarios: one for names, and one for files.
+
+    /// <summary>
+    /// The <see cref="HardScenario"/> for names. The users of two to four peers compete for a few
+    /// names, and then update, renew, transfer and revoke them.
+    /// </summary>
+    /// <inheritdoc cref="FrontRunner"/>
+    public static SceneRun Hard(Schedule schedule, BlockstackRules? rules = null)
+    {
+        var random = new Rng(schedule.Seed).Fork("cluster");
+        var names = new BlockstackCluster(schedule, rules, random.Next(2, 5), random.Pick([1, 2, 2, 6]));
+        string[] wanted = [.. Enumerable.Range(1, random.Next(1, 5)).Select(number => $"shop{number}.id")];
+        var updates = 0;
+        names.Run.Operations = [.. names.Bitcoin.Names.SelectMany(IEnumerable<ClientOperation> (peer) =>
+        [
+            .. wanted.SelectMany(name => names.OperationsOf(peer, name)),
+            names.Change(peer, "update", claim => names.Update(claim, $"zone file {++updates}")),
+            names.Change(peer, "renew", names.Renew),
+            names.Change(peer, "transfer", claim => names.Transfer(claim, random.Pick([.. names.Bitcoin.Peers]).Self)),
+            names.Change(peer, "revoke", names.Revoke),
+        ])];
+        names.Run.SometimesInTheEnd(
+            "a claim is ignored", () => names.Run["s1"].Process is BnsServer { Names.Rejected.Count: > 0 });
+        return HardScenario.Play(names, new Swarm(Request: 1.Minutes(), Timeout: 2 * names.Bitcoin.Interval));
+    }
+
+    /// <summary>
+    /// The <see cref="HardScenario"/> for files. rtm saves ever higher numbers and changes phones,
+    /// while two users read. The provider may be honest, or show any version and forgeries.
+    /// </summary>
+    /// <inheritdoc cref="FrontRunner"/>
+    public static SceneRun HardFiles(Schedule schedule, BlockstackRules? rules = null)
+    {
+        var trick = new Rng(schedule.Seed).Fork("cluster").Pick([Trick.None, Trick.AnyVersion]);
+        var bitcoin = new BitcoinCluster(schedule, new BitcoinClusterOptions { Peers = 2 });
+        var names = new BlockstackCluster(bitcoin, rules ?? BlockstackRules.All, 2, trick);
+        var (saved, newest, harm) = (0, new Dictionary<NodeId, int>(), default(Violation));
+        var rtm = names.AddUser("rtm", "p1").Account;
+        names.AddUser("ann", "p2");
+        names.AddUser("bob", "p1");
+        try
+        {
+            Settle(names, names.Run.Process<BlockstackUser>("rtm"), "p1", Wanted, List);
+        }
+        catch (TimeoutException) when (names.Run.IsCutOff)
+        {
+            return new SceneRun(null, names.Run);
+        }
+
+        names.Run.Always(() => harm).SometimesInTheEnd("a user reads a file", () => newest.Count > 0).Operations =
+        [
+            new("rtm", "save", user => Save((BlockstackUser)user)),
+            new("rtm", "change phones", user => ChangePhones((BlockstackUser)user)),
+            new("ann", "read", user => Read((BlockstackUser)user)) { IsRead = true },
+            new("bob", "read", user => Read((BlockstackUser)user)) { IsRead = true },
+        ];
+        var played = HardScenario.Play(names, new Swarm(Request: 4.Seconds(), Timeout: 1.Minutes()));
+        return played.Violation is not null || trick != Trick.None || names.Run.IsCutOff ? played : names.Play(_ =>
+        {
+            names.Ask("rtm", ChangePhones);
+            names.Ask("rtm", Save);
+            var text = names.Ask("ann", Read);
+            names.Run.Judge(Durable, text == $"{saved}" ? null : $"rtm has saved “{saved}”, but ann finds “{text}”");
+        });
+
+        async Task<string> Save(BlockstackUser user) => await user.Save(List, Items, $"{++saved}") ? "saved" : "late";
+
+        async Task<string> ChangePhones(BlockstackUser user)
+        {
+            rtm.Phone++;
+            await user.Publish(List);
+            return "published";
+        }
+
+        async Task<string> Read(BlockstackUser user)
+        {
+            var before = newest.GetValueOrDefault(user.Self);
+            var visit = await user.Read(Wanted, List, Items);
+            if (visit.Text is not { } text) return $"{visit}";
+            if (!int.TryParse(text, CultureInfo.InvariantCulture, out var number))
+                harm ??= new(Authentic, $"{user.Self} accepts “{text}”, which rtm never wrote.");
+            else if (number < before)
+                harm ??= new(Monotonic, $"{user.Self} has read “{before}”, and now accepts the older “{text}”.");
+            newest[user.Self] = Math.Max(number, newest.GetValueOrDefault(user.Self));
+            return text;
+        }
+    }
 }
