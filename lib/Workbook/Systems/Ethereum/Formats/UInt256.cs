@@ -9,9 +9,13 @@ namespace Workbook.Ethereum;
 /// The EVM's word: a number from 0 to 2²⁵⁶ − 1, stored in four parts of 64 bits. Arithmetic wraps
 /// around on overflow, and division by 0 gives 0.
 /// </summary>
-public readonly partial struct UInt256 : IEquatable<UInt256>, IComparable<UInt256>
+public readonly struct UInt256 : IEquatable<UInt256>, IComparable<UInt256>
 {
     internal readonly ulong W0, W1, W2, W3;
+
+    /// <summary>The multiplicative inverse of 3 modulo 2²⁵⁶.</summary>
+    private static readonly UInt256 Third = new(
+        0xaaaaaaaaaaaaaaab, 0xaaaaaaaaaaaaaaaa, 0xaaaaaaaaaaaaaaaa, 0xaaaaaaaaaaaaaaaa);
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     internal UInt256(ulong w0, ulong w1 = 0, ulong w2 = 0, ulong w3 = 0) => (W0, W1, W2, W3) = (w0, w1, w2, w3);
@@ -203,5 +207,306 @@ public readonly partial struct UInt256 : IEquatable<UInt256>, IComparable<UInt25
     {
         value = (value ^ 0x9E3779B97F4A7C15) * 0xBF58476D1CE4E5B9;
         return value ^ (value >> 32);
+    }
+
+    // Multiplication, division and powers.
+
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public static UInt256 operator *(in UInt256 a, in UInt256 b)
+    {
+        if ((a.W1 | a.W2 | a.W3 | b.W1 | b.W2 | b.W3) == 0)
+        {
+            var high = Math.BigMul(a.W0, b.W0, out var low);
+            return new(low, high);
+        }
+
+        return Product(a, b);
+    }
+
+    /// <summary>The product's lowest 256 bits.</summary>
+    private static UInt256 Product(in UInt256 a, in UInt256 b)
+    {
+        ulong carry = 0;
+        var w0 = Add(a.W0, b.W0, 0, ref carry);
+        var w1 = Add(a.W0, b.W1, 0, ref carry);
+        var w2 = Add(a.W0, b.W2, 0, ref carry);
+        var w3 = (a.W0 * b.W3) + carry;
+        carry = 0;
+        w1 = Add(a.W1, b.W0, w1, ref carry);
+        w2 = Add(a.W1, b.W1, w2, ref carry);
+        w3 += (a.W1 * b.W2) + carry;
+        carry = 0;
+        w2 = Add(a.W2, b.W0, w2, ref carry);
+        w3 += (a.W2 * b.W1) + carry + (a.W3 * b.W0);
+        return new(w0, w1, w2, w3);
+    }
+
+    /// <summary>The quotient rounded down; 0 when <paramref name="b"/> is 0.</summary>
+    public static UInt256 operator /(in UInt256 a, in UInt256 b) => DivRem(a, b).Quotient;
+
+    /// <summary>The remainder; 0 when <paramref name="b"/> is 0.</summary>
+    public static UInt256 operator %(in UInt256 a, in UInt256 b) => DivRem(a, b).Remainder;
+
+    /// <summary>
+    /// The quotient and the remainder; both are 0 when <paramref name="b"/> is 0.
+    /// </summary>
+    public static (UInt256 Quotient, UInt256 Remainder) DivRem(in UInt256 a, in UInt256 b)
+    {
+        if (a < b || b.IsZero) return (default, b.IsZero ? default : a);
+        if ((a.W1 | a.W2 | a.W3) == 0) return (new(a.W0 / b.W0), new(a.W0 % b.W0));
+        Span<ulong> all = [a.W0, a.W1, a.W2, a.W3, 0];
+        Span<ulong> quotient = stackalloc ulong[4];
+        quotient.Clear();
+        var remainder = Divide(all, b, quotient);
+        return (new(quotient[0], quotient[1], quotient[2], quotient[3]), remainder);
+    }
+
+    /// <summary>
+    /// Signed division in two's complement, rounded towards 0; −2²⁵⁵ / −1 stays −2²⁵⁵.
+    /// </summary>
+    internal static UInt256 DivideSigned(in UInt256 a, in UInt256 b)
+    {
+        var quotient = Absolute(a) / Absolute(b);
+        return a.IsNegative != b.IsNegative ? Negate(quotient) : quotient;
+    }
+
+    /// <summary>The remainder of signed division, with the sign of <paramref name="a"/>.</summary>
+    internal static UInt256 RemainderSigned(in UInt256 a, in UInt256 b)
+    {
+        var remainder = Absolute(a) % Absolute(b);
+        return a.IsNegative ? Negate(remainder) : remainder;
+    }
+
+    /// <summary>(a + b) modulo m, where the sum may have 257 bits; 0 when m is 0.</summary>
+    public static UInt256 AddMod(in UInt256 a, in UInt256 b, in UInt256 m)
+    {
+        if (m.IsZero) return default;
+        var sum = a + b;
+        if (a < m && b < m) return sum < a || sum >= m ? sum - m : sum;
+        return Divide([sum.W0, sum.W1, sum.W2, sum.W3, sum < a ? 1UL : 0, 0], m, stackalloc ulong[5]);
+    }
+
+    /// <summary>(a · b) modulo m, where the product may have 512 bits; 0 when m is 0.</summary>
+    public static UInt256 MultiplyMod(in UInt256 a, in UInt256 b, in UInt256 m)
+    {
+        if (m.IsZero) return default;
+        Span<ulong> product = stackalloc ulong[9];
+        ulong carry = 0;
+        product[0] = Add(a.W0, b.W0, 0, ref carry);
+        product[1] = Add(a.W0, b.W1, 0, ref carry);
+        product[2] = Add(a.W0, b.W2, 0, ref carry);
+        product[3] = Add(a.W0, b.W3, 0, ref carry);
+        product[4] = carry;
+        Row(product[1..], a.W1, b);
+        Row(product[2..], a.W2, b);
+        Row(product[3..], a.W3, b);
+        product[8] = 0;
+        return Divide(product, m, stackalloc ulong[8]);
+    }
+
+    /// <summary>
+    /// The power modulo 2²⁵⁶. An even number's is 0 from the exponent 256 on. An odd number's
+    /// 2⁶⁴-th power is 1 + u with u a multiple of 2⁶⁶, so that u⁴ is 0, and (1 + u)ᵐ has four terms
+    /// only: all bits of the exponent above 64 cost a few multiplications.
+    /// </summary>
+    public static UInt256 Pow(in UInt256 number, in UInt256 exponent)
+    {
+        if ((number.W0 & 1) == 0 && exponent.BitLength > 8) return default;
+        var (result, square, bits) = (new UInt256(1), number, exponent.BitLength);
+        for (var bit = 0; bit < Math.Min(bits, 64); bit++)
+        {
+            if (((exponent.W0 >> bit) & 1) != 0) result = Product(result, square);
+            if (bit + 1 < bits) square = Product(square, square);
+        }
+
+        if (bits <= 64) return result;
+        var (u, m) = (square - 1, new UInt256(exponent.W1, exponent.W2, exponent.W3));
+        var second = Product(m, m - 1) >> 1;
+        var third = Product(Product(second, m - 2), Third);
+        return Product(result, Product(u, m + Product(u, second + Product(u, third))) + 1);
+    }
+
+    /// <summary>a · b / 2²⁵⁶ modulo an odd m below 2²⁵⁴, for a, b below m (Montgomery).</summary>
+    /// <param name="a">A number below m.</param>
+    /// <param name="b">Another number below m.</param>
+    /// <param name="m">The modulus.</param>
+    /// <param name="factor">
+    /// −1/m modulo 2⁶⁴. It gives the multiple of m that makes the lowest digit 0.
+    /// </param>
+    internal static UInt256 MultiplyReduced(in UInt256 a, in UInt256 b, in UInt256 m, ulong factor)
+    {
+        ulong t0 = 0, t1 = 0, t2 = 0, t3 = 0;
+        for (var at = 0; at < 4; at++)
+        {
+            var digit = at switch { 0 => a.W0, 1 => a.W1, 2 => a.W2, _ => a.W3 };
+            ulong carry = 0;
+            t0 = Add(digit, b.W0, t0, ref carry);
+            t1 = Add(digit, b.W1, t1, ref carry);
+            t2 = Add(digit, b.W2, t2, ref carry);
+            t3 = Add(digit, b.W3, t3, ref carry);
+            var (t4, times) = (carry, t0 * factor);
+            carry = 0;
+            Add(times, m.W0, t0, ref carry);
+            t0 = Add(times, m.W1, t1, ref carry);
+            t1 = Add(times, m.W2, t2, ref carry);
+            t2 = Add(times, m.W3, t3, ref carry);
+            t3 = t4 + carry;
+        }
+
+        var result = new UInt256(t0, t1, t2, t3);
+        return result >= m ? result - m : result;
+    }
+
+    private static UInt256 Absolute(in UInt256 a) => a.IsNegative ? Negate(a) : a;
+
+    /// <summary>
+    /// a · b + c + carry, which fits into 128 bits: the lower half, and the upper one as the new
+    /// carry.
+    /// </summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private static ulong Add(ulong a, ulong b, ulong c, ref ulong carry)
+    {
+        var high = Math.BigMul(a, b, out var low);
+        low += c;
+        high += low < c ? 1UL : 0;
+        low += carry;
+        carry = high + (low < carry ? 1UL : 0);
+        return low;
+    }
+
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private static void Row(Span<ulong> sum, ulong a, in UInt256 b)
+    {
+        ulong carry = 0;
+        sum[0] = Add(a, b.W0, sum[0], ref carry);
+        sum[1] = Add(a, b.W1, sum[1], ref carry);
+        sum[2] = Add(a, b.W2, sum[2], ref carry);
+        sum[3] = Add(a, b.W3, sum[3], ref carry);
+        sum[4] = carry;
+    }
+
+    // Long division.
+
+    /// <summary>Knuth's algorithm D (TAOCP 4.3.1), with digits of 64 bits.</summary>
+    /// <param name="a">
+    /// The dividend, lowest digit first, followed by a 0. It is overwritten.
+    /// </param>
+    /// <param name="b">The divisor, not 0.</param>
+    /// <param name="quotient">
+    /// Receives the quotient. It has one digit less than <paramref name="a"/>.
+    /// </param>
+    /// <returns>The remainder.</returns>
+    private static UInt256 Divide(Span<ulong> a, in UInt256 b, Span<ulong> quotient)
+    {
+        var shift = BitOperations.LeadingZeroCount(b.W3 != 0 ? b.W3 : b.W2 != 0 ? b.W2 : b.W1 != 0 ? b.W1 : b.W0);
+        var size = b.W3 != 0 ? 4 : b.W2 != 0 ? 3 : b.W1 != 0 ? 2 : 1;
+        var shifted = b << shift;
+        ReadOnlySpan<ulong> divisor = [shifted.W0, shifted.W1, shifted.W2, shifted.W3];
+        divisor = divisor[..size];
+        if (shift > 0)
+        {
+            for (var at = a.Length - 1; at > 0; at--) a[at] = (a[at] << shift) | (a[at - 1] >> (64 - shift));
+            a[0] <<= shift;
+        }
+
+        var top = divisor[^1];
+        var reciprocal = Reciprocal(top);
+        for (var at = a.Length - 1 - size; at >= 0; at--)
+        {
+            var part = a.Slice(at, size + 1);
+            if (part[size] == 0 && part[size - 1] < top) continue;
+            var digit = Digit(part, divisor, reciprocal);
+            if (Subtract(part, divisor, digit))
+            {
+                digit--;
+                AddBack(part, divisor);
+            }
+
+            quotient[at] = digit;
+        }
+
+        return new UInt256(a[0], size > 1 ? a[1] : 0, size > 2 ? a[2] : 0, size > 3 ? a[3] : 0) >> shift;
+    }
+
+    /// <summary>The next digit of the quotient, or one more than that.</summary>
+    private static ulong Digit(ReadOnlySpan<ulong> part, ReadOnlySpan<ulong> divisor, ulong reciprocal)
+    {
+        var (size, top) = (divisor.Length, divisor[^1]);
+        if (part[size] >= top) return ulong.MaxValue;
+        var digit = Divide(part[size], part[size - 1], top, reciprocal, out var rest);
+        if (size == 1) return digit;
+        while (true)
+        {
+            var high = Math.BigMul(digit, divisor[size - 2], out var low);
+            if (high < rest || (high == rest && low <= part[size - 2])) return digit;
+            digit--;
+            rest += top;
+            if (rest < top) return digit;
+        }
+    }
+
+    /// <summary>Subtracts digit × divisor, and returns true if the result is negative.</summary>
+    private static bool Subtract(Span<ulong> part, ReadOnlySpan<ulong> divisor, ulong digit)
+    {
+        ulong carry = 0;
+        for (var at = 0; at < divisor.Length; at++)
+        {
+            var product = Add(digit, divisor[at], 0, ref carry);
+            carry += part[at] < product ? 1UL : 0;
+            part[at] -= product;
+        }
+
+        var isTooMuch = part[divisor.Length] < carry;
+        part[divisor.Length] -= carry;
+        return isTooMuch;
+    }
+
+    private static void AddBack(Span<ulong> part, ReadOnlySpan<ulong> divisor)
+    {
+        ulong carry = 0;
+        for (var at = 0; at < divisor.Length; at++) part[at] = Add(divisor[at], 1, part[at], ref carry);
+        part[divisor.Length] += carry;
+    }
+
+    /// <summary>
+    /// ⌊(2¹²⁸ − 1) / d⌋ − 2⁶⁴ for a d with its highest bit set, by Newton's steps (Möller and
+    /// Granlund 2011, algorithm 3).
+    /// </summary>
+    private static ulong Reciprocal(ulong d)
+    {
+        var d40 = (d >> 24) + 1;
+        var v0 = ((1UL << 19) - (3UL << 8)) / (d >> 55);
+        var v1 = (v0 << 11) - ((v0 * v0 * d40) >> 40) - 1;
+        var v2 = (v1 << 13) + ((v1 * ((1UL << 60) - (v1 * d40))) >> 47);
+        var e = ((v2 >> 1) & (0 - (d & 1))) - (v2 * ((d >> 1) + (d & 1)));
+        var v3 = (v2 << 31) + (Math.BigMul(v2, e, out _) >> 1);
+        var high = Math.BigMul(v3, d, out var low);
+        return v3 - (high + d + (low + d < low ? 1UL : 0));
+    }
+
+    /// <summary>
+    /// Divides 128 bits by 64 without a division instruction (Möller and Granlund, algorithm 4).
+    /// The upper half must be below the divisor.
+    /// </summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private static ulong Divide(ulong high, ulong low, ulong d, ulong reciprocal, out ulong rest)
+    {
+        var quotient = Math.BigMul(reciprocal, high, out var fraction);
+        fraction += low;
+        quotient += high + (fraction < low ? 1UL : 0) + 1;
+        rest = low - (quotient * d);
+        if (rest > fraction)
+        {
+            quotient--;
+            rest += d;
+        }
+
+        if (rest >= d)
+        {
+            quotient++;
+            rest -= d;
+        }
+
+        return quotient;
     }
 }

@@ -1,23 +1,22 @@
-using System.Globalization;
-using System.Numerics;
 using Workbook.Parts;
 using Workbook.Sim;
 using static Workbook.Ethereum.EthereumGuarantees;
+using static Workbook.Ethereum.EthereumNarrator;
 
 namespace Workbook.Ethereum;
 
 /// <summary>Lecture 21's stage: four nodes run the same bank, and one of them attacks it.</summary>
 public sealed class EthereumStage() : SystemStage<World, EthereumRules>(EthereumRules.Table)
 {
-    private const string Alice = "alice", Mallory = "mallory", ZeroFirst = "ZeroBeforePaying";
+    internal const string Alice = "alice", Mallory = "mallory", ZeroFirst = "ZeroBeforePaying";
 
     /// <summary>High enough, in wei, that a fee shows in a balance with two decimals.</summary>
-    private const ulong GasPrice = 1_000_000_000_000;
+    internal const ulong GasPrice = 1_000_000_000_000;
 
-    private static readonly Address Bank = new(101), Thief = new(102), Loop = new(103);
+    internal static readonly Address Bank = new(101), Thief = new(102), Loop = new(103);
 
     private readonly List<UInt256> _forged = [];
-    private readonly HashSet<UInt256> _explained = [];
+    private EthereumNarrator _narrator = null!;
     private bool _hasPaidForFailure;
 
     protected internal override string Invitation =>
@@ -89,8 +88,8 @@ public sealed class EthereumStage() : SystemStage<World, EthereumRules>(Ethereum
             Lesson = "Mining decides only the order of calls, not their results. "
                 + "Every real node runs every call again. That is why Ethereum needs no trust, and why it is slow.",
             Solution = "seed 1; without CheckStateRoot; 1ms mallory forge block — Let mallory invent 100 ether.",
-            Stopped = record => record.Text?.Split(' ')[0] == "refuses"
-                ? $"A node never believes a miner. It runs the block itself, and compares the state hashes."
+            Stopped = record => record.Event is BlockRefused
+                ? "A node never believes a miner. It runs the block itself, and compares the state hashes."
                 : null,
         },
         new("steal alice's deposit", () => Broken?.Guarantee == Solvent)
@@ -121,6 +120,7 @@ public sealed class EthereumStage() : SystemStage<World, EthereumRules>(Ethereum
                 .With(Thief, 0, code: Contracts.Thief.Code)
                 .With(Loop, 0, code: Contracts.Loop.Code);
         });
+        _narrator = new(world, Without);
         world.Alice.GasPrice = world.Mallory.GasPrice = GasPrice;
         world.RunFor(1.Seconds()).Run.Always(() => world.Nodes.Select(Harm).OfType<Violation>().FirstOrDefault());
         return world;
@@ -147,33 +147,7 @@ public sealed class EthereumStage() : SystemStage<World, EthereumRules>(Ethereum
         _ => "",
     };
 
-    protected internal override string? Explain(TraceRecord record)
-    {
-        if (record is { Kind: TraceKind.Delivered, Message: NewTransactions([var call]) } && _explained.Add(call.Hash))
-            return $"{record.Peer} has signed the call “{NameOf(call)}” and sent it to all nodes.";
-        if (record is not { Kind: TraceKind.Delivered, Message: NewBlock { Block: var block } }) return null;
-        if (record.Node.Name == Mallory) return null;
-        var (name, tree, number) = (record.Node, Cluster[record.Node].Tree, block.Header.Number);
-        if (tree.Find(block.Header.Parent) is null)
-            return $"{name} can't run block {number} without the block before it, and asks for that one.";
-        if (!_explained.Add(block.Hash)) return null;
-        if (tree.Find(block.Hash) is not { } known)
-            return $"{name}'s node runs block {number} and gets a different state, so it rejects the block.";
-        if (!tree.Head.Has(known))
-            return $"{name} already has another block {number}, and switches only to a longer chain.";
-        return Without == nameof(EthereumRules.CheckStateRoot)
-            ? $"{name} accepts block {number} without checking the miner's result."
-            : $"Each node that gets block {number} runs it again. {name}'s new state has the hash {StateHash(known)}, "
-                + "just like the miner's, so the block is accepted.";
-    }
-
-    private static string Amount(UInt256 wei) =>
-        ((double)(BigInteger)wei / 1e18).ToString("0.##", CultureInfo.InvariantCulture);
-
-    private static string StateHash(KnownBlock block) => EthereumNode.Short(block.Block.Header.StateRoot)[..4];
-
-    private static string NameOf(Transaction call) =>
-        call.To == Loop ? "loop forever" : call.To == Thief ? "rob bank" : call.Value.IsZero ? "withdraw" : "deposit 3";
+    protected internal override string? Explain(TraceRecord record) => _narrator.Explain(record);
 
     private static IEnumerable<Transaction> Waiting(EthereumNode node) =>
         node.Pool.Where(call => node.Tree.ReceiptOf(call.Hash) is null);
@@ -200,25 +174,9 @@ public sealed class EthereumStage() : SystemStage<World, EthereumRules>(Ethereum
     private string Mine(EthereumNode miner)
     {
         miner.FindBlock();
-        var head = miner.Tree.Head;
-        var gas = head.Block.Header.GasUsed;
-        _hasPaidForFailure |= head.Receipts.Any(receipt => receipt is { Succeeded: false, GasUsed: > 0 });
-        var results = head.Block.Transactions.Zip(head.Receipts, Result).DefaultIfEmpty("It has no calls to run.");
-        return $"{miner.Self} mines block {head.Number}. {string.Join(' ', results)}"
-            + (gas == 0 ? "" : $" The work, counted in gas, costs a fee of {Amount((ulong)gas * GasPrice)} ether.");
+        _hasPaidForFailure |= miner.Tree.Head.Receipts.Any(receipt => receipt is { Succeeded: false, GasUsed: > 0 });
+        return _narrator.Mined(miner);
     }
-
-    private string Result(Transaction call, Receipt receipt) => (NameOf(call), receipt.Succeeded) switch
-    {
-        ("loop forever", _) => "mallory's loop runs until its gas is used up.",
-        ("withdraw", false) => "The bank owes alice nothing, so her call fails.",
-        (var name, false) => $"The call “{name}” fails and is undone.",
-        ("withdraw", _) => "The bank's program pays alice back.",
-        ("rob bank", _) => Without == ZeroFirst
-            ? "The bank pays before it sets mallory's balance to 0, so she can withdraw until it is empty."
-            : "mallory's program gets only its own 1 ether back.",
-        _ => "The bank's program takes 3 ether and credits them to alice.",
-    };
 
     private string Forge(EthereumNode node)
     {

@@ -1,5 +1,3 @@
-using Workbook.Sim;
-
 namespace Workbook.Ethereum;
 
 /// <summary>
@@ -122,17 +120,3 @@ public sealed class Block
     internal static UInt256 RootOf(IEnumerable<byte[]> items) =>
         new MerkleTrie(items.Select((item, at) => (((Rlp)(ulong)at).ToBytes(), item))).Root;
 }
-
-/// <summary>Transactions that wait for a block.</summary>
-[InProcess]
-public sealed record NewTransactions(IReadOnlyList<Transaction> Transactions) : Message;
-
-/// <summary>A block, sent by its miner or in reply to a request.</summary>
-[InProcess]
-public sealed record NewBlock(Block Block) : Message;
-
-/// <summary>
-/// Asks for the block with this hash, or for the newest block if the hash is null.
-/// </summary>
-[InProcess]
-public sealed record GetBlock(UInt256? Hash) : Message;

@@ -180,7 +180,7 @@ public sealed class EthereumNode : Process
             var before = Tree.Head;
             if (Run(block) is { } refusal)
             {
-                Note($"refuses a block of {from}: {refusal}");
+                Note(new BlockRefused(from, refusal));
                 return;
             }
 
