@@ -81,7 +81,7 @@ internal sealed class LiveHost : IHost
     }
 
     [DoesNotReturn]
-    public void Halt(string why) => throw new InvalidOperationException($"{Self} halts: {why}");
+    public void Halt(NodeHalted why) => throw new InvalidOperationException($"{Self} {why}");
 
     public Alarm After(TimeSpan delay, Action action, string? name)
     {

@@ -23,8 +23,8 @@ public sealed record NodeRestarted : FaultEvent
     public override bool IsRepair => true;
 }
 
-/// <summary>A process stopped its own node.</summary>
-public sealed record NodeHalted(string Why) : FaultEvent
+/// <summary>A process stopped its own node. A system may derive its own reasons.</summary>
+public record NodeHalted(string Why) : FaultEvent
 {
     public override string Text => $"halts: {Why}";
 }

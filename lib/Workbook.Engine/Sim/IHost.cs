@@ -73,7 +73,7 @@ public interface IHost
 
     /// <summary>Stops the machine at once, and records the reason. Never returns.</summary>
     [DoesNotReturn]
-    void Halt(string why);
+    void Halt(NodeHalted why);
 
     /// <summary>Writes a line into the trace: a change of state, or a remark.</summary>
     /// <param name="kind"><see cref="TraceKind.State"/> or <see cref="TraceKind.Note"/>.</param>

@@ -131,7 +131,7 @@ internal sealed class Life(Node node, Rng random, long incarnation) : RunContext
     }
 
     [DoesNotReturn]
-    public void Halt(string why)
+    public void Halt(NodeHalted why)
     {
         if (!IsAstray) Alive().Halt(why);
         throw new LifeIsOverException();

@@ -36,7 +36,10 @@ public sealed class Node
     /// <summary>
     /// The reason why its process halted; null if it did not halt, or has restarted since.
     /// </summary>
-    public string? Halted { get; private set; }
+    public string? Halted => HaltEvent?.Why;
+
+    /// <summary>The same as data, also in a run that keeps no trace.</summary>
+    public NodeHalted? HaltEvent { get; private set; }
 
     /// <summary>The running process, for inspection; null while the node is down.</summary>
     public Process? Process => Life?.Process;
@@ -80,7 +83,7 @@ public sealed class Node
     internal void Boot()
     {
         var life = new Life(this, Random.Fork(++_boots), _boots);
-        (Life, Halted) = (life, null);
+        (Life, HaltEvent) = (life, null);
         life.Enter(() => life.Boot(_program()));
         Program = life.Process?.GetType();
     }
@@ -97,11 +100,11 @@ public sealed class Node
         Disk.Crash();
     }
 
-    internal void Halt(string why)
+    internal void Halt(NodeHalted why)
     {
         Crash();
-        Halted = why;
-        _simulation.Fault(Id, new NodeHalted(why));
+        HaltEvent = why;
+        _simulation.Fault(Id, why);
     }
 
     public override string ToString() => IsUp ? $"{Id}" : $"{Id} (down)";

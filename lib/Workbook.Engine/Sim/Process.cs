@@ -129,7 +129,11 @@ public abstract class Process
     /// </summary>
     /// <param name="why">The reason, for the trace.</param>
     [DoesNotReturn]
-    protected void Halt(string why) => Host.Halt(why);
+    protected void Halt(string why) => Halt(new NodeHalted(why));
+
+    /// <summary>Halts for a reason that code can recognize by its type.</summary>
+    [DoesNotReturn]
+    protected void Halt(NodeHalted why) => Host.Halt(why);
 
     /// <summary>Adds a remark to the trace.</summary>
     protected void Note(string text) => Host.Note(TraceKind.Note, text);

@@ -26,7 +26,7 @@ public sealed record RaftState(
 /// </summary>
 /// <param name="disk">The disk.</param>
 /// <param name="halt">Stops the server, and says why; never returns.</param>
-internal sealed class RaftDisk(IDisk disk, Action<string> halt)
+internal sealed class RaftDisk(IDisk disk, Action<NodeHalted> halt)
 {
     private const string Journal = "raft";
     private const string NextJournal = "raft-next";
@@ -85,7 +85,7 @@ internal sealed class RaftDisk(IDisk disk, Action<string> halt)
         for (var start = 0; !IsTorn(bytes, at); start = at)
         {
             if (!TryRead(bytes, ref at, out var tag, out var a, out var b, out var text))
-                halt($"the journal is damaged at byte {at}");
+                halt(new JournalDamaged(at));
             switch (tag)
             {
                 case Tag.Vote:
@@ -157,7 +157,7 @@ internal sealed class RaftDisk(IDisk disk, Action<string> halt)
         }
         catch (IOException failure)
         {
-            halt(failure.Message);
+            halt(new DiskRefusedWrite(failure.Message));
         }
     }
 
@@ -173,7 +173,7 @@ internal sealed class RaftDisk(IDisk disk, Action<string> halt)
         }
         catch (IOException failure)
         {
-            halt(failure.Message);
+            halt(new DiskRefusedWrite(failure.Message));
         }
     }
 

@@ -14,7 +14,7 @@ public sealed partial class RaftServer
                 $"{Self} has applied entries up to {LastApplied} only; a snapshot up to {index} cannot stand for them.");
         if (index <= Log.SnapshotIndex) return;
         ReplaceByState(index, Log.TermAt(index)!.Value, state, ConfigurationAt(index));
-        Note($"snapshot up to {index}");
+        Note(new SnapshotTaken(index));
     }
 
     private void SendSnapshot(Follower follower)
@@ -39,7 +39,7 @@ public sealed partial class RaftServer
             ReplaceByState(request.LastIncludedIndex, request.LastIncludedTerm, request.Data, request.Configuration);
             CommitIndex = LastApplied = request.LastIncludedIndex;
             AdoptConfiguration(LatestConfiguration());
-            Note($"installed snapshot up to {request.LastIncludedIndex}");
+            Note(new SnapshotInstalled(request.LastIncludedIndex));
             ApplySnapshot(request.LastIncludedIndex, request.Data);
         }
 

@@ -174,8 +174,12 @@ public sealed partial class RaftServer : RaftPeer
         }
     }
 
-    private string Title =>
-        $"{(Role == Role.Follower ? "follower" : Role == Role.Candidate ? "candidate" : "leader")} of term {CurrentTerm}";
+    private RoleChange Title => Role switch
+    {
+        Role.Follower => new FollowerOfTerm(CurrentTerm),
+        Role.Candidate => new CandidateOfTerm(CurrentTerm),
+        _ => new LeaderOfTerm(CurrentTerm),
+    };
 
     /// <summary>
     /// A message of a later term makes a server of any role a follower of that term (§5.1).
@@ -253,7 +257,7 @@ public sealed partial class RaftServer : RaftPeer
             if (Role != Role.Leader) LeaderId = null;
             if (Role != Role.Leader && MayBeNeeded())
             {
-                Note("election timeout");
+                Note(new ElectionTimedOut());
                 StandForElection();
             }
 

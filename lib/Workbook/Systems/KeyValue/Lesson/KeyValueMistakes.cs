@@ -173,10 +173,8 @@ public static class KeyValueMistakes
     private static string? Caption(TraceRecord record, string election = "") => record switch
     {
         { Event: NodeRestarted } => "All servers crash, and restart from their snapshots.",
-        { Node.Name: "s2", Text: { } state } when state.StartsWith("leader", StringComparison.Ordinal) =>
-            $"s2 becomes the new leader. {election}",
-        { Text: { } fault } when fault.StartsWith("partition", StringComparison.Ordinal) =>
-            "s1 and c1 are cut off from the others.",
+        { Node.Name: "s2", Event: LeaderOfTerm } => $"s2 becomes the new leader. {election}",
+        { Event: NetworkPartitioned } => "s1 and c1 are cut off from the others.",
         { Kind: TraceKind.Dropped, Message: KeyValueReply } => $"{record.Peer} executes it, but the reply is lost.",
         { Kind: TraceKind.Delivered, Message: KeyValueReply { Value: { } value } } =>
             $"{record.Peer} tells {record.Node} that x is “{value}”.",

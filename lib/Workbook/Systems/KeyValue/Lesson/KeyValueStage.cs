@@ -66,7 +66,7 @@ public sealed class KeyValueStage() : SystemStage<KeyValueCluster, KeyValueRules
                 120ms release message 2 from s1 to c1 — B is done. Is “A” a wrong answer now?
                 """,
         },
-        new("make one append happen twice", () => Broken?.Property == StoreJudge.Once)
+        new("make one append happen twice", () => Broken?.Guarantee == StoreJudge.ExactlyOnce)
         {
             Hint = "Append, and lose the answer “done”. Then wait until the client asks again.",
             Lesson = "A client can't tell a lost request from a lost answer, so it must ask again. Real servers "

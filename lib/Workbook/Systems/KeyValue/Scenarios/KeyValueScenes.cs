@@ -160,11 +160,10 @@ public static class KeyValueScenes
 
     private static void SeenOnBadDisks(Simulation run)
     {
-        run.Sometimes("a server that halted because its disk refused a write", () => Halted("The disk"));
-        run.Sometimes("a server that halted because its journal was damaged", () => Halted("the journal"));
+        run.Sometimes("a server that halted because its disk refused a write", AnyHalted<DiskRefusedWrite>);
+        run.Sometimes("a server that halted because its journal was damaged", AnyHalted<JournalDamaged>);
 
-        bool Halted(string why) =>
-            Array.Exists(Servers, server => run[server].Halted?.StartsWith(why, StringComparison.Ordinal) == true);
+        bool AnyHalted<TReason>() => Array.Exists(Servers, server => run[server].HaltEvent is TReason);
     }
 
     /// <summary>

@@ -84,7 +84,7 @@ public sealed class ElectionStage() : SystemStage<RaftCluster, RaftRules>(RaftRu
                 1.3ms s4 time out — With four, it is certain.
                 """,
         },
-        new("get two leaders into one term", () => Broken?.Property == "Election Safety")
+        new("get two leaders into one term", () => Broken?.Guarantee == RaftGuarantees.ElectionSafety)
         {
             Hint = "You need two candidates at once. While time stands still, press “time out” on two servers.",
             Lesson =
@@ -143,7 +143,7 @@ public sealed class ElectionStage() : SystemStage<RaftCluster, RaftRules>(RaftRu
             { Kind: TraceKind.Delivered, Message: RequestVoteReply } => SplitVote(server.CurrentTerm),
             _ => null,
         };
-        _hasTimedOut = record.Text == "election timeout";
+        _hasTimedOut = record.Event is ElectionTimedOut;
         if (!_hasTimedOut) _waitsSince[server.Self] = server.ElectionTimer.Since;
         return sentence;
     }

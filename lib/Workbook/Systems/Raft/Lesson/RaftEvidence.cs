@@ -46,7 +46,7 @@ internal sealed class RaftEvidence(Simulation run)
 
         string Name(TraceRecord vote) => vote.Peer.Name ?? "itself";
 
-        NodeId? Choice(TraceRecord record) => record.Text == $"candidate of term {term}" ? record.Node
+        NodeId? Choice(TraceRecord record) => record.Event == new CandidateOfTerm(term) ? record.Node
             : record.Kind == TraceKind.Sent && record.Message == new RequestVoteReply(term, true) ? record.Peer
             : (NodeId?)null;
     }
@@ -133,7 +133,7 @@ internal sealed class RaftEvidence(Simulation run)
     private IEnumerable<Clue?> Crash(Clue restart)
     {
         var server = restart.Record.Node;
-        yield return Last(server, record => record.Text?.Split("snapshot up to ") is [_, var index]
+        yield return Last(server, record => record.Event is LogCompacted(var index)
             ? $"{server} replaces its log up to entry {index} with a snapshot"
                 + (Rules.PersistSnapshotWithLog ? "." : ", and starts to rewrite its whole log file.")
             : null);
@@ -193,7 +193,7 @@ internal sealed class RaftEvidence(Simulation run)
             : null);
 
     private Clue? Election(long term, string remark, NodeId? winner = null) => Last(winner, record =>
-        record.Text == $"leader of term {term}" ? $"{record.Node} wins term {term}.{remark}" : null);
+        record.Event == new LeaderOfTerm(term) ? $"{record.Node} wins term {term}.{remark}" : null);
 
     /// <summary>The last event that has a caption, on one server or on any.</summary>
     private Clue? Last(NodeId? server, Func<TraceRecord, string?> caption) => run.Trace.Records

@@ -1,4 +1,3 @@
-using System.Globalization;
 using Workbook.Draw;
 using Workbook.Parts;
 using Workbook.Sim;
@@ -16,7 +15,7 @@ public static class RaftPictures
         var end = (run.Failure?.Time ?? run.Now).SinceStart;
         var changes = run.Trace.Records
             .Where(record => record.Kind == TraceKind.State || record.Event is NodeCrashed or NodeRestarted)
-            .ToLookup(record => record.Node.Name, record => (At: record.Time.SinceStart, Text: record.Text!));
+            .ToLookup(record => record.Node.Name, record => (At: record.Time.SinceStart, record.Event));
         var names = run.View.Nodes.Count > 0 ? run.View.Nodes : run.Nodes.Select(node => node.Id.Name);
         return new("Who is a candidate, and who leads", names.Select(name => new Strip(name, [.. Bars(name)])))
         {
@@ -26,18 +25,18 @@ public static class RaftPictures
 
         IEnumerable<StripCell> Bars(string name) => changes[name]
             .Zip(changes[name].Skip(1).Select(next => next.At).Append(end))
-            .Select(pair => Bar(pair.First.Text, pair.First.At / end, pair.Second / end))
+            .Select(pair => Bar(pair.First.Event, pair.First.At / end, pair.Second / end))
             .OfType<StripCell>();
     }
 
     /// <summary>Times are shares of the run. A quick election is too short to draw.</summary>
-    private static StripCell? Bar(string state, double from, double to) => (state.Split(' ')[0], StateOf(state)) switch
+    private static StripCell? Bar(TraceEvent? change, double from, double to) => change switch
     {
         _ when !(to > from) => null,
-        ("crash", _) => new(from, to, "down", Accent: Accent.Pale),
-        ("leader", var (_, term)) =>
-            new(from, to, to - from > 0.15 ? $"leads term {term}" : $"{term}", term, Accent.Strong),
-        ("candidate", var (_, term)) when to - from > 0.02 => new(from, to, $"{term}?", term),
+        NodeCrashed => new(from, to, "down", Accent: Accent.Pale),
+        LeaderOfTerm(var term) =>
+            new(from, to, to - from > 0.15 ? $"leads term {term}" : $"{term}", (int)term, Accent.Strong),
+        CandidateOfTerm(var term) when to - from > 0.02 => new(from, to, $"{term}?", (int)term),
         _ => null,
     };
 
@@ -104,12 +103,19 @@ public static class RaftPictures
         Label = LabelOf,
         Narrates = record => record.Message is null ? NarrateChange(record) : NarrateMessage(record),
         ColourBy = TermOf,
-        State = record => StateOf(record.Text!),
+        State = record => record.Event is RoleChange(var term) ? ($"term {term}", (int)term) : null,
         Lifelines = ["log"],
+        Mark = MarkOf,
+    };
+
+    private static string? MarkOf(TraceRecord record) => record.Event switch
+    {
         // A follower needs no mark, because the colour of its line shows its term.
-        Mark = record => record.Text!.StartsWith("follower", StringComparison.Ordinal) ? null
-            : record.Text == "election timeout" ? "timed out"
-            : record.Text.Split(" of term ")[0],
+        FollowerOfTerm => null,
+        CandidateOfTerm => "candidate",
+        LeaderOfTerm => "leader",
+        ElectionTimedOut => "timed out",
+        _ => record.Text,
     };
 
     private static string LabelOf(Message message) => message switch
@@ -140,13 +146,13 @@ public static class RaftPictures
         _ => null,
     };
 
-    private static string? NarrateChange(TraceRecord record) => record.Text?.Split(' ') switch
+    private static string? NarrateChange(TraceRecord record) => record.Event switch
     {
-        ["leader", "of", "term", var term] => $"{record.Node} wins term {term}",
-        ["candidate", "of", "term", var term] => $"{record.Node} starts term {term} and votes for itself",
-        ["election", "timeout"] => $"{record.Node} hears no leader and times out",
-        ["snapshot", "up", "to", var index] => $"{record.Node} takes a snapshot up to entry {index}",
-        ["installed", "snapshot", .., var index] => $"{record.Node} installs the snapshot up to entry {index}",
+        LeaderOfTerm(var term) => $"{record.Node} wins term {term}",
+        CandidateOfTerm(var term) => $"{record.Node} starts term {term} and votes for itself",
+        ElectionTimedOut => $"{record.Node} hears no leader and times out",
+        SnapshotTaken(var index) => $"{record.Node} takes a snapshot up to entry {index}",
+        SnapshotInstalled(var index) => $"{record.Node} installs the snapshot up to entry {index}",
         _ => null,
     };
 
@@ -168,13 +174,6 @@ public static class RaftPictures
         TimeoutNow now => now.Term,
         _ => null,
     };
-
-    /// <summary><c>leader of term 3</c> colours the line by its term.</summary>
-    private static (string Label, int Hue)? StateOf(string state) =>
-        state.LastIndexOf(" of term ", StringComparison.Ordinal) is > 0 and var at
-        && int.TryParse(state.AsSpan(at + 9), CultureInfo.InvariantCulture, out var term)
-            ? ($"term {term}", term)
-            : null;
 
     /// <summary>
     /// Draws all logs, one tile per entry. A ring marks where a log differs from the latest

@@ -250,7 +250,7 @@ public abstract class ThreeServerStage : SystemStage<RaftCluster, RaftRules>
         var index = 1L;
         while (server.Log.Has(index) && server.Log[index] == Cluster.Safety.CommittedAt(index)) index++;
         if (Cluster.Safety.CommittedAt(index) is not { Command: var letter }) return null;
-        if (server.Role == Role.Leader && Broken?.Property == "Leader Completeness")
+        if (server.Role == Role.Leader && Broken?.Guarantee == RaftGuarantees.LeaderCompleteness)
             return $"{letter} was committed, but the new leader {server.Self} does not have it, and can overwrite it.";
         if (index > server.CommitIndex) return null;
         return server.Log.Has(index)

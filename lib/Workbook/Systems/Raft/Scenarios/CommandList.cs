@@ -12,9 +12,6 @@ namespace Workbook.Raft;
 /// </param>
 public sealed class CommandList(int snapshotEvery = 0) : ReplicatedService
 {
-    /// <summary>The first words of the answer to a committed command.</summary>
-    internal const string Committed = "committed at index";
-
     private readonly List<string> _commands = [];
     private long _applied;
 
@@ -25,22 +22,23 @@ public sealed class CommandList(int snapshotEvery = 0) : ReplicatedService
     /// Takes a command from a client, and waits until it is committed or this server has lost its
     /// leadership. While nobody leads, a member of the group waits for a leader.
     /// </summary>
-    /// <returns>The answer in a few words.</returns>
-    public async Task<string> Take(string command)
+    /// <returns>Whether the command is known to be committed, and the answer in words.</returns>
+    public async Task<(bool IsCommitted, string Answer)> Take(string command)
     {
         while (Raft is RaftServer { LeaderId: null } raft && raft.Configuration.Contains(Self))
             await Sleep(1.Milliseconds());
         var (index, term, isLeader) = Raft.Start(command);
-        if (!isLeader) return $"ask {(Raft as RaftServer)?.LeaderId ?? "another server"}";
+        if (!isLeader) return (false, $"ask {(Raft as RaftServer)?.LeaderId ?? "another server"}");
         while (_applied < index)
         {
             await Sleep(1.Milliseconds());
 
             // Another leader may have committed another command at this index meanwhile.
-            if (Raft.GetState() != (term, true)) return "no longer the leader: the command may be committed or not";
+            if (Raft.GetState() != (term, true))
+                return (false, "no longer the leader: the command may be committed or not");
         }
 
-        return $"{Committed} {index}";
+        return (true, $"committed at index {index}");
     }
 
     /// <inheritdoc/>

@@ -56,10 +56,18 @@ public sealed partial record RaftRules
         { nameof(ConflictTermBackup), "§5.3",
             "repairing a log takes one round trip per entry",
             RaftStories.CostOfGoingBack },
-        new Cure(nameof(DenyVotesWhileLeaderIsHeard),
-            "servers that have a live leader ignore the request", "later term"),
-        new Cure(nameof(RandomizedTimeouts), "each server waits for a different time, so one asks first", "s2 starts"),
-        new Cure(nameof(ResetTimerSparingly), "s1's timer keeps running, so s1 gets its turn", "refuses"),
+        new Cure(nameof(DenyVotesWhileLeaderIsHeard), "servers that have a live leader ignore the request")
+        {
+            When = record => record.Message is RequestVote,
+        },
+        new Cure(nameof(RandomizedTimeouts), "each server waits for a different time, so one asks first")
+        {
+            When = record => record is { Node.Name: "s2", Event: CandidateOfTerm },
+        },
+        new Cure(nameof(ResetTimerSparingly), "s1's timer keeps running, so s1 gets its turn")
+        {
+            When = record => record.Message is RequestVoteReply { VoteGranted: false },
+        },
         new Cure(nameof(PersistLog), "s2 writes the entry to disk before it replies"),
         new Cure(nameof(ConsistencyCheck), "s1 refuses, and the leader replaces s1's entry"),
         new Cure(nameof(TruncateOnlyOnConflict), "s2 finds no conflict, and keeps entry 2"),

@@ -90,7 +90,7 @@ public static partial class RaftScenes
             {
                 { Kind: TraceKind.Delivered, Message: AppendEntries { Entries.Count: > 0 } } =>
                     $"The leader removes {removed} from the group, and stops sending to it.",
-                { Text: "election timeout" } when record.Node == removed =>
+                { Event: ElectionTimedOut } when record.Node == removed =>
                     $"{removed} hears no more heartbeats, so it starts an election.",
                 { Kind: TraceKind.Delivered, Message: RequestVote } when record.Node == leader.Self =>
                     $"A request with a later term reaches the leader, {leader.Self}.",

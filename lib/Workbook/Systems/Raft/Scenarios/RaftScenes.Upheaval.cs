@@ -74,12 +74,11 @@ public static partial class RaftScenes
             () => cluster.Leader is { Configuration.IsJoint: true } leader && AnyDown(leader));
         run.Sometimes("a server was down that a snapshot was on its way to", () => cluster.Leader is { } leader
             && leader.Followers.Any(follower => follower.NextIndex < leader.Log.FirstIndex && !run[follower.Id].IsUp));
-        run.Sometimes("a server halted because its disk refused a write", () => AnyHalted("The disk"));
-        run.Sometimes("a server halted because its journal was damaged", () => AnyHalted("the journal"));
+        run.Sometimes("a server halted because its disk refused a write", AnyHalted<DiskRefusedWrite>);
+        run.Sometimes("a server halted because its journal was damaged", AnyHalted<JournalDamaged>);
 
         bool AnyDown(RaftServer leader) => leader.Configuration.Servers.Any(server => !run[server].IsUp);
 
-        bool AnyHalted(string why) =>
-            run.Nodes.Any(node => node.Halted?.StartsWith(why, StringComparison.Ordinal) == true);
+        bool AnyHalted<TReason>() => run.Nodes.Any(node => node.HaltEvent is TReason);
     }
 }

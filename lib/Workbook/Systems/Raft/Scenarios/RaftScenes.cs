@@ -14,9 +14,13 @@ namespace Workbook.Raft;
 /// </remarks>
 public static partial class RaftScenes
 {
-    private const string Elected =
-        "a leader was elected", Reelected = "a later term had a new leader", Committed = "an entry was committed",
-        Compacted = "a log was replaced by a snapshot", RolledBack = "a log was rolled back";
+    private static readonly Situation
+        Elected = new("a leader was elected", cluster => cluster.Safety.Leaders.Count > 0),
+        Reelected = new("a later term had a new leader", cluster => cluster.Safety.Leaders.Count > 1),
+        Committed = new("an entry was committed", cluster => cluster.Safety.Committed > 0),
+        Compacted = new(
+            "a log was replaced by a snapshot", cluster => cluster.Up.Any(server => server.Log.SnapshotIndex > 0)),
+        RolledBack = new("a log was rolled back", cluster => cluster.Up.Any(server => server.Log.Rewrites > 0));
 
     private static readonly TimeSpan FaultsUntil = 7.Seconds();
 
@@ -115,7 +119,7 @@ public static partial class RaftScenes
     {
         var cluster = new RaftCluster(5, schedule, rules, options).Explain(record => record switch
         {
-            { Node.Name: "s1" or "s2", Text: "candidate of term 1" or "candidate of term 2" } =>
+            { Node.Name: "s1" or "s2", Event: CandidateOfTerm(1 or 2) } =>
                 $"At {Words.Time(record.Time.SinceStart)}, {RaftPictures.View.Narrates(record)}.",
             { Kind: TraceKind.Sent, Node.Name: "s2", Peer.Name: "s1", Message: RequestVoteReply(1, false, _) } =>
                 "s2 refuses s1, because it has already voted.",
@@ -264,18 +268,11 @@ public static partial class RaftScenes
     /// Names the situations that some run of the scene must reach. Otherwise the scene tests
     /// nothing.
     /// </summary>
-    private static RaftCluster Expect(RaftCluster cluster, params string[] signs)
+    private static RaftCluster Expect(RaftCluster cluster, params Situation[] situations)
     {
-        foreach (var sign in signs) cluster.Run.SometimesInTheEnd(sign, () => HasSeen(cluster, sign));
+        foreach (var (name, isReached) in situations) cluster.Run.SometimesInTheEnd(name, () => isReached(cluster));
         return cluster;
     }
 
-    private static bool HasSeen(RaftCluster cluster, string sign) => sign switch
-    {
-        Elected => cluster.Safety.Leaders.Count > 0,
-        Reelected => cluster.Safety.Leaders.Count > 1,
-        Committed => cluster.Safety.Committed > 0,
-        Compacted => cluster.Up.Any(server => server.Log.SnapshotIndex > 0),
-        _ => cluster.Up.Any(server => server.Log.Rewrites > 0),
-    };
+    private sealed record Situation(string Name, Func<RaftCluster, bool> IsReached);
 }
