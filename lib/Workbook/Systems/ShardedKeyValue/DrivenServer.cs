@@ -18,8 +18,6 @@ public sealed record DrivenServerState(IReadOnlyList<StoredShard> Shards, IReadO
 /// </summary>
 public sealed class DrivenServer : ReplicatedService<ShardEntry, DrivenServerState>
 {
-    internal const string Repeated = "ignores the repeat";
-
     private readonly DrivenRules _rules;
     private readonly Shard[] _shards;
     private long[] _obeyed;
@@ -84,7 +82,7 @@ public sealed class DrivenServer : ReplicatedService<ShardEntry, DrivenServerSta
     protected override Message AskAnother() => new KeyValueReply(Err.WrongLeader, Leader: OtherLeader);
 
     /// <summary><c>put x “1”</c>, <c>freeze 4</c>, <c>shard 4 arrives</c></summary>
-    protected override string Label(ShardEntry entry) => ShardedKeyValuePictures.Label(entry);
+    protected override string Label(ShardEntry entry) => entry.Label();
 
     /// <summary>
     /// Executes an order with a new, higher number. An order with the same number is a repeat,
@@ -103,21 +101,21 @@ public sealed class DrivenServer : ReplicatedService<ShardEntry, DrivenServerSta
         if (order is InstallShard install && isNew)
         {
             _shards[shard] = new Shard(ShardState.Served, install.Contents);
-            Note($"installs shard {shard} (#{num})");
+            Note(new ShardInstalled(shard, num));
         }
         else if (order is FreezeShard && isNew)
         {
             _shards[shard] = new Shard(ShardState.Elsewhere, _shards[shard].Contents);
-            Note($"freezes shard {shard} (#{num})");
+            Note(new ShardFrozen(shard, num));
         }
         else if (order is DeleteShard)
         {
             _shards[shard] = new Shard(ShardState.Elsewhere);
-            Note($"deletes shard {shard} (#{num})");
+            Note(new ShardDeleted(shard, num));
         }
         else if (order is InstallShard)
         {
-            Note(Repeated);
+            Note(new RepeatIgnored());
         }
 
         return order is FreezeShard ? _shards[shard].Contents : new Obeyed(shard, num);

@@ -35,7 +35,21 @@ public sealed record Leave(string ClientId, long Sequence, IReadOnlyList<GroupId
 public sealed record Move(string ClientId, long Sequence, int Shard, GroupId Group) : Change(ClientId, Sequence);
 
 /// <summary>An entry of a group's log.</summary>
-public abstract record ShardEntry : Message;
+public abstract record ShardEntry : Message
+{
+    /// <summary>A few words for the entry, in a log or on an arrow.</summary>
+    internal string Label() => this switch
+    {
+        Serve { Request: var request } => StoreWords.Of(request),
+        Configure configure => $"configuration {configure.Next.Num}",
+        InstallShard install => $"install {install.Shard} (#{install.Num})",
+        ReleaseShard release => $"I have {release.Shard}",
+        Released => "deleted",
+        FreezeShard freeze => $"freeze {freeze.Shard} (#{freeze.Num})",
+        DeleteShard delete => $"delete {delete.Shard} (#{delete.Num})",
+        _ => StoreWords.Of(this),
+    };
+}
 
 /// <summary>A client's request.</summary>
 public sealed record Serve(KeyValueRequest Request) : ShardEntry;

@@ -81,9 +81,9 @@ public sealed partial class ShardServer
         var first = won.FindAll(shard => _previous.Shards[shard] == GroupId.Nobody);
         foreach (var shard in won)
             _shards[shard] = new Shard(first.Contains(shard) ? ShardState.Served : ShardState.Awaited);
-        NoteShards("gives away", lost);
-        NoteShards("awaits", [.. won.Except(first)]);
-        NoteShards("has", first);
+        if (lost.Count > 0) Note(new ShardsGivenAway(lost, Current.Num));
+        if (won.Count > first.Count) Note(new ShardsAwaited([.. won.Except(first)], Current.Num));
+        if (first.Count > 0) Note(new ShardsCreated(first, Current.Num));
 
         var due = _early.FindAll(early => early.Fetch.Num <= next.Num);
         _early.RemoveAll(due.Contains);
@@ -128,7 +128,7 @@ public sealed partial class ShardServer
         _shards[install.Shard] = new Shard(ShardState.Served, install.Contents);
         _toRelease.Add(
             new ArrivedShard(install.Shard, install.Num, _previous.ServersOf(_previous.Shards[install.Shard])));
-        NoteShards(state == ShardState.Served ? "reinstalls" : "installs", [install.Shard]);
+        Note(new ShardInstalled(install.Shard, install.Num, IsAgain: state == ShardState.Served));
         MoveShards();
     }
 
@@ -185,10 +185,4 @@ public sealed partial class ShardServer
     };
 
     private bool IsAwaited(int shard) => _shards[shard].State == ShardState.Awaited;
-
-    private void NoteShards(string verb, List<int> shards)
-    {
-        if (shards.Count > 0)
-            Note($"{verb} shard{(shards.Count > 1 ? "s" : "")} {string.Join(' ', shards)} (#{Current.Num})");
-    }
 }

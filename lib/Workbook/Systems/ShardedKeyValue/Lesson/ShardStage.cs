@@ -106,7 +106,7 @@ public sealed class ShardStage()
                 ? $"{record.Peer} keeps a frozen copy until {record.Node} confirms, so {record.Node} can ask again."
                 : null,
         },
-        new("make one append happen in both groups", () => Broken?.Property == StoreJudge.Once)
+        new("make one append happen in both groups", () => Broken?.Guarantee == StoreJudge.ExactlyOnce)
         {
             Hint = "Append, and lose the answer “done”. Move x to 2a before c1 asks again: pause if you need time.",
             Lesson = "The new owner did not know that the old one had executed this request. "

@@ -22,7 +22,8 @@ public static class ShardedKeyValuePictures
             ("a shard moves", message => message is FetchShard or ShardContents),
             ("its old copy may go", message => message is ReleaseShard or Released),
         ],
-        Mark = record => record.Text!.Contains(" shard", StringComparison.Ordinal) ? record.Text : null,
+        // A remark without a type comes from a reader's own server.
+        Mark = record => record is { Event: MoveStep } or { Kind: TraceKind.Note, Event: null } ? record.Text : null,
         Narrates = record => Action(record) is { } action ? $"{record.Node} {action}" : StoreWords.Narrate(record),
     };
 
@@ -36,7 +37,7 @@ public static class ShardedKeyValuePictures
     internal static TraceView DrivenView { get; } = View with
     {
         Title = "A mover gives numbered orders",
-        Mark = record => record.Text == DrivenServer.Repeated ? record.Text : View.Mark(record),
+        Mark = record => record.Event is RepeatIgnored ? record.Text : View.Mark(record),
         Shows = message => View.Shows(message)
             && message is not (Get { Key: ConfigurationStore.Current or ConfigurationStore.Next }
                 or KeyValueReply { Value: ['[', ..] }),
@@ -49,11 +50,9 @@ public static class ShardedKeyValuePictures
     };
 
     /// <summary>A short label for a message or a log entry.</summary>
-    internal static string Label(Message message) => message switch
+    private static string Label(Message message) => message switch
     {
-        Serve { Request: var request } => StoreWords.Of(request),
-        Configure configure => $"configuration {configure.Next.Num}",
-        InstallShard install => $"install {install.Shard} (#{install.Num})",
+        ShardEntry entry => entry.Label(),
         Join join => $"join {string.Join(", ", join.Groups.Select(group => group.Id))}",
         Leave leave => $"leave {string.Join(", ", leave.Groups)}",
         Move move => $"move {move.Shard} to {move.Group}",
@@ -62,10 +61,6 @@ public static class ShardedKeyValuePictures
         FetchShard fetch => $"shard {fetch.Shard}?",
         ShardContents contents =>
             contents.Data.Count == 0 ? "no data" : $"data: {string.Join(" ", contents.Data.Keys)}",
-        ReleaseShard release => $"I have {release.Shard}",
-        Released => "deleted",
-        FreezeShard freeze => $"freeze {freeze.Shard} (#{freeze.Num})",
-        DeleteShard delete => $"delete {delete.Shard} (#{delete.Num})",
         Obeyed => "done",
         Stale stale => $"no, I am at #{stale.Num}",
         CompareAndSet { Key: ConfigurationStore.Current or ConfigurationStore.Next } post =>
@@ -86,9 +81,9 @@ public static class ShardedKeyValuePictures
         if (answer != default) trace.RemoveAll(record => record.Index > answer.Index);
         var asked = trace.FindLast(record => record.Node == answer.Node && record.Message is KeyValueRequest);
         var key = (asked.Message as KeyValueRequest)?.Key;
-        var shard = $"{(key is null ? stuck : Configuration.ShardOf(key))}";
-        var moves = trace.Where(record => IsMove(record) && record.Text!.Split(' ').Contains(shard))
-            .Where(record => key is null || !record.Text!.StartsWith("deletes", StringComparison.Ordinal))
+        var shard = key is null ? stuck : Configuration.ShardOf(key);
+        var moves = trace.Where(record => record.Event is MoveStep step && step.Shards.Contains(shard))
+            .Where(record => key is null || record.Event is not ShardDeleted)
             .GroupBy(record => (Group: record.Node.Name[..^1], record.Text))
             .Select(same => same.Last(record => record.Node == same.First().Node))
             .OrderBy(record => record.Index).TakeLast(key is null ? 4 : 3).ToList();
@@ -99,9 +94,6 @@ public static class ShardedKeyValuePictures
                     + (key is not null && record == moves[0] ? $" Key {key} is in shard {shard}." : ""),
         });
     }
-
-    private static bool IsMove(TraceRecord record) =>
-        record.Kind == TraceKind.Note && View.Mark(record) is not null;
 
     private static string? Action(TraceRecord record) => record.Message switch
     {
@@ -115,6 +107,6 @@ public static class ShardedKeyValuePictures
         Stale stale => $"refuses, because it has seen configuration {stale.Num}",
         KeyValueRequest { Key: ConfigurationStore.Current or ConfigurationStore.Next } and not Get =>
             $"stores “{Label(record.Message)}”{(record.Message is Put ? " blindly" : " if nobody else has")}",
-        _ => IsMove(record) ? record.Text!.Replace("(#", "(configuration ", StringComparison.Ordinal) : null,
+        _ => record.Event is MoveStep step ? $"{step.Action} (configuration {step.Num})" : null,
     };
 }

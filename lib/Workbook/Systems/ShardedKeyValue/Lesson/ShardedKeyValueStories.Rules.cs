@@ -32,11 +32,11 @@ public static partial class ShardedKeyValueStories
     {
         var leaders = Leaders(store);
         foreach (var server in store.Controller) store.Run.Network.Cut(leaders[0], server);
-        store.Explain(record => record.Text?.Split(' ')[0] switch
+        store.Explain(record => record.Event switch
         {
-            "cut" => $"{leaders[0]}, the leader of group 1, can't reach the controller.",
-            "gives" when record.Node != leaders[0] => "A follower hears that x moves, and gives the shard away.",
-            "installs" => "Group 2 installs the shard.",
+            LinkCut => $"{leaders[0]}, the leader of group 1, can't reach the controller.",
+            ShardsGivenAway when record.Node != leaders[0] => "A follower hears that x moves, and gives the shard away.",
+            ShardInstalled => "Group 2 installs the shard.",
             _ => Caption(record),
         });
         store.Move(0, 2).RunFor(2 * Round).Put("x", "new").Heal().RunFor(Round).Get("x");
@@ -46,30 +46,35 @@ public static partial class ShardedKeyValueStories
         .Explain(record => record.Event is NodeRestarted
             ? "2a restarts. Configuration 2 gave it shard 0, and 3 passed it on. "
                 + (rules?.OneConfigurationAtATime == false ? "2a jumps straight to 3." : "2a works through both.")
-            : Caption(record, "gives", "awaits"))
+            : Caption(record, step => step is ShardsGivenAway or ShardsAwaited))
         .Crash("2a").Move(0, 2).RunFor(Round).Move(0, 3).RunFor(Round).Restart("2a"));
 
     private static SceneRun TwoMoves(ShardedKeyValueRules? rules) => Play(rules, store =>
     {
-        store.Explain(record => record.Node == "2a" ? Caption(record, "awaits", "gives") : Caption(record, "installs"));
+        store.Explain(record => record.Node == "2a"
+            ? Caption(record, step => step is ShardsGivenAway or ShardsAwaited)
+            : Caption(record, step => step is ShardInstalled));
         store.Partition("1a").Move(0, 2).RunFor(Round).Move(0, 3).RunFor(Round).Heal().RunFor(Round).Get("x");
     });
 
     private static SceneRun SlowShard(ShardedKeyValueRules? rules) => Play(rules, store =>
     {
-        store.Explain(record => Caption(record, "gives", "awaits")).Run.Network.Cut("1a", "2a");
+        store.Explain(record => Caption(record, step => step is ShardsGivenAway or ShardsAwaited))
+            .Run.Network.Cut("1a", "2a");
         store.Move(0, 2).RunFor(Round).Do("c1", client => client.Get("x")).RunFor(Round).Heal();
     });
 
     private static SceneRun LostReply(ShardedKeyValueRules? rules) => Play(rules, store =>
     {
-        store.Explain(record => Caption(record, "gives", "installs")).Run.Network.Cut("1a", "c1");
+        store.Explain(record => Caption(record, step => step is ShardsGivenAway or ShardInstalled))
+            .Run.Network.Cut("1a", "c1");
         store.Do("c1", client => client.Append("x", "!")).RunFor(5.Milliseconds()).Move(0, 2).RunFor(Round).Get("x");
     });
 
     private static SceneRun LostShard(ShardedKeyValueRules? rules) => Play(rules, store =>
     {
-        store.Explain(record => Caption(record, "gives", "awaits", "deletes")).Run.Network.Cut("1a", "2a");
+        store.Explain(record => Caption(record, step => step is ShardsGivenAway or ShardsAwaited or ShardDeleted))
+            .Run.Network.Cut("1a", "2a");
         store.Move(0, 2).RunFor(Round).Heal();
     });
 
@@ -85,11 +90,14 @@ public static partial class ShardedKeyValueStories
         [.. store.Groups.SelectMany(group => group.Servers)
             .Where(server => store.Run.Process<Replica>(server).Raft.GetState().IsLeader)];
 
-    /// <summary>Explains answers, losses, and the moves that begin with one of the verbs.</summary>
-    private static string? Caption(TraceRecord record, params string[] verbs) => (record.Kind, record.Message) switch
+    /// <summary>Explains answers, losses, and the steps of a move that the story picks.</summary>
+    private static string? Caption(TraceRecord record, Func<MoveStep, bool> isTold) =>
+        record.Event is MoveStep step && isTold(step)
+            ? $"{ShardedKeyValuePictures.View.Narrates(record)}."
+            : Caption(record);
+
+    private static string? Caption(TraceRecord record) => (record.Kind, record.Message) switch
     {
-        (TraceKind.Note, _) when verbs.Contains(record.Text!.Split(' ')[0]) =>
-            $"{ShardedKeyValuePictures.View.Narrates(record)}.",
         (TraceKind.Fault, _) when record.Event is NodeCrashed => $"{record.Node} crashes.",
         (TraceKind.Dropped, FetchShard) => $"{record.Peer} can't reach {record.Node} to fetch the shard.",
         (TraceKind.Dropped, ShardContents) => $"{record.Peer} sends the shard, with x in it, but the message is lost.",

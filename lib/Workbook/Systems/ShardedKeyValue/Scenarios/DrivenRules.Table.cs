@@ -24,7 +24,10 @@ public sealed partial record DrivenRules
         { nameof(RememberEarlierTry), "lab 2 of 2025",
             "a client reports that its put failed, although it took effect",
             DrivenScenes.EverythingAtOnce },
-        new Cure(nameof(PostByVersionedPut), "only one mover can post a plan with this number", "freezes"),
+        new Cure(nameof(PostByVersionedPut), "only one mover can post a plan with this number")
+        {
+            When = record => record.Event is ShardFrozen,
+        },
         new Cure(nameof(RememberEarlierTry), "c1 reports that it does not know the outcome"),
     };
 }

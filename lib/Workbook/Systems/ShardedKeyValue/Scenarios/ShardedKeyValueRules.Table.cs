@@ -38,7 +38,10 @@ public sealed partial record ShardedKeyValueRules
         { nameof(ServeOtherShardsMeanwhile), "lab 4B, challenge 2",
             "a dead group blocks the groups that are alive",
             CostOfWaiting },
-        new Cure(nameof(InstallOnce), "the group ignores a shard that it already has", "reinstalls"),
+        new Cure(nameof(InstallOnce), "the group ignores a shard that it already has")
+        {
+            When = record => record.Event is ShardInstalled { IsAgain: true },
+        },
         new Cure(nameof(OneConfigurationAtATime), "2a first fetches the shard, and then passes it on"),
     };
 
