@@ -53,7 +53,7 @@ internal static class Lab1View
     private static string? Explain(Simulation run, TraceRecord record)
     {
         var same = run.Trace.Records.Where(
-            other => other.Kind == record.Kind && other.Text == record.Text && other.Message == record.Message);
+            other => other.Kind == record.Kind && other.Event == record.Event && other.Message == record.Message);
         return record switch
         {
             { Event: NodeCrashed } when record.Node != MapReduceBench.Coordinator && Matters(run, TaskAt(run, record)) =>
@@ -61,8 +61,8 @@ internal static class Lab1View
             { Kind: TraceKind.Sent, Message: LabTask { Number: >= 0 } task }
                 when same.First() != record && Matters(run, task) =>
                 $"After ten seconds, the coordinator hands out {Label(task)} again.",
-            { Kind: TraceKind.Note } when record.Text!.Split(' ') is ["appends", var key] && same.Count() > 1 =>
-                $"{record.Node} appends the line for {key}{(same.First() == record ? "" : " a second time")}.",
+            { Event: LineAppended(var key) } when same.Count() > 1 =>
+                $"{record.Node} appends the line for “{key}”{(same.First() == record ? "" : " a second time")}.",
             _ => null,
         };
     }
@@ -70,8 +70,8 @@ internal static class Lab1View
     /// <summary>If lines were appended twice, only the tasks that wrote them matter.</summary>
     private static bool Matters(Simulation run, LabTask? task)
     {
-        var guilty = run.Trace.Records.Where(record => record.Text?.Split(' ') is ["appends", _])
-            .GroupBy(record => record.Text).Where(same => same.Count() > 1)
+        var guilty = run.Trace.Records.Where(record => record.Event is LineAppended)
+            .GroupBy(record => record.Event).Where(same => same.Count() > 1)
             .Select(same => TaskAt(run, same.First())).ToList();
         return guilty.Count == 0 || guilty.Contains(task);
     }

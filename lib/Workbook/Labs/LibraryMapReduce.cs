@@ -127,7 +127,13 @@ internal sealed class CarelessWorker : LibraryWorker
         foreach (var (key, values) in ValuesOf(task))
         {
             Append($"mr-out-{task.Number}", $"{key} {await Reduce(key, values)}\n");
-            Note($"appends “{key}”");
+            Note(new LineAppended(key));
         }
     }
+}
+
+/// <summary>A careless worker appends a key's line to the output file.</summary>
+internal sealed record LineAppended(string Key) : TraceEvent
+{
+    public override string Text => $"appends “{Key}”";
 }

@@ -62,13 +62,13 @@ public sealed class RpcServer(RpcRules rules, Delay handling) : Process
         Believe(_isRuleOff || line.ForgottenUpTo >= forgottenBefore);
         if (rules.IgnoreForgotten && xid <= line.ForgottenUpTo)
         {
-            Note("ignores an old call");
+            Note(new OldCallIgnored());
             return false;
         }
 
         if (line.Replies.TryGetValue(xid, out var reply))
         {
-            Note($"answers again");
+            Note(new ReplyRepeated());
             Reply(client, reply);
             return false;
         }
@@ -100,7 +100,7 @@ public sealed class RpcServer(RpcRules rules, Delay handling) : Process
             StateFile,
             JsonSerializer.SerializeToUtf8Bytes(rules.PersistTableWithData ? _kept : _kept with { Clients = [] }));
         Disk.Flush();
-        if (call is not Get) Note($"{call.Key} is “{value}”");
+        if (call is not Get) Note(new WriteExecuted(call.Key, value));
         Reply(_pending.Remove((call.ClientId, call.Sequence), out var last) ? last : client, reply);
     }
 

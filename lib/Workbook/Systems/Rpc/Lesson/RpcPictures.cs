@@ -23,9 +23,9 @@ internal static class RpcPictures
             : $"{Narrate(record)}.",
         { Kind: TraceKind.Dropped, Message: KeyValueReply } => "The server executes the call, but its reply is lost.",
         { Event: NodeCrashed } => "The server crashes, and loses everything that is only in memory.",
-        { Text: "answers again" } => "The server has a saved reply for this client ID and number, and just sends that.",
-        { Text: "ignores an old call" } => "The late copy arrives. Its number is old, so the server ignores it.",
-        _ when IsWrite(record) && Until(run, record).Count(IsWrite) > Writes(Until(run, record)) =>
+        { Event: ReplyRepeated } => "The server has a saved reply for this client ID and number, and just sends that.",
+        { Event: OldCallIgnored } => "The late copy arrives. Its number is old, so the server ignores it.",
+        { Event: WriteExecuted } when Until(run, record).Count(IsWrite) > Writes(Until(run, record)) =>
             $"The other copy of call #{LatestCall(run, record)} looks new, so the server executes it, too. "
             + $"Now {record.Text}.",
         _ => null,
@@ -61,14 +61,13 @@ internal static class RpcPictures
         { Message: GetVersion } => $"{record.Node} asks who holds the lock",
         { Message: KeyValueReply { Value: null } } => $"the server tells {record.Peer} that the call is done",
         { Message: KeyValueReply } => $"the server answers {record.Peer}'s get",
-        { Text: "answers again" } => "the server only repeats its saved reply",
-        _ when IsWrite(record) => $"the server executes the call, so {record.Text}",
+        { Event: ReplyRepeated } => "the server only repeats its saved reply",
+        { Event: WriteExecuted } => $"the server executes the call, so {record.Text}",
         { Kind: TraceKind.Note } => $"the server {record.Text}",
         _ => null,
     };
 
-    private static bool IsWrite(TraceRecord record) =>
-        record.Kind == TraceKind.Note && record.Text!.Contains(" is “", StringComparison.Ordinal);
+    private static bool IsWrite(TraceRecord record) => record.Event is WriteExecuted;
 
     private static int Writes(IEnumerable<TraceRecord> records) => records
         .Where(record => record is { Kind: TraceKind.Sent, Message: RpcRequest { Body: not Get } })
