@@ -20,9 +20,8 @@ public sealed class KeyValueStage() : SystemStage<KeyValueCluster, KeyValueRules
     };
 
     private readonly AppendedLetters _letters = new();
-    private readonly Dictionary<NodeId, KeyValueRequest> _unanswered = [];
-    private readonly HashSet<(Message Request, string Topic)> _explained = [];
-    private Message? _delivered;
+
+    private KeyValueNarration Narration => field ??= new(Cluster, Without);
 
     protected internal override string Invitation =>
         "Append letters to x and read it, while you crash servers and lose messages. Can you get a wrong answer?";
@@ -76,7 +75,7 @@ public sealed class KeyValueStage() : SystemStage<KeyValueCluster, KeyValueRules
                 1ms c1 append — Append one B.
                 36ms lose message 2 from s1 to c1 — The append is done, but c1 will not hear that.
                 """,
-            Stopped = record => record.Message is Append append && IsDuplicate(record)
+            Stopped = record => record.Message is Append append && Narration.IsDuplicate(record)
                 ? $"{record.Node} finds request #{append.Sequence} in its duplicate table, and only repeats the answer."
                 : null,
         },
@@ -92,8 +91,8 @@ public sealed class KeyValueStage() : SystemStage<KeyValueCluster, KeyValueRules
                 10ms c2 append — c2 will give up on s1, and find the new leader.
                 750ms c1 get x — B is done, but c1 and s1 both believe that s1 leads.
                 """,
-            Stopped = record => record.Message is Get && IsAtLoneLeader(record)
-                && _letters.Lacking(X(record.Node)) != ""
+            Stopped = record => record.Message is Get && Narration.IsAtLoneLeader(record)
+                && _letters.Lacking(Narration.X(record.Node)) != ""
                     ? $"{record.Node} has an old x, but it may not answer until a majority has stored the get."
                     : null,
         },
@@ -109,7 +108,7 @@ public sealed class KeyValueStage() : SystemStage<KeyValueCluster, KeyValueRules
                 10ms c1 append — Only s1 will have B.
                 60ms c2 get x — c1 has heard “done”. Will c2 find B?
                 """,
-            Stopped = record => record.Message is Append && IsAtLoneLeader(record)
+            Stopped = record => record.Message is Append && Narration.IsAtLoneLeader(record)
                 ? $"{record.Node} does not say “done” until a majority has stored the append."
                 : null,
         },
@@ -141,7 +140,7 @@ public sealed class KeyValueStage() : SystemStage<KeyValueCluster, KeyValueRules
             _ => new("follower"),
         };
         return (look with { Countdown = raft.Role == Role.Leader ? null : raft.ElectionTimer })
-            .With("x", [new(X(process.Self) ?? "empty", 0), .. Pending(raft)])
+            .With("x", [new(Narration.X(process.Self) ?? "empty", 0), .. Pending(raft)])
             .With("done", AppendedLetters.Chips(Cluster[process.Self].Sessions));
     }
 
@@ -156,20 +155,9 @@ public sealed class KeyValueStage() : SystemStage<KeyValueCluster, KeyValueRules
 
     protected internal override string? Explain(TraceRecord record)
     {
-        if (record.Node.Name is null || Run[record.Node].Process is not { } process) return null;
-        if (process is StoreClient) return Retry(record);
-        var name = record.Node;
-        Broken ??= _letters.Doubled(name, X(name));
-        if (record.Kind == TraceKind.Delivered) _delivered = record.Message;
-        return record switch
-        {
-            { Kind: TraceKind.State } when Leads(name) => $"{name} is now the leader. Nobody tells the clients.",
-            { Kind: TraceKind.Delivered, Message: KeyValueRequest request } when Arrival(record, request) is { } text =>
-                _explained.Add((request, text)) ? text : null,
-            { Kind: TraceKind.Sent, Message: KeyValueReply { Err: Err.Ok } } when _delivered is AppendEntriesReply =>
-                $"A majority has stored {record.Peer}'s request, so {name} may answer. Now x is “{X(name)}”.",
-            _ => null,
-        };
+        if (record.Node.Name is not null && Run[record.Node].Process is Replica)
+            Broken ??= _letters.Doubled(record.Node, Narration.X(record.Node));
+        return Narration.Explain(record);
     }
 
     /// <summary>The requests that are in a server's log, and that it has not executed.</summary>
@@ -179,46 +167,5 @@ public sealed class KeyValueStage() : SystemStage<KeyValueCluster, KeyValueRules
         .Select(request => request switch { Append append => $"+{append.Value}", Get => "get", _ => "put" })
         .Select(text => new Chip(text, IsTentative: true));
 
-    private string? Retry(TraceRecord record)
-    {
-        if (record.Kind == TraceKind.Delivered) _unanswered.Remove(record.Node);
-        if (record is not { Kind: TraceKind.Sent, Message: KeyValueRequest request }) return null;
-        var isRepeated = _unanswered.GetValueOrDefault(record.Node)?.ClientId == request.ClientId;
-        _unanswered[record.Node] = request;
-        return isRepeated && _explained.Add((request, nameof(Retry)))
-            ? $"{record.Node} has no answer, and can't know whether its request was executed. It tries {record.Peer}."
-            : null;
-    }
-
-    private string? Arrival(TraceRecord record, KeyValueRequest request)
-    {
-        var name = record.Node;
-        if (IsDuplicate(record))
-            return $"{name} has already executed {record.Peer}'s request #{request.Sequence}, and repeats the answer.";
-        if (!Leads(name) || LastDone(name, request) > request.Sequence) return null;
-        return (request, Without) switch
-        {
-            (Get, nameof(KeyValueRules.ConfirmGets)) => $"{name} answers from its own copy, without asking anybody.",
-            (Append, nameof(KeyValueRules.ReplyAfterCommit)) => $"{name} says “done” before anybody else has a copy.",
-            _ when IsAtLoneLeader(record) => $"{name} logs the request, but can't reach a majority to commit it.",
-            (Get, _) => $"{name} puts even a get into its log: only a majority can confirm that {name} still leads.",
-            _ => $"{name} does not change x yet. First it puts the request into its log, and sends out copies.",
-        };
-    }
-
-    private string? X(NodeId server) => Cluster[server].Data.GetValueOrDefault(AppendedLetters.Key);
-
-    private bool Leads(NodeId server) => Cluster.Raft[server].Role == Role.Leader;
-
     private bool IsMissedWithout(string rule) => _letters.Missed is not null && Without == rule;
-
-    private long? LastDone(NodeId server, KeyValueRequest request) =>
-        Cluster[server].Sessions.GetValueOrDefault(request.ClientId)?.Sequence;
-
-    private bool IsDuplicate(TraceRecord record) =>
-        record is { Kind: TraceKind.Delivered, Message: KeyValueRequest request }
-        && LastDone(record.Node, request) == request.Sequence;
-
-    private bool IsAtLoneLeader(TraceRecord record) => record.Kind == TraceKind.Delivered && Leads(record.Node)
-        && !Cluster.Raft.Up.Any(other => other.Self != record.Node && Run.Network.Connects(record.Node, other.Self));
 }

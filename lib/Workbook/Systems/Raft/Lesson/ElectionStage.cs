@@ -1,4 +1,3 @@
-using Workbook.Draw;
 using Workbook.Parts;
 using Workbook.Sim;
 
@@ -7,16 +6,9 @@ namespace Workbook.Raft;
 /// <summary>Lecture 5's stage: five servers elect a leader (§5.2).</summary>
 public sealed class ElectionStage() : SystemStage<RaftCluster, RaftRules>(RaftRules.Table)
 {
-    private const int Majority = 3;
+    internal const int Majority = 3;
 
-    /// <summary>When each server's election timer last started, as of its latest event.</summary>
-    private readonly Dictionary<NodeId, Instant> _waitsSince = [];
-    private readonly HashSet<RaftServer> _leaders = [];
-    private readonly HashSet<(NodeId Voter, long Term)> _voters = [];
-    private readonly HashSet<long> _doubleTerms = [];
-    private long _splitTerm;
-    private int _electionsInVain;
-    private bool _hasTimedOut;
+    private ElectionNarration Narration => field ??= new(Cluster);
 
     protected internal override string Invitation =>
         "Click a server to crash it, a cable to cut it, or a message to catch it. Can the others still find a leader?";
@@ -51,7 +43,7 @@ public sealed class ElectionStage() : SystemStage<RaftCluster, RaftRules>(RaftRu
 
     protected internal override IEnumerable<Challenge> Challenges =>
     [
-        new("make it impossible to elect anybody", () => _electionsInVain >= 2)
+        new("make it impossible to elect anybody", () => Narration.ElectionsInVain >= 2)
         {
             Hint = "A leader needs three votes. Click servers to crash them, or use the scissors to cut them off.",
             Lesson = "No server can reach a majority, so the group stands still. "
@@ -71,7 +63,7 @@ public sealed class ElectionStage() : SystemStage<RaftCluster, RaftRules>(RaftRu
                 + "Reconnect it, and it steps down.",
             Solution = "seed 4; 260ms isolate s3 — To the others, a leader that is cut off looks just like a dead one.",
         },
-        new("split the vote, so that nobody wins a term", () => _splitTerm > 0)
+        new("split the vote, so that nobody wins a term", () => Narration.HasSplitVote)
         {
             Hint = "A candidate votes for itself. While time stands still, press “time out” on several servers.",
             Lesson = "Nobody can win this term, so the servers wait and try again. "
@@ -132,65 +124,9 @@ public sealed class ElectionStage() : SystemStage<RaftCluster, RaftRules>(RaftRu
         _ => "",
     };
 
-    protected internal override string? Explain(TraceRecord record)
-    {
-        if (record.Node.Name is null || !Run[record.Node].IsUp) return null;
-        var server = Cluster[record.Node];
-        var sentence = record switch
-        {
-            { Kind: TraceKind.State } => NewRole(server),
-            { Kind: TraceKind.Sent, Message: RequestVoteReply { VoteGranted: true } } => SecondVote(server),
-            { Kind: TraceKind.Delivered, Message: RequestVoteReply } => SplitVote(server.CurrentTerm),
-            _ => null,
-        };
-        _hasTimedOut = record.Event is ElectionTimedOut;
-        if (!_hasTimedOut) _waitsSince[server.Self] = server.ElectionTimer.Since;
-        return sentence;
-    }
+    protected internal override string? Explain(TraceRecord record) => Narration.Explain(record);
 
     private static bool Leads(RaftServer server) => server.Role == Role.Leader;
-
-    private string? NewRole(RaftServer server)
-    {
-        var (name, term) = (server.Self, server.CurrentTerm);
-        if (server.Role == Role.Follower)
-            return _leaders.Remove(server)
-                ? $"{name} hears of term {term}, which is later than its own, and steps down."
-                : null;
-        if (Leads(server))
-        {
-            _leaders.Add(server);
-            _electionsInVain = 0;
-            return $"{name} leads term {term}, because three of five votes are enough. "
-                + "Its regular messages now restart the others' timers (the rings).";
-        }
-
-        if (Cluster.Up.All(other => Reach(other) < Majority)) _electionsInVain++;
-        var silence = Run.Now - _waitsSince.GetValueOrDefault(name);
-        var cause = _hasTimedOut ? $"has heard from no leader for {silence.TotalMilliseconds:0} ms" : "times out";
-        return $"{name} {cause}, so it starts a new round, term {term}, and asks for votes."
-            + (Reach(server) < Majority ? " It can't reach enough servers to win." : "");
-    }
-
-    private int Reach(RaftServer server) =>
-        Cluster.Up.Count(other => other == server || Run.Network.Connects(server.Self, other.Self));
-
-    private string? SecondVote(RaftServer server) =>
-        !_voters.Add((server.Self, server.CurrentTerm)) && _doubleTerms.Add(server.CurrentTerm)
-            ? $"{server.Self} votes a second time in term {server.CurrentTerm}, now for {server.VotedFor}."
-            : null;
-
-    private string? SplitVote(long term)
-    {
-        if (term == _splitTerm || _doubleTerms.Contains(term) || Cluster.Safety.Leaders.ContainsKey(term)) return null;
-        if (Cluster.Up.Any(server => server.CurrentTerm != term || server.VotedFor is null || Leads(server)))
-            return null;
-        var tally = Cluster.Up.CountBy(server => server.VotedFor!.Value).ToList();
-        if (tally.Count < 2 || tally.Exists(votes => votes.Value >= Majority)) return null;
-        _splitTerm = term;
-        var counts = Words.List(tally.Select(votes => $"{votes.Key} has {votes.Value}"));
-        return $"All votes are cast: {counts}. A leader needs three, so this is a split vote.";
-    }
 
     /// <summary>The server that has just refused a candidate of its own term, if any.</summary>
     private RaftServer? Refusal(TraceRecord record) =>

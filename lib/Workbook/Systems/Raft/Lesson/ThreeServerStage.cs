@@ -10,16 +10,12 @@ namespace Workbook.Raft;
 public abstract class ThreeServerStage : SystemStage<RaftCluster, RaftRules>
 {
     private readonly Dictionary<(long Index, long Term), string> _letters = [];
-    private readonly Dictionary<NodeId, Remembered> _before = [];
+    private ThreeServerNarration _narration = null!;
 
     private protected ThreeServerStage()
         : base(RaftRules.Table)
     {
     }
-
-    /// <summary>A server as it was before its latest event.</summary>
-    private sealed record Remembered(
-        RaftServer Server, Role Role, long Term, NodeId? Vote, LogEntry[] Log, long Commit);
 
     protected internal override string Layout => "s1 / s2 . s3";
 
@@ -45,7 +41,7 @@ public abstract class ThreeServerStage : SystemStage<RaftCluster, RaftRules>
     private protected virtual bool StartsWithLeader => true;
 
     /// <summary>Whether a running server has erased an entry from its log.</summary>
-    private protected bool HasErased { get; private set; }
+    private protected bool HasErased => _narration.HasErased;
 
     /// <summary>Figure 2 alone, without the additions of §6 and §8.</summary>
     protected override RaftCluster Boot(Schedule schedule, RaftRules rules)
@@ -58,7 +54,7 @@ public abstract class ThreeServerStage : SystemStage<RaftCluster, RaftRules>
             new NetworkOptions { Delay = Delay.Uniform(9.Milliseconds(), 11.Milliseconds()) });
         foreach (var node in cluster.Run.Nodes) node.Disk.CrashLoss = CrashLoss.All;
         if (StartsWithLeader) cluster.Stand("s1").RunFor(50.Milliseconds());
-        foreach (var server in cluster.Up) Remember(server);
+        _narration = new(this, cluster, Once);
         return cluster;
     }
 
@@ -91,16 +87,13 @@ public abstract class ThreeServerStage : SystemStage<RaftCluster, RaftRules>
     protected internal override string? Explain(TraceRecord record)
     {
         if (ServerOf(record) is not { } server) return null;
-        var before = _before[server.Self];
-        Remember(server);
+        var sentence = _narration.Explain(server, record);
         if (Broken is null || Broken.Guarantee == RaftGuarantees.MatchIndex) Broken = Miscount() ?? Broken;
         if (Broken is not null) Broken = Broken with { Sentence = Harm(server) ?? Broken.Sentence };
-        if (before.Server != server) return Reboot(server, before);
-        return NewLog(server, before) ?? NewRole(server, before)
-            ?? Once(Answer(server, record)) ?? Commit(server, before, record);
+        return sentence;
     }
 
-    private protected static string Letters(IEnumerable<LogEntry> entries) =>
+    internal static string Letters(IEnumerable<LogEntry> entries) =>
         entries.Select(entry => entry.Command).ToList() switch
         {
             [var first, _, _, .., var last] => $"{first} to {last}",
@@ -111,11 +104,11 @@ public abstract class ThreeServerStage : SystemStage<RaftCluster, RaftRules>
 
     private protected RaftServer? IfUp(NodeId server) => Run[server].IsUp ? Cluster[server] : null;
 
-    private protected bool IsAlone(RaftServer server) =>
+    internal bool IsAlone(RaftServer server) =>
         !Cluster.Up.Any(other => other != server && Run.Network.Connects(server.Self, other.Self));
 
     /// <summary>The server that has just refused a candidate because of its log, if any.</summary>
-    private protected RaftServer? BetterVoter(TraceRecord record) =>
+    internal RaftServer? BetterVoter(TraceRecord record) =>
         record is { Kind: TraceKind.Delivered, Message: RequestVote request }
         && ServerOf(record) is { VotedFor: null } voter
         && voter.CurrentTerm == request.Term ? voter : null;
@@ -125,16 +118,6 @@ public abstract class ThreeServerStage : SystemStage<RaftCluster, RaftRules>
         if (server.Role == Role.Leader) return "a leader has no timeout";
         server.StandForElection();
         return "";
-    }
-
-    private static string Reboot(RaftServer server, Remembered before)
-    {
-        if (before.Log.Except(server.Log.Entries).ToList() is [_, ..] lost)
-            return $"{server.Self} boots without {Letters(lost)}, which never reached its disk.";
-        return before.Vote is { } vote && (server.CurrentTerm, server.VotedFor) != (before.Term, vote)
-            ? $"{server.Self} boots, and has forgotten that it voted for {vote} in term {before.Term}."
-            : $"{server.Self} boots and reads its term, vote and log from its disk."
-                + (before.Commit > 0 ? " It no longer knows which entries are committed." : "");
     }
 
     private string AddEntry(RaftServer server)
@@ -147,86 +130,8 @@ public abstract class ThreeServerStage : SystemStage<RaftCluster, RaftRules>
         return "";
     }
 
-    private void Remember(RaftServer server) => _before[server.Self] =
-        new(server, server.Role, server.CurrentTerm, server.VotedFor, [.. server.Log.Entries], server.CommitIndex);
-
-    private string Previous(AppendEntries request) => _letters[(request.PrevLogIndex, request.PrevLogTerm)];
-
-    private string? NewLog(RaftServer server, Remembered before)
-    {
-        var name = server.Self;
-        var added = server.Log.Entries.Except(before.Log).ToList();
-        if (before.Log.Except(server.Log.Entries).ToList() is [_, ..] erased)
-        {
-            HasErased = true;
-            return added is []
-                ? $"{name} cuts its log off where the message ends, and so erases {Letters(erased)}."
-                : $"{name} erases {Letters(erased)} and stores {Letters(added)} instead: the leader's log wins.";
-        }
-
-        if (added is []) return null;
-        if (server.Role == Role.Leader)
-        {
-            return IsAlone(server)
-                ? $"{name} adds {Letters(added)} to its log, but can't reach anybody. One copy is not enough to commit."
-                : null;
-        }
-
-        return server.CommitIndex > before.Log.Length
-            ? $"{name} catches up: it now has {Letters(added)}."
-            : Once("The leader sends out copies of each new entry. An entry is dashed until it is known to be safe.");
-    }
-
-    private string? NewRole(RaftServer server, Remembered before)
-    {
-        var (name, term) = (server.Self, server.CurrentTerm);
-        return server.Role switch
-        {
-            Role.Leader when before.Role != Role.Leader => $"{name} has two of three votes, so it leads term {term}.",
-            Role.Follower when before.Role == Role.Leader => $"{name} hears of the later term {term}, and steps down.",
-            Role.Candidate when term != before.Term && Cluster.Safety.Leaders.Count > 0 => IsAlone(server)
-                ? Once($"{name} times out and asks for votes, but it can't reach anybody.")
-                : $"{name} times out and asks for votes in term {term}.",
-            _ => null,
-        };
-    }
-
-    private string? Commit(RaftServer server, Remembered before, TraceRecord record)
-    {
-        if (server.CommitIndex <= before.Commit) return null;
-        var letters = Letters(server.Log.Entries.Take((int)before.Commit..(int)server.CommitIndex));
-        if (server.Role == Role.Leader)
-        {
-            return $"{server.Self} counts two copies of {letters}, a majority, and commits."
-                + Once(" A committed entry is executed, and must never be lost.");
-        }
-
-        return record.Message is AppendEntries { Entries: [] }
-            ? Once("The leader's heartbeat says what is committed, so a follower can execute it, too.")
-            : null;
-    }
-
-    private string? Answer(RaftServer server, TraceRecord record)
-    {
-        if (record.Kind != TraceKind.Delivered) return null;
-        var (name, log) = (server.Self, server.Log);
-        return record.Message switch
-        {
-            RequestVote when BetterVoter(record) is not null =>
-                $"{name} refuses to vote for {record.Peer}, because its own log is more up to date.",
-            AppendEntries request when request.Term != server.CurrentTerm => null,
-            AppendEntries request when log.TermAt(request.PrevLogIndex) != request.PrevLogTerm =>
-                Without == nameof(RaftRules.ConsistencyCheck) && log.Has(request.PrevLogIndex)
-                    ? $"{name} does not notice that its log differs from the leader's."
-                    : $"Each message names the entry that it follows, here {Previous(request)}. {name} lacks that "
-                        + "entry and refuses, so the leader must go back and send what is missing.",
-            AppendEntriesReply { Success: true, MatchIndex: var index } reply
-                when server.GetState() == (reply.Term, true) && index > Cluster.Safety.Committed && log.Has(index) =>
-                $"A majority has {log[index].Command}, but that entry is from an earlier term. "
-                    + $"{name} commits it only together with an entry of its own term.",
-            _ => null,
-        };
-    }
+    /// <summary>The letter of the entry that a message follows.</summary>
+    internal string Previous(AppendEntries request) => _letters[(request.PrevLogIndex, request.PrevLogTerm)];
 
     /// <summary>Finds a leader that counts a copy which does not exist.</summary>
     private Violation? Miscount()
@@ -234,7 +139,7 @@ public abstract class ThreeServerStage : SystemStage<RaftCluster, RaftRules>
         if (Cluster.Leader is not { } leader) return null;
         foreach (var follower in leader.Followers)
         {
-            var server = _before[follower.Id].Server;
+            var server = _narration.LastSeen(follower.Id);
             if (server.CurrentTerm > leader.CurrentTerm || server.Log.LastIndex >= follower.MatchIndex) continue;
             var letter = leader.Log[follower.MatchIndex].Command;
             return new(RaftGuarantees.MatchIndex,

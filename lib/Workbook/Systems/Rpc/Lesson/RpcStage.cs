@@ -6,23 +6,9 @@ namespace Workbook.Rpc;
 /// <summary>Lecture 2's stage: clients repeat calls, and a server executes each once.</summary>
 public sealed class RpcStage() : SystemStage<RpcCluster, RpcRules>(RpcRules.Table)
 {
-    private const string Key = "x";
-    private const int MostLetters = 12;
+    internal const string Key = "x";
 
-    private static readonly Guarantee AtMostOnce = new(
-        "At most once", "The server never executes a call twice, however often it arrives.", "A call runs twice");
-
-    /// <summary>
-    /// Each client's latest call, its number of tries, and the time of the last try.
-    /// </summary>
-    private readonly Dictionary<NodeId, (KeyValueRequest Call, int Tries, Instant Sent)> _sent = [];
-
-    /// <summary>The process that first executed each call. A reboot makes a new process.</summary>
-    private readonly Dictionary<KeyValueRequest, RpcServer> _executedBy = [];
-    private readonly HashSet<KeyValueRequest> _answeredAgain = [];
-    private (RpcServer? Server, int Done) _explained;
-    private bool _isKeptWaiting;
-    private bool _isOvertaken;
+    private RpcNarration Narration => field ??= new(this);
 
     protected internal override string Invitation =>
         "Make a call, then click its request or its reply to lose it. Can the client tell which one was lost?";
@@ -58,7 +44,7 @@ public sealed class RpcStage() : SystemStage<RpcCluster, RpcRules>(RpcRules.Tabl
 
     protected internal override IEnumerable<Challenge> Challenges =>
     [
-        new("make a client ask a third time for work that is already done", () => _isKeptWaiting)
+        new("make a client ask a third time for work that is already done", () => Narration.IsKeptWaiting)
         {
             Hint = "Make a call. When x has changed, catch the reply and lose it. Then cut the client's cable.",
             Lesson = "A lost request, a lost reply and a dead server all look the same to the client: silence. "
@@ -70,7 +56,7 @@ public sealed class RpcStage() : SystemStage<RpcCluster, RpcRules>(RpcRules.Tabl
                 40ms cut c1 server — Don't let c1 find out by asking again.
                 """,
         },
-        new("make a client's old call arrive after its next one", () => _isOvertaken)
+        new("make a client's old call arrive after its next one", () => Narration.IsOvertaken)
         {
             Hint = "Press “erase” and hold the request. Wait until c1's second try is answered. "
                 + "Then append, and release the old request.",
@@ -94,12 +80,13 @@ public sealed class RpcStage() : SystemStage<RpcCluster, RpcRules>(RpcRules.Tabl
                 1ms c1 append a — Append one letter.
                 17ms lose message 1 from server to c1 — Without a reply, c1 will ask again.
                 """,
-            Stopped = record => Recognised(record) is { } call
-                ? $"The server finds {Name(call)} among its saved replies, so it does not execute the call again."
+            Stopped = record => Narration.Recognised(record) is { } call
+                ? $"The server finds {RpcNarration.Name(call)} among its saved replies, "
+                    + "so it does not execute the call again."
                 : null,
         },
         new("make the server forget a call in a crash, and execute it again",
-            () => Broken is not null && IsFromEarlierBoot(Server.LastDone!))
+            () => Broken is not null && Narration.IsFromEarlierBoot(Narration.Server.LastDone!))
         {
             Hint = "Append, and lose the reply. Before the client asks again, crash the server and restart it.",
             Lesson = "The data survived the crash, but no saved reply did, so the duplicate looked new. "
@@ -111,23 +98,20 @@ public sealed class RpcStage() : SystemStage<RpcCluster, RpcRules>(RpcRules.Tabl
                 30ms crash server — The server has saved the reply, but only in memory.
                 50ms restart server — What does it still know?
                 """,
-            Stopped = record => Recognised(record) is { } call && IsFromEarlierBoot(call)
-                ? $"The server still knows {Name(call)}, because it wrote the reply to disk together with x."
+            Stopped = record => Narration.Recognised(record) is { } call && Narration.IsFromEarlierBoot(call)
+                ? $"The server still knows {RpcNarration.Name(call)}, "
+                    + "because it wrote the reply to disk together with x."
                 : null,
         },
     ];
-
-    private RpcServer Server => Run.Process<RpcServer>(RpcCluster.Server);
-
-    private string Value => Quoted(Server.Data.GetValueOrDefault(Key));
 
     protected override RpcCluster Boot(Schedule schedule, RpcRules rules) => new(clients: 2, schedule, rules);
 
     protected internal override MachineLook Look(Process process) => process switch
     {
-        RpcServer server => new MachineLook($"x is {Value}", Emphasis.Leader).With(
+        RpcServer server => new MachineLook($"x is {Narration.Value}", Emphasis.Leader).With(
             "saved replies", server.Remembered.Select(call => new Chip($"{call.Client} #{call.Xid}", (int)call.Xid))),
-        RpcClient { IsWaiting: true } when _sent.TryGetValue(process.Self, out var last) =>
+        RpcClient { IsWaiting: true } when Narration.LatestCalls.TryGetValue(process.Self, out var last) =>
             new($"call #{last.Call.Sequence}, try {last.Tries}", Emphasis.Active, (int)last.Call.Sequence)
             {
                 Countdown = (last.Sent, 100.Milliseconds()),
@@ -143,17 +127,7 @@ public sealed class RpcStage() : SystemStage<RpcCluster, RpcRules>(RpcRules.Tabl
         _ => null,
     };
 
-    protected internal override string? Explain(TraceRecord record) => record switch
-    {
-        { Kind: TraceKind.Sent, Message: RpcRequest request } => Sending(record.Node, request.Body),
-        { Kind: TraceKind.Sent } when Server.LastDone is { } call && _explained != (Server, Server.Done) =>
-            Execution(call),
-        _ when Recognised(record) is { } call && _answeredAgain.Add(call) =>
-            $"The server has already executed {Name(call)}, so it only sends the saved reply again. "
-            + "This is at-most-once RPC.",
-        { Kind: TraceKind.Delivered, Message: RpcRequest request } => Overtaken(request.Body),
-        _ => null,
-    };
+    protected internal override string? Explain(TraceRecord record) => Narration.Explain(record);
 
     /// <summary>The promise is judged at each execution, before any client could notice.</summary>
     protected internal override Violation? Judge() => null;
@@ -162,53 +136,5 @@ public sealed class RpcStage() : SystemStage<RpcCluster, RpcRules>(RpcRules.Tabl
         new(client, name, async process => Answer(await call((RpcClient)process)));
 
     private static string Answer(KeyValueReply reply) =>
-        reply is { Err: Err.Ok, Value: null } ? "done" : Quoted(reply.Value);
-
-    private static string Quoted(string? text) => text switch
-    {
-        null or "" => "empty",
-        { Length: > MostLetters } => $"“…{text[^(MostLetters / 2)..]}” ({text.Length} letters)",
-        _ => $"“{text}”",
-    };
-
-    private static string Name(KeyValueRequest call) => $"{call.ClientId}'s call #{call.Sequence}";
-
-    private string? Sending(NodeId client, KeyValueRequest call)
-    {
-        var tries = _sent.TryGetValue(client, out var last) && last.Call == call ? last.Tries + 1 : 1;
-        _sent[client] = (call, tries, Run.Now);
-        var isExecuted = _executedBy.ContainsKey(call);
-        _isKeptWaiting |= isExecuted && tries >= 3;
-        return tries == 2
-            ? $"{client} has no reply. The server has {(isExecuted ? "" : "not ")}executed the call, "
-                + $"but {client} can't know that. It sends the call again, with the same number."
-            : null;
-    }
-
-    private string Execution(KeyValueRequest call)
-    {
-        _explained = (Server, Server.Done);
-        if (_executedBy.TryAdd(call, Server))
-            return $"The server executes {Name(call)}{(IsSaved(call) ? " and saves the reply" : "")}. x is {Value}.";
-        if (call is Get) return $"The server executes {Name(call)} again. That is harmless: a read changes nothing.";
-        Broken ??= new(AtMostOnce, $"The server has executed {Name(call)} twice, and x is now {Value}.");
-        return $"The server has no saved reply to {Name(call)}, so it treats the call as new.";
-    }
-
-    private string? Overtaken(KeyValueRequest call)
-    {
-        if (!_executedBy.Keys.Any(other => other.ClientId == call.ClientId && other.Sequence > call.Sequence))
-            return null;
-        _isOvertaken = true;
-        return $"An old copy of {Name(call)} arrives after a later call."
-            + (Without == "" ? " The server sees from its number that the client has moved on, and ignores it." : "");
-    }
-
-    private bool IsSaved(KeyValueRequest call) => Server.Remembered.Contains((call.ClientId, call.Sequence));
-
-    private bool IsFromEarlierBoot(KeyValueRequest call) => _executedBy[call] != Server;
-
-    /// <summary>The call that the server has just answered from its table, if any.</summary>
-    private KeyValueRequest? Recognised(TraceRecord record) =>
-        record is { Kind: TraceKind.Delivered, Message: RpcRequest { Body: var call } } && IsSaved(call) ? call : null;
+        reply is { Err: Err.Ok, Value: null } ? "done" : RpcNarration.Quoted(reply.Value);
 }

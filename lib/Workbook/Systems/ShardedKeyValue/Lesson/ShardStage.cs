@@ -12,18 +12,15 @@ namespace Workbook.ShardedKeyValue;
 public sealed class ShardStage()
     : SystemStage<ShardedKeyValueCluster, ShardedKeyValueRules>(ShardedKeyValueRules.Table)
 {
-    private const string X = AppendedLetters.Key, Y = "y";
+    internal const string X = AppendedLetters.Key, Y = "y";
 
     private static readonly Guarantee NeverLost =
         new("Durability", "Some group always has a copy of each shard.", "A shard is lost");
 
-    private static readonly int ShardOfX = Configuration.ShardOf(X);
+    internal static readonly int ShardOfX = Configuration.ShardOf(X);
 
     private readonly AppendedLetters _letters = new();
-    private readonly HashSet<(Message Request, string Sentence)> _explained = [];
-    private readonly Dictionary<Append, NodeId> _executedBy = [];
-    private readonly Dictionary<NodeId, (ShardServer Server, ShardState State, int Kept)> _before = [];
-    private bool _isServedMeanwhile;
+    private ShardNarration _narration = null!;
 
     protected internal override string Invitation =>
         "Move x from one group to the other while c1 appends letters to it. Can you lose a letter, or double one?";
@@ -64,7 +61,7 @@ public sealed class ShardStage()
 
     protected internal override IEnumerable<Challenge> Challenges =>
     [
-        new("read y while x is stuck between the groups", () => _isServedMeanwhile)
+        new("read y while x is stuck between the groups", () => _narration.IsServedMeanwhile)
         {
             Hint = "Crash 1a, and move x to 2a. When 2a waits for x, get y.",
             Lesson = "Each shard has a state of its own. A group that waits for one shard keeps serving the others, "
@@ -118,7 +115,7 @@ public sealed class ShardStage()
                 30ms admin x to 2a — Move x before c1 asks again.
                 """,
             Stopped = record => record is { Kind: TraceKind.Delivered, Message: Append append }
-                && StateAt(record.Node) == ShardState.Served && _executedBy[append] != record.Node
+                && StateAt(record.Node) == ShardState.Served && _narration.ExecutedBy(append) != record.Node
                     ? $"The duplicate table moved with x, so {record.Node} knows that #{append.Sequence} is done."
                     : null,
         },
@@ -135,7 +132,7 @@ public sealed class ShardStage()
         var network = new NetworkOptions { Delay = Delay.Uniform(9.Milliseconds(), 11.Milliseconds()) };
         var cluster = new ShardedKeyValueCluster(2, 1, schedule, rules, options, network, replicas: 1);
         cluster.Join(1, 2).RunFor(250.Milliseconds()).Put(Y, "hi").Put(X, AppendedLetters.First);
-        foreach (var group in cluster.Groups) Remember(cluster[group.Servers[0]]);
+        _narration = new(this, cluster);
         return cluster;
     }
 
@@ -172,7 +169,13 @@ public sealed class ShardStage()
         }
 
         if (record.Node.Name is null || Run[record.Node].Process is not Replica replica) return null;
-        if (replica.Service is ShardServer server) return Step(server) ?? Answer(server, record);
+        if (replica.Service is ShardServer server)
+        {
+            if (record is { Kind: TraceKind.Delivered, Message: KeyValueRequest { Key: X } })
+                Broken ??= _letters.Doubled(server.Self, server.Shards[ShardOfX].Contents.Data.GetValueOrDefault(X));
+            return _narration.Explain(server, record);
+        }
+
         if (record is not { Kind: TraceKind.Delivered, Message: Move }) return null;
         var sentence = $"The controller writes configuration {Cluster.Latest.Num}: {Owner(Cluster.Latest, X)} owns x. "
             + "The groups will find out when they next ask.";
@@ -199,48 +202,4 @@ public sealed class ShardStage()
         || Run.Trace.Since(Run.Trace.Total - 1).Any(last => last.Message is Query query && query.Num > answer.Num);
 
     private ShardState StateAt(NodeId server) => Cluster[server].Shards[ShardOfX].State;
-
-    private void Remember(ShardServer server) =>
-        _before[server.Self] = (server, server.Shards[ShardOfX].State, server.Kept.Count);
-
-    /// <summary>Explains the step of a move that this server has just taken, if any.</summary>
-    private string? Step(ShardServer server)
-    {
-        var (name, before) = (server.Self, _before[server.Self]);
-        Remember(server);
-        var isDeletedEarly = Without == nameof(ShardedKeyValueRules.KeepUntilInstalled);
-        return (before.State, StateAt(name)) switch
-        {
-            _ when before.Server != server => null,
-            (ShardState.Served, ShardState.Elsewhere) => $"{name} learns that x must go. It stops serving x, "
-                + (server.Kept.Count > before.Kept ? "and keeps a frozen copy." : "sends it off, and keeps no copy."),
-            (ShardState.Elsewhere, ShardState.Awaited) =>
-                $"{name} learns that it owns x, and asks the old owner for the data.",
-            (ShardState.Awaited, ShardState.Served) => $"x has arrived. {name} stores it, and serves it from now on.",
-            _ when server.Kept.Count >= before.Kept => null,
-            _ when isDeletedEarly => $"{name} sends x off, and deletes its copy at once.",
-            _ => $"{name} hears that x has arrived. Only now does it delete its frozen copy.",
-        };
-    }
-
-    private string? Answer(ShardServer server, TraceRecord record)
-    {
-        if (record is not { Kind: TraceKind.Delivered, Message: KeyValueRequest request }) return null;
-        var (name, shard) = (server.Self, server.Shards[Configuration.ShardOf(request.Key)]);
-        var isDone = shard.Known(request) is not null;
-        Broken ??= _letters.Doubled(name, shard.Contents.Data.GetValueOrDefault(X));
-        _isServedMeanwhile |= isDone && request.Key == Y && StateAt(name) == ShardState.Awaited;
-        var isRepeated = isDone && request is Append append && !_executedBy.TryAdd(append, name);
-        var sentence = (shard.State, isDone) switch
-        {
-            (ShardState.Elsewhere, _) => $"{name} does not serve x now, so c1 must ask the controller who does.",
-            (ShardState.Awaited, true) => $"{name} answers although x has not arrived yet.",
-            (_, false) => $"{name} is still waiting for x, so it sends c1 away.",
-            _ when isRepeated && Broken is null => $"{name} sees that #{request.Sequence} is done, and skips it.",
-            _ when Run.Requests.Count == 1 =>
-                $"{name} serves {request.Key} by itself. The other group is free to do other work at the same time.",
-            _ => null,
-        };
-        return sentence is not null && _explained.Add((request, sentence)) ? sentence : null;
-    }
 }
