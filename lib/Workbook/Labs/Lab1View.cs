@@ -56,7 +56,8 @@ internal static class Lab1View
             other => other.Kind == record.Kind && other.Event == record.Event && other.Message == record.Message);
         return record switch
         {
-            { Event: NodeCrashed } when record.Node != MapReduceBench.Coordinator && Matters(run, TaskAt(run, record)) =>
+            { Event: NodeCrashed }
+                when record.Node != MapReduceBench.Coordinator && Matters(run, TaskAt(run, record)) =>
                 $"{record.Node} crashes in the middle of a task. Its files stay.",
             { Kind: TraceKind.Sent, Message: LabTask { Number: >= 0 } task }
                 when same.First() != record && Matters(run, task) =>

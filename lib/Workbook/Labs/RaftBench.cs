@@ -13,10 +13,12 @@ namespace Workbook.Labs;
 /// </summary>
 public sealed class RaftBench : GroupBench
 {
+    private const int SnapshotInterval = 10;
+
+    private static readonly TimeSpan LongestElection = 5 * ElectionTimeout;
+
     private readonly Func<IReadOnlyList<NodeId>, RaftPeer> _make;
     private readonly Func<RaftBench, Task> _script;
-
-    private const int SnapshotInterval = 10;
 
     private readonly HashSet<string> _given = new(StringComparer.Ordinal);
     private readonly List<(string Command, NodeId By)> _agreed = [];
@@ -24,8 +26,6 @@ public sealed class RaftBench : GroupBench
     private readonly Dictionary<NodeId, Instant> _bootedAt = [];
     private readonly Dictionary<long, string> _snapshots = [];
     private int _from;
-
-    private static readonly TimeSpan LongestElection = 5 * ElectionTimeout;
 
     /// <summary>A bench whose servers have not booted yet.</summary>
     internal RaftBench(

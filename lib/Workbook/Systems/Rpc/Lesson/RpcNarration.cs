@@ -30,6 +30,7 @@ internal sealed class RpcNarration(RpcStage stage)
     /// <summary>Whether a call has arrived after its client's next one was executed.</summary>
     public bool IsOvertaken { get; private set; }
 
+    /// <summary>The stage shows these under the clients that wait.</summary>
     public IReadOnlyDictionary<NodeId, (KeyValueRequest Call, int Tries, Instant Sent)> LatestCalls => _sent;
 
     public RpcServer Server => stage.Run.Process<RpcServer>(RpcCluster.Server);

@@ -112,7 +112,8 @@ public static class ShardedKeyValueStories
         store.Explain(record => record.Event switch
         {
             LinkCut => $"{leaders[0]}, the leader of group 1, can't reach the controller.",
-            ShardsGivenAway when record.Node != leaders[0] => "A follower hears that x moves, and gives the shard away.",
+            ShardsGivenAway when record.Node != leaders[0] =>
+                "A follower hears that x moves, and gives the shard away.",
             ShardInstalled => "Group 2 installs the shard.",
             _ => Caption(record),
         });
