@@ -1,5 +1,3 @@
-using Workbook.Raft;
-
 namespace Workbook.KeyValue;
 
 /// <summary>
