@@ -20,7 +20,7 @@ public sealed class ShardStage()
     internal static readonly int ShardOfX = Configuration.ShardOf(X);
 
     private readonly AppendedLetters _letters = new();
-    private ShardNarration _narration = null!;
+    private ShardNarrator _narrator = null!;
 
     protected internal override string Invitation =>
         "Move x from one group to the other while c1 appends letters to it. Can you lose a letter, or double one?";
@@ -61,7 +61,7 @@ public sealed class ShardStage()
 
     protected internal override IEnumerable<Challenge> Challenges =>
     [
-        new("read y while x is stuck between the groups", () => _narration.IsServedMeanwhile)
+        new("read y while x is stuck between the groups", () => _narrator.IsServedMeanwhile)
         {
             Hint = "Crash 1a, and move x to 2a. When 2a waits for x, get y.",
             Lesson = "Each shard has a state of its own. A group that waits for one shard keeps serving the others, "
@@ -115,7 +115,7 @@ public sealed class ShardStage()
                 30ms admin x to 2a — Move x before c1 asks again.
                 """,
             Stopped = record => record is { Kind: TraceKind.Delivered, Message: Append append }
-                && StateAt(record.Node) == ShardState.Served && _narration.ExecutedBy(append) != record.Node
+                && StateAt(record.Node) == ShardState.Served && _narrator.ExecutedBy(append) != record.Node
                     ? $"The duplicate table moved with x, so {record.Node} knows that #{append.Sequence} is done."
                     : null,
         },
@@ -132,7 +132,7 @@ public sealed class ShardStage()
         var network = new NetworkOptions { Delay = Delay.Uniform(9.Milliseconds(), 11.Milliseconds()) };
         var cluster = new ShardedKeyValueCluster(2, 1, schedule, rules, options, network, replicas: 1);
         cluster.Join(1, 2).RunFor(250.Milliseconds()).Put(Y, "hi").Put(X, AppendedLetters.First);
-        _narration = new(this, cluster);
+        _narrator = new(this, cluster);
         return cluster;
     }
 
@@ -173,7 +173,7 @@ public sealed class ShardStage()
         {
             if (record is { Kind: TraceKind.Delivered, Message: KeyValueRequest { Key: X } })
                 Broken ??= _letters.Doubled(server.Self, server.Shards[ShardOfX].Contents.Data.GetValueOrDefault(X));
-            return _narration.Explain(server, record);
+            return _narrator.Explain(server, record);
         }
 
         if (record is not { Kind: TraceKind.Delivered, Message: Move }) return null;

@@ -7,7 +7,7 @@ namespace Workbook.Rpc;
 /// The sentences of <see cref="RpcStage"/>. It follows each call through its tries and executions,
 /// so it also stops the stage when a call runs twice.
 /// </summary>
-internal sealed class RpcNarration(RpcStage stage)
+internal sealed class RpcNarrator(RpcStage stage)
 {
     private const int MostLetters = 12;
 

@@ -4,7 +4,7 @@ using Workbook.Sim;
 namespace Workbook.Raft;
 
 /// <summary>The sentences of <see cref="ElectionStage"/>: who times out, votes and wins.</summary>
-internal sealed class ElectionNarration(RaftCluster cluster)
+internal sealed class ElectionNarrator(RaftCluster cluster)
 {
     private const int Majority = ElectionStage.Majority;
 

@@ -10,7 +10,7 @@ namespace Workbook.Raft;
 /// <param name="stage">The stage, which knows the letters and the rule that is off.</param>
 /// <param name="cluster">Its servers, as they are when the stage begins.</param>
 /// <param name="once">Returns a sentence the first time in a run, and null after that.</param>
-internal sealed class ThreeServerNarration(ThreeServerStage stage, RaftCluster cluster, Func<string?, string?> once)
+internal sealed class ThreeServerNarrator(ThreeServerStage stage, RaftCluster cluster, Func<string?, string?> once)
 {
     private readonly Dictionary<NodeId, Remembered> _before = cluster.Up.ToDictionary(server => server.Self, Remember);
 

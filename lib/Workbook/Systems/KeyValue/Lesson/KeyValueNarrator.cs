@@ -10,7 +10,7 @@ namespace Workbook.KeyValue;
 /// </summary>
 /// <param name="cluster">The store.</param>
 /// <param name="without">The name of the rule that is off; empty when all are on.</param>
-internal sealed class KeyValueNarration(KeyValueCluster cluster, string without)
+internal sealed class KeyValueNarrator(KeyValueCluster cluster, string without)
 {
     private readonly Dictionary<NodeId, KeyValueRequest> _unanswered = [];
     private readonly HashSet<(Message Request, string Topic)> _explained = [];

@@ -9,7 +9,7 @@ namespace Workbook.ShardedKeyValue;
 /// </summary>
 /// <param name="stage">The stage, which knows the rule that is off.</param>
 /// <param name="cluster">Its store, as it is when the stage begins.</param>
-internal sealed class ShardNarration(ShardStage stage, ShardedKeyValueCluster cluster)
+internal sealed class ShardNarrator(ShardStage stage, ShardedKeyValueCluster cluster)
 {
     private readonly HashSet<(Message Request, string Sentence)> _explained = [];
     private readonly Dictionary<Append, NodeId> _executedBy = [];
