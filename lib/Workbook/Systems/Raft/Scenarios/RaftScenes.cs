@@ -14,9 +14,13 @@ namespace Workbook.Raft;
 /// </remarks>
 public static partial class RaftScenes
 {
-    private const string Elected =
-        "a leader was elected", Reelected = "a later term had a new leader", Committed = "an entry was committed",
-        Compacted = "a log was replaced by a snapshot", RolledBack = "a log was rolled back";
+    private static readonly Situation
+        Elected = new("a leader was elected", cluster => cluster.Safety.Leaders.Count > 0),
+        Reelected = new("a later term had a new leader", cluster => cluster.Safety.Leaders.Count > 1),
+        Committed = new("an entry was committed", cluster => cluster.Safety.Committed > 0),
+        Compacted = new(
+            "a log was replaced by a snapshot", cluster => cluster.Up.Any(server => server.Log.SnapshotIndex > 0)),
+        RolledBack = new("a log was rolled back", cluster => cluster.Up.Any(server => server.Log.Rewrites > 0));
 
     private static readonly TimeSpan FaultsUntil = 7.Seconds();
 
@@ -115,7 +119,7 @@ public static partial class RaftScenes
     {
         var cluster = new RaftCluster(5, schedule, rules, options).Explain(record => record switch
         {
-            { Node.Name: "s1" or "s2", Text: "candidate of term 1" or "candidate of term 2" } =>
+            { Node.Name: "s1" or "s2", Event: CandidateOfTerm(1 or 2) } =>
                 $"At {Words.Time(record.Time.SinceStart)}, {RaftPictures.View.Narrates(record)}.",
             { Kind: TraceKind.Sent, Node.Name: "s2", Peer.Name: "s1", Message: RequestVoteReply(1, false, _) } =>
                 "s2 refuses s1, because it has already voted.",
@@ -186,6 +190,72 @@ public static partial class RaftScenes
         return Expect(cluster, Elected).Play(_ =>
         {
             cluster.RunFor(1.Seconds());
+        });
+    }
+
+    /// <summary>
+    /// Servers take snapshots every few commands and crash right after them. The run fails if a
+    /// committed entry is lost.
+    /// </summary>
+    public static SceneRun CrashAfterSnapshot(Schedule schedule, RaftRules? rules = null)
+    {
+        var cluster = new RaftCluster(3, schedule, rules, service: _ => new CommandList(snapshotEvery: 3));
+        var random = new Rng(schedule.Seed).Fork("scene");
+        return Expect(cluster, Reelected, Committed, Compacted, RolledBack).Play(_ =>
+        {
+            for (var round = 0; round < 40; round++)
+            {
+                cluster.RunUntilLeader();
+                if (cluster.Leader is null) continue;
+                cluster.Start($"c{round}").RunFor(random.Next(1.Milliseconds(), 8.Milliseconds()));
+                if (random.Chance(0.2))
+                {
+                    foreach (var server in cluster.Servers) cluster.Crash(server);
+                }
+                else if (random.Chance(0.3))
+                {
+                    cluster.Crash(cluster.Servers[random.Next(3)]);
+                }
+
+                foreach (var server in cluster.Servers) cluster.Restart(server);
+            }
+
+            EndInPeace(cluster);
+        });
+    }
+
+    /// <summary>
+    /// A follower is cut off while others take snapshots; old messages come late.
+    /// </summary>
+    public static SceneRun LateSnapshots(Schedule schedule, RaftRules? rules = null)
+    {
+        var network = new NetworkOptions
+        {
+            Reordering = 0.3,
+            Straggling = Delay.Uniform(TimeSpan.Zero, 300.Milliseconds()),
+            Duplication = 0.1,
+        };
+        var cluster = new RaftCluster(
+            3, schedule, rules, network: network, service: _ => new CommandList(snapshotEvery: 3));
+        var random = new Rng(schedule.Seed).Fork("scene");
+        return Expect(cluster, Reelected, Committed, Compacted, RolledBack).Play(_ =>
+        {
+            for (var round = 0; round < 12; round++)
+            {
+                cluster.RunUntilLeader();
+                if (cluster.Leader is not { } leader) continue;
+                var lagging = cluster.Servers.Where(server => server != leader.Self).ElementAt(random.Next(2));
+                cluster.Partition(lagging);
+                for (var command = 0; command < 6; command++)
+                {
+                    if (cluster.Leader is not null) cluster.Start($"c{round}.{command}");
+                    cluster.RunFor(random.Next(2.Milliseconds(), 20.Milliseconds()));
+                }
+
+                cluster.Heal().RunFor(random.Next(20.Milliseconds(), 150.Milliseconds()));
+            }
+
+            EndInPeace(cluster);
         });
     }
 
@@ -264,18 +334,11 @@ public static partial class RaftScenes
     /// Names the situations that some run of the scene must reach. Otherwise the scene tests
     /// nothing.
     /// </summary>
-    private static RaftCluster Expect(RaftCluster cluster, params string[] signs)
+    private static RaftCluster Expect(RaftCluster cluster, params Situation[] situations)
     {
-        foreach (var sign in signs) cluster.Run.SometimesInTheEnd(sign, () => HasSeen(cluster, sign));
+        foreach (var (name, isReached) in situations) cluster.Run.SometimesInTheEnd(name, () => isReached(cluster));
         return cluster;
     }
 
-    private static bool HasSeen(RaftCluster cluster, string sign) => sign switch
-    {
-        Elected => cluster.Safety.Leaders.Count > 0,
-        Reelected => cluster.Safety.Leaders.Count > 1,
-        Committed => cluster.Safety.Committed > 0,
-        Compacted => cluster.Up.Any(server => server.Log.SnapshotIndex > 0),
-        _ => cluster.Up.Any(server => server.Log.Rewrites > 0),
-    };
+    private sealed record Situation(string Name, Func<RaftCluster, bool> IsReached);
 }
