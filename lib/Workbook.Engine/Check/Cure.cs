@@ -8,9 +8,7 @@ namespace Workbook.Check;
 /// </summary>
 /// <param name="Rule">The rule's name.</param>
 /// <param name="Clause">Completes “With the rule, …”, without a full stop.</param>
-/// <param name="At">A few words of the first frame in which the rule would act. Without a match,
-/// the sentence goes under the last frame.</param>
-public sealed record Cure(string Rule, string Clause, string? At = null)
+public sealed record Cure(string Rule, string Clause)
 {
     /// <summary>
     /// Picks the event of the first frame in which the rule would act. Without a match, the
@@ -22,7 +20,6 @@ public sealed record Cure(string Rule, string Clause, string? At = null)
     {
         var place = story.Frames.SkipLast(1)
             .TakeWhile(frame => !frame.IsWhereRuleActs)
-            .TakeWhile(frame => At is null || !frame.Sentence.Contains(At, StringComparison.Ordinal))
             .TakeWhile(frame => frame.Subject is not TraceRecord record || When?.Invoke(record) != true)
             .Count();
         var frames = story.Frames.Select(

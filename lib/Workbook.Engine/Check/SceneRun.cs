@@ -38,7 +38,7 @@ public sealed record SceneRun(string? Violation, Simulation Run) : IDisplay
     public SceneRun Breaking(Violation? violation) => violation is null ? this with { IsJudged = true } : this with
     {
         Violation = violation.ToString(),
-        Property = violation.Property,
+        Property = violation.Guarantee.Name,
         Broken = violation,
         IsSafety = !violation.IsLiveness,
     };

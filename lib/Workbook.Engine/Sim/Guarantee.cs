@@ -45,9 +45,6 @@ public sealed record Guarantee(string Name, string Definition, string Headline)
 /// </param>
 public sealed record Violation(Guarantee Guarantee, string Sentence)
 {
-    /// <summary>The promise's name: <c>Election Safety</c>.</summary>
-    public string Property => Guarantee.Name;
-
     /// <summary>
     /// A few words that say what happened: <c>c1's write is lost</c>. The default is the promise's
     /// headline.

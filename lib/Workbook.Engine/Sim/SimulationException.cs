@@ -19,7 +19,7 @@ public sealed class SimulationException(ulong seed, Instant time, NodeId node, s
     public string What { get; } = what;
 
     /// <summary>The name of the property that did not hold; null when a process threw.</summary>
-    public string? Property => Violation?.Property;
+    public string? Property => Violation?.Guarantee.Name;
 
     /// <summary>Whether a liveness property broke: something that had to happen did not.</summary>
     public bool IsLiveness => Violation?.IsLiveness ?? false;

@@ -119,7 +119,7 @@ public abstract class ClerkBench : GroupBench
     /// <inheritdoc/>
     protected override void AtTheEnd()
     {
-        if (LookAtHistory() is { } seen) Report(seen.Property, seen.ToString(), verdict: seen);
+        if (LookAtHistory() is { } seen) Report(seen.Guarantee.Name, seen.ToString(), verdict: seen);
     }
 
     /// <summary>

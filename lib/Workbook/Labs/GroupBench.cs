@@ -51,7 +51,7 @@ public abstract class GroupBench : Bench
 
     private protected override ReplayRecorder? Recorder { get; }
 
-    private protected override (string? Property, long Events) Figure3 => (_broken?.Property, _brokenAt);
+    private protected override (string? Property, long Events) Figure3 => (_broken?.Guarantee.Name, _brokenAt);
 
     /// <summary>
     /// The server that is that many places after this one, wrapping around at the end.
@@ -116,7 +116,7 @@ public abstract class GroupBench : Bench
         foreach (var safety in _safety) _broken ??= safety.Look();
         if (_broken is null) return;
         _brokenAt = Run.Events;
-        if (Setting.Figure3 == Figure3Watch.Required) Report(_broken.Property, _broken.ToString(), verdict: _broken);
+        if (Setting.Figure3 == Figure3Watch.Required) Report(_broken.Guarantee.Name, _broken.ToString(), verdict: _broken);
     }
 
     /// <summary>

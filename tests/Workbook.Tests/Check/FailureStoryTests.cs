@@ -80,12 +80,16 @@ public sealed class FailureStoryTests
     }
 
     [Theory]
-    [InlineData("“ping 2”", "“ping 2”")]
-    [InlineData("no such words", "That makes four")]
+    [InlineData(2, "“ping 2”")]
+    [InlineData(99, "That makes four")]
     [InlineData(null, "That makes four")]
-    public void A_cure_replaces_the_parting_at_its_own_frame_or_else_at_the_last(string? at, string frame)
+    public void A_cure_replaces_the_parting_at_its_own_frame_or_else_at_the_last(int? at, string frame)
     {
-        var story = new Cure("Quota", "the client stops", at).AddTo(Pings(4).Story(Pings(3)));
+        var cure = new Cure("Quota", "the client stops")
+        {
+            When = at is null ? null : record => record.Message is Ping ping && ping.Number == at,
+        };
+        var story = cure.AddTo(Pings(4).Story(Pings(3)));
         var cured = Assert.Single(story.Frames, step => step.Otherwise.Length > 0);
         Assert.Equal("With the rule, the client stops.", cured.Otherwise);
         Assert.Contains(frame, cured.Sentence);

@@ -215,7 +215,7 @@ public abstract class StoreCluster<TSelf>(Simulation run) : Cluster<TSelf>(run) 
         return played.Breaking(seen) with
         {
             History = history,
-            SeenBy = () => StoreJudge.SeenBy(history, seen.Property),
+            SeenBy = () => StoreJudge.SeenBy(history, seen.Guarantee.Name),
         };
     }
 

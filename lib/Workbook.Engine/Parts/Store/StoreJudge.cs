@@ -57,7 +57,7 @@ public static class StoreJudge
 
         return TimeSpan.FromTicks(ends[broken]);
 
-        bool IsBroken(History part) => Judge(part).Violation?.Property == property;
+        bool IsBroken(History part) => Judge(part).Violation?.Guarantee.Name == property;
     }
 
     /// <summary>

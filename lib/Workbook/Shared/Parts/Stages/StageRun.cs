@@ -111,7 +111,7 @@ internal sealed class StageRun
     public SceneRun ToScene() => Stage.Booted.Verdict() with
     {
         Violation = Stage.Broken?.Sentence,
-        Property = Stage.Broken?.Property,
+        Property = Stage.Broken?.Guarantee.Name,
         Broken = Stage.Broken,
         IsSafety = false,
     };

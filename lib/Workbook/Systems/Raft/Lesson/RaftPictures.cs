@@ -61,7 +61,7 @@ public static class RaftPictures
     internal static ReplayRecorder Watch(this ReplayRecorder recorder, RaftSafety safety)
     {
         foreach (var property in RaftSafety.Properties)
-            recorder.Property(property, () => safety.Violation?.Property != property);
+            recorder.Property(property, () => safety.Violation?.Guarantee.Name != property);
         return recorder;
     }
 
