@@ -37,7 +37,9 @@ internal sealed class SiteStamp(string root, string site, SiteAddress address, C
                 ' ',
                 [_repository, FilesIn(site), address.Url, texts.Version, .. lectures.Select(lecture => lecture.Key)]));
 
-    /// <summary>Leaves out hidden files, and a project's <c>obj</c>, which builds touch.</summary>
+    /// <summary>
+    /// Leaves out hidden files, npm's packages, and a project's <c>obj</c>, which builds touch.
+    /// </summary>
     private static string FilesIn(string folder, string? except = null)
     {
         var files = new FileSystemEnumerable<string>(
@@ -48,7 +50,8 @@ internal sealed class SiteStamp(string root, string site, SiteAddress address, C
             ShouldIncludePredicate = (ref file) =>
                 file.FileName is not ['.', ..] && (!file.IsDirectory || IsLink(file)),
             ShouldRecursePredicate = (ref inner) =>
-                inner.FileName is not ['.', ..] && !IsLink(inner) && !IsBuilt(inner) && inner.ToFullPath() != except,
+                inner.FileName is not (['.', ..] or "node_modules")
+                && !IsLink(inner) && !IsBuilt(inner) && inner.ToFullPath() != except,
         };
         return TextHash.Of(string.Join('\n', files.Order(StringComparer.Ordinal)));
     }
