@@ -8,7 +8,7 @@
 //   starting                    is the sentence for the wait before the first answer.
 //   hasLinks                    is true if the page's address can be passed on.
 //   remember(key), remembers(key), watch(listener) keep what the reader has achieved.
-function openChannel(output, needsCells) {
+export function openChannel(output, needsCells) {
   const frame = output.closest("[data-kernel]");
   frame?.querySelector(".wb-no-scripts")?.remove();
   return frame ? new KernelChannel(frame.dataset.kernel) : pageChannel(window.workbookPage, needsCells);
@@ -33,7 +33,10 @@ class KernelChannel {
   hasLinks = false;
 
   constructor(address) {
-    [this.url, this.secret, this.publicKey] = address.split(" ");
+    const [url, secret, publicKey] = address.split(" ");
+    this.url = url;
+    this.secret = secret;
+    this.publicKey = publicKey;
     // A page from elsewhere does not even try: the browser would ask its reader for permission.
     this.isAway = /^https?:$/.test(location.protocol)
       && !/^(127\.[\d.]+|\[::1\]|(.+\.)?localhost)$/.test(location.hostname);

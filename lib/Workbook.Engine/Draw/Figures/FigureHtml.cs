@@ -51,12 +51,18 @@ internal static class FigureHtml
 internal static class Resource
 {
     private static readonly ConcurrentDictionary<(string Name, string Class), string> Styles = new();
+    private static readonly ConcurrentDictionary<string, string> Scripts = new();
 
     /// <summary>A picture's style sheet, behind the colours that all pictures share.</summary>
     /// <param name="name">The sheet's file.</param>
     /// <param name="cssClass">The class of the picture's outermost element.</param>
     public static string Style(string name, string cssClass) => Styles.GetOrAdd((name, cssClass), _ =>
         ColourFallbacks.AddTo(Text("theme.css").Split("*/\n")[1].Replace("PICTURE", cssClass) + Text(name).TrimEnd()));
+
+    /// <summary>A module and all that it imports, as one script.</summary>
+    /// <param name="entry">The module's path from the folder Draw.</param>
+    public static string Script(string entry) =>
+        Scripts.GetOrAdd(entry, _ => new ScriptJoiner(path => Text(Path.GetFileName(path))).Join(entry));
 
     public static string Text(string name)
     {

@@ -9,16 +9,6 @@ namespace Workbook.Draw;
 /// </summary>
 internal static class ReplayHtml
 {
-    /// <summary>The parts of the script, in the order in which they use each other.</summary>
-    private static readonly string[] Parts =
-    [
-        "replay-run.js", "replay-fields.js", "replay-network.js", "replay-panel.js", "replay-controls.js",
-        "replay-keys.js", "replay.js",
-    ];
-
-    private static readonly Lazy<string> Script = new(
-        () => string.Join('\n', Parts.Select(part => Resource.Text(part).TrimEnd())));
-
     private static readonly Lazy<string> Style = new(() => Resource.Style("replay.css", "wb-replay"));
 
     public static string Of(string title, string id, string alt, IEnumerable<Table> states, string json)
@@ -34,8 +24,7 @@ internal static class ReplayHtml
             </div>
             <script data-shared="">
             window.workbookReplay = (function () {
-            {{Script.Value}}
-            return workbookReplay;
+            {{Resource.Script("Replays/replay.js")}}return workbookReplay;
             })();
             </script>
             <script>workbookReplay("{{hash}}");</script>

@@ -1,3 +1,7 @@
+import { counted, element, hue, seconds, svg } from "./replay-fields.js";
+import { addressOf, writeAddress } from "./replay-keys.js";
+/** @import { ReplayWidget } from "./replay.js" */
+
 // Slider, buttons, and the strip over the slider that shows where things happened.
 const stripWidth = 600;
 
@@ -9,7 +13,8 @@ const icons = {
 
 const icon = name => svg("svg", { class: "rp-icon", viewBox: "0 0 16 16", "aria-hidden": "true" }, svg("path", { d: icons[name] }));
 
-class ReplayControls {
+export class ReplayControls {
+  /** @param {ReplayWidget} widget @param {string} title */
   constructor(widget, title) {
     this.widget = widget;
     this.slider = element("input", "rp-slider");

@@ -1,26 +1,30 @@
+import { kindOfView } from "./replay-run.js";
+
 // Values as parts of the page.
 let hues = [];
 
-function element(tag, className, ...content) {
+export function useHues(colours) { hues = colours; }
+
+export function element(tag, className, ...content) {
   const made = document.createElement(tag);
   if (className) made.className = className;
   made.append(...content);
   return made;
 }
 
-function svg(tag, attributes, ...content) {
+export function svg(tag, attributes, ...content) {
   const made = document.createElementNS("http://www.w3.org/2000/svg", tag);
   for (const [name, value] of Object.entries(attributes)) made.setAttribute(name, value);
   made.append(...content);
   return made;
 }
 
-const hue = number => hues[((number % hues.length) + hues.length) % hues.length];
+export const hue = number => hues[((number % hues.length) + hues.length) % hues.length];
 
 // Ticks of 100 ns as seconds, with no more digits than the run needs.
-const seconds = ticks => `${(ticks / 1e7).toFixed(6).replace(/(\.\d{3}\d*?)0+$/, "$1")} s`;
+export const seconds = ticks => `${(ticks / 1e7).toFixed(6).replace(/(\.\d{3}\d*?)0+$/, "$1")} s`;
 
-const counted = number => number.toLocaleString("en");
+export const counted = number => number.toLocaleString("en");
 
 function valueText(value) {
   if (value.kind === kindOfView.list) return value.items.length === 0 ? "none" : value.items.join(" ");
@@ -28,7 +32,7 @@ function valueText(value) {
   return value.text;
 }
 
-function isSameValue(one, other) {
+export function isSameValue(one, other) {
   if (one === undefined || other === undefined) return one === other;
   if (one.kind !== other.kind) return false;
   if (one.kind !== kindOfView.log) return valueText(one) === valueText(other);
@@ -37,7 +41,7 @@ function isSameValue(one, other) {
 }
 
 // What a step did to a field, in words: 2 → 3.
-function changeText(name, slot) {
+export function changeText(name, slot) {
   const { value, before } = slot;
   if (value.kind === kindOfView.table) return tableChange(name, value, before);
   if (value.kind !== kindOfView.log) return before === null || before.kind !== value.kind ? `${name} ${valueText(value)}` : `${name} ${valueText(before)} → ${valueText(value)}`;
@@ -62,9 +66,9 @@ function tableChange(name, value, before) {
   return said.length > 3 ? name : said.join(", ");
 }
 
-const isEmpty = value => (value.items ?? value.cells)?.length === 0 && !(value.first > 1);
+export const isEmpty = value => (value.items ?? value.cells)?.length === 0 && !(value.first > 1);
 
-function drawValue(value, window, isFresh, other) {
+export function drawValue(value, window, isFresh, other) {
   if (value.kind === kindOfView.list) return drawList(value);
   if (value.kind === kindOfView.table) return drawTable(value, other);
   if (value.kind === kindOfView.log) return drawLog(value, window, isFresh);

@@ -1,3 +1,5 @@
+/** @import { ReplayWidget } from "./replay.js" */
+
 // Keys, and the place in the page's address.
 
 // What a key does: how far it goes, or a word for the widget. Shift makes pages ten times as long.
@@ -11,7 +13,8 @@ function keyMeaning(event) {
   return known[event.key] ?? null;
 }
 
-function listenToKeys(widget) {
+/** @param {ReplayWidget} widget */
+export function listenToKeys(widget) {
   widget.root.addEventListener("keydown", event => {
     const on = event.target, meaning = keyMeaning(event);
     if (meaning === null || on.matches("select, input:not([type=range]), textarea, a")) return;
@@ -26,7 +29,8 @@ function listenToKeys(widget) {
 
 // #replay-ID-120 leads to step 120 of the widget with that name, and to no other. Only the widget that was stepped last writes its place
 // there, and not more often than browsers allow.
-function listenToAddress(widget) {
+/** @param {ReplayWidget} widget */
+export function listenToAddress(widget) {
   const read = () => {
     const found = /^#replay-(.+)-(\d+)$/.exec(location.hash);
     if (!found || `replay-${found[1]}` !== widget.root.id) return;
@@ -40,11 +44,12 @@ function listenToAddress(widget) {
 
 let waitingAddress = 0;
 
-function writeAddress(widget) {
+/** @param {ReplayWidget} widget */
+export function writeAddress(widget) {
   clearTimeout(waitingAddress);
   waitingAddress = setTimeout(() => {
     try { history.replaceState(history.state, "", addressOf(widget)); } catch { /* an editor's page may have no address to write to */ }
   }, 300);
 }
 
-const addressOf = widget => `#${widget.root.id}-${widget.position + 1}`;
+export const addressOf = widget => `#${widget.root.id}-${widget.position + 1}`;

@@ -1,7 +1,11 @@
+import { hue, svg } from "./replay-fields.js";
+/** @import { ReplayRun } from "./replay-run.js" */
+
 // The nodes in a ring (two in a row) and the messages between them, each as far on its way as time has gone on.
 const mostArrows = 40;
 
-class ReplayNetwork {
+export class ReplayNetwork {
+  /** @param {ReplayRun} run */
   constructor(run) {
     this.run = run;
     this.picture = svg("svg", { class: "rp-network", role: "img" });
@@ -16,7 +20,9 @@ class ReplayNetwork {
       const angle = count < 3 ? Math.PI * (1 + node) : 2 * Math.PI * node / count - Math.PI / 2;
       return [width / 2 + 0.34 * width * Math.cos(angle), height / 2 + (height / 2 - radius - 20) * Math.sin(angle)];
     });
-    [this.links, this.arrows, this.nodes] = [svg("g", {}), svg("g", {}), svg("g", {})];
+    this.links = svg("g", {});
+    this.arrows = svg("g", {});
+    this.nodes = svg("g", {});
     this.picture.setAttribute("viewBox", `0 0 ${width} ${height}`);
     this.picture.replaceChildren(this.links, this.arrows, this.nodes);
     this.middle = height / 2;
@@ -60,7 +66,8 @@ class ReplayNetwork {
     const isCut = new Set(cuts.map(([from, to]) => `${from} ${to}`)), lines = [];
     for (let from = 0; from < this.at.length; from++) {
       for (let to = from + 1; to < this.at.length; to++) {
-        const gone = isCut.has(`${from} ${to}`) + isCut.has(`${to} ${from}`), [[x1, y1], [x2, y2]] = [this.at[from], this.at[to]];
+        const gone = Number(isCut.has(`${from} ${to}`)) + Number(isCut.has(`${to} ${from}`));
+        const [[x1, y1], [x2, y2]] = [this.at[from], this.at[to]];
         lines.push(svg("line", { class: gone === 2 ? "rp-link rp-cut" : gone === 1 ? "rp-link rp-halfcut" : "rp-link", x1, y1, x2, y2 }));
         if (gone > 0) lines.push(this.cross((x1 + x2) / 2, (y1 + y2) / 2));
       }

@@ -1,7 +1,13 @@
+import { changeText, counted, drawValue, element, isEmpty, isSameValue, seconds } from "./replay-fields.js";
+import { ReplayNetwork } from "./replay-network.js";
+import { kindOfStep, kindOfView } from "./replay-run.js";
+/** @import { ReplayRun } from "./replay-run.js" */
+
 // Everything that is shown of one run: the drawing, what happened, the messages, the properties, the nodes, the code.
 const mostMessages = 25;
 
-class ReplayPanel {
+export class ReplayPanel {
+  /** @param {ReplayRun} run */
   constructor(run) {
     this.run = run;
     this.network = new ReplayNetwork(run);
@@ -154,7 +160,7 @@ class ReplayPanel {
 }
 
 // Which indexes the logs of one name show: the newest that fit, the same for all nodes of all runs.
-function windowsOf(runs, space) {
+export function windowsOf(runs, space) {
   const lasts = new Map(), size = Math.max(2, Math.floor((space - 110) / 50));
   for (const fields of runs.flatMap(run => run.state.fields)) {
     for (const [name, { value }] of fields)

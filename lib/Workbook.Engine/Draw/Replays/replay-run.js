@@ -1,8 +1,24 @@
 // One run, decoded: the state at any step, the messages in flight, and what is to be found where. Knows nothing of the page.
 // A state is moved forward by applying what each step changes; to go back, one starts from the nearest state that was kept before.
 const keptEvery = 128;
-const kindOfStep = { start: 1, delivery: 2, loss: 3, timer: 4, fault: 5 };
-const kindOfView = { text: 0, number: 1, list: 2, table: 3, log: 4 };
+export const kindOfStep = { start: 1, delivery: 2, loss: 3, timer: 4, fault: 5 };
+export const kindOfView = { text: 0, number: 1, list: 2, table: 3, log: 4 };
+
+// ReplayDeltas.cs has the same numbers. The first three change a field.
+const kindOfOperation = {
+  remove: 0, put: 1, putLog: 2, crash: 3, restart: 4, verdict: 5, cuts: 6, landmark: 7, remark: 8,
+};
+
+// The count of numbers in the operation that begins at `at`, with its code.
+function lengthOfOperation(numbers, at) {
+  switch (numbers[at]) {
+    case kindOfOperation.remove: case kindOfOperation.verdict: return 3;
+    case kindOfOperation.put: return 4;
+    case kindOfOperation.putLog: return 7 + 2 * numbers[at + 6];
+    case kindOfOperation.cuts: return 2 + 2 * numbers[at + 1];
+    default: return 2;
+  }
+}
 
 function decodeView(texts, numbers) {
   const [kind, ...rest] = numbers;
@@ -15,7 +31,7 @@ function decodeView(texts, numbers) {
   return { kind, columns, rows };
 }
 
-class ReplayRun {
+export class ReplayRun {
   constructor(data, texts) {
     this.texts = texts;
     this.data = data;
@@ -88,14 +104,15 @@ class ReplayRun {
       if (kind === kindOfStep.timer) this.mark("timer", step);
       if (kind === kindOfStep.delivery) this.mark("message received", step);
       this.operations(step, (code, a, b) => {
-        if (code === 5 && !this.properties.includes(this.texts[a])) this.properties.push(this.texts[a]);
-        if (code === 5 && !b) {
+        if (code === kindOfOperation.verdict && !this.properties.includes(this.texts[a]))
+          this.properties.push(this.texts[a]);
+        if (code === kindOfOperation.verdict && !b) {
           this.mark("property broken", step);
           if (!this.breaks.has(this.texts[a])) this.breaks.set(this.texts[a], step);
         }
-        if (code === 7) this.mark(this.texts[a], step);
-        if (code === 8) this.remarks.set(step, [...this.remarks.get(step) ?? [], this.texts[a]]);
-        if (code < 3 && kind !== kindOfStep.start) this.mark("state change", step);
+        if (code === kindOfOperation.landmark) this.mark(this.texts[a], step);
+        if (code === kindOfOperation.remark) this.remarks.set(step, [...this.remarks.get(step) ?? [], this.texts[a]]);
+        if (code <= kindOfOperation.putLog && kind !== kindOfStep.start) this.mark("state change", step);
       });
     }
   }
@@ -111,13 +128,14 @@ class ReplayRun {
     for (let at = 0; at < numbers.length;) {
       const code = numbers[at];
       found(code, numbers[at + 1], numbers[at + 2], numbers, at);
-      at += code === 0 ? 3 : code === 1 ? 4 : code === 2 ? 7 + 2 * numbers[at + 6] : code === 5 ? 3 : code === 6 ? 2 + 2 * numbers[at + 1] : 2;
+      at += lengthOfOperation(numbers, at);
     }
   }
 
   empty() { return { step: -1, fields: this.nodes.map(() => new Map()), down: this.nodes.map(() => -1), verdicts: new Map(), cuts: [] }; }
 
   copy(state) {
+    /** @returns {[string, object]} */
     const slot = ([name, { value, before, since }]) => [name, { value: value.kind === kindOfView.log ? { ...value, cells: value.cells.slice() } : value, before, since }];
     return {
       step: state.step, fields: state.fields.map(own => new Map([...own].map(slot))),
@@ -144,13 +162,14 @@ class ReplayRun {
   forward(state) {
     const step = ++state.step;
     this.operations(step, (code, a, b, numbers, at) => {
-      if (code === 0) state.fields[a].delete(this.texts[b]);
-      else if (code === 1) this.put(state.fields[a], this.texts[b], this.views[numbers[at + 3]], step);
-      else if (code === 2) this.putLog(state.fields[a], this.texts[b], numbers, at + 3, step);
-      else if (code === 3) state.down[a] = step;
-      else if (code === 4) state.down[a] = -1;
-      else if (code === 5) state.verdicts.set(this.texts[a], { holds: b === 1, since: step });
-      else if (code === 6) state.cuts = Array.from({ length: a }, (_, cut) => [numbers[at + 2 + 2 * cut], numbers[at + 3 + 2 * cut]]);
+      if (code === kindOfOperation.remove) state.fields[a].delete(this.texts[b]);
+      else if (code === kindOfOperation.put) this.put(state.fields[a], this.texts[b], this.views[numbers[at + 3]], step);
+      else if (code === kindOfOperation.putLog) this.putLog(state.fields[a], this.texts[b], numbers, at + 3, step);
+      else if (code === kindOfOperation.crash) state.down[a] = step;
+      else if (code === kindOfOperation.restart) state.down[a] = -1;
+      else if (code === kindOfOperation.verdict) state.verdicts.set(this.texts[a], { holds: b === 1, since: step });
+      else if (code === kindOfOperation.cuts)
+        state.cuts = Array.from({ length: a }, (_, cut) => [numbers[at + 2 + 2 * cut], numbers[at + 3 + 2 * cut]]);
     });
   }
 

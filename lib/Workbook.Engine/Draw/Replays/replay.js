@@ -1,3 +1,9 @@
+import { ReplayControls } from "./replay-controls.js";
+import { element, useHues } from "./replay-fields.js";
+import { listenToAddress, listenToKeys, writeAddress } from "./replay-keys.js";
+import { ReplayPanel, windowsOf } from "./replay-panel.js";
+import { ReplayRun } from "./replay-run.js";
+
 // The widget: one run, or two in lock step by time, and what a reader steps through them with.
 function positionsOf(runs, difference) {
   const [left, right] = runs;
@@ -16,9 +22,12 @@ function positionsOf(runs, difference) {
   return at;
 }
 
-class ReplayWidget {
+export class ReplayWidget {
+  /** @type {((time: number) => void) | null} */
+  onMove = null;
+
   constructor(root, data) {
-    hues = data.hues;
+    useHues(data.hues);
     this.root = root;
     this.runs = data.runs.map(run => new ReplayRun(run, data.texts));
     this.steps = positionsOf(this.runs, data.difference);
@@ -103,14 +112,14 @@ class ReplayWidget {
   }
 }
 
-function workbookReplay(hash) {
+export function workbookReplay(hash) {
   document.querySelectorAll(`.wb-replay[data-replay="${hash}"]:not([data-drawn])`).forEach(place => {
     place.dataset.drawn = "true";
     // Two replays of one name on a page: the second is told apart by a number.
     const name = place.id;
     for (let more = 2; document.getElementById(place.id) !== place; more++) place.id = `${name}-${more}`;
     const began = performance.now(), data = JSON.parse(place.querySelector("script[type='application/json']").textContent);
-    place.replay = new ReplayWidget(place, data);
-    place.replay.openedIn = performance.now() - began;
+    const replay = new ReplayWidget(place, data);
+    Object.assign(place, { replay: Object.assign(replay, { openedIn: performance.now() - began }) });
   });
 }

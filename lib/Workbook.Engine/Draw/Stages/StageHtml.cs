@@ -8,9 +8,6 @@ namespace Workbook.Draw;
 /// </summary>
 internal static class StageHtml
 {
-    private static readonly string[] Parts =
-        ["channel.js", "stage-tape.js", "stage-picture.js", "stage-controls.js", "stage-challenges.js", "stage.js"];
-
     public static MimeBundle Of(string title, IReadOnlyList<string> lines, string json) => new($$"""
         <style>{{Resource.Style("stage.css", "wb-stage")}}</style>
         <div class="wb-stage" role="group" aria-label="{{WebUtility.HtmlEncode(title)}}">
@@ -19,7 +16,7 @@ internal static class StageHtml
         </div>
         <script data-shared="">
         window.workbookStages = (function () {
-        {{string.Concat(Parts.Select(Resource.Text))}}return openStages;
+        {{Resource.Script("Stages/stage.js")}}return openStages;
         })();
         </script>
         <script>workbookStages();</script>

@@ -1,11 +1,17 @@
+import { showButtons } from "./stage-controls.js";
+import { button, setText, tag } from "./stage-picture.js";
+/** @import { Stage } from "./stage.js" */
+/** @import { Ticks } from "./stage-data.js" */
+
 // "Can you…": the challenges, which of them the reader has met, and help with the chosen one.
-class Challenges {
+export class Challenges {
   current = null;
 
+  /** @param {Stage} stage */
   constructor(stage) {
     this.stage = stage;
     this.all = stage.data.challenges.map(([goal, hint, lesson, solution], place) => ({
-      goal, hint, lesson, solution, button: button(goal, () => this.choose(this.all[place])),
+      goal, hint, lesson, solution, isDone: false, button: button(goal, () => this.choose(this.all[place])),
     }));
     this.root = tag("div", { class: "sg-challenges" }, tag("span", { class: "sg-small" }, "Can you…"),
       ...this.all.map(challenge => challenge.button));
@@ -35,13 +41,16 @@ class Challenges {
   }
 
   // The moments at which the stage stops to say something, as [time, what to say].
+  /** @returns {[Ticks, () => object][]} */
   news() {
     const { stage } = this, { met, stopped } = stage.tape;
     if (!stage.isLive) return [];
-    const successes = met.map(([at, place]) => [at, this.all[place]])
-      .filter(([, challenge]) => this.current ? challenge === this.current : !this.isDone(challenge))
-      .map(([at, challenge]) => [at, () => this.succeed(challenge)]);
+    /** @type {[Ticks, () => object][]} */
+    const successes = met.map(([at, place]) => ({ at, challenge: this.all[place] }))
+      .filter(({ challenge }) => this.current ? challenge === this.current : !this.isDone(challenge))
+      .map(({ at, challenge }) => [at, () => this.succeed(challenge)]);
     const rule = this.current?.solution.without;
+    /** @type {[Ticks, () => object][]} */
     const refusals = stopped.filter(([, place]) => this.all[place] === this.current && stage.script.without !== rule)
       .map(([at, , sentence]) => [at, () => ({
         small: `The rule ${rule} has stopped you.`,

@@ -1,3 +1,7 @@
+import { button, setText, tag } from "./stage-picture.js";
+import { ticksPerMs, writeScript } from "./stage-tape.js";
+/** @import { Stage } from "./stage.js" */
+
 // Everything between the picture and the challenges: sentences, offers, and the row of controls.
 function clockText(ticks) {
   const ms = ticks / ticksPerMs;
@@ -8,7 +12,7 @@ function clockText(ticks) {
 
 // Shows buttons for [text, action] pairs. It keeps them while the texts stay the same, and it
 // never drops the keyboard's focus.
-function showButtons(place, offers, fallback) {
+export function showButtons(place, offers, fallback) {
   const texts = offers.map(([text]) => text).join("\n"), hadFocus = place.contains(document.activeElement);
   place.offers = offers;
   if (place.texts === texts) return;
@@ -30,7 +34,8 @@ function meter() {
   return root;
 }
 
-class Controls {
+export class Controls {
+  /** @param {Stage} stage */
   constructor(stage) {
     this.stage = stage;
     this.small = tag("p", { class: "sg-small" });

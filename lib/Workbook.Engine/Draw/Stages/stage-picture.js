@@ -1,3 +1,7 @@
+import { interpolate, routineTime } from "./stage-tape.js";
+/** @import { Stage } from "./stage.js" */
+/** @import { Flight, TrackValues } from "./stage-data.js" */
+
 // The machines, their cables and the messages, at one moment of a tape.
 function fill(made, attributes, children) {
   for (const [name, value] of Object.entries(attributes)) {
@@ -7,20 +11,26 @@ function fill(made, attributes, children) {
   made.append(...children);
   return made;
 }
-const tag = (name, attributes, ...children) => fill(document.createElement(name), attributes, children);
+export const tag = (name, attributes, ...children) => fill(document.createElement(name), attributes, children);
 const svg = (name, attributes, ...children) =>
   fill(document.createElementNS("http://www.w3.org/2000/svg", name), attributes, children);
-const button = (text, onclick, attributes) => tag("button", { type: "button", onclick, ...attributes }, text);
-const setText = (place, text) => { if (place.textContent !== text) place.textContent = text; };
+export const button = (text, onclick, attributes) => tag("button", { type: "button", onclick, ...attributes }, text);
+export const setText = (place, text) => { if (place.textContent !== text) place.textContent = text; };
 const cross = () => svg("path", { class: "sg-cross", d: "M-6 -6l12 12M-6 6l12 -12" });
 const scissors = () => svg("svg", { viewBox: "0 0 16 16", "aria-hidden": "true" }, svg("path", {
   d: "M5.5 5.5L14 12M5.5 10.5L14 4M6 4.2a2 2 0 1 0 0 .1M6 11.7a2 2 0 1 0 0 .1",
 }));
 
-class Picture {
+// The values of `Emphasis` in C#, and one more for a machine that has crashed.
+const emphases = ["none", "active", "leader", "alarm", "down"];
+/** @type {TrackValues["look"]} */
+const crashedLook = ["crashed", emphases.indexOf("down"), -1, []];
+
+export class Picture {
   cables = new Map();
   dots = new Map();
 
+  /** @param {Stage} stage */
   constructor(stage) {
     const { machines, layout } = stage.data;
     this.stage = stage;
@@ -109,6 +119,7 @@ class Picture {
     const [[x1, y1], [x2, y2]] = [this.centres[one], this.centres[other]], length = Math.hypot(x2 - x1, y2 - y1);
     const [normalX, normalY] = [(y2 - y1) / length, (x1 - x2) / length];
     // A cable bends around a machine that is in its way.
+    /** @param {number[]} centre */
     const blocks = ([x, y], place) => place !== one && place !== other
       && Math.abs((x - x1) * normalX + (y - y1) * normalY) < 24 && (x - x1) * (x - x2) + (y - y1) * (y - y2) < 0;
     const isOnTop = [one, other].every(place => this.machines[place].root.closest(".sg-top"));
@@ -151,10 +162,11 @@ class Picture {
     this.drawMessages(wanted);
   }
 
+  /** @param {TrackValues["look"]} look @param {TrackValues["requests"]} requests */
   show(machine, look, requests) {
     const { name, root, disc, state, buttons } = Object.assign(machine, { look, requests });
-    const [status, emphasis, hue, rows] = look ?? ["crashed", 4, -1, []], [open, answer] = requests;
-    root.dataset.emphasis = ["none", "active", "leader", "alarm", "down"][emphasis];
+    const [status, emphasis, hue, rows] = look ?? crashedLook, [open, answer] = requests;
+    root.dataset.emphasis = emphases[emphasis];
     root.style.setProperty("--hue", this.hue(hue));
     disc.title = disc.ariaLabel = this.stage.describe(disc.dataset.move = `${look ? "crash" : "restart"} ${name}`);
     for (const control of buttons) control.ariaDisabled = !look || open.includes(control.textContent);
@@ -206,6 +218,7 @@ class Picture {
     if (rise) taken.push([middle, y + rise, half]);
   }
 
+  /** @param {Flight} flight */
   dot(flight) {
     const dot = svg("g", {
       class: flight.label ? "sg-message" : "sg-message sg-routine",
@@ -221,4 +234,4 @@ class Picture {
 }
 
 // A cable can be named from either end.
-const isSameMove = (one, other) => one === other || one.replace(/^(cut|mend) (\S+) (\S+)$/, "$1 $3 $2") === other;
+export const isSameMove = (one, other) => one === other || one.replace(/^(cut|mend) (\S+) (\S+)$/, "$1 $3 $2") === other;

@@ -1,12 +1,21 @@
-// A run as the page knows it, spliced from reels. Parts/Stages/StageRecording.cs writes them.
+/** @import { Flight, Line, Machine, Move, Reel, Script, StageData, Ticks, TrackValues } from "./stage-data.js" */
+
+// A run as the page knows it, spliced from reels. stage-data.d.ts describes them.
 // There are two clocks: the run's, in ticks of 100 ns, and the reader's, in milliseconds.
-const ticksPerMs = 10000;
+export const ticksPerMs = 10000;
+
+// StageRecording.cs has the same numbers.
 const tracks = { look: 0, countdown: 1, requests: 2, cuts: 3 };
+const tracksPerMachine = Object.keys(tracks).length;
+const fates = { arrives: 0, lost: 1, held: 2 };
 
 // The reader's milliseconds for a labelled message, for a routine one, and for reading a sentence.
-const flightTime = 1100, routineTime = 350;
+const flightTime = 1100;
+export const routineTime = 350;
+/** @param {string} text */
 const readingTime = text => Math.min(4000, 32 * text.length);
 
+/** @param {any[][]} rows @param {number} value */
 function lastAtOrBefore(rows, value, column = 0) {
   let low = -1, high = rows.length;
   while (high - low > 1) {
@@ -18,36 +27,56 @@ function lastAtOrBefore(rows, value, column = 0) {
 }
 
 // Follows straight lines between points, from one of their columns to the other.
-function interpolate(points, value, from, to) {
+/** @param {number[][]} points @param {number} value @param {number} from @param {number} to */
+export function interpolate(points, value, from, to) {
   const at = Math.max(0, lastAtOrBefore(points, value, from)), left = points[at], right = points[at + 1];
   if (!right || value <= left[from]) return left[to];
   return left[to] + (right[to] - left[to]) * (value - left[from]) / (right[from] - left[from]);
 }
 
-class Tape {
+export class Tape {
+  /** @type {[at: Ticks, value: any][][]} */
   tracks = [];
+  /** @type {Line[]} */
   lines = [];
+  /** @type {Map<string, Flight>} */
   flights = new Map();
+  /** @type {[at: Ticks, shown: number][]} */
+  scale = [];
+  // The end on the run's clock, and on the reader's.
+  end = 0;
+  length = 0;
 
+  /** @param {Ticks} pace @param {Reel} reel */
   constructor(pace, reel) {
     this.pace = pace;
     this.splice(reel);
   }
 
   // The reel replaces everything from its first moment on.
+  /** @param {Reel} reel */
   splice(reel) {
-    const { from, end, isOver, broken, death, met, stopped } = reel, isPast = ([at]) => at < from;
-    Object.assign(this, { end, isOver, broken, death, met, stopped });
+    const { from } = reel;
+    /** @param {[Ticks, unknown]} row */
+    const isPast = ([at]) => at < from;
+    this.end = reel.end;
+    this.isOver = reel.isOver;
+    this.broken = reel.broken;
+    this.death = reel.death;
+    this.met = reel.met;
+    this.stopped = reel.stopped;
     this.lines = [...this.lines.filter(isPast), ...reel.lines];
     this.tracks = this.tracks.map(track => track.filter(isPast));
     for (const [at, track, value] of reel.changes) (this.tracks[track] ??= []).push([at, reel.values[value]]);
     for (const [key, flight] of this.flights) if (flight.sent >= from) this.flights.delete(key);
     for (const [sender, receiver, number, label, hue, fate, ...points] of reel.flights) {
+      /** @type {Flight["path"]} */
       const path = points.flatMap((at, place) => place % 2 ? [] : [[at, points[place + 1] / 100]]);
-      const key = `${sender} ${receiver} ${number}`, ended = fate === 2 ? Infinity : path.at(-1)[0];
+      const key = `${sender} ${receiver} ${number}`;
+      const ended = fate === fates.held ? Infinity : path[path.length - 1][0];
       this.flights.set(key, {
         key, sender, receiver, number, hue, path, ended,
-        sent: path[0][0], label: reel.labels[label], isLost: fate === 1,
+        sent: path[0][0], label: reel.labels[label], isLost: fate === fates.lost,
       });
     }
     this.stretch();
@@ -62,15 +91,17 @@ class Tape {
     const times = [...new Set([0, this.end, ...said, ...legs.flatMap(([since, until]) => [since, until])])]
       .filter(at => at <= this.end).sort((one, other) => one - other);
     const places = new Map(times.map((at, place) => [at, place]));
+    /** @param {Ticks} at */
+    const placeOf = at => places.get(at) ?? times.length - 1;
     const spans = times.slice(1).map((at, place) => 1000 * (at - times[place]) / this.pace);
     for (const [since, until, length] of legs) {
-      for (let place = places.get(since); place < spans.length && times[place] < until; place++)
+      for (let place = placeOf(since); place < spans.length && times[place] < until; place++)
         spans[place] = Math.max(spans[place], length * (times[place + 1] - times[place]) / (until - since));
     }
     this.lines.slice(0, -1).forEach(([at, text], line) => {
       // Moves that were made in one pause are a tick apart, and the reader knows them.
       if (said[line + 1] - at <= 1) return;
-      const [first, last] = [places.get(at), places.get(said[line + 1])];
+      const [first, last] = [placeOf(at), placeOf(said[line + 1])];
       // The introduction stays on the screen under the next sentence, so it holds nothing up.
       const factor = (line ? readingTime(text) : flightTime)
         / spans.slice(first, last).reduce((sum, span) => sum + span, 0);
@@ -81,25 +112,39 @@ class Tape {
     this.length = shown;
   }
 
+  /** @param {Ticks} time */
   toShown(time) { return interpolate(this.scale, time, 0, 1); }
 
+  /** @param {number} shown */
   toRun(shown) { return interpolate(this.scale, shown, 1, 0); }
 
-  track(machine, kind) { return this.tracks[4 * machine + tracks[kind]] ?? []; }
+  /**
+   * @template {keyof TrackValues} Kind
+   * @param {Machine} machine @param {Kind} kind
+   * @returns {[at: Ticks, value: TrackValues[Kind]][]}
+   */
+  track(machine, kind) { return this.tracks[tracksPerMachine * machine + tracks[kind]] ?? []; }
 
+  /**
+   * @template {keyof TrackValues} Kind
+   * @param {Machine} machine @param {Kind} kind @param {Ticks} time
+   */
   valueAt(machine, kind, time) {
     const track = this.track(machine, kind);
     return track[lastAtOrBefore(track, time)]?.[1];
   }
 
   // The sentence before the latest, and the latest.
+  /** @param {Ticks} time */
   linesAt(time) {
     const at = lastAtOrBefore(this.lines, time);
     return [this.lines[at - 1]?.[1] ?? "", this.lines[at]?.[1] ?? ""];
   }
 
+  /** @param {Ticks} time */
   underWay(time) { return [...this.flights.values()].filter(({ sent, ended }) => sent <= time && time < ended); }
 
+  /** @param {Flight} flight @param {Ticks} time */
   isHeld({ path, ended }, time) {
     // After the first point, holds and releases take turns.
     return time < ended && lastAtOrBefore(path, time) % 2 === 1;
@@ -114,7 +159,8 @@ class Tape {
 }
 
 // A script as text, as Parts/Stages/StageScript.cs reads it.
-function writeScript({ seed, without, moves }, until) {
+/** @param {Script} script @param {Ticks} [until] */
+export function writeScript({ seed, without, moves }, until) {
   const end = until === undefined ? ""
     : ` until ${(Math.ceil(until) / ticksPerMs / 1000).toFixed(7).replace(/\.?0+$/, "")}s`;
   const rule = without ? [`without ${without}`] : [];
@@ -122,15 +168,22 @@ function writeScript({ seed, without, moves }, until) {
 }
 
 // The script in a link; null unless the stage knows its rule and each of its moves.
-function readScript(text, { machines, buttons, rules }) {
+/** @param {string} text @param {StageData} data @returns {Script | null} */
+export function readScript(text, { machines, buttons, rules }) {
   const [head, ...parts] = text.split("; "), seed = /^seed (\d{1,18})( until [\d.]+s)?$/.exec(head)?.[1];
   const without = rules.find(([name]) => parts[0] === `without ${name}`)?.[0] ?? "";
   const fault =
     /^(?:(?:crash|restart|isolate|reconnect) (\S+)|(?:cut|mend) (\S+) (\S+)|(?:lose|hold|release) message \d{1,9} from (\S+) to (\S+))$/;
+  /** @param {string} move */
   const isKnown = move => buttons.some(button => button.join(" ") === move)
     || fault.exec(move)?.slice(1).every(name => !name || machines.includes(name));
-  const moves = parts.slice(without ? 1 : 0).map(part => /^(\d{1,11}(?:\.\d{1,4})?)ms (.+)$/.exec(part));
-  if (!seed || !moves.every(move => move && isKnown(move[2]))) return null;
-  const timed = moves.map(([, at, move]) => [Math.round(at * ticksPerMs), move]);
-  return { seed, without, moves: timed.sort((one, other) => one[0] - other[0]) };
+  if (!seed) return null;
+  /** @type {Move[]} */
+  const moves = [];
+  for (const part of parts.slice(without ? 1 : 0)) {
+    const [, at, move] = /^(\d{1,11}(?:\.\d{1,4})?)ms (.+)$/.exec(part) ?? [];
+    if (!move || !isKnown(move)) return null;
+    moves.push([Math.round(Number(at) * ticksPerMs), move]);
+  }
+  return { seed, without, moves: moves.sort((one, other) => one[0] - other[0]) };
 }

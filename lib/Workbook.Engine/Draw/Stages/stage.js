@@ -1,16 +1,37 @@
+import { Challenges } from "./stage-challenges.js";
+import { Controls } from "./stage-controls.js";
+import { isSameMove, Picture } from "./stage-picture.js";
+import { readScript, Tape, writeScript } from "./stage-tape.js";
+import { openChannel } from "../channel.js";
+/** @import { Flight, Machine, Move, Script, StageData, Ticks, TrackValues } from "./stage-data.js" */
+
 // The player. It plays a tape, and turns each move of its reader into a new script, which it sends
 // through its channel (../channel.js). While nobody answers there, only the recording plays.
-const prefetchTime = 3000, restAfter = 12000;
+const prefetchTime = 3000;
+const restAfter = 12000;
 
-class Stage {
+export class Stage {
   goOn = ["Go on", () => this.play(true)];
   again = ["Try again", () => this.startOver()];
   turn = 0;
+  /** @type {Script} */
+  script;
+  // The tape comes from the channel, and not from the page.
+  isLive = false;
+  isPlaying = false;
+  now = 0;
+  // The time of the last press on Play or Pause.
+  resumed = 0;
+  // Cues up to this time don't wait for the reader.
+  allowed = 0;
 
+  /** @param {HTMLElement} root @param {StageData} data */
   constructor(root, data) {
+    this.root = root;
+    this.data = data;
     // The type of a cell's class looks like "Submission#3+Mine@5f0c…" (StageName.cs).
-    const type = data.type.replace(/^Submission#\d+\+|@.*/g, "").replaceAll("+", ".");
-    Object.assign(this, { root, data, type, name: type.split(".").at(-1) });
+    this.type = data.type.replace(/^Submission#\d+\+|@.*/g, "").replaceAll("+", ".");
+    this.name = this.type.split(".").at(-1);
     this.channel = openChannel(root, data.type.includes("@"));
     this.address = `#stage-${this.name}:`;
     this.isStill = matchMedia("(prefers-reduced-motion: reduce)").matches;
@@ -44,8 +65,13 @@ class Stage {
 
   get waitsForCue() { return this.now >= this.cue?.[0] - 1; }
 
+  /**
+   * @template {keyof TrackValues} Kind
+   * @param {Machine} machine @param {Kind} kind
+   */
   valueOf(machine, kind) { return this.tape.valueAt(machine, kind, this.now); }
 
+  /** @param {Ticks} time @returns {Script} */
   scriptUntil(time) {
     const script = this.pending?.script ?? this.script;
     return { ...script, moves: script.moves.filter(([at]) => at <= time).map(([at, move]) => [at, move]) };
@@ -91,6 +117,7 @@ class Stage {
   switchOff(rule) { this.begin({ ...this.script, without: rule }); }
 
   // Starts a live run from its beginning. At the time `handOver`, it pauses for the reader.
+  /** @param {Script} script */
   async begin(script, handOver = null) {
     if (!await this.ask(script, 0, 0)) return;
     this.handOver = handOver;
@@ -118,6 +145,7 @@ class Stage {
     if (this.canLive && this.notice === notice) this.move(move);
   }
 
+  /** @param {Move} cue */
   obey([at]) {
     // The reader has begun to touch things, so .NET loads while the recording goes on.
     if (this.canLive && !this.isLive && !this.isWarm && !navigator.connection?.saveData) {
@@ -136,6 +164,7 @@ class Stage {
   question(script, time) { return `${this.data.type}\n${time}\n${writeScript(script, script.until)}`; }
 
   // Replaces the run from the time `from` on, and goes to the time `at`. Says whether that worked.
+  /** @param {Script} script @param {Ticks} from @param {Ticks} at */
   async ask(script, from, at, move = "") {
     const pending = this.pending = { script, from, at, move, download: null }, before = this.now;
     this.notice = this.chosen = null;
@@ -215,7 +244,7 @@ class Stage {
   animate() {
     const isOver = this.now >= this.tape.end && (this.tape.isOver || !this.isLive);
     if (this.frame || !this.isRunning || !this.isSeen || this.pending || this.waitsForCue || isOver) return;
-    const before = document.timeline.currentTime;
+    const before = Number(document.timeline.currentTime);
     this.frame = requestAnimationFrame(time => {
       this.frame = 0;
       if (!this.isRunning || this.pending) return;
@@ -263,6 +292,7 @@ class Stage {
     else this.seek(Math.max(0, ...times.filter(at => at < this.now)));
   }
 
+  /** @param {Flight} flight */
   nameOf({ number, sender, receiver }) {
     return `message ${number} from ${this.data.machines[sender]} to ${this.data.machines[receiver]}`;
   }
@@ -272,6 +302,7 @@ class Stage {
       .map(verb => `${verb} ${this.nameOf(flight)}`);
   }
 
+  /** @param {Flight} flight */
   choose(flight) {
     if (this.pending || this.broken || flight.ended <= this.now) return;
     this.chosen = flight;
@@ -342,10 +373,10 @@ class Stage {
   }
 }
 
-function openStages() {
+export function openStages() {
   if (document.readyState === "loading") return addEventListener("DOMContentLoaded", openStages);
   for (const data of document.querySelectorAll(".wb-stage > script")) {
     const root = data.parentElement;
-    root.stage = new Stage(root, JSON.parse(data.textContent));
+    Object.assign(root, { stage: new Stage(root, JSON.parse(data.textContent)) });
   }
 }

@@ -1,6 +1,9 @@
+import { cellText } from "./cell-text.js";
+import { element } from "./element.js";
+
 // Shows a cell's errors: marks on its lines, and messages below it, each with a button that leads
 // to its line.
-const cellProblems = (function cellProblems() {
+export const cellProblems = (function cellProblems() {
   const most = 3;
 
   // Makes the code a text field.
@@ -29,7 +32,7 @@ const cellProblems = (function cellProblems() {
   function link(cell, line, words) {
     const button = element("button", { type: "button" }, words), code = cellText.code(cell);
     button.addEventListener("click", () => {
-      for (let fold = code; fold = fold.parentElement.closest("details");) fold.open = true;
+      for (let fold = code.closest("details"); fold; fold = fold.parentElement.closest("details")) fold.open = true;
       cellText.unfold(cell);
       open(cell);
       code.focus({ preventScroll: true });

@@ -1,8 +1,14 @@
+import { keptCode } from "./code-store.js";
+import { element } from "./element.js";
+import { progress } from "./progress-store.js";
+
 // The reader's version of this page's cells. It is edited in place, saved in this browser, and can
 // be reset.
-const cellText = (function cellText() {
-  const cells = [...document.querySelectorAll("section.cell")].map(cell => ({ cell, id: cell.id, code: cell.querySelector(".code-box code") }));
-  for (const each of cells) Object.assign(each, { nodes: [...each.code.childNodes].map(node => node.cloneNode(true)), text: each.code.textContent });
+export const cellText = (function cellText() {
+  const cells = [...document.querySelectorAll("section.cell")].map(cell => {
+    const code = cell.querySelector(".code-box code");
+    return { cell, code, nodes: [...code.childNodes].map(node => node.cloneNode(true)), text: code.textContent };
+  });
   const of = new Map(cells.map(each => [each.cell, each]));
 
   const isChanged = cell => of.get(cell).code.textContent.trimEnd() !== of.get(cell).text.trimEnd();
@@ -20,16 +26,17 @@ const cellText = (function cellText() {
     range.setStart(...place(code, start));
     range.setEnd(...place(code, old.length - end));
     const node = range.startContainer, piece = text.slice(start, text.length - end);
-    if (node === range.endContainer && node.nodeType === Node.TEXT_NODE) node.replaceData(range.startOffset, range.endOffset - range.startOffset, piece);
+    if (node === range.endContainer && node instanceof Text) node.replaceData(range.startOffset, range.endOffset - range.startOffset, piece);
     else {
       range.deleteContents();
       range.insertNode(document.createTextNode(piece));
     }
   }
 
+  /** @returns {[Node, number]} */
   function place(code, offset) {
     const walker = document.createTreeWalker(code, NodeFilter.SHOW_TEXT);
-    for (let node = walker.nextNode(); node; node = walker.nextNode()) {
+    for (let node = walker.nextNode(); node instanceof Text; node = walker.nextNode()) {
       if (offset <= node.length) return [node, offset];
       offset -= node.length;
     }

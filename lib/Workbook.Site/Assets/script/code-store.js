@@ -1,5 +1,7 @@
+import { keepInBrowser } from "./shared-storage.js";
+
 // The code that the reader has changed, by lecture and cell. The page hears "workbook:code" when a file or another tab changes it.
-const keptCode = (function codeStore() {
+export const keptCode = (function codeStore() {
   const key = "workbook.cells.v1";
   const entries = value => typeof value === "object" && value !== null ? Object.entries(value) : [];
   const cellsOf = code => entries(code).flatMap(([page, cells]) => entries(cells).map(([cell, text]) => [page, cell, text]));

@@ -1,3 +1,5 @@
+import { idIn, isRendered } from "./element.js";
+
 (function contents() {
   const links = new Map([...document.querySelectorAll(".contents a")].map(link => [link.hash.slice(1), link]));
   const headings = [...links.values()].map(link => document.getElementById(idIn(link.hash))).filter(Boolean);

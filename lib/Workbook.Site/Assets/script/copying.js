@@ -1,3 +1,5 @@
+import { cellText } from "./cell-text.js";
+
 (function copying() {
   for (const button of document.querySelectorAll(".copy")) {
     button.hidden = false;

@@ -1,3 +1,5 @@
+import { element, placeTip } from "./element.js";
+
 (function details() {
   // A part of a drawing has its details in a <title>, which browsers show only to a resting mouse. This box shows them to a finger and
   // the keyboard, too. All listeners are on the window, so they also serve drawings that arrive later.
@@ -9,12 +11,14 @@
   let shown, text;
   document.body.append(tip);
 
-  for (const name of ["pointermove", "click"]) addEventListener(name, ({ target, x, y }) => {
+  function point({ target, x, y }) {
     const label = target.closest("svg [data-label]");
     let aim = label?.closest("svg").querySelector(`[data-arrow="${label.dataset.label}"]`) ?? target;
     while (aim && !(aim.matches("svg :not(svg)") && titleOf(aim))) aim = aim.parentElement;
     show(aim, new DOMRect(x, y - 14, 0, 28));
-  });
+  }
+  addEventListener("pointermove", point);
+  addEventListener("click", point);
   for (const name of ["focusout", "pointercancel", "resize"]) addEventListener(name, () => show());
   addEventListener("focusin", ({ target }) => target.matches("svg:focus-visible") && walk(target, 0));
   addEventListener("keydown", event => {

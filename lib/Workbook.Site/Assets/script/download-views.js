@@ -1,7 +1,9 @@
+import { element } from "./element.js";
+
 // Shows downloads to the reader.
 
 // A bar, and the bytes beside it. `show` takes what `downloads.load` tells.
-function downloadMeter() {
+export function downloadMeter() {
   const bar = element("progress", { "aria-label": "Download" }), words = element("span", {});
   return Object.assign(element("span", { class: "download-meter" }, bar, words), {
     show({ share, amount }) {
@@ -13,13 +15,13 @@ function downloadMeter() {
 }
 
 // The button that helps after a failed download.
-function downloadButton(error, retry) {
+export function downloadButton(error, retry) {
   const [text, onclick] = error.offer(retry);
   return Object.assign(element("button", { type: "button", class: "download-again" }, text), { onclick });
 }
 
 // Downloads that have no place of their own in the page are shown at the bottom of the window.
-const downloadNotices = (function downloadNotices() {
+export const downloadNotices = (function downloadNotices() {
   const box = element("div", { class: "download-notices", role: "region", "aria-label": "Downloads" }), rows = new Map(), waiting = new Set();
 
   // Several pictures may load at once. They share one row for progress, and one for a failure.
@@ -46,7 +48,9 @@ const downloadNotices = (function downloadNotices() {
     // the reader decides when to go on. `what` completes "Loading …".
     async insist(what, attempt, onFailure) {
       for (;;) {
-        let meter = null, row = null;
+        let meter = null;
+        /** @type {HTMLElement | null} */
+        let row = null;
         try {
           const result = await attempt(progress => {
             if (!meter) row = show(what, "going", `Loading ${what}…`, meter = downloadMeter());

@@ -1,3 +1,8 @@
+import { cellText } from "./cell-text.js";
+import { downloadButton } from "./download-views.js";
+import { downloads } from "./downloads.js";
+import { element, saveFile } from "./element.js";
+
 (function download() {
   // The notebook that the page offers has the reader's code in it. A page that was opened from a file can't fetch the notebook, so a script brings it.
   const link = document.querySelector(".runs .colophon a[download]"), cells = [...document.querySelectorAll("section.cell")];

@@ -1,10 +1,13 @@
+import { isMissing, siteFolder } from "./element.js";
+import { offline } from "./offline.js";
+
 // Loads every script that a page needs later: .NET, the editor, the search, Plotly, MathJax,
 // pictures and the notebook. From a server, a script is fetched first, so that its bytes can be
 // counted. A page that was opened from a file can only name a script in an element.
 //
 // An address may end in `#` and the file's size in bytes. Each download is tried once at a time,
 // and again by the next call after a failure.
-const downloads = (function downloads() {
+export const downloads = (function downloads() {
   // A download has stalled when no byte has come for this long. A slow line is not a stalled one.
   const patience = 20_000;
   const files = new Map(), watchers = new Set();

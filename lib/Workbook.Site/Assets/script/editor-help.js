@@ -1,6 +1,12 @@
+import { cellText } from "./cell-text.js";
+import { downloadNotices } from "./download-views.js";
+import { editorText } from "./editor-text.js";
+import { element } from "./element.js";
+import { runner } from "./runner.js";
+
 // The compiler's help in the editor (CellHelp.cs): completions, the meaning of a name, and a call's
 // parameters.
-const editorHelp = (function editorHelp() {
+export const editorHelp = (function editorHelp() {
   const mostOffers = 50;
   const list = element("ul", { id: "code-offers", class: "offers", role: "listbox", tabindex: 0, "aria-label": "Suggestions" });
   const about = element("div", { class: "symbol-tip code-tip", role: "status" });
@@ -76,7 +82,7 @@ const editorHelp = (function editorHelp() {
   async function choose(row) {
     const { code, shown } = offers;
     offers.row = (row + shown.length) % shown.length;
-    const item = list.children[offers.row];
+    const item = list.querySelectorAll("li")[offers.row];
     for (const other of list.children) other.ariaSelected = String(other === item);
     list.scrollTop = Math.max(Math.min(list.scrollTop, item.offsetTop - 4), item.offsetTop + item.offsetHeight + 4 - list.clientHeight);
     code.setAttribute("aria-activedescendant", item.id);
@@ -114,7 +120,7 @@ const editorHelp = (function editorHelp() {
   list.addEventListener("mousedown", event => event.preventDefault());
   list.addEventListener("click", ({ target }) => {
     if (target === list) return;
-    offers.row = [...list.children].indexOf(target);
+    offers.row = [...list.children].findIndex(item => item === target);
     take();
   });
 

@@ -1,6 +1,8 @@
+import { cellText } from "./cell-text.js";
+
 // Places and colours in a cell's code. The compiler sees one string, and the browser sees nodes. Colours lie over the text without touching it
 // (CSS.highlights), so undo, screen readers and the keyboards of phones work as always. A browser without highlights shows the text plain.
-const editorText = (function editorText() {
+export const editorText = (function editorText() {
   const painted = new Map();
   const keywords = "abstract as async await base bool break case catch class const continue default do double else enum false finally for foreach get if in init int interface internal is long new not null object out override params private protected public readonly record ref return sealed set static string struct switch this throw true try using var virtual void when while with yield";
   const patterns = {
@@ -47,7 +49,7 @@ const editorText = (function editorText() {
     if (!CSS.highlights) return;
     for (const [highlight, range] of painted.get(code) ?? []) highlight.delete(range);
     const walker = document.createTreeWalker(code, NodeFilter.SHOW_TEXT), nodes = [];
-    for (let start = 0; walker.nextNode(); start += walker.currentNode.length) nodes.push([walker.currentNode, start]);
+    for (let start = 0; walker.nextNode(); start += walker.currentNode.nodeValue.length) nodes.push([walker.currentNode, start]);
     const at = place => {
       const [node, start] = nodes.findLast(([, start]) => start <= place) ?? [code, 0];
       return [node, Math.min(place - start, node.length ?? 0)];

@@ -1,20 +1,27 @@
-function element(name, attributes, ...content) {
+/**
+ * @template {keyof HTMLElementTagNameMap} Name
+ * @param {Name} name
+ */
+export function element(name, attributes, ...content) {
   const made = document.createElement(name);
   for (const [key, value] of Object.entries(attributes)) made.setAttribute(key, value);
   made.append(...content);
   return made;
 }
 
+const pageScript = /** @type {HTMLScriptElement} */ (document.currentScript);
+
 // The address of the site's folder, and those of our scripts that a page loads later.
-const siteFolder = new URL("..", document.currentScript.src).href, ownScripts = document.currentScript.dataset;
+export const siteFolder = new URL("..", pageScript.src).href;
+export const ownScripts = pageScript.dataset;
 
 // Some hosts answer with a page when a script or a picture is missing.
-function isMissing(response) {
+export function isMissing(response) {
   return [404, 410].includes(response.status) || response.ok && /text\/html/.test(response.headers.get("content-type"));
 }
 
 // The id in an address's fragment. A % that starts no valid escape is taken literally.
-function idIn(hash) {
+export function idIn(hash) {
   try {
     return decodeURIComponent(hash.slice(1));
   } catch {
@@ -23,22 +30,22 @@ function idIn(hash) {
 }
 
 // Whether a key is pressed with Ctrl, or with ⌘ on a Mac. There, Ctrl and a letter edit the text.
-function isCommand({ key, ctrlKey, metaKey, altKey, shiftKey }, letter) {
+export function isCommand({ key, ctrlKey, metaKey, altKey, shiftKey }, letter) {
   return (/^(Mac|iP)/.test(navigator.platform) ? metaKey : ctrlKey) && !altKey && !shiftKey && key.toLowerCase() === letter;
 }
 
 // Whether the page shows an element. Safari has checkVisibility only from 17.4 on.
-const isRendered = part => part.checkVisibility?.() ?? part.getClientRects().length > 0;
+export const isRendered = part => part.checkVisibility?.() ?? part.getClientRects().length > 0;
 
 // Puts a tip below a rectangle of the window, or above it if there is no room.
-function placeTip(tip, box) {
+export function placeTip(tip, box) {
   const edge = 8;
   tip.style.left = Math.max(edge, Math.min(box.left, document.documentElement.clientWidth - tip.offsetWidth - edge)) + scrollX + "px";
   const fits = box.bottom + tip.offsetHeight + edge < innerHeight || box.top < tip.offsetHeight + edge;
   tip.style.top = (fits ? box.bottom + 4 : box.top - tip.offsetHeight - 4) + scrollY + "px";
 }
 
-function saveFile(name, text, type) {
+export function saveFile(name, text, type) {
   const href = URL.createObjectURL(new Blob([text], { type }));
   element("a", { href, download: name }).click();
   setTimeout(() => URL.revokeObjectURL(href), 10_000);

@@ -1,3 +1,5 @@
+import { progress } from "./progress-store.js";
+
 (function exercises() {
   // Only the reader can say whether an exercise is done, because the page's own run shows just the
   // starter code.

@@ -1,3 +1,6 @@
+import { element } from "./element.js";
+/* global Plotly */
+
 (function figures() {
   // The page's figures, and those that cells show when the reader runs them.
   let draw = null;
@@ -100,7 +103,8 @@ function drawer() {
     return { ...title, text: isCut ? `${text.slice(0, middle)}<br>${text.slice(middle + 1)}` : text, font: { ...title.font, size: Math.max(12, size(isCut ? middle : text.length)) } };
   }
 
-  function set(target, [name, ...rest], value) {
+  function set(target, path, value) {
+    const [name, ...rest] = path;
     if (rest.length === 0) target[name] = value;
     else set(target[name] = { ...target[name] }, rest, value);
   }

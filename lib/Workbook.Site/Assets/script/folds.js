@@ -1,3 +1,5 @@
+import { idIn } from "./element.js";
+
 (function folded() {
   // A link into something folded opens it.
   const open = () => {
@@ -11,8 +13,9 @@
   document.addEventListener("click", event => {
     const button = event.target.closest(".all-rows");
     if (!button) return;
-    button.previousElementSibling.classList.remove("tall");
-    button.previousElementSibling.focus();
+    const box = /** @type {HTMLElement} */ (button.previousElementSibling);
+    box.classList.remove("tall");
+    box.focus();
     button.remove();
   });
   addEventListener("beforeprint", () => {

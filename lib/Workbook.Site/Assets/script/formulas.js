@@ -1,3 +1,7 @@
+import { downloadNotices } from "./download-views.js";
+import { downloads } from "./downloads.js";
+/* global MathJax */
+
 (function formulas() {
   // Only a page with formulas names MathJax. Until it has loaded, the reader sees their TeX.
   const source = document.querySelector("meta[name=workbook-mathjax]");

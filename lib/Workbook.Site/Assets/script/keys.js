@@ -1,3 +1,6 @@
+import { isCommand } from "./element.js";
+import { keepInBrowser } from "./shared-storage.js";
+
 (function keys() {
   // A single key acts only outside text fields, and the reader can turn such keys off (WCAG 2.1.4).
   const kept = "workbook.keys";

@@ -1,3 +1,7 @@
+import { downloadNotices } from "./download-views.js";
+import { downloads } from "./downloads.js";
+import { isRendered } from "./element.js";
+
 (function later() {
   // Parts that few readers see live in files (SharedParts.cs). Each is loaded shortly before it is
   // seen. A hidden or folded placeholder is never near.

@@ -1,12 +1,12 @@
 // The names under which pages store files for offline use, and the service worker finds them.
 
 // Two courses on one host share the browser's caches, so the name has the site's folder.
-function offlineCacheName(folder) {
+export function offlineCacheName(folder) {
   return `workbook ${folder}`;
 }
 
 // Hosts serve one page under several addresses: with and without ".html", "index" or a query.
-function offlinePageKey(address) {
+export function offlinePageKey(address) {
   const { origin, pathname } = new URL(address);
   return origin + pathname.replace(/\.html$/, "").replace(/\/index$/, "/");
 }

@@ -1,7 +1,10 @@
+import { element, isMissing, ownScripts, siteFolder } from "./element.js";
+import { offlineCacheName, offlinePageKey } from "./offline-names.js";
+
 // Stores each visited page with its files, so that service-worker.js can show it without a network.
 // A page is stored with the list of the files that it names. A file that no stored page names any
 // more is deleted, so the files of an old site go as its pages are visited again.
-const offline = (function offline() {
+export const offline = (function offline() {
   // The pages of `workbook serve` are always new, and must go when the server ends.
   const isServed = document.querySelector("script[src='/_live/live.js']") !== null;
   const isOn = location.protocol !== "file:" && "serviceWorker" in navigator && "caches" in window && !isServed;

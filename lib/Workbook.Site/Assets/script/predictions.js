@@ -1,3 +1,6 @@
+import { idIn } from "./element.js";
+import { progress } from "./progress-store.js";
+
 (function predictions() {
   // The reader picks or writes a guess, and the result is uncovered. One click or key uncovers it
   // without a guess.

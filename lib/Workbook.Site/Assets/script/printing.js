@@ -1,3 +1,5 @@
+import { element, isCommand } from "./element.js";
+
 (function printing() {
   // A browser prints at once, but figures and late pictures come only when they are near. So Ctrl+P
   // first sends a "beforeprint" of its own, whose listeners add their promises to its `detail`.

@@ -1,3 +1,7 @@
+import { keptCode } from "./code-store.js";
+import { saveFile } from "./element.js";
+import { progress } from "./progress-store.js";
+
 (function progressDialog() {
   // The dialog that saves the progress to a file, adds it from a file, or forgets it.
   const dialog = document.getElementById("progress");

@@ -1,6 +1,9 @@
+import { keptCode } from "./code-store.js";
+import { keepInBrowser } from "./shared-storage.js";
+
 // The reader's progress: sections, predictions and exercises. Only this browser keeps it, under one
 // key. Other parts read and change it here.
-const progress = (function progressStore() {
+export const progress = (function progressStore() {
   const key = "workbook.progress.v1";
   const longestText = 20_000;
   const isObject = value => typeof value === "object" && value !== null && !Array.isArray(value);

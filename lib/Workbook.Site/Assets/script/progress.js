@@ -1,3 +1,5 @@
+import { progress } from "./progress-store.js";
+
 (function progressShown() {
   // The rings of the lectures, and the first page's share of the whole course.
   const rings = [...document.querySelectorAll(".state")];

@@ -1,3 +1,8 @@
+import { downloadButton, downloadMeter } from "./download-views.js";
+import { downloads } from "./downloads.js";
+import { element, siteFolder } from "./element.js";
+/* global MiniSearch */
+
 (function search() {
   const button = document.getElementById("find");
   if (!button) return;

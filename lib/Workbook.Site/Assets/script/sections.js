@@ -1,3 +1,6 @@
+import { idIn, isRendered } from "./element.js";
+import { progress } from "./progress-store.js";
+
 (function sections() {
   // A section counts as read when nearly all of it has been in the window. Scrolling past it
   // quickly does not count.
@@ -7,9 +10,9 @@
   const enough = 0.8;
   const links = new Map([...document.querySelectorAll(".contents a")].map(link => [idIn(link.hash), link]));
   const headings = [...article.querySelectorAll(":is(h2, h3)[id]")].filter(heading => !heading.closest(".output, .solution"));
-  const parts = headings.length > 0 ? headings.map(heading => ({ id: heading.id, heading })) : [{ id: "main", heading: article }];
+  const partOf = (id, heading) => ({ id, heading, seen: new Set(), covers: [] });
+  const parts = headings.length > 0 ? headings.map(heading => partOf(heading.id, heading)) : [partOf("main", article)];
   const isBefore = (one, other) => Boolean(one.compareDocumentPosition(other) & Node.DOCUMENT_POSITION_FOLLOWING);
-  for (const part of parts) Object.assign(part, { seen: new Set(), covers: [] });
   for (const cover of article.querySelectorAll(":scope > .covered")) parts.findLast(part => isBefore(part.heading, cover))?.covers.push(cover);
   const isKept = id => progress.read().lectures[progress.page]?.sections.includes(id) ?? false;
 

@@ -1,6 +1,10 @@
+import { offlineCacheName, offlinePageKey } from "./offline-names.js";
+
 // Shows the pages that offline.js has stored when the site can't be reached. A page always comes
 // from the network if that answers, so no reader stays on an old site.
-const folder = registration.scope, cacheName = offlineCacheName(folder), patience = 8000;
+const folder = registration.scope;
+const cacheName = offlineCacheName(folder);
+const patience = 8000;
 const stored = key => caches.match(key, { cacheName }).catch(() => undefined);
 
 addEventListener("install", () => skipWaiting());

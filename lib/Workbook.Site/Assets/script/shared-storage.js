@@ -1,8 +1,10 @@
+import { element, siteFolder } from "./element.js";
+
 // Writes to localStorage. Firefox gives each file its own, so a page from a file also exchanges its
 // changes with one file that all pages open in a hidden frame (../storage.js). Each item, such as
 // one cell's code or one prediction, has the time of its last change, and the later change wins.
 // Addresses carry nothing, so a link can't plant anything.
-const keepInBrowser = (function sharedStorage() {
+export const keepInBrowser = (function sharedStorage() {
   const words = ["workbook.theme", "workbook.keys"], records = ["workbook.progress.v1", "workbook.cells.v1"];
   const ownKey = "workbook.this-page.v1", framesKey = "workbook.all-pages.v1", patience = 10_000;
   const warning = "This browser does not share your progress and code between the site's files, so “Save to a file” may miss other pages. Run “workbook serve”, and open the address that it prints.";
@@ -101,7 +103,7 @@ const keepInBrowser = (function sharedStorage() {
       localStorage.setItem(ownKey, JSON.stringify(Object.fromEntries(kept.map(([item, value]) => [item, { at: 0, value }]))));
     }
     addEventListener("message", hear);
-    frame = element("iframe", { hidden: "", src: new URL("storage.html", document.currentScript.src) });
+    frame = element("iframe", { hidden: "", src: new URL("assets/storage.html", siteFolder) });
     document.body.append(frame);
     waiting = setTimeout(warn, patience, true);
   }

@@ -1,3 +1,6 @@
+import { progress } from "./progress-store.js";
+import { runner } from "./runner.js";
+
 // Connects the library's stages to the page: .NET for their runs, and storage for their challenges.
 if (runner.isPossible) {
   window.workbookPage = {

@@ -1,3 +1,5 @@
+import { keepInBrowser } from "./shared-storage.js";
+
 (function theme() {
   const root = document.documentElement;
   const group = document.getElementById("theme");

@@ -5,10 +5,14 @@ namespace Workbook.Parts;
 
 /// <summary>
 /// Records what a page draws of a run: the machines' looks, cut cables, and messages. The page's
-/// side of this format is <c>Draw/Stages/stage-tape.js</c>.
+/// side of this format is <c>Draw/Stages/stage-data.d.ts</c>.
 /// </summary>
 internal sealed class StageRecording
 {
+    // Draw/Stages/stage-tape.js has the same numbers.
+    private const int LookTrack = 0, CountdownTrack = 1, RequestsTrack = 2, CutsTrack = 3, TracksPerMachine = 4;
+    private const int Arrives = 0, Lost = 1, Held = 2;
+
     private readonly List<StageFlight> _flights = [];
     private readonly List<StageFlight> _underWay = [];
     private readonly List<(TimeSpan At, int Track, string Json)> _changes = [];
@@ -108,7 +112,7 @@ internal sealed class StageRecording
         flight.Delivery.Number,
         labels.IndexOf(flight.Label),
         Simulation.View.ColourOf(flight.Delivery.Message).Hue ?? -1,
-        flight.IsLost ? 1 : flight.IsHeld ? 2 : 0,
+        flight.IsLost ? Lost : flight.IsHeld ? Held : Arrives,
         .. flight.Path.SelectMany(point => new object[] { Run.OnClock(point.At), point.Percent }),
     ];
 
@@ -154,19 +158,22 @@ internal sealed class StageRecording
     {
         var machine = Machines[place];
         var look = machine.Process is { } process ? Stage.Look(process) : null;
-        Note(0, look is null ? null : (look.Status, (int)look.Emphasis, look.Hue, look.Rows.Select(
+        Note(LookTrack, look is null ? null : (look.Status, (int)look.Emphasis, look.Hue, look.Rows.Select(
             row => (row.Name, row.Chips.Select(chip => (chip.Text, chip.Hue ?? -1, chip.IsTentative))))));
-        Note(1, look?.Countdown is var (since, length) ? (Run.OnClock(since), length) : null);
+        Note(CountdownTrack, look?.Countdown is var (since, length) ? (Run.OnClock(since), length) : null);
         var last = Run.Answered.GetValueOrDefault(machine.Id);
-        Note(2, (
+        Note(RequestsTrack, (
             Run.Open.Where(open => open.Operation.Client == machine.Id).Select(open => open.Operation.Name),
             last is { Answer: [_, ..] } ? $"{last.Operation.Name}: {last.Answer}" : ""));
         if (withCables)
-            Note(3, Machines.Select(other => other != machine && !Simulation.Network.Connects(machine.Id, other.Id)));
+        {
+            Note(CutsTrack,
+                Machines.Select(other => other != machine && !Simulation.Network.Connects(machine.Id, other.Id)));
+        }
 
         void Note(int kind, object? value)
         {
-            var (track, json) = (4 * place + kind, StageJson.Of(value).Text);
+            var (track, json) = (TracksPerMachine * place + kind, StageJson.Of(value).Text);
             if (_latest.GetValueOrDefault(track) != json) _changes.Add((Run.Now, track, _latest[track] = json));
         }
     }

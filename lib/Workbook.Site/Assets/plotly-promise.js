@@ -1,0 +1,15 @@
+/* global downloads, downloadNotices -- the page's script has declared them when the page has loaded */
+
+// Plotly.js is large, and keeps a browser busy for most of a second. So it loads after the page, and
+// only for a nearby figure or for printing. All drawing code waits for this promise, including a
+// cell's own HTML. After a failed download, the promise waits for the reader to try again.
+(function () {
+  const { address, integrity } = document.currentScript.dataset;
+  let plotly;
+  const load = async () => {
+    if (document.readyState !== "complete") await new Promise(done => addEventListener("load", done));
+    const attempt = tell => downloads.load([address], tell, integrity);
+    await downloadNotices.insist("the figures", attempt, () => document.body.classList.add("without-plotly"));
+  };
+  Object.defineProperty(window, "workbookPlotly", { get: () => plotly ??= load(), set() { } });
+})();

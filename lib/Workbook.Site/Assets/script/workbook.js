@@ -1,0 +1,27 @@
+// The script of every page. Its parts run in this order, each after the files that it imports.
+import "./offline.js";
+import "./stages.js";
+import "./theme-switch.js";
+import "./sidebar.js";
+import "./contents.js";
+import "./copying.js";
+import "./scrolling.js";
+import "./predictions.js";
+import "./folds.js";
+import "./figures.js";
+import "./formulas.js";
+import "./later.js";
+import "./search.js";
+import "./keys.js";
+import "./symbols.js";
+import "./details.js";
+import "./listing.js";
+import "./exercises.js";
+import "./running.js";
+import "./knobs.js";
+import "./download.js";
+import "./sections.js";
+import "./progress.js";
+import "./progress-file.js";
+import "./printing.js";
+import "./started.js";
