@@ -1,0 +1,86 @@
+// What the scripts find on a page, beyond TypeScript's own description of a browser.
+
+interface Window {
+  /** The site offers this to the library's outputs: stages.js writes it, and channel.js reads it. */
+  workbookPage?: {
+    ask(topic: string, question: string, tell: (wait: any) => void): Promise<string>;
+    remembers(key: string): boolean;
+    remember(key: string): void;
+    watch(listener: () => void): void;
+  };
+  /** StageHtml.cs sets it. */
+  workbookStages?: () => void;
+  /** covers.js sets it. */
+  workbookCovers: Record<"open" | "close" | "tell" | "untell", (cell: string) => void> & {
+    isOpen(cell: string): boolean;
+    showAll(isOn: boolean): void;
+  };
+  /** Each part of a pack calls it (PagePack.cs). */
+  workbookFiles: (pack: string, part: number, text: string) => void;
+  /** It is fulfilled when plotly.js has loaded. */
+  workbookPlotly?: Promise<unknown>;
+}
+
+// A file that can't import these names declares them for ESLint in a `global` comment.
+declare const downloads: typeof import("../../lib/Workbook.Site/Assets/script/downloads.js").downloads;
+declare const downloadNotices: typeof import("../../lib/Workbook.Site/Assets/script/download-views.js").downloadNotices;
+declare const newRunWorker: typeof import("../../lib/Workbook.Site/Assets/script/run-worker.js").newRunWorker;
+
+// Libraries that a page loads when it needs them.
+declare var Plotly: any, MathJax: any, MiniSearch: any;
+
+interface WindowEventMap {
+  /** A cell has shown these elements. */
+  "workbook:output": CustomEvent<PageElement[]>;
+}
+
+interface HTMLElementEventMap {
+  /** A cell's run has ended after so many seconds; null if it was stopped. */
+  "workbook:ran": CustomEvent<number | null>;
+}
+
+/** Before Ctrl+P prints, printing.js sends a "beforeprint" of its own, and waits for these promises. */
+declare function addEventListener(
+  name: "beforeprint", listener: (event: Event & { detail?: Promise<unknown>[] }) => unknown): void;
+
+// Only some browsers have these, so the scripts test for them.
+interface Navigator { connection?: { saveData: boolean } }
+interface Uint8ArrayConstructor { fromBase64?(text: string): Uint8Array<ArrayBuffer> }
+declare namespace WebAssembly { var Exception: unknown }
+
+// TypeScript can't tell the kind of element from a selector such as ".copy". Instead of a cast at
+// each call, the result has the members of all kinds that we use. A misspelt member is still found.
+type PageElement = HTMLElement
+  & Pick<HTMLAnchorElement, "hash" | "href">
+  & Pick<HTMLDialogElement, "close" | "open" | "showModal">
+  & Pick<HTMLInputElement, "checked" | "type" | "value">
+  & Pick<HTMLMetaElement, "content">
+  & Pick<HTMLScriptElement, "async">
+  & Pick<HTMLTableRowElement, "cells">
+  & Pick<SVGElement, "ownerSVGElement">;
+
+interface ParentNode {
+  querySelector<Selector extends string>(selector: Selector): Found<Selector>;
+  querySelectorAll<Selector extends string>(selector: Selector): NodeListOf<Found<Selector>>;
+}
+interface Element { closest<Selector extends string>(selector: Selector): Found<Selector> }
+interface Document { getElementById(id: string): PageElement }
+type Found<Selector> = Selector extends keyof HTMLElementTagNameMap ? HTMLElementTagNameMap[Selector] : PageElement;
+
+// The same goes for the target of an event.
+type Listener<Event> = (event: Event & { target: PageElement }) => unknown;
+type Listening = boolean | AddEventListenerOptions;
+interface Document {
+  addEventListener<Name extends keyof DocumentEventMap>(
+    name: Name, listener: Listener<DocumentEventMap[Name]>, options?: Listening): void;
+}
+interface HTMLElement {
+  addEventListener<Name extends keyof HTMLElementEventMap>(
+    name: Name, listener: Listener<HTMLElementEventMap[Name]>, options?: Listening): void;
+}
+interface HTMLDialogElement {
+  addEventListener<Name extends keyof HTMLElementEventMap>(
+    name: Name, listener: Listener<HTMLElementEventMap[Name]>, options?: Listening): void;
+}
+declare function addEventListener<Name extends keyof WindowEventMap>(
+  name: Name, listener: Listener<WindowEventMap[Name]>, options?: Listening): void;

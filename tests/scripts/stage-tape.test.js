@@ -1,0 +1,195 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import {
+  interpolate, readScript, Tape, ticksPerMs, writeScript,
+} from "../../lib/Workbook.Engine/Draw/Stages/stage-tape.js";
+
+const ms = count => count * ticksPerMs;
+
+// The numbers that StageRecording.cs writes.
+const [arrives, lost, held] = [0, 1, 2];
+const [routine, labelled] = [0, 1];
+
+const reel = parts => ({
+  from: 0, end: ms(1000), isOver: 0, broken: null, death: null, lines: [], met: [], stopped: [],
+  values: [], changes: [], labels: ["", "vote?"], flights: [], ...parts,
+});
+
+// At this pace, the reader's clock keeps up with the run's while nothing happens.
+const tape = parts => new Tape(ms(1000), reel(parts));
+
+// A message from machine 0 to machine 1. Each point is milliseconds, and a percentage of the way.
+const message = (number, label, fate, ...points) =>
+  [0, 1, number, label, -1, fate, ...points.flatMap(([at, percent]) => [ms(at), percent])];
+
+const assertNear = (actual, expected) => assert.ok(Math.abs(actual - expected) < 1e-3, `${actual} is not ${expected}`);
+
+test("Interpolation follows straight lines in both directions, and stops at the ends", () => {
+  const points = [[0, 0], [10, 100], [20, 110]];
+
+  assert.deepEqual([-5, 5, 10, 15, 99].map(value => interpolate(points, value, 0, 1)), [0, 50, 100, 105, 110]);
+  assert.equal(interpolate(points, 105, 1, 0), 15);
+});
+
+test("A quiet run plays at the stage's pace", () => {
+  assert.equal(new Tape(ms(250), reel({})).length, 4000);
+});
+
+test("Only a labelled message slows the run down", () => {
+  const flying = label => tape({ flights: [message(1, label, arrives, [100, 0], [101, 100])] });
+
+  assertNear(flying(routine).length, 1000);
+  assertNear(flying(labelled).toShown(ms(100)), 100);
+  assertNear(flying(labelled).toShown(ms(101)), 100 + 1100);
+});
+
+test("Messages that travel together share their time", () => {
+  const flights = [1, 2, 3].map(number => message(number, labelled, arrives, [100, 0], [101, 100]));
+
+  assertNear(tape({ flights }).length, 999 + 1100);
+});
+
+test("A message that the reel's end overtakes gets the time for its part of the way", () => {
+  assertNear(tape({ flights: [message(1, labelled, arrives, [999, 0], [1001, 100])] }).length, 999 + 1100 / 2);
+});
+
+test("A sentence stays long enough to be read, but for four seconds at most", () => {
+  const run = tape({ lines: [[0, "x".repeat(500)], [ms(1), "x".repeat(50)], [ms(2), "x".repeat(500)], [ms(3), "end"]] });
+
+  assertNear(run.toShown(ms(1)), 1100);
+  assertNear(run.toShown(ms(2)) - run.toShown(ms(1)), 50 * 32);
+  assertNear(run.toShown(ms(3)) - run.toShown(ms(2)), 4000);
+});
+
+test("The sentences of moves that were made in one pause hold nothing up", () => {
+  assertNear(tape({ lines: [[ms(5), "s1 crashes."], [ms(5) + 1, "s2 crashes."]] }).length, 1000);
+});
+
+test("Each clock can be found from the other", () => {
+  const run = tape({
+    lines: [[0, "Start."], [ms(100), "s1 asks."], [ms(102), "s2 votes."]],
+    flights: [message(1, labelled, arrives, [100, 0], [102, 100])],
+  });
+
+  for (const time of [0, 50, 100, 101.5, 102, 1000].map(ms)) assertNear(run.toRun(run.toShown(time)), time);
+});
+
+test("Each machine has its own track of each kind, and a value lasts until the next", () => {
+  const run = tape({
+    values: [["follower", 0, -1, []], null, [0, ms(150)], [["put"], ""], [1, 0]],
+    changes: [[0, 4, 0], [0, 5, 2], [0, 6, 3], [0, 7, 4], [ms(10), 4, 1]],
+  });
+
+  assert.deepEqual(
+    ["look", "countdown", "requests", "cuts"].map(kind => run.valueAt(1, kind, ms(10) - 1)),
+    [["follower", 0, -1, []], [0, ms(150)], [["put"], ""], [1, 0]]);
+  assert.equal(run.valueAt(1, "look", ms(10)), null);
+  assert.equal(run.valueAt(0, "look", ms(10)), undefined);
+});
+
+test("The latest two sentences are shown", () => {
+  const run = tape({ lines: [[ms(1), "one"], [ms(2), "two"]] });
+
+  assert.deepEqual([0, 1, 9].map(at => run.linesAt(ms(at))), [["", ""], ["", "one"], ["one", "two"]]);
+});
+
+test("A message is under way until it arrives or is lost, and a held one never ends", () => {
+  const run = tape({ flights: [
+    message(1, labelled, arrives, [10, 0], [20, 100]),
+    message(2, labelled, lost, [10, 0], [15, 50]),
+    message(3, labelled, held, [10, 0], [12, 20]),
+  ] });
+  const numbersAt = at => run.underWay(ms(at)).map(flight => flight.number);
+
+  assert.deepEqual([9, 10, 15, 20].map(numbersAt), [[], [1, 2, 3], [1, 3], [3]]);
+  assert.deepEqual([...run.flights.values()].map(flight => flight.isLost), [false, true, false]);
+  assert.ok(run.isHeld(run.flights.get("0 1 3"), ms(999)));
+});
+
+test("A message is held only between its hold and its release", () => {
+  const run = tape({ flights: [message(1, labelled, arrives, [10, 0], [12, 20], [50, 20], [58, 100])] });
+
+  assert.deepEqual(
+    [11, 12, 49, 50, 58].map(at => run.isHeld(run.flights.get("0 1 1"), ms(at))), [false, true, true, false, false]);
+});
+
+test("Stepping stops at sentences and labelled messages, and never after the end", () => {
+  const run = tape({
+    lines: [[ms(30), "s1 leads."]],
+    flights: [
+      message(1, labelled, arrives, [10, 0], [20, 100]),
+      message(2, routine, arrives, [40, 0], [50, 100]),
+      message(3, labelled, held, [60, 0], [61, 10]),
+      message(4, labelled, arrives, [999, 0], [1009, 100]),
+    ],
+  });
+
+  assert.deepEqual(run.steps(), [0, 10, 20, 30, 999].map(ms));
+});
+
+test("A new reel keeps the past, and replaces everything from its first moment on", () => {
+  const run = tape({
+    broken: ["Nobody leads.", "there is a leader"],
+    lines: [[ms(10), "past"], [ms(50), "old future"]],
+    values: [[0, 0], [0, 1]],
+    changes: [[0, 3, 0], [ms(50), 3, 1]],
+    flights: [
+      message(1, labelled, arrives, [10, 0], [20, 100]),
+      message(2, labelled, arrives, [45, 0], [55, 100]),
+      message(3, labelled, arrives, [50, 0], [60, 100]),
+    ],
+  });
+
+  run.splice(reel({
+    from: ms(50), end: ms(2000), lines: [[ms(60), "new future"]], labels: ["append"],
+    flights: [message(2, 0, lost, [45, 0], [50, 50])],
+  }));
+
+  assert.deepEqual(run.linesAt(ms(100)), ["past", "new future"]);
+  assert.deepEqual(run.valueAt(0, "cuts", ms(100)), [0, 0]);
+  assert.deepEqual(
+    [...run.flights.values()].map(({ number, label, isLost }) => [number, label, isLost]),
+    [[1, "vote?", false], [2, "append", true]]);
+  assert.deepEqual([run.end, run.broken], [ms(2000), null]);
+});
+
+const stage = { machines: ["s1", "s2", "c1"], buttons: [["c1", "put x"]], rules: [["OneVote", "two leaders"]] };
+
+test("A script is written as StageScript.cs reads it", () => {
+  const script = { seed: "7", without: "OneVote", moves: [[1, "crash s1", "Crash s1."], [ms(250), "c1 put x"]] };
+
+  assert.equal(writeScript(script, ms(1500)), "seed 7 until 1.5s; without OneVote; 0.0001ms crash s1; 250ms c1 put x");
+});
+
+test("A script's end keeps its whole seconds, and is rounded up to a tick", () => {
+  const endOf = until => writeScript({ seed: "7", without: "", moves: [] }, until);
+
+  assert.deepEqual(
+    [undefined, 0, 0.2, ms(100_000)].map(endOf),
+    ["seed 7", "seed 7 until 0s", "seed 7 until 0.0000001s", "seed 7 until 100s"]);
+});
+
+test("A link gives back the seed, the rule, and each move at its tick", () => {
+  const moves = ["crash s1", "restart s1", "isolate s2", "reconnect s2", "cut s1 s2", "mend s2 s1", "c1 put x",
+    ...["lose", "hold", "release"].map(verb => `${verb} message 12 from s1 to c1`)];
+  const script = {
+    seed: "123456789012345678", without: "OneVote", moves: moves.map((move, place) => [1 + 1_234_567 * place, move]),
+  };
+
+  assert.deepEqual(readScript(writeScript(script, ms(2000)), stage), script);
+});
+
+test("The moves of a link are put in the order of their times", () => {
+  assert.deepEqual(
+    readScript("seed 1; 10ms restart s1; 9ms crash s1", stage).moves, [[ms(9), "crash s1"], [ms(10), "restart s1"]]);
+});
+
+test("A link with anything that the stage does not know is refused", () => {
+  const texts = [
+    "", "seed x", "seed 1234567890123456789", "seed 1; without Nothing", "seed 1; crash s1", "seed 1; -1ms crash s1",
+    "seed 1; 1ms crash s9", "seed 1; 1ms cut s1 s9", "seed 1; 1ms s1 put x", "seed 1; 1ms crash s1 <b>now</b>",
+    "seed 1; 1ms crash s1\n2ms crash s2", "seed 1; 1ms crash s1; ",
+  ];
+
+  for (const text of texts) assert.equal(readScript(text, stage), null, text);
+});
