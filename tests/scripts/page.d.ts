@@ -48,6 +48,9 @@ interface Navigator { connection?: { saveData: boolean } }
 interface Uint8ArrayConstructor { fromBase64?(text: string): Uint8Array<ArrayBuffer> }
 declare namespace WebAssembly { var Exception: unknown }
 
+// TypeScript takes a pair that a function returns for a list of any length.
+interface MapConstructor { new (pairs: Iterable<unknown[]>): Map<any, any> }
+
 // TypeScript can't tell the kind of element from a selector such as ".copy". Instead of a cast at
 // each call, the result has the members of all kinds that we use. A misspelt member is still found.
 type PageElement = HTMLElement

@@ -135,7 +135,6 @@ export class ReplayRun {
   empty() { return { step: -1, fields: this.nodes.map(() => new Map()), down: this.nodes.map(() => -1), verdicts: new Map(), cuts: [] }; }
 
   copy(state) {
-    /** @returns {[string, object]} */
     const slot = ([name, { value, before, since }]) => [name, { value: value.kind === kindOfView.log ? { ...value, cells: value.cells.slice() } : value, before, since }];
     return {
       step: state.step, fields: state.fields.map(own => new Map([...own].map(slot))),
