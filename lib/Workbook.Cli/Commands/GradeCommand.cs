@@ -1,6 +1,6 @@
 using System.CommandLine;
 using System.CommandLine.Parsing;
-using Workbook.Site.Grading;
+using Workbook.Cli.Grading;
 using Workbook.Site.Notebooks;
 using Workbook.Site.Running;
 
@@ -129,7 +129,7 @@ internal sealed class GradeCommand
         var parts = GradedLabs.Parts(lab, parsed.GetValue(_parts) ?? [], parsed.GetValue(_with) ?? []);
         var (seeds, runTime, memory) = (parsed.GetValue(_seeds), parsed.GetValue(_runTime), parsed.GetValue(_memory));
         var grader = new Grader(folder, new GradeSettings(lab, parts, seeds, runTime, memory, GradedLabs.Build));
-        var sandbox = await Sandbox.FindAsync(typeof(GradeCommand).Assembly.Location);
+        var sandbox = await Sandbox.FindAsync();
         if (sandbox.WhyNotIsolated is { } why)
         {
             var warning = $"The submissions can't be isolated on this machine ({why})";

@@ -1,5 +1,4 @@
 using System.Text;
-using Workbook.Live;
 using Workbook.Site.Publishing;
 
 namespace Workbook.Cli.Commands;

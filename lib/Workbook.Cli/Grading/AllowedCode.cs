@@ -4,7 +4,7 @@ using Microsoft.CodeAnalysis.CSharp.Syntax;
 using Microsoft.CodeAnalysis.Operations;
 using Workbook.Site.Running.Host;
 
-namespace Workbook.Site.Grading;
+namespace Workbook.Cli.Grading;
 
 /// <summary>
 /// The code that a submission may use: its own, the lab's tools, and the parts of .NET that only

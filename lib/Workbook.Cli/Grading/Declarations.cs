@@ -5,7 +5,7 @@ using Microsoft.CodeAnalysis.CSharp.Syntax;
 using Workbook.Site.Notebooks;
 using Workbook.Site.Running.Host;
 
-namespace Workbook.Site.Grading;
+namespace Workbook.Cli.Grading;
 
 /// <summary>
 /// Takes the lab's classes out of a submission, with the declarations that they mention.

@@ -1,13 +1,13 @@
 using System.Globalization;
 using Workbook.Site.Running;
 
-namespace Workbook.Site.Grading;
+namespace Workbook.Cli.Grading;
 
 /// <summary>A part of a lab.</summary>
 /// <param name="Name">Its name on the command line: <c>2A</c>.</param>
 /// <param name="Tests">The names of its tests, in order.</param>
 /// <param name="Classes">The student's classes that the tests run on.</param>
-public sealed record GradedPart(string Name, IReadOnlyList<string> Tests, IReadOnlyList<string> Classes);
+internal sealed record GradedPart(string Name, IReadOnlyList<string> Tests, IReadOnlyList<string> Classes);
 
 /// <summary>Everything that decides a result, besides the submission.</summary>
 /// <param name="Lab">The lab, 1 to 4.</param>
@@ -16,7 +16,7 @@ public sealed record GradedPart(string Name, IReadOnlyList<string> Tests, IReadO
 /// <param name="RunTime">The processor time that one run of a test may take on average.</param>
 /// <param name="MemoryBytes">The memory that a submission may use.</param>
 /// <param name="Build">Tells the builds of the library apart.</param>
-public sealed record GradeSettings(
+internal sealed record GradeSettings(
     int Lab, IReadOnlyList<GradedPart> Parts, int Seeds, TimeSpan RunTime, long MemoryBytes, Guid Build)
 {
     /// <summary>Enough to start and compile, or to shrink and draw a part's failures.</summary>
@@ -44,7 +44,7 @@ public sealed record GradeSettings(
 /// <summary>One of several equal shares of the submissions.</summary>
 /// <param name="Number">The share's number, from 1.</param>
 /// <param name="Count">The number of shares.</param>
-public sealed record Shard(int Number, int Count)
+internal sealed record Shard(int Number, int Count)
 {
     private const int Most = 10_000;
 

@@ -7,10 +7,9 @@ using Workbook.Parts;
 using Workbook.Raft;
 using Workbook.ShardedKeyValue;
 using Workbook.Sim;
-using Workbook.Site.Grading;
 using Workbook.Site.Notebooks;
 
-namespace Workbook.Cli.Commands;
+namespace Workbook.Cli.Grading;
 
 /// <summary>
 /// The labs as the grader sees them: their parts, and the classes that each part tests.

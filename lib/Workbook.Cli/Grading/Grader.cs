@@ -2,10 +2,10 @@ using System.Security.Cryptography;
 using System.Text;
 using Workbook.Site.Notebooks;
 
-namespace Workbook.Site.Grading;
+namespace Workbook.Cli.Grading;
 
 /// <summary>Grades the submissions in a folder, several at a time.</summary>
-public sealed class Grader
+internal sealed class Grader
 {
     private readonly List<Submission> _submissions;
     private readonly GradeSettings _settings;

@@ -1,6 +1,6 @@
 using System.Text.Json;
 
-namespace Workbook.Site.Grading;
+namespace Workbook.Cli.Grading;
 
 /// <summary>
 /// Reports as lines of JSON, on the standard output of a submission's process. They are not signed,

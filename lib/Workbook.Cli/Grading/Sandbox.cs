@@ -3,7 +3,7 @@ using System.Diagnostics;
 using System.Security.Cryptography;
 using Workbook.Site.Running;
 
-namespace Workbook.Site.Grading;
+namespace Workbook.Cli.Grading;
 
 /// <summary>The way a submission is isolated from the rest of the machine.</summary>
 internal enum Isolation
@@ -19,7 +19,7 @@ internal enum Isolation
 }
 
 /// <summary>Starts a submission's process, isolated where Linux allows it.</summary>
-public sealed class Sandbox
+internal sealed class Sandbox
 {
     private const string SearchPath = "/usr/sbin:/usr/bin:/sbin:/bin";
 
@@ -77,9 +77,9 @@ public sealed class Sandbox
     /// <summary>
     /// Finds the best isolation with which the program really starts on this machine.
     /// </summary>
-    /// <param name="program">The assembly that calls <see cref="SubmissionProgram.Run"/>.</param>
-    public static async Task<Sandbox> FindAsync(string program)
+    public static async Task<Sandbox> FindAsync()
     {
+        var program = typeof(SubmissionProgram).Assembly.Location;
         var why = "isolation needs Linux";
         Isolation[] choices = !OperatingSystem.IsLinux() ? []
             : Environment.IsPrivilegedProcess ? [Isolation.OwnUser, Isolation.UserNamespace]

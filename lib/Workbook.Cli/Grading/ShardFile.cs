@@ -1,15 +1,14 @@
 using System.Text.Json;
-using Workbook.Live;
 using Workbook.Site.Notebooks;
 
-namespace Workbook.Site.Grading;
+namespace Workbook.Cli.Grading;
 
 /// <summary>The results of one shard, with all that a merge must check.</summary>
 /// <param name="Shard">The shard; 1/1 holds the whole class.</param>
 /// <param name="Settings">The settings that it was graded with.</param>
 /// <param name="Submissions">A hash of all submissions, also those of other shards.</param>
 /// <param name="Students">The results.</param>
-public sealed record ShardFile(
+internal sealed record ShardFile(
     Shard Shard, GradeSettings Settings, string Submissions, IReadOnlyList<StudentResult> Students)
 {
     private const string Pattern = "shard-*-of-*.json";

@@ -1,13 +1,13 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
 
-namespace Workbook.Site.Grading;
+namespace Workbook.Cli.Grading;
 
 /// <summary>The result of one test.</summary>
 /// <param name="Name">The test.</param>
 /// <param name="Checks">One line that says what the test checks.</param>
 /// <param name="Passed">The number of seeds that passed.</param>
-public sealed record TestResult(string Name, string Checks, int Passed)
+internal sealed record TestResult(string Name, string Checks, int Passed)
 {
     /// <summary>The smallest failing run; null when all seeds passed.</summary>
     public FailingRun? Smallest { get; init; }
@@ -19,27 +19,27 @@ public sealed record TestResult(string Name, string Checks, int Passed)
 /// <param name="Svg">Its picture; null when it is not drawn.</param>
 /// <param name="Captions">The sentences for the numbers in the picture.</param>
 /// <param name="Events">The picture as text.</param>
-public sealed record FailingRun(
+internal sealed record FailingRun(
     string Story, string Repeat, string? Svg, IReadOnlyList<string> Captions, string Events);
 
 /// <summary>The rule that a submission probably lacks.</summary>
 /// <param name="Name">The rule's name.</param>
 /// <param name="Sentence">The explanation for the student.</param>
-public sealed record MissingRule(string Name, string Sentence);
+internal sealed record MissingRule(string Name, string Sentence);
 
 /// <summary>The report of a submission's process after compiling, and after each part.</summary>
 /// <param name="Tests">The tests that have run since the last report.</param>
 /// <param name="Rule">The missing rule, judged by all tests so far.</param>
 /// <param name="Problem">One sentence that says why grading stops here; null when it goes
 /// on.</param>
-public sealed record GradeReport(IReadOnlyList<TestResult> Tests, MissingRule? Rule = null, string? Problem = null);
+internal sealed record GradeReport(IReadOnlyList<TestResult> Tests, MissingRule? Rule = null, string? Problem = null);
 
 /// <summary>One row of the table.</summary>
 /// <param name="Student">The name of the submission.</param>
 /// <param name="Tests">The tests that have run.</param>
 /// <param name="Rule">The rule that the submission probably lacks.</param>
 /// <param name="Problem">Why the other tests did not run; null when all did.</param>
-public sealed record StudentResult(string Student, IReadOnlyList<TestResult> Tests, MissingRule? Rule, string? Problem)
+internal sealed record StudentResult(string Student, IReadOnlyList<TestResult> Tests, MissingRule? Rule, string? Problem)
 {
     /// <summary>The number of tests that passed from every seed.</summary>
     public int Passed(GradeSettings settings) => Tests.Count(test => test.Passed == settings.Seeds);

@@ -7,7 +7,7 @@ using Microsoft.CodeAnalysis.Text;
 using Workbook.Site.Notebooks;
 using Workbook.Site.Running.Host;
 
-namespace Workbook.Site.Grading;
+namespace Workbook.Cli.Grading;
 
 /// <summary>The library that submissions are compiled against.</summary>
 /// <param name="Assembly">The library.</param>

@@ -3,7 +3,7 @@ using System.Text.Json;
 using Workbook.Site.Running;
 using Workbook.Site.Running.Host;
 
-namespace Workbook.Site.Grading;
+namespace Workbook.Cli.Grading;
 
 /// <summary>
 /// A submission's process, seen from the grader: its limits, its reports and its end. Nothing that

@@ -1,11 +1,10 @@
-using System.Reflection;
 using System.Text.Json;
 using Workbook.Site.Running.Host;
 
-namespace Workbook.Site.Grading;
+namespace Workbook.Cli.Grading;
 
 /// <summary>The process in which one submission is compiled and tested.</summary>
-public static class SubmissionProgram
+internal static class SubmissionProgram
 {
     /// <summary>The only argument of that process. The request comes on standard input.</summary>
     public const string Command = "grade-submission";
@@ -14,10 +13,8 @@ public static class SubmissionProgram
     internal const int OutOfMemory = 86;
 
     /// <summary>Serves one request.</summary>
-    /// <param name="library">Gives the library for a lab.</param>
-    /// <param name="test">Runs the tests on the compiled submission, and reports each part.</param>
     /// <returns>The exit code.</returns>
-    public static int Run(Func<int, LabLibrary> library, Func<GradeSettings, Assembly, IEnumerable<GradeReport>> test)
+    public static int Run()
     {
         OwnProcessGroup.Found();
         var (input, output) = (new StreamReader(Console.OpenStandardInput()), Console.OpenStandardOutput());
@@ -35,8 +32,8 @@ public static class SubmissionProgram
         };
         try
         {
-            var submission = SubmissionCompiler.Load(request, library(request.Settings.Lab));
-            foreach (var report in test(request.Settings, submission).Prepend(new GradeReport([])))
+            var submission = SubmissionCompiler.Load(request, GradedLabs.Library(request.Settings.Lab));
+            foreach (var report in GradedLabs.Test(request.Settings, submission).Prepend(new GradeReport([])))
                 ReportLines.Write(output, report);
         }
         catch (SubmissionException refused)

@@ -2,9 +2,8 @@ using System.Reflection;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using Workbook.Cli.Commands;
+using Workbook.Cli.Grading;
 using Workbook.Labs;
-using Workbook.Site.Grading;
 using Workbook.Site.Notebooks;
 
 namespace Workbook.Site.Tests.Grading;

@@ -1,5 +1,5 @@
 using System.Reflection;
-using Workbook.Site.Grading;
+using Workbook.Cli.Grading;
 using Workbook.Site.Tests.Running;
 using Xunit;
 
