@@ -1,25 +1,15 @@
-using System.Net;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 
 namespace Workbook.Site.Jupyter;
 
 /// <summary>Asks the reader for a line, over Jupyter's stdin channel.</summary>
-internal sealed class KernelInput
+internal sealed class KernelInput(Send send, MessageFormat format)
 {
     /// <summary>Consoles send this for Ctrl-D.</summary>
     private const string EndOfInput = "\u0004";
 
-    private readonly MessageFormat _format;
     private volatile Question? _open;
-
-    internal KernelInput(EndPoint address, MessageFormat format)
-    {
-        _format = format;
-        Socket = new ZmqSocket(address, "ROUTER", (peer, frames) => Take(format.Read(peer, frames)));
-    }
-
-    internal ZmqSocket Socket { get; }
 
     /// <summary>Whether the front end that sent a cell can answer.</summary>
     internal static bool IsAllowed(JupyterRequest cell) =>
@@ -28,14 +18,16 @@ internal sealed class KernelInput
     /// <summary>Replaces any open question. The line is null for the end of the input.</summary>
     internal Task<string?> AskAsync(JupyterRequest cell, string prompt)
     {
-        var frames = _format.Write([], "input_request", cell, new() { ["prompt"] = prompt, ["password"] = false });
+        // A front end has the same name on both channels, so the cell's route leads to it.
+        var frames = format.Write(
+            cell.Route, "input_request", cell, new() { ["prompt"] = prompt, ["password"] = false });
         var question = _open = new Question([MessageFormat.IdIn(frames[^4]), MessageFormat.IdIn(cell.Header)]);
-        // Every front end gets the question, and the one that sent the cell knows it by its parent.
-        Socket.Publish(frames);
+        send(frames);
         return question.Line.Task;
     }
 
-    private void Take(JupyterRequest? reply)
+    /// <summary>Takes a message from the stdin channel; it may answer the question.</summary>
+    internal void Take(JupyterRequest? reply)
     {
         if (reply?.Type != "input_reply" || _open is not { } question) return;
         // Jupyter's own client names no parent. An editor does, so its late replies can be told.

@@ -1,4 +1,3 @@
-using System.Net;
 using System.Text.Json.Nodes;
 using Workbook.Site.Jupyter;
 using Workbook.Site.Tests.Exporting;
@@ -12,7 +11,7 @@ internal sealed class OpenNotebook : IAsyncDisposable
     internal const string Election = "new Workbook.Raft.ElectionStage()";
 
     private readonly CancellationTokenSource _end = new();
-    private readonly KernelInput _input = new(new IPEndPoint(IPAddress.Loopback, 0), new MessageFormat("key"));
+    private readonly KernelInput _input = new(_ => { }, new MessageFormat("key"));
     private readonly KernelNotebook _notebook;
     private string _html = "";
 
@@ -78,7 +77,6 @@ internal sealed class OpenNotebook : IAsyncDisposable
         await _end.CancelAsync();
         await _notebook.DisposeAsync();
         await Outputs.DisposeAsync();
-        await _input.Socket.DisposeAsync();
         _end.Dispose();
     }
 

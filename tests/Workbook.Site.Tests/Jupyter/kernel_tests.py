@@ -76,7 +76,7 @@ class Kernel(jupyter_kernel_test.KernelTests):
         """The next text or value of any cell, with the id of its parent."""
         while True:
             message = self.kc.get_iopub_msg(timeout=PATIENCE)
-            if message["msg_type"] not in ("status", "execute_input"):
+            if message["msg_type"] not in ("status", "execute_input", "iopub_welcome"):
                 content = message["content"]
                 return message["parent_header"]["msg_id"], content.get("text") or content["data"]["text/plain"]
 
@@ -284,13 +284,38 @@ class Kernel(jupyter_kernel_test.KernelTests):
         self.run_cell("var intruders = 0;")
         Session(key=b"a guess").send(self.kc.shell_channel.socket, "execute_request", {"code": "intruders++;"})
         greeting = (b"\xff" + bytes(8) + b"\x7f\x03\x00NULL").ljust(64, b"\0")
+        # ZeroMQ's oldest protocol has no greeting: a name, then frames with a length and flags.
+        long_subscription = b"\x01\x00\xff" + (1_000_002).to_bytes(8, "big") + b"\x00\x01" + b"x" * 1_000_000
         for port in self.km.ports:
-            for junk in (b"GET / HTTP/1.1".ljust(64), greeting + b"\x02" + b"\x7f" * 8, greeting + b"\x01\x00" * 1001):
-                with socket.create_connection((self.km.ip, port), PATIENCE) as stranger:
+            for junk in (b"", b"GET / HTTP/1.1\r\nHost: localhost\r\n\r\n" * 100, b"\x16\x03\x01" + bytes(512),
+                         greeting + b"\x02" + b"\x7f" * 8, greeting + b"\x01\x00" * 1001, long_subscription):
+                # The kernel may hang up first.
+                with socket.create_connection((self.km.ip, port), PATIENCE) as stranger, contextlib.suppress(OSError):
                     stranger.sendall(junk)
+                    stranger.shutdown(socket.SHUT_WR)
                     while stranger.recv(4096):
                         pass
         self.assertEqual("0", self.value("intruders"))
+
+    def test_a_shutdown_is_answered_although_a_stranger_holds_its_connections(self):
+        with contextlib.ExitStack() as strangers:
+            for port in self.km.ports:
+                strangers.enter_context(socket.create_connection((self.km.ip, port), PATIENCE)).recv(1)
+            self.assertEqual("2", self.value("4 - 2"))
+            request = self.kc.shutdown()
+            self.assertEqual("ok", self.kc.get_control_msg(timeout=PATIENCE)["content"]["status"])
+            while (last := self.kc.get_iopub_msg(timeout=PATIENCE))["content"] != {"execution_state": "idle"}:
+                pass
+            self.assertEqual(request, last["parent_header"]["msg_id"])
+            self.assertEqual(0, self.km.provisioner.process.wait(PATIENCE))
+        self.km.restart_kernel(now=True)
+        self.kc.wait_for_ready(PATIENCE)
+
+    def test_the_heartbeat_is_returned(self):
+        with self.km.connect_hb() as heart:
+            heart.send(b"ping")
+            self.assertTrue(heart.poll(PATIENCE * 1000))
+            self.assertEqual(b"ping", heart.recv())
 
     def test_a_replayed_request_runs_only_once(self):
         self.run_cell("var runs = 0;")
