@@ -5,23 +5,29 @@ using Workbook.Site.Running;
 
 namespace Workbook.Cli.Grading;
 
-/// <summary>The way a submission is isolated from the rest of the machine.</summary>
+/// <summary>The program that gives a submission namespaces of its own.</summary>
 internal enum Isolation
 {
-    /// <summary>Not at all.</summary>
+    /// <summary>The submission is not isolated.</summary>
     None,
 
-    /// <summary>By namespaces and a user of its own. Only root can do this.</summary>
-    OwnUser,
+    /// <summary>The first choice, because many people have reviewed it.</summary>
+    Bubblewrap,
 
-    /// <summary>By namespaces inside a user namespace.</summary>
-    UserNamespace,
+    /// <summary>Our own script, with util-linux, which nearly every Linux has.</summary>
+    Unshare,
 }
 
 /// <summary>Starts a submission's process, isolated where Linux allows it.</summary>
 internal sealed class Sandbox
 {
     private const string SearchPath = "/usr/sbin:/usr/bin:/sbin:/bin";
+
+    private static readonly string[] SystemFolders =
+        ["usr/bin", "usr/sbin", "usr/lib", "usr/lib64", "bin", "sbin", "lib", "lib64"];
+
+    /// <summary>Limits the threads and programs, and forbids crash dumps.</summary>
+    private static readonly string[] Limited = ["prlimit", "--nproc=256", "--core=0"];
 
     /// <summary>
     /// Builds a new, read-only root with the system's programs and libraries, .NET and the
@@ -30,9 +36,9 @@ internal sealed class Sandbox
     /// A real /proc would offer a process's memory and pipes as files. So it is covered by a folder
     /// with the two entries that .NET needs to start: its own path, and its list of addresses.
     /// </summary>
-    private const string Script = """
+    private const string UnshareScript = """
         set -eu
-        dotnet=$1 workbook=$2 user=$3; shift 3
+        dotnet=$1 workbook=$2 folders=$3; shift 3
         mount -n -t tmpfs -o size=1m,mode=755 sandbox /sys
         cd /sys
         umask 022
@@ -40,7 +46,7 @@ internal sealed class Sandbox
         ln -s /dotnet/dotnet cover/self/exe
         : > cover/self/maps
         show() { mount -n --bind "$1" "$2"; mount -n -o remount,bind,ro,nosuid "$2"; }
-        for folder in usr/bin usr/sbin usr/lib usr/lib64 bin sbin lib lib64; do
+        for folder in $folders; do
           if [ -L "/$folder" ]; then cp -P "/$folder" "$folder"
           elif [ -d "/$folder" ]; then mkdir "$folder"; show "/$folder" "$folder"; fi
         done
@@ -59,15 +65,19 @@ internal sealed class Sandbox
           read -r self rest < /proc/self/stat
           mount -n --bind "/proc/$self/maps" /cover/self/maps
           mount -n --rbind /cover /proc
-          exec setsid prlimit --nproc=256 --core=0 \
-            setpriv $user --no-new-privs --bounding-set=-all --inh-caps=-all "$@"
+          exec setsid "$@"
         )
         exit $?
         """;
 
     private readonly string _program;
+    private readonly bool _hasOwnUser;
 
-    internal Sandbox(Isolation isolation, string program) => (Isolation, _program) = (isolation, program);
+    /// <param name="isolation">The program that isolates.</param>
+    /// <param name="hasOwnUser">Whether each submission gets a user; that needs root.</param>
+    /// <param name="program">The path of <c>Workbook.Cli.dll</c>.</param>
+    internal Sandbox(Isolation isolation, bool hasOwnUser, string program) =>
+        (Isolation, _hasOwnUser, _program) = (isolation, hasOwnUser, program);
 
     /// <summary>Why submissions can't be isolated here; null when they can.</summary>
     public string? WhyNotIsolated { get; private init; }
@@ -81,16 +91,19 @@ internal sealed class Sandbox
     {
         var program = typeof(SubmissionProgram).Assembly.Location;
         var why = "isolation needs Linux";
-        Isolation[] choices = !OperatingSystem.IsLinux() ? []
-            : Environment.IsPrivilegedProcess ? [Isolation.OwnUser, Isolation.UserNamespace]
-            : [Isolation.UserNamespace];
-        foreach (var sandbox in choices.Select(isolation => new Sandbox(isolation, program)))
+        // A user of its own matters more than the program that makes the namespaces.
+        bool[] ownUsers = !OperatingSystem.IsLinux() ? [] : Environment.IsPrivilegedProcess ? [true, false] : [false];
+        var choices =
+            from hasOwnUser in ownUsers
+            from isolation in (Isolation[])[Isolation.Bubblewrap, Isolation.Unshare]
+            select new Sandbox(isolation, hasOwnUser, program);
+        foreach (var sandbox in choices)
         {
             if (await sandbox.WhyNotStartingAsync() is not { } failure) return sandbox;
             why = failure;
         }
 
-        return new Sandbox(Isolation.None, program) { WhyNotIsolated = why };
+        return new Sandbox(Isolation.None, hasOwnUser: false, program) { WhyNotIsolated = why };
     }
 
     /// <summary>The process for one submission.</summary>
@@ -111,7 +124,12 @@ internal sealed class Sandbox
     /// <summary>Any command, isolated, and without the grader's environment.</summary>
     internal ProcessStartInfo Around(params string[] command)
     {
-        if (Isolation != Isolation.None) command = [.. Unshare(), .. command];
+        command = Isolation switch
+        {
+            Isolation.Bubblewrap => [.. Bubblewrap(), .. command],
+            Isolation.Unshare => [.. Unshare(), .. command],
+            _ => command,
+        };
         var info = new ProcessStartInfo(command[0], command[1..])
         {
             WorkingDirectory = Path.GetDirectoryName(_program),
@@ -126,18 +144,50 @@ internal sealed class Sandbox
         return info;
     }
 
-    private string[] Unshare()
+    /// <summary>
+    /// Makes the same root as <see cref="UnshareScript"/>. The list of addresses is that of the
+    /// process which builds the root, so the command must take over that process: the first one.
+    /// </summary>
+    private string[] Bubblewrap() =>
+    [
+        // Bubblewrap dies with the thread that started it. A shell's thread lasts; ours may not.
+        "/bin/sh", "-c", "\"$@\"; exit $?", "sandbox",
+        .. _hasOwnUser ? ["setpriv", .. OwnUser()] : Array.Empty<string>(),
+        OnGradersPath("bwrap"), "--unshare-all", "--unshare-user", "--as-pid-1", "--die-with-parent",
+        "--new-session", "--cap-drop", "ALL",
+        .. SystemFolders.Append("etc/ld.so.cache")
+            .SelectMany(path => (string[])["--ro-bind-try", $"/{path}", $"/{path}"]),
+        "--ro-bind", Path.GetDirectoryName(DotNet.Path)!, "/dotnet",
+        "--ro-bind", Path.GetDirectoryName(_program)!, "/workbook",
+        "--dev-bind", "/dev/null", "/dev/null",
+        "--dev-bind", "/dev/urandom", "/dev/urandom",
+        "--ro-bind", "/proc/self/maps", "/proc/self/maps",
+        "--symlink", "/dotnet/dotnet", "/proc/self/exe",
+        "--remount-ro", "/", "--chdir", "/", .. Limited,
+    ];
+
+    private string[] Unshare() =>
+    [
+        "unshare", .. _hasOwnUser ? Array.Empty<string>() : ["--map-root-user"],
+        "--mount", "--pid", "--net", "--ipc", "--uts", "--fork", "--kill-child",
+        "/bin/sh", "-c", UnshareScript, "sandbox",
+        Path.GetDirectoryName(DotNet.Path)!, Path.GetDirectoryName(_program)!, string.Join(' ', SystemFolders),
+        .. Limited,
+        "setpriv", .. _hasOwnUser ? OwnUser() : [], "--no-new-privs", "--bounding-set=-all", "--inh-caps=-all",
+    ];
+
+    /// <summary>The options of <c>setpriv</c> for a new user.</summary>
+    private static string[] OwnUser()
     {
         // No account has such a number, and two submissions practically never draw the same one.
         var user = RandomNumberGenerator.GetInt32(2_000_000_000, 2_100_000_000);
-        return
-        [
-            "unshare", .. Isolation == Isolation.UserNamespace ? ["--map-root-user"] : Array.Empty<string>(),
-            "--mount", "--pid", "--net", "--ipc", "--uts", "--fork", "--kill-child",
-            "/bin/sh", "-c", Script, "sandbox", Path.GetDirectoryName(DotNet.Path)!, Path.GetDirectoryName(_program)!,
-            Isolation == Isolation.OwnUser ? $"--reuid={user} --regid={user} --clear-groups" : "",
-        ];
+        return [$"--reuid={user}", $"--regid={user}", "--clear-groups"];
     }
+
+    /// <summary>On a cluster, users install programs into their own folders.</summary>
+    private static string OnGradersPath(string program) =>
+        (Environment.GetEnvironmentVariable("PATH") ?? "").Split(Path.PathSeparator).Where(Path.IsPathRooted)
+            .Select(folder => Path.Combine(folder, program)).FirstOrDefault(File.Exists) ?? program;
 
     private async Task<string?> WhyNotStartingAsync()
     {

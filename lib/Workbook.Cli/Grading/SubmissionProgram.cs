@@ -48,6 +48,8 @@ internal static class SubmissionProgram
     private static void EndWithGrader(TextReader input) => new Thread(() =>
     {
         input.ReadToEnd();
+        // Under bubblewrap, this is the first process of its namespace, which can't kill itself.
+        if (OperatingSystem.IsLinux() && Environment.ProcessId == 1) Environment.Exit(1);
         OwnProcessGroup.End();
     })
     { IsBackground = true }.Start();

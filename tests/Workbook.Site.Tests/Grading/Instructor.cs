@@ -6,24 +6,36 @@ using Xunit;
 namespace Workbook.Site.Tests.Grading;
 
 /// <summary>
-/// The user who runs the grader. Root and ordinary users get different kinds of isolation, so each
-/// hostile test runs as both where it can.
+/// The user who runs the grader. Root and ordinary users get different kinds of isolation, with
+/// bubblewrap and without it, so each hostile test runs in all four ways where it can.
 /// </summary>
 internal sealed class Instructor : IDisposable
 {
     private readonly TemporaryFolder _copy = new();
+    private readonly TemporaryFolder _programs = new();
     private readonly string[] _becomes;
+    private readonly bool _hasCopy;
 
     /// <param name="isRoot">False for an ordinary user: this one, or "nobody" under root.</param>
-    internal Instructor(bool isRoot)
+    /// <param name="hasBubblewrap">
+    /// True breaks the grader's <c>unshare</c>, false its bubblewrap, and null neither.
+    /// </param>
+    internal Instructor(bool isRoot, bool? hasBubblewrap = null)
     {
-        _becomes = !isRoot && Environment.IsPrivilegedProcess && OperatingSystem.IsLinux()
-            ? ["setpriv", "--reuid=65534", "--regid=65534", "--clear-groups"]
-            : [];
+        _hasCopy = Environment.IsPrivilegedProcess && OperatingSystem.IsLinux() && (!isRoot || hasBubblewrap == true);
+        _becomes = !isRoot && _hasCopy ? ["setpriv", "--reuid=65534", "--regid=65534", "--clear-groups"] : [];
         var kind = isRoot ? "setpriv --reuid=2000000000" : "";
-        CanIsolate = OperatingSystem.IsLinux()
-            && Succeeds($"test -x \"$0\" && unshare -{(isRoot ? "" : "r")}mpfn --mount-proc {kind} true");
-        if (_becomes.Length == 0) return;
+        CanIsolate = OperatingSystem.IsLinux() && Succeeds(hasBubblewrap == true
+            ? $"{kind} bwrap --unshare-all --unshare-user --ro-bind / / test -x \"$0\""
+            : $"test -x \"$0\" && unshare -{(isRoot ? "" : "r")}mpfn --mount-proc {kind} true");
+        if (hasBubblewrap is not null && OperatingSystem.IsLinux())
+        {
+            var broken = hasBubblewrap.Value ? "unshare" : "bwrap";
+            File.CreateSymbolicLink(Path.Combine(_programs.Path, broken), "/bin/false");
+            Share(_programs.Path);
+        }
+
+        if (!_hasCopy) return;
 
         // The repository may lie in root's home folder.
         foreach (var file in Directory.GetFiles(AppContext.BaseDirectory))
@@ -35,13 +47,16 @@ internal sealed class Instructor : IDisposable
     internal bool CanIsolate { get; }
 
     /// <summary>The program <c>workbook</c>, in a place that this user can read.</summary>
-    internal string Program =>
-        Path.Combine(_becomes.Length == 0 ? AppContext.BaseDirectory : _copy.Path, "Workbook.Cli.dll");
+    internal string Program => Path.Combine(_hasCopy ? _copy.Path : AppContext.BaseDirectory, "Workbook.Cli.dll");
 
-    public void Dispose() => _copy.Dispose();
+    public void Dispose()
+    {
+        _copy.Dispose();
+        _programs.Dispose();
+    }
 
     internal void SkipUnlessIsolating() =>
-        Assert.SkipUnless(CanIsolate, "This user can't make the namespaces, or can't read .NET.");
+        Assert.SkipUnless(CanIsolate, "This user can't make the namespaces in this way, or can't read .NET.");
 
     /// <summary>Starts a command as this user.</summary>
     internal Process Start(ProcessStartInfo info)
@@ -56,7 +71,9 @@ internal sealed class Instructor : IDisposable
     internal async Task RunAsync(string folder, params string[] arguments)
     {
         if (_becomes.Length > 0) Share(folder);
-        using var process = Start(CommandLine.DotNetInfo(folder, ["exec", Program, .. arguments]));
+        var info = CommandLine.DotNetInfo(folder, ["exec", Program, .. arguments]);
+        info.Environment["PATH"] = $"{_programs.Path}{Path.PathSeparator}{Environment.GetEnvironmentVariable("PATH")}";
+        using var process = Start(info);
         var (exitCode, _, errors) = await CommandLine.EndAsync(process);
         Assert.True(exitCode == 0, errors);
     }
