@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Workbook.Site.Notebooks;
 using Workbook.Site.Running;
 
@@ -61,21 +60,10 @@ internal static class KernelProgram
 
     private static async Task BuildAsync(string folder, CancellationToken cancellationToken)
     {
-        var info = DotNet.Command(folder, "build", "-c", "Release", "-clp:NoSummary");
-        info.RedirectStandardError = false;
-        using var build = Process.Start(info)!;
-        try
-        {
-            var said = (await build.StandardOutput.ReadToEndAsync(cancellationToken)).Trim();
-            await build.WaitForExitAsync(cancellationToken);
-            if (build.ExitCode != 0)
-                throw new EngineException(
-                    $"The polyglot engine could not be built from lib/{Name}: {said.Split('\n')[0].Trim()}");
-        }
-        catch (OperationCanceledException)
-        {
-            ProcessTree.End(build);
-            throw;
-        }
+        var build = DotNet.Command(folder, "build", "-c", "Release", "-clp:NoSummary");
+        if (await build.RunAsync(Timeout.InfiniteTimeSpan, cancellationToken) is not (not 0, var output, var errors))
+            return;
+        var said = $"{output}\n{errors}".Trim().Split('\n')[0].Trim();
+        throw new EngineException($"The polyglot engine could not be built from lib/{Name}: {said}");
     }
 }

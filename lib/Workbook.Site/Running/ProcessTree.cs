@@ -45,27 +45,6 @@ internal sealed class ProcessTree
         }
     }
 
-    /// <summary>
-    /// Starts a program that ends when we do, even by <c>kill -9</c>: a shell watches its own
-    /// input, which the system then closes. On Windows, the program runs to its own end.
-    /// </summary>
-    internal static Process StartTied(ProcessStartInfo start)
-    {
-        const string script = """
-            exec 3<&0
-            "$@" & child=$!
-            end() { kill -STOP "$1"; for id in $(pgrep -P "$1"); do end "$id"; done; kill -KILL "$1"; }
-            (read -r _ <&3; end $child) >/dev/null 2>&1 & watcher=$!
-            wait $child; code=$?
-            kill $watcher
-            exit $code
-            """;
-        if (OperatingSystem.IsWindows()) return Process.Start(start)!;
-        foreach (var word in (string[])[start.FileName, "sh", script, "-c"]) start.ArgumentList.Insert(0, word);
-        (start.FileName, start.RedirectStandardInput) = ("/bin/sh", true);
-        return Process.Start(start)!;
-    }
-
     internal static ProcessTree Of(Process root)
     {
         if (!OperatingSystem.IsLinux())

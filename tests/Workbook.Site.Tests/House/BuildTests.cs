@@ -136,8 +136,7 @@ public sealed class BuildTests : IDisposable
     private async Task<(int ExitCode, string Output)> BuildAsync(bool isCi)
     {
         var command = DotNet.Command(_folder.Path, "build", "-p:RunAnalyzers=false", $"-p:CI={isCi}");
-        using var build = Process.Start(command)!;
-        var (exitCode, output, errors) = await CommandLine.EndAsync(build);
+        var (exitCode, output, errors) = await CommandLine.RunAsync(command);
         return (exitCode, output + errors);
     }
 }

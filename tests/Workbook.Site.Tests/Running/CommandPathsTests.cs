@@ -1,4 +1,4 @@
-using System.Diagnostics;
+using CliWrap;
 using Workbook.Site.Notebooks;
 using Workbook.Site.Tests.Publishing;
 using Xunit;
@@ -62,13 +62,8 @@ public sealed class CommandPathsTests : IDisposable
             {
                 var program = Path.Combine(AppContext.BaseDirectory, "Workbook.Cli.dll");
                 string[] line = ["-c", $"dotnet exec \"$0\" {command} > /dev/full", program];
-                using var shell = Process.Start(new ProcessStartInfo("sh", line)
-                {
-                    WorkingDirectory = _repository.Root,
-                    RedirectStandardOutput = true,
-                    RedirectStandardError = true,
-                })!;
-                var (exitCode, _, errors) = await CommandLine.EndAsync(shell);
+                var shell = new Command("sh").WithArguments(line).WithWorkingDirectory(_repository.Root);
+                var (exitCode, _, errors) = await CommandLine.RunAsync(shell);
                 return (exitCode, errors);
             }));
 

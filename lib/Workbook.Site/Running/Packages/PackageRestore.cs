@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Text.Json;
 using Workbook.Live;
 
@@ -69,10 +68,11 @@ internal sealed class PackageRestore(string notebookFolder, RunOptions options)
         try
         {
             project.Write(folder);
-            var (exitCode, output) = await DotNetRestoreAsync(folder, stop);
-            if (exitCode is null)
+            var sources = DotNet.Property("RestoreRootConfigDirectory", notebookFolder);
+            var restore = DotNet.Command(folder, "restore", RestoreProject.FileName, sources);
+            if (await restore.RunAsync(options.RestoreTimeout, stop) is not var (exitCode, output, errors))
                 return Failed(project, $"it took longer than {Durations.Seconds(options.RestoreTimeout)}.");
-            if (project.Problem(exitCode.Value, output) is { } problem) return Failed(project, problem + ".");
+            if (project.Problem(exitCode, output + errors) is { } problem) return Failed(project, problem + ".");
             var directives = project.Packages.Select(package => package.Text).ToList();
             var restored = AssetsFile.Read(Path.Combine(folder, "obj", "project.assets.json"), directives);
             if (project.IsRepeatable) WriteCache(cacheFile, restored);
@@ -93,28 +93,6 @@ internal sealed class PackageRestore(string notebookFolder, RunOptions options)
 
     private static RestoreResult Failed(RestoreProject project, string why) =>
         new(null, $"{project.Names} could not be restored: {why}");
-
-    private async Task<(int? ExitCode, string Output)> DotNetRestoreAsync(string folder, CancellationToken stop)
-    {
-        var info = DotNet.Command(
-            folder, "restore", RestoreProject.FileName, DotNet.Property("RestoreRootConfigDirectory", notebookFolder));
-        using var process = Process.Start(info)!;
-        var output = Task.WhenAll(process.StandardOutput.ReadToEndAsync(), process.StandardError.ReadToEndAsync());
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(stop);
-        limit.CancelAfter(options.RestoreTimeout);
-        try
-        {
-            await process.WaitForExitAsync(limit.Token);
-            return (process.ExitCode, string.Concat(await output));
-        }
-        catch (OperationCanceledException)
-        {
-            ProcessTree.End(process);
-            await process.WaitForExitAsync(CancellationToken.None);
-            stop.ThrowIfCancellationRequested();
-            return (null, "");
-        }
-    }
 
     private static RestoredPackages? ReadCache(string file)
     {

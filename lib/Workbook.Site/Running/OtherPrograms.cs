@@ -1,0 +1,55 @@
+using System.Text;
+using CliWrap;
+using CliWrap.Buffered;
+
+namespace Workbook.Site.Running;
+
+/// <summary>Runs the programs that we only wait for, such as <c>dotnet restore</c>.</summary>
+internal static class OtherPrograms
+{
+    /// <summary>
+    /// Runs a program, and reads its output as UTF-8. A cancellation or the end of the patience
+    /// kills it, together with the programs that it has started.
+    /// </summary>
+    /// <returns>Its output and exit code; null when it took too long.</returns>
+    /// <exception cref="System.ComponentModel.Win32Exception">It can't be started.</exception>
+    internal static async Task<BufferedCommandResult?> RunAsync(
+        this Command command, TimeSpan patience, CancellationToken stop)
+    {
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(stop);
+        limit.CancelAfter(patience);
+        try
+        {
+            return await command.WithValidation(CommandResultValidation.None)
+                .ExecuteBufferedAsync(Encoding.UTF8, limit.Token);
+        }
+        // CliWrap throws the second kind when a killed program takes seconds to end.
+        catch (Exception error) when (error is OperationCanceledException or TimeoutException)
+        {
+            stop.ThrowIfCancellationRequested();
+            return null;
+        }
+    }
+
+    /// <summary>
+    /// Makes a program end when we do, even by <c>kill -9</c>: a shell watches its own input, which
+    /// the system then closes. On Windows, the program runs to its own end.
+    /// </summary>
+    internal static Command Tied(this Command command)
+    {
+        const string script = """
+            exec 3<&0
+            "$@" & child=$!
+            end() { kill -STOP "$1"; for id in $(pgrep -P "$1"); do end "$id"; done; kill -KILL "$1"; }
+            (read -r _ <&3; end $child) >/dev/null 2>&1 & watcher=$!
+            wait $child; code=$?
+            kill $watcher
+            exit $code
+            """;
+        if (OperatingSystem.IsWindows()) return command;
+        return command.WithTargetFile("/bin/sh")
+            .WithArguments(line =>
+                line.Add(["-c", script, "sh", command.TargetFilePath]).Add(command.Arguments, escape: false))
+            .WithStandardInputPipe(PipeSource.Create((_, ended) => Task.Delay(Timeout.Infinite, ended)));
+    }
+}
