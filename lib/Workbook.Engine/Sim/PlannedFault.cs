@@ -68,6 +68,16 @@ public abstract record LastingFault(TimeSpan At, TimeSpan Length) : PlannedFault
         Line(what) + string.Create(CultureInfo.InvariantCulture, $" for {Length.TotalSeconds:0.###}s");
 }
 
+/// <summary>A node's process stands still for a while (<see cref="Simulation.Pause"/>).</summary>
+public sealed record PauseFault(TimeSpan At, TimeSpan Length, NodeId Node) : LastingFault(At, Length)
+{
+    private protected override void Begin(Simulation run) => run.Pause(Node);
+
+    private protected override void End(Simulation run) => run.Resume(Node);
+
+    public override string ToString() => While($"pause {Node}");
+}
+
 /// <summary>
 /// A disk is slow: each <c>Transfer</c> takes that much longer. Processes that never wait for their
 /// disk are not affected.
@@ -100,7 +110,7 @@ public sealed record FailingDiskFault(TimeSpan At, TimeSpan Length, NodeId Node)
     private protected override void End(Simulation run)
     {
         run[Node].Disk.IsFailing = false;
-        run.Fault(Node, "the disk works again");
+        run.Fault(Node, "the disk works again", isRepair: true);
     }
 
     public override string ToString() => While($"disk of {Node} fails");
@@ -121,7 +131,7 @@ public sealed record FullDiskFault(TimeSpan At, TimeSpan Length, NodeId Node, lo
     private protected override void End(Simulation run)
     {
         run[Node].Disk.Capacity = null;
-        run.Fault(Node, "the disk has room again");
+        run.Fault(Node, "the disk has room again", isRepair: true);
     }
 
     public override string ToString() => While($"disk of {Node} has room for {Room} bytes more");
