@@ -39,7 +39,8 @@ internal sealed record GradeReport(IReadOnlyList<TestResult> Tests, MissingRule?
 /// <param name="Tests">The tests that have run.</param>
 /// <param name="Rule">The rule that the submission probably lacks.</param>
 /// <param name="Problem">Why the other tests did not run; null when all did.</param>
-internal sealed record StudentResult(string Student, IReadOnlyList<TestResult> Tests, MissingRule? Rule, string? Problem)
+internal sealed record StudentResult(
+    string Student, IReadOnlyList<TestResult> Tests, MissingRule? Rule, string? Problem)
 {
     /// <summary>The number of tests that passed from every seed.</summary>
     public int Passed(GradeSettings settings) => Tests.Count(test => test.Passed == settings.Seeds);
