@@ -152,7 +152,7 @@ public sealed class CheckCommandTests : IDisposable
                 $"--timeout={time}");
         }
 
-        await RefusedAsync("Required argument missing for command: 'check'.");
+        await RefusedAsync("Required argument 'FILE' missing for command: 'check'.");
         await RefusedAsync($"--html {good} would overwrite the history; give another name.", good, "--html", good);
         await RefusedAsync(
             $"--html {_folder.Path} is a folder; give the name of a file.", good, "--html", _folder.Path);
