@@ -1,5 +1,6 @@
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp;
+using Workbook.Site.Notebooks;
 using Xunit;
 
 namespace Workbook.Site.Tests.House;
