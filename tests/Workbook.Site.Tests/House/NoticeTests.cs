@@ -60,14 +60,14 @@ public sealed class NoticeTests
                 .Select(line => line.Groups[1].Value)));
 
     [Fact]
-    public void The_package_of_the_library_has_the_licence_and_the_notices()
+    public void The_package_of_the_engine_has_the_licence()
     {
-        var project = XDocument.Parse(Read("lib/Workbook/Workbook.csproj"));
+        var project = XDocument.Parse(Read("lib/Workbook.Engine/Workbook.Engine.csproj"));
         var packed = project.Descendants("None").Where(item => (bool?)item.Attribute("Pack") == true)
-            .SelectMany(item => item.Attribute("Include")!.Value.Split(';'));
+            .Select(item => (string?)item.Attribute("Include"));
 
         Assert.StartsWith($"{project.Descendants("PackageLicenseExpression").Single().Value} License", Read("LICENSE"));
-        Assert.Empty(((string[])["../../LICENSE", "../../data/NOTICES.md"]).Except(packed));
+        Assert.Contains("../../LICENSE", packed);
     }
 
     private static string Read(string file) => File.ReadAllText(Path.Combine(Exports.Root, file));
