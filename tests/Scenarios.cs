@@ -14,16 +14,16 @@ internal static class Scenarios
     private static readonly Type[] Types = [.. Library.PublicTypes];
 
     /// <summary>Every public function that needs only a schedule to play a run.</summary>
-    public static SortedDictionary<string, Func<Schedule, SceneRun>> All { get; } = new(
+    public static SortedDictionary<string, Func<Schedule, ScenarioRun>> All { get; } = new(
         Types.SelectMany(type => type.GetMethods(BindingFlags.Public | BindingFlags.Static))
-            .Where(method => method.ReturnType == typeof(SceneRun)
+            .Where(method => method.ReturnType == typeof(ScenarioRun)
                 && method.GetParameters() is [var first, .. var others]
                 && first.ParameterType == typeof(Schedule)
                 && others.All(other => other.HasDefaultValue))
             .ToDictionary(method => $"{method.DeclaringType!.Name}.{method.Name}", WithDefaults),
         StringComparer.Ordinal);
 
-    /// <summary>The names of the hard scenarios, such as <c>ChainScenes.Hard</c>.</summary>
+    /// <summary>The names of the hard scenarios, such as <c>ChainScenarios.Hard</c>.</summary>
     public static IEnumerable<string> Hard => All.Keys.Where(name => name.Contains(".Hard", StringComparison.Ordinal));
 
     public static SortedDictionary<string, Type> Stages { get; } = new(
@@ -32,10 +32,11 @@ internal static class Scenarios
 
     public static SystemStage Stage(string name) => (SystemStage)Activator.CreateInstance(Stages[name])!;
 
-    private static Func<Schedule, SceneRun> WithDefaults(MethodInfo method) => schedule => (SceneRun)method.Invoke(
-        null,
-        BindingFlags.DoNotWrapExceptions,
-        null,
-        [schedule, .. method.GetParameters().Skip(1).Select(parameter => parameter.DefaultValue)],
-        null)!;
+    private static Func<Schedule, ScenarioRun> WithDefaults(MethodInfo method) =>
+        schedule => (ScenarioRun)method.Invoke(
+            null,
+            BindingFlags.DoNotWrapExceptions,
+            null,
+            [schedule, .. method.GetParameters().Skip(1).Select(parameter => parameter.DefaultValue)],
+            null)!;
 }

@@ -8,7 +8,8 @@ namespace Workbook.Benchmarks;
 
 /// <summary>
 /// Runs a second of a load of Raft's shape, for the simulator alone: on one core, by the
-/// processor's own clock, and explored on all cores by the wall's. Then of the scenes themselves.
+/// processor's own clock, and explored on all cores by the wall's. Then of the scenarios
+/// themselves.
 /// </summary>
 internal static class ExploreBenchmark
 {
@@ -31,20 +32,20 @@ internal static class ExploreBenchmark
 
         var explored = Enumerable.Range(0, 5)
             .Select(_ => Explore.Seeds(
-                1000, schedule => new SceneRun(null, ElectionLoad.Run(schedule.Seed, TraceLimit.Off))).RunsPerSecond)
+                1000, schedule => new ScenarioRun(null, ElectionLoad.Run(schedule.Seed, TraceLimit.Off))).RunsPerSecond)
             .Order()
             .ToList();
         Console.WriteLine($"  explored, all cores  {explored[2],6:N0} runs/s ({explored[0]:N0} to {explored[4]:N0})");
-        Console.WriteLine("the library's own Raft and store, all properties watched, 10,000 seeds of a scene");
-        Scene("Chaos", schedule => RaftScenes.Chaos(schedule));
-        Scene("Upheaval", schedule => RaftScenes.Upheaval(schedule));
-        Scene("Workload", schedule => KeyValueScenes.Workload(schedule));
+        Console.WriteLine("the library's own Raft and store, all properties watched, 10,000 seeds of a scenario");
+        Scenario("Chaos", schedule => RaftScenarios.Chaos(schedule));
+        Scenario("Upheaval", schedule => RaftScenarios.Upheaval(schedule));
+        Scenario("Workload", schedule => KeyValueScenarios.Workload(schedule));
     }
 
-    private static void Scene(string name, Func<Schedule, SceneRun> scene)
+    private static void Scenario(string name, Func<Schedule, ScenarioRun> scenario)
     {
-        Explore.Seeds(500, scene);
-        var found = Explore.Seeds(10_000, scene);
+        Explore.Seeds(500, scenario);
+        var found = Explore.Seeds(10_000, scenario);
         Console.WriteLine(
             $"  {name,-10} {found.RunsPerSecond,6:N0} runs/s, {found.Elapsed.TotalSeconds:N1} s, {found.Violations.Count} violations");
     }

@@ -73,7 +73,7 @@ internal static class LiveBenchmark
                 for (var call = 0; call < calls / callers; call++)
                 {
                     var reply = await Call<FetchReply>(server, new Fetch(bytes), 10.Seconds());
-                    Believe(reply!.Bytes.Length == bytes);
+                    Assert(reply!.Bytes.Length == bytes);
                 }
             }));
             Elapsed = watch.Elapsed;

@@ -77,7 +77,7 @@ internal static class SimBenchmark
             for (long number = 0; ; number++)
             {
                 var reply = await Call<Reply>("server", new Request(number), 1.Seconds());
-                Believe(reply!.Number == number);
+                Assert(reply!.Number == number);
             }
         });
 

@@ -33,15 +33,15 @@ internal static class Soak
         return picked.Count(scenario => !Holds(scenario.Key, scenario.Value, first, runs, time)) > 0 ? 1 : 0;
     }
 
-    private static List<KeyValuePair<string, Func<Schedule, SceneRun>>> Picked(string[] names) =>
+    private static List<KeyValuePair<string, Func<Schedule, ScenarioRun>>> Picked(string[] names) =>
     [
         .. Scenarios.All
             .Concat(Scenarios.Stages.Keys.ToDictionary(
-                stage => $"new {stage}().Visit", Func<Schedule, SceneRun> (stage) => Scenarios.Stage(stage).Visit))
+                stage => $"new {stage}().Visit", Func<Schedule, ScenarioRun> (stage) => Scenarios.Stage(stage).Visit))
             .Where(scenario => names.Any(scenario.Key.Contains)),
     ];
 
-    private static bool Holds(string name, Func<Schedule, SceneRun> play, ulong first, int mostRuns, TimeSpan time)
+    private static bool Holds(string name, Func<Schedule, ScenarioRun> play, ulong first, int mostRuns, TimeSpan time)
     {
         var (begun, runs, dead, events, answers) = (Environment.CpuUsage.TotalTime, 0, 0, 0L, 0L);
         List<(ulong Seed, string? Property, long Events)> failures = [];
@@ -67,7 +67,7 @@ internal static class Soak
         return failures.Count == 0;
     }
 
-    private static void Report(string name, Func<Schedule, SceneRun> play, ulong seed, int count)
+    private static void Report(string name, Func<Schedule, ScenarioRun> play, ulong seed, int count)
     {
         var failing = Play(name, play, seed);
         var smallest = Shrink.Run(
@@ -77,13 +77,13 @@ internal static class Soak
         Console.WriteLine($"    {smallest.Faults.Count:N0} steps: {string.Join("; ", smallest.Faults.Take(40))}");
         Console.WriteLine($"    {name}(\"{smallest.Run.Schedule}\")");
 
-        SceneRun Again(Schedule schedule) => Play(name, play, schedule) with { WithSchedule = Again };
+        ScenarioRun Again(Schedule schedule) => Play(name, play, schedule) with { WithSchedule = Again };
     }
 
     /// <summary>
     /// A scenario that throws is reported like a violation, and the others go on.
     /// </summary>
-    private static SceneRun Play(string name, Func<Schedule, SceneRun> play, Schedule schedule)
+    private static ScenarioRun Play(string name, Func<Schedule, ScenarioRun> play, Schedule schedule)
     {
         try
         {
@@ -91,7 +91,7 @@ internal static class Soak
         }
         catch (Exception error)
         {
-            return new SceneRun(null, new Simulation(schedule)).Breaking(new($"{name} gives a verdict", $"{error}"));
+            return new ScenarioRun(null, new Simulation(schedule)).Breaking(new($"{name} gives a verdict", $"{error}"));
         }
     }
 }

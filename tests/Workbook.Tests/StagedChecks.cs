@@ -6,7 +6,7 @@ namespace Workbook.Tests;
 internal static class StagedChecks
 {
     /// <summary>Only the run without the rule fails, and its story names the cause.</summary>
-    public static void ShowsItsCause(SceneRun without, SceneRun with, string cause)
+    public static void ShowsItsCause(ScenarioRun without, ScenarioRun with, string cause)
     {
         Assert.Null(with.Violation);
         Assert.NotNull(without.Broken);

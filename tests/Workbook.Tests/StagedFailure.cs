@@ -9,7 +9,7 @@ internal static class StagedFailure
     /// <summary>
     /// It fails only without its rule, and only then is the cause in the picture.
     /// </summary>
-    public static void Check(Func<bool, SceneRun> play, string headline, string cause)
+    public static void Check(Func<bool, ScenarioRun> play, string headline, string cause)
     {
         var (broken, kept) = (play(false), play(true));
         Assert.Equal(headline, broken.Headline);

@@ -29,7 +29,7 @@ internal static class GradedLabs
         typeof(LabCoordinator), typeof(LabWorker), typeof(RaftPeer), typeof(ReplicatedService), typeof(Clerk),
         typeof(Process), typeof(Sender), typeof(Caller), typeof(NodeId), typeof(Instant), typeof(Durations),
         typeof(Rng), typeof(Delay), typeof(Alarm), typeof(Tries), typeof(NoteText), typeof(IDisk), typeof(Journal<>),
-        typeof(BeliefException), typeof(RecordText), typeof(StableHash), typeof(LogEntry), typeof(RaftOptions),
+        typeof(AssertionException), typeof(RecordText), typeof(StableHash), typeof(LogEntry), typeof(RaftOptions),
         typeof(Session), typeof(KeyValueState), typeof(Group), typeof(GroupId), typeof(ControllerState),
         typeof(ShardServerState), typeof(StoredShard), typeof(KeptShard), typeof(ArrivedShard),
     ];
@@ -142,12 +142,15 @@ internal static class GradedLabs
             throw new SubmissionException(
                 $"The submission never ends: in {outcome.Test.Name}, its code loops or blocks without awaiting.");
         var result = new TestResult(outcome.Test.Name, outcome.Test.Asks, outcome.Runs - outcome.Failed);
-        if (outcome.Smallest is not { } run) return result;
-        var diagram = run.Scene.Run.Trace.Kept > 0 ? run.SpaceTime() : null;
+        if (outcome.Counterexample is not { } run) return result;
+        var diagram = run.Scenario.Run.Trace.Kept > 0 ? run.SpaceTime() : null;
         var events = diagram?.ToText() ?? "";
         var captions = diagram?.Callouts.OrderBy(callout => callout.At).Select(callout => callout.Sentence)
             .Where(sentence => events.Contains(sentence, StringComparison.Ordinal));
-        return result with { Smallest = new($"{run}", outcome.Repeat!, diagram?.ToSvg(), [.. captions ?? []], events) };
+        return result with
+        {
+            Counterexample = new($"{run}", outcome.Repeat!, diagram?.ToSvg(), [.. captions ?? []], events),
+        };
     }
 
     private sealed record Part(GradedPart Graded, Func<StudentClasses, int, LabReport> Run);

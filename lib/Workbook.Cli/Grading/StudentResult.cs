@@ -10,7 +10,7 @@ namespace Workbook.Cli.Grading;
 internal sealed record TestResult(string Name, string Checks, int Passed)
 {
     /// <summary>The smallest failing run; null when all seeds passed.</summary>
-    public FailingRun? Smallest { get; init; }
+    public FailingRun? Counterexample { get; init; }
 }
 
 /// <summary>A run that failed.</summary>

@@ -5,7 +5,9 @@ namespace Workbook.Check;
 /// <summary>The work behind a yes, added up over runs.</summary>
 /// <param name="Events">The events that happened.</param>
 /// <param name="Messages">The messages that arrived.</param>
-/// <param name="Asked">The operations that clients began, as far as the scene records them.</param>
+/// <param name="Asked">
+/// The operations that clients began, as far as the scenario records them.
+/// </param>
 /// <param name="Answered">The operations that were answered.</param>
 /// <param name="Checks">The number of times that the properties were checked.</param>
 /// <param name="Finished">The runs that no limit cut off.</param>
@@ -35,29 +37,29 @@ internal readonly record struct Exercised(
         { Checks: 0 } =>
             "No property was checked. Call Always or Eventually before RunFor, or Judge or Breaking after it.",
         { Asked: > 0, Answered: 0 } => "No operation was answered. Let the runs last longer, or plan fewer faults.",
-        { Finished: 0 } => "Every run was cut off by a limit. Raise the limit, or make the scene shorter.",
+        { Finished: 0 } => "Every run was cut off by a limit. Raise the limit, or make the scenario shorter.",
         { Sent: > 0, Messages: 0 } => "No message arrived. Let the runs last longer, or lose fewer messages.",
         { Planned: > 0, Begun: 0 } => "The runs ended before any planned fault began. Let them last longer.",
-        { Undecided: > 0 } => "The checker gave up on a history. Use fewer clients, or make the scene shorter.",
+        { Undecided: > 0 } => "The checker gave up on a history. Use fewer clients, or make the scenario shorter.",
         _ => null,
     };
 
-    public static Exercised Of(SceneRun scene)
+    public static Exercised Of(ScenarioRun scenario)
     {
-        var (run, calls) = (scene.Run, scene.History?.Operations ?? []);
+        var (run, calls) = (scenario.Run, scenario.History?.Operations ?? []);
         return new(
             run.Events,
             run.Network.Delivered,
             Math.Max(run.Requests.Count, calls.Count),
             Math.Max(run.Requests.Count(request => request.Answer is not null), calls.Count(IsAnswered)),
-            run.Checks + (scene.IsJudged ? 1 : 0),
+            run.Checks + (scenario.IsJudged ? 1 : 0),
             run.IsCutOff || run.Chosen is { IsCut: true } ? 0 : 1)
         {
             Thread = run.Nodes.Select(OwnThreads.StartedBy).OfType<string>().FirstOrDefault(),
             Sent = run.Network.Sent,
             Planned = run.Faults.Count,
             Begun = run.Faults.Count(fault => fault.At <= run.Now.SinceStart),
-            Undecided = scene.Met.Contains(SceneRun.CheckerGaveUp) ? 1 : 0,
+            Undecided = scenario.Met.Contains(ScenarioRun.CheckerGaveUp) ? 1 : 0,
         };
 
         static bool IsAnswered(Operation call) => call.Outcome == Outcome.Ok;

@@ -7,7 +7,7 @@ using Workbook.Sim;
 
 namespace Workbook.Check;
 
-/// <summary>Runs a scene many times, on all cores, and collects the violations.</summary>
+/// <summary>Runs a scenario many times, on all cores, and collects the violations.</summary>
 public static partial class Explore
 {
     // This many of the smallest failing runs are cut off at their violation, which is cheap. Only
@@ -18,55 +18,57 @@ public static partial class Explore
     private const int Lot = 256;
 
     /// <summary>
-    /// Runs the scene with seeds 0, 1, 2… and keeps the smallest run that breaks a property. That
-    /// run has as few faults, operations and messages as possible. Only the run that is shown keeps
-    /// its trace.
+    /// Runs the scenario with seeds 0, 1, 2… and keeps the smallest run that breaks a property.
+    /// That run has as few faults, operations and messages as possible. Only the run that is shown
+    /// keeps its trace.
     /// </summary>
     /// <param name="count">The number of seeds; 1 or more.</param>
-    /// <param name="scene">The scene: a function of the schedule and of nothing else. It hands the
-    /// schedule to its simulation.</param>
-    /// <param name="expression">The scene as it was written, for the line that repeats a run; the
+    /// <param name="scenario">The scenario: a function of the schedule and of nothing else. It
+    /// hands the schedule to its simulation.</param>
+    /// <param name="expression">The scenario as it was written, for the line that repeats a run; the
     /// compiler fills it in.</param>
     public static Exploration Seeds(
-        int count, Func<Schedule, SceneRun> scene, [CallerArgumentExpression(nameof(scene))] string expression = "") =>
-        Many(count, Schedule.Times, Shrinkable(scene), "runs", (_, smallest) => Repetition(expression, smallest));
+        int count,
+        Func<Schedule, ScenarioRun> scenario,
+        [CallerArgumentExpression(nameof(scenario))] string expression = "") =>
+        Many(count, Schedule.Times, Shrinkable(scenario), "runs", (_, smallest) => Repetition(expression, smallest));
 
     /// <summary>
-    /// Runs the scene under the given number of priority schedules, each with its own seed
+    /// Runs the scenario under the given number of priority schedules, each with its own seed
     /// (<see cref="Schedule.Priorities"/>). This is much faster than random delays at finding bugs
     /// that need a few events in an unlikely order.
     /// </summary>
     /// <param name="count">The number of schedules; 1 or more.</param>
-    /// <param name="scene">The scene: a function of the schedule and of nothing else. It hands the
-    /// schedule to its simulation.</param>
+    /// <param name="scenario">The scenario: a function of the schedule and of nothing else. It
+    /// hands the schedule to its simulation.</param>
     /// <param name="depth">The number of orderings that the bug may need.</param>
     /// <param name="slack">
     /// The longest time that an event may be postponed; 20 ms by default.
     /// </param>
-    /// <param name="expression">The scene as it was written, for the line that repeats a run; the
+    /// <param name="expression">The scenario as it was written, for the line that repeats a run; the
     /// compiler fills it in.</param>
     public static Exploration Priorities(
         int count,
-        Func<Schedule, SceneRun> scene,
+        Func<Schedule, ScenarioRun> scenario,
         int depth = 3,
         TimeSpan? slack = null,
-        [CallerArgumentExpression(nameof(scene))] string expression = "")
+        [CallerArgumentExpression(nameof(scenario))] string expression = "")
     {
-        var steps = Math.Max(1, Guarded(scene, Schedule.Times(0) with { Trace = TraceLimit.Off }).Run.Events);
+        var steps = Math.Max(1, Guarded(scenario, Schedule.Times(0) with { Trace = TraceLimit.Off }).Run.Events);
         return Many(
             count,
             seed => Schedule.Priorities(seed, depth, steps, slack),
-            Shrinkable(scene),
+            Shrinkable(scenario),
             $"runs by priorities of depth {depth}",
             (_, smallest) => Repetition(expression, smallest));
     }
 
     /// <summary>
-    /// Runs the scene from the start once for every possible order of its events. Use it for small
-    /// scenes, where all orders can be enumerated.
+    /// Runs the scenario from the start once for every possible order of its events. Use it for
+    /// small scenarios, where all orders can be enumerated.
     /// </summary>
-    /// <param name="scene">The scene: a function of the schedule and of nothing else. It hands the
-    /// schedule to its simulation.</param>
+    /// <param name="scenario">The scenario: a function of the schedule and of nothing else. It
+    /// hands the schedule to its simulation.</param>
     /// <param name="bounds">
     /// The other available choices, and the limit on a run's length. By default, only the order of
     /// events is chosen.
@@ -75,17 +77,17 @@ public static partial class Explore
     /// The maximum number of runs. If there are more orders, the exploration is marked as
     /// incomplete.
     /// </param>
-    /// <param name="expression">The scene as it was written, for the line that repeats a run; the
+    /// <param name="expression">The scenario as it was written, for the line that repeats a run; the
     /// compiler fills it in.</param>
     public static Exploration Everything(
-        Func<Schedule, SceneRun> scene,
+        Func<Schedule, ScenarioRun> scenario,
         Bounds? bounds = null,
         int runs = 1_000_000,
-        [CallerArgumentExpression(nameof(scene))] string expression = "")
+        [CallerArgumentExpression(nameof(scenario))] string expression = "")
     {
         if (runs < 1) throw new ArgumentOutOfRangeException(nameof(runs), runs, "Explore at least one order.");
         var watch = Stopwatch.StartNew();
-        var orders = new Orders(scene, bounds ?? new Bounds(), runs);
+        var orders = new Orders(scenario, bounds ?? new Bounds(), runs);
         while (orders.NextLot(Lot) is { Count: > 0 } lot)
         {
             var results = new OrderRun[lot.Count];
@@ -93,15 +95,15 @@ public static partial class Explore
             foreach (var result in results) orders.Add(result);
         }
 
-        return orders.Tally.ToExploration(watch.Elapsed, schedule => Guarded(scene, schedule)) with
+        return orders.Tally.ToExploration(watch.Elapsed, schedule => Guarded(scenario, schedule)) with
         {
             Kind = "orders",
             IsComplete = orders.IsComplete,
             CutOff = orders.CutOff,
-            First = () => Guarded(scene, Schedule.Choices([], bounds) with { Trace = TraceLimit.Whole }),
+            First = () => Guarded(scenario, Schedule.Choices([], bounds) with { Trace = TraceLimit.Whole }),
             Found = new(() => orders.Tally.Smallest(1)
-                .Select(finding => Whole(scene, finding))
-                .Select(run => new SmallestRun(run.Run.Seed, run, Repetition(expression, run.Run.Schedule)))
+                .Select(finding => Whole(scenario, finding))
+                .Select(run => new ShrunkRun(run.Run.Seed, run, Repetition(expression, run.Run.Schedule)))
                 .FirstOrDefault()),
         };
     }
@@ -113,14 +115,14 @@ public static partial class Explore
     internal static IReadOnlyList<Exploration> Shrunk(IEnumerable<Exploration> explorations)
     {
         Exploration[] all = [.. explorations];
-        OnAllCores(all.Length, index => _ = all[index].Smallest);
+        OnAllCores(all.Length, index => _ = all[index].Counterexample);
         return all;
     }
 
     private static Exploration Many(
         int count,
         Func<ulong, Schedule> schedules,
-        Func<Schedule, SceneRun> scene,
+        Func<Schedule, ScenarioRun> scenario,
         string kind,
         Func<ulong, Schedule, string> repetition)
     {
@@ -130,66 +132,66 @@ public static partial class Explore
         OnAllCores(count, seed =>
         {
             var schedule = schedules((ulong)seed) with { Trace = TraceLimit.Off };
-            runs[seed] = Summary.Of(Guarded(scene, schedule), schedule);
+            runs[seed] = Summary.Of(Guarded(scenario, schedule), schedule);
         });
         var elapsed = watch.Elapsed;
         var tally = new Tally();
         foreach (var run in runs) tally.Add(run);
 
-        return tally.ToExploration(elapsed, schedule => Guarded(scene, schedule)) with
+        return tally.ToExploration(elapsed, schedule => Guarded(scenario, schedule)) with
         {
             Kind = kind,
-            Found = new(Smallest),
-            First = () => Guarded(scene, schedules(0) with { Trace = TraceLimit.Whole }),
+            Found = new(Counterexample),
+            First = () => Guarded(scenario, schedules(0) with { Trace = TraceLimit.Whole }),
         };
 
-        SmallestRun? Smallest()
+        ShrunkRun? Counterexample()
         {
             Finding[] small = [.. tally.Smallest(Candidates)];
             if (small.Length == 0) return null;
-            var again = Measure(small.Length, index => Guarded(scene, small[index].Schedule));
+            var again = Measure(small.Length, index => Guarded(scenario, small[index].Schedule));
             var first = Enumerable.Range(0, small.Length).FirstOrDefault(index => !small[index].Is(again[index]), -1);
             var run = first < 0
                 ? Shrinking.Best(again, out first)
                 : Repeats.Otherwise(again[first], small[first].Violation);
             if (run.Violation is null) run = Repeats.Otherwise(run, small[first].Violation);
-            return new SmallestRun(small[first].Seed, run, repetition(small[first].Seed, run.Run.Schedule));
+            return new ShrunkRun(small[first].Seed, run, repetition(small[first].Seed, run.Run.Schedule));
         }
     }
 
-    private static SceneRun Whole(Func<Schedule, SceneRun> scene, Finding finding) =>
-        Guarded(scene, finding.Schedule with { Trace = TraceLimit.Whole }) is var run && finding.Is(run)
+    private static ScenarioRun Whole(Func<Schedule, ScenarioRun> scenario, Finding finding) =>
+        Guarded(scenario, finding.Schedule with { Trace = TraceLimit.Whole }) is var run && finding.Is(run)
             ? run
             : Repeats.Otherwise(run, finding.Violation);
 
-    private static Func<Schedule, SceneRun> Shrinkable(Func<Schedule, SceneRun> scene)
+    private static Func<Schedule, ScenarioRun> Shrinkable(Func<Schedule, ScenarioRun> scenario)
     {
         return Again;
 
-        SceneRun Again(Schedule schedule)
+        ScenarioRun Again(Schedule schedule)
         {
-            var run = Guarded(scene, schedule);
+            var run = Guarded(scenario, schedule);
             return run.WithSchedule is null && run.WithFaults is null ? run with { WithSchedule = Again } : run;
         }
     }
 
     /// <summary>
-    /// Runs a scene. A failed process or a broken property is a violation; any other exception is a
-    /// mistake in the scene.
+    /// Runs a scenario. A failed process or a broken property is a violation; any other exception is a
+    /// mistake in the scenario.
     /// </summary>
-    internal static SceneRun Guarded(Func<Schedule, SceneRun> scene, Schedule schedule)
+    internal static ScenarioRun Guarded(Func<Schedule, ScenarioRun> scenario, Schedule schedule)
     {
         try
         {
-            return scene(schedule);
+            return scenario(schedule);
         }
         catch (SimulationException failure) when (failure.Run is not null)
         {
-            return SceneRun.Of(failure);
+            return ScenarioRun.Of(failure);
         }
-        catch (Exception exception) when (exception is not SceneException)
+        catch (Exception exception) when (exception is not ScenarioException)
         {
-            throw new SceneException(schedule, exception);
+            throw new ScenarioException(schedule, exception);
         }
     }
 
@@ -234,7 +236,7 @@ public static partial class Explore
     }
 
     /// <summary>
-    /// The line that repeats a scene under a schedule, from the scene as it was written.
+    /// The line that repeats a scenario under a schedule, from the scenario as it was written.
     /// </summary>
     internal static string Repetition(string expression, Schedule schedule) =>
         schedule == Schedule.Times(schedule.Seed) with { Trace = schedule.Trace }
@@ -242,8 +244,8 @@ public static partial class Explore
             : Repetition(expression, $"\"{schedule}\"");
 
     /// <summary>
-    /// <c>seed => Scenes.Crash(seed, rules)</c> and 4127 give <c>Scenes.Crash(4127, rules)</c>; so
-    /// does <c>Scenes.Crash</c> with two arguments.
+    /// <c>seed => Scenarios.Crash(seed, rules)</c> and 4127 give <c>Scenarios.Crash(4127, rules)</c>; so
+    /// does <c>Scenarios.Crash</c> with two arguments.
     /// </summary>
     internal static string Repetition(string expression, params IReadOnlyList<string> arguments)
     {
@@ -266,9 +268,9 @@ public static partial class Explore
 }
 
 /// <summary>
-/// A scene that threw: a mistake in the scene itself, not in the system that it shows.
+/// A scenario that threw: a mistake in the scenario itself, not in the system that it shows.
 /// </summary>
-public sealed class SceneException(Schedule schedule, Exception inner)
+public sealed class ScenarioException(Schedule schedule, Exception inner)
     : Exception(
-        $"The scene itself failed under the schedule “{schedule}”, with {inner.GetType().Name}: {inner.Message}",
+        $"The scenario itself failed under the schedule “{schedule}”, with {inner.GetType().Name}: {inner.Message}",
         inner);

@@ -28,11 +28,11 @@ internal sealed record Moment(TraceRecord Record, string Sentence, Accent Accent
     /// <summary>
     /// The event that broke the promise. There is none when something merely failed to happen.
     /// </summary>
-    public static TraceRecord? Fatal(SceneRun scene)
+    public static TraceRecord? Fatal(ScenarioRun scenario)
     {
-        var run = scene.Run;
-        if (scene.Broken?.IsLiveness ?? run.Failure?.IsLiveness ?? !scene.IsSafety) return null;
-        var end = scene.SeenBy?.Invoke() ?? (run.Failure?.Time ?? run.Now).SinceStart;
+        var run = scenario.Run;
+        if (scenario.Broken?.IsLiveness ?? run.Failure?.IsLiveness ?? !scenario.IsSafety) return null;
+        var end = scenario.SeenBy?.Invoke() ?? (run.Failure?.Time ?? run.Now).SinceStart;
         return Last(run, record => record is { Node.Name: not null, Kind: not TraceKind.Dropped }
             && record.Time.SinceStart <= end
             && run.View.IsFatal(record));

@@ -2,7 +2,7 @@ using Workbook.Sim;
 
 namespace Workbook.Check;
 
-/// <summary>One order of a scene's events.</summary>
+/// <summary>One order of a scenario's events.</summary>
 /// <param name="Summary">The run's result.</param>
 /// <param name="Decisions">Its decisions.</param>
 /// <param name="Told">
@@ -14,19 +14,19 @@ internal sealed record OrderRun(
     Summary Summary, IReadOnlyList<Decision> Decisions, int Told, bool IsCut, bool IsRedundant);
 
 /// <summary>
-/// Enumerates all orders of a scene, depth first. A run gets its first choices, takes the first
+/// Enumerates all orders of a scenario, depth first. A run gets its first choices, takes the first
 /// option from there on, and reports the alternatives. Each alternative starts other runs, and no
 /// run occurs twice.
 /// </summary>
 internal sealed class Orders
 {
-    private readonly Func<Schedule, SceneRun> _scene;
+    private readonly Func<Schedule, ScenarioRun> _scenario;
     private readonly Bounds _bounds;
     private readonly int _most;
     private readonly Stack<int[]> _beginnings = new([[]]);
 
-    public Orders(Func<Schedule, SceneRun> scene, Bounds bounds, int most) =>
-        (_scene, _bounds, _most) = (scene, bounds, most);
+    public Orders(Func<Schedule, ScenarioRun> scenario, Bounds bounds, int most) =>
+        (_scenario, _bounds, _most) = (scenario, bounds, most);
 
     public Tally Tally { get; } = new();
 
@@ -46,10 +46,10 @@ internal sealed class Orders
     public OrderRun Run(int[] beginning)
     {
         var given = Schedule.Choices(beginning, _bounds) with { Trace = TraceLimit.Off };
-        var run = Explore.Guarded(_scene, given);
+        var run = Explore.Guarded(_scenario, given);
         if (run.Run.Chosen is not { } chosen)
             throw new ArgumentException(
-                "The scene does not hand its schedule to its simulation: write new Simulation(schedule, …).");
+                "The scenario does not hand its schedule to its simulation: write new Simulation(schedule, …).");
 
         // An unfinished run is not judged at its end, because it might still have recovered.
         var violation = run.Run.Failure is null && (chosen.IsCut || chosen.IsRedundant) ? null : run.Violation;

@@ -2,13 +2,13 @@ using Workbook.Sim;
 
 namespace Workbook.Check;
 
-/// <summary>Notices a scene that does not give the same run for the same schedule.</summary>
+/// <summary>Notices a scenario that does not give the same run for the same schedule.</summary>
 internal static class Repeats
 {
     private const string Advice =
         "Use Now, Random and Sleep; not DateTime, System.Random, Guid, threads, static fields, or the order of a HashSet or Dictionary.";
 
-    public static readonly Guarantee Repeatable =
+    public static readonly Property Repeatable =
         new("Determinism", "The same seed gives the same run.", "The run cannot be repeated");
 
     /// <summary>
@@ -17,7 +17,7 @@ internal static class Repeats
     /// </summary>
     /// <param name="again">The second run.</param>
     /// <param name="first">The violation of the first run.</param>
-    public static SceneRun Otherwise(SceneRun again, string first)
+    public static ScenarioRun Otherwise(ScenarioRun again, string first)
     {
         var second = again.Violation is null ? "passed" : $"failed otherwise ({again.Violation})";
         var sentence =
@@ -34,15 +34,15 @@ internal static class Repeats
     /// <summary>
     /// Plays some runs that passed again. Returns a sentence if one goes another way, or else null.
     /// </summary>
-    /// <param name="scene">Plays a run.</param>
+    /// <param name="scenario">Plays a run.</param>
     /// <param name="runs">The runs. The traces of the first one are compared, too.</param>
-    public static string? Doubt(Func<Schedule, SceneRun> scene, IReadOnlyList<Summary> runs)
+    public static string? Doubt(Func<Schedule, ScenarioRun> scenario, IReadOnlyList<Summary> runs)
     {
         foreach (var (index, run) in runs.Index())
         {
             var schedule = index == 0 ? run.Schedule with { Trace = TraceLimit.WithoutStates } : run.Schedule;
-            var again = scene(schedule).Run;
-            if (again.Course != run.Course || (index == 0 && again.Trace.Hash != scene(schedule).Run.Trace.Hash))
+            var again = scenario(schedule).Run;
+            if (again.Course != run.Course || (index == 0 && again.Trace.Hash != scenario(schedule).Run.Trace.Hash))
                 return $"Seed {run.Schedule.Seed} went another way when it was played again, so the run cannot be repeated. {Advice}";
         }
 

@@ -10,8 +10,8 @@ namespace Workbook.Check;
 /// <param name="Prevents">The harm that it prevents, as the end of a sentence.</param>
 public sealed record RuleFinding(string Rule, string Source, string Prevents)
 {
-    private string _scene = "";
-    private Func<Schedule, SceneRun>? _without;
+    private string _scenario = "";
+    private Func<Schedule, ScenarioRun>? _without;
 
     /// <summary>
     /// The runs without the rule; null where no run goes wrong and what the rule saves is measured.
@@ -24,7 +24,7 @@ public sealed record RuleFinding(string Rule, string Source, string Prevents)
     public string? Cost { get; private init; }
 
     /// <summary>
-    /// Whether no rule is off: the row that shows that the scene itself breaks nothing.
+    /// Whether no rule is off: the row that shows that the scenario itself breaks nothing.
     /// </summary>
     public bool AllOn { get; init; }
 
@@ -40,35 +40,36 @@ public sealed record RuleFinding(string Rule, string Source, string Prevents)
 
     /// <summary>The number of events in the smallest run; null if nothing went wrong.</summary>
     public long? Events =>
-        SeedsNeeded is null ? null : IsShrunk ? Found!.Smallest!.Run.Events : Found!.Violations[0].Events;
+        SeedsNeeded is null ? null : IsShrunk ? Found!.Counterexample!.Run.Events : Found!.Violations[0].Events;
 
     /// <summary>
     /// The number of faults in the smallest run; null if nothing went wrong, or the run was not
     /// shrunk.
     /// </summary>
-    public int? Faults => SeedsNeeded is null || !IsShrunk ? null : Found!.Smallest!.Faults.Count;
+    public int? Faults => SeedsNeeded is null || !IsShrunk ? null : Found!.Counterexample!.Faults.Count;
 
     /// <summary>The line that repeats the smallest run; null when nothing went wrong.</summary>
     public string? Repeat => SeedsNeeded is null ? null
-        : IsShrunk ? Found!.Repeat : Explore.Repetition(_scene, Found!.Violations[0].Schedule);
+        : IsShrunk ? Found!.Repeat : Explore.Repetition(_scenario, Found!.Violations[0].Schedule);
 
     /// <summary>
     /// The smallest run's violation, or the measured cost; <c>nothing</c> if there is neither.
     /// </summary>
     public string Seen => Cost
-        ?? (SeedsNeeded is null ? "nothing" : IsShrunk ? Found!.Smallest!.Violation! : Found!.Violations[0].Violation);
+        ?? (SeedsNeeded is null ? "nothing"
+            : IsShrunk ? Found!.Counterexample!.Violation! : Found!.Violations[0].Violation);
 
     /// <summary>The share of runs that went wrong: <c>3 of 100</c>.</summary>
     public string Wrong =>
         Found is null ? "–" : FormattableString.Invariant($"{Found.Violations.Count:N0} of {Found.Runs:N0}");
 
-    /// <summary>The scene with the rule on; null where it is not known.</summary>
-    internal Func<Schedule, SceneRun>? WithRule { get; init; }
+    /// <summary>The scenario with the rule on; null where it is not known.</summary>
+    internal Func<Schedule, ScenarioRun>? WithRule { get; init; }
 
     /// <summary>The rule's story, if one is staged by hand.</summary>
     internal Story? Staged { get; init; }
 
-    internal Cure? Cure { get; init; }
+    internal RuleExplanation? RuleExplanation { get; init; }
 
     /// <summary>
     /// Tells the smallest run that was found, and where the rule would have changed it. Null when
@@ -78,23 +79,23 @@ public sealed record RuleFinding(string Rule, string Source, string Prevents)
     {
         if (Staged is not null) return Staged;
         if (Found is not { Violations: [var first, ..] }) return null;
-        var run = IsShrunk ? Found.Smallest! : _without!(first.Schedule with { Trace = TraceLimit.Whole });
+        var run = IsShrunk ? Found.Counterexample! : _without!(first.Schedule with { Trace = TraceLimit.Whole });
         var withRule = WithRule?.Invoke(run.Run.Schedule);
         withRule = withRule?.WithFaults?.Invoke(run.Faults) ?? withRule;
         var story = run.Story(withRule);
-        return Cure is not null && withRule is { Violation: null } ? Cure.AddTo(story) : story;
+        return RuleExplanation is not null && withRule is { Violation: null } ? RuleExplanation.AddTo(story) : story;
     }
 
-    /// <summary>Explores a scene without the rule.</summary>
+    /// <summary>Explores a scenario without the rule.</summary>
     /// <param name="seeds">The number of seeds.</param>
-    /// <param name="without">The scene, a function of its schedule, with the rule off.</param>
-    /// <param name="expression">The scene as it was written, for the line that repeats a run; the
+    /// <param name="without">The scenario, a function of its schedule, with the rule off.</param>
+    /// <param name="expression">The scenario as it was written, for the line that repeats a run; the
     /// compiler fills it in.</param>
     public RuleFinding In(
         int seeds,
-        Func<Schedule, SceneRun> without,
+        Func<Schedule, ScenarioRun> without,
         [CallerArgumentExpression(nameof(without))] string expression = "") =>
-        this with { Found = Explore.Seeds(seeds, without, expression), _scene = expression, _without = without };
+        this with { Found = Explore.Seeds(seeds, without, expression), _scenario = expression, _without = without };
 
     /// <summary>Says what doing without the rule costs, where nothing goes wrong.</summary>
     public RuleFinding Costs(string measured) => this with { Cost = measured };

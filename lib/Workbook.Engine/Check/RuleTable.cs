@@ -5,7 +5,7 @@ using Workbook.Sim;
 
 namespace Workbook.Check;
 
-/// <summary>A rule of a system, and the scene that goes wrong without it.</summary>
+/// <summary>A rule of a system, and the scenario that goes wrong without it.</summary>
 /// <param name="Name">
 /// The name of the property that switches it off, or a few words if there is no such property.
 /// </param>
@@ -17,16 +17,16 @@ public sealed record Rule<TRules>(string Name, string Source, string Prevents)
     public TRules? Without { get; init; }
 
     /// <summary>
-    /// The scene, a function of its schedule and of whether the rule is on; null where what the
+    /// The scenario, a function of its schedule and of whether the rule is on; null where what the
     /// rule saves is measured instead.
     /// </summary>
-    public Func<Schedule, bool, SceneRun>? Scene { get; init; }
+    public Func<Schedule, bool, ScenarioRun>? Scenario { get; init; }
 
     /// <summary>The minimum number of seeds to explore, for an anomaly that is rare.</summary>
     public int Seeds { get; init; } = 1;
 
     /// <summary>
-    /// The scene without the rule as a reader would write it: a function of its schedule.
+    /// The scenario without the rule as a reader would write it: a function of its schedule.
     /// </summary>
     internal string Text { get; init; } = "";
 
@@ -34,14 +34,14 @@ public sealed record Rule<TRules>(string Name, string Source, string Prevents)
 }
 
 /// <summary>
-/// A system's rules, each with the scene that shows its purpose. <see cref="Explore"/> switches
+/// A system's rules, each with the scenario that shows its purpose. <see cref="Explore"/> switches
 /// them off one at a time, and finds, shrinks and draws a run that goes wrong.
 /// </summary>
 /// <typeparam name="TRules">The system's rules: a record of switches, all on when it is
 /// made.</typeparam>
 /// <param name="system">The system's name: <c>Raft</c>.</param>
-/// <param name="allOn">A scene that is explored with all rules on as well, to show that it breaks
-/// nothing by itself; none when left out.</param>
+/// <param name="allOn">A scenario that is explored with all rules on as well, to show that it
+/// breaks nothing by itself; none when left out.</param>
 /// <param name="isShrunk">
 /// Whether failing runs are shrunk. Otherwise the first one is shown as it is, which suits runs
 /// that are always long.
@@ -52,26 +52,26 @@ public sealed record Rule<TRules>(string Name, string Source, string Prevents)
 /// <example><code>
 /// public static RuleTable&lt;ChainRules> Table { get; } = new("Chain replication")
 /// {
-///     { nameof(ReplyFromTail), "§3", "a client is told “done” and then reads the old value", ChainScenes.TheQuestion },
+///     { nameof(ReplyFromTail), "§3", "a client is told “done” and then reads the old value", ChainScenarios.TheQuestion },
 /// };
 /// </code></example>
 public sealed class RuleTable<TRules>(
     string system,
-    Func<Schedule, TRules, SceneRun>? allOn = null,
+    Func<Schedule, TRules, ScenarioRun>? allOn = null,
     bool isShrunk = true,
     Func<string, Story?>? staged = null,
     [CallerArgumentExpression(nameof(allOn))] string allOnText = "")
     : IEnumerable<Rule<TRules>>, IRuleTable where TRules : class, new()
 {
     private readonly List<Rule<TRules>> _rules = [];
-    private readonly Dictionary<string, Cure> _cures = [];
+    private readonly Dictionary<string, RuleExplanation> _explanations = [];
 
     string IRuleTable.System => system;
 
     IEnumerable<string> IRuleTable.Names => _rules.Select(rule => rule.Name);
 
-    IEnumerable<(string Name, Func<Schedule, bool, SceneRun> Scene)> IRuleTable.Scenes =>
-        _rules.Where(rule => rule.Scene is not null).Select(rule => (rule.Name, rule.Scene!));
+    IEnumerable<(string Name, Func<Schedule, bool, ScenarioRun> Scenario)> IRuleTable.Scenarios =>
+        _rules.Where(rule => rule.Scenario is not null).Select(rule => (rule.Name, rule.Scenario!));
 
     Story? IRuleTable.Staged(string name) => Staged(name);
 
@@ -85,12 +85,12 @@ public sealed class RuleTable<TRules>(
     /// <param name="name">The name of the member: <c>nameof(RaftRules.PersistVote)</c>.</param>
     /// <param name="source">Its place in the paper, the lecture or the lab.</param>
     /// <param name="prevents">The harm that it prevents, as the end of a sentence.</param>
-    /// <param name="scene">The scene that finds the anomaly.</param>
+    /// <param name="scenario">The scenario that finds the anomaly.</param>
     /// <param name="seeds">The minimum number of seeds to explore.</param>
-    /// <param name="text">The scene as it is written; the compiler fills it in.</param>
+    /// <param name="text">The scenario as it is written; the compiler fills it in.</param>
     public void Add(
-        string name, string source, string prevents, Func<Schedule, TRules, SceneRun> scene, int seeds = 1,
-        [CallerArgumentExpression(nameof(scene))] string text = "")
+        string name, string source, string prevents, Func<Schedule, TRules, ScenarioRun> scenario, int seeds = 1,
+        [CallerArgumentExpression(nameof(scenario))] string text = "")
     {
         var all = new TRules();
         var without = Without(name)
@@ -98,7 +98,7 @@ public sealed class RuleTable<TRules>(
         _rules.Add(new(name, source, prevents)
         {
             Without = without,
-            Scene = (schedule, isOn) => scene(schedule, isOn ? all : without),
+            Scenario = (schedule, isOn) => scenario(schedule, isOn ? all : without),
             Seeds = seeds,
             Text = Written(text, $"{typeof(TRules).Name}.All with {{ {name} = false }}"),
         });
@@ -108,14 +108,14 @@ public sealed class RuleTable<TRules>(
     /// <param name="name">Its name, or a few words.</param>
     /// <param name="source">Its place in the paper, the lecture or the lab.</param>
     /// <param name="prevents">The harm that it prevents, as the end of a sentence.</param>
-    /// <param name="scene">The scene that finds the anomaly, a function of its schedule and of
-    /// whether the rule is on.</param>
+    /// <param name="scenario">The scenario that finds the anomaly, a function of its schedule and
+    /// of whether the rule is on.</param>
     /// <param name="seeds">The minimum number of seeds to explore.</param>
-    /// <param name="text">The scene as it is written; the compiler fills it in.</param>
+    /// <param name="text">The scenario as it is written; the compiler fills it in.</param>
     public void Add(
-        string name, string source, string prevents, Func<Schedule, bool, SceneRun> scene, int seeds = 1,
-        [CallerArgumentExpression(nameof(scene))] string text = "") =>
-        _rules.Add(new(name, source, prevents) { Scene = scene, Seeds = seeds, Text = Written(text, "false") });
+        string name, string source, string prevents, Func<Schedule, bool, ScenarioRun> scenario, int seeds = 1,
+        [CallerArgumentExpression(nameof(scenario))] string text = "") =>
+        _rules.Add(new(name, source, prevents) { Scenario = scenario, Seeds = seeds, Text = Written(text, "false") });
 
     /// <summary>Adds a rule that only saves a cost. Nothing goes wrong without it.</summary>
     /// <param name="name">Its name, or a few words.</param>
@@ -129,7 +129,7 @@ public sealed class RuleTable<TRules>(
     /// Says what a rule does, in place of the sentence that its story would find.
     /// </summary>
     /// <exception cref="ArgumentException">The rule has not been added yet.</exception>
-    public void Add(Cure cure) => _cures[this[cure.Rule].Name] = cure;
+    public void Add(RuleExplanation explanation) => _explanations[this[explanation.Rule].Name] = explanation;
 
     /// <summary>
     /// Switches off each rule in turn and explores the given number of seeds, or more if an anomaly
@@ -158,9 +158,10 @@ public sealed class RuleTable<TRules>(
         ?? throw new ArgumentException($"No run went wrong without {name}; try more seeds, or another rule.");
 
     /// <summary>
-    /// Plays a staged scene without a rule and with it, and tells the difference.
+    /// Plays a staged scenario without a rule and with it, and tells the difference.
     /// </summary>
-    internal Story Tell(string name, Func<TRules?, SceneRun> scene) => scene(this[name].Without).Story(scene(new()));
+    internal Story Tell(string name, Func<TRules?, ScenarioRun> scenario) =>
+        scenario(this[name].Without).Story(scenario(new()));
 
     /// <inheritdoc/>
     public IEnumerator<Rule<TRules>> GetEnumerator() => _rules.GetEnumerator();
@@ -168,7 +169,7 @@ public sealed class RuleTable<TRules>(
     IEnumerator IEnumerable.GetEnumerator() => GetEnumerator();
 
     private Story? Staged(string name) =>
-        staged?.Invoke(name) is { } story ? _cures.GetValueOrDefault(name)?.AddTo(story) ?? story : null;
+        staged?.Invoke(name) is { } story ? _explanations.GetValueOrDefault(name)?.AddTo(story) ?? story : null;
 
     private RuleFinding Row(Rule<TRules> rule, int seeds)
     {
@@ -178,16 +179,16 @@ public sealed class RuleTable<TRules>(
             // A staged story takes the smallest run's place, and a seed is the shorter repetition.
             IsShrunk = isShrunk && story is null,
             Staged = story,
-            Cure = _cures.GetValueOrDefault(rule.Name),
-            WithRule = schedule => rule.Scene!(schedule, true),
+            RuleExplanation = _explanations.GetValueOrDefault(rule.Name),
+            WithRule = schedule => rule.Scenario!(schedule, true),
         };
         return rule.Cost is { } cost
             ? row.Costs(cost())
-            : row.In(Math.Max(seeds, rule.Seeds), schedule => rule.Scene!(schedule, false), rule.Text);
+            : row.In(Math.Max(seeds, rule.Seeds), schedule => rule.Scenario!(schedule, false), rule.Text);
     }
 
-    private static string Written(string scene, string rules) =>
-        $"schedule => {Check.Explore.Repetition(scene, "schedule", rules)}";
+    private static string Written(string scenario, string rules) =>
+        $"schedule => {Check.Explore.Repetition(scenario, "schedule", rules)}";
 
     /// <summary>All switches on but that one; null where there is none of that name.</summary>
     internal static TRules? Without(string name)
@@ -208,8 +209,8 @@ internal interface IRuleTable
     /// <summary>Its rules.</summary>
     IEnumerable<string> Names { get; }
 
-    /// <summary>The rules that have a scene, each with that scene.</summary>
-    IEnumerable<(string Name, Func<Schedule, bool, SceneRun> Scene)> Scenes { get; }
+    /// <summary>The rules that have a scenario, each with that scenario.</summary>
+    IEnumerable<(string Name, Func<Schedule, bool, ScenarioRun> Scenario)> Scenarios { get; }
 
     /// <summary>The story that is staged for a rule; null where there is none.</summary>
     Story? Staged(string name);

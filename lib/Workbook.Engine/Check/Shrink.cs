@@ -12,17 +12,17 @@ public static class Shrink
     /// nothing goes wrong without any one of its faults.
     /// </summary>
     /// <exception cref="ArgumentException">The run breaks no property.</exception>
-    public static SceneRun Faults(SceneRun failing) => new Shrinking(failing, MostReplays).Faults().Result();
+    public static ScenarioRun Faults(ScenarioRun failing) => new Shrinking(failing, MostReplays).Faults().Result();
 
     /// <summary>
     /// Cuts the run off at its violation. Then removes planned faults, scripted operations and
     /// messages, as long as the run still breaks the same property in that time. With enough
     /// replays, no single one of them can be removed from the result. Messages are removed only for
-    /// a safety violation (<see cref="SceneRun.IsSafety"/>), on a network that need not keep order.
+    /// a safety violation (<see cref="ScenarioRun.IsSafety"/>), on a network that need not keep order.
     /// </summary>
     /// <param name="failing">A run that breaks a property.</param>
     /// <param name="replays">The maximum number of replays.</param>
     /// <exception cref="ArgumentException">The run breaks no property.</exception>
-    public static SceneRun Run(SceneRun failing, int replays = MostReplays) =>
+    public static ScenarioRun Run(ScenarioRun failing, int replays = MostReplays) =>
         new Shrinking(failing, replays).End().Everything();
 }

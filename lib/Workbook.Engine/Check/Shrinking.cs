@@ -6,10 +6,10 @@ namespace Workbook.Check;
 internal sealed class Shrinking
 {
     private readonly string? _property;
-    private SceneRun _smallest;
+    private ScenarioRun _smallest;
     private int _replays;
 
-    public Shrinking(SceneRun failing, int replays)
+    public Shrinking(ScenarioRun failing, int replays)
     {
         if (failing.Violation is null) throw new ArgumentException("Only a run that breaks a property can be shrunk.");
         (_property, _smallest, _replays) = (failing.Property, failing, replays);
@@ -19,7 +19,7 @@ internal sealed class Shrinking
     private Schedule Schedule => _smallest.Run.Schedule with { Trace = TraceLimit.Off };
 
     // A list of choices fits only this exact run. In a smaller run they would mean something else.
-    private Func<Schedule, SceneRun>? Again => _smallest.Run.Chosen is null ? _smallest.WithSchedule : null;
+    private Func<Schedule, ScenarioRun>? Again => _smallest.Run.Chosen is null ? _smallest.WithSchedule : null;
 
     /// <summary>The events of the smallest run so far.</summary>
     public long Events => _smallest.Run.Events;
@@ -30,7 +30,7 @@ internal sealed class Shrinking
     public long FewestEvents { get; private set; }
 
     /// <summary>Shrinks the failing run that is over first, and says which it was.</summary>
-    public static SceneRun Best(IReadOnlyList<SceneRun> failing, out int index)
+    public static ScenarioRun Best(IReadOnlyList<ScenarioRun> failing, out int index)
     {
         Shrinking[] all = [.. failing.Select(run => new Shrinking(run, Shrink.MostReplays))];
         index = OverFirst(all);
@@ -38,7 +38,7 @@ internal sealed class Shrinking
     }
 
     /// <summary>Takes away all that can be, and gives what is left.</summary>
-    public SceneRun Everything() => Faults().Operations().End().Messages().Faults().Operations().Result();
+    public ScenarioRun Everything() => Faults().Operations().End().Messages().Faults().Operations().Result();
 
     /// <summary>
     /// Cuts the run off at its violation. This comes first, so that later tries are cheap, and
@@ -59,7 +59,7 @@ internal sealed class Shrinking
         }
 
         // A property that is judged at the end may have broken long before. Bisect, unless the
-        // scene knows the time.
+        // scenario knows the time.
         if (_smallest.SeenBy?.Invoke() is { } seen && seen < broken && BreaksBy(seen)) yield break;
         for (var step = 0; step < 10; step++)
         {
@@ -71,7 +71,7 @@ internal sealed class Shrinking
 
         bool BreaksBy(TimeSpan end)
         {
-            SceneRun? cut = null;
+            ScenarioRun? cut = null;
             if (Try(() => cut = again(Schedule with { Until = end }))) return true;
             FewestEvents = Math.Min(cut?.Run.Events ?? 0, Events);
             return false;
@@ -113,12 +113,13 @@ internal sealed class Shrinking
         Thin(Arrived(again), Only, refresh: () => Arrived(again));
         return this;
 
-        SceneRun Only(IEnumerable<(NodeId From, NodeId To, int Place)> messages) =>
+        ScenarioRun Only(IEnumerable<(NodeId From, NodeId To, int Place)> messages) =>
             again(Schedule with { Messages = new MessageSet(messages) });
     }
 
     /// <summary>The smallest run found, with its whole trace.</summary>
-    public SceneRun Result() => _smallest.WithSchedule?.Invoke(Schedule with { Trace = TraceLimit.Whole }) ?? _smallest;
+    public ScenarioRun Result() =>
+        _smallest.WithSchedule?.Invoke(Schedule with { Trace = TraceLimit.Whole }) ?? _smallest;
 
     /// <summary>
     /// Cuts all runs off at their violations, in lockstep, and returns the index of the shortest. A
@@ -145,7 +146,7 @@ internal sealed class Shrinking
     /// The messages that reach somebody in the smallest run so far, each by its link and its place
     /// on it.
     /// </summary>
-    private List<(NodeId From, NodeId To, int Place)> Arrived(Func<Schedule, SceneRun> again)
+    private List<(NodeId From, NodeId To, int Place)> Arrived(Func<Schedule, ScenarioRun> again)
     {
         _replays--;
         var sent = new Dictionary<(NodeId, NodeId), int>();
@@ -169,7 +170,7 @@ internal sealed class Shrinking
         return [.. arrived.Distinct()];
     }
 
-    private void ThinPlaces(int count, Places? now, Func<Places, SceneRun> again) =>
+    private void ThinPlaces(int count, Places? now, Func<Places, ScenarioRun> again) =>
         Thin(
             [.. Enumerable.Range(1, count).Where(place => now?.Contains(place) != false)],
             places => again(new Places(places)));
@@ -177,7 +178,7 @@ internal sealed class Shrinking
     /// <summary>
     /// Takes away groups, large ones first, and in the end single items until none can be spared.
     /// </summary>
-    private void Thin<T>(List<T> left, Func<IReadOnlyList<T>, SceneRun> with, Func<List<T>>? refresh = null)
+    private void Thin<T>(List<T> left, Func<IReadOnlyList<T>, ScenarioRun> with, Func<List<T>>? refresh = null)
     {
         var size = left.Count;
         while (size > 0)
@@ -197,7 +198,7 @@ internal sealed class Shrinking
         }
     }
 
-    private bool Try(Func<SceneRun> play)
+    private bool Try(Func<ScenarioRun> play)
     {
         if (_replays-- <= 0) return false;
         var smaller = play();
@@ -211,6 +212,6 @@ internal sealed class Shrinking
     }
 
     /// <summary>A run without a node's restart may wait for ever, but for another reason.</summary>
-    private bool LeavesANodeDown(SceneRun smaller) =>
+    private bool LeavesANodeDown(ScenarioRun smaller) =>
         smaller.Run.Nodes.Any(node => !node.IsUp && _smallest.Run.Nodes.Any(was => was.Id == node.Id && was.IsUp));
 }

@@ -15,7 +15,7 @@ internal sealed record Summary(
     ulong Seed,
     BlindSpot? BlindSpot)
 {
-    public static Summary Of(SceneRun run, Schedule given) => new(
+    public static Summary Of(ScenarioRun run, Schedule given) => new(
         run.Violation is null || run.Run.Chosen is null ? given : run.Run.Schedule,
         run.Violation,
         run.Property,
@@ -44,7 +44,7 @@ internal sealed class Tally
     public int Runs { get; private set; }
 
     private string? OneSeed => _wasGivenSeeds && !_hasUsedSeeds
-        ? $"Every run had the seed {_samples[0].Seed}. Hand the scene's schedule to its simulation."
+        ? $"Every run had the seed {_samples[0].Seed}. Hand the scenario's schedule to its simulation."
         : null;
 
     public void Add(Summary run)
@@ -74,12 +74,12 @@ internal sealed class Tally
 
     public IEnumerable<Finding> Smallest(int count) => _violations.OrderBy(finding => finding.Events).Take(count);
 
-    public Exploration ToExploration(TimeSpan elapsed, Func<Schedule, SceneRun> scene) => new(
+    public Exploration ToExploration(TimeSpan elapsed, Func<Schedule, ScenarioRun> scenario) => new(
         Runs, elapsed, _violations, _met)
     {
         Exercised = _exercised,
         Doubt = new(() => BlindSpot.FirstOf(_blindSpots) ?? _exercised.Gap ?? OneSeed
-            ?? Repeats.Doubt(scene, _samples)),
+            ?? Repeats.Doubt(scenario, _samples)),
         NeverMet = [.. _wanted.Where(name => !_met.ContainsKey(name))],
     };
 }

@@ -50,7 +50,7 @@ internal sealed class TraceWords
     /// </summary>
     public string? Clause(TraceRecord record) => record switch
     {
-        _ when _view.Narrates(AsSent(record)) is { } told =>
+        _ when _view.Describes(AsSent(record)) is { } told =>
             record.Kind == TraceKind.Dropped ? $"{told}, but the message is lost" : told,
         { Kind: TraceKind.Sent } => $"{record.Node} sends {Quoted(record)} to {record.Peer}",
         { Kind: TraceKind.Delivered } => $"{record.Node} gets {Quoted(record)} from {record.Peer}",

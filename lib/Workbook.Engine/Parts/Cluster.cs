@@ -20,10 +20,10 @@ public interface ICluster
     /// <summary>
     /// Plays a story, lets the faults end and everybody get an answer, and judges what clients saw.
     /// </summary>
-    SceneRun PlayOut(Action<Simulation> story);
+    ScenarioRun PlayOut(Action<Simulation> story);
 
     /// <summary>Judges what clients have seen so far, and lets no time pass.</summary>
-    SceneRun Verdict();
+    ScenarioRun Verdict();
 }
 
 /// <summary>
@@ -180,8 +180,8 @@ public abstract class Cluster<TSelf>(Simulation run) : ICluster, IDisplay where 
     }
 
     /// <summary>
-    /// Starts the end of a scene: waits for the planned faults, heals the network, and restarts the
-    /// nodes.
+    /// Starts the end of a scenario: waits for the planned faults, heals the network, and restarts
+    /// the nodes.
     /// </summary>
     /// <param name="nodes">The nodes that may be down.</param>
     /// <returns>False if the run is cut off first.</returns>
@@ -206,10 +206,10 @@ public abstract class Cluster<TSelf>(Simulation run) : ICluster, IDisplay where 
     }
 
     /// <summary>
-    /// Ends a scene: waits for the planned faults, heals the network, and restarts all machines.
+    /// Ends a scenario: waits for the planned faults, heals the network, and restarts all machines.
     /// Every client must get its answer. Then it reads everything again, to reveal lost writes.
     /// </summary>
-    public virtual TSelf EndInPeace()
+    public virtual TSelf Quiesce()
     {
         if (run.FaultsEnd > run.Now) RunFor(run.FaultsEnd - run.Now);
         if (run.IsCutOff) return Self;
@@ -218,21 +218,21 @@ public abstract class Cluster<TSelf>(Simulation run) : ICluster, IDisplay where 
         run.Network.Options =
             run.Network.Options with { Loss = 0, Duplication = 0, Reordering = 0, AnswerReordering = 0 };
         foreach (var node in run.Nodes) Restart(node.Id);
-        AwaitAnswers(Guarantee.Answered, run.Unanswered, Patience);
+        AwaitAnswers(Property.Answered, run.Unanswered, Patience);
         foreach (var look in run.Operations.Where(operation => operation.IsRead)) run.Ask(look);
-        AwaitAnswers(Guarantee.Answered, run.Unanswered, Patience);
+        AwaitAnswers(Property.Answered, run.Unanswered, Patience);
         return Self;
     }
 
     /// <summary>Waits until nothing is missing. Every answer renews the patience.</summary>
-    private protected void AwaitAnswers(Guarantee property, Func<string?> missing, TimeSpan patience) =>
+    private protected void AwaitAnswers(Property property, Func<string?> missing, TimeSpan patience) =>
         AwaitProgress(property, missing, () => run.Requests.Count(request => request.IsOpen), patience);
 
     /// <summary>
     /// Waits until nothing is missing. A long backlog may take its time, as long as it shrinks.
     /// </summary>
     private protected void AwaitProgress(
-        Guarantee property, Func<string?> missing, Func<int> backlog, TimeSpan patience)
+        Property property, Func<string?> missing, Func<int> backlog, TimeSpan patience)
     {
         int before;
         do
@@ -246,11 +246,11 @@ public abstract class Cluster<TSelf>(Simulation run) : ICluster, IDisplay where 
     /// <summary>The longest time without any answer, once the faults are over.</summary>
     protected virtual TimeSpan Patience => 10.Seconds();
 
-    SceneRun ICluster.PlayOut(Action<Simulation> story) => Play(cluster =>
+    ScenarioRun ICluster.PlayOut(Action<Simulation> story) => Play(cluster =>
     {
         story(run);
-        cluster.EndInPeace();
-        if (!run.IsCutOff) run.Judge(Guarantee.Answered, run.Unanswered());
+        cluster.Quiesce();
+        if (!run.IsCutOff) run.Judge(Property.Answered, run.Unanswered());
     });
 
     /// <summary>Draws a space-time diagram of the messages between the nodes.</summary>
@@ -273,20 +273,20 @@ public abstract class Cluster<TSelf>(Simulation run) : ICluster, IDisplay where 
             "This cluster does not keep its whole run; begin it without a trace limit.");
 
     /// <summary>
-    /// Plays a story as a scene: a process that throws and a property that does not hold are
+    /// Plays a story as a scenario: a process that throws and a property that does not hold are
     /// violations. In the end it waits for what has to come true <em>eventually</em>.
     /// </summary>
-    public SceneRun Play(Action<TSelf> story) => Concluded(SceneRun.Play(run, _ => story(Self)));
+    public ScenarioRun Play(Action<TSelf> story) => Concluded(ScenarioRun.Play(run, _ => story(Self)));
 
-    SceneRun ICluster.Verdict() => Concluded(new SceneRun(null, run));
+    ScenarioRun ICluster.Verdict() => Concluded(new ScenarioRun(null, run));
 
-    private SceneRun Concluded(SceneRun played) =>
+    private ScenarioRun Concluded(ScenarioRun played) =>
         Judged(played) with { Recorded = Recorder is { } recorder ? recorder.ToReplay : null, Frames = _frames };
 
     /// <summary>
-    /// Adds the system's own verdict on a finished scene, such as a check of its history.
+    /// Adds the system's own verdict on a finished scenario, such as a check of its history.
     /// </summary>
-    protected virtual SceneRun Judged(SceneRun played) => played;
+    protected virtual ScenarioRun Judged(ScenarioRun played) => played;
 
     /// <inheritdoc/>
     public virtual MimeBundle ToMimeBundle() => MimeBundle.Text(ToString()!);

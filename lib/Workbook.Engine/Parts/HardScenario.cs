@@ -24,7 +24,7 @@ public static class HardScenario
     /// <param name="cluster">The cluster. Its clients do its run's operations.</param>
     /// <param name="swarm">The system's time scales, and the faults that it allows for.</param>
     /// <exception cref="ArgumentException">The swarm does not fit the cluster.</exception>
-    public static SceneRun Play(ICluster cluster, Swarm swarm)
+    public static ScenarioRun Play(ICluster cluster, Swarm swarm)
     {
         var run = cluster.Run.Plan(swarm.Draw(cluster.Run));
         var isAnswered = false;
@@ -38,14 +38,14 @@ public static class HardScenario
     /// Waits for the planned faults, mends everything, and judges the run. A missing answer is
     /// excused only if the cluster's state shows that it is dead.
     /// </summary>
-    internal static SceneRun End(ICluster cluster) => Decided(Mended(cluster));
+    internal static ScenarioRun End(ICluster cluster) => Decided(Mended(cluster));
 
     /// <summary>A run without a verdict must not count as a correct one.</summary>
-    private static SceneRun Decided(SceneRun played) =>
-        played.Violation is not null || !played.Met.Contains(SceneRun.CheckerGaveUp) ? played : played.Breaking(
+    private static ScenarioRun Decided(ScenarioRun played) =>
+        played.Violation is not null || !played.Met.Contains(ScenarioRun.CheckerGaveUp) ? played : played.Breaking(
             new("the checker gives a verdict", "The checker gave up, so nobody knows if the history is right."));
 
-    private static SceneRun Mended(ICluster cluster)
+    private static ScenarioRun Mended(ICluster cluster)
     {
         string? diedOf = null;
         var played = cluster.PlayOut(run =>
@@ -59,7 +59,7 @@ public static class HardScenario
                 new("a dead system stays dead", $"The cluster said “{diedOf}”, and then it recovered."));
         }
 
-        if (played.Broken is { } broken && (broken.IsLiveness || broken.Guarantee == Guarantee.Answered))
+        if (played.Broken is { } broken && (broken.IsLiveness || broken.Property == Property.Answered))
             played = cluster.Verdict();
         return played with { Met = [.. played.Met, DeadForGood] };
     }

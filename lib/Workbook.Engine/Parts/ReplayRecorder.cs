@@ -49,7 +49,7 @@ public sealed class ReplayRecorder
 
     /// <summary>
     /// Watches a property, without ending the run. Those of
-    /// <see cref="Simulation.Always(Guarantee, Func{bool})"/> are watched anyhow.
+    /// <see cref="Simulation.Always(Property, Func{bool})"/> are watched anyhow.
     /// </summary>
     public ReplayRecorder Property(string name, Func<bool> holds)
     {

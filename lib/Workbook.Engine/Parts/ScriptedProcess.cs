@@ -2,7 +2,7 @@ using Workbook.Sim;
 
 namespace Workbook.Parts;
 
-/// <summary>A process that does what scripts tell it, such as a client in a scene.</summary>
+/// <summary>A process that does what scripts tell it, such as a client in a scenario.</summary>
 /// <typeparam name="TSelf">The class that derives from it, which its scripts are given.</typeparam>
 public abstract class ScriptedProcess<TSelf> : Process where TSelf : ScriptedProcess<TSelf>
 {

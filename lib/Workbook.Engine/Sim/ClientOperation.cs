@@ -12,8 +12,8 @@ namespace Workbook.Sim;
 public sealed record ClientOperation(NodeId Client, string Name, Func<Process, Task<string>> Do)
 {
     /// <summary>
-    /// Whether the operation only reads. Clients read again at the end of a scene, to reveal lost
-    /// writes.
+    /// Whether the operation only reads. Clients read again at the end of a scenario, to reveal
+    /// lost writes.
     /// </summary>
     public bool IsRead { get; init; }
 

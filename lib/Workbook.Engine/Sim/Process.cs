@@ -173,20 +173,20 @@ public abstract class Process
     /// Asserts a condition that must hold unless this code is wrong. The check is always on. If it
     /// fails, the run ends and names the node, the time, the condition and its place in the source.
     /// </summary>
-    /// <param name="belief">The condition. The compiler fills in all other parameters.</param>
+    /// <param name="assertion">The condition. The compiler fills in all other parameters.</param>
     /// <param name="text">The condition's source text.</param>
     /// <param name="method">The calling method.</param>
     /// <param name="path">The caller's source file. Only its name is shown.</param>
     /// <param name="line">The caller's line, from 1.</param>
-    /// <exception cref="BeliefException">The condition is false.</exception>
-    protected static void Believe(
-        bool belief,
-        [CallerArgumentExpression(nameof(belief))] string text = "",
+    /// <exception cref="AssertionException">The condition is false.</exception>
+    protected static void Assert(
+        bool assertion,
+        [CallerArgumentExpression(nameof(assertion))] string text = "",
         [CallerMemberName] string method = "",
         [CallerFilePath] string path = "",
         [CallerLineNumber] int line = 0)
     {
-        if (!belief) throw new BeliefException(text, method, path, line);
+        if (!assertion) throw new AssertionException(text, method, path, line);
     }
 
     internal bool IsRead => Host.IsRead;

@@ -5,7 +5,7 @@ namespace Workbook.Sim;
 /// </summary>
 internal sealed class Properties(Simulation run)
 {
-    private readonly List<(Guarantee Property, Func<bool> Holds)> _always = [];
+    private readonly List<(Property Property, Func<bool> Holds)> _always = [];
     private readonly List<(string Name, Func<bool> Holds)> _unmet = [];
     private readonly List<Func<Violation?>> _looks = [];
     private readonly List<(string Name, Func<bool> Holds)> _inTheEnd = [];
@@ -14,7 +14,7 @@ internal sealed class Properties(Simulation run)
     private readonly List<string> _met = [];
 
     /// <summary>A property that must become true before a deadline.</summary>
-    private sealed record Goal(Guarantee Property, Func<string?> Missing, Instant Since, TimeSpan Within)
+    private sealed record Goal(Property Property, Func<string?> Missing, Instant Since, TimeSpan Within)
     {
         public string Name => Property.Name;
 
@@ -27,7 +27,7 @@ internal sealed class Properties(Simulation run)
 
     public bool HasGoals => _goals.Count > 0;
 
-    public IReadOnlyList<(Guarantee Property, Func<bool> Holds)> Always => _always;
+    public IReadOnlyList<(Property Property, Func<bool> Holds)> Always => _always;
 
     public IReadOnlyList<string> Wanted => _sometimes;
 
@@ -41,7 +41,7 @@ internal sealed class Properties(Simulation run)
     /// </summary>
     public Instant LastDeadline => _goals.Count == 0 ? Instant.Start : _goals.Max(goal => goal.Deadline(run));
 
-    public void AddAlways(Guarantee property, Func<bool> holds) => _always.Add((property, holds));
+    public void AddAlways(Property property, Func<bool> holds) => _always.Add((property, holds));
 
     public void AddAlways(Func<Violation?> look) => _looks.Add(look);
 
@@ -57,10 +57,10 @@ internal sealed class Properties(Simulation run)
         _inTheEnd.Add((name, holds));
     }
 
-    public void AddEventually(Guarantee property, Func<bool> holds, TimeSpan within) =>
+    public void AddEventually(Property property, Func<bool> holds, TimeSpan within) =>
         AddEventually(property, () => holds() ? null : "", within);
 
-    public void AddEventually(Guarantee property, Func<string?> missing, TimeSpan within) =>
+    public void AddEventually(Property property, Func<string?> missing, TimeSpan within) =>
         _goals.Add(new Goal(property, missing, run.Now, Life.Ahead(within)));
 
     public void Check()

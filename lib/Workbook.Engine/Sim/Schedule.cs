@@ -4,8 +4,8 @@ namespace Workbook.Sim;
 /// The seed and the choices of next event that, together with the code and configuration, determine
 /// a run. With a seed alone, the randomly drawn times decide the order; with
 /// <see cref="Priorities"/> and <see cref="Choices"/>, the order takes precedence over the times.
-/// Either a number or a string can be a schedule: <c>Scenes.Election(4127)</c>,
-/// <c>Scenes.Election("0 0 2 1")</c>.
+/// Either a number or a string can be a schedule: <c>Scenarios.Election(4127)</c>,
+/// <c>Scenarios.Election("0 0 2 1")</c>.
 /// </summary>
 public sealed record Schedule
 {
@@ -15,7 +15,7 @@ public sealed record Schedule
     public ulong Seed { get; init; }
 
     /// <summary>
-    /// The amount of trace to keep. With null the scene decides, and the default is the whole
+    /// The amount of trace to keep. With null the scenario decides, and the default is the whole
     /// trace. It does not affect the run.
     /// </summary>
     public TraceLimit? Trace { get; init; }

@@ -14,7 +14,7 @@ public sealed partial class Simulation
     /// <summary>The number of times that a property which can break was checked.</summary>
     internal long Checks { get; set; }
 
-    /// <summary>The properties that <see cref="Always(Guarantee, Func{bool})"/> watches.</summary>
+    /// <summary>The properties that <see cref="Always(Property, Func{bool})"/> watches.</summary>
     internal IReadOnlyList<(string Name, Func<bool> Holds)> Watched =>
         [.. _properties.Always.Select(watched => (watched.Property.Name, watched.Holds))];
 
@@ -22,7 +22,7 @@ public sealed partial class Simulation
     /// Watches a property after every event; the run ends, with an exception that names it, when it
     /// does not hold.
     /// </summary>
-    public Simulation Always(Guarantee property, Func<bool> holds)
+    public Simulation Always(Property property, Func<bool> holds)
     {
         _properties.AddAlways(property, holds);
         return this;
@@ -63,7 +63,7 @@ public sealed partial class Simulation
     /// the last planned fault, or from now if that is later. If the deadline passes, the run ends
     /// with an exception that names the property.
     /// </summary>
-    public Simulation Eventually(Guarantee property, Func<bool> holds, TimeSpan within)
+    public Simulation Eventually(Property property, Func<bool> holds, TimeSpan within)
     {
         _properties.AddEventually(property, holds, within);
         return this;
@@ -73,7 +73,7 @@ public sealed partial class Simulation
     /// Demands the same of a function that says what is still missing, and returns null when
     /// nothing is.
     /// </summary>
-    public Simulation Eventually(Guarantee property, Func<string?> missing, TimeSpan within)
+    public Simulation Eventually(Property property, Func<string?> missing, TimeSpan within)
     {
         _properties.AddEventually(property, missing, within);
         return this;
@@ -88,7 +88,7 @@ public sealed partial class Simulation
     /// </param>
     /// <param name="violation">One sentence about what went wrong; null when nothing did.</param>
     /// <exception cref="SimulationException">There is a violation.</exception>
-    public Simulation Judge(Guarantee property, string? violation) =>
+    public Simulation Judge(Property property, string? violation) =>
         Judge(violation is null ? null : new Violation(property, Sentence(violation)));
 
     /// <summary>Fails the run, unless the violation is null.</summary>

@@ -19,7 +19,7 @@ public sealed class SimulationException(ulong seed, Instant time, NodeId node, s
     public string What { get; } = what;
 
     /// <summary>The name of the property that did not hold; null when a process threw.</summary>
-    public string? Property => Violation?.Guarantee.Name;
+    public string? Property => Violation?.Property.Name;
 
     /// <summary>Whether a liveness property broke: something that had to happen did not.</summary>
     public bool IsLiveness => Violation?.IsLiveness ?? false;
@@ -35,10 +35,10 @@ public sealed class SimulationException(ulong seed, Instant time, NodeId node, s
 /// A process found one of its beliefs false, so its code is wrong. The message names the condition,
 /// the method, the file and the line.
 /// </summary>
-public sealed class BeliefException : Exception
+public sealed class AssertionException : Exception
 {
-    internal BeliefException(string belief, string method, string path, int line)
-        : base($"The belief “{OneLine(belief)}” is false in {method}, {Place(path, line)}.")
+    internal AssertionException(string assertion, string method, string path, int line)
+        : base($"The belief “{OneLine(assertion)}” is false in {method}, {Place(path, line)}.")
     {
     }
 

@@ -73,7 +73,7 @@ public sealed record TraceView
     /// Tells an event in a story, without a full stop: <c>s2 votes for s3 in term 1</c>. A message
     /// is passed as its sending, from the record's node to its peer. Null quotes the event's label.
     /// </summary>
-    public Func<TraceRecord, string?> Narrates { get; init; } = _ => null;
+    public Func<TraceRecord, string?> Describes { get; init; } = _ => null;
 
     /// <summary>
     /// A sentence for each event that explains the run, and null for all others. A picture always

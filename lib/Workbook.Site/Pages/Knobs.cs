@@ -85,7 +85,7 @@ internal static partial class Knobs
             ? call
             : literal;
 
-    /// <summary>A scene's schedule is drawn from a seed, too, and may be given as one.</summary>
+    /// <summary>A scenario's schedule is drawn from a seed, too, and may be given as one.</summary>
     private static bool IsSeed(ArgumentSyntax argument, SemanticModel model) =>
         argument.Expression is LiteralExpressionSyntax { Token.Value: int }
         && model.GetOperation(argument) is IArgumentOperation { Parameter: { } parameter }

@@ -33,31 +33,31 @@ public static class Lab1
             nameof(TestMapParallelism),
             "several workers map at the same time",
             WordCount with { MapTakes = Delay.Constant(1.Seconds()) },
-            async bench =>
+            async harness =>
             {
-                await Finish(bench);
-                bench.CheckParallel(isMap: true);
+                await Finish(harness);
+                harness.CheckParallel(isMap: true);
             }),
-        Script(nameof(TestReduceParallelism), "several workers reduce at the same time", SlowReduce, async bench =>
+        Script(nameof(TestReduceParallelism), "several workers reduce at the same time", SlowReduce, async harness =>
         {
-            await Finish(bench);
-            bench.CheckParallel(isMap: false);
+            await Finish(harness);
+            harness.CheckParallel(isMap: false);
         }),
         Script(nameof(TestJobCount), "while all workers live, each file is mapped once", SlowMap, JobCount),
         Script(
             nameof(TestEarlyExit),
             "all workers exit, but only after the output is complete",
             SlowReduce,
-            async bench =>
+            async harness =>
             {
-                await Finish(bench);
-                await bench.CheckExits();
+                await Finish(harness);
+                await harness.CheckExits();
             }),
         Script(
             nameof(TestCrash),
             "workers crash or stall, and the output is still right",
             Index with { Crashes = 0.1 },
-            bench => bench.Finish(110.Seconds())),
+            harness => harness.Finish(110.Seconds())),
     ]);
 
     /// <summary>The word counts match the sequential program's.</summary>
@@ -104,21 +104,21 @@ public static class Lab1
         ulong seed, LabMapReduce? parts = null, [CallerArgumentExpression(nameof(parts))] string expression = "") =>
         Play(seed, parts, expression);
 
-    private static Task Finish(MapReduceBench bench) => bench.Finish(45.Seconds());
+    private static Task Finish(MapReduceHarness harness) => harness.Finish(45.Seconds());
 
-    private static async Task JobCount(MapReduceBench bench)
+    private static async Task JobCount(MapReduceHarness harness)
     {
-        await bench.Finish(60.Seconds());
-        if (bench.Maps != 8)
-            bench.Fail("Too many maps",
-                $"8 files were mapped by {bench.Maps} calls, and no worker had crashed: give a task to a second worker only after 10 s.");
+        await harness.Finish(60.Seconds());
+        if (harness.Maps != 8)
+            harness.Fail("Too many maps",
+                $"8 files were mapped by {harness.Maps} calls, and no worker had crashed: give a task to a second worker only after 10 s.");
     }
 
     private static string[] Words(string text) => text.Split(' ', StringSplitOptions.RemoveEmptyEntries);
 
     private static LabScript<LabMapReduce> Script(
-        string name, string asks, LabApp app, Func<MapReduceBench, Task> script) =>
-        new(name, asks, (setting, parts) => new MapReduceBench(setting, parts, app, script));
+        string name, string asks, LabApp app, Func<MapReduceHarness, Task> script) =>
+        new(name, asks, (setting, parts) => new MapReduceHarness(setting, parts, app, script));
 
     private static LabRun Play(
         ulong seed, LabMapReduce? parts, string expression, [CallerMemberName] string test = "") =>

@@ -26,7 +26,7 @@ internal static class Lab1View
         var later = run.Trace.Records.Where(other => other.Index > record.Index);
         return record switch
         {
-            { Kind: TraceKind.Delivered, Message: { } request } when record.Node == MapReduceBench.Coordinator
+            { Kind: TraceKind.Delivered, Message: { } request } when record.Node == MapReduceHarness.Coordinator
                 && !later.Any(other => other.Peer == record.Peer) =>
                 $"The coordinator does not answer {record.Peer}'s last message, {Label(request)}.",
             { Text: "exits" } => $"{record.Node} exits, although the job is not done.",
@@ -57,7 +57,7 @@ internal static class Lab1View
         return record switch
         {
             { Event: NodeCrashed }
-                when record.Node != MapReduceBench.Coordinator && Matters(run, TaskAt(run, record)) =>
+                when record.Node != MapReduceHarness.Coordinator && Matters(run, TaskAt(run, record)) =>
                 $"{record.Node} crashes in the middle of a task. Its files stay.",
             { Kind: TraceKind.Sent, Message: LabTask { Number: >= 0 } task }
                 when same.First() != record && Matters(run, task) =>

@@ -73,58 +73,58 @@ public static partial class Lab2
         [CallerArgumentExpression(nameof(make))] string expression = "") =>
         Play(A, seed, make, expression);
 
-    private static async Task InitialElection(RaftBench bench)
+    private static async Task InitialElection(RaftHarness harness)
     {
-        await bench.CheckOneLeader();
+        await harness.CheckOneLeader();
 
         // The others may not have heard of the election yet.
-        await bench.Sleep(50.Milliseconds());
-        var term = bench.CheckTerms();
-        await bench.Sleep(2 * Bench.ElectionTimeout);
+        await harness.Sleep(50.Milliseconds());
+        var term = harness.CheckTerms();
+        await harness.Sleep(2 * Harness.ElectionTimeout);
 
         // The labs only warn here, because a real machine may be slow for a while. A virtual one is
         // not.
-        if (bench.CheckTerms() is var later && later != term)
+        if (harness.CheckTerms() is var later && later != term)
         {
-            bench.Fail("Needless election",
+            harness.Fail("Needless election",
                 $"the term went from {term} to {later}, although nothing has failed. "
                     + "Does the leader send heartbeats, and does each heartbeat reset a follower's timer?");
         }
 
-        await bench.CheckOneLeader();
+        await harness.CheckOneLeader();
     }
 
-    private static async Task ReElection(RaftBench bench)
+    private static async Task ReElection(RaftHarness harness)
     {
-        var first = await bench.CheckOneLeader();
-        bench.Disconnect(first);
-        await bench.CheckOneLeader();
+        var first = await harness.CheckOneLeader();
+        harness.Disconnect(first);
+        await harness.CheckOneLeader();
 
-        bench.Connect(first);
-        var second = await bench.CheckOneLeader();
+        harness.Connect(first);
+        var second = await harness.CheckOneLeader();
 
-        bench.Disconnect(second, bench.After(second, 1));
-        await bench.Sleep(2 * Bench.ElectionTimeout);
-        bench.CheckNoLeader();
+        harness.Disconnect(second, harness.After(second, 1));
+        await harness.Sleep(2 * Harness.ElectionTimeout);
+        harness.CheckNoLeader();
 
-        bench.Connect(bench.After(second, 1));
-        await bench.CheckOneLeader();
-        bench.Connect(second);
-        await bench.CheckOneLeader();
+        harness.Connect(harness.After(second, 1));
+        await harness.CheckOneLeader();
+        harness.Connect(second);
+        await harness.CheckOneLeader();
     }
 
-    private static async Task ManyElections(RaftBench bench)
+    private static async Task ManyElections(RaftHarness harness)
     {
-        await bench.CheckOneLeader();
-        foreach (var _ in bench.Rounds(10))
+        await harness.CheckOneLeader();
+        foreach (var _ in harness.Rounds(10))
         {
             // One server may be drawn more than once.
-            NodeId[] away = [bench.AnyServer(), bench.AnyServer(), bench.AnyServer()];
-            bench.Disconnect(away);
-            await bench.CheckOneLeader();
-            bench.Connect(away);
+            NodeId[] away = [harness.AnyServer(), harness.AnyServer(), harness.AnyServer()];
+            harness.Disconnect(away);
+            await harness.CheckOneLeader();
+            harness.Connect(away);
         }
 
-        await bench.CheckOneLeader();
+        await harness.CheckOneLeader();
     }
 }

@@ -116,74 +116,74 @@ public static partial class Lab2
 
     // The scripts of these tests.
 
-    private static async Task Persist1(RaftBench bench)
+    private static async Task Persist1(RaftHarness harness)
     {
-        await bench.One("11", 3, retry: true);
-        bench.Crash(bench.Servers);
-        bench.Restart(bench.Servers);
-        await bench.One("12", 3, retry: true);
+        await harness.One("11", 3, retry: true);
+        harness.Crash(harness.Servers);
+        harness.Restart(harness.Servers);
+        await harness.One("12", 3, retry: true);
 
-        var first = await bench.CheckOneLeader();
-        bench.Disconnect(first);
-        bench.Restart(first);
-        bench.Connect(first);
-        await bench.One("13", 3, retry: true);
+        var first = await harness.CheckOneLeader();
+        harness.Disconnect(first);
+        harness.Restart(first);
+        harness.Connect(first);
+        await harness.One("13", 3, retry: true);
 
-        var second = await bench.CheckOneLeader();
-        bench.Disconnect(second);
-        await bench.One("14", 2, retry: true);
-        bench.Restart(second);
-        bench.Connect(second);
+        var second = await harness.CheckOneLeader();
+        harness.Disconnect(second);
+        await harness.One("14", 2, retry: true);
+        harness.Restart(second);
+        harness.Connect(second);
 
         // It must catch up before the next one is cut off.
-        await bench.Wait(4, 3);
-        var follower = bench.After(await bench.CheckOneLeader(), 1);
-        bench.Disconnect(follower);
-        await bench.One("15", 2, retry: true);
-        bench.Restart(follower);
-        bench.Connect(follower);
-        await bench.One("16", 3, retry: true);
+        await harness.Wait(4, 3);
+        var follower = harness.After(await harness.CheckOneLeader(), 1);
+        harness.Disconnect(follower);
+        await harness.One("15", 2, retry: true);
+        harness.Restart(follower);
+        harness.Connect(follower);
+        await harness.One("16", 3, retry: true);
     }
 
-    private static async Task Persist2(RaftBench bench)
+    private static async Task Persist2(RaftHarness harness)
     {
-        foreach (var round in bench.Rounds(5))
+        foreach (var round in harness.Rounds(5))
         {
-            await bench.One($"first of {round}", 5, retry: true);
-            var leader = await bench.CheckOneLeader();
-            NodeId[] pair = [bench.After(leader, 1), bench.After(leader, 2)];
-            NodeId[] rest = [leader, bench.After(leader, 3), bench.After(leader, 4)];
-            bench.Disconnect(pair);
-            await bench.One($"second of {round}", 3, retry: true);
+            await harness.One($"first of {round}", 5, retry: true);
+            var leader = await harness.CheckOneLeader();
+            NodeId[] pair = [harness.After(leader, 1), harness.After(leader, 2)];
+            NodeId[] rest = [leader, harness.After(leader, 3), harness.After(leader, 4)];
+            harness.Disconnect(pair);
+            await harness.One($"second of {round}", 3, retry: true);
 
-            bench.Disconnect(rest);
-            bench.Restart(pair);
-            bench.Connect(pair);
-            await bench.Sleep(Bench.ElectionTimeout);
-            bench.Restart(rest[1]);
-            bench.Connect(rest[1]);
-            await bench.One($"third of {round}", 3, retry: true);
+            harness.Disconnect(rest);
+            harness.Restart(pair);
+            harness.Connect(pair);
+            await harness.Sleep(Harness.ElectionTimeout);
+            harness.Restart(rest[1]);
+            harness.Connect(rest[1]);
+            await harness.One($"third of {round}", 3, retry: true);
 
-            bench.Connect(rest[2], rest[0]);
+            harness.Connect(rest[2], rest[0]);
         }
 
-        await bench.One("1000", 5, retry: true);
+        await harness.One("1000", 5, retry: true);
     }
 
-    private static async Task Persist3(RaftBench bench)
+    private static async Task Persist3(RaftHarness harness)
     {
-        await bench.One("101", 3, retry: true);
-        var leader = await bench.CheckOneLeader();
-        bench.Disconnect(bench.After(leader, 2));
-        await bench.One("102", 2, retry: true);
+        await harness.One("101", 3, retry: true);
+        var leader = await harness.CheckOneLeader();
+        harness.Disconnect(harness.After(leader, 2));
+        await harness.One("102", 2, retry: true);
 
-        bench.Crash(leader, bench.After(leader, 1));
-        bench.Connect(bench.After(leader, 2));
-        bench.Restart(leader);
-        await bench.One("103", 2, retry: true);
+        harness.Crash(leader, harness.After(leader, 1));
+        harness.Connect(harness.After(leader, 2));
+        harness.Restart(leader);
+        await harness.One("103", 2, retry: true);
 
-        bench.Restart(bench.After(leader, 1));
-        await bench.One("104", 3, retry: true);
+        harness.Restart(harness.After(leader, 1));
+        await harness.One("104", 3, retry: true);
     }
 
     /// <summary>
@@ -191,122 +191,123 @@ public static partial class Lab2
     /// fewer than three servers are up, one is restarted. All of the labs' thousand rounds are
     /// played, because they are cheap in virtual time.
     /// </summary>
-    private static async Task Figure8(RaftBench bench)
+    private static async Task Figure8(RaftHarness harness)
     {
-        await bench.One(bench.AnyCommand(), 1, retry: true);
-        foreach (var _ in bench.Rounds(1000))
+        await harness.One(harness.AnyCommand(), 1, retry: true);
+        foreach (var _ in harness.Rounds(1000))
         {
-            var leader = StartOnAll(bench);
-            await bench.Sleep(SoonOrLater(bench));
-            if (leader is { } server) bench.Crash(server);
-            if (bench.Servers.Count(member => bench.Run[member].IsUp) < 3
-                && bench.AnyServer() is var down
-                && !bench.Run[down].IsUp)
+            var leader = StartOnAll(harness);
+            await harness.Sleep(SoonOrLater(harness));
+            if (leader is { } server) harness.Crash(server);
+            if (harness.Servers.Count(member => harness.Run[member].IsUp) < 3
+                && harness.AnyServer() is var down
+                && !harness.Run[down].IsUp)
             {
-                bench.Restart(down);
+                harness.Restart(down);
             }
         }
 
-        bench.Restart(bench.Servers.Where(server => !bench.Run[server].IsUp));
-        await bench.One(bench.AnyCommand(), 5, retry: true);
+        harness.Restart(harness.Servers.Where(server => !harness.Run[server].IsUp));
+        await harness.One(harness.AnyCommand(), 5, retry: true);
     }
 
-    private static async Task Figure8Unreliable(RaftBench bench)
+    private static async Task Figure8Unreliable(RaftHarness harness)
     {
-        bench.Use(Bench.Unreliable);
-        await bench.One(bench.AnyCommand(), 1, retry: true);
-        foreach (var round in bench.Rounds(1000))
+        harness.Use(Harness.Unreliable);
+        await harness.One(harness.AnyCommand(), 1, retry: true);
+        foreach (var round in harness.Rounds(1000))
         {
-            if (round == 200) bench.Use(Bench.LongReordering);
-            var leader = StartOnAll(bench);
-            await bench.Sleep(SoonOrLater(bench));
-            if (leader is { } server && bench.Random.Chance(0.5)) bench.Disconnect(server);
-            if (bench.Servers.Count(bench.IsConnected) < 3) bench.Connect(bench.AnyServer());
+            if (round == 200) harness.Use(Harness.LongReordering);
+            var leader = StartOnAll(harness);
+            await harness.Sleep(SoonOrLater(harness));
+            if (leader is { } server && harness.Random.Chance(0.5)) harness.Disconnect(server);
+            if (harness.Servers.Count(harness.IsConnected) < 3) harness.Connect(harness.AnyServer());
         }
 
         // While replies are delayed for seconds, even a correct Raft may not elect a leader in
         // time.
-        bench.Use(Bench.Unreliable);
-        bench.Connect(bench.Servers);
-        await bench.One(bench.AnyCommand(), 5, retry: true);
+        harness.Use(Harness.Unreliable);
+        harness.Connect(harness.Servers);
+        await harness.One(harness.AnyCommand(), 5, retry: true);
     }
 
-    private static async Task UnreliableAgree(RaftBench bench)
+    private static async Task UnreliableAgree(RaftHarness harness)
     {
-        bench.Use(Bench.Unreliable);
+        harness.Use(Harness.Unreliable);
         var beside = new List<Task>();
-        foreach (var round in bench.Rounds(50))
+        foreach (var round in harness.Rounds(50))
         {
             beside.AddRange(Enumerable.Range(0, 4)
-                .Select(client => (Task)bench.One($"{round} of client {client}", 1, retry: true)));
-            await bench.One($"{round}", 1, retry: true);
+                .Select(client => (Task)harness.One($"{round} of client {client}", 1, retry: true)));
+            await harness.One($"{round}", 1, retry: true);
         }
 
-        bench.Use(Bench.Reliable);
+        harness.Use(Harness.Reliable);
         await Task.WhenAll(beside);
-        await bench.One("100", 5, retry: true);
+        await harness.One("100", 5, retry: true);
     }
 
     /// <summary>
     /// Gives a command to every running server. Returns the last one that accepted it as the
     /// leader.
     /// </summary>
-    private static NodeId? StartOnAll(RaftBench bench)
+    private static NodeId? StartOnAll(RaftHarness harness)
     {
         NodeId? leader = null;
-        foreach (var server in bench.Servers)
+        foreach (var server in harness.Servers)
         {
-            if (bench.Start(server, bench.AnyCommand()).IsLeader && bench.IsConnected(server)) leader = server;
+            if (harness.Start(server, harness.AnyCommand()).IsLeader && harness.IsConnected(server)) leader = server;
         }
 
         return leader;
     }
 
     /// <summary>Mostly some milliseconds; one time in ten up to half a second.</summary>
-    private static TimeSpan SoonOrLater(RaftBench bench) =>
-        bench.Random.Next(TimeSpan.Zero, bench.Random.Chance(0.1) ? Bench.ElectionTimeout / 2 : 13.Milliseconds());
+    private static TimeSpan SoonOrLater(RaftHarness harness) =>
+        harness.Random.Next(
+            TimeSpan.Zero, harness.Random.Chance(0.1) ? Harness.ElectionTimeout / 2 : 13.Milliseconds());
 
     // The tests in which servers come and go while clients work.
 
-    private static Task ReliableChurn(RaftBench bench) => Churn(bench, Bench.Reliable);
+    private static Task ReliableChurn(RaftHarness harness) => Churn(harness, Harness.Reliable);
 
-    private static Task UnreliableChurn(RaftBench bench) => Churn(bench, Bench.Unreliable);
+    private static Task UnreliableChurn(RaftHarness harness) => Churn(harness, Harness.Unreliable);
 
-    private static async Task Churn(RaftBench bench, NetworkOptions network)
+    private static async Task Churn(RaftHarness harness, NetworkOptions network)
     {
-        bench.Use(network);
+        harness.Use(network);
         var stop = new StrongBox();
         var clients = Enumerable.Range(0, 3)
-            .Select(number => Client(bench, bench.Random.Fork(number), number, stop))
+            .Select(number => Client(harness, harness.Random.Fork(number), number, stop))
             .ToList();
-        foreach (var _ in bench.Rounds(20))
+        foreach (var _ in harness.Rounds(20))
         {
-            if (bench.Random.Chance(0.2)) bench.Disconnect(bench.AnyServer());
-            if (bench.Random.Chance(0.5) && bench.AnyServer() is var back)
+            if (harness.Random.Chance(0.2)) harness.Disconnect(harness.AnyServer());
+            if (harness.Random.Chance(0.5) && harness.AnyServer() is var back)
             {
-                if (!bench.Run[back].IsUp) bench.Restart(back);
-                bench.Connect(back);
+                if (!harness.Run[back].IsUp) harness.Restart(back);
+                harness.Connect(back);
             }
 
-            if (bench.Random.Chance(0.2)) bench.Crash(bench.AnyServer());
+            if (harness.Random.Chance(0.2)) harness.Crash(harness.AnyServer());
 
             // Shorter than an election may take, so that some are disturbed; long enough that some
             // succeed.
-            await bench.Sleep(Bench.ElectionTimeout * 0.7);
+            await harness.Sleep(Harness.ElectionTimeout * 0.7);
         }
 
-        await bench.Sleep(Bench.ElectionTimeout);
-        bench.MendAll();
+        await harness.Sleep(Harness.ElectionTimeout);
+        harness.MendAll();
         stop.IsSet = true;
         var acknowledged = (await Task.WhenAll(clients)).SelectMany(values => values).ToList();
-        if (acknowledged.Count > 0) bench.Came("a client's command was agreed on");
-        await bench.Sleep(Bench.ElectionTimeout);
+        if (acknowledged.Count > 0) harness.Came("a client's command was agreed on");
+        await harness.Sleep(Harness.ElectionTimeout);
 
-        var last = await bench.One(bench.AnyCommand(), 5, retry: true);
+        var last = await harness.One(harness.AnyCommand(), 5, retry: true);
         var there = new HashSet<string>(StringComparer.Ordinal);
-        for (var index = 1L; index <= last; index++) there.Add(await bench.Wait(index, 5) ?? "");
+        for (var index = 1L; index <= last; index++) there.Add(await harness.Wait(index, 5) ?? "");
         if (acknowledged.FirstOrDefault(command => !there.Contains(command)) is { } lost)
-            bench.Fail("Lost command", $"a client saw “{lost}” applied, and now no server has it.");
+            harness.Fail("Lost command", $"a client saw “{lost}” applied, and now no server has it.");
     }
 
     /// <summary>
@@ -314,33 +315,33 @@ public static partial class Lab2
     /// pauses in between, so it sends hundreds of commands where the labs' clients send thousands.
     /// That is enough, because only the commands in flight during a fault matter.
     /// </summary>
-    private static async Task<List<string>> Client(RaftBench bench, Rng random, int number, StrongBox stop)
+    private static async Task<List<string>> Client(RaftHarness harness, Rng random, int number, StrongBox stop)
     {
         var seen = new List<string>();
         for (var count = 0; !stop.IsSet; count++)
         {
             var command = $"c{number}-{count}";
             var index = 0L;
-            foreach (var server in bench.Servers)
+            foreach (var server in harness.Servers)
             {
-                if (bench.Start(server, command) is { IsLeader: true } started) index = started.Index;
+                if (harness.Start(server, command) is { IsLeader: true } started) index = started.Index;
             }
 
             if (index == 0)
             {
-                await bench.Sleep(random.Next(79.Milliseconds(), 130.Milliseconds()));
+                await harness.Sleep(random.Next(79.Milliseconds(), 130.Milliseconds()));
                 continue;
             }
 
             foreach (var wait in new[] { 10, 20, 50, 100, 200 })
             {
-                await bench.Sleep(wait.Milliseconds());
-                if (bench.Committed(index) is not { Servers: > 0, Command: var agreed }) continue;
+                await harness.Sleep(wait.Milliseconds());
+                if (harness.Committed(index) is not { Servers: > 0, Command: var agreed }) continue;
                 if (agreed == command) seen.Add(command);
                 break;
             }
 
-            await bench.Sleep(random.Next(TimeSpan.Zero, 100.Milliseconds()));
+            await harness.Sleep(random.Next(TimeSpan.Zero, 100.Milliseconds()));
         }
 
         return seen;

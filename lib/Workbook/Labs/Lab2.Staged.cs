@@ -58,102 +58,102 @@ public static partial class Lab2
         [CallerArgumentExpression(nameof(make))] string expression = "") =>
         Play(D, seed, make, expression);
 
-    private static async Task LateVotes(RaftBench bench)
+    private static async Task LateVotes(RaftHarness harness)
     {
-        foreach (var _ in bench.Rounds(2))
+        foreach (var _ in harness.Rounds(2))
         {
-            var leader = await bench.CheckOneLeader();
-            bench.Disconnect(leader);
-            await bench.DeliverVotesLate();
-            await bench.CheckOneLeader();
-            bench.Connect(leader);
+            var leader = await harness.CheckOneLeader();
+            harness.Disconnect(leader);
+            await harness.DeliverVotesLate();
+            await harness.CheckOneLeader();
+            harness.Connect(leader);
         }
     }
 
-    private static async Task OldRequests(RaftBench bench)
+    private static async Task OldRequests(RaftHarness harness)
     {
         // Every server has voted for itself, so it refuses all of these.
-        var requests = await bench.HoldUntilCandidates(bench.Servers.Count);
-        bench.Run.Network.ReleaseAll();
-        await bench.RepeatUntilElection(requests, "requests for votes that they refused");
+        var requests = await harness.HoldUntilCandidates(harness.Servers.Count);
+        harness.Run.Network.ReleaseAll();
+        await harness.RepeatUntilElection(requests, "requests for votes that they refused");
 
-        var first = await bench.CheckOneLeader();
-        var heartbeats = await bench.Heartbeats(first);
-        var term = bench.GetState(first).Term;
-        bench.Disconnect(first);
-        bench.Disconnect(await bench.CheckOneLeader());
-        if (bench.Connected.All(server => bench.GetState(server).Term > term))
-            await bench.RepeatUntilElection(heartbeats, "heartbeats of an earlier term");
-        await bench.CheckOneLeader();
+        var first = await harness.CheckOneLeader();
+        var heartbeats = await harness.Heartbeats(first);
+        var term = harness.GetState(first).Term;
+        harness.Disconnect(first);
+        harness.Disconnect(await harness.CheckOneLeader());
+        if (harness.Connected.All(server => harness.GetState(server).Term > term))
+            await harness.RepeatUntilElection(heartbeats, "heartbeats of an earlier term");
+        await harness.CheckOneLeader();
     }
 
-    private static async Task LateAppend(RaftBench bench)
+    private static async Task LateAppend(RaftHarness harness)
     {
-        await bench.One("101", 3, retry: true);
-        var leader = await bench.CheckOneLeader();
-        var heartbeats = await bench.Heartbeats(leader);
-        bench.Disconnect(bench.After(leader, 2));
-        await bench.One("102", 2, retry: true);
+        await harness.One("101", 3, retry: true);
+        var leader = await harness.CheckOneLeader();
+        var heartbeats = await harness.Heartbeats(leader);
+        harness.Disconnect(harness.After(leader, 2));
+        await harness.One("102", 2, retry: true);
 
         // Now one follower has the only copy within reach.
-        bench.Disconnect(leader);
-        await bench.Repeat(heartbeats, bench.After(leader, 1));
-        bench.Connect(bench.After(leader, 2));
-        await bench.One("103", 2, retry: true);
+        harness.Disconnect(leader);
+        await harness.Repeat(heartbeats, harness.After(leader, 1));
+        harness.Connect(harness.After(leader, 2));
+        await harness.One("103", 2, retry: true);
     }
 
-    private static async Task SnapshotLate(RaftBench bench)
+    private static async Task SnapshotLate(RaftHarness harness)
     {
-        var follower = bench.After(await bench.CheckOneLeader(), 1);
-        bench.Disconnect(follower);
-        for (var count = 0; count < 12; count++) await bench.One($"missed {count}", 2, retry: true);
-        bench.Connect(follower);
-        var sent = await bench.Overhear(() => bench.One("caught up", 3, retry: true));
-        await bench.Repeat(sent, follower);
+        var follower = harness.After(await harness.CheckOneLeader(), 1);
+        harness.Disconnect(follower);
+        for (var count = 0; count < 12; count++) await harness.One($"missed {count}", 2, retry: true);
+        harness.Connect(follower);
+        var sent = await harness.Overhear(() => harness.One("caught up", 3, retry: true));
+        await harness.Repeat(sent, follower);
     }
 
-    private static async Task PersistVote(RaftBench bench)
+    private static async Task PersistVote(RaftHarness harness)
     {
-        var network = bench.Run.Network;
-        var requests = await bench.HoldUntilCandidates(2);
+        var network = harness.Run.Network;
+        var requests = await harness.HoldUntilCandidates(2);
         foreach (var request in requests.Where(request => requests.All(other => other.From != request.To)))
         {
             network.Release(request);
-            await bench.Sleep(5.Milliseconds());
-            bench.Restart(request.To);
+            await harness.Sleep(5.Milliseconds());
+            harness.Restart(request.To);
         }
 
         // The votes arrive first, before the rivals hear of each other.
         foreach (var vote in network.Held.Where(held => requests.All(request => request.From != held.From)).ToList())
             network.Release(vote);
-        await bench.Sleep(5.Milliseconds());
+        await harness.Sleep(5.Milliseconds());
         network.ReleaseAll();
     }
 
     /// <summary>Figure 8 with three servers.</summary>
-    private static async Task OldTermCommit(RaftBench bench)
+    private static async Task OldTermCommit(RaftHarness harness)
     {
-        await bench.One("101", 3, retry: true);
-        var first = await bench.CheckOneLeader();
-        bench.Disconnect(first);
-        bench.Start(first, "old");
-        var second = await bench.CheckOneLeader();
-        bench.Disconnect(second);
-        bench.Start(second, "new");
+        await harness.One("101", 3, retry: true);
+        var first = await harness.CheckOneLeader();
+        harness.Disconnect(first);
+        harness.Start(first, "old");
+        var second = await harness.CheckOneLeader();
+        harness.Disconnect(second);
+        harness.Start(second, "new");
 
         // The first leader wins again, and copies its entry to the third server.
         await LetWin(first);
-        await bench.Sleep(Bench.ElectionTimeout);
-        bench.Disconnect(first);
+        await harness.Sleep(Harness.ElectionTimeout);
+        harness.Disconnect(first);
 
         // The second leader's log ends in a later term, so it wins, and overwrites that entry.
         await LetWin(second);
 
         Task LetWin(NodeId server)
         {
-            var term = bench.GetState(server).Term;
-            bench.Connect(server);
-            return bench.Until(() => bench.GetState(server) is (var now, true) && now > term, 10.Seconds());
+            var term = harness.GetState(server).Term;
+            harness.Connect(server);
+            return harness.Until(() => harness.GetState(server) is (var now, true) && now > term, 10.Seconds());
         }
     }
 
@@ -191,56 +191,56 @@ public static partial class Lab2
         [CallerArgumentExpression(nameof(make))] string expression = "") =>
         Play(B, seed, make, expression);
 
-    private static async Task EarlierVotes(RaftBench bench)
+    private static async Task EarlierVotes(RaftHarness harness)
     {
-        var network = new StagedNetwork(bench, bench.Servers);
-        foreach (var _ in bench.Rounds(4))
+        var network = new StagedNetwork(harness, harness.Servers);
+        foreach (var _ in harness.Rounds(4))
         {
-            var leader = await bench.CheckOneLeader();
-            bench.Disconnect(leader);
+            var leader = await harness.CheckOneLeader();
+            harness.Disconnect(leader);
             NodeId? candidate = null;
             var voters = new Dictionary<long, NodeId>();
             network.Pass("let one candidate get one vote per term", sent =>
             {
-                if (!bench.IsConnected(sent.From) || network.Leads(sent)) return false;
+                if (!harness.IsConnected(sent.From) || network.Leads(sent)) return false;
                 if (!IsAnswer(sent)) return sent.From == (candidate ??= sent.From);
                 return sent.To == candidate && sent.Message is not RequestVoteReply { VoteGranted: false }
                     && !voters.ContainsValue(sent.From)
-                    && voters.TryAdd(bench.Peer(sent.To)!.GetState().Term, sent.From);
+                    && voters.TryAdd(harness.Peer(sent.To)!.GetState().Term, sent.From);
             });
-            await bench.Until(() => voters.Count == 2, 3 * Bench.ElectionTimeout);
-            await bench.Sleep(5.Milliseconds());
-            if (bench.TakesAllSteps && voters.Count > 1
-                && bench.GetState(candidate!.Value) is (var term, true) && term > voters.Keys.Min())
+            await harness.Until(() => voters.Count == 2, 3 * Harness.ElectionTimeout);
+            await harness.Sleep(5.Milliseconds());
+            if (harness.TakesAllSteps && voters.Count > 1
+                && harness.GetState(candidate!.Value) is (var term, true) && term > voters.Keys.Min())
             {
-                bench.Fail("Votes add up",
+                harness.Fail("Votes add up",
                     $"{candidate} leads term {term}, but in each term only one of the four other servers has answered it.",
                     isCertain: true);
             }
 
             network.Mend();
-            await bench.CheckOneLeader();
-            bench.Connect(leader);
+            await harness.CheckOneLeader();
+            harness.Connect(leader);
         }
     }
 
-    private static async Task LateCandidate(RaftBench bench)
+    private static async Task LateCandidate(RaftHarness harness)
     {
-        var network = new StagedNetwork(bench, bench.Servers);
-        foreach (var _ in bench.Rounds(3))
+        var network = new StagedNetwork(harness, harness.Servers);
+        foreach (var _ in harness.Rounds(3))
         {
-            var leader = await bench.CheckOneLeader();
-            bench.Disconnect(leader);
+            var leader = await harness.CheckOneLeader();
+            harness.Disconnect(leader);
             var requests = network.Stop();
-            await bench.Until(() => Candidates().Length > 1, 3 * Bench.ElectionTimeout);
+            await harness.Until(() => Candidates().Length > 1, 3 * Harness.ElectionTimeout);
             if (Candidates() is [var winner, var rival, ..])
             {
-                NodeId[] voters = [.. bench.Connected.Except([winner, rival])];
+                NodeId[] voters = [.. harness.Connected.Except([winner, rival])];
                 network.Join([winner, .. voters]);
                 await network.Deliver($"the requests of {winner}", ToVoters(winner));
 
                 // The voters get a heartbeat. The rival hears nothing, and still waits for votes.
-                await bench.Sleep(120.Milliseconds());
+                await harness.Sleep(120.Milliseconds());
                 network.Join([rival, .. voters]);
                 await network.Deliver($"the requests of {rival}", ToVoters(rival));
 
@@ -249,41 +249,41 @@ public static partial class Lab2
             }
 
             network.Mend();
-            await bench.CheckOneLeader();
-            bench.Connect(leader);
+            await harness.CheckOneLeader();
+            harness.Connect(leader);
 
             NodeId[] Candidates() =>
                 [.. requests.Where(sent => !IsAnswer(sent)).Select(sent => sent.From).Except([leader])];
         }
     }
 
-    private static async Task LeadsAgain(RaftBench bench, bool areRepliesLate)
+    private static async Task LeadsAgain(RaftHarness harness, bool areRepliesLate)
     {
-        var network = new StagedNetwork(bench, bench.Servers);
-        await bench.One("101", 5, retry: true);
-        var leader = await bench.CheckOneLeader();
-        var (first, second, third) = (bench.After(leader, 1), bench.After(leader, 2), bench.After(leader, 3));
+        var network = new StagedNetwork(harness, harness.Servers);
+        await harness.One("101", 5, retry: true);
+        var leader = await harness.CheckOneLeader();
+        var (first, second, third) = (harness.After(leader, 1), harness.After(leader, 2), harness.After(leader, 3));
 
         // One follower stores ten entries.
         network.Stop();
-        for (var count = 0; count < 10; count++) bench.Start(leader, $"old {count}");
+        for (var count = 0; count < 10; count++) harness.Start(leader, $"old {count}");
         var stopped = !areRepliesLate ? network.Join(leader, first) : network.Pass(
             $"connect only {leader} {first}, and hold {first}'s replies back",
             sent => IsAmong(sent, leader, first)
                 && (sent.From == leader || sent.Message is AppendEntriesReply { Success: false }));
-        await bench.Sleep(250.Milliseconds());
+        await harness.Sleep(250.Milliseconds());
 
         // The next leader overwrites them.
-        bench.Disconnect(leader, first);
+        harness.Disconnect(leader, first);
         network.Mend();
-        await bench.One("102", 3, retry: true);
-        bench.Connect(leader, first);
-        await bench.One("103", 5, retry: true);
+        await harness.One("102", 3, retry: true);
+        harness.Connect(leader, first);
+        await harness.One("103", 5, retry: true);
 
         // The first leader returns. Another follower stores ten entries, which makes two copies.
         await network.Elect(leader, [second, third], 10.Seconds());
         network.Join(leader, second);
-        for (var count = 0; count < 10; count++) bench.Start(leader, $"new {count}");
+        for (var count = 0; count < 10; count++) harness.Start(leader, $"new {count}");
         if (areRepliesLate)
         {
             // The refusals of old requests carry the new term, but say nothing about the logs.
@@ -291,11 +291,11 @@ public static partial class Lab2
             await network.Deliver("old requests", stopped.Where(sent => sent.From == leader && sent.To == second));
         }
 
-        await bench.Sleep(250.Milliseconds());
+        await harness.Sleep(250.Milliseconds());
 
         // The other three overwrite those, too.
-        bench.Disconnect(leader, second);
+        harness.Disconnect(leader, second);
         network.Mend();
-        await bench.One("104", 3, retry: true);
+        await harness.One("104", 3, retry: true);
     }
 }

@@ -51,17 +51,17 @@ public static partial class Lab2
         string name,
         string asks,
         int servers,
-        Func<RaftBench, Task> script,
+        Func<RaftHarness, Task> script,
         bool snapshots = false,
         bool agrees = true) =>
-        new(name, asks, (setting, make) => new RaftBench(
+        new(name, asks, (setting, make) => new RaftHarness(
             setting, servers, make, agrees ? ThenAgree(script) : script, snapshots));
 
     /// <summary>Runs a script, and then requires all servers to agree.</summary>
-    private static Func<RaftBench, Task> ThenAgree(Func<RaftBench, Task> script) => async bench =>
+    private static Func<RaftHarness, Task> ThenAgree(Func<RaftHarness, Task> script) => async harness =>
     {
-        await script(bench);
-        await bench.FinalAgreement();
+        await script(harness);
+        await harness.FinalAgreement();
     };
 
     private static LabRun Play(

@@ -70,7 +70,7 @@ public static partial class Lab3
             nameof(TestOldWaiters),
             "clients still wait when their deposed leader is elected again",
             3,
-            bench => OldWaiters.OnKeys(bench, bench.Servers)),
+            harness => OldWaiters.OnKeys(harness, harness.Servers)),
     ];
 
     /// <summary>One client appends to its key and reads it back.</summary>
@@ -175,13 +175,13 @@ public static partial class Lab3
 
     // The scripts of the tests that are more than a StoreLoad.
 
-    private static async Task Speed(StoreBench bench)
+    private static async Task Speed(StoreHarness harness)
     {
-        var clerk = bench.NewClerk();
+        var clerk = harness.NewClerk();
 
         // The first request waits for the first election.
         await clerk.Get("x");
-        var began = bench.Run.Now;
+        var began = harness.Run.Now;
         List<string> appended = [];
         for (var count = 0; count < SpeedRequests; count++)
         {
@@ -189,71 +189,71 @@ public static partial class Lab3
             await clerk.Append("x", appended[^1]);
         }
 
-        var each = (bench.Run.Now - began) / SpeedRequests;
-        CheckAppends(bench, clerk, "x", await clerk.Get("x"), appended, areAll: true);
+        var each = (harness.Run.Now - began) / SpeedRequests;
+        CheckAppends(harness, clerk, "x", await clerk.Get("x"), appended, areAll: true);
         if (each > 100.Milliseconds() / 3)
-            bench.Fail("Too slow", FormattableString.Invariant(
+            harness.Fail("Too slow", FormattableString.Invariant(
                 $"an append takes {each.TotalMilliseconds:0.0} ms, and three should fit between two heartbeats, into 100 ms: send entries when they come, not with the next heartbeat."));
     }
 
-    private static async Task UnreliableOneKey(StoreBench bench)
+    private static async Task UnreliableOneKey(StoreHarness harness)
     {
-        bench.Use(Bench.Unreliable);
-        var clerk = bench.NewClerk();
+        harness.Use(Harness.Unreliable);
+        var clerk = harness.NewClerk();
         await clerk.Put("k", "");
         List<(StoreClerk Clerk, string[] Appended)> clients =
             [.. Enumerable.Range(0, 5).Select(number =>
-                (bench.NewClerk(), Enumerable.Range(0, 10).Select(count => $"x {number} {count} y").ToArray()))];
-        await bench.Together(clients.Select(client => (Func<Task>)(async () =>
+                (harness.NewClerk(), Enumerable.Range(0, 10).Select(count => $"x {number} {count} y").ToArray()))];
+        await harness.Together(clients.Select(client => (Func<Task>)(async () =>
         {
             foreach (var value in client.Appended) await client.Clerk.Append("k", value);
         })));
         var found = await clerk.Get("k");
-        foreach (var client in clients) CheckAppends(bench, client.Clerk, "k", found, client.Appended, areAll: false);
+        foreach (var client in clients) CheckAppends(harness, client.Clerk, "k", found, client.Appended, areAll: false);
     }
 
-    private static async Task OnePartition(StoreBench bench)
+    private static async Task OnePartition(StoreHarness harness)
     {
-        var clerk = bench.NewClerk();
+        var clerk = harness.NewClerk();
         await clerk.Put("1", "13");
 
-        var (majority, minority) = bench.MakePartition();
-        bench.Partition(majority);
-        var inside = bench.NewClerk(majority);
-        var (putter, getter) = (bench.NewClerk(minority), bench.NewClerk(minority));
+        var (majority, minority) = harness.MakePartition();
+        harness.Partition(majority);
+        var inside = harness.NewClerk(majority);
+        var (putter, getter) = (harness.NewClerk(minority), harness.NewClerk(minority));
         await inside.Put("1", "14");
         await inside.Check("1", "14");
 
         var (put, get) = (putter.Put("1", "15"), getter.Get("1"));
-        await bench.Sleep(Bench.ElectionTimeout);
+        await harness.Sleep(Harness.ElectionTimeout);
         if (put.IsCompleted)
-            bench.Fail("Progress in a minority",
+            harness.Fail("Progress in a minority",
                 $"{putter.Name} was told that its put was done, and reaches only {string.Join(" and ", minority)} of five servers.");
         if (get.IsCompleted)
-            bench.Fail("Progress in a minority",
+            harness.Fail("Progress in a minority",
                 $"{getter.Name} got “{await get}”, and reaches only {string.Join(" and ", minority)} of five servers.");
         await inside.Check("1", "14");
         await inside.Put("1", "16");
         await inside.Check("1", "16");
 
-        bench.ConnectAll();
-        bench.Reach(putter, bench.Servers);
-        bench.Reach(getter, bench.Servers);
-        await bench.Sleep(Bench.ElectionTimeout);
+        harness.ConnectAll();
+        harness.Reach(putter, harness.Servers);
+        harness.Reach(getter, harness.Servers);
+        await harness.Sleep(Harness.ElectionTimeout);
         await put;
         await get;
         await clerk.Check("1", "15");
     }
 
     /// <summary>Checks that the value has each append exactly once, in the clerk's order.</summary>
-    /// <param name="bench">The bench.</param>
+    /// <param name="harness">The harness.</param>
     /// <param name="clerk">The clerk that appended.</param>
     /// <param name="key">The key.</param>
     /// <param name="found">The key's value.</param>
     /// <param name="appended">The appends, in order; none is part of another.</param>
     /// <param name="areAll">Whether the value must contain nothing else.</param>
     internal static void CheckAppends(
-        Bench bench, StoreClerk clerk, string key, string found, IReadOnlyList<string> appended, bool areAll)
+        Harness harness, StoreClerk clerk, string key, string found, IReadOnlyList<string> appended, bool areAll)
     {
         if (areAll && found == string.Concat(appended)) return;
         var last = -1;
@@ -262,15 +262,15 @@ public static partial class Lab3
             var at = found.IndexOf(value, StringComparison.Ordinal);
             if (at < 0)
             {
-                bench.Fail(
+                harness.Fail(
                     "Lost append",
-                    $"{clerk.Name} was told that its append of “{value}” to {key} was done, and it is not there: “{ClerkBench.Short(found)}”.",
+                    $"{clerk.Name} was told that its append of “{value}” to {key} was done, and it is not there: “{ClerkHarness.Short(found)}”.",
                     isCertain: true);
             }
 
             if (found.IndexOf(value, at + 1, StringComparison.Ordinal) >= 0)
             {
-                bench.Fail(
+                harness.Fail(
                     "Appended twice",
                     $"{clerk.Name} appended “{value}” to {key} once, and it is there twice.",
                     isCertain: true);
@@ -278,7 +278,7 @@ public static partial class Lab3
 
             if (at < last)
             {
-                bench.Fail(
+                harness.Fail(
                     "Out of order",
                     $"{clerk.Name}'s “{value}” comes before its earlier appends in key {key}.",
                     isCertain: true);
@@ -289,9 +289,9 @@ public static partial class Lab3
 
         if (areAll && found.Length != appended.Sum(value => value.Length))
         {
-            bench.Fail(
+            harness.Fail(
                 "Wrong value",
-                $"key {key} holds more than its only writer, {clerk.Name}, appended: “{ClerkBench.Short(found)}”.",
+                $"key {key} holds more than its only writer, {clerk.Name}, appended: “{ClerkHarness.Short(found)}”.",
                 isCertain: true);
         }
     }

@@ -128,39 +128,39 @@ public static partial class Lab3
 
     // The scripts of the tests that are more than a StoreLoad.
 
-    private static async Task SnapshotRpc(StoreBench bench)
+    private static async Task SnapshotRpc(StoreHarness harness)
     {
-        var servers = bench.Servers;
-        var clerk = bench.NewClerk();
+        var servers = harness.Servers;
+        var clerk = harness.NewClerk();
         await clerk.Put("a", "A");
         await clerk.Check("a", "A");
 
         // A majority goes on without the third.
-        bench.Partition(servers[0], servers[1]);
-        var first = bench.NewClerk(servers[0], servers[1]);
+        harness.Partition(servers[0], servers[1]);
+        var first = harness.NewClerk(servers[0], servers[1]);
         for (var number = 0; number < 50; number++) await first.Put($"{number}", $"{number}");
-        await bench.Sleep(Bench.ElectionTimeout);
+        await harness.Sleep(Harness.ElectionTimeout);
         await first.Put("b", "B");
-        CheckLogSize(bench);
+        CheckLogSize(harness);
 
         // Now the majority needs the third server, and the entries that it missed are only in
         // snapshots.
-        bench.Partition(servers[0], servers[2]);
-        var second = bench.NewClerk(servers[0], servers[2]);
+        harness.Partition(servers[0], servers[2]);
+        var second = harness.NewClerk(servers[0], servers[2]);
         await second.Put("c", "C");
         await second.Put("d", "D");
         foreach (var (key, value) in new[] { ("a", "A"), ("b", "B"), ("1", "1"), ("49", "49") })
             await second.Check(key, value);
 
-        bench.ConnectAll();
+        harness.ConnectAll();
         await clerk.Put("e", "E");
         foreach (var (key, value) in new[] { ("c", "C"), ("e", "E"), ("1", "1") }) await clerk.Check(key, value);
     }
 
-    private static async Task SnapshotSize(StoreBench bench)
+    private static async Task SnapshotSize(StoreHarness harness)
     {
-        var clerk = bench.NewClerk();
-        foreach (var _ in bench.Rounds(200))
+        var clerk = harness.NewClerk();
+        foreach (var _ in harness.Rounds(200))
         {
             await clerk.Put("x", "0");
             await clerk.Check("x", "0");
@@ -168,18 +168,18 @@ public static partial class Lab3
             await clerk.Check("x", "1");
         }
 
-        CheckLogSize(bench);
-        if (bench.SnapshotBytes() is > LargestSnapshot and var bytes)
-            bench.Fail("Snapshot too large",
+        CheckLogSize(harness);
+        if (harness.SnapshotBytes() is > LargestSnapshot and var bytes)
+            harness.Fail("Snapshot too large",
                 $"a snapshot has {bytes:N0} bytes, {LargestSnapshot} at the most are asked for: the store holds one key, and one client's last request.");
     }
 
     /// <summary>No log is longer than eight times what it should be.</summary>
-    internal static void CheckLogSize(StoreBench bench)
+    internal static void CheckLogSize(StoreHarness harness)
     {
-        var (bytes, most) = (bench.LogBytes(), 8 * bench.MaxRaftState);
+        var (bytes, most) = (harness.LogBytes(), 8 * harness.MaxRaftState);
         if (bytes > most)
-            bench.Fail("Log too large",
-                $"a log has {bytes:N0} bytes; with a snapshot at {bench.MaxRaftState:N0} it stays under {most:N0}.");
+            harness.Fail("Log too large",
+                $"a log has {bytes:N0} bytes; with a snapshot at {harness.MaxRaftState:N0} it stays under {most:N0}.");
     }
 }

@@ -26,17 +26,17 @@ public static partial class Lab3
         ulong seed, LabStore? store = null, [CallerArgumentExpression(nameof(store))] string expression = "") =>
         Play(B, seed, store, expression);
 
-    private static async Task OverwrittenEntry(StoreBench bench)
+    private static async Task OverwrittenEntry(StoreHarness harness)
     {
-        var (waiter, writer) = (bench.NewClerk(), bench.NewClerk());
+        var (waiter, writer) = (harness.NewClerk(), harness.NewClerk());
         List<string> appended = [];
-        foreach (var round in bench.Rounds(3))
+        foreach (var round in harness.Rounds(3))
         {
             await waiter.Get("k");
-            var (majority, minority) = bench.MakePartition();
-            bench.Partition(majority);
-            bench.Reach(waiter, minority);
-            bench.Reach(writer, majority);
+            var (majority, minority) = harness.MakePartition();
+            harness.Partition(majority);
+            harness.Reach(waiter, minority);
+            harness.Reach(writer, majority);
             appended.Add($"x 0 {round} y");
             var append = waiter.Append("k", appended[^1]);
 
@@ -44,34 +44,34 @@ public static partial class Lab3
             for (var count = 0; count < 20; count++) await writer.Put("other", $"{count}");
 
             // The partition ends right after a retry, so that the clerk still waits for the answer.
-            for (var end = bench.Run.Now + 2.Seconds(); bench.Run.Now < end;)
+            for (var end = harness.Run.Now + 2.Seconds(); harness.Run.Now < end;)
             {
-                var sent = await bench.Overhear(() => bench.Sleep(10.Milliseconds()));
+                var sent = await harness.Overhear(() => harness.Sleep(10.Milliseconds()));
                 if (sent.Exists(message => message.From == waiter.Name && minority.Contains(message.To))) break;
             }
 
-            bench.ConnectAll();
-            await bench.Sleep(Bench.ElectionTimeout);
-            bench.Reach(waiter, bench.Servers);
+            harness.ConnectAll();
+            await harness.Sleep(Harness.ElectionTimeout);
+            harness.Reach(waiter, harness.Servers);
             await append;
-            CheckAppends(bench, waiter, "k", await waiter.Get("k"), appended, areAll: true);
+            CheckAppends(harness, waiter, "k", await waiter.Get("k"), appended, areAll: true);
         }
     }
 
-    private static async Task SnapshotLateRetry(StoreBench bench)
+    private static async Task SnapshotLateRetry(StoreHarness harness)
     {
-        var (waiter, writer) = (bench.NewClerk(), bench.NewClerk());
+        var (waiter, writer) = (harness.NewClerk(), harness.NewClerk());
         await waiter.Put("k", "");
-        foreach (var server in bench.Servers) bench.Run.Network.Cut(server, waiter.Name);
+        foreach (var server in harness.Servers) harness.Run.Network.Cut(server, waiter.Name);
         var append = waiter.Append("k", "x 0 0 y");
-        await bench.Sleep(Bench.ElectionTimeout);
-        bench.Reach(waiter, []);
+        await harness.Sleep(Harness.ElectionTimeout);
+        harness.Reach(waiter, []);
 
         // The append is done, but its answer was lost. Now a snapshot replaces its entry.
         for (var count = 0; count < 50; count++) await writer.Put("other", $"{count}");
-        await bench.RestartAll();
-        bench.Reach(waiter, bench.Servers);
+        await harness.RestartAll();
+        harness.Reach(waiter, harness.Servers);
         await append;
-        CheckAppends(bench, waiter, "k", await waiter.Get("k"), ["x 0 0 y"], areAll: true);
+        CheckAppends(harness, waiter, "k", await waiter.Get("k"), ["x 0 0 y"], areAll: true);
     }
 }

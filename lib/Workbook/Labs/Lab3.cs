@@ -33,8 +33,8 @@ public static partial class Lab3
         new(name, nameof(Lab3), LabStore.Library, scripts);
 
     private static LabScript<LabStore> Script(
-        string name, string asks, int servers, Func<StoreBench, Task> script, long? maxRaftState = null) =>
-        new(name, asks, (setting, store) => new StoreBench(setting, servers, store, maxRaftState, script));
+        string name, string asks, int servers, Func<StoreHarness, Task> script, long? maxRaftState = null) =>
+        new(name, asks, (setting, store) => new StoreHarness(setting, servers, store, maxRaftState, script));
 
     private static LabScript<LabStore> Script(string name, string asks, StoreLoad load) =>
         Script(name, asks, load.Servers, load.Play, load.MaxRaftState);

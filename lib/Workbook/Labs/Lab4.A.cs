@@ -33,71 +33,71 @@ public static partial class Lab4
         ulong seed, LabShards? shards = null, [CallerArgumentExpression(nameof(shards))] string expression = "") =>
         Play(A, seed, shards, expression);
 
-    private static async Task Basic(ShardBench bench)
+    private static async Task Basic(ShardHarness harness)
     {
-        var admin = bench.NewAdministrator();
-        List<Configuration> seen = [await Check(bench, admin)];
+        var admin = harness.NewAdministrator();
+        List<Configuration> seen = [await Check(harness, admin)];
         await admin.Join(Named(1));
-        seen.Add(await Check(bench, admin, 1));
+        seen.Add(await Check(harness, admin, 1));
         await admin.Join(Named(2));
-        seen.Add(await Check(bench, admin, 1, 2));
+        seen.Add(await Check(harness, admin, 1, 2));
         await admin.Leave(1);
-        seen.Add(await Check(bench, admin, 2));
+        seen.Add(await Check(harness, admin, 2));
         await admin.Leave(2);
-        seen.Add(await Check(bench, admin));
-        await CheckOldConfigurations(bench, admin, seen);
-        await Moves(bench, admin);
-        await ManyAtOnce(bench, admin, 1);
-        await FewestMoves(bench, admin, inOneRequest: false);
+        seen.Add(await Check(harness, admin));
+        await CheckOldConfigurations(harness, admin, seen);
+        await Moves(harness, admin);
+        await ManyAtOnce(harness, admin, 1);
+        await FewestMoves(harness, admin, inOneRequest: false);
     }
 
-    private static async Task Multi(ShardBench bench)
+    private static async Task Multi(ShardHarness harness)
     {
-        var admin = bench.NewAdministrator();
+        var admin = harness.NewAdministrator();
         await admin.Join(Named(1), Named(2));
-        await Check(bench, admin, 1, 2);
+        await Check(harness, admin, 1, 2);
         await admin.Join(Named(3));
-        await Check(bench, admin, 1, 2, 3);
+        await Check(harness, admin, 1, 2, 3);
         await admin.Leave(1, 3);
-        await Check(bench, admin, 2);
+        await Check(harness, admin, 2);
         await admin.Leave(2);
-        await Check(bench, admin);
-        await ManyAtOnce(bench, admin, 3);
-        await FewestMoves(bench, admin, inOneRequest: true);
+        await Check(harness, admin);
+        await ManyAtOnce(harness, admin, 3);
+        await FewestMoves(harness, admin, inOneRequest: true);
 
         // The next leader has computed the configuration on its own.
         var before = await admin.Query();
-        var leader = bench.Controller.MaxBy(server => bench.GetState(server) is (var term, true) ? term : 0);
-        bench.Crash(leader);
+        var leader = harness.Controller.MaxBy(server => harness.GetState(server) is (var term, true) ? term : 0);
+        harness.Crash(leader);
         var after = await admin.Query(before.Num);
         if (Text(before) != Text(after))
-            Fail(bench, "Different servers",
+            Fail(harness, "Different servers",
                 $"{leader} has computed configuration {before.Num} as {Text(before)}, the next leader as {Text(after)}: does the order of a Dictionary decide, or a draw?");
-        bench.Restart(leader);
+        harness.Restart(leader);
     }
 
     /// <summary>
     /// Each server in turn is down, and the others must still know the old configurations.
     /// </summary>
     private static async Task CheckOldConfigurations(
-        ShardBench bench, LabAdministrator admin, IReadOnlyList<Configuration> seen)
+        ShardHarness harness, LabAdministrator admin, IReadOnlyList<Configuration> seen)
     {
-        foreach (var server in bench.Controller)
+        foreach (var server in harness.Controller)
         {
-            bench.Crash(server);
+            harness.Crash(server);
             foreach (var old in seen)
             {
                 var found = await admin.Query(old.Num);
                 if (Text(found) != Text(old))
-                    Fail(bench, "Wrong history",
+                    Fail(harness, "Wrong history",
                         $"query({old.Num}) gave {Text(old)}, and now that {server} is down it gives {Text(found)}.");
             }
 
-            bench.Restart(server);
+            harness.Restart(server);
         }
     }
 
-    private static async Task Moves(ShardBench bench, LabAdministrator admin)
+    private static async Task Moves(ShardHarness harness, LabAdministrator admin)
     {
         await admin.Join(Named(503));
         await admin.Join(Named(504));
@@ -107,7 +107,7 @@ public static partial class Lab4
             await admin.Move(shard, to);
             var owner = (await admin.Query()).Shards[shard];
             if (owner != to)
-                Fail(bench, "Lost move", $"shard {shard} was moved to group {to}, and belongs to group {owner}.");
+                Fail(harness, "Lost move", $"shard {shard} was moved to group {to}, and belongs to group {owner}.");
         }
 
         await admin.Leave(503);
@@ -117,28 +117,28 @@ public static partial class Lab4
     /// <summary>
     /// Ten administrators work at once. Each adds groups, and removes some of them again.
     /// </summary>
-    private static async Task ManyAtOnce(ShardBench bench, LabAdministrator admin, int each)
+    private static async Task ManyAtOnce(ShardHarness harness, LabAdministrator admin, int each)
     {
         var numbers = Enumerable.Range(1, 10).Select(number => number * 100).ToList();
-        await bench.Together(numbers.Select(number => (Func<Task>)(async () =>
+        await harness.Together(numbers.Select(number => (Func<Task>)(async () =>
         {
-            var rival = bench.NewAdministrator();
+            var rival = harness.NewAdministrator();
             Group[] stay = [.. Enumerable.Range(number, each).Select(Named)], go =
                 [.. Enumerable.Range(number + 1000, each).Select(Named)];
             await rival.Join([.. stay, .. go]);
             await rival.Leave([.. go.Select(group => group.Id)]);
         })));
         int[] all = [.. numbers.SelectMany(number => Enumerable.Range(number, each))];
-        await Check(bench, admin, all);
+        await Check(harness, admin, all);
         await admin.Leave([.. all.Skip(10).Select(number => (GroupId)number)]);
-        await Check(bench, admin, all[..10]);
+        await Check(harness, admin, all[..10]);
     }
 
     /// <summary>
     /// Five more groups than there are shards to give, then five fewer: no group that stays gives a
     /// shard to another one that was there.
     /// </summary>
-    private static async Task FewestMoves(ShardBench bench, LabAdministrator admin, bool inOneRequest)
+    private static async Task FewestMoves(ShardHarness harness, LabAdministrator admin, bool inOneRequest)
     {
         var before = await admin.Query();
         await admin.Leave([.. before.Groups.Skip(4).Select(group => group.Id)]);
@@ -155,7 +155,7 @@ public static partial class Lab4
 
         var grown = await admin.Query();
         CheckMoved(
-            bench, before, grown, "joined", shard => before.Groups.All(group => group.Id != grown.Shards[shard]));
+            harness, before, grown, "joined", shard => before.Groups.All(group => group.Id != grown.Shards[shard]));
         if (inOneRequest)
         {
             await admin.Leave([.. more.Select(group => group.Id)]);
@@ -166,16 +166,17 @@ public static partial class Lab4
         }
 
         var shrunk = await admin.Query();
-        CheckMoved(bench, grown, shrunk, "left", shard => shrunk.Groups.All(group => group.Id != grown.Shards[shard]));
+        CheckMoved(
+            harness, grown, shrunk, "left", shard => shrunk.Groups.All(group => group.Id != grown.Shards[shard]));
     }
 
     private static void CheckMoved(
-        ShardBench bench, Configuration before, Configuration after, string what, Func<int, bool> hadTo)
+        ShardHarness harness, Configuration before, Configuration after, string what, Func<int, bool> hadTo)
     {
         var shard = Enumerable.Range(0, Configuration.ShardCount)
             .FirstOrDefault(index => before.Shards[index] != after.Shards[index] && !hadTo(index), -1);
         if (shard < 0) return;
-        Fail(bench, "Needless move",
+        Fail(harness, "Needless move",
             $"when groups {what}, shard {shard} went from group {before.Shards[shard]} to group {after.Shards[shard]}, and could have stayed: {Text(before)} became {Text(after)}.");
     }
 
@@ -184,31 +185,31 @@ public static partial class Lab4
     /// that the groups' shares differ by at most one.
     /// </summary>
     private static async Task<Configuration> Check(
-        ShardBench bench, LabAdministrator admin, params IReadOnlyList<int> groups)
+        ShardHarness harness, LabAdministrator admin, params IReadOnlyList<int> groups)
     {
         var found = await admin.Query();
         var there = found.Groups.Select(group => group.Id.Number).Order().ToList();
         if (!there.SequenceEqual(groups.Order()))
-            Fail(bench, "Wrong groups",
+            Fail(harness, "Wrong groups",
                 $"configuration {found.Num} has the groups {Numbers(there)}; there should be {Numbers(groups.Order())}.");
         var wrong = found.Groups.FirstOrDefault(group => !group.Servers.SequenceEqual(Named(group.Id.Number).Servers));
         if (wrong is not null)
-            Fail(bench, "Wrong servers",
+            Fail(harness, "Wrong servers",
                 $"group {wrong.Id} joined with {string.Join(" ", Named(wrong.Id.Number).Servers)}, and configuration {found.Num} has {string.Join(" ", wrong.Servers)}.");
         if (groups.Count == 0) return found;
         var lost = found.Shards.Index().FirstOrDefault(shard => !groups.Contains(shard.Item.Number), (-1, default));
         if (lost.Index >= 0)
-            Fail(bench, "Lost shard",
+            Fail(harness, "Lost shard",
                 $"shard {lost.Index} belongs to group {lost.Item} in configuration {found.Num}, and that one is not there.");
         var counts = groups.Select(group => found.Shards.Count(owner => owner == group)).ToList();
         if (counts.Max() > counts.Min() + 1)
-            Fail(bench, "Out of balance",
+            Fail(harness, "Out of balance",
                 $"one group has {counts.Max()} shards and another one {counts.Min()} in configuration {found.Num}: {Text(found)}.");
         return found;
     }
 
-    private static void Fail(ShardBench bench, string kind, string sentence) =>
-        bench.Fail(kind, sentence, isCertain: false);
+    private static void Fail(ShardHarness harness, string kind, string sentence) =>
+        harness.Fail(kind, sentence, isCertain: false);
 
     private static Group Named(int number) => new(number, [$"{number}a", $"{number}b", $"{number}c"]);
 

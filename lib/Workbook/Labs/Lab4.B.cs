@@ -154,32 +154,32 @@ public static partial class Lab4
     // The scripts of the tests without concurrent clients. In all of them, groups 100, 101 and 102
     // are running but have not joined yet.
 
-    private static async Task StaticShards(ShardBench bench)
+    private static async Task StaticShards(ShardHarness harness)
     {
-        var (admin, groups) = (bench.NewAdministrator(), bench.Groups);
+        var (admin, groups) = (harness.NewAdministrator(), harness.Groups);
         await admin.Join(groups[0]);
         await admin.Join(groups[1]);
-        var keys = await ShardKeys.Put(bench, 10);
+        var keys = await ShardKeys.Put(harness, 10);
         await keys.Check();
 
-        bench.ShutDown(groups[1]);
-        var gets = keys.All.Select(key => (Key: key, Answer: bench.NewClerk().Get(key))).ToList();
-        await bench.Sleep(2.Seconds());
+        harness.ShutDown(groups[1]);
+        var gets = keys.All.Select(key => (Key: key, Answer: harness.NewClerk().Get(key))).ToList();
+        await harness.Sleep(2.Seconds());
         var answered = gets.Where(get => get.Answer.IsCompleted).Select(get => get.Key).ToList();
         if (answered.Count != 5)
-            bench.Fail("Wrong shards",
+            harness.Fail("Wrong shards",
                 $"group {groups[1].Id} is down, which has five of the ten keys, and {answered.Count} gets were answered ({string.Join(" ", answered)}): a group answers for its own shards, for all of them, and for no others.");
 
-        bench.StartUp(groups[1]);
+        harness.StartUp(groups[1]);
         foreach (var get in gets) await get.Answer;
         await keys.Check();
     }
 
-    private static async Task JoinLeave(ShardBench bench)
+    private static async Task JoinLeave(ShardHarness harness)
     {
-        var (admin, groups) = (bench.NewAdministrator(), bench.Groups);
+        var (admin, groups) = (harness.NewAdministrator(), harness.Groups);
         await admin.Join(groups[0]);
-        var keys = await ShardKeys.Put(bench, 10);
+        var keys = await ShardKeys.Put(harness, 10);
         await keys.Check();
         await admin.Join(groups[1]);
         await keys.CheckAndAppend();
@@ -187,16 +187,16 @@ public static partial class Lab4
         await keys.CheckAndAppend();
 
         // Time enough for all shards to be gone.
-        await bench.Sleep(1.Seconds());
-        bench.ShutDown(groups[0]);
+        await harness.Sleep(1.Seconds());
+        harness.ShutDown(groups[0]);
         await keys.Check();
     }
 
-    private static async Task Snapshot(ShardBench bench)
+    private static async Task Snapshot(ShardHarness harness)
     {
-        var (admin, groups) = (bench.NewAdministrator(), bench.Groups);
+        var (admin, groups) = (harness.NewAdministrator(), harness.Groups);
         await admin.Join(groups[0]);
-        var keys = await ShardKeys.Put(bench, 30);
+        var keys = await ShardKeys.Put(harness, 30);
         await keys.Check();
         await admin.Join(groups[1]);
         await admin.Join(groups[2]);
@@ -205,46 +205,46 @@ public static partial class Lab4
         await admin.Leave(groups[1]);
         await admin.Join(groups[0]);
         await keys.CheckAndAppend();
-        await bench.Sleep(1.Seconds());
+        await harness.Sleep(1.Seconds());
         await keys.Check();
-        CheckLogSize(bench);
-        bench.ShutDown([.. groups]);
-        bench.StartUp([.. groups]);
+        CheckLogSize(harness);
+        harness.ShutDown([.. groups]);
+        harness.StartUp([.. groups]);
         await keys.Check();
     }
 
-    private static async Task MissChange(ShardBench bench)
+    private static async Task MissChange(ShardHarness harness)
     {
-        var (admin, groups) = (bench.NewAdministrator(), bench.Groups);
+        var (admin, groups) = (harness.NewAdministrator(), harness.Groups);
         await admin.Join(groups[0]);
-        var keys = await ShardKeys.Put(bench, 10);
+        var keys = await ShardKeys.Put(harness, 10);
         await keys.Check();
         await admin.Join(groups[1]);
-        bench.Crash(groups.Select(group => group.Servers[0]));
+        harness.Crash(groups.Select(group => group.Servers[0]));
         await admin.Join(groups[2]);
         await admin.Leave(groups[1]);
         await admin.Leave(groups[0]);
         await keys.CheckAndAppend();
         await admin.Join(groups[1]);
         await keys.CheckAndAppend();
-        bench.Restart(groups.Select(group => group.Servers[0]));
+        harness.Restart(groups.Select(group => group.Servers[0]));
         await keys.CheckAndAppend();
-        await bench.Sleep(2.Seconds());
+        await harness.Sleep(2.Seconds());
 
         // From now on, each majority needs the server that missed the changes.
-        bench.Crash(groups.Select(group => group.Servers[1]));
+        harness.Crash(groups.Select(group => group.Servers[1]));
         await admin.Join(groups[0]);
         await admin.Leave(groups[2]);
         await keys.CheckAndAppend();
-        bench.Restart(groups.Select(group => group.Servers[1]));
+        harness.Restart(groups.Select(group => group.Servers[1]));
     }
 
-    private static async Task Unreliable1(ShardBench bench)
+    private static async Task Unreliable1(ShardHarness harness)
     {
-        var (admin, groups) = (bench.NewAdministrator(), bench.Groups);
-        bench.Use(Bench.Unreliable);
+        var (admin, groups) = (harness.NewAdministrator(), harness.Groups);
+        harness.Use(Harness.Unreliable);
         await admin.Join(groups[0]);
-        var keys = await ShardKeys.Put(bench, 10);
+        var keys = await ShardKeys.Put(harness, 10);
         await admin.Join(groups[1]);
         await admin.Join(groups[2]);
         await admin.Leave(groups[0]);
@@ -254,24 +254,24 @@ public static partial class Lab4
         await keys.Check();
     }
 
-    private static async Task Challenge1Delete(ShardBench bench)
+    private static async Task Challenge1Delete(ShardHarness harness)
     {
         const int Keys = 30, Bytes = 1000;
-        var (admin, groups) = (bench.NewAdministrator(), bench.Groups);
+        var (admin, groups) = (harness.NewAdministrator(), harness.Groups);
         await admin.Join(groups[0]);
-        var keys = await ShardKeys.Put(bench, Keys, Bytes);
+        var keys = await ShardKeys.Put(harness, Keys, Bytes);
         await keys.Check(3);
-        foreach (var _ in bench.Rounds(2))
+        foreach (var _ in harness.Rounds(2))
         {
             await admin.Join(groups[1]);
             await admin.Leave(groups[0]);
             await admin.Join(groups[2]);
-            await bench.Sleep(3.Seconds());
+            await harness.Sleep(3.Seconds());
             await keys.Check(3);
             await admin.Leave(groups[1]);
             await admin.Join(groups[0]);
             await admin.Leave(groups[2]);
-            await bench.Sleep(3.Seconds());
+            await harness.Sleep(3.Seconds());
             await keys.Check(3);
         }
 
@@ -279,153 +279,153 @@ public static partial class Lab4
         await admin.Join(groups[2]);
         for (var second = 0; second < 3; second++)
         {
-            await bench.Sleep(1.Seconds());
+            await harness.Sleep(1.Seconds());
             await keys.Check(3);
         }
 
         // Once on each of three servers, a few of them also as an answer that is remembered and in
         // a log; and 6,000 bytes for all else.
-        var (bytes, most) = (bench.GroupBytes(), 3 * ((Keys - 3) * Bytes + 2 * 3 * Bytes + 6000));
+        var (bytes, most) = (harness.GroupBytes(), 3 * ((Keys - 3) * Bytes + 2 * 3 * Bytes + 6000));
         if (bytes > most)
-            bench.Fail("Moved shards stay",
+            harness.Fail("Moved shards stay",
                 $"the disks of all groups hold {bytes:N0} bytes, {most:N0} at the most are asked for: a group must delete a shard once its new owner has it.");
         await keys.Check();
     }
 
-    private static async Task Challenge2Unaffected(ShardBench bench)
+    private static async Task Challenge2Unaffected(ShardHarness harness)
     {
-        var (admin, groups) = (bench.NewAdministrator(), bench.Groups);
-        bench.Use(Bench.Unreliable);
+        var (admin, groups) = (harness.NewAdministrator(), harness.Groups);
+        harness.Use(Harness.Unreliable);
         await admin.Join(groups[0]);
-        var keys = await ShardKeys.Put(bench, 10);
+        var keys = await ShardKeys.Put(harness, 10);
         await admin.Join(groups[1]);
         var own = keys.Of(groups[1].Id, await admin.Query());
 
         // All is answered, so all has arrived. From now on group 101 owns the rest, too, and does
         // not get it.
         await keys.CheckAndAppend();
-        bench.ShutDown(groups[0]);
+        harness.ShutDown(groups[0]);
         await admin.Leave(groups[0]);
-        await bench.Sleep(1.Seconds());
+        await harness.Sleep(1.Seconds());
         await keys.MustBeServed(
             own, $"its owner, group {groups[1].Id}, has it all the time, and only waits for others");
-        bench.StartUp(groups[0]);
+        harness.StartUp(groups[0]);
     }
 
-    private static async Task Challenge2Partial(ShardBench bench)
+    private static async Task Challenge2Partial(ShardHarness harness)
     {
-        var (admin, groups) = (bench.NewAdministrator(), bench.Groups);
-        bench.Use(Bench.Unreliable);
+        var (admin, groups) = (harness.NewAdministrator(), harness.Groups);
+        harness.Use(Harness.Unreliable);
         await admin.Join([.. groups]);
-        await bench.Sleep(1.Seconds());
-        var keys = await ShardKeys.Put(bench, 10);
+        await harness.Sleep(1.Seconds());
+        var keys = await ShardKeys.Put(harness, 10);
         var own = keys.Of(groups[2].Id, await admin.Query());
 
         // Group 101 gets what 102 had, and never what 100 had.
-        bench.ShutDown(groups[0]);
+        harness.ShutDown(groups[0]);
         await admin.Leave(groups[0], groups[2]);
-        await bench.Sleep(1.Seconds());
+        await harness.Sleep(1.Seconds());
         await keys.MustBeServed(own,
             $"group {groups[1].Id} has got it from group {groups[2].Id}, and waits only for what group {groups[0].Id} had");
-        bench.StartUp(groups[0]);
+        harness.StartUp(groups[0]);
     }
 
     /// <summary>The controller takes no snapshots, and its log may grow.</summary>
-    private static void CheckLogSize(ShardBench bench)
+    private static void CheckLogSize(ShardHarness harness)
     {
-        var most = 8 * bench.MaxRaftState;
-        var (server, bytes) = bench.Groups.SelectMany(group => group.Servers)
-            .Select(server => (server, Bytes: bench.LogBytes(server)))
+        var most = 8 * harness.MaxRaftState;
+        var (server, bytes) = harness.Groups.SelectMany(group => group.Servers)
+            .Select(server => (server, Bytes: harness.LogBytes(server)))
             .MaxBy(log => log.Bytes);
         if (bytes > most)
-            bench.Fail("Log too large",
-                $"{server}'s log has {bytes:N0} bytes; with a snapshot at {bench.MaxRaftState:N0} it stays under {most:N0}.");
+            harness.Fail("Log too large",
+                $"{server}'s log has {bytes:N0} bytes; with a snapshot at {harness.MaxRaftState:N0} it stays under {most:N0}.");
     }
 
     // The tests in which ten clients go on all the time.
 
-    private static Task Concurrent1(ShardBench bench) => While(bench, async (admin, groups) =>
+    private static Task Concurrent1(ShardHarness harness) => While(harness, async (admin, groups) =>
     {
         await admin.Join(groups[1]);
         await admin.Join(groups[2]);
         await admin.Leave(groups[0]);
-        bench.ShutDown(groups[0]);
-        await bench.Sleep(100.Milliseconds());
-        bench.ShutDown(groups[1]);
-        bench.ShutDown(groups[2]);
+        harness.ShutDown(groups[0]);
+        await harness.Sleep(100.Milliseconds());
+        harness.ShutDown(groups[1]);
+        harness.ShutDown(groups[2]);
         await admin.Leave(groups[2]);
-        await bench.Sleep(100.Milliseconds());
-        bench.StartUp([.. groups]);
-        await bench.Sleep(100.Milliseconds());
+        await harness.Sleep(100.Milliseconds());
+        harness.StartUp([.. groups]);
+        await harness.Sleep(100.Milliseconds());
         await admin.Join(groups[0]);
         await admin.Leave(groups[1]);
-        await bench.Sleep(500.Milliseconds());
+        await harness.Sleep(500.Milliseconds());
         await admin.Join(groups[1]);
-        await bench.Sleep(1.Seconds());
+        await harness.Sleep(1.Seconds());
     });
 
-    private static Task Concurrent2(ShardBench bench) => While(bench, async (admin, groups) =>
+    private static Task Concurrent2(ShardHarness harness) => While(harness, async (admin, groups) =>
     {
         await admin.Join(groups[1]);
         await admin.Join(groups[2]);
-        await bench.Sleep(500.Milliseconds());
+        await harness.Sleep(500.Milliseconds());
         await admin.Leave(groups[0]);
         await admin.Leave(groups[2]);
-        await bench.Sleep(3.Seconds());
+        await harness.Sleep(3.Seconds());
         await admin.Join(groups[0]);
         await admin.Join(groups[2]);
         await admin.Leave(groups[1]);
-        await bench.Sleep(3.Seconds());
+        await harness.Sleep(3.Seconds());
         await admin.Join(groups[1]);
         await admin.Leave(groups[0]);
         await admin.Leave(groups[2]);
-        await bench.Sleep(3.Seconds());
-        bench.ShutDown(groups[1], groups[2]);
-        await bench.Sleep(1.Seconds());
-        bench.StartUp(groups[1], groups[2]);
-        await bench.Sleep(2.Seconds());
+        await harness.Sleep(3.Seconds());
+        harness.ShutDown(groups[1], groups[2]);
+        await harness.Sleep(1.Seconds());
+        harness.StartUp(groups[1], groups[2]);
+        await harness.Sleep(2.Seconds());
     });
 
-    private static Task Concurrent3(ShardBench bench) => While(bench, async (admin, groups) =>
+    private static Task Concurrent3(ShardHarness harness) => While(harness, async (admin, groups) =>
     {
-        var end = bench.Run.Now + 12.Seconds();
-        while (bench.Run.Now < end)
+        var end = harness.Run.Now + 12.Seconds();
+        while (harness.Run.Now < end)
         {
             await admin.Join(groups[2]);
             await admin.Join(groups[1]);
-            await bench.Sleep(bench.Random.Next(TimeSpan.Zero, 900.Milliseconds()));
-            bench.ShutDown([.. groups]);
-            bench.StartUp([.. groups]);
-            await bench.Sleep(bench.Random.Next(TimeSpan.Zero, 900.Milliseconds()));
+            await harness.Sleep(harness.Random.Next(TimeSpan.Zero, 900.Milliseconds()));
+            harness.ShutDown([.. groups]);
+            harness.StartUp([.. groups]);
+            await harness.Sleep(harness.Random.Next(TimeSpan.Zero, 900.Milliseconds()));
             await admin.Leave(groups[1]);
             await admin.Leave(groups[2]);
-            await bench.Sleep(bench.Random.Next(TimeSpan.Zero, 900.Milliseconds()));
+            await harness.Sleep(harness.Random.Next(TimeSpan.Zero, 900.Milliseconds()));
         }
 
-        await bench.Sleep(2.Seconds());
+        await harness.Sleep(2.Seconds());
     });
 
-    private static Task Unreliable2(ShardBench bench) => Unreliable(bench, sharesKeys: false);
+    private static Task Unreliable2(ShardHarness harness) => Unreliable(harness, sharesKeys: false);
 
-    private static Task Unreliable3(ShardBench bench) => Unreliable(bench, sharesKeys: true);
+    private static Task Unreliable3(ShardHarness harness) => Unreliable(harness, sharesKeys: true);
 
-    private static Task Unreliable(ShardBench bench, bool sharesKeys)
+    private static Task Unreliable(ShardHarness harness, bool sharesKeys)
     {
-        bench.Use(Bench.Unreliable);
-        return While(bench, async (admin, groups) =>
+        harness.Use(Harness.Unreliable);
+        return While(harness, async (admin, groups) =>
         {
-            await bench.Sleep(150.Milliseconds());
+            await harness.Sleep(150.Milliseconds());
             await admin.Join(groups[1]);
-            await bench.Sleep(500.Milliseconds());
+            await harness.Sleep(500.Milliseconds());
             await admin.Join(groups[2]);
-            await bench.Sleep(500.Milliseconds());
+            await harness.Sleep(500.Milliseconds());
             await admin.Leave(groups[0]);
-            await bench.Sleep(500.Milliseconds());
+            await harness.Sleep(500.Milliseconds());
             await admin.Leave(groups[1]);
-            await bench.Sleep(500.Milliseconds());
+            await harness.Sleep(500.Milliseconds());
             await admin.Join(groups[1]);
             await admin.Join(groups[0]);
-            await bench.Sleep(2.Seconds());
+            await harness.Sleep(2.Seconds());
         }, sharesKeys);
     }
 
@@ -434,18 +434,18 @@ public static partial class Lab4
     /// their answers. Each client's appends must be there, once and in order.
     /// </summary>
     private static async Task While(
-        ShardBench bench, Func<LabAdministrator, IReadOnlyList<Group>, Task> changes, bool sharesKeys = false)
+        ShardHarness harness, Func<LabAdministrator, IReadOnlyList<Group>, Task> changes, bool sharesKeys = false)
     {
-        var admin = bench.NewAdministrator();
-        await admin.Join(bench.Groups[0]);
+        var admin = harness.NewAdministrator();
+        await admin.Join(harness.Groups[0]);
         List<LoadClient> clients = [.. Enumerable.Range(0, 10)
-            .Select(number => new LoadClient(bench, number, 10, sharesKeys, 100.Milliseconds()))];
+            .Select(number => new LoadClient(harness, number, 10, sharesKeys, 100.Milliseconds()))];
         var isOver = false;
         List<Task> working =
-            [.. clients.Select(client => client.Work(0, bench.Random.Fork(client.Number), () => isOver))];
-        await changes(admin, bench.Groups);
+            [.. clients.Select(client => client.Work(0, harness.Random.Fork(client.Number), () => isOver))];
+        await changes(admin, harness.Groups);
         isOver = true;
-        bench.Use(Bench.Reliable);
+        harness.Use(Harness.Reliable);
         await Task.WhenAll(working);
         foreach (var client in clients) await client.CheckAppends();
     }

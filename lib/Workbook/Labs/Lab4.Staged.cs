@@ -36,20 +36,20 @@ public static partial class Lab4
         ulong seed, LabShards? shards = null, [CallerArgumentExpression(nameof(shards))] string expression = "") =>
         Play(B, seed, shards, expression);
 
-    private static async Task OldAdministrators(ShardBench bench)
+    private static async Task OldAdministrators(ShardHarness harness)
     {
-        var writer = bench.NewAdministrator();
+        var writer = harness.NewAdministrator();
         List<int> joined = [];
-        foreach (var _ in bench.Rounds(2))
+        foreach (var _ in harness.Rounds(2))
         {
-            var waiters = Enumerable.Range(0, 4).Select(_ => bench.NewAdministrator()).ToList();
+            var waiters = Enumerable.Range(0, 4).Select(_ => harness.NewAdministrator()).ToList();
             await OldWaiters.Play(
-                bench,
-                bench.Controller,
+                harness,
+                harness.Controller,
                 [.. waiters.Select(waiter => waiter.Name)],
                 () => Task.WhenAll(waiters.Select(JoinNext)),
                 () => JoinNext(writer));
-            await Check(bench, writer, [.. joined]);
+            await Check(harness, writer, [.. joined]);
         }
 
         Task JoinNext(LabAdministrator admin)
@@ -59,65 +59,65 @@ public static partial class Lab4
         }
     }
 
-    private static async Task OldClerks(ShardBench bench)
+    private static async Task OldClerks(ShardHarness harness)
     {
-        await bench.NewAdministrator().Join(bench.Groups[0]);
-        await OldWaiters.OnKeys(bench, bench.Groups[0].Servers);
+        await harness.NewAdministrator().Join(harness.Groups[0]);
+        await OldWaiters.OnKeys(harness, harness.Groups[0].Servers);
     }
 
-    private static async Task SnapshotLateRetry(ShardBench bench)
+    private static async Task SnapshotLateRetry(ShardHarness harness)
     {
-        var (group, network) = (bench.Groups[0], bench.Run.Network);
-        await bench.NewAdministrator().Join(group);
-        var (waiter, writer) = (bench.NewClerk(), bench.NewClerk());
+        var (group, network) = (harness.Groups[0], harness.Run.Network);
+        await harness.NewAdministrator().Join(group);
+        var (waiter, writer) = (harness.NewClerk(), harness.NewClerk());
         await waiter.Put("k", "");
         foreach (var server in group.Servers) network.Cut(server, waiter.Name);
         var append = waiter.Append("k", "x");
-        await bench.Sleep(Bench.ElectionTimeout);
+        await harness.Sleep(Harness.ElectionTimeout);
         network.Isolate(waiter.Name);
 
         // The append is done, but its answer was lost. Now a snapshot replaces its entry.
         for (var count = 0; count < 10; count++) await writer.Put("other", $"{count}");
-        bench.StartUp(group);
+        harness.StartUp(group);
         network.HealAll();
         await append;
         await waiter.Check("k", "x");
     }
 
-    private static async Task SnapshotMidMove(ShardBench bench)
+    private static async Task SnapshotMidMove(ShardHarness harness)
     {
-        var (admin, groups) = (bench.NewAdministrator(), bench.Groups);
+        var (admin, groups) = (harness.NewAdministrator(), harness.Groups);
         await admin.Join(groups[0]);
-        var keys = await ShardKeys.Put(bench, 10);
+        var keys = await ShardKeys.Put(harness, 10);
         foreach (var (giver, taker) in groups[0].Servers.SelectMany(_ => groups[1].Servers, ValueTuple.Create))
         {
-            bench.Run.Network.Cut(giver, taker);
-            bench.Run.Network.Cut(taker, giver);
+            harness.Run.Network.Cut(giver, taker);
+            harness.Run.Network.Cut(taker, giver);
         }
 
         await admin.Join(groups[1]);
 
         // Both groups learn of the move, but no shard gets across.
-        await bench.Sleep(2.Seconds());
-        bench.StartUp(groups[0], groups[1]);
-        bench.Run.Network.HealAll();
+        await harness.Sleep(2.Seconds());
+        harness.StartUp(groups[0], groups[1]);
+        harness.Run.Network.HealAll();
         await keys.CheckAndAppend();
     }
 
-    private static async Task LateShards(ShardBench bench)
+    private static async Task LateShards(ShardHarness harness)
     {
-        var (admin, groups) = (bench.NewAdministrator(), bench.Groups);
+        var (admin, groups) = (harness.NewAdministrator(), harness.Groups);
         await admin.Join(groups[0]);
-        var keys = await ShardKeys.Put(bench, 10);
-        var sent = await bench.Overhear(async () =>
+        var keys = await ShardKeys.Put(harness, 10);
+        var sent = await harness.Overhear(async () =>
         {
             await admin.Join(groups[1]);
-            await bench.Sleep(1.Seconds());
+            await harness.Sleep(1.Seconds());
             await keys.CheckAndAppend();
         });
         foreach (var message in sent.Where(message => Goes(message, 0, 1) || Goes(message, 1, 0)))
-            bench.Run.Network.Repeat(message);
-        await bench.Sleep(1.Seconds());
+            harness.Run.Network.Repeat(message);
+        await harness.Sleep(1.Seconds());
         await keys.Check();
 
         bool Goes(HeldMessage message, int from, int to) =>

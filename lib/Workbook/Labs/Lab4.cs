@@ -39,8 +39,8 @@ public static partial class Lab4
         new(name, nameof(Lab4), LabShards.Library, scripts);
 
     private static LabScript<LabShards> Script(
-        string name, string asks, int groups, Func<ShardBench, Task> script, long? maxRaftState = null) =>
-        new(name, asks, (setting, shards) => new ShardBench(setting, groups, shards, maxRaftState, script));
+        string name, string asks, int groups, Func<ShardHarness, Task> script, long? maxRaftState = null) =>
+        new(name, asks, (setting, shards) => new ShardHarness(setting, groups, shards, maxRaftState, script));
 
     private static LabRun Play(
         LabPart<LabShards> part,

@@ -6,7 +6,7 @@ namespace Workbook.Labs;
 /// <summary>
 /// A test's handle on an administrator. Each change is a step that a shrunk run may leave out.
 /// </summary>
-internal sealed class LabAdministrator(ShardBench bench, NodeId name)
+internal sealed class LabAdministrator(ShardHarness harness, NodeId name)
 {
     public NodeId Name => name;
 
@@ -30,10 +30,10 @@ internal sealed class LabAdministrator(ShardBench bench, NodeId name)
     /// </summary>
     public async Task<Configuration> Query(long num = -1)
     {
-        var found = await bench.Ask(name, $"query({num})", admin => admin.Query(num));
+        var found = await harness.Ask(name, $"query({num})", admin => admin.Query(num));
         if (found.Shards?.Count != Configuration.ShardCount || found.Groups is null)
         {
-            bench.Fail(
+            harness.Fail(
                 "No configuration",
                 $"the controller answered query({num}) with {found}: there must be {Configuration.ShardCount} shards, and a list of groups.",
                 isCertain: true);
@@ -43,7 +43,7 @@ internal sealed class LabAdministrator(ShardBench bench, NodeId name)
     }
 
     private Task Change(string what, Func<Administrator, Task<Configuration>> change) =>
-        bench.Change(what) ? bench.Ask(name, what, change) : Task.CompletedTask;
+        harness.Change(what) ? harness.Ask(name, what, change) : Task.CompletedTask;
 
     private static string Names(IEnumerable<GroupId> groups) => string.Join(" ", groups);
 }

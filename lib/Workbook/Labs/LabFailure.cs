@@ -27,7 +27,7 @@ internal sealed record LabFailure(string Kind, string Sentence, bool IsCertain)
     {
         "No leader" => "Nobody leads",
         "No agreement" => "A command is not committed in time",
-        "No answer" => Guarantee.Answered.Headline,
+        "No answer" => Property.Answered.Headline,
         "Exception" => "A server throws an exception",
         "Standstill" => "A server never returns from its own code",
         "Circles" => "The servers never come to rest",
@@ -41,7 +41,7 @@ internal sealed record LabFailure(string Kind, string Sentence, bool IsCertain)
 
     /// <summary>The failure as pictures tell it. The promise is the test's own demand.</summary>
     public Violation ToViolation(LabTest test) => Verdict
-        ?? new(new Guarantee(test.Name, $"{Words.Capital(test.Asks)}.", Headline), Sentence)
+        ?? new(new Property(test.Name, $"{Words.Capital(test.Asks)}.", Headline), Sentence)
         {
             IsLiveness = !IsCertain,
         };

@@ -52,34 +52,35 @@ public abstract class LabCoordinator : Process
 /// </summary>
 public abstract class LabWorker : Process
 {
-    private MapReduceBench? _bench;
+    private MapReduceHarness? _harness;
 
     /// <summary>The coordinator's node.</summary>
-    protected static NodeId Coordinator => MapReduceBench.Coordinator;
+    protected static NodeId Coordinator => MapReduceHarness.Coordinator;
 
     /// <summary>Whether its work is over.</summary>
     internal bool HasLeft { get; private set; }
 
-    private MapReduceBench Bench =>
-        _bench ?? throw new InvalidOperationException("A worker works in a test of lab 1, and has no files elsewhere.");
+    private MapReduceHarness Harness =>
+        _harness ?? throw new InvalidOperationException(
+            "A worker works in a test of lab 1, and has no files elsewhere.");
 
     /// <summary>The worker's whole life: it exits when this completes.</summary>
     protected abstract Task Work();
 
     /// <summary>Returns the file's text, or an empty string if the file does not exist.</summary>
-    protected string Read(string file) => Bench.Files.GetValueOrDefault(file, "");
+    protected string Read(string file) => Harness.Files.GetValueOrDefault(file, "");
 
     /// <summary>Appends to a file, and creates the file if necessary.</summary>
-    protected void Append(string file, string text) => Bench.Files[file] = Read(file) + text;
+    protected void Append(string file, string text) => Harness.Files[file] = Read(file) + text;
 
     /// <summary>
     /// Renames a file atomically, and replaces any file that has the new name.
     /// </summary>
     protected void Rename(string file, string newName)
     {
-        if (!Bench.Files.Remove(file, out var text))
+        if (!Harness.Files.Remove(file, out var text))
             throw new ArgumentException($"{Self} renames {file}, and there is no such file.");
-        Bench.Files[newName] = text;
+        Harness.Files[newName] = text;
     }
 
     /// <summary>
@@ -90,8 +91,8 @@ public abstract class LabWorker : Process
     /// <param name="text">The file's contents.</param>
     protected async Task<IReadOnlyList<(string Key, string Value)>> Map(string file, string text)
     {
-        await Bench.Compute(Self, isMap: true, file, Sleep);
-        return Bench.App.Map(file, text);
+        await Harness.Compute(Self, isMap: true, file, Sleep);
+        return Harness.App.Map(file, text);
     }
 
     /// <summary>
@@ -100,8 +101,8 @@ public abstract class LabWorker : Process
     /// </summary>
     protected async Task<string> Reduce(string key, IReadOnlyList<string> values)
     {
-        await Bench.Compute(Self, isMap: false, key, Sleep);
-        return Bench.App.Reduce(key, values);
+        await Harness.Compute(Self, isMap: false, key, Sleep);
+        return Harness.App.Reduce(key, values);
     }
 
     /// <summary>The reduce task that gets a key: the lab's <c>ihash(key) % nReduce</c>.</summary>
@@ -113,7 +114,7 @@ public abstract class LabWorker : Process
         await Work();
         HasLeft = true;
         Became("exits");
-        Bench.Exit($"{Self}");
+        Harness.Exit($"{Self}");
     });
 
     /// <summary>
@@ -123,9 +124,9 @@ public abstract class LabWorker : Process
     {
     }
 
-    internal LabWorker In(MapReduceBench bench)
+    internal LabWorker In(MapReduceHarness harness)
     {
-        _bench = bench;
+        _harness = harness;
         return this;
     }
 }

@@ -18,7 +18,7 @@ public sealed record LabOutcome(LabTest Test, int Runs, int Failed)
     /// The failing run with the fewest events; where it is drawn, without the steps that it does
     /// not need. Null when none failed.
     /// </summary>
-    public LabRun? Smallest { get; private init; }
+    public LabRun? Counterexample { get; private init; }
 
     /// <summary>
     /// Whether the test was skipped, because servers of earlier runs still loop and occupy all
@@ -29,12 +29,12 @@ public sealed record LabOutcome(LabTest Test, int Runs, int Failed)
     /// <summary>The failure in a sentence; empty if nothing went wrong.</summary>
     public string Sentence => IsCrowdedOut
         ? "Not run: servers of earlier tests loop for ever, in code that cannot be ended, and hold all cores. Mend that, and restart the kernel."
-        : Smallest?.Sentence ?? "";
+        : Counterexample?.Sentence ?? "";
 
     /// <summary>
     /// The kind of failure, in a word or two; null without one. A report groups tests by it.
     /// </summary>
-    internal string? Reason => Smallest?.Failure?.Kind;
+    internal string? Reason => Counterexample?.Failure?.Kind;
 
     /// <summary>The number of failed runs, per kind of failure.</summary>
     internal IReadOnlyDictionary<string, int> Kinds { get; init; } = new Dictionary<string, int>();
@@ -45,7 +45,7 @@ public sealed record LabOutcome(LabTest Test, int Runs, int Failed)
     /// <summary>
     /// The line that repeats the smallest failing run, with all its steps; null when none failed.
     /// </summary>
-    public string? Repeat => Smallest is { } run ? Test.Repeat(run.Seed) : null;
+    public string? Repeat => Counterexample is { } run ? Test.Repeat(run.Seed) : null;
 
     /// <summary>Events of all runs together.</summary>
     public long Events { get; private init; }
@@ -63,21 +63,22 @@ public sealed record LabOutcome(LabTest Test, int Runs, int Failed)
         if (LabRunner.IsCrowdedOut) return new LabOutcome(test, 0, 0) { IsCrowdedOut = true };
         var runs = new List<(string? Kind, string[] Met, long Events)>();
         LabRun? smallest = null;
-        var settings = Enumerable.Range(0, seeds).Select(seed => new BenchSetting((ulong)seed) { Figure3 = figure3 });
+        var settings = Enumerable.Range(0, seeds).Select(seed => new HarnessSetting((ulong)seed) { Figure3 = figure3 });
         foreach (var batch in settings.Chunk(RunsAtOnce))
         {
             LabRun[] played = [.. LabRunner.Play(test, batch).OfType<LabRun>()];
             runs.AddRange(played.Select(run =>
-                (run.Passed ? null : run.Failure!.Kind, run.Scene.Met.Distinct().ToArray(), run.Scene.Run.Events)));
+                (run.Passed ? null : run.Failure!.Kind, run.Scenario.Met.Distinct().ToArray(),
+                    run.Scenario.Run.Events)));
             smallest = played.Where(run => !run.Passed).Append(smallest).OfType<LabRun>()
-                .MinBy(run => (run.Scene.Run.Events, run.Seed));
+                .MinBy(run => (run.Scenario.Run.Events, run.Seed));
             if (played.Any(run => run.Failure is { CanBeRepeated: false })) break;
         }
 
         string[] kinds = [.. runs.Select(run => run.Kind).OfType<string>()];
         return new LabOutcome(test, runs.Count, kinds.Length)
         {
-            Smallest = smallest is null ? null : Shown(test, smallest, figure3, isDrawn),
+            Counterexample = smallest is null ? null : Shown(test, smallest, figure3, isDrawn),
             Kinds = kinds.CountBy(kind => kind).ToDictionary(),
             Met = runs.SelectMany(run => run.Met)
                 .GroupBy(met => met)
@@ -97,7 +98,7 @@ public sealed record LabOutcome(LabTest Test, int Runs, int Failed)
 
         // Shrinking ends with a run that keeps the states. This one is drawn only if it differs.
         var trace = isDrawn ? TraceLimit.WithoutStates : TraceLimit.Off;
-        var again = LabRunner.Play(test, new BenchSetting(failed.Seed) { Trace = trace, Figure3 = figure3 });
+        var again = LabRunner.Play(test, new HarnessSetting(failed.Seed) { Trace = trace, Figure3 = figure3 });
         if (again.Sentence != failed.Sentence && failed.Failure.Kind != "Standstill")
             return again.Otherwise(failed.Sentence!);
         return again.Failure?.Kind == "Standstill" || !isDrawn ? again : again.Shrunk();

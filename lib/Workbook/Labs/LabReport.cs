@@ -67,8 +67,8 @@ public sealed record LabReport(string Title, IReadOnlyList<LabOutcome> Outcomes)
         foreach (var failed in Reasons())
         {
             html.Append(CultureInfo.InvariantCulture, $"<p class=\"wb-lab\">{WebUtility.HtmlEncode(Said(failed))}</p>");
-            var first = failed[0].Smallest!;
-            var trace = first.Scene.Run.Trace;
+            var first = failed[0].Counterexample!;
+            var trace = first.Scenario.Run.Trace;
             if (trace.Kept > 0) html.Append(first.Pictures());
             var more = trace.IsOn ? "" : $"\nThis draws it: {failed[0].Repeat}.Shrunk()";
             html.Append(CultureInfo.InvariantCulture,
@@ -89,7 +89,7 @@ public sealed record LabReport(string Title, IReadOnlyList<LabOutcome> Outcomes)
 
     /// <summary>The failed tests, grouped by reason.</summary>
     private IEnumerable<IReadOnlyList<LabOutcome>> Reasons() =>
-        Outcomes.Where(outcome => outcome.Smallest is not null)
+        Outcomes.Where(outcome => outcome.Counterexample is not null)
             .GroupBy(outcome => outcome.Reason)
             .Select(group => group.ToList());
 
@@ -105,7 +105,7 @@ public sealed record LabReport(string Title, IReadOnlyList<LabOutcome> Outcomes)
         string.Join(
             "\n",
             failed.Select(outcome => $"Repeat: {outcome.Repeat}")
-                .Prepend(failed[0].Smallest!.Steps())
+                .Prepend(failed[0].Counterexample!.Steps())
                 .Where(line => line.Length > 0));
 
     private Table Table() => Draw.Table.Of(

@@ -8,9 +8,9 @@ namespace Workbook.Labs;
 /// <summary>One run of a lab's test.</summary>
 /// <param name="Name">The test.</param>
 /// <param name="Seed">The seed.</param>
-/// <param name="Scene">The run, to draw, to shrink and to step through.</param>
+/// <param name="Scenario">The run, to draw, to shrink and to step through.</param>
 [TypeFormatterSource]
-public sealed record LabRun(string Name, ulong Seed, SceneRun Scene) : IDisplay
+public sealed record LabRun(string Name, ulong Seed, ScenarioRun Scenario) : IDisplay
 {
     /// <summary>
     /// A failure is shown with this many events. <see cref="SpaceTime"/> draws more.
@@ -18,12 +18,12 @@ public sealed record LabRun(string Name, ulong Seed, SceneRun Scene) : IDisplay
     private const int FewEvents = 40;
 
     /// <summary>Whether the test was passed.</summary>
-    public bool Passed => Scene.Violation is null;
+    public bool Passed => Scenario.Violation is null;
 
     /// <summary>
     /// The failure in a sentence, with its server and its virtual time; null if the test passed.
     /// </summary>
-    public string? Sentence => Scene.Violation;
+    public string? Sentence => Scenario.Violation;
 
     /// <summary>
     /// The property of Figure 3 that was broken first, where it was watched, and after how many
@@ -33,19 +33,20 @@ public sealed record LabRun(string Name, ulong Seed, SceneRun Scene) : IDisplay
 
     internal LabFailure? Failure { get; init; }
 
-    /// <summary>A run counts as a scene wherever scenes are explored.</summary>
-    public static implicit operator SceneRun(LabRun run) => run.Scene;
+    /// <summary>A run counts as a scenario wherever scenarios are explored.</summary>
+    public static implicit operator ScenarioRun(LabRun run) => run.Scenario;
 
     /// <summary>
     /// Removes the faults, rounds and messages that the failure does not need. A run that passed is
     /// returned unchanged.
     /// </summary>
-    public LabRun Shrunk() => Passed || Scene.WithFaults is null ? this : this with { Scene = Shrink.Run(Scene) };
+    public LabRun Shrunk() =>
+        Passed || Scenario.WithFaults is null ? this : this with { Scenario = Shrink.Run(Scenario) };
 
     /// <summary>
     /// Lets you step through the run, and shows your servers' fields after each event.
     /// </summary>
-    public Replay Replay() => Scene.Replay();
+    public Replay Replay() => Scenario.Replay();
 
     /// <summary>
     /// The run drawn: its last events, which lead to the failure. Heartbeats that changed nothing
@@ -56,15 +57,15 @@ public sealed record LabRun(string Name, ulong Seed, SceneRun Scene) : IDisplay
 
     private SpaceTimeDiagram Last(int events, bool all = false)
     {
-        if (Passed) return Scene.Run.SpaceTime($"{Name}, seed {Seed}", all).Last(events, Scene.Run);
+        if (Passed) return Scenario.Run.SpaceTime($"{Name}, seed {Seed}", all).Last(events, Scenario.Run);
 
         // A test notices a wrong value, but only the checker knows which answers prove it wrong.
-        var broken = Scene is { Broken: { IsLiveness: false, Explains: null } plain, History: { } history }
+        var broken = Scenario is { Broken: { IsLiveness: false, Explains: null } plain, History: { } history }
             ? plain with { Explains = StoreJudge.Violation(history)?.Explains }
-            : Scene.Broken;
+            : Scenario.Broken;
         if (broken?.Explains is { } explains)
             broken = broken with { Explains = record => explains(record) is { } told ? WithCause(record, told) : null };
-        return (Scene with { Broken = broken }).Ending(events, all);
+        return (Scenario with { Broken = broken }).Ending(events, all);
     }
 
     /// <summary>Names two common mistakes that the history alone cannot show.</summary>
@@ -78,13 +79,13 @@ public sealed record LabRun(string Name, ulong Seed, SceneRun Scene) : IDisplay
     };
 
     private bool AnswersWriteAtOnce(TraceRecord answer) =>
-        Moment.Last(Scene.Run, record => record.Kind == TraceKind.Sent && record.MessageId == answer.MessageId)
+        Moment.Last(Scenario.Run, record => record.Kind == TraceKind.Sent && record.MessageId == answer.MessageId)
             is { } sent
-        && Moment.Trigger(Scene.Run, sent) is { Kind: TraceKind.Delivered, Message: Put or Append } request
+        && Moment.Trigger(Scenario.Run, sent) is { Kind: TraceKind.Delivered, Message: Put or Append } request
         && request.Peer == answer.Node;
 
     /// <inheritdoc/>
-    public MimeBundle ToMimeBundle() => Passed || Scene.Run.Trace.Kept == 0
+    public MimeBundle ToMimeBundle() => Passed || Scenario.Run.Trace.Kept == 0
         ? MimeBundle.Text(ToString())
         : new MimeBundle(
             $"{MimeBundle.Text(ToString()).Html}\n{Pictures()}", $"{ToString()}\n\n{Last(FewEvents).ToText()}");
@@ -96,7 +97,7 @@ public sealed record LabRun(string Name, ulong Seed, SceneRun Scene) : IDisplay
     {
         // The sentence is already printed above the pictures.
         var last = (Last(FewEvents) with { Note = "" }).ToMimeBundle().Html;
-        return Scene.History is { } history && StoreJudge.Verdict(history) is { Verdict: Verdict.No } verdict
+        return Scenario.History is { } history && StoreJudge.Verdict(history) is { Verdict: Verdict.No } verdict
             ? $"{verdict.ToMimeBundle().Html}\n{last}"
             : last;
     }
@@ -104,8 +105,8 @@ public sealed record LabRun(string Name, ulong Seed, SceneRun Scene) : IDisplay
     /// <summary>The verdict in one or two lines.</summary>
     public override string ToString() => Passed
         ? FormattableString.Invariant(
-            $"✓ {Name}, seed {Seed}: passed in {Scene.Run.Now.SinceStart.TotalSeconds:0.0} s of virtual time.")
-        : $"✗ {Name}, seed {Seed}. {Sentence}{(Scene.Faults.Count > 0 ? "\n  " : "")}{Steps()}";
+            $"✓ {Name}, seed {Seed}: passed in {Scenario.Run.Now.SinceStart.TotalSeconds:0.0} s of virtual time.")
+        : $"✗ {Name}, seed {Seed}. {Sentence}{(Scenario.Faults.Count > 0 ? "\n  " : "")}{Steps()}";
 
     /// <summary>
     /// Marks a run whose seed gave a different result the first time, so that neither result can be
@@ -113,16 +114,20 @@ public sealed record LabRun(string Name, ulong Seed, SceneRun Scene) : IDisplay
     /// </summary>
     internal LabRun Otherwise(string first)
     {
-        var scene = Repeats.Otherwise(Scene, first);
-        return this with { Scene = scene, Failure = new("Not repeatable", scene.Violation!, IsCertain: false) };
+        var scenario = Repeats.Otherwise(Scenario, first);
+        return this with
+        {
+            Scenario = scenario,
+            Failure = new("Not repeatable", scenario.Violation!, IsCertain: false),
+        };
     }
 
     /// <summary>The test's steps up to the failure, in one line; empty if it took none.</summary>
-    internal string Steps() => Scene.Faults.Count switch
+    internal string Steps() => Scenario.Faults.Count switch
     {
         0 => "",
-        <= 12 => $"What the test did: {string.Join(", ", Scene.Faults)}.",
+        <= 12 => $"What the test did: {string.Join(", ", Scenario.Faults)}.",
         var count =>
-            $"What the test did: {string.Join(", ", Scene.Faults.Take(4))} … {string.Join(", ", Scene.Faults.TakeLast(4))} ({count} steps).",
+            $"What the test did: {string.Join(", ", Scenario.Faults.Take(4))} … {string.Join(", ", Scenario.Faults.TakeLast(4))} ({count} steps).",
     };
 }

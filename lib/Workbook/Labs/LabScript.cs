@@ -7,8 +7,8 @@ namespace Workbook.Labs;
 /// </typeparam>
 /// <param name="Name">Its name in the lab.</param>
 /// <param name="Asks">The test's requirement, in one line.</param>
-/// <param name="Bench">The bench with such servers.</param>
-internal sealed record LabScript<TMake>(string Name, string Asks, Func<BenchSetting, TMake, Bench> Bench)
+/// <param name="Harness">The harness with such servers.</param>
+internal sealed record LabScript<TMake>(string Name, string Asks, Func<HarnessSetting, TMake, Harness> Harness)
     where TMake : class
 {
     /// <summary>The test on servers made so.</summary>
@@ -20,7 +20,7 @@ internal sealed record LabScript<TMake>(string Name, string Asks, Func<BenchSett
     /// The source text of the argument that makes the servers; empty for the library's own.
     /// </param>
     public LabTest On(TMake make, TMake fair, string lab, string part, string expression) => new(
-        Name, Asks, setting => Bench(setting, make), setting => Bench(setting, fair),
+        Name, Asks, setting => Harness(setting, make), setting => Harness(setting, fair),
         seed => $"{lab}.{Name}({seed}{(expression.Length > 0 ? $", {expression}" : "")})")
     {
         Part = part,

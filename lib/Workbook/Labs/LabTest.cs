@@ -5,22 +5,22 @@ namespace Workbook.Labs;
 /// <summary>A test of a lab on servers of one kind: a function of the seed.</summary>
 public sealed class LabTest
 {
-    private readonly Func<BenchSetting, Bench> _bench;
-    private readonly Func<BenchSetting, Bench> _fair;
+    private readonly Func<HarnessSetting, Harness> _harness;
+    private readonly Func<HarnessSetting, Harness> _fair;
 
     /// <param name="name">Its name in the lab.</param>
     /// <param name="asks">The test's requirement, in one line.</param>
-    /// <param name="bench">The bench with the servers to be tested.</param>
+    /// <param name="harness">The harness with the servers to be tested.</param>
     /// <param name="fair">The same with servers that pass, to know whether a smaller test can be
     /// passed at all.</param>
     /// <param name="repeat">The line that repeats a run of a seed.</param>
     internal LabTest(
         string name,
         string asks,
-        Func<BenchSetting, Bench> bench,
-        Func<BenchSetting, Bench> fair,
+        Func<HarnessSetting, Harness> harness,
+        Func<HarnessSetting, Harness> fair,
         Func<ulong, string> repeat) =>
-        (Name, Asks, _bench, _fair, Repeat) = (name, asks, bench, fair, repeat);
+        (Name, Asks, _harness, _fair, Repeat) = (name, asks, harness, fair, repeat);
 
     /// <summary>Its name in the lab: <c>TestBasicAgree</c>.</summary>
     public string Name { get; }
@@ -37,10 +37,10 @@ public sealed class LabTest
     internal Func<ulong, string> Repeat { get; }
 
     /// <summary>Runs it from one seed; the whole run is kept.</summary>
-    public LabRun Run(ulong seed) => Run(new BenchSetting(seed) { Trace = Sim.TraceLimit.Whole });
+    public LabRun Run(ulong seed) => Run(new HarnessSetting(seed) { Trace = Sim.TraceLimit.Whole });
 
     /// <summary>Runs it once.</summary>
-    public LabRun Run(BenchSetting setting) => LabRunner.Play(this, setting);
+    public LabRun Run(HarnessSetting setting) => LabRunner.Play(this, setting);
 
     /// <summary>Runs the test with many seeds, on all cores.</summary>
     /// <param name="seeds">The number of seeds, which are 0, 1, 2…</param>
@@ -51,13 +51,13 @@ public sealed class LabTest
     /// <summary><c>TestBasicAgree: 3 entries at the expected indices…</c></summary>
     public override string ToString() => $"{Name}: {Asks}";
 
-    internal LabRun Play(BenchSetting setting) => _bench(setting).Play(this);
+    internal LabRun Play(HarnessSetting setting) => _harness(setting).Play(this);
 
     /// <summary>
     /// Plays a smaller run, without some steps or messages. Its failure counts only if it is of the
     /// same kind, and if correct servers still pass.
     /// </summary>
-    internal SceneRun Smaller(Shrinkage shrinkage, BenchSetting setting)
+    internal ScenarioRun Smaller(Shrinkage shrinkage, HarnessSetting setting)
     {
         // The final run, which is drawn, is always played.
         if (shrinkage.IsOver && setting.Trace.Most == 0) return Nothing;
@@ -71,8 +71,8 @@ public sealed class LabTest
         }
 
         shrinkage.Took(run);
-        return run.Scene;
+        return run.Scenario;
     }
 
-    private static SceneRun Nothing { get; } = new(null, new Sim.Simulation(0));
+    private static ScenarioRun Nothing { get; } = new(null, new Sim.Simulation(0));
 }

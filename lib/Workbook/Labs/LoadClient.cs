@@ -6,7 +6,7 @@ namespace Workbook.Labs;
 /// A client that keeps working during faults. It appends to its own key, reads it, and remembers
 /// the expected value. With shared keys, it uses any key.
 /// </summary>
-internal sealed class LoadClient(ClerkBench bench, int number, int clients, bool sharesKeys, TimeSpan thought)
+internal sealed class LoadClient(ClerkHarness harness, int number, int clients, bool sharesKeys, TimeSpan thought)
 {
     /// <summary>
     /// A client's steps are numbered by round, client and position, so that leaving one out does
@@ -14,7 +14,7 @@ internal sealed class LoadClient(ClerkBench bench, int number, int clients, bool
     /// </summary>
     private const int FirstStep = 1_000_000, StepsInRound = 1_000_000, StepsOfClient = 10_000;
 
-    private readonly StoreClerk _clerk = bench.NewClerk();
+    private readonly StoreClerk _clerk = harness.NewClerk();
     private readonly List<string> _appended = [];
 
     public int Number => number;
@@ -25,13 +25,13 @@ internal sealed class LoadClient(ClerkBench bench, int number, int clients, bool
     public async Task Work(int round, Rng random, Func<bool> isOver)
     {
         var step = FirstStep + round * StepsInRound + number * StepsOfClient;
-        if (!sharesKeys && bench.Step(step, $"{_clerk.Name} put {Key} “”")) await Put("");
+        if (!sharesKeys && harness.Step(step, $"{_clerk.Name} put {Key} “”")) await Put("");
         for (var count = 0; !isOver(); count++)
         {
             var (what, key, pause) =
                 (random.NextDouble(), $"{random.Next(clients)}", random.Next(TimeSpan.Zero, 2 * thought));
             await Ask(++step, what, sharesKeys ? key : Key, $"x {number} {round}.{count} y");
-            await bench.Sleep(pause);
+            await harness.Sleep(pause);
         }
     }
 
@@ -40,22 +40,22 @@ internal sealed class LoadClient(ClerkBench bench, int number, int clients, bool
     {
         if (sharesKeys) return;
         var found = await _clerk.Get(Key);
-        Lab3.CheckAppends(bench, _clerk, Key, found, _appended, areAll: true);
+        Lab3.CheckAppends(harness, _clerk, Key, found, _appended, areAll: true);
     }
 
     private async Task Ask(int step, double what, string key, string value)
     {
         if (what < 0.5)
         {
-            if (!bench.Step(step, $"{_clerk.Name} append {key} “{value}”")) return;
+            if (!harness.Step(step, $"{_clerk.Name} append {key} “{value}”")) return;
             await _clerk.Append(key, value);
             _appended.Add(value);
         }
         else if (what < 0.55 && sharesKeys)
         {
-            if (bench.Step(step, $"{_clerk.Name} put {key} “{value}”")) await _clerk.Put(key, value);
+            if (harness.Step(step, $"{_clerk.Name} put {key} “{value}”")) await _clerk.Put(key, value);
         }
-        else if (bench.Step(step, $"{_clerk.Name} get {key}"))
+        else if (harness.Step(step, $"{_clerk.Name} get {key}"))
         {
             if (sharesKeys) await _clerk.Get(key);
             else await _clerk.Check(key, string.Concat(_appended));

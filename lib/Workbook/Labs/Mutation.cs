@@ -13,9 +13,9 @@ namespace Workbook.Labs;
 /// <param name="Property">The property that is broken first, most often; "liveness" when something
 /// that should come does not; null when nothing was seen.</param>
 /// <param name="Share">
-/// The largest fraction of seeds for which one test or scene breaks that property.
+/// The largest fraction of seeds for which one test or scenario breaks that property.
 /// </param>
-/// <param name="Where">The test or scene with that fraction.</param>
+/// <param name="Where">The test or scenario with that fraction.</param>
 /// <param name="Events">The events of the smallest run in which anything is caught; null when
 /// nothing is.</param>
 public sealed record Mutation(
@@ -27,11 +27,11 @@ public sealed record Mutation(
     string? Where,
     long? Events)
 {
-    /// <summary>Runs all the tests, and the rule's scene, without the rule.</summary>
+    /// <summary>Runs all the tests, and the rule's scenario, without the rule.</summary>
     internal static Mutation Of(RuleOff rule, int seeds)
     {
         List<Finding> findings = [.. rule.Tests.Select(test => Finding.Of(test, rule.Broken, seeds))];
-        if (rule.Scene is not null) findings.Add(Finding.Of(rule.Scene, seeds));
+        if (rule.Scenario is not null) findings.Add(Finding.Of(rule.Scenario, seeds));
         var seen = findings.Where(finding => finding.Property is not null).MaxBy(finding => finding.PropertyShare);
         return new Mutation(
             rule.Name, rule.Source,
@@ -41,37 +41,37 @@ public sealed record Mutation(
             seen?.Property, seen?.PropertyShare ?? 0, seen?.Name, findings.Min(finding => finding.Events));
     }
 
-    /// <summary>The result of one test or scene.</summary>
+    /// <summary>The result of one test or scenario.</summary>
     private sealed record Finding(
         string Name, bool IsTest, double Share, string? Property, double PropertyShare, long? Events)
     {
         /// <summary>
-        /// A scene that shows no failure is tried with more seeds, up to this multiple.
+        /// A scenario that shows no failure is tried with more seeds, up to this multiple.
         /// </summary>
-        private const int MostScenes = 75;
+        private const int MostScenarios = 75;
 
         public static Finding Of(LabTest test, Func<LabRun, string?> broken, int seeds)
         {
             var settings = Enumerable.Range(0, seeds)
-                .Select(seed => new BenchSetting((ulong)seed) { Figure3 = Figure3Watch.Noted })
+                .Select(seed => new HarnessSetting((ulong)seed) { Figure3 = Figure3Watch.Noted })
                 .ToList();
             LabRun[] runs = [.. LabRunner.Play(test, settings).OfType<LabRun>()];
             var failed = runs.Where(run => !run.Passed).ToList();
             var (property, count) = MostFrequent(runs.Select(broken));
             return new Finding(
                 test.Name, true, (double)failed.Count / runs.Length, property, (double)count / runs.Length,
-                failed.Count == 0 ? null : failed.Min(run => run.Scene.Run.Events));
+                failed.Count == 0 ? null : failed.Min(run => run.Scenario.Run.Events));
         }
 
-        public static Finding Of(Func<Schedule, SceneRun> scene, int seeds)
+        public static Finding Of(Func<Schedule, ScenarioRun> scenario, int seeds)
         {
-            for (var count = seeds; ; count = Math.Min(4 * count, MostScenes * seeds))
+            for (var count = seeds; ; count = Math.Min(4 * count, MostScenarios * seeds))
             {
-                var found = Explore.Seeds(count, scene).Violations;
-                if (found.Count == 0 && count < MostScenes * seeds) continue;
+                var found = Explore.Seeds(count, scenario).Violations;
+                if (found.Count == 0 && count < MostScenarios * seeds) continue;
                 var (property, times) = MostFrequent(found.Select(violation => RuleOff.Named(violation.Property)));
                 return new Finding(
-                    "its scene", false, (double)found.Count / count, property, (double)times / count,
+                    "its scenario", false, (double)found.Count / count, property, (double)times / count,
                     found.Count == 0 ? null : found.Min(violation => violation.Events));
             }
         }

@@ -9,14 +9,14 @@ namespace Workbook.Labs;
 internal static class OldWaiters
 {
     /// <summary>Plays it twice on a store. Each waiting clerk appends to its own key.</summary>
-    public static async Task OnKeys(ClerkBench bench, IReadOnlyList<NodeId> group)
+    public static async Task OnKeys(ClerkHarness harness, IReadOnlyList<NodeId> group)
     {
-        var writer = bench.NewClerk();
-        foreach (var round in bench.Rounds(2))
+        var writer = harness.NewClerk();
+        foreach (var round in harness.Rounds(2))
         {
-            var waiters = "abcd".Select(letter => (Clerk: bench.NewClerk(), Key: $"{letter}{round}")).ToList();
+            var waiters = "abcd".Select(letter => (Clerk: harness.NewClerk(), Key: $"{letter}{round}")).ToList();
             await Play(
-                bench,
+                harness,
                 group,
                 [.. waiters.Select(waiter => waiter.Clerk.Name)],
                 () => Task.WhenAll(waiters.Select(waiter => waiter.Clerk.Append(waiter.Key, "x"))),
@@ -26,38 +26,38 @@ internal static class OldWaiters
     }
 
     /// <summary>Plays it once, and returns when all waiting clients have their answers.</summary>
-    /// <param name="bench">The bench.</param>
+    /// <param name="harness">The harness.</param>
     /// <param name="group">Three servers.</param>
     /// <param name="waiters">The clients that will wait.</param>
     /// <param name="ask">Lets each of them send its request.</param>
     /// <param name="write">Lets another client put one request into the log.</param>
     public static async Task Play(
-        ClerkBench bench, IReadOnlyList<NodeId> group, NodeId[] waiters, Func<Task> ask, Func<Task> write)
+        ClerkHarness harness, IReadOnlyList<NodeId> group, NodeId[] waiters, Func<Task> ask, Func<Task> write)
     {
-        var network = new StagedNetwork(bench, group);
+        var network = new StagedNetwork(harness, group);
         await write();
-        var leader = group.MaxBy(server => bench.GetState(server) is (var term, true) ? term : 0);
+        var leader = group.MaxBy(server => harness.GetState(server) is (var term, true) ? term : 0);
         NodeId[] others = [.. group.Except([leader])];
         network.Join(others);
-        ForLinks(others, bench.Run.Network.Cut);
+        ForLinks(others, harness.Run.Network.Cut);
         var answers = ask();
-        await bench.Sleep(Bench.ElectionTimeout);
+        await harness.Sleep(Harness.ElectionTimeout);
 
         // The waiters' retries are lost from now on, but an answer would still reach them.
-        ForLinks([leader], bench.Run.Network.Cut);
+        ForLinks([leader], harness.Run.Network.Cut);
         await write();
         network.Mend();
-        await bench.Sleep(300.Milliseconds());
+        await harness.Sleep(300.Milliseconds());
 
         // The old leader stores entries of the new one, and will apply them only when it leads.
         network.Pass("stop all replies", sent => !StagedNetwork.IsAnswer(sent));
         var pending = write();
-        await bench.Sleep(250.Milliseconds());
-        await network.Elect(leader, others, 4 * Bench.ElectionTimeout);
+        await harness.Sleep(250.Milliseconds());
+        await network.Elect(leader, others, 4 * Harness.ElectionTimeout);
         network.Mend();
         await pending;
         for (var count = 0; count < 8; count++) await write();
-        ForLinks(group, bench.Run.Network.Mend);
+        ForLinks(group, harness.Run.Network.Mend);
         await answers;
 
         void ForLinks(IEnumerable<NodeId> servers, Action<NodeId, NodeId> change)

@@ -8,19 +8,20 @@ using Workbook.Sim;
 namespace Workbook.Labs;
 
 /// <summary>
-/// A rule that is switched off: the tests of the lab that should notice, and the scene that does.
+/// A rule that is switched off: the tests of the lab that should notice, and the scenario that
+/// does.
 /// </summary>
 /// <param name="Name">The rule.</param>
 /// <param name="Source">The rule's place in the paper, lecture or lab.</param>
 /// <param name="Tests">The tests, on servers that do without it.</param>
-/// <param name="Scene">The scene, without it; null where nothing can break and only the number of
+/// <param name="Scenario">The scenario, without it; null where nothing can break and only the number of
 /// requests shows.</param>
 /// <param name="Broken">The property that a run of a test has broken; null when none.</param>
 internal sealed record RuleOff(
     string Name,
     string Source,
     IReadOnlyList<LabTest> Tests,
-    Func<Schedule, SceneRun>? Scene,
+    Func<Schedule, ScenarioRun>? Scenario,
     Func<LabRun, string?> Broken)
 {
     /// <summary>The safety properties. Every other failure counts as one of liveness.</summary>
@@ -45,7 +46,7 @@ internal sealed record RuleOff(
     /// <summary>All of them.</summary>
     public static IReadOnlyList<RuleOff> All { get; } = [.. OfLab2, .. OfLab3, .. OfLab4];
 
-    /// <summary>The table's name for the property that a scene has broken.</summary>
+    /// <summary>The table's name for the property that a scenario has broken.</summary>
     public static string Named(string? property) => Properties.Contains(property) ? property! : "liveness";
 
     private static RuleOff Of(Rule<RaftRules> rule)
@@ -61,7 +62,7 @@ internal sealed record RuleOff(
             rule.Source,
             [.. Lab2.Parts.SelectMany(
                 part => part.Tests.Select(test => part.Test(test, servers => new RaftServer(servers, off))))],
-            Without(rule.Scene),
+            Without(rule.Scenario),
             run => run.Figure3.Property);
     }
 
@@ -70,7 +71,7 @@ internal sealed record RuleOff(
         var off = LabStore.On(KeyValueOptions.Lab with { Rules = rule.Without! });
         return new RuleOff(
             rule.Name, rule.Source, [.. Lab3.Parts.SelectMany(part => part.Tests.Select(test => part.Test(test, off)))],
-            Without(rule.Scene), run => run.Scene.Property);
+            Without(rule.Scenario), run => run.Scenario.Property);
     }
 
     private static RuleOff Of(Rule<ShardedKeyValueRules> rule)
@@ -78,9 +79,9 @@ internal sealed record RuleOff(
         var off = LabShards.On(rule.Without!);
         return new RuleOff(
             rule.Name, rule.Source, [.. Lab4.Parts.SelectMany(part => part.Tests.Select(test => part.Test(test, off)))],
-            Without(rule.Scene), run => run.Scene.Property);
+            Without(rule.Scenario), run => run.Scenario.Property);
     }
 
-    private static Func<Schedule, SceneRun>? Without(Func<Schedule, bool, SceneRun>? scene) =>
-        scene is null ? null : schedule => scene(schedule, false);
+    private static Func<Schedule, ScenarioRun>? Without(Func<Schedule, bool, ScenarioRun>? scenario) =>
+        scenario is null ? null : schedule => scenario(schedule, false);
 }

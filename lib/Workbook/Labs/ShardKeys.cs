@@ -9,23 +9,23 @@ namespace Workbook.Labs;
 /// </summary>
 internal sealed class ShardKeys
 {
-    private readonly ShardBench _bench;
+    private readonly ShardHarness _harness;
     private readonly StoreClerk _clerk;
     private readonly string[] _values;
 
-    private ShardKeys(ShardBench bench, int count, int length)
+    private ShardKeys(ShardHarness harness, int count, int length)
     {
-        (_bench, _clerk) = (bench, bench.NewClerk());
+        (_harness, _clerk) = (harness, harness.NewClerk());
         _values = [.. Enumerable.Range(0, count)
-            .Select(key => $"{key}:{new string((char)('a' + bench.Random.Next(26)), length)}.")];
+            .Select(key => $"{key}:{new string((char)('a' + harness.Random.Next(26)), length)}.")];
     }
 
     public IReadOnlyList<string> All => [.. _values.Select((_, key) => $"{key}")];
 
     /// <summary>Puts something under each key.</summary>
-    public static async Task<ShardKeys> Put(ShardBench bench, int count, int length = 5)
+    public static async Task<ShardKeys> Put(ShardHarness harness, int count, int length = 5)
     {
-        var keys = new ShardKeys(bench, count, length);
+        var keys = new ShardKeys(harness, count, length);
         for (var key = 0; key < count; key++) await keys._clerk.Put($"{key}", keys._values[key]);
         return keys;
     }
@@ -58,10 +58,10 @@ internal sealed class ShardKeys
     {
         foreach (var key in keys)
         {
-            var clerk = _bench.NewClerk();
+            var clerk = _harness.NewClerk();
             var served = Serve(clerk, key);
-            if (!await _bench.Until(() => served.IsCompleted, 5.Seconds()))
-                _bench.Fail("Needless wait",
+            if (!await _harness.Until(() => served.IsCompleted, 5.Seconds()))
+                _harness.Fail("Needless wait",
                     $"{clerk.Name} has waited for 5 s to read and write key {key}, shard {Configuration.ShardOf(key)}: {because}.");
 
             await served;
@@ -70,9 +70,9 @@ internal sealed class ShardKeys
 
     private async Task CheckKey(int key)
     {
-        _bench.Suspect = $"{key}";
+        _harness.Suspect = $"{key}";
         await _clerk.Check($"{key}", _values[key]);
-        _bench.Suspect = null;
+        _harness.Suspect = null;
     }
 
     private async Task Serve(StoreClerk clerk, string key)

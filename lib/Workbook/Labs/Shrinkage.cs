@@ -23,11 +23,11 @@ internal sealed class Shrinkage(LabFailure failure, long events)
     /// <summary>Whether the run fails in the same way, and is not longer.</summary>
     public bool Accepts(LabRun run)
     {
-        _played += run.Scene.Run.Events;
-        return run.Failure?.Kind == failure.Kind && run.Scene.Run.Events <= Smallest;
+        _played += run.Scenario.Run.Events;
+        return run.Failure?.Kind == failure.Kind && run.Scenario.Run.Events <= Smallest;
     }
 
-    public void Played(LabRun run) => _played += run.Scene.Run.Events;
+    public void Played(LabRun run) => _played += run.Scenario.Run.Events;
 
-    public void Took(LabRun run) => Smallest = run.Scene.Run.Events;
+    public void Took(LabRun run) => Smallest = run.Scenario.Run.Events;
 }

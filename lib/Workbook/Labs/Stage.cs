@@ -3,17 +3,17 @@ namespace Workbook.Labs;
 /// <summary>The handle through which another thread watches a run, and stops it.</summary>
 internal sealed class Stage
 {
-    private volatile Bench? _bench;
+    private volatile Harness? _harness;
     private volatile bool _isStopped;
 
-    /// <summary>The bench that is played on now.</summary>
-    public Bench? Bench => _bench;
+    /// <summary>The harness that is played on now.</summary>
+    public Harness? Harness => _harness;
 
     public bool IsStopped => _isStopped;
 
-    public void Enter(Bench bench) => _bench = bench;
+    public void Enter(Harness harness) => _harness = harness;
 
-    public void Leave() => _bench = null;
+    public void Leave() => _harness = null;
 
     /// <summary>The run ends at its next event, should it ever come to one.</summary>
     public void Stop() => _isStopped = true;

@@ -7,7 +7,7 @@ namespace Workbook.Labs;
 /// The network of one Raft group, while a test decides which messages arrive. It only loses and
 /// delays them, so a correct Raft is safe whether or not the staging works out.
 /// </summary>
-internal sealed class StagedNetwork(GroupBench bench, IReadOnlyList<NodeId> group)
+internal sealed class StagedNetwork(GroupHarness harness, IReadOnlyList<NodeId> group)
 {
     /// <summary>Whether a message answers a request. It may be of a reader's own type.</summary>
     public static bool IsAnswer(HeldMessage sent) => sent.Delivery.IsAnswer
@@ -24,8 +24,8 @@ internal sealed class StagedNetwork(GroupBench bench, IReadOnlyList<NodeId> grou
     public List<HeldMessage> Pass(string step, Func<HeldMessage, bool> passes)
     {
         List<HeldMessage> stopped = [];
-        if (!bench.Step(step)) return stopped;
-        bench.Run.Network.Hold(sent =>
+        if (!harness.Step(step)) return stopped;
+        harness.Run.Network.Hold(sent =>
         {
             if (sent.Message is not RaftMessage || !group.Contains(sent.From) || passes(sent)) return false;
             stopped.Add(sent);
@@ -47,14 +47,14 @@ internal sealed class StagedNetwork(GroupBench bench, IReadOnlyList<NodeId> grou
     /// <summary>Delivers stopped messages in their order, and lets their receivers react.</summary>
     public async Task Deliver(string what, IEnumerable<HeldMessage> stopped)
     {
-        if (!bench.Step($"deliver {what}")) return;
+        if (!harness.Step($"deliver {what}")) return;
         foreach (var message in stopped.ToList())
         {
-            bench.Run.Network.Release(message);
-            await bench.Sleep(2.Milliseconds());
+            harness.Run.Network.Release(message);
+            await harness.Sleep(2.Milliseconds());
         }
 
-        await bench.Sleep(3.Milliseconds());
+        await harness.Sleep(3.Milliseconds());
     }
 
     /// <summary>
@@ -64,14 +64,14 @@ internal sealed class StagedNetwork(GroupBench bench, IReadOnlyList<NodeId> grou
     /// </summary>
     public Task<bool> Elect(NodeId candidate, NodeId[] voters, TimeSpan atMost)
     {
-        var before = bench.GetState(candidate).Term;
+        var before = harness.GetState(candidate).Term;
         Pass(
             $"let only {candidate} collect votes, from {string.Join(" ", voters)}",
             sent => IsAmong(sent, [candidate, .. voters]) && (IsAnswer(sent) ? sent.To == candidate : !Leads(sent)));
-        return bench.Until(() => bench.GetState(candidate) is (var term, true) && term > before, atMost);
+        return harness.Until(() => harness.GetState(candidate) is (var term, true) && term > before, atMost);
     }
 
     /// <summary>Whether a leader sends this, even one that has not yet noted its win.</summary>
     public bool Leads(HeldMessage sent) =>
-        sent.Message is AppendEntries or InstallSnapshot || bench.Peer(sent.From)!.GetState().IsLeader;
+        sent.Message is AppendEntries or InstallSnapshot || harness.Peer(sent.From)!.GetState().IsLeader;
 }

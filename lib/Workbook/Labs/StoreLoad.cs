@@ -41,45 +41,46 @@ internal sealed record StoreLoad
     /// </summary>
     private TimeSpan Thought => Clients * 40.Milliseconds();
 
-    public async Task Play(StoreBench bench)
+    public async Task Play(StoreHarness harness)
     {
-        if (IsUnreliable) bench.Use(Bench.Unreliable);
+        if (IsUnreliable) harness.Use(Harness.Unreliable);
         List<LoadClient> clients = [.. Enumerable.Range(0, Clients)
-            .Select(number => new LoadClient(bench, number, Clients, SharesKeys, Thought))];
-        foreach (var round in bench.Rounds(3))
+            .Select(number => new LoadClient(harness, number, Clients, SharesKeys, Thought))];
+        foreach (var round in harness.Rounds(3))
         {
-            var end = bench.Run.Now + 5.Seconds();
+            var end = harness.Run.Now + 5.Seconds();
             List<Task> working = [.. clients.Select(
-                client => client.Work(round, bench.Random.Fork(client.Number), () => bench.Run.Now >= end))];
-            if (IsPartitioned) await Divide(bench, end);
-            else await bench.Sleep(end - bench.Run.Now);
-            if (Crashes) await bench.RestartAll();
+                client => client.Work(round, harness.Random.Fork(client.Number), () => harness.Run.Now >= end))];
+            if (IsPartitioned) await Divide(harness, end);
+            else await harness.Sleep(end - harness.Run.Now);
+            if (Crashes) await harness.RestartAll();
             await Task.WhenAll(working);
             foreach (var client in clients) await client.CheckAppends();
-            CheckSizes(bench);
+            CheckSizes(harness);
         }
     }
 
     /// <summary>Divides the servers at random, again and again, and then no longer.</summary>
-    private static async Task Divide(StoreBench bench, Instant end)
+    private static async Task Divide(StoreHarness harness, Instant end)
     {
-        var random = bench.Random.Fork("partitions");
-        await bench.Sleep(1.Seconds());
-        while (bench.Run.Now < end)
+        var random = harness.Random.Fork("partitions");
+        await harness.Sleep(1.Seconds());
+        while (harness.Run.Now < end)
         {
-            bench.Partition([.. bench.Servers.Where(_ => random.Chance(0.5))]);
-            await bench.Sleep(Bench.ElectionTimeout + random.Next(TimeSpan.Zero, 200.Milliseconds()));
+            harness.Partition([.. harness.Servers.Where(_ => random.Chance(0.5))]);
+            await harness.Sleep(Harness.ElectionTimeout + random.Next(TimeSpan.Zero, 200.Milliseconds()));
         }
 
-        bench.ConnectAll();
-        await bench.Sleep(Bench.ElectionTimeout);
+        harness.ConnectAll();
+        await harness.Sleep(Harness.ElectionTimeout);
     }
 
-    private static void CheckSizes(StoreBench bench)
+    private static void CheckSizes(StoreHarness harness)
     {
-        if (bench.MaxRaftState is not null)
-            Lab3.CheckLogSize(bench);
-        else if (bench.SnapshotBytes() is > 0 and var bytes)
-            bench.Fail("Needless snapshot", $"a server has a snapshot of {bytes:N0} bytes, and was told to take none.");
+        if (harness.MaxRaftState is not null)
+            Lab3.CheckLogSize(harness);
+        else if (harness.SnapshotBytes() is > 0 and var bytes)
+            harness.Fail(
+                "Needless snapshot", $"a server has a snapshot of {bytes:N0} bytes, and was told to take none.");
     }
 }

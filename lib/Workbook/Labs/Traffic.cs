@@ -12,16 +12,16 @@ public sealed class Traffic
     private const int MostInOneEvent = 10_000;
     private const int Remembered = 64;
 
-    private readonly Bench _bench;
+    private readonly Harness _harness;
     private readonly Delivery?[] _received = new Delivery?[Remembered];
     private int _nextReceived;
     private long _event;
     private int _inOneEvent;
 
-    internal Traffic(Bench bench)
+    internal Traffic(Harness harness)
     {
-        _bench = bench;
-        bench.Run.Network.Sending = Count;
+        _harness = harness;
+        harness.Run.Network.Sending = Count;
     }
 
     /// <summary>Requests sent so far, from all servers.</summary>
@@ -34,17 +34,17 @@ public sealed class Traffic
 
     internal void Guard()
     {
-        _bench.Run.Network.Sending = delivery =>
+        _harness.Run.Network.Sending = delivery =>
         {
             Count(delivery);
             delivery.Fingerprint = MessageShape.Fingerprint(delivery.Message);
         };
-        _bench.Run.Network.Arriving = Received;
+        _harness.Run.Network.Arriving = Received;
     }
 
     private void Count(Delivery delivery)
     {
-        if (_event != _bench.Run.Events) (_event, _inOneEvent) = (_bench.Run.Events, 0);
+        if (_event != _harness.Run.Events) (_event, _inOneEvent) = (_harness.Run.Events, 0);
         if (++_inOneEvent > MostInOneEvent)
             throw new InvalidOperationException(
                 $"It sends more than {MostInOneEvent:N0} messages at one moment: a loop that goes on for ever needs an `await Sleep(…)`.");
@@ -67,7 +67,7 @@ public sealed class Traffic
     private void Check(Delivery delivery)
     {
         if (delivery.Fingerprint == 0 || MessageShape.Fingerprint(delivery.Message) == delivery.Fingerprint) return;
-        _bench.Report(
+        _harness.Report(
             "Changed message",
             $"the {delivery.Message.GetType().Name} from {delivery.From.Id} to {delivery.To.Id} was changed after it was sent. "
                 + "A message is handed over as it is: put a copy of a list into it ([.. list]), and change none that you were given.");

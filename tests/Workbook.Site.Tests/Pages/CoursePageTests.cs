@@ -18,7 +18,7 @@ public sealed partial class CoursePageTests : IDisposable
     private const string RulesJson = """
         {"system":"Raft & Co","rules":[
           {"rule":"CommitOnlyOwnTerm","source":"§5.4.2","prevents":"an entry is overwritten","runs":100,"wrong":3,"seeds":1234,"events":78,"faults":1,"shrunk":true,
-           "seen":"State Machine Safety: broken.","repeat":"RaftScenes.Figure8(\"seed 17\", rules)","picture":"<svg id='run'></svg>"},
+           "seen":"State Machine Safety: broken.","repeat":"RaftScenarios.Figure8(\"seed 17\", rules)","picture":"<svg id='run'></svg>"},
           {"rule":"ConflictTermBackup","source":"§5.3","prevents":"it takes longer","cost":"12 instead of 2.","seen":"12 instead of 2."},
           {"rule":"PersistVote","source":"","prevents":"two leaders","runs":100,"wrong":0,"seeds":null,"seen":"nothing"},
           {"rule":"ClockDriftBound","prevents":"stale reads","runs":40,"wrong":40,"seeds":1,"events":5,"seen":"Stale.","repeat":"Stories.Slow(0)"},
@@ -55,7 +55,7 @@ public sealed partial class CoursePageTests : IDisposable
         Assert.Contains("<dt>Runs that go wrong</dt><dd>3 of 100</dd>", html);
         Assert.Contains("<dd>1,234</dd>", html);
         Assert.Contains("78 events, 1 fault", html);
-        Assert.Contains("RaftScenes.Figure8(\"seed 17\", rules)", html);
+        Assert.Contains("RaftScenarios.Figure8(\"seed 17\", rules)", html);
         Assert.Contains("<p>12 instead of 2.</p>", html);
         Assert.Contains("<dd>none of 100</dd>", html);
         Assert.Contains("<dd>40 of 40</dd>", html);

@@ -57,7 +57,7 @@ public sealed partial class RenderedSiteTests
             where Regex.Count(html, "wb-story-step") is < 4 or > 6
                 || !html.Contains("Broken promise: ")
                 || !html.Contains("wb-story-otherwise")
-                || html.Contains("the same scene keeps its promise")
+                || html.Contains("the same scenario keeps its promise")
             select Regex.Match(html, "(?<=wb-story-headline).{80}").Value);
     }
 

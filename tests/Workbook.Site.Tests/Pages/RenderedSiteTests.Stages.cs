@@ -116,7 +116,7 @@ public sealed partial class RenderedSiteTests
     }
 
     [Fact]
-    public async Task A_hasty_move_does_not_spoil_the_scene_that_a_challenge_sets()
+    public async Task A_hasty_move_does_not_spoil_the_scenario_that_a_challenge_sets()
     {
         await using var open = await VisitLiveAsync("06-debugging.html");
         await open.Page.EmulateMediaAsync(new() { ReducedMotion = ReducedMotion.Reduce });

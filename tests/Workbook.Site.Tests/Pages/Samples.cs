@@ -95,7 +95,7 @@ internal static class Samples
             ```
             """), null),
         (Code("fails",
-            "var broken = Explore.Seeds(10_000, seed => Scenes.TwoWorkers(seed, rules));\nthrow new InvalidOperationException(\"no such rule\");"),
+            "var broken = Explore.Seeds(10_000, seed => Scenarios.TwoWorkers(seed, rules));\nthrow new InvalidOperationException(\"no such rule\");"),
             new CellRun(
                 "fails",
                 CellOutcome.Failed,

@@ -120,7 +120,7 @@ public sealed class AuroraRecoveryTests
 
     [Fact]
     public void The_range_of_an_interrupted_recovery_hides_no_record_that_a_later_one_has_kept() => Assert.Null(
-        AuroraScenes.Hard("seed 2001430 faults 12,15,19,28-30,37,42,64,68,71-73,78,89,91,96,98,114,120,123,125-126,"
+        AuroraScenarios.Hard("seed 2001430 faults 12,15,19,28-30,37,42,64,68,71-73,78,89,91,96,98,114,120,123,125-126,"
             + "134,137-138,160,247,252-253,258-259,261,264-265,300,302-303,454 until 1.3541178s").Violation);
 
     private static void Send(AuroraCluster db, NodeId to, Message message) =>

@@ -10,7 +10,7 @@ public sealed class ExplorationVerdictTests
     [Fact]
     public void A_yes_names_what_was_exercised()
     {
-        var found = Explore.Seeds(10, schedule => Scene(schedule, run => Watched(Pinged(run)).RunFor(1.Seconds())));
+        var found = Explore.Seeds(10, schedule => Scenario(schedule, run => Watched(Pinged(run)).RunFor(1.Seconds())));
 
         found.AssertYes();
         Assert.Equal(
@@ -28,7 +28,7 @@ public sealed class ExplorationVerdictTests
     [InlineData("a late fault", "The runs ended before any planned fault began.")]
     public void Runs_without_evidence_prove_nothing(string kind, string gap)
     {
-        var found = Explore.Seeds(5, schedule => Scene(schedule, run => _ = kind switch
+        var found = Explore.Seeds(5, schedule => Scenario(schedule, run => _ = kind switch
         {
             "no nodes" => Watched(run).RunFor(1.Seconds()),
             "no RunFor" => Watched(Pinged(run)),
@@ -46,14 +46,14 @@ public sealed class ExplorationVerdictTests
     }
 
     [Fact]
-    public void A_scene_that_ignores_its_schedule_proves_nothing() => Assert.Contains(
+    public void A_scenario_that_ignores_its_schedule_proves_nothing() => Assert.Contains(
         "unknown: 5 runs prove nothing. Every run had the seed 7.",
-        Explore.Seeds(5, _ => Scene(7, run => Watched(Pinged(run)).RunFor(1.Seconds()))).ToString());
+        Explore.Seeds(5, _ => Scenario(7, run => Watched(Pinged(run)).RunFor(1.Seconds()))).ToString());
 
     [Fact]
     public void Runs_that_are_all_cut_off_prove_nothing() => Assert.Contains(
         "Every run was cut off",
-        Explore.Seeds(5, schedule => Scene(
+        Explore.Seeds(5, schedule => Scenario(
             schedule with { Until = 10.Milliseconds() }, run => Watched(Pinged(run)).RunFor(1.Seconds()))).ToString());
 
     [Theory]
@@ -62,12 +62,12 @@ public sealed class ExplorationVerdictTests
     [InlineData(20)]
     public void A_run_that_depends_on_earlier_runs_cannot_be_repeated(int failures)
     {
-        Func<Func<Schedule, SceneRun>, Exploration>[] ways =
-            [scene => Explore.Seeds(20, scene), scene => Explore.Everything(scene)];
+        Func<Func<Schedule, ScenarioRun>, Exploration>[] ways =
+            [scenario => Explore.Seeds(20, scenario), scenario => Explore.Everything(scenario)];
         foreach (var explore in ways)
         {
             var runs = 0;
-            var found = explore(schedule => Scene(schedule, run =>
+            var found = explore(schedule => Scenario(schedule, run =>
             {
                 var number = Interlocked.Increment(ref runs);
                 run.Add("p", () => new Script(me => me.Sleep(number.Milliseconds())));
@@ -85,7 +85,7 @@ public sealed class ExplorationVerdictTests
     [Fact]
     public void A_Guid_in_a_run_is_noticed_although_all_times_agree() => Assert.Contains(
         "the run cannot be repeated",
-        Explore.Seeds(3, schedule => Scene(schedule, run =>
+        Explore.Seeds(3, schedule => Scenario(schedule, run =>
         {
             run.Add("p", () => new Script(_ => Task.CompletedTask));
             Watched(run).Call("p", "p", new Named($"{Guid.NewGuid()}"));
@@ -94,12 +94,13 @@ public sealed class ExplorationVerdictTests
     [Fact]
     public void An_async_script_is_refused_because_nobody_would_wait_for_it()
     {
-        Assert.Throws<ArgumentException>(() => Scene(0, async _ => await Task.Delay(1)));
+        Assert.Throws<ArgumentException>(() => Scenario(0, async _ => await Task.Delay(1)));
         Assert.Throws<ArgumentException>(() => new Simulation(0).At(1.Seconds(), async () => await Task.Delay(1)));
         Assert.Throws<ArgumentException>(() => new Simulation(0).When(_ => true, async () => await Task.Delay(1)));
     }
 
-    private static SceneRun Scene(Schedule schedule, Action<Simulation> play) => SceneRun.Play(schedule, null, play);
+    private static ScenarioRun Scenario(Schedule schedule, Action<Simulation> play) =>
+        ScenarioRun.Play(schedule, null, play);
 
     private static Simulation Watched(Simulation run) => run.Always("anything", () => true);
 

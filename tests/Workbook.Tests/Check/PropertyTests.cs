@@ -7,8 +7,8 @@ namespace Workbook.Tests.Check;
 
 public sealed class PropertyTests
 {
-    private static SceneRun Pings(Schedule schedule, Action<Simulation> properties, int pings = 10) =>
-        SceneRun.Play(schedule, null, run =>
+    private static ScenarioRun Pings(Schedule schedule, Action<Simulation> properties, int pings = 10) =>
+        ScenarioRun.Play(schedule, null, run =>
         {
             run.Add("server", () => new PongServer());
             run.Add("client", () => new PingClient("server", pings, 100.Milliseconds()));
@@ -76,7 +76,7 @@ public sealed class PropertyTests
     [Fact]
     public void A_process_that_throws_is_a_violation_with_its_words()
     {
-        var found = Explore.Seeds(4, schedule => SceneRun.Play(schedule, null, run =>
+        var found = Explore.Seeds(4, schedule => ScenarioRun.Play(schedule, null, run =>
         {
             run.Add("s1", () => new Script(async me =>
             {
@@ -102,25 +102,25 @@ public sealed class PropertyTests
         $" (at {Words.Time(Pings(seed, _ => { }, pings: 1).Run.Trace.Records.First(record => record.Kind == TraceKind.Delivered).Time.SinceStart)})";
 
     [Fact]
-    public void A_run_that_fails_outside_a_scene_is_a_violation_too()
+    public void A_run_that_fails_outside_a_scenario_is_a_violation_too()
     {
         var found = Explore.Seeds(3, seed =>
         {
             var run = new Simulation(seed.Seed);
             run.Add("s1", () => throw new InvalidOperationException("no process"));
-            return new SceneRun(null, run);
+            return new ScenarioRun(null, run);
         });
         Assert.Equal("s1 failed with InvalidOperationException: no process (at 0 s).", found.Violations[2].Violation);
     }
 
     [Fact]
-    public void A_scene_that_throws_names_the_schedule()
+    public void A_scenario_that_throws_names_the_schedule()
     {
-        var message = Assert.Throws<SceneException>(() => Explore.Seeds(10, schedule => schedule.Seed == 7
+        var message = Assert.Throws<ScenarioException>(() => Explore.Seeds(10, schedule => schedule.Seed == 7
             ? throw new ArgumentException("an even number of chairs")
             : Pings(schedule, _ => { }))).Message;
         Assert.Equal(
-            "The scene itself failed under the schedule “seed 7”, with ArgumentException: an even number of chairs",
+            "The scenario itself failed under the schedule “seed 7”, with ArgumentException: an even number of chairs",
             message);
     }
 
@@ -149,20 +149,20 @@ public sealed class PropertyTests
             if (run.Run.Trace.Kept > 0) Interlocked.Increment(ref kept);
             return run;
         });
-        Assert.True(found.Smallest!.Run.Trace.Kept > 0);
+        Assert.True(found.Counterexample!.Run.Trace.Kept > 0);
         Assert.InRange(kept, 1, 30);
     }
 
     [Fact]
-    public void A_run_is_repeated_by_the_scene_as_it_was_written()
+    public void A_run_is_repeated_by_the_scenario_as_it_was_written()
     {
         Assert.Equal("Wrong(0)", Explore.Seeds(3, seed => Wrong(seed)).Repeat);
         Assert.Equal("Wrong(0)", Explore.Seeds(3, Wrong).Repeat);
         Assert.StartsWith("Answered(\"seed ", Explore.Seeds(3, seed => Answered(seed)).Repeat);
 
-        static SceneRun Wrong(Schedule schedule) => new("wrong", new Simulation(schedule));
+        static ScenarioRun Wrong(Schedule schedule) => new("wrong", new Simulation(schedule));
 
-        static SceneRun Answered(Schedule schedule) =>
+        static ScenarioRun Answered(Schedule schedule) =>
             Pings(schedule, run => run.Always("none", () => Answers(run) == 0));
     }
 
@@ -207,9 +207,9 @@ public sealed class PropertyTests
         Assert.Equal(Text(), Text());
 
         static string Text() => string.Join('\n',
-            Explore.Seeds(40, schedule => SmallScenes.Forgetful(schedule)),
-            Explore.Priorities(100, schedule => SmallScenes.Door(schedule), depth: 2),
-            Explore.Everything(SmallScenes.Counter),
-            Explore.Everything(schedule => SmallScenes.Clients(schedule, 3), runs: 700));
+            Explore.Seeds(40, schedule => SmallScenarios.Forgetful(schedule)),
+            Explore.Priorities(100, schedule => SmallScenarios.Door(schedule), depth: 2),
+            Explore.Everything(SmallScenarios.Counter),
+            Explore.Everything(schedule => SmallScenarios.Clients(schedule, 3), runs: 700));
     }
 }

@@ -97,7 +97,7 @@ public sealed partial class RuleFindingTests
 
         Assert.Equal(1, told);
 
-        SceneRun Counted(Schedule schedule)
+        ScenarioRun Counted(Schedule schedule)
         {
             told++;
             return Odd(schedule, ulong.MaxValue);
@@ -116,16 +116,16 @@ public sealed partial class RuleFindingTests
         Assert.Contains("<svg", (string?)facts["picture"]);
         Assert.Contains("<svg", (string?)facts["overview"]);
         var schedule = Regex.Match((string)facts["repeat"]!,
-            @"^MapReduceScenes\.WordCount\(""(.+)"", MapReduceRules\.All with \{ FirstCompletionOnly = false \}\)$");
-        Assert.Equal((string?)facts["seen"], MapReduceScenes.WordCount(schedule.Groups[1].Value, rules).Violation);
+            @"^MapReduceScenarios\.WordCount\(""(.+)"", MapReduceRules\.All with \{ FirstCompletionOnly = false \}\)$");
+        Assert.Equal((string?)facts["seen"], MapReduceScenarios.WordCount(schedule.Groups[1].Value, rules).Violation);
     }
 
     /// <summary>
-    /// The lines name scenes and rules as they are written; a renamed one must not be left behind
+    /// The lines name scenarios and rules as they are written; a renamed one must not be left behind
     /// in a text.
     /// </summary>
     [Fact]
-    public void Every_line_names_a_scene_and_a_rule_that_exist()
+    public void Every_line_names_a_scenario_and_a_rule_that_exist()
     {
         RuleFinding[] rows =
         [
@@ -141,10 +141,10 @@ public sealed partial class RuleFindingTests
         Assert.True(lines.Count > 15, string.Join('\n', lines));
         Assert.All(lines, line =>
         {
-            var scene = SceneCall().Match(line);
-            var methods = Find(scene.Groups["type"].Value).GetMethods(BindingFlags.Public | BindingFlags.Static)
+            var scenario = ScenarioCall().Match(line);
+            var methods = Find(scenario.Groups["type"].Value).GetMethods(BindingFlags.Public | BindingFlags.Static)
                 .Select(method => method.Name);
-            Assert.Contains(scene.Groups["method"].Value, methods);
+            Assert.Contains(scenario.Groups["method"].Value, methods);
             Assert.All(RuleOff().Matches(line), off =>
                 Assert.Equal(
                     typeof(bool), Find(off.Groups["type"].Value).GetProperty(off.Groups["rule"].Value)?.PropertyType));
@@ -155,15 +155,15 @@ public sealed partial class RuleFindingTests
     private static Type Find(string name) =>
         Library.PublicTypes.Single(type => type.Name == name);
 
-    private static SceneRun Odd(Schedule schedule, ulong least)
+    private static ScenarioRun Odd(Schedule schedule, ulong least)
     {
         var run = new Simulation(schedule);
         run.RunFor(1.Seconds());
-        return new SceneRun(schedule.Seed >= least ? $"It was {schedule.Seed}." : null, run);
+        return new ScenarioRun(schedule.Seed >= least ? $"It was {schedule.Seed}." : null, run);
     }
 
     [GeneratedRegex(@"^(?<type>\w+)\.(?<method>\w+)\(")]
-    private static partial Regex SceneCall();
+    private static partial Regex ScenarioCall();
 
     [GeneratedRegex(@"(?<type>\w+Rules)\.All with \{ (?<rule>\w+) = false \}")]
     private static partial Regex RuleOff();

@@ -42,9 +42,9 @@ public sealed class ScheduleTests
     [Fact]
     public void A_number_and_a_text_are_schedules()
     {
-        Assert.Null(SmallScenes.Door(4127).Violation);
-        Assert.Equal("seed 4127", SmallScenes.Door(4127).Run.Schedule.ToString());
-        Assert.NotNull(SmallScenes.Counter("0").Violation);
+        Assert.Null(SmallScenarios.Door(4127).Violation);
+        Assert.Equal("seed 4127", SmallScenarios.Door(4127).Run.Schedule.ToString());
+        Assert.NotNull(SmallScenarios.Counter("0").Violation);
     }
 
     [Theory]
@@ -53,7 +53,7 @@ public sealed class ScheduleTests
     [InlineData("0 1 1")]
     public void The_same_schedule_gives_the_same_run(string text)
     {
-        var (first, second) = (SmallScenes.Door(text), SmallScenes.Door(text));
+        var (first, second) = (SmallScenarios.Door(text), SmallScenarios.Door(text));
         Assert.Equal(first.Run.Trace.Hash, second.Run.Trace.Hash);
         Assert.Equal(text, first.Run.Schedule.ToString());
     }
@@ -66,10 +66,10 @@ public sealed class ScheduleTests
     public void Priorities_find_what_needs_an_unlikely_order_far_sooner_than_seeds()
     {
         const int Runs = 2000;
-        var seeds = Explore.Seeds(Runs, schedule => SmallScenes.Door(schedule)).Violations.Count;
+        var seeds = Explore.Seeds(Runs, schedule => SmallScenarios.Door(schedule)).Violations.Count;
         var depths = Enumerable.Range(1, 3)
             .Select(depth => Explore.Priorities(
-                Runs, schedule => SmallScenes.Door(schedule), depth, 500.Milliseconds()).Violations.Count)
+                Runs, schedule => SmallScenarios.Door(schedule), depth, 500.Milliseconds()).Violations.Count)
             .ToList();
         Assert.Equal("1; 0, 56, 72", $"{seeds}; {string.Join(", ", depths)}");
     }
@@ -77,10 +77,10 @@ public sealed class ScheduleTests
     [Fact]
     public void A_run_found_by_priorities_is_repeated_by_its_text()
     {
-        var found = Explore.Priorities(200, schedule => SmallScenes.Door(schedule), depth: 2);
-        Assert.StartsWith("SmallScenes.Door(\"seed ", found.Repeat);
-        var text = found.Repeat!["SmallScenes.Door(\"".Length..^2];
-        Assert.Equal(found.Smallest!.Run.Trace.Hash, SmallScenes.Door(text).Run.Trace.Hash);
+        var found = Explore.Priorities(200, schedule => SmallScenarios.Door(schedule), depth: 2);
+        Assert.StartsWith("SmallScenarios.Door(\"seed ", found.Repeat);
+        var text = found.Repeat!["SmallScenarios.Door(\"".Length..^2];
+        Assert.Equal(found.Counterexample!.Run.Trace.Hash, SmallScenarios.Door(text).Run.Trace.Hash);
         Assert.Contains("runs by priorities of depth 2", found.ToString());
     }
 
@@ -131,11 +131,11 @@ public sealed class ScheduleTests
     }
 
     [Theory]
-    [InlineData("Scenes.Crash", "Scenes.Crash(7, true)")]
-    [InlineData("(schedule, isOn) => Scenes.Crash(isOn, schedule)", "Scenes.Crash(true, 7)")]
+    [InlineData("Scenarios.Crash", "Scenarios.Crash(7, true)")]
+    [InlineData("(schedule, isOn) => Scenarios.Crash(isOn, schedule)", "Scenarios.Crash(true, 7)")]
     [InlineData("(Schedule schedule, bool isOn) => isOn ? null : Crash(schedule)", "true ? null : Crash(7)")]
-    [InlineData("TheScenesOfASystemWhoseNameHasMoreLettersThanAnyOther.Crash",
-        "TheScenesOfASystemWhoseNameHasMoreLettersThanAnyOther.Crash(7, true)")]
-    public void A_scene_is_repeated_as_it_was_written(string written, string repeated) =>
+    [InlineData("TheScenariosOfASystemWhoseNameHasMoreLettersThanAnyOther.Crash",
+        "TheScenariosOfASystemWhoseNameHasMoreLettersThanAnyOther.Crash(7, true)")]
+    public void A_scenario_is_repeated_as_it_was_written(string written, string repeated) =>
         Assert.Equal(repeated, Explore.Repetition(written, "7", "true"));
 }

@@ -12,7 +12,8 @@ public sealed class TracePicturesTests
     public void Messages_that_a_smaller_run_does_without_are_counted_and_not_drawn()
     {
         var smallest = Explore.Seeds(
-            20, schedule => RaftScenes.Chaos(schedule, RaftRules.All with { ElectionRestriction = false })).Smallest!;
+            20, schedule =>
+                RaftScenarios.Chaos(schedule, RaftRules.All with { ElectionRestriction = false })).Counterexample!;
         var picture = smallest.Traced().Run.SpaceTime("A bad leader");
         Assert.Matches(@"we dropped [\d,]+ messages", picture.Alt);
         Assert.NotEmpty(picture.Arrows);
@@ -23,7 +24,7 @@ public sealed class TracePicturesTests
             $"{smallest.SpaceTime().Marks.Single(mark => mark.Kind == MarkKind.Fatal).Node}, which leads",
             smallest.Violation,
             StringComparison.Ordinal);
-        Assert.DoesNotContain("we dropped", RaftScenes.Chaos(1).Traced().Run.SpaceTime("A whole run").Alt);
+        Assert.DoesNotContain("we dropped", RaftScenarios.Chaos(1).Traced().Run.SpaceTime("A whole run").Alt);
     }
 
     [Fact]

@@ -39,5 +39,5 @@ public sealed class CraqLeaseTests
 
     [Fact]
     public void A_late_version_reply_finds_the_version_that_was_committed_during_a_copy() => Assert.Null(
-        CraqScenes.Hard("seed 2010970 faults 1-5,10-11,13-24,26-42,46-47,51,55,57-60 until 1.2119073s").Violation);
+        CraqScenarios.Hard("seed 2010970 faults 1-5,10-11,13-24,26-42,46-47,51,55,57-60 until 1.2119073s").Violation);
 }

@@ -8,13 +8,13 @@ public sealed class FalseBlockTests
 {
     private readonly World _world = new World(seed: 1, nodes: 1).Blocks(4);
 
-    public static TheoryData<int> Kinds => [.. Enumerable.Range(0, EthereumScenes.FalseBlocks)];
+    public static TheoryData<int> Kinds => [.. Enumerable.Range(0, EthereumScenarios.FalseBlocks)];
 
     private BlockTree Tree => _world["n1"].Tree;
 
     [Theory, MemberData(nameof(Kinds))]
     public void A_block_with_one_thing_wrong_is_refused(int kind) =>
-        Assert.NotNull(Tree.Add(EthereumScenes.FalseBlock(_world["n1"], kind, _world.Mallory)));
+        Assert.NotNull(Tree.Add(EthereumScenarios.FalseBlock(_world["n1"], kind, _world.Mallory)));
 
     [Fact]
     public void An_uncle_cannot_claim_a_later_number_for_a_higher_reward()

@@ -128,5 +128,5 @@ public sealed class FarmRecoveryTests
 
     [Fact]
     public void A_late_commit_may_reach_an_old_primary_that_is_a_backup_again() =>
-        Assert.Null(FarmScenes.Hard("seed 4003274 faults 1,4,7,9,16,18,76 until 0.0301429s").Violation);
+        Assert.Null(FarmScenarios.Hard("seed 4003274 faults 1,4,7,9,16,18,76 until 0.0301429s").Violation);
 }

@@ -11,14 +11,14 @@ public sealed partial class ReadmeTests
     [Fact]
     public void The_picture_is_the_run_that_notebook_00_draws()
     {
-        var cluster = new MapReduceCluster(MapReduceScenes.Count, MapReduceScenes.ThreeInputs, seed: 7);
+        var cluster = new MapReduceCluster(MapReduceScenarios.Count, MapReduceScenarios.ThreeInputs, seed: 7);
         AssertPicture("one-crash.svg", cluster.RunFor(0.5.Seconds()).Crash("w2").RunToEnd().SpaceTime().ToSvg());
     }
 
     [Fact]
     public void The_picture_that_moves_is_the_election_on_the_first_page()
     {
-        var film = StageFilm.Of(new ElectionStage());
+        var film = RecordingSvg.Of(new ElectionStage());
 
         Assert.Matches("leads term 1.* crashes .* leads term 2", film);
         AssertPicture("election.svg", film);

@@ -22,8 +22,8 @@ public sealed class KeyValueMistakesTests
     {
         var story = KeyValueRules.Table.Story(rule);
 
-        Assert.Equal(promise, KeyValueMistakes.Scene(rule, isOn: false)!.Property);
-        Assert.Null(KeyValueMistakes.Scene(rule, isOn: true)!.Violation);
+        Assert.Equal(promise, KeyValueMistakes.Scenario(rule, isOn: false)!.Property);
+        Assert.Null(KeyValueMistakes.Scenario(rule, isOn: true)!.Violation);
         Assert.Contains(cause, story.ToString());
         Assert.InRange(story.Frames.Count, 4, 6);
     }

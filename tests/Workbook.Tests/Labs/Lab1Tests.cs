@@ -73,7 +73,7 @@ public sealed class Lab1Tests
     [Fact]
     public void The_picture_of_a_careless_worker_shows_the_line_that_is_appended_twice()
     {
-        var failure = Lab1.All.Run(LabMapReduce.Careless, seeds: 5)[nameof(Lab1.TestCrash)].Smallest!;
+        var failure = Lab1.All.Run(LabMapReduce.Careless, seeds: 5)[nameof(Lab1.TestCrash)].Counterexample!;
 
         Assert.Matches("(?s)hands out reduce . again.*a second time", failure.SpaceTime().ToText());
         Assert.DoesNotContain("hands out reduce 0 again", failure.SpaceTime().ToText());

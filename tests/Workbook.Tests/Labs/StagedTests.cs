@@ -24,46 +24,46 @@ public sealed class StagedTests
         },
     };
 
-    private static readonly (Slip Slip, string Test)[] Staged =
+    private static readonly (Mutant Mutant, string Test)[] Staged =
     [
-        (Slip.KeepsVotes, nameof(Lab2.TestEarlierVotes)),
-        (Slip.HeartbeatClearsVote, nameof(Lab2.TestLateCandidate)),
-        (Slip.KeepsMatchIndex, nameof(Lab2.TestLeadsAgain)),
-        (Slip.KeepsNextIndex, nameof(Lab2.TestLeadsAgain)),
-        (Slip.TakesOldReplies, nameof(Lab2.TestLateReplies)),
-        (Slip.TrustsEveryRefusal, nameof(Lab2.TestLateReplies)),
-        (Slip.EmptyLogHasTermZero, nameof(Lab2.TestSnapshotVote)),
-        (Slip.SnapshotTermIsNotSaved, nameof(Lab2.TestSnapshotVote)),
-        (Slip.SnapshotIsNotKeptAtBoot, nameof(Lab2.TestSnapshotVote)),
-        (Slip.SnapshotGetsCurrentTerm, nameof(Lab2.TestSnapshotTerm)),
-        (Slip.ReadsBeforeSnapshot, nameof(Lab2.TestSnapshotOverlap)),
-        (Slip.ShiftsOverlappingEntries, nameof(Lab2.TestSnapshotOverlap)),
-        (Slip.DropsLogAtSnapshot, nameof(Lab2.TestSnapshotBehindLog)),
-        (Slip.ComparesWithOwnSnapshot, nameof(Lab2.TestSnapshotBehindState)),
-        (Slip.InstalledSnapshotIsNotKept, nameof(Lab2.TestSnapshotRelay)),
-        (Slip.MatchesLatestSnapshot, nameof(Lab2.TestSnapshotLateReply)),
-        (Slip.SnapshotMatchesWholeLog, nameof(Lab2.TestSnapshotLateReply)),
-        (Slip.TrustsItsRole, nameof(Lab3.TestOldWaiters)),
-        (Slip.AddsWaiterTwice, nameof(Lab3.TestOldWaiters)),
-        (Slip.ControllerTrustsTheIndex, nameof(Lab4.TestOldAdministrators)),
-        (Slip.GroupTrustsTheIndex, nameof(Lab4.TestOldWaiters)),
-        (Slip.GroupTrustsItsRole, nameof(Lab4.TestOldWaiters)),
-        (Slip.SnapshotLacksSeen, nameof(Lab4.TestSnapshotLateRetry)),
-        (Slip.SnapshotLacksConfiguration, nameof(Lab4.TestSnapshotMidMove)),
-        (Slip.SnapshotLacksPrevious, nameof(Lab4.TestSnapshotMidMove)),
-        (Slip.SnapshotLacksAwaited, nameof(Lab4.TestSnapshotMidMove)),
-        (Slip.SnapshotLacksGiven, nameof(Lab4.TestSnapshotMidMove)),
+        (Mutant.KeepsVotes, nameof(Lab2.TestEarlierVotes)),
+        (Mutant.HeartbeatClearsVote, nameof(Lab2.TestLateCandidate)),
+        (Mutant.KeepsMatchIndex, nameof(Lab2.TestLeadsAgain)),
+        (Mutant.KeepsNextIndex, nameof(Lab2.TestLeadsAgain)),
+        (Mutant.TakesOldReplies, nameof(Lab2.TestLateReplies)),
+        (Mutant.TrustsEveryRefusal, nameof(Lab2.TestLateReplies)),
+        (Mutant.EmptyLogHasTermZero, nameof(Lab2.TestSnapshotVote)),
+        (Mutant.SnapshotTermIsNotSaved, nameof(Lab2.TestSnapshotVote)),
+        (Mutant.SnapshotIsNotKeptAtBoot, nameof(Lab2.TestSnapshotVote)),
+        (Mutant.SnapshotGetsCurrentTerm, nameof(Lab2.TestSnapshotTerm)),
+        (Mutant.ReadsBeforeSnapshot, nameof(Lab2.TestSnapshotOverlap)),
+        (Mutant.ShiftsOverlappingEntries, nameof(Lab2.TestSnapshotOverlap)),
+        (Mutant.DropsLogAtSnapshot, nameof(Lab2.TestSnapshotBehindLog)),
+        (Mutant.ComparesWithOwnSnapshot, nameof(Lab2.TestSnapshotBehindState)),
+        (Mutant.InstalledSnapshotIsNotKept, nameof(Lab2.TestSnapshotRelay)),
+        (Mutant.MatchesLatestSnapshot, nameof(Lab2.TestSnapshotLateReply)),
+        (Mutant.SnapshotMatchesWholeLog, nameof(Lab2.TestSnapshotLateReply)),
+        (Mutant.TrustsItsRole, nameof(Lab3.TestOldWaiters)),
+        (Mutant.AddsWaiterTwice, nameof(Lab3.TestOldWaiters)),
+        (Mutant.ControllerTrustsTheIndex, nameof(Lab4.TestOldAdministrators)),
+        (Mutant.GroupTrustsTheIndex, nameof(Lab4.TestOldWaiters)),
+        (Mutant.GroupTrustsItsRole, nameof(Lab4.TestOldWaiters)),
+        (Mutant.SnapshotLacksSeen, nameof(Lab4.TestSnapshotLateRetry)),
+        (Mutant.SnapshotLacksConfiguration, nameof(Lab4.TestSnapshotMidMove)),
+        (Mutant.SnapshotLacksPrevious, nameof(Lab4.TestSnapshotMidMove)),
+        (Mutant.SnapshotLacksAwaited, nameof(Lab4.TestSnapshotMidMove)),
+        (Mutant.SnapshotLacksGiven, nameof(Lab4.TestSnapshotMidMove)),
     ];
 
-    public static TheoryData<string, string> Mistakes => [.. Staged.Select(row => ($"{row.Slip}", row.Test))];
+    public static TheoryData<string, string> Mistakes => [.. Staged.Select(row => ($"{row.Mutant}", row.Test))];
 
     public static TheoryData<string> CorrectRafts => [.. Variants.Keys];
 
     [Theory]
     [MemberData(nameof(Mistakes))]
-    public void A_staged_mistake_is_found_in_nine_of_ten_seeds(string slip, string name)
+    public void A_staged_mistake_is_found_in_nine_of_ten_seeds(string mutant, string name)
     {
-        var solution = Solution.OfStudents.Single(solution => solution.Name == slip);
+        var solution = Solution.OfStudents.Single(solution => solution.Name == mutant);
         var test = solution.Tests.Single(test => test.Name == name);
 
         Assert.InRange(Enumerable.Range(0, 10).Count(seed => !Solution.Play(test, (ulong)seed).Passed), 9, 10);

@@ -13,7 +13,7 @@ public sealed class StudentTests
     [InlineData(3, 1)]
     [InlineData(4, 1)]
     public void The_solution_without_a_slip_passes(int lab, int seeds) => Assert.Empty(
-        from test in Solution.TestsOn(lab, Slip.None)
+        from test in Solution.TestsOn(lab, Mutant.None)
         from seed in Enumerable.Range(0, Seeds.Count(seeds))
         let run = Solution.Play(test, (ulong)seed)
         where !run.Passed
@@ -21,7 +21,7 @@ public sealed class StudentTests
 
     [Fact]
     public void Every_slip_is_in_the_collection() => Assert.Equal(
-        Enum.GetNames<Slip>().Skip(1).Order(), Solution.OfStudents.Select(solution => solution.Name).Order());
+        Enum.GetNames<Mutant>().Skip(1).Order(), Solution.OfStudents.Select(solution => solution.Name).Order());
 
     [Theory]
     [MemberData(nameof(WrongSolutions))]

@@ -26,14 +26,14 @@ public sealed class WrongStoreTests
         var outcome = Lab3.A.Test("TestOnePartition", new LabStore { Server = _ => new Hasty() })
             .Explore(2).Outcomes[0];
         Assert.False(outcome.Passed);
-        Assert.Equal("Wrong value", outcome.Smallest!.Scene.Property);
+        Assert.Equal("Wrong value", outcome.Counterexample!.Scenario.Property);
     }
 
     [Fact]
     public void The_picture_says_that_a_hasty_server_answered_at_once()
     {
         var outcome = Lab3.A.Test("TestConcurrent", new LabStore { Server = _ => new Hasty() }).Explore(2).Outcomes[0];
-        Assert.Contains("answers at once", outcome.Smallest!.SpaceTime().ToText());
+        Assert.Contains("answers at once", outcome.Counterexample!.SpaceTime().ToText());
     }
 
     [Fact]
@@ -41,7 +41,7 @@ public sealed class WrongStoreTests
     {
         var store = LabStore.On(KeyValueOptions.Lab with { Rules = KeyValueRules.All with { DuplicateTable = false } });
         var outcome = Lab3.A.Test("TestUnreliableOneKey", store).Explore(10).Outcomes[0];
-        Assert.Equal("Appended twice", outcome.Smallest?.Scene.Property);
+        Assert.Equal("Appended twice", outcome.Counterexample?.Scenario.Property);
     }
 
     [Fact]

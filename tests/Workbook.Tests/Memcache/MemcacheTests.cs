@@ -12,7 +12,7 @@ public sealed class MemcacheTests
 
     public static TheoryData<string> Names => RuleChecks.Names(MemcacheRules.Table);
 
-    public static TheoryData<string> Scenes => RuleChecks.Scenes(MemcacheRules.Table);
+    public static TheoryData<string> Scenarios => RuleChecks.Scenarios(MemcacheRules.Table);
 
     [Theory]
     [MemberData(nameof(Names))]
@@ -21,8 +21,8 @@ public sealed class MemcacheTests
             MemcacheRules.Table[name], MostSeeds, MemcacheSite.OwnWrites.Name, MemcacheSite.Agree.Name);
 
     [Theory]
-    [MemberData(nameof(Scenes))]
-    public void All_rules_on_find_nothing_in_the_same_scene(string name) =>
+    [MemberData(nameof(Scenarios))]
+    public void All_rules_on_find_nothing_in_the_same_scenario(string name) =>
         RuleChecks.FindsNothing(MemcacheRules.Table[name], Seeds.Count(120));
 
     [Fact]

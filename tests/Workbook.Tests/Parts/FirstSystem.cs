@@ -79,13 +79,14 @@ public sealed record PairRules
 
     public static RuleTable<PairRules> Table { get; } = new("A pair")
     {
-        { nameof(CopyFirst), "", "what a client was told is lost with the first server", PairScenes.FirstServerDies },
+        { nameof(CopyFirst), "", "what a client was told is lost with the first server",
+            PairScenarios.FirstServerDies },
     };
 }
 
-public static class PairScenes
+public static class PairScenarios
 {
-    public static SceneRun FirstServerDies(Schedule schedule, PairRules? rules = null)
+    public static ScenarioRun FirstServerDies(Schedule schedule, PairRules? rules = null)
     {
         var pair = new PairCluster(schedule, rules);
         pair.Run.Plan([new CrashFault(new Rng(schedule.Seed).Next(0.Milliseconds(), 6.Milliseconds()), "s1")]);

@@ -32,12 +32,12 @@ public sealed partial class FirstSystemTests
     [Fact]
     public void Without_the_rule_an_acknowledged_write_is_lost()
     {
-        var found = Explore.Seeds(100, seed => PairScenes.FirstServerDies(seed, Hasty));
+        var found = Explore.Seeds(100, seed => PairScenarios.FirstServerDies(seed, Hasty));
 
-        Assert.Equal("Linearizability", found.Smallest!.Property);
-        Assert.StartsWith("PairScenes.FirstServerDies(", found.Repeat);
+        Assert.Equal("Linearizability", found.Counterexample!.Property);
+        Assert.StartsWith("PairScenarios.FirstServerDies(", found.Repeat);
         Assert.Matches("^c. misses .* write$", found.SpaceTime().Title);
-        Assert.Empty(Explore.Seeds(100, seed => PairScenes.FirstServerDies(seed)).Violations);
+        Assert.Empty(Explore.Seeds(100, seed => PairScenarios.FirstServerDies(seed)).Violations);
     }
 
     [Fact]
@@ -46,7 +46,8 @@ public sealed partial class FirstSystemTests
         var row = Assert.Single(PairRules.Table.Explore(100).Rows);
 
         Assert.Equal(("CopyFirst", "c2 misses c1's write"), (row.Rule, row.Seen.Split(':')[0]));
-        Assert.Matches(@"^PairScenes\.FirstServerDies\(.*, PairRules\.All with \{ CopyFirst = false \}\)$", row.Repeat);
+        Assert.Matches(
+            @"^PairScenarios\.FirstServerDies\(.*, PairRules\.All with \{ CopyFirst = false \}\)$", row.Repeat);
         Assert.Contains(
             "no rule Copy; it has CopyFirst", Assert.Throws<ArgumentException>(() => PairRules.Table["Copy"]).Message);
     }

@@ -27,15 +27,15 @@ public sealed class UndecidedRunTests
         Assert.Equal(Verdict.Unknown, found.Verdict);
         Assert.Contains("The checker gave up", found.ToString(), StringComparison.Ordinal);
 
-        static SceneRun Play(Schedule seed) => ChainScenes.SlowLinks(seed);
+        static ScenarioRun Play(Schedule seed) => ChainScenarios.SlowLinks(seed);
     }
 
     [Fact]
     public void A_run_that_shrinking_has_left_without_faults_does_not_throw() =>
-        Assert.Null(ZooKeeperScenes.Hard("seed 1 faults none until 1s").Violation);
+        Assert.Null(ZooKeeperScenarios.Hard("seed 1 faults none until 1s").Violation);
 
     private sealed class Undecided(Simulation run) : Cluster<Undecided>(run)
     {
-        protected override SceneRun Judged(SceneRun played) => played.Undecided();
+        protected override ScenarioRun Judged(ScenarioRun played) => played.Undecided();
     }
 }

@@ -69,19 +69,19 @@ public sealed class RaftExerciseTests
     public void Each_mystery_goes_wrong_and_has_one_answer(int number, string answer)
     {
         Assert.Contains(Enumerable.Range(0, 500), seed =>
-            RaftMysteries.Run(
+            RaftMutants.Run(
                 number, Schedule.Times((ulong)seed) with { Trace = TraceLimit.Off }).Violation is not null);
-        Assert.True(RaftMysteries.Check(number, answer).IsRight);
+        Assert.True(RaftMutants.Check(number, answer).IsRight);
         Assert.Contains(
             "go wrong in another way",
-            RaftMysteries.Check(number, nameof(RaftRules.RandomizedTimeouts)).Reason,
+            RaftMutants.Check(number, nameof(RaftRules.RandomizedTimeouts)).Reason,
             StringComparison.Ordinal);
-        Assert.Contains("has no rule “Luck”", RaftMysteries.Check(number, "Luck").Reason, StringComparison.Ordinal);
+        Assert.Contains("has no rule “Luck”", RaftMutants.Check(number, "Luck").Reason, StringComparison.Ordinal);
     }
 
     [Fact]
     public void There_is_no_eleventh_mystery() =>
         Assert.Equal(
             "There is no mystery 11; there are 10.",
-            Assert.Throws<ArgumentException>(() => RaftMysteries.Check(11, "PersistLog")).Message);
+            Assert.Throws<ArgumentException>(() => RaftMutants.Check(11, "PersistLog")).Message);
 }

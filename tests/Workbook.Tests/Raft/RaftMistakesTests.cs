@@ -21,10 +21,10 @@ public sealed class RaftMistakesTests
     [InlineData("CommitBeforeChange", "Leader Completeness", "the group is now (s2 s3 s4)")]
     public void A_staged_mistake_fails_only_without_its_rule_and_shows_why(string rule, string promise, string cause)
     {
-        var (broken, story) = (RaftMistakes.Scene(rule, isOn: false)!, RaftRules.Table.Story(rule));
+        var (broken, story) = (RaftMistakes.Scenario(rule, isOn: false)!, RaftRules.Table.Story(rule));
 
         Assert.Equal(promise, broken.Property);
-        Assert.Null(RaftMistakes.Scene(rule, isOn: true)!.Violation);
+        Assert.Null(RaftMistakes.Scenario(rule, isOn: true)!.Violation);
         Assert.Contains(cause, broken.SpaceTime().ToText());
         Assert.Contains(cause, story.ToString());
         Assert.InRange(story.Frames.Count, 4, 6);
@@ -53,12 +53,12 @@ public sealed class RaftMistakesTests
     [Fact]
     public void Three_servers_are_enough_for_the_mistake_of_Figure_8()
     {
-        var story = RaftMysteries.Staged(5).Story().ToString();
+        var story = RaftMutants.Staged(5).Story().ToString();
 
         Assert.Contains("s3 leads term 2, and adds entry 1 to its log. The copies that it sends are lost.", story);
         Assert.Contains("s1 wins term 3", story);
         Assert.Contains("commits entry 1, which is from term 1", story);
-        Assert.Null(RaftMistakes.Scene("CommitOnlyOwnTerm", isOn: true)!.Violation);
+        Assert.Null(RaftMistakes.Scenario("CommitOnlyOwnTerm", isOn: true)!.Violation);
     }
 
     [Fact]
@@ -72,8 +72,8 @@ public sealed class RaftMistakesTests
     [Fact]
     public void The_roles_show_that_a_polite_server_never_gets_its_turn()
     {
-        var polite = RaftScenes.OneCanWin(130, new() { ResetTimerSparingly = false });
-        var healthy = RaftScenes.OneCanWin(130).Run.RunFor(1.Seconds());
+        var polite = RaftScenarios.OneCanWin(130, new() { ResetTimerSparingly = false });
+        var healthy = RaftScenarios.OneCanWin(130).Run.RunFor(1.Seconds());
 
         Assert.Equal("Nobody leads", polite.Headline);
         Assert.Empty(polite.Run.Roles().Strips[0].Cells);

@@ -27,7 +27,7 @@ public sealed class RaftRulesTests
 
     public static TheoryData<string> Names => RuleChecks.Names(RaftRules.Table);
 
-    public static TheoryData<string> Scenes => RuleChecks.Scenes(RaftRules.Table);
+    public static TheoryData<string> Scenarios => RuleChecks.Scenarios(RaftRules.Table);
 
     /// <summary>
     /// The first anomaly is enough: the rarest of them, Figure 8, takes some hundreds of seeds.
@@ -38,8 +38,8 @@ public sealed class RaftRulesTests
         RuleChecks.FindsItsAnomaly(RaftRules.Table[name], Math.Max(3000, Seeds.Count(3000)), Anomalies[name]);
 
     [Theory]
-    [MemberData(nameof(Scenes))]
-    public void All_rules_on_find_nothing_in_the_same_scene(string name) =>
+    [MemberData(nameof(Scenarios))]
+    public void All_rules_on_find_nothing_in_the_same_scenario(string name) =>
         RuleChecks.FindsNothing(RaftRules.Table[name], Seeds.Count(120));
 
     [Fact]

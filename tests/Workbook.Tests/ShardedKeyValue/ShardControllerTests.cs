@@ -28,11 +28,11 @@ public sealed class ShardControllerTests
     }
 
     [Fact]
-    public void A_scene_in_which_no_group_has_joined_ends_with_an_answer()
+    public void A_scenario_in_which_no_group_has_joined_ends_with_an_answer()
     {
         var store = new ShardedKeyValueCluster().Ask("admin", "group 1 joins").Crash("admin");
         var request = store.Run.Ask("c1", "put x");
-        store.EndInPeace();
+        store.Quiesce();
         Assert.Equal("done", request.Answer);
     }
 

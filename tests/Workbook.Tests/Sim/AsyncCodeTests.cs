@@ -114,10 +114,11 @@ public sealed class AsyncCodeTests
     {
         foreach (var keep in (bool[])[true, false])
         {
-            var found = Explore.Seeds(20, schedule => Scene(schedule, me => Waits[kind](me, keep)));
+            var found = Explore.Seeds(20, schedule => Scenario(schedule, me => Waits[kind](me, keep)));
 
             Assert.Equal(20, found.Violations.Count);
-            Assert.All(found.Violations, run => Assert.Equal(Scene(0, me => me.Sleep(Soon)).Violation, run.Violation));
+            Assert.All(
+                found.Violations, run => Assert.Equal(Scenario(0, me => me.Sleep(Soon)).Violation, run.Violation));
             Assert.DoesNotContain("repeated", found.ToString());
         }
     }
@@ -126,7 +127,7 @@ public sealed class AsyncCodeTests
     [MemberData(nameof(EscapeNames))]
     public void Code_that_leaves_the_run_ends_every_run_with_advice(string kind)
     {
-        var found = Explore.Seeds(20, schedule => Scene(schedule, Escapes[kind]));
+        var found = Explore.Seeds(20, schedule => Scenario(schedule, Escapes[kind]));
 
         Assert.Equal(20, found.Violations.Count);
         Assert.All(found.Violations, run => Assert.Matches(@"^p: .*\. In a run use ", run.Violation));
@@ -138,7 +139,7 @@ public sealed class AsyncCodeTests
     [InlineData("Task.Run", "hands work to another thread")]
     public void The_sentence_names_the_place(string kind, string deed) =>
         Assert.Matches($@"^p: {kind} in \S+ \(AsyncCodeTests\.cs, line \d+\) {deed}",
-            Scene(0, Escapes[kind]).Violation);
+            Scenario(0, Escapes[kind]).Violation);
 
     [Fact]
     public void Nothing_continues_after_a_crash_without_the_context_either()
@@ -164,7 +165,7 @@ public sealed class AsyncCodeTests
     [Fact]
     public void A_process_that_can_start_a_thread_gets_no_yes()
     {
-        var found = Explore.Seeds(3, schedule => SceneRun.Play(schedule, null, run =>
+        var found = Explore.Seeds(3, schedule => ScenarioRun.Play(schedule, null, run =>
         {
             run.Add("p", () => new Threaded());
             run.Always("nothing", () => true).RunFor(1.Seconds());
@@ -177,24 +178,25 @@ public sealed class AsyncCodeTests
     [Fact]
     public void A_thread_that_calls_its_process_ends_the_run_and_not_the_program() => Assert.Contains(
         "came back on another thread",
-        Scene(0, me => Start(() =>
+        Scenario(0, me => Start(() =>
         {
             var thread = new Thread(() => me.Send("p", new Ping(1)));
             thread.Start();
             thread.Join();
         })).Violation);
 
-    private static SceneRun Scene(Schedule schedule, Func<Script, Task> wait) => SceneRun.Play(schedule, null, run =>
-    {
-        var isBroken = false;
-        run.Add("p", () => new Script(async me =>
+    private static ScenarioRun Scenario(Schedule schedule, Func<Script, Task> wait) =>
+        ScenarioRun.Play(schedule, null, run =>
         {
-            await wait(me).ConfigureAwait(false);
-            await me.Sleep(20.Milliseconds());
-            isBroken = true;
-        }));
-        run.Always("not broken", () => !isBroken).RunFor(1.Seconds());
-    });
+            var isBroken = false;
+            run.Add("p", () => new Script(async me =>
+            {
+                await wait(me).ConfigureAwait(false);
+                await me.Sleep(20.Milliseconds());
+                isBroken = true;
+            }));
+            run.Always("not broken", () => !isBroken).RunFor(1.Seconds());
+        });
 
     private static Task Start(Action code)
     {

@@ -85,7 +85,7 @@ public sealed class PauseTests
     {
         Explore.Everything(Scenario).AssertYes();
 
-        static SceneRun Scenario(Schedule schedule) => SceneRun.Play(schedule, null, run =>
+        static ScenarioRun Scenario(Schedule schedule) => ScenarioRun.Play(schedule, null, run =>
         {
             foreach (var name in new[] { "a", "b", "c" }) run.Add(name, () => new Diary());
             var a = run.Process<Diary>("a");

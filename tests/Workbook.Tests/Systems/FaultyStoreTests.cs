@@ -48,7 +48,7 @@ public sealed class FaultyStoreTests
     [Fact]
     public void A_failing_visit_ends_with_a_short_script_that_repeats_it()
     {
-        var smallest = Explore.Seeds(40, new SilentStage().Visit).Smallest!;
+        var smallest = Explore.Seeds(40, new SilentStage().Visit).Counterexample!;
 
         var repeated = new SilentStage { Script = smallest.Violation!.Split('“', '”')[^2] }.Visit();
 

@@ -139,7 +139,7 @@ public sealed class ReadersHandsTests
             cluster.Run.Plan(handled.Plan.Concat(faults).OrderBy(fault => fault.At));
             return cluster.PlayOut(_ => { });
         });
-        Assert.True(explored.Violations.Count == 0, explored.Smallest is not { } smallest ? "" :
-            $"{system}, seed {explored.SmallestSeed}: {explored.Violations[0].Violation} ({string.Join("; ", smallest.Faults)}). {explored.Violations.Count} of {runs} runs go wrong.");
+        Assert.True(explored.Violations.Count == 0, explored.Counterexample is not { } smallest ? "" :
+            $"{system}, seed {explored.CounterexampleSeed}: {explored.Violations[0].Violation} ({string.Join("; ", smallest.Faults)}). {explored.Violations.Count} of {runs} runs go wrong.");
     }
 }

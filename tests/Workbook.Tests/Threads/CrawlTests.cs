@@ -51,16 +51,17 @@ public sealed class CrawlTests
 
         static Exploration Everything(ThreadRules rules) =>
             Explore.Everything(
-                schedule => ThreadScenes.Crawl(schedule, Web.Diamond, rules, TimeSpan.Zero),
+                schedule => ThreadScenarios.Crawl(schedule, Web.Diamond, rules, TimeSpan.Zero),
                 new Bounds { SkipAlike = true });
     }
 
     [Fact]
     public void Slow_pages_hide_a_missing_lock_and_cached_ones_show_it()
     {
-        Assert.Empty(Explore.Seeds(300, schedule => ThreadScenes.Crawl(schedule, Web.Tutorial, Open)).Violations);
+        Assert.Empty(Explore.Seeds(300, schedule => ThreadScenarios.Crawl(schedule, Web.Tutorial, Open)).Violations);
         Assert.NotEmpty(
-            Explore.Seeds(300, schedule => ThreadScenes.Crawl(schedule, Web.Tutorial, Open, TimeSpan.Zero)).Violations);
+            Explore.Seeds(
+                300, schedule => ThreadScenarios.Crawl(schedule, Web.Tutorial, Open, TimeSpan.Zero)).Violations);
     }
 
     [Fact]
@@ -74,5 +75,5 @@ public sealed class CrawlTests
 
     [Fact]
     public void Go_before_the_serial_call_fetches_one_page() =>
-        Assert.Contains("Only 1 of 5 pages", ThreadScenes.GoBeforeSerial(1).Violation!, StringComparison.Ordinal);
+        Assert.Contains("Only 1 of 5 pages", ThreadScenarios.GoBeforeSerial(1).Violation!, StringComparison.Ordinal);
 }

@@ -14,18 +14,18 @@ public sealed class ThreadGroupTests
     [Fact]
     public void Two_additions_have_six_orders_and_lose_one_in_four_of_them()
     {
-        var explored = Explore.Everything(schedule => ThreadScenes.Add(schedule, 2, 1, Open));
+        var explored = Explore.Everything(schedule => ThreadScenarios.Add(schedule, 2, 1, Open));
 
         Assert.True(explored.IsComplete);
         Assert.Equal((6, 4), (explored.Runs, explored.Violations.Count));
-        Assert.Equal("An addition is lost: n is 1 after 2 additions.", explored.Smallest!.Violation);
+        Assert.Equal("An addition is lost: n is 1 after 2 additions.", explored.Counterexample!.Violation);
     }
 
     [Fact]
     public void Orders_that_differ_in_two_reads_alone_are_one()
     {
         var explored = Explore.Everything(
-            schedule => ThreadScenes.Add(schedule, 2, 1, Open), new Bounds { SkipAlike = true });
+            schedule => ThreadScenarios.Add(schedule, 2, 1, Open), new Bounds { SkipAlike = true });
 
         Assert.True(explored.IsComplete);
         Assert.Equal((4, 2), (explored.Runs, explored.Violations.Count));
@@ -34,7 +34,7 @@ public sealed class ThreadGroupTests
     [Fact]
     public void Six_additions_have_924_orders_and_end_in_2_at_the_least()
     {
-        var sums = ThreadScenes.Sums(2, 3).ToText();
+        var sums = ThreadScenarios.Sums(2, 3).ToText();
 
         Assert.Contains("924 orders", sums, StringComparison.Ordinal);
         foreach (var (sum, orders) in new[] { (2, 8), (3, 300), (4, 416), (5, 180), (6, 20) })
@@ -44,7 +44,7 @@ public sealed class ThreadGroupTests
     [Fact]
     public void A_lock_leaves_twenty_orders_and_all_are_right()
     {
-        var explored = Explore.Everything(schedule => ThreadScenes.Add(schedule, 2, 3));
+        var explored = Explore.Everything(schedule => ThreadScenarios.Add(schedule, 2, 3));
 
         Assert.True(explored.IsComplete);
         Assert.Equal((20, 0), (explored.Runs, explored.Violations.Count));
@@ -52,7 +52,8 @@ public sealed class ThreadGroupTests
 
     [Fact]
     public void The_same_seed_gives_the_same_run() =>
-        Assert.Equal(ThreadScenes.Add(7, 3, 3, Open).Run.Trace.Hash, ThreadScenes.Add(7, 3, 3, Open).Run.Trace.Hash);
+        Assert.Equal(
+            ThreadScenarios.Add(7, 3, 3, Open).Run.Trace.Hash, ThreadScenarios.Add(7, 3, 3, Open).Run.Trace.Hash);
 
     [Fact]
     public void A_race_is_reported_even_if_no_addition_was_lost()
@@ -147,25 +148,25 @@ public sealed class ThreadGroupTests
     public void A_deadlock_says_who_waits_for_what_and_who_has_it()
     {
         var explored = Explore.Everything(
-            schedule => ThreadScenes.TwoServers(schedule, ThreadRules.All with { CallWithoutLock = false }));
+            schedule => ThreadScenarios.TwoServers(schedule, ThreadRules.All with { CallWithoutLock = false }));
 
         Assert.True(explored.IsComplete);
         Assert.Equal(
             "Two servers wait for each other: No thread can continue, because "
                 + "A waits for “lock of B”, which B holds; B waits for “lock of A”, which A holds.",
-            explored.Smallest!.Violation);
+            explored.Counterexample!.Violation);
     }
 
     [Fact]
     public void A_thread_that_sends_to_itself_blocks_in_every_order()
     {
-        var explored = Explore.Everything(ThreadScenes.NobodyReceives);
+        var explored = Explore.Everything(ThreadScenarios.NobodyReceives);
 
         Assert.True(explored.IsComplete);
         Assert.Equal(explored.Runs, explored.Violations.Count);
         Assert.Contains(
             "main waits for a receiver on “lists”",
-            explored.Smallest!.Violation!,
+            explored.Counterexample!.Violation!,
             StringComparison.Ordinal);
     }
 
@@ -238,12 +239,12 @@ public sealed class ThreadGroupTests
     [Fact]
     public void Priorities_find_a_lost_addition_too() =>
         Assert.NotEmpty(
-            Explore.Priorities(100, schedule => ThreadScenes.Add(schedule, 2, 1, Open), depth: 2).Violations);
+            Explore.Priorities(100, schedule => ThreadScenarios.Add(schedule, 2, 1, Open), depth: 2).Violations);
 
     [Fact]
     public void A_run_is_shown_with_a_column_for_each_thread()
     {
-        var steps = Explore.Everything(schedule => ThreadScenes.Add(schedule, 2, 1, Open)).Steps().ToText();
+        var steps = Explore.Everything(schedule => ThreadScenarios.Add(schedule, 2, 1, Open)).Steps().ToText();
 
         Assert.Matches(@"step\W+T1\W+T2", steps);
         Assert.Contains("writes “n”: 1", steps, StringComparison.Ordinal);
@@ -252,7 +253,8 @@ public sealed class ThreadGroupTests
     [Fact]
     public void Where_nothing_goes_wrong_the_first_run_is_shown()
     {
-        var steps = Explore.Everything(schedule => ThreadScenes.Add(schedule, 2, 1, ThreadRules.All)).Steps().ToText();
+        var steps =
+            Explore.Everything(schedule => ThreadScenarios.Add(schedule, 2, 1, ThreadRules.All)).Steps().ToText();
 
         Assert.StartsWith("Nothing went wrong. The first run", steps, StringComparison.Ordinal);
         Assert.Matches(@"step\W+T1\W+T2", steps);

@@ -18,6 +18,6 @@ internal static class AnomalyWords
             ("G-single in real time", [var step, ..]) => $"{name(step.First)} misses a write that was already done",
             ("G2-item write skew", [var step, ..]) =>
                 $"{name(step.First)} and {name(step.Second)} each miss the other's write",
-            _ => Sim.Guarantee.StrictSerializability.Headline,
+            _ => Sim.Property.StrictSerializability.Headline,
         };
 }

@@ -34,9 +34,9 @@ export class ReplayPanel {
       box.setAttribute("aria-label", name);
     }
     const head = run.name ? [element("h4", "rp-name", run.name)] : [];
-    const scene = element("div", "rp-scene", run.isSilent ? "" : this.network.picture, element("div", "rp-words", now, messages));
+    const scenario = element("div", "rp-scenario", run.isSilent ? "" : this.network.picture, element("div", "rp-words", now, messages));
     const below = run.isSilent ? [this.source, this.nodes] : [this.nodes, this.source];
-    this.root = element("section", run.isSilent ? "rp-panel rp-silent" : "rp-panel", ...head, this.properties, scene, ...below);
+    this.root = element("section", run.isSilent ? "rp-panel rp-silent" : "rp-panel", ...head, this.properties, scenario, ...below);
     this.root.style.setProperty("--rows", head.length + 3 + this.rows.length);
     this.shownSource = undefined;
   }

@@ -33,7 +33,7 @@ export class Challenges {
     this.attempt("");
   }
 
-  // The solution's first moves set the scene. At its first cue, the reader takes over.
+  // The solution's first moves set the scenario. At its first cue, the reader takes over.
   attempt(without) {
     const { seed, moves } = this.current.solution, first = moves.findIndex(([, , cue]) => cue);
     const until = Math.max(1, moves[first][0]);

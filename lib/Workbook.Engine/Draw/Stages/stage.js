@@ -128,7 +128,7 @@ export class Stage {
     const { cue } = this;
     if (cue && !this.pending && isSameMove(move, cue[1]) && (this.waitsForCue || !this.canLive)) return this.obey(cue);
     if (!this.canLive) return this.refuse(move);
-    // A hasty move must not spoil the scene that a challenge is still setting.
+    // A hasty move must not spoil the scenario that a challenge is still setting.
     if (this.handOver) this.seek(this.handOver);
     if (this.handOver || this.pending?.from === 0 || (this.tape.isOver && this.now >= this.tape.end)) return;
     const at = (this.pending?.at ?? Math.floor(this.now)) + 1, script = this.scriptUntil(at - 1);
@@ -355,7 +355,7 @@ export class Stage {
       const live = ["Go on, live", async () => await this.ask(this.script, now + 1, now) && this.play(true)];
       return { small, sentence, offers: [this.canLive ? live : this.again] };
     }
-    const skip = ["Setting the scene: skip to my turn", () => this.seek(this.handOver)];
+    const skip = ["Setting the scenario: skip to my turn", () => this.seek(this.handOver)];
     return { small, sentence, offers: this.handOver ? [skip] : resume };
   }
 

@@ -129,7 +129,7 @@ internal static class StoreWords
     /// <summary>
     /// A client's request or its answer, as a story tells it; null for other events.
     /// </summary>
-    public static string? Narrate(TraceRecord record) => record.Message switch
+    public static string? Describe(TraceRecord record) => record.Message switch
     {
         Put put => $"{record.Node} asks {record.Peer} to set {put.Key} to “{Short(put.Value)}”",
         Append append => $"{record.Node} asks {record.Peer} to append “{Short(append.Value)}” to {append.Key}",

@@ -93,23 +93,23 @@ public abstract class StoreCluster<TSelf>(Simulation run) : Cluster<TSelf>(run) 
     /// </summary>
     /// <param name="workload">The clients' requests, drawn from the run's seed.</param>
     /// <param name="faults">The faults to inject.</param>
-    public SceneRun Play(StoreWorkload workload, IEnumerable<PlannedFault> faults)
+    public ScenarioRun Play(StoreWorkload workload, IEnumerable<PlannedFault> faults)
     {
         Run.Plan(faults.Concat(workload.Draw(Run.Seed, _clients)).OrderBy(planned => planned.At));
-        return Play(_ => EndInPeace(workload.Keys));
+        return Play(_ => Quiesce(workload.Keys));
     }
 
     /// <summary>
-    /// Ends a scene: waits for the planned faults, heals the network, and restarts all servers.
+    /// Ends a scenario: waits for the planned faults, heals the network, and restarts all servers.
     /// Every client must get its answer. Then it reads all keys, to reveal lost writes.
     /// </summary>
     /// <param name="keys">The keys.</param>
     /// <param name="within">The time allowed for answering open requests; 2 s by default.</param>
-    public TSelf EndInPeace(IReadOnlyList<string> keys, TimeSpan? within = null)
+    public TSelf Quiesce(IReadOnlyList<string> keys, TimeSpan? within = null)
     {
         var time = within ?? 2.Seconds();
         if (!Mend(Servers)) return (TSelf)this;
-        Run.Eventually(Guarantee.Answered, Unanswered, time).RunToDeadlines();
+        Run.Eventually(Property.Answered, Unanswered, time).RunToDeadlines();
         if (Unanswered() is not null) return (TSelf)this;
         foreach (var client in _clients)
         {
@@ -119,7 +119,7 @@ public abstract class StoreCluster<TSelf>(Simulation run) : Cluster<TSelf>(run) 
             });
         }
 
-        Run.Eventually(Guarantee.Answered, Unanswered, time).RunToDeadlines();
+        Run.Eventually(Property.Answered, Unanswered, time).RunToDeadlines();
         return (TSelf)this;
     }
 
@@ -194,7 +194,7 @@ public abstract class StoreCluster<TSelf>(Simulation run) : Cluster<TSelf>(run) 
             while ((await client.Get(key)).Value is null) await client.CompareAndSet(key, "", "1");
             isDone = true;
         });
-        Run.Eventually(Guarantee.Answered, () => isDone ? null : $"{_clients[0]} can't write a new key", Patience)
+        Run.Eventually(Property.Answered, () => isDone ? null : $"{_clients[0]} can't write a new key", Patience)
             .RunToDeadlines();
     }
 
@@ -206,7 +206,7 @@ public abstract class StoreCluster<TSelf>(Simulation run) : Cluster<TSelf>(run) 
     /// <summary>
     /// Judges the clients' history. Its violation replaces any other, because it says more.
     /// </summary>
-    protected override SceneRun Judged(SceneRun played)
+    protected override ScenarioRun Judged(ScenarioRun played)
     {
         var history = History;
         var (seen, gaveUp) = StoreJudge.Judge(history);
@@ -215,7 +215,7 @@ public abstract class StoreCluster<TSelf>(Simulation run) : Cluster<TSelf>(run) 
         return played.Breaking(seen) with
         {
             History = history,
-            SeenBy = () => StoreJudge.SeenBy(history, seen.Guarantee.Name),
+            SeenBy = () => StoreJudge.SeenBy(history, seen.Property.Name),
         };
     }
 

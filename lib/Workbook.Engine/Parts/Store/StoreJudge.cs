@@ -9,7 +9,7 @@ public static class StoreJudge
     /// <summary>The properties that it speaks of.</summary>
     internal const string Linearizable = "Linearizability", Once = "Exactly once";
 
-    internal static readonly Guarantee ExactlyOnce =
+    internal static readonly Property ExactlyOnce =
         new(Once, "A request takes effect once, however often it is sent.", "An append takes effect twice");
 
     // Bounded in steps, not in seconds: the same verdict on every machine.
@@ -34,7 +34,7 @@ public static class StoreJudge
     {
         if (Duplicate(history) is { } twice) return (twice, false);
         var verdict = Verdict(history);
-        return (verdict.Verdict == Check.Verdict.No ? StoreEvidence.NotLinearizable(verdict) : null, verdict.GaveUp);
+        return (verdict.Verdict == Check.Verdict.No ? StoreExplanation.NotLinearizable(verdict) : null, verdict.GaveUp);
     }
 
     /// <summary>
@@ -57,7 +57,7 @@ public static class StoreJudge
 
         return TimeSpan.FromTicks(ends[broken]);
 
-        bool IsBroken(History part) => Judge(part).Violation?.Guarantee.Name == property;
+        bool IsBroken(History part) => Judge(part).Violation?.Property.Name == property;
     }
 
     /// <summary>
@@ -90,7 +90,7 @@ public static class StoreJudge
             return new(ExactlyOnce, sentence)
             {
                 Headline = $"{append.Client}'s append takes effect twice",
-                Explains = StoreEvidence.Answers([append, get]),
+                Explains = StoreExplanation.Answers([append, get]),
             };
         }
 

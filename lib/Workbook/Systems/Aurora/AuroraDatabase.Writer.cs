@@ -111,7 +111,7 @@ public sealed partial class AuroraDatabase
         foreach (var (page, change) in changes)
         {
             var group = LogRecord.GroupOf(page);
-            Believe(_isRuleOff || _tails[group] <= _lsn);
+            Assert(_isRuleOff || _tails[group] <= _lsn);
             var record = new LogRecord(
                 ++_lsn, _tails[group], page, change, IsCpl: records.Count == changes.Count - 1, Epoch);
             _tails[group] = record.Lsn;
@@ -141,7 +141,7 @@ public sealed partial class AuroraDatabase
         var marks = _marks;
         if (await Call<WriteRecordsReply>(node, write, atMost, tries) is not { } reply || marks != _marks) return false;
         var hasMoved = marks.Hear(node, write.Group, reply.Complete);
-        Believe(_isRuleOff || !IsWriter || marks.Durable.Lsn >= Point.Lsn);
+        Assert(_isRuleOff || !IsWriter || marks.Durable.Lsn >= Point.Lsn);
         Point = marks.Durable;
         if (hasMoved) Stream(_lsn, []);
         AnswerThoseWhoWait();
@@ -162,7 +162,7 @@ public sealed partial class AuroraDatabase
     /// </summary>
     private void AnswerWhenDurable(int page, long lsn, Caller client, KeyValueReply reply, bool isRead)
     {
-        Believe(_isRuleOff || IsWriter);
+        Assert(_isRuleOff || IsWriter);
         _waiting.Add((LogRecord.GroupOf(page), lsn, isRead, () => Reply(client, reply)));
         AnswerThoseWhoWait();
     }

@@ -93,7 +93,7 @@ public sealed partial class AuroraDatabase(
     /// </summary>
     private void StepDown(int epoch)
     {
-        Believe(epoch > Epoch);
+        Assert(epoch > Epoch);
         Epoch = epoch;
         if (!IsWriter) return;
         IsWriter = false;

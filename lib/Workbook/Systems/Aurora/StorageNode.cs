@@ -60,7 +60,7 @@ public sealed class StorageNode(IReadOnlyList<NodeId> others, AuroraRules rules,
                 if (write.Epoch < Epoch) Note(new AcceptedOldEpoch(write.Epoch, Epoch));
                 Keep(write.Group, write.Records, write.Annulled, write.Epoch);
                 if (!options.KeepsWholeLog) _copies[write.Group].Fold(write.MinReadPoint);
-                Believe(_isRuleOff || write.Epoch == Epoch);
+                Assert(_isRuleOff || write.Epoch == Epoch);
                 from.Reply(new WriteRecordsReply(_copies[write.Group].Complete));
                 break;
             case ReadPage read:
@@ -124,7 +124,7 @@ public sealed class StorageNode(IReadOnlyList<NodeId> others, AuroraRules rules,
         if (copy.Read(read.Page, read.Point) is not { } page) return null;
 
         // A page has all changes up to the read point, and no later one (§4.2.3).
-        Believe(_isRuleOff || (copy.Complete >= needed && page.Lsn <= read.Point.Lsn));
+        Assert(_isRuleOff || (copy.Complete >= needed && page.Lsn <= read.Point.Lsn));
         if (copy.Complete < needed) Note(new ServedIncompletePage(read.Page, needed));
         if (page.Lsn > read.Point.Lsn) Note(new ServedNewerPage(read.Page, page.Lsn, read.Point.Lsn));
         return page;

@@ -69,7 +69,7 @@ public sealed class Browser(TransparencyRules rules) : LogWatcher("owner", 6.Hou
     private void Trust(ServerHello hello)
     {
         // §5.2: the browser trusts only certificates that a log has promised to publish.
-        if (_rules == TransparencyRules.All) Believe(hello.Promise is not null);
+        if (_rules == TransparencyRules.All) Assert(hello.Promise is not null);
         (IsFooled, _promise) = (true, hello.Promise);
     }
 }

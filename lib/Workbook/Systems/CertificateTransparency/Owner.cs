@@ -35,6 +35,6 @@ public sealed class Owner(TransparencyRules rules) : LogWatcher("browser", 24.Ho
             Refute("The log's entries do not hash to its signed root.");
 
         // §5.3: the owner has read every entry under the signed root, or has raised the alarm.
-        if (_rules == TransparencyRules.All) Believe(Found is not null || _tree.Count == head.Count);
+        if (_rules == TransparencyRules.All) Assert(Found is not null || _tree.Count == head.Count);
     }
 }

@@ -219,6 +219,6 @@ public sealed class TransparencyLog(Trick trick) : Process
         _waiting.Clear();
 
         // §3: after a merge, an honest log's tree has one entry for each promise ever made.
-        if (_isHonest) Believe(_entries.Count == _promised.Count);
+        if (_isHonest) Assert(_entries.Count == _promised.Count);
     }
 }

@@ -160,7 +160,7 @@ public class ChainServer(NodeId master, Configuration? first, ChainRules rules, 
     private void Apply(StateChange change)
     {
         // Updates are applied in order and without gaps (§3, Update Propagation).
-        Believe(_isRuleOff || change.Sequence == LastSequence + 1);
+        Assert(_isRuleOff || change.Sequence == LastSequence + 1);
         LastSequence = change.Sequence;
         Store(change);
         _requests[change.ClientId] = change;
@@ -170,7 +170,7 @@ public class ChainServer(NodeId master, Configuration? first, ChainRules rules, 
         if (IsTail)
         {
             Acknowledge(change.Sequence);
-            Believe(_isRuleOff || _sent.Count == 0);
+            Assert(_isRuleOff || _sent.Count == 0);
             return;
         }
 
@@ -259,7 +259,7 @@ public class ChainServer(NodeId master, Configuration? first, ChainRules rules, 
     /// <inheritdoc/>
     protected override void Moved(Configuration? before)
     {
-        Believe(before is null || Configuration!.Number > before.Number);
+        Assert(before is null || Configuration!.Number > before.Number);
         if (before?.Before(Self) != Predecessor) _since = Configuration!.Number;
         if (before?.After(Self) != Successor) SuccessorSince = Configuration!.Number;
         if (Successor is null) BecomeTail();

@@ -183,7 +183,7 @@ public abstract class ConfigurationMaster(Configuration first, IReadOnlyList<Nod
 
     private void Publish(Configuration next)
     {
-        Believe(next.Number >= Configuration.Number);
+        Assert(next.Number >= Configuration.Number);
         Decide(Configuration = next);
         Became($"configuration {next}");
         foreach (var node in next.Servers.Concat(clients)) Send(node, new NewConfiguration(next));

@@ -110,7 +110,7 @@ public sealed class PrimaryBackupServer(
 
     private void Apply(StateChange change)
     {
-        Believe(change.Sequence == LastSequence + 1);
+        Assert(change.Sequence == LastSequence + 1);
         if (change.Value is { } value) _objects[change.Key] = value;
         _requests[change.ClientId] = change;
         _hist.Add(change);
@@ -119,7 +119,7 @@ public sealed class PrimaryBackupServer(
     /// <summary>Commits the updates that every backup has, and replies to their clients.</summary>
     private void Commit()
     {
-        Believe(IsPrimary);
+        Assert(IsPrimary);
         var committed = Configuration!.Servers.Skip(1)
             .Select(backup => _backupHas.GetValueOrDefault(backup.Name))
             .Append(LastSequence)

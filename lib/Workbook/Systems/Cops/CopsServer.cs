@@ -99,7 +99,7 @@ public sealed class CopsServer(CopsPlaces places, CopsRules rules, CopsOptions o
         var stored = new Stored(put.Value, new Stamp(_clock, Self.Name), needs);
 
         // A new write wins over every version that this server has seen (§4.4).
-        Believe(_isRuleOff || stored.Version.CompareTo(VersionOf(put.Key)) > 0);
+        Assert(_isRuleOff || stored.Version.CompareTo(VersionOf(put.Key)) > 0);
         Keep(new Shown(new PutThere(put.Key, stored, put.Nearest), put.Client, put.Number));
         return stored.Version;
     }
@@ -143,14 +143,14 @@ public sealed class CopsServer(CopsPlaces places, CopsRules rules, CopsOptions o
     private void Confirm(Needed needed, Caller asker)
     {
         if (!_written.Contains(needed)) Note($"confirms {needed}, but has only a later version");
-        Believe(_isRuleOff || HasStored(needed));
+        Assert(_isRuleOff || HasStored(needed));
         Reply(asker, new There());
     }
 
     /// <summary>Persists a version before anybody can see it.</summary>
     private void Keep(Shown shown)
     {
-        Believe(_isRuleOff || !HasStored(new Needed(shown.Put.Key, shown.Put.Stored.Version)));
+        Assert(_isRuleOff || !HasStored(new Needed(shown.Put.Key, shown.Put.Stored.Version)));
         _journal!.Append([shown]);
         Show(shown);
     }

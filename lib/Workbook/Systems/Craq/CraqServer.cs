@@ -73,7 +73,7 @@ public sealed class CraqServer(NodeId master, Configuration? first, CraqRules ru
         var newest = versions[^1];
 
         // The tail commits each update at once, so it has no dirty version.
-        Believe(_isRuleOff || !IsTail || IsClean(newest));
+        Assert(_isRuleOff || !IsTail || IsClean(newest));
         if (!rules.HideDirtyVersions || versions.Count(version => !IsClean(version)) <= consistency.Versions)
             Reply(client, Found(newest));
         else if (!rules.AskTailWhenDirty)
@@ -114,7 +114,7 @@ public sealed class CraqServer(NodeId master, Configuration? first, CraqRules ru
     {
         if (change.Value is { } value)
         {
-            Believe(_isRuleOff || Versions(change.Key)[^1].Number < change.Sequence);
+            Assert(_isRuleOff || Versions(change.Key)[^1].Number < change.Sequence);
             ObjectVersion version = new(change.Sequence, value);
             _versions[change.Key] = rules.KeepOldVersions ? [.. Versions(change.Key), version] : [version];
         }
@@ -132,7 +132,7 @@ public sealed class CraqServer(NodeId master, Configuration? first, CraqRules ru
         var versions = Versions(update.Key);
 
         // A clean version replaces all older ones (§2.3).
-        Believe(_isRuleOff || !IsClean(versions[^1]) || versions.Count == 1);
+        Assert(_isRuleOff || !IsClean(versions[^1]) || versions.Count == 1);
         return rules.TestAndSetOnlyWhenClean && !IsClean(versions[^1]) ? null : update.On(versions[0].Value);
     }
 

@@ -164,7 +164,7 @@ public sealed partial class FarmMachine : ScriptedProcess<FarmMachine>
                 Know(known with { Regions = backup.Regions, Changes = backup.Changes, IsBackedUp = true });
                 break;
             case CommitPrimary:
-                Believe(_isRuleOff || HoldsItsLocks(known));
+                Assert(_isRuleOff || HoldsItsLocks(known));
                 Know(known with { IsCommitted = true });
                 Install(known);
                 break;

@@ -103,7 +103,7 @@ public sealed class FarmMaster(FarmConfiguration first, FarmRules rules) : Proce
         Adopt(next);
 
         // Only a replica with the whole region may be its primary (§5.4).
-        Believe(next.Regions.All(region => !next.Filling.Contains(region[0])));
+        Assert(next.Regions.All(region => !next.Filling.Contains(region[0])));
         if (await TellAll<ConfigurationAck>(_ => new NewConfiguration(next)) is null) return false;
 
         // An expelled machine that is still alive stops when its lease ends.
@@ -135,7 +135,7 @@ public sealed class FarmMaster(FarmConfiguration first, FarmRules rules) : Proce
 
     private void Adopt(FarmConfiguration next)
     {
-        Believe(next.Number >= Configuration.Number);
+        Assert(next.Number >= Configuration.Number);
         Configuration = next;
         new Journal<FarmConfiguration>(Disk).Append([next]);
     }

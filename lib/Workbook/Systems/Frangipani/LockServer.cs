@@ -149,7 +149,7 @@ public sealed class LockServer(FrangipaniRules rules, FrangipaniOptions options)
                 ? has.Mode
                 : wish.Mode;
             wanted.Holders[wish.Lease] = new Holder(mode, ++_grant);
-            Believe(_isRuleOff || mode == LockMode.Read || wanted.Holders.Count == 1);
+            Assert(_isRuleOff || mode == LockMode.Read || wanted.Holders.Count == 1);
             from.Reply(new Granted(_grant));
         }
     }

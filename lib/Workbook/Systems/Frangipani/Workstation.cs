@@ -140,7 +140,7 @@ public sealed class Workstation(FrangipaniRules rules, FrangipaniOptions options
         if (await Open(directory, name, LockMode.Write) is not { } found) return false;
 
         // File contents are not logged. A program that needs them on the disk calls Sync.
-        Believe(_isRuleOff || Peek(found.Number).Lock == LockMode.Write);
+        Assert(_isRuleOff || Peek(found.Number).Lock == LockMode.Write);
         _cache[found.Number] = found with { Text = text };
         _dirty.Add(found.Number);
         Note(new FileWritten(name, text));
@@ -276,7 +276,7 @@ public sealed class Workstation(FrangipaniRules rules, FrangipaniOptions options
         _unlogged.Add(new MetadataRecord(changed));
         foreach (var inode in changed)
         {
-            Believe(_isRuleOff || Peek(inode.Number).Lock == LockMode.Write);
+            Assert(_isRuleOff || Peek(inode.Number).Lock == LockMode.Write);
             _cache[inode.Number] = inode;
             _dirty.Add(inode.Number);
         }
@@ -340,7 +340,7 @@ public sealed class Workstation(FrangipaniRules rules, FrangipaniOptions options
     private void Leave(int block)
     {
         if (!_locks.TryGetValue(block, out var held)) return;
-        Believe(_isRuleOff || held.Busy > 0);
+        Assert(_isRuleOff || held.Busy > 0);
         held.Busy--;
     }
 
@@ -357,7 +357,7 @@ public sealed class Workstation(FrangipaniRules rules, FrangipaniOptions options
         if (_locks.GetValueOrDefault(revoke.Lock) != held) return;
 
         // A lock is released only when no operation uses it, and its block is on the disk (§5).
-        Believe(_isRuleOff || (held.Busy == 0 && !_dirty.Contains(revoke.Lock)));
+        Assert(_isRuleOff || (held.Busy == 0 && !_dirty.Contains(revoke.Lock)));
         if (_cache.GetValueOrDefault(revoke.Lock) is { Names: null } file)
         {
             if (_dirty.Contains(file.Number)) Note(new ReleasedUnsaved(file.Text));

@@ -113,7 +113,7 @@ public sealed partial class GfsMaster
     private async Task<IReadOnlyList<NodeId>> Raise(
         long handle, IReadOnlyList<NodeId> servers, Func<long, Message> order)
     {
-        Believe(_isRuleOff || _busyChunks.Contains(handle));
+        Assert(_isRuleOff || _busyChunks.Contains(handle));
         var (version, number) = _log.Versions[handle];
         while (servers.Count > 0)
         {
@@ -125,7 +125,7 @@ public sealed partial class GfsMaster
             foreach (var server in have) _chunks[handle].Has[server.Name] = number;
             if (have.Length == servers.Count || (have.Length > 0 && !rules.CompleteVersionRound))
             {
-                Believe(_isRuleOff || number > VersionOf(handle));
+                Assert(_isRuleOff || number > VersionOf(handle));
                 _log.Set(handle, number, number);
                 return have;
             }
@@ -142,7 +142,7 @@ public sealed partial class GfsMaster
         var (chunk, primary) = (_chunks[handle], Random.Pick(replicas));
 
         // A chunk has at most one primary, so the old lease must have ended (§3.1).
-        Believe(_isRuleOff || chunk.Primary is null);
+        Assert(_isRuleOff || chunk.Primary is null);
         var lease = new GrantLease(
             handle, VersionOf(handle), [.. replicas.Where(server => server != primary)], options.Lease);
         var isGranted = await Call<Done>(primary, lease, options.Patience) is not null;

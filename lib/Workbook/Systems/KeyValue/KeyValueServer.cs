@@ -56,7 +56,7 @@ public sealed class KeyValueServer : ReplicatedService<KeyValueRequest, KeyValue
         get => new(_data, Rules.DuplicateTableInSnapshot ? _sessions : null);
         set
         {
-            if (ChecksBeliefs) Believe(value.Sessions is not null);
+            if (ChecksAssertions) Assert(value.Sessions is not null);
             _data.Clear();
             foreach (var (key, text) in value.Data) _data.Add(key, text);
             if (value.Sessions is null) return;
@@ -76,7 +76,7 @@ public sealed class KeyValueServer : ReplicatedService<KeyValueRequest, KeyValue
 
     private KeyValueRules Rules => _options.Rules;
 
-    private bool ChecksBeliefs => _hasAllRules && HasSoundLog;
+    private bool ChecksAssertions => _hasAllRules && HasSoundLog;
 
     /// <inheritdoc/>
     protected override void Receive(Message message, Sender from)
@@ -104,8 +104,8 @@ public sealed class KeyValueServer : ReplicatedService<KeyValueRequest, KeyValue
         }
 
         // Exactly once: a client's requests are executed in the order of their numbers.
-        if (ChecksBeliefs && _sessions.TryGetValue(request.ClientId, out var lastExecuted))
-            Believe(request.Sequence > lastExecuted.Sequence);
+        if (ChecksAssertions && _sessions.TryGetValue(request.ClientId, out var lastExecuted))
+            Assert(request.Sequence > lastExecuted.Sequence);
         var reply = Change(request);
         if (Rules.DuplicateTable)
             _sessions[request.ClientId] =
@@ -151,11 +151,11 @@ public sealed class KeyValueServer : ReplicatedService<KeyValueRequest, KeyValue
         var committedOnArrival = raft.CommitIndex;
         raft.Read(_options.Reads, isLeader =>
         {
-            if (ChecksBeliefs && isLeader)
+            if (ChecksAssertions && isLeader)
             {
                 // The data has every earlier write, including those of earlier leaders (§8).
-                Believe(raft.LastApplied >= committedOnArrival);
-                Believe(raft.Log.TermAt(raft.LastApplied) == raft.CurrentTerm);
+                Assert(raft.LastApplied >= committedOnArrival);
+                Assert(raft.Log.TermAt(raft.LastApplied) == raft.CurrentTerm);
             }
 
             from.Reply(isLeader ? Foreseen(get) : AskAnother());

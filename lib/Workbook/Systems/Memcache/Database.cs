@@ -69,7 +69,7 @@ public sealed class Database(
                 if (!_done.TryGetValue((write.Client, write.Number), out var row))
                 {
                     row = new Row(write.Value, _log.Count + 1);
-                    Believe(row.Version > this[write.Key].Version);
+                    Assert(row.Version > this[write.Key].Version);
                     Commit([new Change(write, row)]);
                 }
 
@@ -128,7 +128,7 @@ public sealed class Database(
     {
         while (true)
         {
-            Believe(_told <= _log.Count);
+            Assert(_told <= _log.Count);
             var (from, changes) = (_told, _log[_told..]);
             var replicate = new Replicate(from, changes);
             if (changes.Count > 0) await Insist<Done>(other, replicate, options.RepeatAfter + (2 * options.Lag));

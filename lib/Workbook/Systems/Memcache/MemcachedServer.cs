@@ -85,7 +85,7 @@ public sealed class MemcachedServer(bool isCold, bool isGutter, MemcacheRules ru
         if (!isAllowed) return false;
 
         // A delete cancels the lease, so a fill with a lease has seen no delete (§3.2.1).
-        Believe(_isRuleOff || fill.Token is null || _leases.ContainsKey(fill.Key));
+        Assert(_isRuleOff || fill.Token is null || _leases.ContainsKey(fill.Key));
         _items[fill.Key] =
             (fill.Row, isGutter && rules.ExpireInGutter ? Now + options.GutterFor : new Instant(long.MaxValue));
         _leases.Remove(fill.Key);

@@ -35,7 +35,7 @@ public sealed partial class RaftServer
         FollowLeader(request.Term, request.LeaderId);
         if (!Rules.IgnoreOldSnapshots || request.LastIncludedIndex > CommitIndex)
         {
-            if (HasAllRules) Believe(request.LastIncludedIndex > LastApplied);
+            if (HasAllRules) Assert(request.LastIncludedIndex > LastApplied);
             ReplaceByState(request.LastIncludedIndex, request.LastIncludedTerm, request.Data, request.Configuration);
             CommitIndex = LastApplied = request.LastIncludedIndex;
             AdoptConfiguration(LatestConfiguration());

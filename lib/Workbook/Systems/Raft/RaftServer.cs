@@ -40,7 +40,8 @@ public sealed partial class RaftServer : RaftPeer
     /// </param>
     /// <param name="options">Timing and precautions.</param>
     /// <param name="firstBoot">
-    /// The contents of its disk at the first boot, for scenes that begin in the middle of a story.
+    /// The contents of its disk at the first boot, for scenarios that begin in the middle of a
+    /// story.
     /// </param>
     public RaftServer(IEnumerable<NodeId> servers, RaftOptions? options = null, RaftState? firstBoot = null)
     {
@@ -195,7 +196,7 @@ public sealed partial class RaftServer : RaftPeer
     /// </summary>
     private void BecomeFollower(long term)
     {
-        if (HasAllRules) Believe(term >= CurrentTerm);
+        if (HasAllRules) Assert(term >= CurrentTerm);
         var isNew = term != CurrentTerm || Role != Role.Follower;
         if (term != CurrentTerm)
         {
@@ -220,7 +221,7 @@ public sealed partial class RaftServer : RaftPeer
     /// </summary>
     private void ApplyCommitted()
     {
-        if (HasAllRules) Believe(LastApplied <= CommitIndex && CommitIndex <= Log.LastIndex);
+        if (HasAllRules) Assert(LastApplied <= CommitIndex && CommitIndex <= Log.LastIndex);
         while (LastApplied < CommitIndex)
         {
             LastApplied++;

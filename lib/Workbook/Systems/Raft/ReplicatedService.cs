@@ -133,7 +133,7 @@ public abstract class ReplicatedService<TCommand, TState> : ReplicatedService
     /// <inheritdoc/>
     protected internal sealed override void Applied(long index, string command)
     {
-        if (HasSoundLog) Believe(index > LastApplied);
+        if (HasSoundLog) Assert(index > LastApplied);
         LastApplied = index;
         _latest = Apply(index, Read(command));
         if (_waiting.Remove(index, out var waiting))

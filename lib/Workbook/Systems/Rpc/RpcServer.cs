@@ -59,7 +59,7 @@ public sealed class RpcServer(RpcRules rules, Delay handling) : Process
         line.Forget(request.SeenUpTo);
 
         // A late request carries an old SeenUpTo. It must not make forgotten calls look new.
-        Believe(_isRuleOff || line.ForgottenUpTo >= forgottenBefore);
+        Assert(_isRuleOff || line.ForgottenUpTo >= forgottenBefore);
         if (rules.IgnoreForgotten && xid <= line.ForgottenUpTo)
         {
             Note(new OldCallIgnored());
@@ -87,8 +87,8 @@ public sealed class RpcServer(RpcRules rules, Delay handling) : Process
         await Sleep(handling.Draw(Random));
 
         // At most once: the call is still marked as running, and no other handler has answered it.
-        Believe(_isRuleOff || _pending.ContainsKey((call.ClientId, call.Sequence)));
-        Believe(_isRuleOff || !LineOf(call).Replies.ContainsKey(call.Sequence));
+        Assert(_isRuleOff || _pending.ContainsKey((call.ClientId, call.Sequence)));
+        Assert(_isRuleOff || !LineOf(call).Replies.ContainsKey(call.Sequence));
         var (value, reply) = call.On(_kept.Data.GetValueOrDefault(call.Key));
         _kept.Data[call.Key] = value;
         if (rules.FilterDuplicates && rules.KeepUntilSeen) LineOf(call).Replies[call.Sequence] = reply;

@@ -68,7 +68,7 @@ public sealed class ShardController(ShardedKeyValueRules? rules = null, long? ma
             _configurations.Add(change is Move move && last.ServersOf(move.Group).Count == 0
                 ? last with { Num = last.Num + 1 }
                 : After(last, change, _rules.BreakTiesByNumber ? null : Random));
-            if (_rules == ShardedKeyValueRules.All) Believe(_configurations[^1].Num == _configurations.Count - 1);
+            if (_rules == ShardedKeyValueRules.All) Assert(_configurations[^1].Num == _configurations.Count - 1);
         }
 
         return _configurations[^1];

@@ -50,7 +50,7 @@ public sealed class ShardMover(NodeId store, DrivenRules? rules = null) : Script
             var next = await Read(ConfigurationStore.Next);
             var current = await Read(ConfigurationStore.Current);
             if (next.Num <= current.Num) return current;
-            if (_rules == DrivenRules.All) Believe(next.Num == current.Num + 1);
+            if (_rules == DrivenRules.All) Assert(next.Num == current.Num + 1);
             if (!await MoveShards(current, next)) return null;
         }
     }

@@ -233,7 +233,7 @@ internal sealed partial class SpannerServer
         var prepared = new Prepared(prepare.Name, group, prepare.At);
         var outcome = await Ask<Decided>(prepare.Coordinator, prepared, options.RetryAfter, IsOpen);
         if (outcome is null || life != Life) return;
-        Believe(_isRuleOff || prepare.Locks.SequenceEqual(_locks.Of(prepare.Name)));
+        Assert(_isRuleOff || prepare.Locks.SequenceEqual(_locks.Of(prepare.Name)));
         _last = Max(_last, outcome.At);
         await Force(new Decision(prepare.Name, outcome.At, outcome.IsCommitted, prepare.Writes), life);
         Tell(outcome);
@@ -250,7 +250,7 @@ internal sealed partial class SpannerServer
         isWhole = isWhole && await votes.Over.Task;
         if (life != Life) return;
         isWhole = isWhole && (_open.ContainsKey(name) || !rules.RefuseLostLocks);
-        Believe(_isRuleOff || !isWhole || !request.Writes.Keys.Except(_locks.Of(name)).Any());
+        Assert(_isRuleOff || !isWhole || !request.Writes.Keys.Except(_locks.Of(name)).Any());
         if (isWhole) _fixed[name] = null;
         var atLeast = rules.CommitAfterPrepares ? votes.Yes.Values.Append(arrived).Max() : arrived;
         foreach (var (other, at) in votes.Yes.Where(vote => vote.Value > atLeast))

@@ -140,7 +140,7 @@ internal sealed partial class SpannerServer(
         await Passed(values.Max(value => value.At));
 
         // The safe time never goes back, so this answer stays true (§4.1.3).
-        Believe(_isRuleOff || SafeTime >= read.At);
+        Assert(_isRuleOff || SafeTime >= read.At);
         from.Reply(new SnapshotReply(values, read));
 
         bool IsBehind() => _logged < read.At && Now < until;
@@ -152,7 +152,7 @@ internal sealed partial class SpannerServer(
         foreach (var (key, number) in end.Writes)
         {
             var value = new Dated(number, end.At, end.Name);
-            Believe(_isRuleOff || value.At > _versions[key][^1].At);
+            Assert(_isRuleOff || value.At > _versions[key][^1].At);
             _versions[key].Add(value);
             observer.Stored(Self, key, value);
         }
@@ -175,7 +175,7 @@ internal sealed partial class SpannerServer(
     {
         var at = rules.MonotonicTimestamps ? Max(atLeast, _last + Tick) : atLeast;
         if (at < _last) Note($"stamps {name} with {Text(at)}, although it has reached {Text(_last)}");
-        Believe(_isRuleOff || at > _logged);
+        Assert(_isRuleOff || at > _logged);
         _last = Max(_last, at);
         return at;
     }

@@ -96,8 +96,8 @@ internal sealed class StructureClient(SundrWorld world) : SundrClient(world)
         if (World.HasAllRules && _last is not null)
         {
             // §3.3.2: a user's own vectors only grow, even if the server lies.
-            Believe(_last.Vector.IsWithin(next.Vector));
-            Believe(next.Vector[Self.Name] > _last.Vector[Self.Name]);
+            Assert(_last.Vector.IsWithin(next.Vector));
+            Assert(next.Vector[Self.Name] > _last.Vector[Self.Name]);
         }
 
         _last = World.Keys.Sign(next);

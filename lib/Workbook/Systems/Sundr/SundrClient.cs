@@ -152,7 +152,7 @@ public abstract class SundrClient : ScriptedProcess<SundrClient>
 
     private async Task<string?> DoNow(string full, string? text)
     {
-        if (World.HasAllRules) Believe(!IsBusy);
+        if (World.HasAllRules) Assert(!IsBusy);
         IsBusy = true;
         var call = World.Recorder.Invoke(Self.Name, text is null ? "read" : "write", full, text);
         try

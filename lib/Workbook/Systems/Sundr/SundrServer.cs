@@ -5,7 +5,7 @@ namespace Workbook.Sundr;
 
 /// <summary>
 /// The consistency server (§3.3, §3.4). It stores the structures that users sign, and shows them to
-/// other users. It is honest until a scene makes it lie. Then it can show each user a different
+/// other users. It is honest until a scenario makes it lie. Then it can show each user a different
 /// state.
 /// </summary>
 /// <param name="design">The design, out of the paper's three.</param>
@@ -84,7 +84,7 @@ public sealed class SundrServer(SundrDesign design, SundrRules rules) : Process
             case Acquire acquire:
                 Wait(acquire.User, acquire.Number, () =>
                 {
-                    BelieveTurn(acquire.User);
+                    AssertTurn(acquire.User);
                     Keep(acquire);
                     from.Reply(new SignedLog(ForkOf(acquire.User).State.Log));
                 });
@@ -145,9 +145,9 @@ public sealed class SundrServer(SundrDesign design, SundrRules rules) : Process
     }
 
     /// <summary>In the designs with a lock, only its holder gets an answer (§3.1, §3.3).</summary>
-    private void BelieveTurn(string user)
+    private void AssertTurn(string user)
     {
-        if (rules == SundrRules.All && design != SundrDesign.Concurrent) Believe(LockHolder(user) == user);
+        if (rules == SundrRules.All && design != SundrDesign.Concurrent) Assert(LockHolder(user) == user);
     }
 
     private void End(string user, int number)
@@ -169,7 +169,7 @@ public sealed class SundrServer(SundrDesign design, SundrRules rules) : Process
 
     private Shown Tell(UpdateCertificate certificate)
     {
-        BelieveTurn(certificate.User);
+        AssertTurn(certificate.User);
         var fork = ForkOf(certificate.User);
         if (fork.Told.TryGetValue(certificate.User, out var told) && told.Number == certificate.Number)
             return told.Shown;

@@ -24,10 +24,10 @@ public sealed class ThreadGroup
 
     // The scheduler itself notices these two failures of any program, as Go's runtime notices a
     // deadlock.
-    private static readonly Guarantee NoDeadlock = new(
+    private static readonly Property NoDeadlock = new(
         "Freedom from deadlock", "Until the program ends, some thread can always take a step.", "The program hangs");
 
-    private static readonly Guarantee Termination = new(
+    private static readonly Property Termination = new(
         "Termination", "The program comes to an end.", "A thread loops forever");
 
     // Exponential, so that every ready thread is equally likely to be next.
@@ -127,7 +127,7 @@ public sealed class ThreadGroup
     }
 
     /// <summary>
-    /// Runs the threads as a scene that can be explored. The scene fails on an exception, a
+    /// Runs the threads as a scenario that can be explored. The scenario fails on an exception, a
     /// deadlock, or a wrong result.
     /// </summary>
     /// <param name="property">The promise that must hold in the end.</param>
@@ -139,21 +139,21 @@ public sealed class ThreadGroup
     /// The main thread, whose end ends the run. When left out, the run ends when all threads have
     /// ended.
     /// </param>
-    public SceneRun Play(Guarantee property, Func<string?> wrong, Func<Task>? main = null) =>
-        SceneRun.Play(Simulation, run =>
+    public ScenarioRun Play(Property property, Func<string?> wrong, Func<Task>? main = null) =>
+        ScenarioRun.Play(Simulation, run =>
         {
             _ = main is null ? Run() : Run(main);
             if (IsOver && wrong() is { } sentence) run.Judge(new Violation(property, sentence));
         });
 
     /// <summary>
-    /// Runs the threads as a scene that fails only on a deadlock or an exception.
+    /// Runs the threads as a scenario that fails only on a deadlock or an exception.
     /// </summary>
     /// <param name="main">
     /// The main thread, whose end ends the run. When left out, the run ends when all threads have
     /// ended.
     /// </param>
-    public SceneRun Play(Func<Task>? main = null) => Play(Termination, () => null, main);
+    public ScenarioRun Play(Func<Task>? main = null) => Play(Termination, () => null, main);
 
     /// <summary>
     /// Pauses the calling thread for that much virtual time. The other threads keep running.

@@ -118,7 +118,7 @@ internal sealed class TransactionCoordinator(Groups groups, TransactionRules rul
         IReadOnlyList<string> servers = [.. request.Shares.Select(share => share.Server)];
         if (!votes.All(isYes => isYes))
         {
-            Believe(_isRuleOff || !_committed.ContainsKey(name));
+            Assert(_isRuleOff || !_committed.ContainsKey(name));
             foreach (var server in servers)
                 Spawn(() => Ask<Acknowledged>(server, new Decide(name, false), options.RetryAfter));
             return false;
@@ -153,7 +153,7 @@ internal sealed class TransactionCoordinator(Groups groups, TransactionRules rul
         if (acks.Contains(null)) Note($"forgets {committed.Transaction} before all have acknowledged");
 
         // A server that asks after this is told to abort, so none may still need to ask.
-        Believe(_isRuleOff || !acks.Contains(null));
+        Assert(_isRuleOff || !acks.Contains(null));
         await Force(new Finished(committed.Transaction), life);
     }
 

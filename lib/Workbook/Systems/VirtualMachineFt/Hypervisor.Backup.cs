@@ -67,7 +67,7 @@ public sealed partial class Hypervisor
         {
             if (guest.Executed < entry.At) return Math.Min(entry.At, guest.Executed + Stretch);
             var isInLockStep = guest.Executed == entry.At && guest.CanTake(entry);
-            Believe(_isRuleOff || isInLockStep);
+            Assert(_isRuleOff || isInLockStep);
             if (!isInLockStep)
             {
                 // The guest has diverged from the primary's, and continues as well as it can.

@@ -112,7 +112,7 @@ public sealed partial class Hypervisor
         if (Role != FtRole.Primary) return;
 
         // The backup replays the event at exactly this instruction (§2.1).
-        Believe(_isRuleOff || entry.At == Guest!.Executed);
+        Assert(_isRuleOff || entry.At == Guest!.Executed);
         if (_unacknowledged.Count == 0) _progress = Now;
         _unacknowledged.Add(entry);
         Send(_peer, new LogEntries(Pair, Logged, [entry]));
@@ -145,7 +145,7 @@ public sealed partial class Hypervisor
 
         void Release()
         {
-            Believe(_isRuleOff || lastCause <= _acknowledged || Role == FtRole.Live);
+            Assert(_isRuleOff || lastCause <= _acknowledged || Role == FtRole.Live);
             output();
         }
     }
@@ -194,7 +194,7 @@ public sealed partial class Hypervisor
     private void CloneTo(NodeId spare, int offer)
     {
         // The clone replaces all history, so the new pair starts with an empty log.
-        Believe(_isRuleOff || (Logged == 0 && Held == 0));
+        Assert(_isRuleOff || (Logged == 0 && Held == 0));
         Join(FtRole.Primary, Pair + 1, spare, Guest!);
         _progress = Now;
         _clone = new Clone(Pair, offer, Guest!.Copy());

@@ -100,7 +100,7 @@ public sealed partial class Hypervisor(
     private void Join(FtRole role, int pair, NodeId peer, Cpu guest)
     {
         // Each pair has its own flag on the disk, so a pair's number is never used again.
-        Believe(_isRuleOff || pair > Pair);
+        Assert(_isRuleOff || pair > Pair);
         (Role, Pair, _peer, Guest, _heard) = (role, pair, peer, guest, Now);
         _charged = guest.Executed;
         _tapes.Add(new Tape(pair, Self, guest));
@@ -231,10 +231,10 @@ public sealed partial class Hypervisor(
 
     private void GoLive()
     {
-        Believe(_isRuleOff || Role is FtRole.Primary or FtRole.Backup);
+        Assert(_isRuleOff || Role is FtRole.Primary or FtRole.Backup);
         if (Role == FtRole.Backup)
         {
-            Believe(_isRuleOff || HasReplayedAllInput);
+            Assert(_isRuleOff || HasReplayedAllInput);
             foreach (var client in clients) Send(client, new Advertise());
             if (Guest!.Busy is { } operation && rules.ReissueDisk) Do(operation);
         }

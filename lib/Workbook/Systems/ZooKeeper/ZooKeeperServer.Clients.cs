@@ -155,7 +155,7 @@ public sealed partial class ZooKeeperServer
     private ZooKeeperReply? Read(Connection connection, Request request)
     {
         // No client sees the tree of a fuzzy snapshot before the replay has repaired it (§4.3).
-        if (ChecksBeliefs) Believe(IsWhole);
+        if (ChecksAssertions) Assert(IsWhole);
         var reply = new ZooKeeperReply(request.Xid, LastApplied, ErrorCode.Ok);
         switch (request)
         {

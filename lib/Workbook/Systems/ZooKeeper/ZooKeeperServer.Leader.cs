@@ -106,7 +106,7 @@ public sealed partial class ZooKeeperServer
 
     private void Decide(long session, WriteRequest request)
     {
-        if (ChecksBeliefs) Believe(_future!.Sessions.ContainsKey(session));
+        if (ChecksAssertions) Assert(_future!.Sessions.ContainsKey(session));
 
         // Check the request against the future state, which includes all pending writes.
         var result = (Rules.CheckAgainstPending ? _future! : Tree).Prepare(session, request);

@@ -59,7 +59,7 @@ public sealed partial class ZooKeeperServer(ZooKeeperOptions options) : Replicat
 
     private ZooKeeperRules Rules => options.Rules;
 
-    private bool ChecksBeliefs => _hasAllRules && HasSoundLog;
+    private bool ChecksAssertions => _hasAllRules && HasSoundLog;
 
     private RaftServer Group => (RaftServer)Raft;
 
@@ -78,7 +78,7 @@ public sealed partial class ZooKeeperServer(ZooKeeperOptions options) : Replicat
     protected override Message Apply(long zxid, Transaction transaction)
     {
         if (transaction is RequestTxn undone) transaction = Tree.Prepare(undone.Session, undone.Request);
-        if (ChecksBeliefs && zxid > _wholeFrom) BelieveThatItFits(transaction);
+        if (ChecksAssertions && zxid > _wholeFrom) AssertThatItFits(transaction);
         Tree.Apply(zxid, transaction);
         Observer?.Applied(this, zxid, transaction);
         Notify(transaction);
@@ -113,13 +113,13 @@ public sealed partial class ZooKeeperServer(ZooKeeperOptions options) : Replicat
     /// The leader computed the transaction from the state that this tree now has (§4.1). Only the
     /// replay over a fuzzy snapshot finds another state.
     /// </summary>
-    private void BelieveThatItFits(Transaction transaction)
+    private void AssertThatItFits(Transaction transaction)
     {
         if (transaction is CreateTxn create)
-            Believe(Tree[create.Path] is null && Tree[ZnodeTree.Parent(create.Path)] is not null);
-        if (transaction is SetDataTxn set) Believe(Tree[set.Path]?.Version == set.Version - 1);
+            Assert(Tree[create.Path] is null && Tree[ZnodeTree.Parent(create.Path)] is not null);
+        if (transaction is SetDataTxn set) Assert(Tree[set.Path]?.Version == set.Version - 1);
         if (transaction is DeleteTxn delete)
-            Believe(Tree[delete.Path] is not null && Tree.Children(delete.Path).Count == 0);
+            Assert(Tree[delete.Path] is not null && Tree.Children(delete.Path).Count == 0);
     }
 
     private void WhenApplied(long zxid, Action action)

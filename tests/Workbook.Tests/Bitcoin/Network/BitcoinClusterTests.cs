@@ -101,7 +101,7 @@ public sealed class BitcoinClusterTests
         var rules = BitcoinRules.All with { ReturnOrphanedTransactions = isReturned };
         var cluster = new BitcoinCluster(seed: 4, new BitcoinClusterOptions { Rules = rules });
         var played = cluster.Play(_ =>
-            cluster.Partition("p1", "p2").Ask("p1", "pay p2 1 bitcoin").RunFor(cluster.Interval * 12).EndInPeace());
+            cluster.Partition("p1", "p2").Ask("p1", "pay p2 1 bitcoin").RunFor(cluster.Interval * 12).Quiesce());
         Assert.StartsWith("in block", Assert.Single(cluster.Run.Requests, asked => !asked.Operation.IsRead).Answer);
         Assert.Equal(isReturned, played.Violation is null);
     }

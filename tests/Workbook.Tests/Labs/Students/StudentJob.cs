@@ -12,37 +12,37 @@ internal sealed record Completed(bool IsMap, int Number) : Message;
 internal sealed record NoWork(bool IsOver) : Message;
 
 /// <summary>Lab 1's coordinator as a student writes it: it counts what is left.</summary>
-internal sealed class StudentCoordinator(IReadOnlyList<string> files, int reducers, Slip slip) : LabCoordinator
+internal sealed class StudentCoordinator(IReadOnlyList<string> files, int reducers, Mutant mutant) : LabCoordinator
 {
     private readonly HashSet<(bool IsMap, int Number)> _done = [];
     private readonly Dictionary<(bool IsMap, int Number), Instant> _given = [];
     private int _mapsDone, _reducesDone;
 
     public override bool IsDone =>
-        slip == Slip.DoneWhenAllIsHandedOut ? _given.Count == files.Count + reducers : _reducesDone >= reducers;
+        mutant == Mutant.DoneWhenAllIsHandedOut ? _given.Count == files.Count + reducers : _reducesDone >= reducers;
 
     protected override void Receive(Message message, Sender from)
     {
         if (message is Completed report)
         {
-            if (!_done.Add((report.IsMap, report.Number)) && slip != Slip.CountsEveryReport) return;
+            if (!_done.Add((report.IsMap, report.Number)) && mutant != Mutant.CountsEveryReport) return;
             if (report.IsMap) _mapsDone++;
             else _reducesDone++;
             return;
         }
 
-        var mayReduce = _mapsDone >= files.Count || slip == Slip.ReducesWhenMapsAreHandedOut;
+        var mayReduce = _mapsDone >= files.Count || mutant == Mutant.ReducesWhenMapsAreHandedOut;
         from.Reply(Pick(isMap: true) ?? (mayReduce ? Pick(isMap: false) : null) ?? (Message)new NoWork(IsDone));
     }
 
     private Assignment? Pick(bool isMap)
     {
-        var patience = slip == Slip.ReissuesAfterTwoSeconds ? 2.Seconds() : 10.Seconds();
+        var patience = mutant == Mutant.ReissuesAfterTwoSeconds ? 2.Seconds() : 10.Seconds();
         for (var number = 0; number < (isMap ? files.Count : reducers); number++)
         {
             if (_done.Contains((isMap, number))) continue;
             if (_given.TryGetValue((isMap, number), out var since)
-                && (Now - since < patience || slip == Slip.NeverReissues)) continue;
+                && (Now - since < patience || mutant == Mutant.NeverReissues)) continue;
             _given[(isMap, number)] = Now;
             return new Assignment(isMap, number, isMap ? files[number] : "", files.Count, reducers);
         }
@@ -52,14 +52,14 @@ internal sealed class StudentCoordinator(IReadOnlyList<string> files, int reduce
 }
 
 /// <summary>Lab 1's worker as a student writes it: it polls, and writes line by line.</summary>
-internal sealed class StudentWorker(Slip slip) : LabWorker
+internal sealed class StudentWorker(Mutant mutant) : LabWorker
 {
     protected override async Task Work()
     {
         while (true)
         {
             var answer = await Call<Message>(Coordinator, new WantWork(), 1.Seconds());
-            if (answer is null or NoWork { IsOver: true } && slip != Slip.NeverExits) return;
+            if (answer is null or NoWork { IsOver: true } && mutant != Mutant.NeverExits) return;
             if (answer is Assignment task)
             {
                 await (task.IsMap ? DoMap(task) : DoReduce(task));
@@ -86,10 +86,10 @@ internal sealed class StudentWorker(Slip slip) : LabWorker
     private async Task DoReduce(Assignment task)
     {
         var output = $"mr-out-{task.Number}";
-        var file = slip switch
+        var file = mutant switch
         {
-            Slip.AppendsToOutput => output,
-            Slip.OneTemporaryName => $"{output}.new",
+            Mutant.AppendsToOutput => output,
+            Mutant.OneTemporaryName => $"{output}.new",
             _ => $"{output}.{Random.Next(int.MaxValue)}",
         };
         var keys = Enumerable.Range(0, task.Files)

@@ -20,7 +20,7 @@ internal sealed record Shelf(Dictionary<string, string> Data, Dictionary<string,
 }
 
 /// <summary>A service that answers a client when the index of its request is applied.</summary>
-internal abstract class StudentService(Message askAnother, Slip slip) : ReplicatedService
+internal abstract class StudentService(Message askAnother, Mutant mutant) : ReplicatedService
 {
     private readonly Dictionary<long, (string Command, Sender From)> _waiting = [];
 
@@ -28,10 +28,10 @@ internal abstract class StudentService(Message askAnother, Slip slip) : Replicat
     {
         var reply = Execute(index, command);
         if (!_waiting.Remove(index, out var client)) return;
-        var isMine = slip switch
+        var isMine = mutant switch
         {
-            Slip.TrustsTheIndex => true,
-            Slip.TrustsItsRole => Raft.GetState().IsLeader,
+            Mutant.TrustsTheIndex => true,
+            Mutant.TrustsItsRole => Raft.GetState().IsLeader,
             _ => client.Command == command,
         };
         client.From.Reply(isMine ? reply : askAnother);
@@ -43,30 +43,31 @@ internal abstract class StudentService(Message askAnother, Slip slip) : Replicat
     {
         var command = RecordText.Of(request);
         if (Raft.Start(command) is not (var index, _, true)) from.Reply(askAnother);
-        else if (slip == Slip.AddsWaiterTwice) _waiting.Add(index, (command, from));
+        else if (mutant == Mutant.AddsWaiterTwice) _waiting.Add(index, (command, from));
         else _waiting[index] = (command, from);
     }
 }
 
 /// <summary>Lab 3's server as a student writes it.</summary>
-internal sealed class StudentServer(long? most, Slip slip) : StudentService(new KeyValueReply(Err.WrongLeader), slip)
+internal sealed class StudentServer(long? most, Mutant mutant)
+    : StudentService(new KeyValueReply(Err.WrongLeader), mutant)
 {
-    private readonly Slip _slip = slip;
+    private readonly Mutant _mutant = mutant;
     private Shelf _shelf = new([], []);
 
     protected internal override void Restored(long index, string state)
     {
-        if (_slip != Slip.RestoresOnlyAtBoot || _shelf.Data.Count == 0) _shelf = RecordText.Parse<Shelf>(state);
+        if (_mutant != Mutant.RestoresOnlyAtBoot || _shelf.Data.Count == 0) _shelf = RecordText.Parse<Shelf>(state);
     }
 
     protected override void Receive(Message message, Sender from)
     {
         var request = (KeyValueRequest)message;
-        var isAnsweredAtOnce = Raft.GetState().IsLeader && _slip switch
+        var isAnsweredAtOnce = Raft.GetState().IsLeader && _mutant switch
         {
-            Slip.RepliesAtOnce => Raft.Start(RecordText.Of(request)).IsLeader,
-            Slip.ReadsLocally => request is Get,
-            Slip.DuplicatesCheckedOnArrival => _shelf.HasSeen(request),
+            Mutant.RepliesAtOnce => Raft.Start(RecordText.Of(request)).IsLeader,
+            Mutant.ReadsLocally => request is Get,
+            Mutant.DuplicatesCheckedOnArrival => _shelf.HasSeen(request),
             _ => false,
         };
         if (isAnsweredAtOnce) from.Reply(request.On(_shelf.Data.GetValueOrDefault(request.Key)).Reply);
@@ -75,18 +76,20 @@ internal sealed class StudentServer(long? most, Slip slip) : StudentService(new 
 
     protected override Message Execute(long index, string command)
     {
-        if (Raft.LogBytes >= most && _slip == Slip.SnapshotsBeforeApplying) Raft.Snapshot(index, RecordText.Of(_shelf));
+        if (Raft.LogBytes >= most && _mutant == Mutant.SnapshotsBeforeApplying)
+            Raft.Snapshot(index, RecordText.Of(_shelf));
         var reply = _shelf.Execute(
             RecordText.Parse<KeyValueRequest>(command),
-            skipsDuplicates: _slip is not (Slip.NoDuplicateTable or Slip.DuplicatesCheckedOnArrival));
-        if (Raft.LogBytes >= most && _slip != Slip.NeverSnapshots)
-            Raft.Snapshot(index, RecordText.Of(_slip == Slip.SnapshotsOnlyData ? _shelf with { Seen = [] } : _shelf));
+            skipsDuplicates: _mutant is not (Mutant.NoDuplicateTable or Mutant.DuplicatesCheckedOnArrival));
+        if (Raft.LogBytes >= most && _mutant != Mutant.NeverSnapshots)
+            Raft.Snapshot(
+                index, RecordText.Of(_mutant == Mutant.SnapshotsOnlyData ? _shelf with { Seen = [] } : _shelf));
         return reply;
     }
 }
 
 /// <summary>Lab 3's clerk as a student writes it.</summary>
-internal sealed class StudentClerk(IReadOnlyList<NodeId> servers, Slip slip) : Clerk
+internal sealed class StudentClerk(IReadOnlyList<NodeId> servers, Mutant mutant) : Clerk
 {
     private long _sequence;
     private int _leader;
@@ -99,13 +102,13 @@ internal sealed class StudentClerk(IReadOnlyList<NodeId> servers, Slip slip) : C
 
     private async Task<string> Ask(Func<long, KeyValueRequest> request)
     {
-        if (slip == Slip.SendsNoWrites && request(0) is not Workbook.Parts.Get) return "";
+        if (mutant == Mutant.SendsNoWrites && request(0) is not Workbook.Parts.Get) return "";
         for (_sequence++; ; _leader = (_leader + 1) % servers.Count)
         {
             var reply = await Call<KeyValueReply>(servers[_leader], request(_sequence), 250.Milliseconds());
             if (reply is { Err: not Err.WrongLeader }) return reply.Value ?? "";
-            if (reply is not null && slip == Slip.TakesRefusalForAnswer) return "";
-            if (slip == Slip.RenumbersRetries) _sequence++;
+            if (reply is not null && mutant == Mutant.TakesRefusalForAnswer) return "";
+            if (mutant == Mutant.RenumbersRetries) _sequence++;
             await Sleep(20.Milliseconds());
         }
     }

@@ -8,7 +8,7 @@ public sealed class RulesTests
     [Fact]
     public void With_all_rules_on_nothing_goes_wrong_whatever_fails()
     {
-        var found = Explore.Seeds(Seeds.Count(400), seed => MapReduceScenes.WordCount(seed, MapReduceRules.All));
+        var found = Explore.Seeds(Seeds.Count(400), seed => MapReduceScenarios.WordCount(seed, MapReduceRules.All));
         Assert.True(found.Violations.Count == 0, found.ToString());
         foreach (var sometimes in new[]
         {
@@ -36,17 +36,17 @@ public sealed class RulesTests
     {
         var without = MapReduceRules.All with { };
         typeof(MapReduceRules).GetProperty(rule)!.SetValue(without, false);
-        var found = Explore.Seeds(Seeds.Count(80), seed => MapReduceScenes.WordCount(seed, without));
+        var found = Explore.Seeds(Seeds.Count(80), seed => MapReduceScenarios.WordCount(seed, without));
         Assert.Contains(found.Violations, run => run.Violation.Contains(anomaly));
         TestContext.Current.TestOutputHelper!.WriteLine(found.ToString());
-        Assert.NotNull(found.Smallest!.Violation);
-        Assert.Null(MapReduceScenes.WordCount(found.Smallest.Run.Schedule).Violation);
+        Assert.NotNull(found.Counterexample!.Violation);
+        Assert.Null(MapReduceScenarios.WordCount(found.Counterexample.Run.Schedule).Violation);
     }
 
     [Fact]
     public void A_job_whose_workers_all_stay_down_is_not_blamed_on_a_rule()
     {
-        var run = MapReduceScenes.WordCount("seed 76 faults 2-4", new() { RerunCompletedMaps = false });
+        var run = MapReduceScenarios.WordCount("seed 76 faults 2-4", new() { RerunCompletedMaps = false });
 
         Assert.Single(run.Run.Nodes, node => node.IsUp);
         Assert.Null(run.Violation);
@@ -56,8 +56,8 @@ public sealed class RulesTests
     public void A_map_that_is_not_a_function_shows_two_inputs_at_once()
     {
         Assert.Empty(
-            Explore.Seeds(Seeds.Count(80), seed => MapReduceScenes.Lots(seed, deterministic: true)).Violations);
-        var found = Explore.Seeds(Seeds.Count(80), seed => MapReduceScenes.Lots(seed, deterministic: false));
+            Explore.Seeds(Seeds.Count(80), seed => MapReduceScenarios.Lots(seed, deterministic: true)).Violations);
+        var found = Explore.Seeds(Seeds.Count(80), seed => MapReduceScenarios.Lots(seed, deterministic: false));
         TestContext.Current.TestOutputHelper!.WriteLine(found.ToString());
         Assert.Contains(found.Violations, run => run.Violation.Contains("mixes two runs"));
     }
@@ -66,8 +66,8 @@ public sealed class RulesTests
     public void A_combiner_that_is_not_associative_gives_wrong_means()
     {
         Assert.Empty(
-            Explore.Seeds(Seeds.Count(40), seed => MapReduceScenes.MeanLength(seed, associative: true)).Violations);
+            Explore.Seeds(Seeds.Count(40), seed => MapReduceScenarios.MeanLength(seed, associative: true)).Violations);
         Assert.NotEmpty(
-            Explore.Seeds(Seeds.Count(40), seed => MapReduceScenes.MeanLength(seed, associative: false)).Violations);
+            Explore.Seeds(Seeds.Count(40), seed => MapReduceScenarios.MeanLength(seed, associative: false)).Violations);
     }
 }

@@ -31,14 +31,14 @@ internal sealed class RandomVisit
     /// <summary>
     /// Makes up to 300 clicks. The seed decides how many, how fast, and of which kinds.
     /// </summary>
-    public static SceneRun Play(Type stage, string without, ulong seed)
+    public static ScenarioRun Play(Type stage, string without, ulong seed)
     {
         var visit = new RandomVisit(stage, new(seed, null, without, []));
         return visit.Judge(() => visit.Click(new Rng(seed).Fork("visitor")));
     }
 
     /// <summary>Repeats the clicks of a script, and ends the visit in the same way.</summary>
-    public static SceneRun Repeat(Type stage, StageScript script)
+    public static ScenarioRun Repeat(Type stage, StageScript script)
     {
         var visit = new RandomVisit(stage, script);
         return visit.Judge(() => visit.Run.PlayTo(script.Moves is [.., var last] ? last.Fault.At : default));
@@ -116,7 +116,7 @@ internal sealed class RandomVisit
                at, flight.Delivery.From.Id, flight.Delivery.To.Id, flight.Delivery.Number, IsHeld: false),
     ];
 
-    private SceneRun Judge(Action clicks)
+    private ScenarioRun Judge(Action clicks)
     {
         Violation? violation;
         try
@@ -131,7 +131,7 @@ internal sealed class RandomVisit
         }
 
         var script = Run.Script with { Moves = _moves };
-        var judged = new SceneRun(null, Simulation)
+        var judged = new ScenarioRun(null, Simulation)
         {
             Faults = [.. _moves.Select(move => move.Fault)],
             Met = Run.Death is null ? [] : [HardScenario.DeadForGood],
@@ -156,7 +156,7 @@ internal sealed class RandomVisit
         if (Stage.Broken is null && Run.Death is null)
         {
             if (!isAnswered)
-                return new(Guarantee.Answered, $"{Simulation.Unanswered()}, and nobody had one for {LongestWait} s.");
+                return new(Property.Answered, $"{Simulation.Unanswered()}, and nobody had one for {LongestWait} s.");
             Stage.Broken ??= StageRun.ViolationOf(HardScenario.End(Stage.Booted));
         }
 

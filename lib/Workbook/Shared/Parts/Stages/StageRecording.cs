@@ -85,7 +85,7 @@ internal sealed class StageRecording
             ("from", _from),
             ("end", Run.Now),
             ("isOver", Run.IsOver),
-            ("broken", Stage.Broken is { } broken ? (broken.Sentence, broken.Guarantee.Name) : null),
+            ("broken", Stage.Broken is { } broken ? (broken.Sentence, broken.Property.Name) : null),
             ("death", Run.Death),
             ("lines", Run.Lines.Where(line => line.At >= _from)),
             ("met", Run.Met.Select(met => (met.Value, met.Key))),

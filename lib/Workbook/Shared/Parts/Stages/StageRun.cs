@@ -25,7 +25,7 @@ internal sealed class StageRun
 
     /// <param name="stage">The type of the stage.</param>
     /// <param name="script">The moves.</param>
-    /// <param name="schedule">The schedule of a scene; null for a run that a page shows.</param>
+    /// <param name="schedule">The schedule of a scenario; null for a run that a page shows.</param>
     /// <exception cref="FormatException">The script does not fit the stage.</exception>
     public StageRun(Type stage, StageScript script, Schedule? schedule = null)
     {
@@ -82,9 +82,10 @@ internal sealed class StageRun
 
     private Simulation Run => Stage.Run;
 
-    /// <summary>A scene's violation, with the promise and the sentence apart.</summary>
-    public static Violation? ViolationOf(SceneRun scene) =>
-        scene.Broken ?? (scene.Violation is { } sentence ? new("", sentence) { Headline = scene.Headline } : null);
+    /// <summary>A scenario's violation, with the promise and the sentence apart.</summary>
+    public static Violation? ViolationOf(ScenarioRun scenario) =>
+        scenario.Broken
+            ?? (scenario.Violation is { } sentence ? new("", sentence) { Headline = scenario.Headline } : null);
 
     public TimeSpan OnClock(Instant time) => time - _begins;
 
@@ -97,7 +98,7 @@ internal sealed class StageRun
         }
         catch (SimulationException failure)
         {
-            Stage.Broken ??= ViolationOf(SceneRun.Of(failure, _begins));
+            Stage.Broken ??= ViolationOf(ScenarioRun.Of(failure, _begins));
             Follow();
         }
     }
@@ -106,19 +107,19 @@ internal sealed class StageRun
     public void Prolong() => _lastEvent = long.MaxValue;
 
     /// <summary>
-    /// The run as a scene. Shrinking takes moves away, and leaves messages alone.
+    /// The run as a scenario. Shrinking takes moves away, and leaves messages alone.
     /// </summary>
-    public SceneRun ToScene() => Stage.Booted.Verdict() with
+    public ScenarioRun ToScenario() => Stage.Booted.Verdict() with
     {
         Violation = Stage.Broken?.Sentence,
-        Property = Stage.Broken?.Guarantee.Name,
+        Property = Stage.Broken?.Property.Name,
         Broken = Stage.Broken,
         IsSafety = false,
     };
 
     private void Follow()
     {
-        if (Run.Failure is { } failure) Stage.Broken ??= ViolationOf(SceneRun.Of(failure, _begins));
+        if (Run.Failure is { } failure) Stage.Broken ??= ViolationOf(ScenarioRun.Of(failure, _begins));
         foreach (var record in Run.Trace.Since(_read)) Explain(record);
         _read = Run.Trace.Total;
         if (Stage.Said.Count == 0 && Describe(_move) is { } move) Stage.Said.Add(move);

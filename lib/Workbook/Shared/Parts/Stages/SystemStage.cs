@@ -89,15 +89,15 @@ public abstract class SystemStage : IDisplay
         where name != "."
         select Run[name];
 
-    /// <summary>Plays the script as a scene, which can be drawn, explored and shrunk.</summary>
+    /// <summary>Plays the script as a scenario, which can be drawn, explored and shrunk.</summary>
     /// <param name="schedule">Another schedule than the script's own.</param>
     /// <exception cref="FormatException">The script does not fit this stage.</exception>
-    public SceneRun Play(Schedule? schedule = null)
+    public ScenarioRun Play(Schedule? schedule = null)
     {
         var script = StageScript.Read(Script ?? Opening);
         var run = new StageRun(GetType(), script, schedule ?? Schedule.Times(script.Seed));
         run.PlayTo(run.End);
-        return run.ToScene() with { WithSchedule = Play };
+        return run.ToScenario() with { WithSchedule = Play };
     }
 
     /// <summary>
@@ -111,7 +111,7 @@ public abstract class SystemStage : IDisplay
     /// </param>
     /// <returns>The visit. A violation's sentence ends with the clicks, as a script.</returns>
     /// <exception cref="FormatException">The script does not fit this stage.</exception>
-    public SceneRun Visit(Schedule? schedule = null)
+    public ScenarioRun Visit(Schedule? schedule = null)
     {
         var script = StageScript.Read(Script ?? "");
         return script.Moves.Count > 0
@@ -198,8 +198,8 @@ public abstract class SystemStage<TCluster, TRules>(RuleTable<TRules> table) : S
         rules.Select(rule => (rule, table[rule].Prevents));
 
     /// <summary>
-    /// Boots the system. It may run for a while to set the scene: the stage's clock, and the times
-    /// in scripts, start afterwards.
+    /// Boots the system. It may run for a while to set the scenario: the stage's clock, and the
+    /// times in scripts, start afterwards.
     /// </summary>
     protected abstract TCluster Boot(Schedule schedule, TRules rules);
 

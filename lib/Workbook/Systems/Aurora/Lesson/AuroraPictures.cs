@@ -16,9 +16,9 @@ internal static class AuroraPictures
         Shows = message => message is not (WhoWrites or WriterIs or Gossip or GossipReply { Records.Count: 0 })
             and not (LogStream or OldestRead or Transfer or Look or Seen),
         Label = LabelOf,
-        Narrates = record => record.Kind == TraceKind.Note && record.Node != AuroraCluster.Control
+        Describes = record => record.Kind == TraceKind.Note && record.Node != AuroraCluster.Control
             ? $"{record.Node} {record.Text}"
-            : Narrate(record.Message, record.Node, record.Peer) ?? StoreWords.Narrate(record),
+            : Describe(record.Message, record.Node, record.Peer) ?? StoreWords.Describe(record),
         Colours =
         [
             ("log records", message => message is WriteRecords),
@@ -30,7 +30,7 @@ internal static class AuroraPictures
         Mark = record => record.Kind == TraceKind.State ? null : record.Text,
     };
 
-    private static string? Narrate(Message? message, NodeId from, NodeId to) => message switch
+    private static string? Describe(Message? message, NodeId from, NodeId to) => message switch
     {
         WriteRecords { Records: [] } write => $"{from} tells {to} where epoch {write.Epoch} begins",
         WriteRecords { Records: [{ Change: SetKey set } only] } =>

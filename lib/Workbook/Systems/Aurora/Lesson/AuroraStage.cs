@@ -6,7 +6,7 @@ namespace Workbook.Aurora;
 /// <summary>Aurora's stage: the log goes to six copies in three zones (§2, §4).</summary>
 public sealed class AuroraStage() : SystemStage<AuroraCluster, AuroraRules>(AuroraRules.Table)
 {
-    private static readonly Guarantee Durability = new(
+    private static readonly Property Durability = new(
         "Durability", "A write that was acknowledged survives a crash.", "A finished put is lost");
 
     internal const int ReadQuorum = 3;
@@ -16,7 +16,7 @@ public sealed class AuroraStage() : SystemStage<AuroraCluster, AuroraRules>(Auro
 
     private readonly RisingValue _x = new();
     private int _quorum;
-    private AuroraNarrator _narrator = null!;
+    private AuroraStageExplanation _explanation = null!;
 
     protected internal override string Invitation =>
         "Click storage nodes to crash them, then put x. How many can the database do without? Crash db1, too.";
@@ -50,7 +50,7 @@ public sealed class AuroraStage() : SystemStage<AuroraCluster, AuroraRules>(Auro
 
     protected internal override IEnumerable<Challenge> Challenges =>
     [
-        new("block a put while half of the storage still works", () => _narrator.IsStuck)
+        new("block a put while half of the storage still works", () => _explanation.IsStuck)
         {
             Hint = "Crash a whole zone and one more storage node. Then press “put x”.",
             Lesson = "A write needs four copies, so it waits. But nothing is lost: every finished write is on at least "
@@ -63,14 +63,14 @@ public sealed class AuroraStage() : SystemStage<AuroraCluster, AuroraRules>(Auro
                 0.4ms c1 put x — Will this put finish?
                 """,
         },
-        new("get a write to a node that db1 can't reach", () => _narrator.HasGossiped)
+        new("get a write to a node that db1 can't reach", () => _explanation.HasGossiped)
         {
             Hint = "Cut the cable between db1 and one storage node. Press “put x”, and wait a few seconds.",
             Lesson = "Storage nodes compare their logs and fill each other's gaps. This is called gossip. "
                 + "So the database can move on after four answers, and never has to look after the slow nodes.",
             Solution = "seed 1; 0.1ms cut db1 B1 — B1 will miss the next record.; 0.2ms c1 put x — Who will tell B1?",
         },
-        new("read an old x from storage", () => Broken is not null && Broken.Guarantee != Durability)
+        new("read an old x from storage", () => Broken is not null && Broken.Property != Durability)
         {
             Hint = "Zone C has missed a put, and now all storage is down. Restart C1, press “forget x”, then “get x”.",
             Lesson = "Aurora reads from a single node, not from a quorum. That is safe only because the database "
@@ -87,7 +87,7 @@ public sealed class AuroraStage() : SystemStage<AuroraCluster, AuroraRules>(Auro
                 ? $"db1 said which log record the page must include. {record.Peer} lacks that record, so it refused."
                 : null,
         },
-        new("make db1 lose a put that is done", () => Broken?.Guarantee == Durability)
+        new("make db1 lose a put that is done", () => Broken?.Property == Durability)
         {
             Hint = "A put has reached only A1, A2 and B1, and then the power failed. "
                 + "Restart the three storage nodes that have missed the put, and db1.",
@@ -102,7 +102,7 @@ public sealed class AuroraStage() : SystemStage<AuroraCluster, AuroraRules>(Auro
                 1.9ms restart C2 — So has C2.
                 2.1ms restart db1 — db1 trusts the first three logs that it gets.
                 """,
-            Stopped = _ => _quorum > ReadQuorum && HasRecoveredBefore(_narrator.OnThreeCopies)
+            Stopped = _ => _quorum > ReadQuorum && HasRecoveredBefore(_explanation.OnThreeCopies)
                 ? "db1 drops the put, but that put was never done. It had three copies, and “done” takes four."
                 : null,
         },
@@ -122,9 +122,9 @@ public sealed class AuroraStage() : SystemStage<AuroraCluster, AuroraRules>(Auro
         };
         var network = new NetworkOptions { Delay = Delay.Constant(0.2.Milliseconds()) };
         var aurora = new AuroraCluster(1, 1, schedule, rules, options, network);
-        _narrator = new AuroraNarrator(aurora, rules.Quorum, IsFirst);
+        _explanation = new AuroraStageExplanation(aurora, rules.Quorum, IsFirst);
         aurora.RunFor(2.1.Milliseconds()).Put("x", "0");
-        aurora.Run.Always(() => HasRecoveredBefore(_narrator.AnsweredUpTo)
+        aurora.Run.Always(() => HasRecoveredBefore(_explanation.AnsweredUpTo)
             ? new Violation(Durability, "db1 had said “done”, but finds the put in none of the logs it got.")
             : null);
         return aurora;
@@ -157,7 +157,7 @@ public sealed class AuroraStage() : SystemStage<AuroraCluster, AuroraRules>(Auro
 
     protected internal override Violation? Judge() => _x.Reword(base.Judge());
 
-    protected internal override string? Explain(TraceRecord record) => _narrator.Explain(record);
+    protected internal override string? Explain(TraceRecord record) => _explanation.Explain(record);
 
     /// <summary>The value of x that a record sets.</summary>
     internal static string? ValueOf(LogRecord record) => ((SetKey)record.Change).Value;

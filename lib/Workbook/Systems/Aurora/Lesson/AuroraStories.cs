@@ -64,11 +64,11 @@ public static class AuroraStories
         db.CrashZone("C");
         return new("Four copies are enough", [before, Write("new", "Zone C burns down.")]);
 
-        StoryFrame Write(string value, string scene)
+        StoryFrame Write(string value, string scenario)
         {
             var began = db.Run.Now;
             var took = (db.Put("a", value).Run.Now - began).TotalMilliseconds;
-            return Frame(db.RunFor(2.Milliseconds()), $"{scene} A write takes {took:0.0} ms.");
+            return Frame(db.RunFor(2.Milliseconds()), $"{scenario} A write takes {took:0.0} ms.");
         }
     }
 
@@ -90,13 +90,13 @@ public static class AuroraStories
         frames.Add(Frame(
             db, $"The database crashes. Recovery discards the record after the gap, and c2 reads e = {read}."));
         return isDone && read != "new"
-            ? new("c2's write is lost", frames) { SmallPrint = Guarantee.Linearizability.SmallPrint }
+            ? new("c2's write is lost", frames) { SmallPrint = Property.Linearizability.SmallPrint }
             : new("No finished write is lost", frames);
     }
 
     /// <summary>db2 takes over while db1 is still alive, and c2 still writes to db1.</summary>
     /// <param name="rules">The precautions.</param>
-    public static SceneRun OldWriter(AuroraRules? rules = null) => Started(rules).Play(db =>
+    public static ScenarioRun OldWriter(AuroraRules? rules = null) => Started(rules).Play(db =>
     {
         db.Put("x", "old").Run.Network.Cut("db1", AuroraCluster.Control);
         db.Run.Network.Cut("c1", "db1");

@@ -16,12 +16,12 @@ internal sealed class AuroraAuditor(IReadOnlyList<NodeId> databases, IReadOnlyLi
 {
     internal static readonly NodeId Id = "auditor";
 
-    internal static readonly Guarantee Money = new(
+    internal static readonly Property Money = new(
         "Consistent reads",
         "A read sees the database at one moment, between two mini-transactions.",
         "The accounts do not add up");
 
-    internal static readonly Guarantee Found = new(
+    internal static readonly Property Found = new(
         "Intact B-tree", "A key that was stored can always be found again.", "A key vanishes");
 
     private readonly Dictionary<(NodeId, string), long> _known = [];

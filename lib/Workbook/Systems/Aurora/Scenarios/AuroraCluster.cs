@@ -17,13 +17,13 @@ public sealed class AuroraCluster : StoreCluster<AuroraCluster>
     public static readonly NodeId Control = "control";
 
     /// <summary>A replica shows only changes that survive a crash.</summary>
-    public static readonly Guarantee TakenBack = new(
+    public static readonly Property TakenBack = new(
         "Durable reads",
         "A replica shows only changes that survive a crash.",
         "A crash takes back what a replica has shown");
 
     /// <summary>A record number means the same change on every storage node.</summary>
-    public static readonly Guarantee OneRecord = new(
+    public static readonly Property OneRecord = new(
         "One log", "A record number means the same change on every storage node.", "Two records have the same number");
 
     /// <summary>The record numbers that each writer's recovery has annulled.</summary>
@@ -108,20 +108,20 @@ public sealed class AuroraCluster : StoreCluster<AuroraCluster>
     }
 
     /// <summary>In the end a fresh write must succeed, too, and everybody reads again.</summary>
-    public override AuroraCluster EndInPeace()
+    public override AuroraCluster Quiesce()
     {
-        base.EndInPeace();
+        base.Quiesce();
         if (Run.IsCutOff) return this;
         Run.Ask(Run.Operations.First(operation => !operation.IsRead));
-        return base.EndInPeace();
+        return base.Quiesce();
     }
 
     /// <summary>Adds the servers' side of the story to the evidence of a violation.</summary>
-    protected override SceneRun Judged(SceneRun played)
+    protected override ScenarioRun Judged(ScenarioRun played)
     {
         var judged = base.Judged(played);
         if (judged.Broken is not { } broken) return judged;
-        var causes = Clues.Captions(Run, trace =>
+        var causes = Explanations.Captions(Run, trace =>
         {
             var end = judged.SeenBy?.Invoke() ?? Run.Now.SinceStart;
             trace.RemoveAll(record => record.Time.SinceStart > end);
@@ -136,9 +136,9 @@ public sealed class AuroraCluster : StoreCluster<AuroraCluster>
     private static IEnumerable<TraceRecord> Proof(List<TraceRecord> trace, Violation broken)
     {
         var writes = trace.Arrivals(message => message is WriteRecords { Records.Count: > 0 });
-        if (broken.Guarantee == OneRecord) return writes.Reverse().DistinctBy(write => write.Peer);
+        if (broken.Property == OneRecord) return writes.Reverse().DistinctBy(write => write.Peer);
         var audit = trace.FindLast(record => record.Message is Seen);
-        return broken.Guarantee == AuroraAuditor.Money && audit.Message is Seen seen
+        return broken.Property == AuroraAuditor.Money && audit.Message is Seen seen
             ? [audit, .. writes.Where(write => ((WriteRecords)write.Message!).Records[^1].Lsn == seen.At).Take(1)]
             : [];
     }

@@ -5,44 +5,47 @@ namespace Workbook.Aurora;
 
 public sealed partial record AuroraRules
 {
-    /// <summary>Each rule, with a scene that goes wrong without it.</summary>
+    /// <summary>Each rule, with a scenario that goes wrong without it.</summary>
     public static RuleTable<AuroraRules> Table { get; } = new("Aurora", staged: Staged)
     {
         { nameof(WriteQuorumOfFour), "§2.1",
             "recovery asks the three nodes that lack a record, and a commit is lost",
-            AuroraScenes.ThreeCopies },
+            AuroraScenarios.ThreeCopies },
         { nameof(WaitForVdl), "§4.2.2",
             "recovery ends the log at a gap, and a later commit is lost",
-            AuroraScenes.Gap },
+            AuroraScenarios.Gap },
         { nameof(TruncateAtConsistencyPoint), "§4.1",
             "half of a mini-transaction survives a crash",
-            AuroraScenes.HalfATransfer },
+            AuroraScenarios.HalfATransfer },
         { nameof(AnnulLateRecords), "§4.3",
             "an old record and a new one have the same number",
-            AuroraScenes.LateRecord },
+            AuroraScenarios.LateRecord },
         { nameof(RefuseOldEpoch), "2018",
             "a replaced writer says “done” for a write that nobody will see",
-            AuroraScenes.OldWriter },
+            AuroraScenarios.OldWriter },
         { nameof(RepairBeforeServing), "ours",
             "a value is read after one crash and is gone after the next",
-            AuroraScenes.CrashAfterCrash },
-        { nameof(ReadWhereComplete), "§4.2.3", "a node that missed a record serves an old page", AuroraScenes.Losses },
+            AuroraScenarios.CrashAfterCrash },
+        { nameof(ReadWhereComplete), "§4.2.3", "a node that missed a record serves an old page",
+            AuroraScenarios.Losses },
         { nameof(EvictOnlyDurablePages), "§4.2.3",
             "the writer reads a page back without its own latest change",
-            AuroraScenes.Losses },
-        { nameof(KeepVersionsInUse), "§4.2.3", "a long read mixes pages from two moments", AuroraScenes.Losses },
+            AuroraScenarios.Losses },
+        { nameof(KeepVersionsInUse), "§4.2.3", "a long read mixes pages from two moments", AuroraScenarios.Losses },
         { nameof(ReplicaStopsAtVdl), "§4.2.4",
             "a replica shows a change that the next crash takes back",
-            AuroraScenes.HalfATransfer },
-        { nameof(WholeMiniTransactions), "§4.2.4", "a replica shows half of a mini-transaction", AuroraScenes.Losses },
-        { nameof(LeaseForReads), "ours", "a replaced writer serves old values from its cache", AuroraScenes.OldWriter },
+            AuroraScenarios.HalfATransfer },
+        { nameof(WholeMiniTransactions), "§4.2.4", "a replica shows half of a mini-transaction",
+            AuroraScenarios.Losses },
+        { nameof(LeaseForReads), "ours", "a replaced writer serves old values from its cache",
+            AuroraScenarios.OldWriter },
         { nameof(FourAreEnough), "§2.1, §3.1", "every commit waits for the slowest disk", AuroraFigures.CostOfSix },
-        new Cure(nameof(RefuseOldEpoch), "the nodes ignore db1's old epoch, so db1 gets no quorum")
+        new RuleExplanation(nameof(RefuseOldEpoch), "the nodes ignore db1's old epoch, so db1 gets no quorum")
         {
             When = record => record.Message is WriteRecordsReply,
         },
-        new Cure(nameof(WaitForVdl), "c2 hears nothing until the gap is filled"),
-        new Cure(nameof(WriteQuorumOfFour), "a write waits for four copies, so any three nodes include one")
+        new RuleExplanation(nameof(WaitForVdl), "c2 hears nothing until the gap is filled"),
+        new RuleExplanation(nameof(WriteQuorumOfFour), "a write waits for four copies, so any three nodes include one")
         {
             When = record => record.Event is QuorumTooSmall,
         },

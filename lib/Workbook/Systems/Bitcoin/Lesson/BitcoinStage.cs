@@ -1,6 +1,6 @@
 using Workbook.Parts;
 using Workbook.Sim;
-using static Workbook.Bitcoin.BitcoinGuarantees;
+using static Workbook.Bitcoin.BitcoinProperties;
 
 namespace Workbook.Bitcoin;
 
@@ -12,7 +12,7 @@ public sealed class BitcoinStage() : SystemStage<BitcoinCluster, BitcoinRules>(B
     private static readonly string[] Names = ["cafe", "shop", Eve];
 
     private CoinLedger _coin = null!;
-    private BitcoinNarrator _narrator = null!;
+    private BitcoinStageExplanation _explanation = null!;
 
     protected internal override string Invitation =>
         "Mining is a lottery, and here you pick the winners. Can you help eve spend her coin twice?";
@@ -45,7 +45,7 @@ public sealed class BitcoinStage() : SystemStage<BitcoinCluster, BitcoinRules>(B
 
     protected internal override IEnumerable<Challenge> Challenges =>
     [
-        new("make a seller abandon a block", () => _narrator.HasSwitched)
+        new("make a seller abandon a block", () => _explanation.HasSwitched)
         {
             Hint = "While time stands still, let both sellers mine. Then let one of them mine again.",
             Lesson = "Forks happen even among honest miners. Every peer follows the longest chain, so the next block "
@@ -57,7 +57,7 @@ public sealed class BitcoinStage() : SystemStage<BitcoinCluster, BitcoinRules>(B
                 10000ms shop mine — The branches are equally long. Break the tie.
                 """,
         },
-        new("buy from both sellers without any mining", () => Broken?.Guarantee == OneSale)
+        new("buy from both sellers without any mining", () => Broken?.Property == OneSale)
         {
             Hint = "While time stands still, pay both sellers. Each must hear of its own payment first.",
             Lesson = "This is double spending. Both signatures are good, and peers hear of payments in different "
@@ -71,7 +71,7 @@ public sealed class BitcoinStage() : SystemStage<BitcoinCluster, BitcoinRules>(B
                 ? "Each seller has a signed payment, but waits for blocks. A chain will take only one of the two."
                 : null,
         },
-        new("get both payments into one chain", () => Broken?.Guarantee == SpentOnce)
+        new("get both payments into one chain", () => Broken?.Property == SpentOnce)
         {
             Hint = "cafe's payment is in a block. Pay shop, and let shop mine.",
             Lesson = "A signature shows who owned a coin, but not that they still own it. "
@@ -82,10 +82,10 @@ public sealed class BitcoinStage() : SystemStage<BitcoinCluster, BitcoinRules>(B
                 20000ms shop mine — Does the second payment get into a block?
                 """,
             Stopped = record => record is { Kind: TraceKind.Delivered, Message: TransactionMessage sent }
-                ? _narrator.Refusal(Cluster[record.Node], _coin.Receiver(sent.Txid))
+                ? _explanation.Refusal(Cluster[record.Node], _coin.Receiver(sent.Txid))
                 : null,
         },
-        new("take the coin back after cafe has delivered", () => Broken?.Guarantee == Final)
+        new("take the coin back after cafe has delivered", () => Broken?.Property == Final)
         {
             Hint = "Peers follow the longest chain. eve needs a longer one that lacks her payment.",
             Lesson = "You let one side win the lottery again and again. To count on that, eve needs more computing "
@@ -117,7 +117,7 @@ public sealed class BitcoinStage() : SystemStage<BitcoinCluster, BitcoinRules>(B
         var options = MinedByHand with { Peers = 2, Attacker = PeerStrategy.DoubleSpend, AttackerShare = 0.3 };
         var cluster = new BitcoinCluster(schedule, options with { Names = Names, Rules = rules });
         _coin = new(cluster);
-        _narrator = new(cluster, _coin);
+        _explanation = new(cluster, _coin);
         cluster.RunFor(2.Seconds()).Run.Always(_coin.Fraud);
         return cluster;
     }
@@ -140,12 +140,12 @@ public sealed class BitcoinStage() : SystemStage<BitcoinCluster, BitcoinRules>(B
     protected internal override string? Label(Message message) => message switch
     {
         TransactionMessage sent => $"eve pays {_coin.Receiver(sent.Txid)}",
-        BlockMessage sent => $"block {_narrator.Letter(sent.Hash)}",
+        BlockMessage sent => $"block {_explanation.Letter(sent.Hash)}",
         Inventory => "",
         _ => null,
     };
 
-    protected internal override string? Explain(TraceRecord record) => _narrator.Explain(record);
+    protected internal override string? Explain(TraceRecord record) => _explanation.Explain(record);
 
     private static int Hue(string name) => Array.IndexOf(Names, name);
 
@@ -171,6 +171,6 @@ public sealed class BitcoinStage() : SystemStage<BitcoinCluster, BitcoinRules>(B
 
     private IEnumerable<Chip> Chips(BlockChain chain) => chain.Blocks.Skip(Cluster.HistoryLength).Select(block =>
         _coin.Receiver(block.Block!) is { } to
-            ? new Chip($"{_narrator.Letter(block.Hash)}: pay {to}", Hue(to))
-            : _narrator.Letter(block.Hash));
+            ? new Chip($"{_explanation.Letter(block.Hash)}: pay {to}", Hue(to))
+            : _explanation.Letter(block.Hash));
 }

@@ -1,6 +1,6 @@
 using Workbook.Draw;
 using Workbook.Sim;
-using static Workbook.Bitcoin.BitcoinGuarantees;
+using static Workbook.Bitcoin.BitcoinProperties;
 
 namespace Workbook.Bitcoin;
 

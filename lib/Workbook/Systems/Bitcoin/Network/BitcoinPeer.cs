@@ -134,7 +134,7 @@ public partial class BitcoinPeer : Process
     {
         var (before, target) = (Chain.Tip, Chain.Tree.NextTarget(Chain.Tip));
         var change = Chain.Add(block, Clock);
-        if (_hasAllRules) BelieveChain(change, before);
+        if (_hasAllRules) AssertChain(change, before);
 
         // A valid header may arrive with a forged body. Then the peer keeps waiting for the real
         // block.
@@ -160,15 +160,15 @@ public partial class BitcoinPeer : Process
         foreach (var heard in change.Connected.Prepend(Chain.Find(change.Hash)!).Distinct()) Heard(heard);
     }
 
-    private void BelieveChain(ChainChange change, KnownBlock before)
+    private void AssertChain(ChainChange change, KnownBlock before)
     {
         // §5: a peer follows the valid branch with the most work, and does not switch on a tie.
-        Believe(Chain.Tip == Chain.Tree.Best && Chain.Tip.IsValid);
-        Believe(Chain.Tip == before || Chain.Tip.Work > before.Work);
-        Believe(Chain.Tip == before || change.Outcome is BlockOutcome.Extended or BlockOutcome.Reorganised);
+        Assert(Chain.Tip == Chain.Tree.Best && Chain.Tip.IsValid);
+        Assert(Chain.Tip == before || Chain.Tip.Work > before.Work);
+        Assert(Chain.Tip == before || change.Outcome is BlockOutcome.Extended or BlockOutcome.Reorganised);
 
         // §6: only subsidies create money.
-        Believe(Chain.Unspent.Total <= Chain.Height * Chain.Rules.Subsidy);
+        Assert(Chain.Unspent.Total <= Chain.Height * Chain.Rules.Subsidy);
     }
 
     private void Follow(ChainChange change, KnownBlock before)
@@ -192,7 +192,7 @@ public partial class BitcoinPeer : Process
 
         foreach (var transaction in change.Connected.SelectMany(block => block.Block!.Transactions))
         {
-            if (_hasAllRules) Believe(Pool.Find(transaction.Txid) is null);
+            if (_hasAllRules) Assert(Pool.Find(transaction.Txid) is null);
             Wallet.Hear(transaction);
         }
 

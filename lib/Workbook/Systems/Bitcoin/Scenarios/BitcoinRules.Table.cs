@@ -4,34 +4,34 @@ namespace Workbook.Bitcoin;
 
 public sealed partial record BitcoinRules
 {
-    /// <summary>Each rule, with a scene that goes wrong without it.</summary>
+    /// <summary>Each rule, with a scenario that goes wrong without it.</summary>
     public static RuleTable<BitcoinRules> Table { get; } = new("Bitcoin", isShrunk: false)
     {
         { nameof(CountWorkNotIdentities), "§4",
             "an attacker invents voters, and two sellers accept the same coin",
-            BitcoinScenes.Sybil },
+            BitcoinScenarios.Sybil },
         { nameof(WaitForConfirmations), "§11",
             "a seller delivers for a payment that never gets into the chain",
-            BitcoinScenes.TwoSellers },
+            BitcoinScenarios.TwoSellers },
         { nameof(MostWorkWins), "§4",
             "a long branch of easy blocks replaces the real chain",
-            BitcoinScenes.EasyBranch },
+            BitcoinScenarios.EasyBranch },
         { nameof(SpendOnlyUnspentOnThisBranch), "§2, §5",
             "one chain spends the same coin twice",
-            BitcoinScenes.TwoSellers },
+            BitcoinScenarios.TwoSellers },
         { nameof(BlocksFarApart), "§5",
             "constant forks waste much of the honest miners' work",
-            BitcoinScenes.ShortInterval },
+            BitcoinScenarios.ShortInterval },
         { nameof(Retarget), "§4",
             "blocks come faster and faster as miners join",
-            BitcoinScenes.GrowingPower },
+            BitcoinScenarios.GrowingPower },
         { nameof(ReturnOrphanedTransactions), "§5",
             "a payment vanishes when its branch loses",
-            BitcoinScenes.Fork },
+            BitcoinScenarios.Fork },
         {
             nameof(MineHonestly), "§6",
             "a big miner earns more than its share by keeping blocks secret",
-            (schedule, rules) => BitcoinScenes.SelfishMiner(schedule, rules)
+            (schedule, rules) => BitcoinScenarios.SelfishMiner(schedule, rules)
         },
     };
 }

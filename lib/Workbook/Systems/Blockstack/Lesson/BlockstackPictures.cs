@@ -16,7 +16,7 @@ internal static class BlockstackPictures
         Label = message => LabelOf(message) ?? message.GetType().Name,
         Mark = _ => null,
         IsFatal = record => record is { Kind: TraceKind.Delivered, Message: GetFileReply },
-        Narrates = record => record.Message switch
+        Describes = record => record.Message switch
         {
             Lookup lookup => $"{record.Node} asks {record.Peer} who owns {lookup.Name}",
             GetZoneFile => $"{record.Node} asks {record.Peer} for the zone file",

@@ -1,7 +1,7 @@
 using Workbook.Bitcoin;
 using Workbook.Parts;
 using Workbook.Sim;
-using static Workbook.Blockstack.BlockstackGuarantees;
+using static Workbook.Blockstack.BlockstackProperties;
 
 namespace Workbook.Blockstack;
 
@@ -69,7 +69,7 @@ public sealed class BlockstackStage() : SystemStage<BlockstackCluster, Blockstac
                 24000ms bob mine — Confirm that block.
                 """,
         },
-        new("let eve steal the name by copying ann's claim", () => Broken?.Guarantee == FirstCome)
+        new("let eve steal the name by copying ann's claim", () => Broken?.Property == FirstCome)
         {
             Hint = "eve can read ann's waiting claim. Let eve register. When bob has it, mine twice.",
             Lesson = "This is front-running: eve read the name and paid the miner more. So Blockstack demands a "
@@ -85,7 +85,7 @@ public sealed class BlockstackStage() : SystemStage<BlockstackCluster, Blockstac
                 ? "eve's register is in the chain, but it does not count: she has no preorder in an earlier block."
                 : null,
         },
-        new("take the name away from its owner", () => Broken?.Guarantee == Stable)
+        new("take the name away from its owner", () => Broken?.Property == Stable)
         {
             Hint = "eve is cut off. Let her register and mine until her chain is the longest. Then reconnect her.",
             Lesson = "A name is only as safe as the chain under it. Blockstack left Namecoin for Bitcoin "

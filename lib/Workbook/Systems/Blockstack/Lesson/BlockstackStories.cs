@@ -13,7 +13,7 @@ public static class BlockstackStories
     public static BlockstackCluster FrontRunner(BlockstackRules? rules = null)
     {
         var names = new BlockstackCluster(7, rules);
-        BlockstackScenes.Overtake(names);
+        BlockstackScenarios.Overtake(names);
         return names;
     }
 
@@ -24,7 +24,7 @@ public static class BlockstackStories
     public static BlockstackCluster HalfSwap(BlockstackRules? rules = null)
     {
         var names = new BlockstackCluster(7, rules, confirmations: 1);
-        BlockstackScenes.Exchange(names);
+        BlockstackScenarios.Exchange(names);
         return names;
     }
 
@@ -100,7 +100,7 @@ public sealed class TodoList
     {
         Names = new BlockstackCluster(seed, peers: 3, confirmations: 2);
         foreach (var (user, peer) in Users.Zip(Names.Bitcoin.Names))
-            BlockstackScenes.Settle(Names, Names.AddUser(user, peer), peer, $"{user}.id", Application);
+            BlockstackScenarios.Settle(Names, Names.AddUser(user, peer), peer, $"{user}.id", Application);
     }
 
     /// <summary>The machines underneath.</summary>

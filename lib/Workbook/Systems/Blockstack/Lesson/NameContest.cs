@@ -1,6 +1,6 @@
 using Workbook.Bitcoin;
 using Workbook.Sim;
-using static Workbook.Blockstack.BlockstackGuarantees;
+using static Workbook.Blockstack.BlockstackProperties;
 using static Workbook.Blockstack.BlockstackStage;
 
 namespace Workbook.Blockstack;

@@ -4,48 +4,48 @@ namespace Workbook.Blockstack;
 
 public sealed partial record BlockstackRules
 {
-    /// <summary>Each rule, with a scene that goes wrong without it.</summary>
+    /// <summary>Each rule, with a scenario that goes wrong without it.</summary>
     public static RuleTable<BlockstackRules> Table { get; } = new("Blockstack", isShrunk: false)
     {
         { nameof(PreorderFirst), "§4.4",
             "a thief sees the waiting claim, and takes the name with a higher fee",
-            BlockstackScenes.FrontRunner },
+            BlockstackScenarios.FrontRunner },
         { nameof(PreorderInEarlierBlock), "wire format",
             "a thief preorders and registers at the last minute, and wins",
-            BlockstackScenes.FrontRunner },
+            BlockstackScenarios.FrontRunner },
         { nameof(FreshOwnerAddress), "wire format",
             "a thief guesses the name behind a preorder's hash",
-            BlockstackScenes.Dictionary },
+            BlockstackScenarios.Dictionary },
         { nameof(WaitForConfirmations), "white paper, §4.1",
             "an owner loses a name when a fork ends",
-            BlockstackScenes.Reorganisation },
+            BlockstackScenarios.Reorganisation },
         { nameof(CheckConsensusHash), "§4.5",
             "a user gives a name away and gets nothing in return",
-            BlockstackScenes.HalfSwap },
+            BlockstackScenarios.HalfSwap },
         { nameof(CheckZoneFileHash), "§4.3.3",
             "an old zone file sends readers to storage that a thief controls",
-            BlockstackScenes.LostPhone },
+            BlockstackScenarios.LostPhone },
         { nameof(CheckSignatures), "§4.3.4",
             "the storage provider forges a user's file",
-            BlockstackScenes.ForgedFile },
+            BlockstackScenarios.ForgedFile },
         { nameof(RememberVersions), "§4.3.4",
             "the storage provider rolls a file back to an old version",
-            BlockstackScenes.OldFile },
+            BlockstackScenarios.OldFile },
         { nameof(KeyPerApplication), "L20",
             "a game overwrites the to-do list",
-            BlockstackScenes.GreedyGame },
+            BlockstackScenarios.GreedyGame },
         { nameof(BurnPrice), "§4.4.1", "one user grabs every three-letter name", BlockstackFigures.AllShortNames },
         { nameof(ExpireNames), "§4.4", "a lost key blocks its name forever", BlockstackFigures.LostNames },
         { nameof(OnlyAnnouncedZoneFiles), "§4.3.3",
             "every Atlas peer stores everybody's rubbish",
             BlockstackFigures.Rubbish },
-        new Cure(nameof(CheckZoneFileHash), "ann compares the hashes, and rejects this zone file")
+        new RuleExplanation(nameof(CheckZoneFileHash), "ann compares the hashes, and rejects this zone file")
         {
-            When = BlockstackScenes.GivesOldZoneFile,
+            When = BlockstackScenarios.GivesOldZoneFile,
         },
-        new Cure(nameof(KeyPerApplication), "the game's key does not open the list's locker")
+        new RuleExplanation(nameof(KeyPerApplication), "the game's key does not open the list's locker")
         {
-            When = BlockstackScenes.IsWriteOfGame,
+            When = BlockstackScenarios.IsWriteOfGame,
         },
     };
 }

@@ -70,22 +70,22 @@ public sealed class TransparencyCluster : Cluster<TransparencyCluster>
     /// Ends the faults, waits for the log's hourly merge, and checks that an honest log has kept
     /// its promises. If the browser was fooled, somebody must raise the alarm within five days.
     /// </summary>
-    public override TransparencyCluster EndInPeace()
+    public override TransparencyCluster Quiesce()
     {
-        base.EndInPeace();
+        base.Quiesce();
         if (Run.IsCutOff) return this;
         RunFor(TransparencyLog.MergeEvery + 1.Minutes());
         var lost = _promised.Find(entry => !Log.Entries.Contains(entry));
         if (_isHonest && lost is not null)
-            Run.Judge(TransparencyGuarantees.MergedInTime, $"The entry for {lost.Certificate.Name} is not in the log");
+            Run.Judge(TransparencyProperties.MergedInTime, $"The entry for {lost.Certificate.Name} is not in the log");
         if (Browser.IsFooled)
         {
             Run.Eventually(
-                TransparencyGuarantees.Detected, () => Watchers.Any(watcher => watcher.Found is not null), FoundWithin)
+                TransparencyProperties.Detected, () => Watchers.Any(watcher => watcher.Found is not null), FoundWithin)
                 .RunToDeadlines();
         }
 
-        return base.EndInPeace();
+        return base.Quiesce();
     }
 
     /// <summary>The log's size, and any problem that the browser or the owner has found.</summary>
@@ -122,11 +122,11 @@ public sealed class TransparencyCluster : Cluster<TransparencyCluster>
     protected override TimeSpan Patience => 30.Minutes();
 
     /// <summary>Reports an accusation against an honest log before any other violation.</summary>
-    protected override SceneRun Judged(SceneRun played)
+    protected override ScenarioRun Judged(ScenarioRun played)
     {
         if (!_isHonest || Watchers.FirstOrDefault(watcher => watcher.Found is { IsLie: true }) is not { } wrong)
             return played;
-        return played.Breaking(new(TransparencyGuarantees.NoFalseAlarm, $"The {wrong.Self} says: {wrong.Found!.What}"));
+        return played.Breaking(new(TransparencyProperties.NoFalseAlarm, $"The {wrong.Self} says: {wrong.Found!.What}"));
     }
 
     /// <summary>The browser and the owner, as far as they are up.</summary>

@@ -4,32 +4,32 @@ namespace Workbook.CertificateTransparency;
 
 public sealed partial record TransparencyRules
 {
-    /// <summary>Each rule, with a scene that goes wrong without it.</summary>
+    /// <summary>Each rule, with a scenario that goes wrong without it.</summary>
     public static RuleTable<TransparencyRules> Table { get; } = new("Certificate Transparency", isShrunk: false)
     {
         { nameof(RequirePromise), "§5.2",
             "the browser accepts a forgery that is in no log",
-            TransparencyScenes.NotLogged },
+            TransparencyScenarios.NotLogged },
         { nameof(AuditPromises), "§5.4",
             "the log promises to add the forgery, but never does",
-            TransparencyScenes.NeverMerged },
+            TransparencyScenarios.NeverMerged },
         { nameof(CheckConsistency), "§2.1.2",
             "the log deletes the forgery before the owner looks",
-            TransparencyScenes.TakenOut },
+            TransparencyScenarios.TakenOut },
         { nameof(RebuildRoot), "§5.3",
             "the log sends the owner a harmless entry in place of the forgery",
-            TransparencyScenes.OtherEntries },
+            TransparencyScenarios.OtherEntries },
         { nameof(Gossip), "§5",
             "the log shows one tree to the browser and another to the owner",
-            TransparencyScenes.TwoTrees },
+            TransparencyScenarios.TwoTrees },
         { nameof(RefuseStaleTreeHeads), "§3.5",
             "the log keeps showing the owner a tree from before the forgery",
-            TransparencyScenes.Yesterday },
+            TransparencyScenarios.Yesterday },
         { nameof(RefuseSmallerTrees), "§3",
             "the log shows the owner an old tree with a new date",
-            TransparencyScenes.SignedAnew },
+            TransparencyScenarios.SignedAnew },
         { nameof(WatchNames), "§5.3",
             "the forgery is public, but nobody looks for it",
-            TransparencyScenes.Honest },
+            TransparencyScenarios.Honest },
     };
 }

@@ -13,9 +13,9 @@ public static class ChainPictures
         Title = "A chain",
         Shows = message => message is not (Heartbeat or HeartbeatReply),
         Label = LabelOf,
-        Narrates = record => Action(record) is { } action
+        Describes = record => Action(record) is { } action
             ? $"{(record.Node == ChainCluster.Master ? "the " : "")}{record.Node} {action}"
-            : StoreWords.Narrate(record),
+            : StoreWords.Describe(record),
         Colours =
         [
             ("updates", message => message is StateChange),

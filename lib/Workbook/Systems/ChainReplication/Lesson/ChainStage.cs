@@ -6,7 +6,7 @@ namespace Workbook.ChainReplication;
 /// <summary>Lecture 10's stage: updates pass down a chain, and the tail answers (§3).</summary>
 public sealed class ChainStage() : SystemStage<ChainCluster, ChainRules>(ChainRules.Table)
 {
-    private readonly ChainNarrator _narrator = new();
+    private readonly ChainExplanation _explanation = new();
     private readonly RisingValue _x = new();
     private readonly HashSet<(NodeId Server, string? Value)> _applied = [];
     private bool _isDoneAlone;
@@ -30,7 +30,7 @@ public sealed class ChainStage() : SystemStage<ChainCluster, ChainRules>(ChainRu
 
     protected internal override string Cables => "master s1 s2, master s2 s3, master c1 s1, master c2 s3";
 
-    protected internal override TimeSpan Pace => ChainNarrator.Pace;
+    protected internal override TimeSpan Pace => ChainExplanation.Pace;
 
     protected internal override IEnumerable<(string Name, string Prevents)> Switches => Only(
         nameof(ChainRules.ReplyFromTail),
@@ -55,7 +55,7 @@ public sealed class ChainStage() : SystemStage<ChainCluster, ChainRules>(ChainRu
                 3ms c1 put x — Is one server of three enough?
                 """,
         },
-        new("make the master throw out a healthy server", () => Cluster.Up.Any(_narrator.IsDeposed))
+        new("make the master throw out a healthy server", () => Cluster.Up.Any(_explanation.IsDeposed))
         {
             Hint = "The small dots are heartbeats, and the master has nothing else to go by. Click a cable to cut it.",
             Lesson = "The master can't tell a dead server from a broken cable. Its mistake is safe, because it alone "
@@ -73,7 +73,7 @@ public sealed class ChainStage() : SystemStage<ChainCluster, ChainRules>(ChainRu
                 3.5ms hold message 2 from s2 to s3 — Two servers have the new value. Keep it from the third.
                 8ms c2 get x — What does the tail say?
                 """,
-            Stopped = record => Asked(record) is { AnswersQueries: true } tail && !_narrator.IsDeposed(tail)
+            Stopped = record => Asked(record) is { AnswersQueries: true } tail && !_explanation.IsDeposed(tail)
                 && Cluster.Up.Count(server => server.LastSequence > tail.LastSequence) == 2
                 && RisingValue.Number(tail.Objects["x"]) >= _x.Written
                     ? "c2 gets the old value, but that is fine, because c1's put is not done yet. "
@@ -101,7 +101,7 @@ public sealed class ChainStage() : SystemStage<ChainCluster, ChainRules>(ChainRu
 
     protected override ChainCluster Boot(Schedule schedule, ChainRules rules)
     {
-        var chain = new ChainCluster(3, 2, schedule, rules, ChainNarrator.Options, ChainNarrator.Network);
+        var chain = new ChainCluster(3, 2, schedule, rules, ChainExplanation.Options, ChainExplanation.Network);
 
         // An early “done” reaches c1 before a reader can catch the update that leaves s2 with it.
         chain.Run.Network.SetDelay("s2", "c1", Delay.Constant(0.1.Milliseconds()));
@@ -110,13 +110,13 @@ public sealed class ChainStage() : SystemStage<ChainCluster, ChainRules>(ChainRu
 
     protected internal override MachineLook Look(Process process)
     {
-        if (process is not ChainServer { Objects.Count: > 0 } server) return ChainNarrator.Look(process);
-        return (server.IsTail ? ChainNarrator.LookWithLease(server) : ChainNarrator.Look(server))
+        if (process is not ChainServer { Objects.Count: > 0 } server) return ChainExplanation.Look(process);
+        return (server.IsTail ? ChainExplanation.LookWithLease(server) : ChainExplanation.Look(server))
             .With("x =", RisingValue.ChipOf(server.Objects["x"]))
             .With("no ack for", server.Sent.Select(change => RisingValue.ChipOf(change.Value, isTentative: true)));
     }
 
-    protected internal override string? Label(Message message) => ChainNarrator.Label(message);
+    protected internal override string? Label(Message message) => ChainExplanation.Label(message);
 
     protected internal override Violation? Judge() => _x.Reword(base.Judge());
 
@@ -127,10 +127,10 @@ public sealed class ChainStage() : SystemStage<ChainCluster, ChainRules>(ChainRu
             && Run[record.Peer].Process is ChainServer { Configuration.Servers.Count: 1 };
         return (record.Kind, record.Message, Run[record.Node].Process) switch
         {
-            (TraceKind.Delivered, Get, ChainServer server) when _narrator.IsNew(record) => Query(server),
+            (TraceKind.Delivered, Get, ChainServer server) when _explanation.IsNew(record) => Query(server),
             (TraceKind.Delivered, Put put, ChainServer server) => Update(server, put.Value),
             (TraceKind.Delivered, StateChange change, ChainServer server) => Update(server, change.Value),
-            var (_, _, process) => _narrator.Explain(record, process),
+            var (_, _, process) => _explanation.Explain(record, process),
         };
     }
 

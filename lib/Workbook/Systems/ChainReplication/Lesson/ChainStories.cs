@@ -13,7 +13,7 @@ public static class ChainStories
     internal static readonly NetworkOptions Steady = new() { Delay = Delay.Constant(1.Milliseconds()) };
 
     /// <summary>c2 reads while only the primary has the update. Then the primary dies.</summary>
-    public static SceneRun Uncommitted(PrimaryBackupRules? rules = null) =>
+    public static ScenarioRun Uncommitted(PrimaryBackupRules? rules = null) =>
         new PrimaryBackupCluster(2, rules: rules, network: Steady).Play(group =>
         {
             group.Begin("c1", "c2", "s1", "s2").Run.Network.Cut("s1", "s2");
@@ -23,7 +23,7 @@ public static class ChainStories
         });
 
     /// <summary>The link to the tail is slow. c1 reads as soon as its write is answered.</summary>
-    public static SceneRun EarlyReply(ChainRules? rules = null) => Chain(rules).Play(chain =>
+    public static ScenarioRun EarlyReply(ChainRules? rules = null) => Chain(rules).Play(chain =>
     {
         chain.Begin().Run.Network.Slow("s2", "s3", 6.Milliseconds());
         chain.Put("x", "new").Get("x");
@@ -33,10 +33,10 @@ public static class ChainStories
     /// <summary>
     /// The link to the tail is slow. c2 reads at s2 if that is allowed, and then at s3.
     /// </summary>
-    public static SceneRun ReadAnywhere(ChainRules? rules = null) => Chain(rules).Play(ReadAheadOfTheTail);
+    public static ScenarioRun ReadAnywhere(ChainRules? rules = null) => Chain(rules).Play(ReadAheadOfTheTail);
 
     /// <summary>s2 dies before it has passed the update on. Then c2 writes y.</summary>
-    public static SceneRun MiddleDies(ChainRules? rules = null) => Chain(rules).Play(chain =>
+    public static ScenarioRun MiddleDies(ChainRules? rules = null) => Chain(rules).Play(chain =>
     {
         chain.Begin("c1", "s1", "s2", "s3", ChainCluster.Master).Run.Network.Cut("s2", "s3");
         chain.Hide(message => message is Ack);
@@ -53,13 +53,13 @@ public static class ChainStories
     });
 
     /// <summary>The tail and c2 are cut off from all others. c1 writes, and c2 reads.</summary>
-    public static SceneRun OldTail(ChainRules? rules = null) => Chain(rules).Play(chain => chain.ReadCutOff("s3"));
+    public static ScenarioRun OldTail(ChainRules? rules = null) => Chain(rules).Play(chain => chain.ReadCutOff("s3"));
 
     /// <summary>The story of a rule, or null if the rule has no staged story.</summary>
     internal static Story? OfChain(string rule) =>
-        ChainScene(rule) is { } scene ? ChainRules.Table.Tell(rule, scene) : null;
+        ChainScenario(rule) is { } scenario ? ChainRules.Table.Tell(rule, scenario) : null;
 
-    internal static Func<ChainRules?, SceneRun>? ChainScene(string rule) => rule switch
+    internal static Func<ChainRules?, ScenarioRun>? ChainScenario(string rule) => rule switch
     {
         nameof(ChainRules.ReplyFromTail) => EarlyReply,
         nameof(ChainRules.QueryAtTail) => ReadAnywhere,
@@ -72,9 +72,9 @@ public static class ChainStories
 
     /// <summary>The story of a rule, or null if the rule has no staged story.</summary>
     internal static Story? OfPrimary(string rule) =>
-        PrimaryScene(rule) is { } scene ? PrimaryBackupRules.Table.Tell(rule, scene) : null;
+        PrimaryScenario(rule) is { } scenario ? PrimaryBackupRules.Table.Tell(rule, scenario) : null;
 
-    internal static Func<PrimaryBackupRules?, SceneRun>? PrimaryScene(string rule) => rule switch
+    internal static Func<PrimaryBackupRules?, ScenarioRun>? PrimaryScenario(string rule) => rule switch
     {
         nameof(PrimaryBackupRules.HideUncommitted) => Uncommitted,
         nameof(PrimaryBackupRules.IgnoreOldPrimary) => OldPrimary,
@@ -126,17 +126,17 @@ public static class ChainStories
         _ => null,
     };
 
-    private static SceneRun Overtaken(ChainRules? rules) => Chain(rules).Play(chain =>
+    private static ScenarioRun Overtaken(ChainRules? rules) => Chain(rules).Play(chain =>
     {
         chain.Begin().Explain(record => record is { Kind: TraceKind.Sent, Message: StateChange, Node.Name: "s1" }
-            ? $"{ChainPictures.View.Narrates(record)}."
+            ? $"{ChainPictures.View.Describes(record)}."
             : Caption(record));
         chain.Run.Network.Slow("s1", "s2", 6.Milliseconds());
         chain.Write().Run.Network.Slow("s1", "s2", -6.Milliseconds());
         chain.Put("x", "newer", "c2");
     });
 
-    private static SceneRun OldPrimary(PrimaryBackupRules? rules) =>
+    private static ScenarioRun OldPrimary(PrimaryBackupRules? rules) =>
         new PrimaryBackupCluster(2, rules: rules, network: Steady).Play(group =>
         {
             group.Begin().Explain(record => (record.Kind, record.Message) switch
@@ -152,7 +152,7 @@ public static class ChainStories
             group.Write().RunFor(3.Milliseconds()).Get("x", "c2");
         });
 
-    private static SceneRun OldHead(ChainRules? rules) =>
+    private static ScenarioRun OldHead(ChainRules? rules) =>
         new ChainCluster(2, 3, rules: rules, network: Steady).Play(chain =>
         {
             chain.Begin().Explain(record => (record.Kind, record.Message) switch

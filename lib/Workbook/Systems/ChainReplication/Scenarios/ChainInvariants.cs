@@ -10,17 +10,17 @@ namespace Workbook.ChainReplication;
 /// </summary>
 internal static class ChainInvariants
 {
-    internal static readonly Guarantee UpdatePropagation = new(
+    internal static readonly Property UpdatePropagation = new(
         "Update Propagation",
         "A server's updates are a prefix of its predecessor's: the same order, and no gaps.",
         "Two servers disagree about the updates");
 
-    private static readonly Guarantee InprocessRequests = new(
+    private static readonly Property InprocessRequests = new(
         "Inprocess Requests",
         "A server keeps every update that its successor still lacks.",
         "Nobody can resend a missing update");
 
-    private static readonly Guarantee OneTail =
+    private static readonly Property OneTail =
         new("No split brain", "At most one server answers queries.", "The chain has two tails");
 
     /// <summary>

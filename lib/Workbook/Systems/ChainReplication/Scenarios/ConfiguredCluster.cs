@@ -55,9 +55,9 @@ public abstract class ConfiguredCluster<TSelf, TServer>(Schedule? seed, NetworkO
     public TSelf Add(NodeId server) => Add(server, null);
 
     /// <summary>Ends the faults. Then a new write must succeed.</summary>
-    public override TSelf EndInPeace()
+    public override TSelf Quiesce()
     {
-        base.EndInPeace();
+        base.Quiesce();
         WriteOnceMore();
         return (TSelf)this;
     }

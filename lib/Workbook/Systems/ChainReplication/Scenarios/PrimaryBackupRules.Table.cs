@@ -4,26 +4,26 @@ namespace Workbook.ChainReplication;
 
 public sealed partial record PrimaryBackupRules
 {
-    /// <summary>Each rule, with a scene that goes wrong without it.</summary>
+    /// <summary>Each rule, with a scenario that goes wrong without it.</summary>
     public static RuleTable<PrimaryBackupRules> Table { get; } = new("Primary/backup", staged: ChainStories.OfPrimary)
     {
         { nameof(WaitForAllBackups), "L10",
             "an acknowledged write dies with the primary",
-            PrimaryBackupScenes.Crashes },
+            PrimaryBackupScenarios.Crashes },
         { nameof(HideUncommitted), "L10",
             "a client reads a value that then dies with the primary",
-            PrimaryBackupScenes.Crashes, 300 },
+            PrimaryBackupScenarios.Crashes, 300 },
         { nameof(BringBackupsLevel), "L10",
             "a value that was read vanishes with the next crash",
-            PrimaryBackupScenes.Crashes },
+            PrimaryBackupScenarios.Crashes },
         { nameof(MostUpToDateLeads), "L10",
             "a backup mistakes a new update for one that it already has, and drops it",
-            PrimaryBackupScenes.Heirs },
+            PrimaryBackupScenarios.Heirs },
         { nameof(IgnoreOldPrimary), "L10",
             "a deposed primary confirms a write that the others have dropped",
-            PrimaryBackupScenes.WithoutMaster },
+            PrimaryBackupScenarios.WithoutMaster },
         { nameof(PrimaryLease), "L10",
             "a primary that was cut off answers with stale values",
-            PrimaryBackupScenes.Partitions, 400 },
+            PrimaryBackupScenarios.Partitions, 400 },
     };
 }

@@ -11,9 +11,9 @@ internal static class CopsPictures
         Title = "COPS",
         Shows = message => message is not Written,
         Label = LabelOf,
-        Narrates = record => record.Kind == TraceKind.Note
+        Describes = record => record.Kind == TraceKind.Note
             ? $"{record.Node} {record.Text}"
-            : Narrate(record.Message, record.Node, record.Peer),
+            : Describe(record.Message, record.Node, record.Peer),
         Colours =
         [
             ("replication", message => message is PutThere),
@@ -21,7 +21,7 @@ internal static class CopsPictures
         ],
     };
 
-    private static string? Narrate(Message? message, NodeId from, NodeId to) => message switch
+    private static string? Describe(Message? message, NodeId from, NodeId to) => message switch
     {
         GetByVersion { Version: { } version } get => $"{from} asks {to} for version {version.Time} of {get.Key}",
         GetByVersion get => $"{from} asks {to} for {get.Key}",

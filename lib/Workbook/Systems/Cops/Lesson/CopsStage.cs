@@ -12,7 +12,7 @@ public sealed class CopsStage() : SystemStage<CopsCluster, CopsRules>(CopsRules.
     private static readonly string[] Photos = ["cat", "dog", "owl", "bee", "pig", "elk", "ram", "eel"];
 
     private readonly List<string> _added = [];
-    private CopsNarrator _narrator = null!;
+    private CopsStageExplanation _explanation = null!;
     private Violation? _missingPhoto;
     private bool _hasSeenOldAlbum;
     private int _taken;
@@ -73,7 +73,7 @@ public sealed class CopsStage() : SystemStage<CopsCluster, CopsRules>(CopsRules.
                 80ms c2 view album — The album has arrived alone.
                 """,
             Stopped = record => record is { Kind: TraceKind.Sent, Message: Found }
-                && _narrator.HiddenAt(Server(record.Node)).Any(put => put.Key == Album)
+                && _explanation.HiddenAt(Server(record.Node)).Any(put => put.Key == Album)
                     ? $"{record.Node} answers with the old album. It hides the new one until the photo has arrived."
                     : null,
         },
@@ -88,7 +88,7 @@ public sealed class CopsStage() : SystemStage<CopsCluster, CopsRules>(CopsRules.
                 2ms c2 add photo — c2 adds a dog to the same empty album.
                 """,
         },
-        new("make the two albums disagree for good", () => Broken?.Guarantee == CopsGuarantees.Convergence)
+        new("make the two albums disagree for good", () => Broken?.Property == CopsProperties.Convergence)
         {
             Hint = "Two albums must get the same version number. While time stands still, add a photo on both sides.",
             Lesson = "Each datacenter kept the write that it saw first. Real COPS breaks a tie by the server's name, "
@@ -98,7 +98,7 @@ public sealed class CopsStage() : SystemStage<CopsCluster, CopsRules>(CopsRules.
                 1ms c1 add photo — America's album will get version 2.
                 2ms c2 add photo — So will Europe's.
                 """,
-            Stopped = _ => _narrator.HasBrokenTie
+            Stopped = _ => _explanation.HasBrokenTie
                 ? "The version numbers are equal, so the servers' names decide. B2's album wins on both sides."
                 : null,
         },
@@ -109,9 +109,9 @@ public sealed class CopsStage() : SystemStage<CopsCluster, CopsRules>(CopsRules.
         var (near, far) = (Delay.Constant(2.Milliseconds()), Delay.Constant(50.Milliseconds()));
         var options = new CopsOptions { RetryAfter = 5 * Pace, RepeatAfter = 10 * Pace, Far = far };
         var cops = new CopsCluster(2, 2, 2, schedule, rules, options, new() { Delay = near });
-        _narrator = new(cops, Without);
+        _explanation = new(cops, Without);
         cops.Run.Always(() => Settled() is var (a, b) && a != b
-            ? new(CopsGuarantees.Convergence,
+            ? new(CopsProperties.Convergence,
                 $"All writes have arrived, yet the album is “{a}” in America and “{b}” in Europe.")
             : null);
         return cops;
@@ -123,7 +123,7 @@ public sealed class CopsStage() : SystemStage<CopsCluster, CopsRules>(CopsRules.
     {
         if (process is not CopsServer server) return new(process.Self == "c1" ? "user in America" : "user in Europe");
         var shown = server.Values.SelectMany(stored => Names(stored.Value)).ToList();
-        var hidden = _narrator.HiddenAt(server).SelectMany(put => Names(put.Stored.Value)).Except(shown).ToList();
+        var hidden = _explanation.HiddenAt(server).SelectMany(put => Names(put.Stored.Value)).Except(shown).ToList();
         var status = server.Self.Name is "A1" or "B1" ? "photos" : $"album, v{server.VersionOf(Album).Time}";
         return new MachineLook(status, hidden.Count > 0 ? Emphasis.Active : Emphasis.None)
             .With("shows", shown.Select(ChipOf).DefaultIfEmpty("nothing"))
@@ -141,7 +141,7 @@ public sealed class CopsStage() : SystemStage<CopsCluster, CopsRules>(CopsRules.
         _ => "",
     };
 
-    protected internal override string? Explain(TraceRecord record) => _narrator.Explain(record);
+    protected internal override string? Explain(TraceRecord record) => _explanation.Explain(record);
 
     internal static string[] Names(string? album) => album?.Split(", ") ?? [];
 
@@ -172,7 +172,7 @@ public sealed class CopsStage() : SystemStage<CopsCluster, CopsRules>(CopsRules.
         foreach (var photo in Names(album))
         {
             if (await client.Get(photo) is not null) continue;
-            _missingPhoto = new(CopsGuarantees.Causal, $"The album lists “{photo}”, but that photo is missing.");
+            _missingPhoto = new(CopsProperties.Causal, $"The album lists “{photo}”, but that photo is missing.");
             return $"{photo} is missing";
         }
 

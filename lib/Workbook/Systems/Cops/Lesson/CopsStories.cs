@@ -13,7 +13,7 @@ public static class CopsStories
     /// reads it.
     /// </summary>
     /// <param name="rules">The precautions.</param>
-    public static SceneRun PhotoAndAlbum(CopsRules? rules = null) =>
+    public static ScenarioRun PhotoAndAlbum(CopsRules? rules = null) =>
         new CopsCluster(2, rules: rules, network: Near).Play(cops =>
         {
             cops.FromNow("A1", "A2", "B1", "B2", "c2").Explain(record => (record.Kind, record.Message) switch
@@ -37,7 +37,7 @@ public static class CopsStories
     /// does, and c3 reads both there.
     /// </summary>
     /// <param name="rules">The precautions.</param>
-    public static SceneRun ThirdPerson(CopsRules? rules = null) =>
+    public static ScenarioRun ThirdPerson(CopsRules? rules = null) =>
         new CopsCluster(3, 1, rules: rules, network: Near).Play(cops =>
         {
             cops.FromNow("A1", "B1", "c2", "C1", "c3").Explain(record => (record.Node.Name, record.Message) switch

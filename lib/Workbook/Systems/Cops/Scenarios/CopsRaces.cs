@@ -8,7 +8,7 @@ namespace Workbook.Cops;
 internal static class CopsRaces
 {
     /// <summary>The album needs y, and y needs the photo. B has a later y of its own.</summary>
-    public static SceneRun StandIn(CopsRules? rules) => TwoSites(rules).Play(cops =>
+    public static ScenarioRun StandIn(CopsRules? rules) => TwoSites(rules).Play(cops =>
     {
         cops.Explain(record => (record.Kind, record.Message) switch
         {
@@ -26,7 +26,7 @@ internal static class CopsRaces
     });
 
     /// <summary>Each client writes to a busy server first, and then to an idle one.</summary>
-    public static SceneRun Crossed(CopsRules? rules) => TwoSites(rules).Play(cops =>
+    public static ScenarioRun Crossed(CopsRules? rules) => TwoSites(rules).Play(cops =>
     {
         cops.Put("z", "1", "c1").Put("u", "1", "c2").FromNow().Explain(record => (record.Kind, record.Message) switch
         {
@@ -41,7 +41,7 @@ internal static class CopsRaces
     });
 
     /// <summary>Two writes to one key get the same version number.</summary>
-    public static SceneRun Tie(CopsRules? rules) => TwoSites(rules).Play(cops => cops
+    public static ScenarioRun Tie(CopsRules? rules) => TwoSites(rules).Play(cops => cops
         .Explain(record => (record.Kind, record.Message) switch
         {
             (TraceKind.Sent, PutThere { Stored: var cart }) =>
@@ -50,10 +50,10 @@ internal static class CopsRaces
                 $"{record.Node} gets “{cart.Value}”. Its version is no higher, so {record.Node} keeps its own value.",
             _ => null,
         })
-        .Put("cart", "milk", "c1").Put("cart", "eggs", "c2").EndInPeace());
+        .Put("cart", "milk", "c1").Put("cart", "eggs", "c2").Quiesce());
 
     /// <summary>The network loses the photo, and delivers the album.</summary>
-    public static SceneRun LostPhoto(CopsRules? rules) => TwoSites(rules).Play(cops => cops
+    public static ScenarioRun LostPhoto(CopsRules? rules) => TwoSites(rules).Play(cops => cops
         .Explain(record => (record.Kind, record.Node.Name, record.Message) switch
         {
             (TraceKind.Dropped, _, PutThere) => "c1's photo is lost on its way to B.",
@@ -62,10 +62,10 @@ internal static class CopsRaces
             (TraceKind.Note, "A1", _) => "A1 gets no acknowledgement, but does not send the photo again.",
             _ => null,
         })
-        .CutOff("B").Put("photo", "cat", "c1").Heal().Put("album", "cat", "c1").EndInPeace());
+        .CutOff("B").Put("photo", "cat", "c1").Heal().Put("album", "cat", "c1").Quiesce());
 
     /// <summary>The clocks in A are an hour fast.</summary>
-    public static SceneRun FastClock(CopsRules? rules) => ((ICluster)CopsStories.FastClock(rules)
+    public static ScenarioRun FastClock(CopsRules? rules) => ((ICluster)CopsStories.FastClock(rules)
         .Explain(record => (record.Kind, record.Node.Name, record.Message) switch
         {
             (TraceKind.Delivered, "A1", PutAfter) => "x = 1 gets its version from A1's clock, which is an hour fast.",

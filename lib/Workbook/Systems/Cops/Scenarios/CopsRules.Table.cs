@@ -6,49 +6,51 @@ namespace Workbook.Cops;
 
 public sealed partial record CopsRules
 {
-    /// <summary>Each rule, with a scene that goes wrong without it.</summary>
+    /// <summary>Each rule, with a scenario that goes wrong without it.</summary>
     public static RuleTable<CopsRules> Table { get; } = new("COPS", staged: Staged)
     {
         { nameof(CheckDependencies), "§4.4",
             "a write is visible before its cause, like an album without its photo",
-            CopsScenes.Users },
+            CopsScenarios.Users },
         { nameof(CheckExactVersion), "§4.4",
             "an unrelated later version passes the check, and earlier causes are missing",
-            CopsScenes.Users, 50 },
-        { nameof(DependOnGets), "§4.3", "an answer is visible before its question", CopsScenes.Users },
+            CopsScenarios.Users, 50 },
+        { nameof(DependOnGets), "§4.3", "an answer is visible before its question", CopsScenarios.Users },
         { nameof(LamportTime), "§4.4, L17",
             "a write from a fast clock beats the writes that follow it",
-            CopsScenes.Users },
+            CopsScenarios.Users },
         { nameof(ClockFromDependencies), "§3.3",
             "an effect gets a lower version than its cause, and readers disagree on the order",
-            CopsScenes.Users, 100 },
-        { nameof(BreakTies), "§4.4", "two data centers pick different winners for the same key", CopsScenes.Users },
-        { nameof(RepeatWrites), "§4.2", "one lost write hides all the writes that depend on it", CopsScenes.Users },
+            CopsScenarios.Users, 100 },
+        { nameof(BreakTies), "§4.4", "two data centers pick different winners for the same key", CopsScenarios.Users },
+        { nameof(RepeatWrites), "§4.2", "one lost write hides all the writes that depend on it", CopsScenarios.Users },
         { nameof(CheckContextAfterMove), "ours",
             "a user who travels no longer finds what they have already seen",
-            CopsScenes.Users },
+            CopsScenarios.Users },
         { nameof(SecondRound), "§4.6",
             "a client gets a new value together with an old version of its cause",
-            CopsScenes.Albums },
+            CopsScenarios.Albums },
         { nameof(ExactVersion), "§4.6",
             "the second round returns a value that is too new for the others",
-            CopsScenes.Albums },
-        { nameof(AllDependencies), "§4.3", "a get transaction overlooks an indirect dependency", CopsScenes.Albums },
-        { nameof(KeepOldVersions), "§5.1", "the second round waits for a version that is gone", CopsScenes.Albums },
-        new Cure(nameof(AllDependencies), "the value also lists its indirect dependencies")
+            CopsScenarios.Albums },
+        { nameof(AllDependencies), "§4.3", "a get transaction overlooks an indirect dependency", CopsScenarios.Albums },
+        { nameof(KeepOldVersions), "§5.1", "the second round waits for a version that is gone", CopsScenarios.Albums },
+        new RuleExplanation(nameof(AllDependencies), "the value also lists its indirect dependencies")
         {
             When = record => record.Event is DependenciesLeftOut,
         },
-        new Cure(nameof(BreakTies), "the servers' names break the tie, so both keep the same value")
+        new RuleExplanation(nameof(BreakTies), "the servers' names break the tie, so both keep the same value")
         {
             When = record => record is { Kind: TraceKind.Delivered, Message: PutThere },
         },
-        new Cure(nameof(ClockFromDependencies), "the second write gets a higher version than the first")
+        new RuleExplanation(nameof(ClockFromDependencies), "the second write gets a higher version than the first")
         {
             When = record => record.Message is PutThere { Stored.Value: "second" },
         },
-        new Cure(nameof(DependOnGets), "y depends on x, so C hides y until x arrives") { When = IsWriteOfC2 },
-        new Cure(nameof(LamportTime), "the write gets a version above the one that c2 has read") { When = IsWriteOfC2 },
+        new RuleExplanation(
+            nameof(DependOnGets), "y depends on x, so C hides y until x arrives") { When = IsWriteOfC2 },
+        new RuleExplanation(
+            nameof(LamportTime), "the write gets a version above the one that c2 has read") { When = IsWriteOfC2 },
     };
 
     private static bool IsWriteOfC2(TraceRecord record) => record.Message is PutAfter { Client: "c2" };

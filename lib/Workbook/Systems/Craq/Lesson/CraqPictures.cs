@@ -7,7 +7,7 @@ namespace Workbook.Craq;
 internal static class CraqPictures
 {
     public static TraceView View { get; } =
-        ChainPictures.View with { Title = "CRAQ", Label = LabelOf, Narrates = Narrate };
+        ChainPictures.View with { Title = "CRAQ", Label = LabelOf, Describes = Describe };
 
     private static string LabelOf(Message message) => message switch
     {
@@ -17,10 +17,10 @@ internal static class CraqPictures
         _ => ChainPictures.View.Label(message),
     };
 
-    private static string? Narrate(TraceRecord record) => record.Message switch
+    private static string? Describe(TraceRecord record) => record.Message switch
     {
         VersionQuery query => $"{record.Node} asks the tail which version of {query.Key} is committed",
         VersionReply reply => $"{record.Node} tells {record.Peer} that updates up to {reply.Committed} are committed",
-        _ => ChainPictures.View.Narrates(record),
+        _ => ChainPictures.View.Describes(record),
     };
 }

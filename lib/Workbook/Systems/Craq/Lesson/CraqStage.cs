@@ -7,7 +7,7 @@ namespace Workbook.Craq;
 /// <summary>CRAQ's stage: every server answers, and asks the tail when unsure (§2.3).</summary>
 public sealed class CraqStage() : SystemStage<CraqCluster, CraqRules>(CraqRules.Table)
 {
-    private readonly ChainNarrator _narrator = new();
+    private readonly ChainExplanation _explanation = new();
     private readonly RisingValue _x = new();
 
     /// <summary>The newest update that any server had when it was asked for x.</summary>
@@ -33,7 +33,7 @@ public sealed class CraqStage() : SystemStage<CraqCluster, CraqRules>(CraqRules.
 
     protected internal override string Cables => "master s1 s2, master s2 s3, master c1 s1, master c2 s3";
 
-    protected internal override TimeSpan Pace => ChainNarrator.Pace;
+    protected internal override TimeSpan Pace => ChainExplanation.Pace;
 
     protected internal override IEnumerable<(string Name, string Prevents)> Switches => Only(
         nameof(CraqRules.HideDirtyVersions),
@@ -108,22 +108,22 @@ public sealed class CraqStage() : SystemStage<CraqCluster, CraqRules>(CraqRules.
                 110ms c2 get at s1 — s1 has no dirty version, so it sees no reason to ask the tail.
                 """,
             Stopped = record => Asked(record) is { HasLease: false } server
-                && _narrator.IsDeposed(server) && Oldest(server) < _x.Written && Without == ""
+                && _explanation.IsDeposed(server) && Oldest(server) < _x.Written && Without == ""
                     ? $"{server.Self} has an old value, but stays silent. Its lease ran out before it was thrown out."
                     : null,
         },
     ];
 
     protected override CraqCluster Boot(Schedule schedule, CraqRules rules) =>
-        new CraqCluster(3, 2, schedule, rules, ChainNarrator.Options, ChainNarrator.Network)
+        new CraqCluster(3, 2, schedule, rules, ChainExplanation.Options, ChainExplanation.Network)
             .Do("c1", client => client.Put("x", "0"))
             .RunFor(10.Milliseconds());
 
     protected internal override MachineLook Look(Process process)
     {
-        if (process is not CraqServer { IsMember: true } server) return ChainNarrator.Look(process);
+        if (process is not CraqServer { IsMember: true } server) return ChainExplanation.Look(process);
         var versions = server.Peek("x").ToLookup(server.IsClean, version => version.Value);
-        return ChainNarrator.LookWithLease(server)
+        return ChainExplanation.LookWithLease(server)
             .With("clean", versions[true].Select(value => RisingValue.ChipOf(value)))
             .With("dirty", versions[false].Select(value => RisingValue.ChipOf(value, isTentative: true)));
     }
@@ -133,7 +133,7 @@ public sealed class CraqStage() : SystemStage<CraqCluster, CraqRules>(CraqRules.
     {
         VersionQuery => "which version?",
         VersionReply => "version number",
-        _ => ChainNarrator.Label(message),
+        _ => ChainExplanation.Label(message),
     };
 
     protected internal override Violation? Judge() => _x.Reword(base.Judge());
@@ -141,16 +141,16 @@ public sealed class CraqStage() : SystemStage<CraqCluster, CraqRules>(CraqRules.
     protected internal override string? Explain(TraceRecord record) =>
         (record.Kind, record.Message, record.Node.Name is null ? null : Run[record.Node].Process) switch
         {
-            (TraceKind.Sent, Get, CraqClient client) when client.Nearest != record.Peer && _narrator.IsNew(record) =>
+            (TraceKind.Sent, Get, CraqClient client) when client.Nearest != record.Peer && _explanation.IsNew(record) =>
                 $"c2 has heard that {client.Nearest} is out of the chain, so it asks {record.Peer}.",
-            (TraceKind.Delivered, Get, CraqServer server) when _narrator.IsNew(record) => Query(server),
+            (TraceKind.Delivered, Get, CraqServer server) when _explanation.IsNew(record) => Query(server),
             (TraceKind.Delivered, Put put, CraqServer { Sent: [.., var last] })
-                when last.Value == put.Value && _narrator.IsNew(record) =>
+                when last.Value == put.Value && _explanation.IsNew(record) =>
                 $"{record.Node} keeps the old value, too. x = {put.Value} is “dirty” until the tail acknowledges it.",
             (TraceKind.Delivered, StateChange change, CraqServer { IsTail: true } tail) => Commit(tail, change),
             (TraceKind.Sent, VersionReply, CraqServer tail) =>
                 $"The tail has x = {tail.Objects["x"]}, so that version counts. It sends just the version's number.",
-            var (_, _, process) => _narrator.Explain(record, process),
+            var (_, _, process) => _explanation.Explain(record, process),
         };
 
     private static int Oldest(CraqServer server) => RisingValue.Number(server.Peek("x")[0].Value);

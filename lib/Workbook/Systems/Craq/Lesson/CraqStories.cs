@@ -10,10 +10,10 @@ namespace Workbook.Craq;
 public static class CraqStories
 {
     /// <summary>The link to the tail is slow. c2 reads at s2, and then at the tail.</summary>
-    public static SceneRun SlowUpdate(CraqRules? rules = null) => Craq(rules).Play(ChainStories.ReadAheadOfTheTail);
+    public static ScenarioRun SlowUpdate(CraqRules? rules = null) => Craq(rules).Play(ChainStories.ReadAheadOfTheTail);
 
     /// <summary>The acknowledgement is slow. c2 reads at the tail, and then at the head.</summary>
-    public static SceneRun SlowAck(CraqRules? rules = null) => Craq(rules).Play(craq =>
+    public static ScenarioRun SlowAck(CraqRules? rules = null) => Craq(rules).Play(craq =>
     {
         craq.Begin().Run.Network.Slow("s3", "s2", 6.Milliseconds());
         craq.Explain(record => (record.Kind, record.Message) switch
@@ -27,7 +27,7 @@ public static class CraqStories
     });
 
     /// <summary>c2 reads at the tail, whose acknowledgement is lost. The tail dies.</summary>
-    public static SceneRun TailDies(CraqRules? rules = null) => Craq(rules).Play(craq =>
+    public static ScenarioRun TailDies(CraqRules? rules = null) => Craq(rules).Play(craq =>
     {
         craq.Begin().Run.Network.Cut("s3", "s2");
         craq.Explain(record => (record.Kind, record.Message) switch
@@ -43,7 +43,7 @@ public static class CraqStories
     });
 
     /// <summary>s2 and c2 are cut off from all others. c1 writes, and c2 reads at s2.</summary>
-    public static SceneRun OldMiddle(CraqRules? rules = null) => Craq(rules).Play(craq => craq.ReadCutOff("s2"));
+    public static ScenarioRun OldMiddle(CraqRules? rules = null) => Craq(rules).Play(craq => craq.ReadCutOff("s2"));
 
     /// <summary>
     /// Shows each server's answer to a strong read and to an eventual read while a write is delayed
@@ -91,9 +91,9 @@ public static class CraqStories
 
     /// <summary>The story of a rule, or null if the rule has no staged story.</summary>
     internal static Story? Of(string rule) =>
-        Scene(rule) is { } scene ? CraqRules.Table.Tell(rule, scene) : null;
+        Scenario(rule) is { } scenario ? CraqRules.Table.Tell(rule, scenario) : null;
 
-    internal static Func<CraqRules?, SceneRun>? Scene(string rule) => rule switch
+    internal static Func<CraqRules?, ScenarioRun>? Scenario(string rule) => rule switch
     {
         nameof(CraqRules.HideDirtyVersions) => SlowUpdate,
         nameof(CraqRules.KeepOldVersions) => Overwritten,
@@ -103,7 +103,7 @@ public static class CraqStories
         _ => null,
     };
 
-    private static SceneRun Overwritten(CraqRules? rules) => Craq(rules).Play(craq =>
+    private static ScenarioRun Overwritten(CraqRules? rules) => Craq(rules).Play(craq =>
     {
         craq.Begin().Run.Network.Slow("s1", "s2", 8.Milliseconds());
         craq.Explain(record => (record.Kind, record.Message) switch

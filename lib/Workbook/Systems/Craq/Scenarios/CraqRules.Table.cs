@@ -5,35 +5,36 @@ namespace Workbook.Craq;
 
 public sealed partial record CraqRules
 {
-    /// <summary>Each rule, with a scene that goes wrong without it.</summary>
+    /// <summary>Each rule, with a scenario that goes wrong without it.</summary>
     public static RuleTable<CraqRules> Table { get; } = new("CRAQ", staged: CraqStories.Of)
     {
-        { nameof(HideDirtyVersions), "§2.3", "a client reads a value, and later an older one", CraqScenes.SlowLinks },
+        { nameof(HideDirtyVersions), "§2.3", "a client reads a value, and later an older one",
+            CraqScenarios.SlowLinks },
         { nameof(AskTailWhenDirty), "§2.3",
             "a server returns the old value after the tail has shown the new one",
-            CraqScenes.SlowLinks },
+            CraqScenarios.SlowLinks },
         { nameof(KeepOldVersions), "§2.3",
             "a dirty version overwrites the committed one, which a reader still needs",
-            CraqScenes.SlowLinks },
+            CraqScenarios.SlowLinks },
         { nameof(TakeNewerIfGone), "ours",
             "a query fails because its version was deleted before the tail's answer arrived",
-            CraqScenes.SlowLinks, 300 },
+            CraqScenarios.SlowLinks, 300 },
         { nameof(LeaseForEveryServer), "§3.4",
             "a server that was cut off answers with stale values",
-            CraqScenes.Partitions, 300 },
+            CraqScenarios.Partitions, 300 },
         { nameof(CommitOnTakeover), "§2.5",
             "a value that was read at the old tail is taken back",
-            CraqScenes.Crashes, 300 },
+            CraqScenarios.Crashes, 300 },
         { nameof(CatchUpBeforeServing), "§5.3",
             "a server that came back shows its old copy",
-            CraqScenes.Partitions, 300 },
+            CraqScenarios.Partitions, 300 },
         { nameof(TestAndSetOnlyWhenClean), "§4.1.1",
             "two clients replace the same version, and both are told that they did",
-            CraqScenes.SlowLinks },
+            CraqScenarios.SlowLinks },
         { nameof(ReadAnywhere), "§2.3",
             "the tail answers alone, and the others stand idle",
             CraqFigures.CostOfTheTailAlone },
-        new Cure(nameof(CommitOnTakeover), "s2 marks “new” clean as it becomes the tail")
+        new RuleExplanation(nameof(CommitOnTakeover), "s2 marks “new” clean as it becomes the tail")
         {
             When = record => record.Event is ServersTakenOut,
         },

@@ -1,7 +1,7 @@
 using Workbook.Parts;
 using Workbook.Sim;
-using static Workbook.Ethereum.EthereumGuarantees;
-using static Workbook.Ethereum.EthereumNarrator;
+using static Workbook.Ethereum.EthereumProperties;
+using static Workbook.Ethereum.EthereumStageExplanation;
 
 namespace Workbook.Ethereum;
 
@@ -16,7 +16,7 @@ public sealed class EthereumStage() : SystemStage<World, EthereumRules>(Ethereum
     internal static readonly Address Bank = new(101), Thief = new(102), Loop = new(103);
 
     private readonly List<UInt256> _forged = [];
-    private EthereumNarrator _narrator = null!;
+    private EthereumStageExplanation _explanation = null!;
     private bool _hasPaidForFailure;
 
     protected internal override string Invitation =>
@@ -68,7 +68,7 @@ public sealed class EthereumStage() : SystemStage<World, EthereumRules>(Ethereum
                 1000ms m1 mine — Watch her balance.
                 """,
         },
-        new("freeze a miner with a single call", () => Broken?.Guarantee == Ends)
+        new("freeze a miner with a single call", () => Broken?.Property == Ends)
         {
             Hint = "Anybody may write a program, and mallory has one that never ends. Get a miner to run it.",
             Lesson = "No node can tell in general whether a program will end. So each step costs gas, "
@@ -82,7 +82,7 @@ public sealed class EthereumStage() : SystemStage<World, EthereumRules>(Ethereum
                 ? "Each step costs gas, and mallory has paid for 30,000 gas. When that was used up, her loop stopped."
                 : null,
         },
-        new("make an honest node accept a forged block", () => Broken?.Guarantee == TrueState)
+        new("make an honest node accept a forged block", () => Broken?.Property == TrueState)
         {
             Hint = "A miner can write any result into its own block. Let mallory try.",
             Lesson = "Mining decides only the order of calls, not their results. "
@@ -92,7 +92,7 @@ public sealed class EthereumStage() : SystemStage<World, EthereumRules>(Ethereum
                 ? "A node never believes a miner. It runs the block itself, and compares the state hashes."
                 : null,
         },
-        new("steal alice's deposit", () => Broken?.Guarantee == Solvent)
+        new("steal alice's deposit", () => Broken?.Property == Solvent)
         {
             Hint = "Whenever the bank pays mallory's program, that program calls “withdraw” again. Get it mined.",
             Lesson = "This is a re-entrancy bug, and it cost the DAO 3.6 million ether in 2016. The nodes ran the "
@@ -120,7 +120,7 @@ public sealed class EthereumStage() : SystemStage<World, EthereumRules>(Ethereum
                 .With(Thief, 0, code: Contracts.Thief.Code)
                 .With(Loop, 0, code: Contracts.Loop.Code);
         });
-        _narrator = new(world, Without);
+        _explanation = new(world, Without);
         world.Alice.GasPrice = world.Mallory.GasPrice = GasPrice;
         world.RunFor(1.Seconds()).Run.Always(() => world.Nodes.Select(Harm).OfType<Violation>().FirstOrDefault());
         return world;
@@ -147,7 +147,7 @@ public sealed class EthereumStage() : SystemStage<World, EthereumRules>(Ethereum
         _ => "",
     };
 
-    protected internal override string? Explain(TraceRecord record) => _narrator.Explain(record);
+    protected internal override string? Explain(TraceRecord record) => _explanation.Explain(record);
 
     private static IEnumerable<Transaction> Waiting(EthereumNode node) =>
         node.Pool.Where(call => node.Tree.ReceiptOf(call.Hash) is null);
@@ -175,7 +175,7 @@ public sealed class EthereumStage() : SystemStage<World, EthereumRules>(Ethereum
     {
         miner.FindBlock();
         _hasPaidForFailure |= miner.Tree.Head.Receipts.Any(receipt => receipt is { Succeeded: false, GasUsed: > 0 });
-        return _narrator.Mined(miner);
+        return _explanation.Mined(miner);
     }
 
     private string Forge(EthereumNode node)

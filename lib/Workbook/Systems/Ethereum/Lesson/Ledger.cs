@@ -2,7 +2,9 @@ using Workbook.Draw;
 
 namespace Workbook.Ethereum;
 
-/// <summary>Tells a scene by watching a few values. Each frame marks those that changed.</summary>
+/// <summary>
+/// Tells a scenario by watching a few values. Each frame marks those that changed.
+/// </summary>
 /// <param name="world">The run that gets the frames.</param>
 /// <param name="title">The title of each picture.</param>
 /// <param name="read">Reads the values, always in the same order.</param>

@@ -142,7 +142,7 @@ public sealed class EthereumNode : Process
             Take(mined, null);
 
             // Execution is deterministic, so a miner's own block passes the miner's own checks.
-            if (_hasAllRules) Believe(Tree.Head.Block == mined);
+            if (_hasAllRules) Assert(Tree.Head.Block == mined);
         }
         catch (EndlessProgramException)
         {
@@ -234,8 +234,8 @@ public sealed class EthereumNode : Process
         var computedRoot = State.Root;
         if (_hasAllRules)
         {
-            Believe(Tree.Head.Number > before.Number);
-            Believe(computedRoot == Tree.Head.Block.Header.StateRoot);
+            Assert(Tree.Head.Number > before.Number);
+            Assert(computedRoot == Tree.Head.Block.Header.StateRoot);
         }
 
         Became($"block {Tree.Head.Number}: {Short(computedRoot)}");
@@ -245,7 +245,7 @@ public sealed class EthereumNode : Process
             .SelectMany(block => block.Block.Transactions))
         {
             // Even a failed transaction uses up its nonce, so nobody can replay it.
-            if (_hasAllRules) Believe(State.NonceOf(transaction.Sender()!.Value) > transaction.Nonce);
+            if (_hasAllRules) Assert(State.NonceOf(transaction.Sender()!.Value) > transaction.Nonce);
             var at = _pool.FindIndex(pooled => pooled.Hash == transaction.Hash);
             if (at >= 0) _pool.RemoveAt(at);
         }

@@ -4,36 +4,36 @@ namespace Workbook.Ethereum;
 
 public sealed partial record EthereumRules
 {
-    /// <summary>Each rule, with a scene that goes wrong without it.</summary>
+    /// <summary>Each rule, with a scenario that goes wrong without it.</summary>
     public static RuleTable<EthereumRules> Table { get; } = new("Ethereum", isShrunk: false)
     {
         { nameof(AccountNonces), "white paper",
             "anyone can replay a signed payment again and again",
-            EthereumScenes.RepeatedPayment },
+            EthereumScenarios.RepeatedPayment },
         { nameof(ChainId), "EIP-155",
             "after a split, a payment on one chain is replayed on the other",
-            EthereumScenes.Split },
+            EthereumScenarios.Split },
         { nameof(ChargeGas), "white paper",
             "one endless loop freezes every node",
-            EthereumScenes.EndlessCall },
+            EthereumScenarios.EndlessCall },
         { nameof(PayFirst), "yellow paper, §6",
             "the nodes work for a sender who can't pay",
-            EthereumScenes.EmptyPurse },
+            EthereumScenarios.EmptyPurse },
         { nameof(RevertOnFailure), "L21",
             "a transfer stops halfway, and tokens vanish",
-            EthereumScenes.HalfTransfer },
+            EthereumScenarios.HalfTransfer },
         { nameof(CheckStateRoot), "white paper",
             "a miner invents a balance, and can prove it to a phone",
-            EthereumScenes.LyingMiner },
+            EthereumScenarios.LyingMiner },
         { "balance to 0 before the call", "L21",
             "a thief withdraws one deposit until the bank is empty (the DAO, 2016)",
-            EthereumScenes.Drain },
+            EthereumScenarios.Drain },
         { "draw after the bet", "L21",
             "a player sees the result before betting, and never loses",
-            EthereumScenes.Casino },
+            EthereumScenarios.Casino },
         { "commit before asking", "L21",
             "a thief copies a waiting request, and gets the name first",
-            EthereumScenes.FrontRunning },
+            EthereumScenarios.FrontRunning },
         { "uncles are paid for", "white paper", "large miners earn more for the same work", UncleRewards.Cost },
     };
 }

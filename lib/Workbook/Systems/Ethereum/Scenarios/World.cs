@@ -2,7 +2,7 @@ using Workbook.Draw;
 using Workbook.Parts;
 using Workbook.Parts.Keys;
 using Workbook.Sim;
-using static Workbook.Ethereum.EthereumGuarantees;
+using static Workbook.Ethereum.EthereumProperties;
 
 namespace Workbook.Ethereum;
 
@@ -271,9 +271,9 @@ public sealed class World : Cluster<World>
     /// Ends the faults, and checks that all honest nodes reach the same chain, that every payment
     /// that was once mined is in a block or a pool, and that no payment answered two requests.
     /// </summary>
-    public override World EndInPeace()
+    public override World Quiesce()
     {
-        base.EndInPeace();
+        base.Quiesce();
         if (Run.IsCutOff) return this;
 
         // Only a new block makes nodes compare their chains, and on a stage nobody mines unasked.

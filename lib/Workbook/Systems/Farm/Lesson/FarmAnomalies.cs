@@ -8,10 +8,10 @@ namespace Workbook.Farm;
 /// </summary>
 internal sealed class FarmAnomalies
 {
-    public static readonly Guarantee LostUpdate = new(
+    public static readonly Property LostUpdate = new(
         "No lost update", "Only one transaction may replace each version of an object.", "An update is lost");
 
-    public static readonly Guarantee WriteSkew = new(
+    public static readonly Property WriteSkew = new(
         "No write skew",
         "Two transactions never both miss each other's write.",
         "Each client misses the other's write");

@@ -12,9 +12,9 @@ internal static class FarmPictures
         Shows = message => message is not (StillHere or Lease or HardwareAck or WriteRecord { Record: Truncate }),
         Label = LabelOf,
         Mark = record => record.Event is OutcomeReported report ? report.Outcome : record.Text,
-        Narrates = record => record.Kind == TraceKind.Note
+        Describes = record => record.Kind == TraceKind.Note
             ? $"{record.Node} {record.Text}"
-            : Narrate(record.Message, record.Node, record.Peer),
+            : Describe(record.Message, record.Node, record.Peer),
         Colours =
         [
             ("lock", message => message is WriteRecord { Record: LockObjects } or LockReply),
@@ -25,7 +25,7 @@ internal static class FarmPictures
         ],
     };
 
-    private static string? Narrate(Message? message, NodeId from, NodeId to) => message switch
+    private static string? Describe(Message? message, NodeId from, NodeId to) => message switch
     {
         ReadObject read => $"{from} asks {to}'s network card for {read.Key}",
         ObjectRead => $"{to} reads {LabelOf(message)} from {from}'s memory",

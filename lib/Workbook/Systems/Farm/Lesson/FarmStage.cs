@@ -7,7 +7,7 @@ namespace Workbook.Farm;
 public sealed class FarmStage() : SystemStage<FarmCluster, FarmRules>(FarmRules.Table)
 {
     private readonly FarmAnomalies _anomalies = new();
-    private FarmNarrator _narrator = null!;
+    private FarmStageExplanation _explanation = null!;
 
     protected internal override string Invitation =>
         "Start transactions on C1 and C2 at once. Nobody locks while reading: can you slip a conflict through?";
@@ -37,7 +37,7 @@ public sealed class FarmStage() : SystemStage<FarmCluster, FarmRules>(FarmRules.
 
     protected internal override IEnumerable<Challenge> Challenges =>
     [
-        new("make a client read from a backup", () => _narrator.HasReadBackup)
+        new("make a client read from a backup", () => _explanation.HasReadBackup)
         {
             Hint = "Clients read only from primaries. Crash P1, start a transaction, and give cm time to notice.",
             Lesson = "The manager made the backup a primary. Every commit goes to all copies, so one survivor "
@@ -48,7 +48,7 @@ public sealed class FarmStage() : SystemStage<FarmCluster, FarmRules>(FarmRules.
                 1ms C1 x = x+1 — C1 will ask until somebody answers.
                 """,
         },
-        new("commit a transaction whose client has crashed", () => _narrator.HasCommittedOrphan)
+        new("commit a transaction whose client has crashed", () => _explanation.HasCommittedOrphan)
         {
             Hint = "Start a transaction. Pause while “keep” travels to the backup, crash the client, and wait.",
             Lesson = "A client writes to a backup only after all its locks and checks have succeeded. "
@@ -59,7 +59,7 @@ public sealed class FarmStage() : SystemStage<FarmCluster, FarmRules>(FarmRules.
                 0.28ms crash C1 — x is locked, and C1 will never say “commit”.
                 """,
         },
-        new("make two additions count as one", () => Broken?.Guarantee == FarmAnomalies.LostUpdate)
+        new("make two additions count as one", () => Broken?.Property == FarmAnomalies.LostUpdate)
         {
             Hint = "Add 1 on C1, and hold its “lock”. Add 1 on C2, wait until that is done, and release the message.",
             Lesson = "The lock was free again, so only the version could reveal that x had changed. "
@@ -72,11 +72,11 @@ public sealed class FarmStage() : SystemStage<FarmCluster, FarmRules>(FarmRules.
                 1.5ms release message 2 from C1 to P1 — x is 1 and unlocked. C1 still believes that it is 0.
                 """,
             Stopped = record => record is { Kind: TraceKind.Sent, Message: LockReply { IsLocked: false } }
-                && _narrator.Stored(record.Node) is { LockedBy: null }
+                && _explanation.Stored(record.Node) is { LockedBy: null }
                     ? $"{record.Node} refuses: the lock is free, but {record.Peer} read an older version."
                     : null,
         },
-        new("make two transactions overlook each other", () => Broken?.Guarantee == FarmAnomalies.WriteSkew)
+        new("make two transactions overlook each other", () => Broken?.Property == FarmAnomalies.WriteSkew)
         {
             Hint = "Let each write what the other only reads. While time stands still, press “y = x+1” and “x = y+1”.",
             Lesson = "This is write skew. The two lock different objects, so locks can't catch it. Real FaRM "
@@ -86,7 +86,7 @@ public sealed class FarmStage() : SystemStage<FarmCluster, FarmRules>(FarmRules.
                 0.1ms C1 y = x+1 — C1 will lock only y.
                 0.11ms C2 x = y+1 — C2 will lock only x. One after the other, they would write 1 and 2.
                 """,
-            Stopped = record => _narrator.FailedValidation(record),
+            Stopped = record => _explanation.FailedValidation(record),
         },
     ];
 
@@ -95,7 +95,7 @@ public sealed class FarmStage() : SystemStage<FarmCluster, FarmRules>(FarmRules.
     {
         var farm = new FarmCluster(seed: schedule, rules: rules, objects: ["x", "y"]);
         farm.Run.Network.Options = farm.Run.Network.Options with { Delay = Delay.Constant(40.Microseconds()) };
-        _narrator = new(farm);
+        _explanation = new(farm);
         return farm;
     }
 
@@ -106,7 +106,7 @@ public sealed class FarmStage() : SystemStage<FarmCluster, FarmRules>(FarmRules.
         if (process is not FarmMachine machine) return new("manager");
         if (machine.Objects.Count == 0)
         {
-            var seen = machine.IsWorking ? _narrator.Transactions.GetValueOrDefault(machine)?.Seen ?? [] : [];
+            var seen = machine.IsWorking ? _explanation.Transactions.GetValueOrDefault(machine)?.Seen ?? [] : [];
             var emphasis = machine.IsWorking ? Emphasis.Active : Emphasis.None;
             return new MachineLook("client", emphasis, Hue(machine.Self.Name))
                 .With("read", seen.Select(read => new Chip($"{read.Key} v{read.Value.Version}")));
@@ -118,15 +118,15 @@ public sealed class FarmStage() : SystemStage<FarmCluster, FarmRules>(FarmRules.
                    select new Chip($"{known.Changes[0].Value}", Hue(known.Transaction), IsTentative: true);
         return (machine.IsPrimaryOf(key) ? new MachineLook("primary", Emphasis.Leader) : new("backup"))
             .With(key, new Chip($"{stored.Value}", 0), $"v{stored.Version}")
-            .With("lock", stored.LockedBy is { } holder ? [new(FarmNarrator.Client(holder), Hue(holder))] : [])
+            .With("lock", stored.LockedBy is { } holder ? [new(FarmStageExplanation.Client(holder), Hue(holder))] : [])
             .With("keeps", kept);
     }
 
-    protected internal override string? Label(Message message) => _narrator.Label(message);
+    protected internal override string? Label(Message message) => _explanation.Label(message);
 
-    protected internal override string? Explain(TraceRecord record) => _narrator.Explain(record);
+    protected internal override string? Explain(TraceRecord record) => _explanation.Explain(record);
 
-    private static int Hue(string transaction) => FarmNarrator.Client(transaction) == "C1" ? 1 : 2;
+    private static int Hue(string transaction) => FarmStageExplanation.Client(transaction) == "C1" ? 1 : 2;
 
     private ClientOperation Button(NodeId client, string to, string from) =>
         new(client, $"{to} = {from}+1", machine => Assign((FarmMachine)machine, to, from));
@@ -136,10 +136,10 @@ public sealed class FarmStage() : SystemStage<FarmCluster, FarmRules>(FarmRules.
         if (machine.IsWorking) return "still busy";
         var isDone = await machine.Run(async transaction =>
         {
-            _narrator.Transactions[machine] = transaction;
+            _explanation.Transactions[machine] = transaction;
             await transaction.Write(to, await transaction.Read(from) + 1);
         });
-        if (isDone) _anomalies.Committed(_narrator.Transactions[machine], to);
+        if (isDone) _anomalies.Committed(_explanation.Transactions[machine], to);
         return isDone ? "done" : "aborted";
     }
 }

@@ -33,7 +33,7 @@ public static class FarmStories
     /// If x is 0, C1 sets y to 1. If y is 0, C2 sets x to 1. Both start together.
     /// </summary>
     /// <param name="rules">The precautions.</param>
-    public static SceneRun Skew(FarmRules? rules = null) => new FarmCluster(rules: rules).Play(farm =>
+    public static ScenarioRun Skew(FarmRules? rules = null) => new FarmCluster(rules: rules).Play(farm =>
     {
         farm.FromNow("C1", "P1", "P2", "C2").Do("C1", SetIfZero("x", "y")).Do("C2", SetIfZero("y", "x"));
         farm.RunFor(40.Microseconds()).Explain(record => (record.Kind, record.Message) switch
@@ -54,7 +54,7 @@ public static class FarmStories
 
     /// <summary>C1 adds 1 to x. C2 reads x before P1's busy CPU has installed the value.</summary>
     /// <param name="rules">The precautions.</param>
-    public static SceneRun EarlyRead(FarmRules? rules = null) => Locked(rules).Play(farm =>
+    public static ScenarioRun EarlyRead(FarmRules? rules = null) => Locked(rules).Play(farm =>
     {
         farm.FromNow("B1", "C1", "P1", "C2")["P1"].BeBusy(30.Microseconds());
         farm.RunFor(16.Microseconds()).Transact("C2", transaction => transaction.Read("x"));
@@ -71,7 +71,7 @@ public static class FarmStories
 
     /// <summary>C1's commit record never reaches P1. C1 and B1 crash, and C2 reads x.</summary>
     /// <param name="rules">The precautions.</param>
-    public static SceneRun LostCommit(FarmRules? rules = null) => Locked(rules).Play(farm =>
+    public static ScenarioRun LostCommit(FarmRules? rules = null) => Locked(rules).Play(farm =>
     {
         farm.RunFor(4.Microseconds()).Run.Network.Cut("C1", "P1");
         farm.RunFor(10.Microseconds()).Crash("C1").Crash("B1").RunFor(40.Milliseconds());

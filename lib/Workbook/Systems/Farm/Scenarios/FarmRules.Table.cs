@@ -5,43 +5,43 @@ namespace Workbook.Farm;
 
 public sealed partial record FarmRules
 {
-    /// <summary>Each rule, with a scene that goes wrong without it.</summary>
+    /// <summary>Each rule, with a scenario that goes wrong without it.</summary>
     public static RuleTable<FarmRules> Table { get; } = new("FaRM", staged: Staged)
     {
         { nameof(LockAtVersion), "§4",
             "two transactions change the same old value, and one update is lost",
-            FarmScenes.Quiet },
-        { nameof(ValidateReads), "§4, L14", "two transactions each miss the other's write", FarmScenes.Quiet },
+            FarmScenarios.Quiet },
+        { nameof(ValidateReads), "§4, L14", "two transactions each miss the other's write", FarmScenarios.Quiet },
         { nameof(ValidateSeesLocks), "L14",
             "a transaction relies on a value that is just being replaced",
-            FarmScenes.Quiet },
+            FarmScenarios.Quiet },
         { nameof(ValidateAfterLocking), "§4",
             "two rivals both pass validation before either has locked",
-            FarmScenes.Quiet },
+            FarmScenarios.Quiet },
         { nameof(RereadLocked), "2014",
             "a client reads the old value after the writer was told “done”",
-            FarmScenes.Quiet },
+            FarmScenarios.Quiet },
         { nameof(BackupsFirst), "§4",
             "a value that a client has read is lost with the primary",
-            FarmScenes.WithoutBackup },
+            FarmScenarios.WithoutBackup },
         { nameof(AwaitCommitPrimary), "§4",
             "recovery aborts a transaction that was reported as committed",
-            FarmScenes.WithoutPrimary },
-        { nameof(ApplyNewerOnly), "§5.4", "a late log record brings back an old value", FarmScenes.Loss },
-        { nameof(DrainLogs), "§5.3", "recovery overlooks a commit record, and a write is lost", FarmScenes.Busy },
-        { nameof(BlockRecovering), "§5.3", "a new primary serves old values", FarmScenes.Loss },
+            FarmScenarios.WithoutPrimary },
+        { nameof(ApplyNewerOnly), "§5.4", "a late log record brings back an old value", FarmScenarios.Loss },
+        { nameof(DrainLogs), "§5.3", "recovery overlooks a commit record, and a write is lost", FarmScenarios.Busy },
+        { nameof(BlockRecovering), "§5.3", "a new primary serves old values", FarmScenarios.Loss },
         { nameof(RememberTruncated), "§5.3",
             "recovery undoes half of a committed transaction",
-            FarmScenes.PuttingAway },
+            FarmScenarios.PuttingAway },
         { nameof(PreciseMembership), "§5.2",
             "a client reads old values from an expelled primary",
-            FarmScenes.Expelled, 100 },
-        new Cure(nameof(AwaitCommitPrimary), "C1 reports nothing until a primary has the record")
+            FarmScenarios.Expelled, 100 },
+        new RuleExplanation(nameof(AwaitCommitPrimary), "C1 reports nothing until a primary has the record")
         {
             When = record => record.Event is OutcomeReported,
         },
-        new Cure(nameof(RereadLocked), "C2 reads again until the lock is gone"),
-        new Cure(nameof(ValidateAfterLocking), "both lock first, so at least one sees its rival's lock")
+        new RuleExplanation(nameof(RereadLocked), "C2 reads again until the lock is gone"),
+        new RuleExplanation(nameof(ValidateAfterLocking), "both lock first, so at least one sees its rival's lock")
         {
             When = record => record.Event is ValidatedBeforeLocking,
         },

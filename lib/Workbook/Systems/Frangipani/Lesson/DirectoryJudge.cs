@@ -1,5 +1,5 @@
 using Workbook.Sim;
-using static Workbook.Frangipani.FrangipaniGuarantees;
+using static Workbook.Frangipani.FrangipaniProperties;
 
 namespace Workbook.Frangipani;
 
@@ -86,7 +86,7 @@ internal sealed class DirectoryJudge(FrangipaniCluster cluster, TimeSpan margin)
     /// <summary>A workstation has finished the replay of a log.</summary>
     public void Replayed() => CheckDisk(Recovery, "The replay of an old log");
 
-    private void CheckDisk(Guarantee property, string cause)
+    private void CheckDisk(Property property, string cause)
     {
         if (!cluster.Run["petal"].IsUp || HasFile(cluster.Disk[Shared]!) == HasFile(NewestSaved)) return;
         var harm = HasFile(NewestSaved) ? "deleted the new" : "brought back the deleted";

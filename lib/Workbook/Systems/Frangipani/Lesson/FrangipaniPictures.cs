@@ -12,9 +12,9 @@ internal static class FrangipaniPictures
         Title = "Frangipani",
         Shows = message => message is not (Renew or Renewed or OpenTable or Leased),
         Label = LabelOf,
-        Narrates = record => record.Kind == TraceKind.Note
+        Describes = record => record.Kind == TraceKind.Note
             ? $"{(record.Node == "locks" ? "The lock server" : record.Node.Name)} {record.Text}"
-            : Narrate(record.Message, record.Node, record.Peer),
+            : Describe(record.Message, record.Node, record.Peer),
         Colours =
         [
             ("request and grant", message => message is Acquire or Granted),
@@ -23,7 +23,7 @@ internal static class FrangipaniPictures
         ],
     };
 
-    private static string? Narrate(Message? message, NodeId from, NodeId to) => message switch
+    private static string? Describe(Message? message, NodeId from, NodeId to) => message switch
     {
         Acquire acquire => $"{from} requests the lock on {Inode.NameOf(acquire.Lock)}",
         Granted => $"{to} is granted the lock",

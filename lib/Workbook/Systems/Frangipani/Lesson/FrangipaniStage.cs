@@ -1,7 +1,7 @@
 using Workbook.Parts;
 using Workbook.Sim;
 using static Workbook.Frangipani.DirectoryJudge;
-using static Workbook.Frangipani.FrangipaniGuarantees;
+using static Workbook.Frangipani.FrangipaniProperties;
 
 namespace Workbook.Frangipani;
 
@@ -13,7 +13,7 @@ public sealed class FrangipaniStage() : SystemStage<FrangipaniCluster, Frangipan
     private static readonly FrangipaniOptions Options = new() { Retry = 12.Seconds(), Often = 100.Milliseconds() };
 
     private DirectoryJudge _judge = null!;
-    private FrangipaniNarrator _narrator = null!;
+    private FrangipaniStageExplanation _explanation = null!;
 
     protected internal override string Invitation =>
         "Create a file on one workstation, and list the directory on the other. Then crash the one that has the lock.";
@@ -75,7 +75,7 @@ public sealed class FrangipaniStage() : SystemStage<FrangipaniCluster, Frangipan
                 1035ms crash ws1 — The log is on the disk, but the new directory is not.
                 """,
         },
-        new("let a late write undo a newer change", () => Broken?.Guarantee == Durability && _judge.IsWriteLate)
+        new("let a late write undo a newer change", () => Broken?.Property == Durability && _judge.IsWriteLate)
         {
             Hint = "Press “list” on ws2. Hold ws1's write of the directory, and crash ws1. "
                 + "After the recovery, delete f on ws2, make ws2 save that, and release the write.",
@@ -93,7 +93,7 @@ public sealed class FrangipaniStage() : SystemStage<FrangipaniCluster, Frangipan
                 38000ms release message 4 from ws1 to petal — Does the disk notice that this write is old?
                 """,
         },
-        new("make a dead workstation's log delete a new file", () => Broken?.Guarantee == Recovery)
+        new("make a dead workstation's log delete a new file", () => Broken?.Property == Recovery)
         {
             Hint = "ws1 has created and deleted f. Create f on ws2. List on ws1, so that ws2 saves it. Crash ws1.",
             Lesson = "This is the lecture's question. A log also holds changes that reached the disk long ago. So real "
@@ -105,7 +105,7 @@ public sealed class FrangipaniStage() : SystemStage<FrangipaniCluster, Frangipan
                 2000ms ws1 list — Make ws2 save the new f.
                 3000ms crash ws1 — The last entry in ws1's log still says that f is gone.
                 """,
-            Stopped = record => Without == "" ? _narrator.SkippedEntry(record) : null,
+            Stopped = record => Without == "" ? _explanation.SkippedEntry(record) : null,
         },
     ];
 
@@ -114,7 +114,7 @@ public sealed class FrangipaniStage() : SystemStage<FrangipaniCluster, Frangipan
         var network = new NetworkOptions { Delay = Delay.Constant(10.Milliseconds()) };
         var fs = new FrangipaniCluster(2, schedule, rules, Options, network);
         _judge = new DirectoryJudge(fs, Options.Margin);
-        _narrator = new FrangipaniNarrator(fs, _judge);
+        _explanation = new FrangipaniStageExplanation(fs, _judge);
         return fs.RunFor(100.Milliseconds());
     }
 
@@ -123,7 +123,7 @@ public sealed class FrangipaniStage() : SystemStage<FrangipaniCluster, Frangipan
         Workstation { IsLost: true } => new("lost its lease", Emphasis.Alarm),
         Workstation workstation => LookOfWorkstation(workstation),
         LockServer server => LookOfLocks(server),
-        _ => _narrator.Logs.Aggregate(
+        _ => _explanation.Logs.Aggregate(
             new MachineLook("shared disk").With("directory", ChipOf(Cluster.Disk[Shared]!)),
             (look, log) => look.With($"{log.Key}'s log", Versions(Cluster.Disk.Log(log.Value)).Select(ChipOf))),
     };
@@ -153,7 +153,7 @@ public sealed class FrangipaniStage() : SystemStage<FrangipaniCluster, Frangipan
 
     protected internal override string? Explain(TraceRecord record)
     {
-        var sentence = _narrator.Explain(record);
+        var sentence = _explanation.Explain(record);
         Broken ??= _judge.Undone;
         return sentence;
     }

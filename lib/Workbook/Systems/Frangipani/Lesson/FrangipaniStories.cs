@@ -31,7 +31,7 @@ public static class FrangipaniStories
     }
 
     /// <summary>The run of <see cref="TheQuestion"/>, with captions.</summary>
-    internal static SceneRun OldLog(FrangipaniRules? rules) => Replayed(rules).Play(fs =>
+    internal static ScenarioRun OldLog(FrangipaniRules? rules) => Replayed(rules).Play(fs =>
     {
         var order = fs.Run.Trace.Records.First(record => record.Message is Recover);
         fs.Run.View = fs.Run.View with { IsFatal = record => record.Message is WriteBlock };
@@ -46,7 +46,7 @@ public static class FrangipaniStories
             _ => null,
         });
         if (fs.Disk[FrangipaniCluster.A]!.Names!.Count == 0)
-            fs.Run.Judge(FrangipaniGuarantees.Recovery, "ws2's f is gone");
+            fs.Run.Judge(FrangipaniProperties.Recovery, "ws2's f is gone");
     });
 
     /// <summary>Shows what each machine holds while a directory passes from ws1 to ws2.</summary>
@@ -68,7 +68,7 @@ public static class FrangipaniStories
 
     /// <summary>ws1 moves cat from photos to trash, while ws2 looks for it in both.</summary>
     /// <param name="rules">The precautions.</param>
-    public static SceneRun Move(FrangipaniRules? rules = null) =>
+    public static ScenarioRun Move(FrangipaniRules? rules = null) =>
         new FrangipaniCluster(2, rules: rules, network: Even).Play(fs =>
         {
             fs.Create("photos/cat", "ws1").Sync("ws1").List("trash", "ws2");
@@ -84,12 +84,12 @@ public static class FrangipaniStories
                 _ => null,
             });
             var seen = fs.List("photos", "ws2") + fs.RunFor(1.Milliseconds()).List("trash", "ws2");
-            fs.Run.Judge(seen.Length == 0 ? FrangipaniGuarantees.Nowhere("cat") : null);
+            fs.Run.Judge(seen.Length == 0 ? FrangipaniProperties.Nowhere("cat") : null);
         });
 
     /// <summary>ws1 creates cat, and crashes after its first write to Petal.</summary>
     /// <param name="rules">The precautions.</param>
-    public static SceneRun HalfSaved(FrangipaniRules? rules = null) =>
+    public static ScenarioRun HalfSaved(FrangipaniRules? rules = null) =>
         new FrangipaniCluster(2, rules: rules, network: Even).Play(fs =>
         {
             fs.Create("photos/cat", "ws1").RunFor(1.Milliseconds()).FromNow("ws1", "petal", "ws2", "locks");
@@ -105,7 +105,7 @@ public static class FrangipaniStories
             fs.Do("ws1", ws1 => ws1.Sync()).RunFor(0.75.Milliseconds()).Crash("ws1").RunFor(35.Seconds());
             fs.Run.View = fs.Run.View with { IsFatal = record => record.Message is LogRead };
             var file = fs.Disk[fs.Disk[FrangipaniCluster.A]!.Names!["cat"]];
-            fs.Run.Judge(file is null ? FrangipaniGuarantees.Dangling("cat") : null);
+            fs.Run.Judge(file is null ? FrangipaniProperties.Dangling("cat") : null);
         });
 
     /// <summary>

@@ -5,33 +5,33 @@ namespace Workbook.Frangipani;
 
 public sealed partial record FrangipaniRules
 {
-    /// <summary>Each rule, with a scene that goes wrong without it.</summary>
+    /// <summary>Each rule, with a scenario that goes wrong without it.</summary>
     public static RuleTable<FrangipaniRules> Table { get; } = new("Frangipani", staged: Staged)
     {
         { nameof(FlushBeforeRelease), "§5",
             "the next reader gets the old contents from Petal",
-            FrangipaniScenes.Sharing },
+            FrangipaniScenarios.Sharing },
         { nameof(DropCacheOnRelease), "§5",
             "a workstation reads a stale copy from its own cache",
-            FrangipaniScenes.Sharing },
+            FrangipaniScenarios.Sharing },
         { nameof(KeepLocksUntilDone), "L12",
             "a file that is being moved is in neither directory",
-            FrangipaniScenes.Moves },
+            FrangipaniScenarios.Moves },
         { nameof(LockInOrder), "§5",
             "two moves in opposite directions wait for each other forever",
-            FrangipaniScenes.Moves },
+            FrangipaniScenarios.Moves },
         { nameof(LogBeforeMetadata), "§4",
             "a crash leaves a name that leads to no file",
-            FrangipaniScenes.Crashes, 20 },
-        { nameof(ReplayOnlyNewer), "§4", "replaying an old log undoes newer changes", FrangipaniScenes.Crashes },
+            FrangipaniScenarios.Crashes, 20 },
+        { nameof(ReplayOnlyNewer), "§4", "replaying an old log undoes newer changes", FrangipaniScenarios.Crashes },
         { nameof(ReplayBeforeRelease), "§4, §6",
             "other workstations use a directory that recovery has not repaired yet",
-            FrangipaniScenes.Crashes },
+            FrangipaniScenarios.Crashes },
         { nameof(StopWritingEarly), "§6",
             "a delayed write overwrites the next lock holder's changes",
-            FrangipaniScenes.CutOff, 1000 },
-        new Cure(nameof(ReplayOnlyNewer), "recovery skips this record, because the disk is newer"),
-        new Cure(nameof(StopWritingEarly), "a workstation sends no write so late in its lease")
+            FrangipaniScenarios.CutOff, 1000 },
+        new RuleExplanation(nameof(ReplayOnlyNewer), "recovery skips this record, because the disk is newer"),
+        new RuleExplanation(nameof(StopWritingEarly), "a workstation sends no write so late in its lease")
         {
             When = record => record.Event is LateWriteSent,
         },

@@ -46,7 +46,7 @@ internal sealed class FrangipaniWorkload(FrangipaniCluster fs)
         var rival = fs.Workstations.Select(name => fs.Run[name].Process).OfType<Workstation>().FirstOrDefault(
             other => other != machine && (mode, LockOf(other)) is (LockMode.Write, not null) or (_, LockMode.Write));
         return rival is null ? null : new(
-            FrangipaniGuarantees.Exclusion,
+            FrangipaniProperties.Exclusion,
             $"{machine.Self} and {rival.Self} both have the lock on {Inode.NameOf(directory)}.");
 
         LockMode? LockOf(Workstation holder) => fs.Programs.IsGone(holder) ? null : holder.Peek(directory).Lock;
@@ -55,8 +55,8 @@ internal sealed class FrangipaniWorkload(FrangipaniCluster fs)
     private async Task LookForBall(Workstation machine)
     {
         var places = await machine.CountIn(A, B, Ball);
-        if (places == 0) fs.Run.Break(FrangipaniGuarantees.Nowhere(Ball));
-        if (places == 2) fs.Run.Break(new(FrangipaniGuarantees.Atomicity, $"{Ball} is in both directories."));
+        if (places == 0) fs.Run.Break(FrangipaniProperties.Nowhere(Ball));
+        if (places == 2) fs.Run.Break(new(FrangipaniProperties.Atomicity, $"{Ball} is in both directories."));
     }
 
     private static ClientOperation Operation(NodeId workstation, string name, Func<Workstation, Task> program) =>

@@ -15,7 +15,7 @@ internal sealed class GfsPictures(Simulation run)
         Title = "A Google file system",
         Shows = message => message is not (HeartBeat or HeartBeatReply),
         Label = LabelOf,
-        Narrates = record => Action(record.Message, record.Peer) is { } action
+        Describes = record => Action(record.Message, record.Peer) is { } action
             ? $"{(record.Node == GfsCluster.Master ? "the " : "")}{record.Node} {action}"
             : null,
         Colours =

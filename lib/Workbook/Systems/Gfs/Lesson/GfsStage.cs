@@ -22,7 +22,7 @@ public sealed class GfsStage() : SystemStage<GfsCluster, GfsRules>(GfsRules.Tabl
         CacheFor = 1.Hours(),
     };
 
-    private GfsNarrator _narrator = null!;
+    private GfsStageExplanation _explanation = null!;
     private int _records;
     private bool _hasAppendedAlone;
     private bool _hasReadStale;
@@ -81,7 +81,7 @@ public sealed class GfsStage() : SystemStage<GfsCluster, GfsRules>(GfsRules.Tabl
                 1200ms c2 read — c2 still remembers s3.
                 """,
         },
-        new("make the master replace a failed primary", () => _narrator.HasFailedOver)
+        new("make the master replace a failed primary", () => _explanation.HasFailedOver)
         {
             Hint = "Press “append”, and crash the server that becomes the primary. The repair takes half a minute.",
             Lesson = "The master can't tell a dead primary from one that is cut off and still at work. So it waits "
@@ -92,7 +92,7 @@ public sealed class GfsStage() : SystemStage<GfsCluster, GfsRules>(GfsRules.Tabl
                 65ms crash s1 — s1 has the lease. How soon can another server get it?
                 """,
         },
-        new("make c2 miss a record even with “open and read”", () => Broken?.Guarantee == GfsGuarantee.AtLeastOnce)
+        new("make c2 miss a record even with “open and read”", () => Broken?.Property == GfsProperties.AtLeastOnce)
         {
             Hint = "Crash s3, and wait until the master drops it from its list. Append. "
                 + "Then restart s3, and press “open and read”.",
@@ -105,7 +105,7 @@ public sealed class GfsStage() : SystemStage<GfsCluster, GfsRules>(GfsRules.Tabl
                 2700ms restart s3 — s3 comes back without it.
                 2800ms c2 open and read — Can the master tell?
                 """,
-            Stopped = record => _narrator.StaleReport(record),
+            Stopped = record => _explanation.StaleReport(record),
         },
     ];
 
@@ -114,7 +114,7 @@ public sealed class GfsStage() : SystemStage<GfsCluster, GfsRules>(GfsRules.Tabl
     {
         var network = new NetworkOptions { Delay = Delay.Constant(10.Milliseconds()) };
         var cluster = new GfsCluster(chunkservers: 3, clients: 2, schedule, rules, Options, network);
-        _narrator = new GfsNarrator(cluster, rules, Once);
+        _explanation = new GfsStageExplanation(cluster, rules, Once);
         cluster.Append(Log, "a", "c2");
         cluster.Records(Log, "c2");
         return cluster.RunFor(Options.LongestLease + Options.HeartBeatEvery);
@@ -133,7 +133,7 @@ public sealed class GfsStage() : SystemStage<GfsCluster, GfsRules>(GfsRules.Tabl
 
     protected internal override string? Label(Message message) => message switch
     {
-        FindLeaseHolder or FindLocation when _narrator.IsRepeated(message) => "",
+        FindLeaseHolder or FindLocation when _explanation.IsRepeated(message) => "",
         FindLeaseHolder => "who is primary?",
         FindLocation ask => ask.Index == 0 ? "where is the chunk?" : "more chunks?",
         ChunkLocation { Primary: { } primary } => $"{primary} is primary",
@@ -154,7 +154,7 @@ public sealed class GfsStage() : SystemStage<GfsCluster, GfsRules>(GfsRules.Tabl
         _ => "",
     };
 
-    protected internal override string? Explain(TraceRecord record) => _narrator.Explain(record);
+    protected internal override string? Explain(TraceRecord record) => _explanation.Explain(record);
 
     private static IEnumerable<Chip> Chips(byte[] chunk) =>
         from piece in ChunkSketch.Pieces(chunk)
@@ -183,7 +183,7 @@ public sealed class GfsStage() : SystemStage<GfsCluster, GfsRules>(GfsRules.Tabl
     private async Task<string> Read(GfsClient client, bool open)
     {
         client.Nearest = new NodeId("s3");
-        var acknowledged = Cluster.Guarantee.Acknowledged(Log).ToList();
+        var acknowledged = Cluster.Property.Acknowledged(Log).ToList();
         if (await client.Records(Log, open: open) is not ({ } records, _)) return "failed";
         _hasReadStale |= !open && acknowledged.Except(records).Any();
         return string.Join(' ', records.Select(record => record.Text));

@@ -86,13 +86,13 @@ public static class GfsStories
         ];
         return Table.Of($"How many of {runs} runs lose a record?", fences, ("fences", fence => fence.Name),
             ("runs",
-                fence => Explore.Seeds(runs, seed => GfsScenes.WithoutMaster(seed, fence.Rules)).Violations.Count));
+                fence => Explore.Seeds(runs, seed => GfsScenarios.WithoutMaster(seed, fence.Rules)).Violations.Count));
     }
 
     /// <summary>c1 appends a record, s3 loses power and reboots, and c2 reads from s3.</summary>
     /// <param name="seed">Decides the delays, and which unflushed bytes survive the crash.</param>
     /// <param name="rules">The precautions.</param>
-    public static SceneRun PowerCut(Schedule seed, GfsRules? rules = null) =>
+    public static ScenarioRun PowerCut(Schedule seed, GfsRules? rules = null) =>
         new GfsCluster(chunkservers: 3, seed: seed, rules: rules).Play(gfs =>
         {
             gfs.Append("/log", "old");

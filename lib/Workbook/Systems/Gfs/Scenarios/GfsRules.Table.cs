@@ -5,46 +5,47 @@ namespace Workbook.Gfs;
 
 public sealed partial record GfsRules
 {
-    /// <summary>Each rule, with a scene that goes wrong without it.</summary>
+    /// <summary>Each rule, with a scenario that goes wrong without it.</summary>
     public static RuleTable<GfsRules> Table { get; } = new("GFS", staged: GfsStories.Of)
     {
         { nameof(WaitForAllReplicas), "§3.1",
             "a reader at another replica misses an acknowledged record",
-            GfsScenes.Chaos },
+            GfsScenarios.Chaos },
         { nameof(FollowSerialOrder), "§3.1",
             "two successful writes leave the replicas different",
-            GfsScenes.TwoWriters },
-        { nameof(NewVersionPerLease), "§4.5", "a replica that missed appends passes for up to date", GfsScenes.Chaos },
+            GfsScenarios.TwoWriters },
+        { nameof(NewVersionPerLease), "§4.5", "a replica that missed appends passes for up to date",
+            GfsScenarios.Chaos },
         { nameof(CompleteVersionRound), "ours",
             "a server that was left out still gets the new version, and passes for up to date",
-            GfsScenes.Chaos },
+            GfsScenarios.Chaos },
         { nameof(LogVersionFirst), "L3",
             "the master reuses a version number, so a stale replica looks current",
-            GfsScenes.Chaos, 100 },
+            GfsScenarios.Chaos, 100 },
         { nameof(OrdersCarryVersion), "ours",
             "a late order from the old primary overwrites a newer record",
-            GfsScenes.LateMessages, 100 },
+            GfsScenarios.LateMessages, 100 },
         { nameof(OutwaitOldLease), "§3.1",
             "two primaries write at the same offset (if orders carry no version)",
-            GfsScenes.TwoPrimaries },
+            GfsScenarios.TwoPrimaries },
         { nameof(QuietWhileCloning), "L3",
             "a new replica misses the records that were appended during the copy",
-            GfsScenes.Chaos },
-        { nameof(FlushBeforeReply), "ours", "a power cut wipes out an acknowledged record", GfsScenes.Reboots },
-        { nameof(VerifyChecksums), "§5.2", "damaged bytes reach the reader", GfsScenes.FlippedBits },
-        { nameof(ForgetLocations), "§2.7.1", "a client keeps reading a stale replica forever", GfsScenes.OldCopy },
-        { nameof(FilterRecords), "§2.7.2", "a record that was sent again is counted twice", GfsScenes.Chaos },
-        new Cure(nameof(FilterRecords), "the reader skips an id that it has already seen"),
-        new Cure(nameof(ForgetLocations), "the client asks the master again, and gets a current replica"),
-        new Cure(nameof(LogVersionFirst), "the master logs each version first, and never reuses one")
+            GfsScenarios.Chaos },
+        { nameof(FlushBeforeReply), "ours", "a power cut wipes out an acknowledged record", GfsScenarios.Reboots },
+        { nameof(VerifyChecksums), "§5.2", "damaged bytes reach the reader", GfsScenarios.FlippedBits },
+        { nameof(ForgetLocations), "§2.7.1", "a client keeps reading a stale replica forever", GfsScenarios.OldCopy },
+        { nameof(FilterRecords), "§2.7.2", "a record that was sent again is counted twice", GfsScenarios.Chaos },
+        new RuleExplanation(nameof(FilterRecords), "the reader skips an id that it has already seen"),
+        new RuleExplanation(nameof(ForgetLocations), "the client asks the master again, and gets a current replica"),
+        new RuleExplanation(nameof(LogVersionFirst), "the master logs each version first, and never reuses one")
         {
             When = record => record is { Kind: TraceKind.Sent, Message: RaiseVersion },
         },
-        new Cure(nameof(NewVersionPerLease), "the others get a new version, which exposes the stale one")
+        new RuleExplanation(nameof(NewVersionPerLease), "the others get a new version, which exposes the stale one")
         {
             When = record => record.Message is GrantLease,
         },
-        new Cure(nameof(OrdersCarryVersion), "the server refuses an order with an old version")
+        new RuleExplanation(nameof(OrdersCarryVersion), "the server refuses an order with an old version")
         {
             When = record => record.Message is Apply,
         },

@@ -4,7 +4,7 @@ using Workbook.Sim;
 namespace Workbook.Gfs;
 
 /// <summary>
-/// The operations that clients can be asked to do. <see cref="GfsGuarantee"/> judges their records,
+/// The operations that clients can be asked to do. <see cref="GfsProperties"/> judges their records,
 /// and the operations check everything else themselves.
 /// </summary>
 internal sealed class GfsWorkload(GfsCluster gfs)
@@ -25,7 +25,7 @@ internal sealed class GfsWorkload(GfsCluster gfs)
             refused ??= (await client.Records(Log)).Why;
         }
 
-        if (refused is not null) gfs.Run.Break(new(Guarantee.Answered, $"All is mended, and yet: {refused.Why}"));
+        if (refused is not null) gfs.Run.Break(new(Property.Answered, $"All is mended, and yet: {refused.Why}"));
         return "done";
     });
 
@@ -64,7 +64,7 @@ internal sealed class GfsWorkload(GfsCluster gfs)
         if (await client.Ask(new Snapshot(Log, snapshot)) is Refused refused) return refused.Why;
         await client.Append(Log, text);
         if ((await client.Records(snapshot)).Records?.Any(record => record.Text == text) == true)
-            gfs.Run.Break(new(GfsGuarantee.Frozen, $"{client.Self} finds the later record “{text}” in {snapshot}."));
+            gfs.Run.Break(new(GfsProperties.Frozen, $"{client.Self} finds the later record “{text}” in {snapshot}."));
         return Answer(await client.Ask(new Delete(snapshot)));
     }
 
@@ -77,7 +77,8 @@ internal sealed class GfsWorkload(GfsCluster gfs)
         client.Open(Data);
         var reply = await client.Read(Data, 0, offset + 2 * RegionSize);
         if (reply is ChunkData read && !read.Bytes.Skip(offset).Take(RegionSize).SequenceEqual(bytes))
-            gfs.Run.Break(new(GfsGuarantee.Defined, $"{client.Self} misses its own write at byte {offset} of {Data}."));
+            gfs.Run.Break(
+                new(GfsProperties.Defined, $"{client.Self} misses its own write at byte {offset} of {Data}."));
         return Answer(reply);
     }
 

@@ -68,7 +68,7 @@ internal sealed class AppendedLetters
         if (missed < 0) return answer;
         var harm = $"{client.Self} reads {answer}, "
             + $"although the write of {_done[missed]} was done before {client.Self} asked.";
-        if (missed < doneBefore) Missed ??= new(Guarantee.Linearizability, harm);
+        if (missed < doneBefore) Missed ??= new(Property.Linearizability, harm);
         else IsOvertaken = true;
         return answer;
     }

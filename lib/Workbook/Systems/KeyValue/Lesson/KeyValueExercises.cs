@@ -94,7 +94,7 @@ public static class KeyValueExercises
 
     private static (IReadOnlyList<KeyValueRequest> Log, IReadOnlyDictionary<string, string> Data) LogAndData(ulong seed)
     {
-        var store = KeyValueScenes.AppendsInOneLog(seed);
+        var store = KeyValueScenarios.AppendsInOneLog(seed);
         var server = store.Leader!;
         var entries = server.Log.Entries.Take((int)server.LastApplied).Where(entry => entry.Kind == EntryKind.Command);
         return (

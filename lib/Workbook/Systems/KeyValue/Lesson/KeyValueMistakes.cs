@@ -7,7 +7,7 @@ using Workbook.Sim;
 namespace Workbook.KeyValue;
 
 /// <summary>
-/// The store's mistakes, each staged by hand in a few messages. Every scene begins with three
+/// The store's mistakes, each staged by hand in a few messages. Every scenario begins with three
 /// servers, s1 as the leader, and x = “old”.
 /// </summary>
 public static class KeyValueMistakes
@@ -15,9 +15,9 @@ public static class KeyValueMistakes
     private static readonly TimeSpan Pause = 5.Milliseconds(), Retry = 100.Milliseconds();
 
     /// <summary>Tells what goes wrong without a rule; null for an unknown name.</summary>
-    internal static Story? Tell(string rule) => Scene(rule, isOn: false)?.Story(Scene(rule, isOn: true));
+    internal static Story? Tell(string rule) => Scenario(rule, isOn: false)?.Story(Scenario(rule, isOn: true));
 
-    internal static SceneRun? Scene(string rule, bool isOn)
+    internal static ScenarioRun? Scenario(string rule, bool isOn)
     {
         var rules = (isOn ? null : RuleTable<KeyValueRules>.Without(rule)) ?? KeyValueRules.All;
         var raft = (isOn ? null : RuleTable<RaftRules>.Without(rule)) ?? RaftRules.All;
@@ -39,7 +39,7 @@ public static class KeyValueMistakes
     }
 
     /// <summary>s1 takes a put while it is cut off, and crashes. Then c2 reads.</summary>
-    private static SceneRun EarlyReply(KeyValueRules rules) => Play(Options(rules), store =>
+    private static ScenarioRun EarlyReply(KeyValueRules rules) => Play(Options(rules), store =>
     {
         store.Explain(record => record is { Kind: TraceKind.Delivered, Message: Put }
             ? "c1 asks s1 to set x to “new”. s1 adds the put to its log, but cannot copy it."
@@ -49,7 +49,7 @@ public static class KeyValueMistakes
     });
 
     /// <summary>Two leaders give the same index to the puts of two clients.</summary>
-    private static SceneRun TakenIndex(KeyValueRules rules) => Play(Options(rules), store =>
+    private static ScenarioRun TakenIndex(KeyValueRules rules) => Play(Options(rules), store =>
     {
         store.Explain(record => (record.Kind, record.Node.Name, record.Message) switch
         {
@@ -68,7 +68,7 @@ public static class KeyValueMistakes
     /// <summary>The reply to c1's append is lost, so c1 sends the append again.</summary>
     /// <param name="rules">The store's rules.</param>
     /// <param name="reboots">Whether all servers restart from snapshots in between.</param>
-    public static SceneRun RepeatedAppend(KeyValueRules rules, bool reboots = false) =>
+    public static ScenarioRun RepeatedAppend(KeyValueRules rules, bool reboots = false) =>
         Play(Options(rules) with { MaxRaftState = reboots ? 1 : null }, store =>
         {
             LoseReply(store, client => client.Append("x", "!"));
@@ -82,11 +82,11 @@ public static class KeyValueMistakes
         });
 
     /// <summary>The reply to c1's get is lost, so c1 asks again.</summary>
-    private static SceneRun RepeatedGet(KeyValueRules rules) =>
+    private static ScenarioRun RepeatedGet(KeyValueRules rules) =>
         Play(Options(rules), store => LoseReply(store, client => client.Get("x")).RunFor(Retry));
 
     /// <summary>c1 repeats an append that s1 has logged, but could not commit yet.</summary>
-    private static SceneRun TwiceInLog(KeyValueRules rules) => Play(Options(rules), store =>
+    private static ScenarioRun TwiceInLog(KeyValueRules rules) => Play(Options(rules), store =>
     {
         store.Explain(record => record is { Kind: TraceKind.Delivered, Message: AppendEntries { Entries.Count: 2 } }
             ? "The network has healed. s1's log holds the append twice, and both entries get committed."
@@ -96,7 +96,7 @@ public static class KeyValueMistakes
     });
 
     /// <summary>s1 commits a put and crashes before the followers learn of the commit.</summary>
-    private static SceneRun UninformedLeader(RaftRules rules) =>
+    private static ScenarioRun UninformedLeader(RaftRules rules) =>
         Play(Options(new(), rules) with { Reads = ReadMode.ReadIndex }, store =>
         {
             store.Explain(record => record is { Kind: TraceKind.Delivered, Node.Name: "c1" }
@@ -106,7 +106,7 @@ public static class KeyValueMistakes
         });
 
     /// <summary>s1 is cut off with c1. s2 takes over, c2 writes there, and then c1 reads.</summary>
-    private static SceneRun StaleRead(ReadMode reads, KeyValueRules rules, RaftRules raftRules, double slow = 0)
+    private static ScenarioRun StaleRead(ReadMode reads, KeyValueRules rules, RaftRules raftRules, double slow = 0)
     {
         var options = Options(rules, raftRules) with { Reads = reads, RetryAfter = 2 * Pause };
         return Play(options, store =>
@@ -115,14 +115,14 @@ public static class KeyValueMistakes
             store.Partition("s1", "c1").RunFor(Pause);
             if (raftRules.DenyVotesWhileLeaderIsHeard) store.RunFor(options.Raft.ElectionTimeoutMin);
             ElectS2(store);
-            var belief = reads != ReadMode.Lease || !store.Raft["s1"].HasLease ? "s1 does not hear of it."
+            var assertion = reads != ReadMode.Lease || !store.Raft["s1"].HasLease ? "s1 does not hear of it."
                 : slow > 0 ? "By s1's slow clock, s1's lease is still running."
                 : "s3 has voted at once, although s1's lease is still running.";
             store.Explain(record => (record.Kind, record.Node.Name, record.Message) switch
             {
                 (TraceKind.Delivered, "c2", _) => "c2 sets x to “new”. s2 commits the put, and answers “done”.",
                 (TraceKind.Delivered, "s1", Get) => "c1 asks s1 for x. s1 still believes that it leads.",
-                _ => Caption(record, belief),
+                _ => Caption(record, assertion),
             });
             store.Put("x", "new", "c2").Do("c1", client => client.Get("x")).RunFor(Pause);
         });
@@ -137,7 +137,7 @@ public static class KeyValueMistakes
         Rest = TimeSpan.Zero,
     };
 
-    private static SceneRun Play(KeyValueOptions options, Action<KeyValueCluster> story) =>
+    private static ScenarioRun Play(KeyValueOptions options, Action<KeyValueCluster> story) =>
         new KeyValueCluster(3, 2, 1, options, network: RaftStories.Even).Play(store =>
         {
             store.Raft.Stand("s1").RunFor(Pause);

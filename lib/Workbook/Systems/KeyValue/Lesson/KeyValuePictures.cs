@@ -16,7 +16,7 @@ public static class KeyValuePictures
     {
         Title = "A key/value store",
         Lifelines = [],
-        Narrates = record => StoreWords.Narrate(record) ?? RaftPictures.View.Narrates(record),
+        Describes = record => StoreWords.Describe(record) ?? RaftPictures.View.Describes(record),
         Label = message => message switch
         {
             KeyValueRequest or KeyValueReply => StoreWords.Of(message),

@@ -21,7 +21,7 @@ public sealed class KeyValueStage() : SystemStage<KeyValueCluster, KeyValueRules
 
     private readonly AppendedLetters _letters = new();
 
-    private KeyValueNarrator Narrator => field ??= new(Cluster, Without);
+    private KeyValueStageExplanation Explanation => field ??= new(Cluster, Without);
 
     protected internal override string Invitation =>
         "Append letters to x and read it, while you crash servers and lose messages. Can you get a wrong answer?";
@@ -65,7 +65,7 @@ public sealed class KeyValueStage() : SystemStage<KeyValueCluster, KeyValueRules
                 120ms release message 2 from s1 to c1 — B is done. Is “A” a wrong answer now?
                 """,
         },
-        new("make one append happen twice", () => Broken?.Guarantee == StoreJudge.ExactlyOnce)
+        new("make one append happen twice", () => Broken?.Property == StoreJudge.ExactlyOnce)
         {
             Hint = "Append, and lose the answer “done”. Then wait until the client asks again.",
             Lesson = "A client can't tell a lost request from a lost answer, so it must ask again. Real servers "
@@ -75,7 +75,7 @@ public sealed class KeyValueStage() : SystemStage<KeyValueCluster, KeyValueRules
                 1ms c1 append — Append one B.
                 36ms lose message 2 from s1 to c1 — The append is done, but c1 will not hear that.
                 """,
-            Stopped = record => record.Message is Append append && Narrator.IsDuplicate(record)
+            Stopped = record => record.Message is Append append && Explanation.IsDuplicate(record)
                 ? $"{record.Node} finds request #{append.Sequence} in its duplicate table, and only repeats the answer."
                 : null,
         },
@@ -91,8 +91,8 @@ public sealed class KeyValueStage() : SystemStage<KeyValueCluster, KeyValueRules
                 10ms c2 append — c2 will give up on s1, and find the new leader.
                 750ms c1 get x — B is done, but c1 and s1 both believe that s1 leads.
                 """,
-            Stopped = record => record.Message is Get && Narrator.IsAtLoneLeader(record)
-                && _letters.Lacking(Narrator.X(record.Node)) != ""
+            Stopped = record => record.Message is Get && Explanation.IsAtLoneLeader(record)
+                && _letters.Lacking(Explanation.X(record.Node)) != ""
                     ? $"{record.Node} has an old x, but it may not answer until a majority has stored the get."
                     : null,
         },
@@ -108,7 +108,7 @@ public sealed class KeyValueStage() : SystemStage<KeyValueCluster, KeyValueRules
                 10ms c1 append — Only s1 will have B.
                 60ms c2 get x — c1 has heard “done”. Will c2 find B?
                 """,
-            Stopped = record => record.Message is Append && Narrator.IsAtLoneLeader(record)
+            Stopped = record => record.Message is Append && Explanation.IsAtLoneLeader(record)
                 ? $"{record.Node} does not say “done” until a majority has stored the append."
                 : null,
         },
@@ -140,7 +140,7 @@ public sealed class KeyValueStage() : SystemStage<KeyValueCluster, KeyValueRules
             _ => new("follower"),
         };
         return (look with { Countdown = raft.Role == Role.Leader ? null : raft.ElectionTimer })
-            .With("x", [new(Narrator.X(process.Self) ?? "empty", 0), .. Pending(raft)])
+            .With("x", [new(Explanation.X(process.Self) ?? "empty", 0), .. Pending(raft)])
             .With("done", AppendedLetters.Chips(Cluster[process.Self].Sessions));
     }
 
@@ -156,8 +156,8 @@ public sealed class KeyValueStage() : SystemStage<KeyValueCluster, KeyValueRules
     protected internal override string? Explain(TraceRecord record)
     {
         if (record.Node.Name is not null && Run[record.Node].Process is Replica)
-            Broken ??= _letters.Doubled(record.Node, Narrator.X(record.Node));
-        return Narrator.Explain(record);
+            Broken ??= _letters.Doubled(record.Node, Explanation.X(record.Node));
+        return Explanation.Explain(record);
     }
 
     /// <summary>The requests that are in a server's log, and that it has not executed.</summary>

@@ -17,7 +17,7 @@ public static class KeyValueStories
     /// <param name="confirmGets">
     /// If false, a server answers from its own table because it believes that it leads.
     /// </param>
-    public static SceneRun DeposedLeader(ReadMode reads = ReadMode.Log, bool confirmGets = true)
+    public static ScenarioRun DeposedLeader(ReadMode reads = ReadMode.Log, bool confirmGets = true)
     {
         var rules = KeyValueRules.All with { ConfirmGets = confirmGets };
         var store = new KeyValueCluster(
@@ -40,7 +40,7 @@ public static class KeyValueStories
     /// </summary>
     /// <param name="rememberReply">Off: the table knows that the get was done, but not what it
     /// found.</param>
-    public static SceneRun RememberedReply(bool rememberReply = true)
+    public static ScenarioRun RememberedReply(bool rememberReply = true)
     {
         var store = new KeyValueCluster(3, 2, seed: 1, rules: KeyValueRules.All with { RememberReply = rememberReply });
         var leader = Begin(store);
@@ -62,7 +62,7 @@ public static class KeyValueStories
     /// <param name="checkEntryIsMine">
     /// If false, the server answers any client that waits for the index.
     /// </param>
-    public static SceneRun OtherEntryAtMyIndex(bool checkEntryIsMine = true)
+    public static ScenarioRun OtherEntryAtMyIndex(bool checkEntryIsMine = true)
     {
         // As in the labs, a new leader adds no empty entry. So its first command gets the same
         // index as the old leader's.
@@ -92,7 +92,7 @@ public static class KeyValueStories
     /// pass.
     /// </param>
     /// <param name="reads">The way in which the leader confirms that it still leads.</param>
-    public static SceneRun SlowClock(Schedule schedule, double slow, ReadMode reads = ReadMode.Lease)
+    public static ScenarioRun SlowClock(Schedule schedule, double slow, ReadMode reads = ReadMode.Lease)
     {
         if (slow is < 0 or >= 1)
             throw new ArgumentException($"A clock cannot be slow by {slow}; give a share from 0 to just below 1.");
@@ -130,7 +130,7 @@ public static class KeyValueStories
     /// </summary>
     /// <param name="schedule">Decides the run; you can pass a seed.</param>
     /// <param name="withinBound">Off: the leader's clock counts 60 ms while 100 ms pass.</param>
-    public static SceneRun SlowClock(Schedule schedule, bool withinBound) =>
+    public static ScenarioRun SlowClock(Schedule schedule, bool withinBound) =>
         SlowClock(schedule, withinBound ? 0.1 : 0.4);
 
     /// <summary>
@@ -142,7 +142,7 @@ public static class KeyValueStories
     /// <param name="schedule">Decides the run; you can pass a seed.</param>
     /// <param name="denyVotes">Off: the others vote at once, and do not wait until the lease is
     /// over.</param>
-    public static SceneRun BrokenPromise(Schedule schedule, bool denyVotes = true)
+    public static ScenarioRun BrokenPromise(Schedule schedule, bool denyVotes = true)
     {
         var options = new KeyValueOptions
         {
@@ -190,7 +190,7 @@ public static class KeyValueStories
     }
 
     private static void Answered(KeyValueCluster store) =>
-        store.Run.Eventually(Guarantee.Answered, store.Unanswered, within: TimeSpan.Zero);
+        store.Run.Eventually(Property.Answered, store.Unanswered, within: TimeSpan.Zero);
 
     private static void CutOff(KeyValueCluster store, NodeId server, NodeId other)
     {
@@ -198,5 +198,5 @@ public static class KeyValueStories
         store.Run.Network.Cut(other, server);
     }
 
-    private static SceneRun Told(KeyValueCluster store, string met) => store.Play(_ => { }) with { Met = [met] };
+    private static ScenarioRun Told(KeyValueCluster store, string met) => store.Play(_ => { }) with { Met = [met] };
 }

@@ -99,7 +99,7 @@ public class DataWorker(WorkerSettings settings) : MapReduceWorker(settings.Coor
         if (await Gather(order) is not { } segments) return;
 
         // A missing or duplicate segment would silently change the result.
-        Believe(_isRuleOff || segments.Count == _description.Splits.Count);
+        Assert(_isRuleOff || segments.Count == _description.Splits.Count);
         Send(Coordinator, new ReduceHasInput(order.Reduce, order.Attempt, Session));
         await Work(settings.Costs.Reduce * settings.Slowness);
         var result = await Compute(() => _job.RunReduceTask(segments));

@@ -178,7 +178,7 @@ public sealed class MapReduceCoordinator : Process
         if (isFirst)
         {
             // Reducers need exactly one output of each map task (§3.3).
-            Believe(_isRuleOff || _madeBy[finished.Map] is null);
+            Assert(_isRuleOff || _madeBy[finished.Map] is null);
             _madeBy[finished.Map] = attempt;
             _maps.Complete(finished.Map);
         }
@@ -243,7 +243,7 @@ public sealed class MapReduceCoordinator : Process
 
     private void Finish()
     {
-        Believe(_isRuleOff || !Ended.IsCompleted);
+        Assert(_isRuleOff || !Ended.IsCompleted);
         Became(new JobEnded(Failure));
         Finished?.Invoke();
         _ended.SetResult();
@@ -257,7 +257,7 @@ public sealed class MapReduceCoordinator : Process
     private void End(TaskAttempt attempt, AttemptOutcome outcome)
     {
         // A presumed-dead worker may still report, but a report is final.
-        Believe(_isRuleOff || !attempt.IsReported);
+        Assert(_isRuleOff || !attempt.IsReported);
         attempt.Outcome = outcome;
         attempt.End = Now;
         Board(attempt.Kind).End(attempt);
@@ -310,8 +310,8 @@ public sealed class MapReduceCoordinator : Process
 
     private void HandOut(TaskKind kind, int task, WaitingSlot slot, bool isLocal)
     {
-        Believe(_isRuleOff || !Board(kind).IsCompleted(task));
-        Believe(_isRuleOff || slot.Worker.Current[(int)kind]?.Outcome != AttemptOutcome.Running);
+        Assert(_isRuleOff || !Board(kind).IsCompleted(task));
+        Assert(_isRuleOff || slot.Worker.Current[(int)kind]?.Outcome != AttemptOutcome.Running);
         var isBackup = Board(kind).Running[task].Count > 0;
         var attempt = new TaskAttempt(_attempts.Count, kind, task, slot.Worker.Node, slot.Worker.Session, Now)
         {
@@ -395,7 +395,7 @@ public sealed class MapReduceCoordinator : Process
         for (var map = 0; map < _maps.Count; map++)
         {
             if (_madeBy[map] is not { } attempt || IsAlive(attempt)) continue;
-            Believe(_isRuleOff || _maps.IsCompleted(map));
+            Assert(_isRuleOff || _maps.IsCompleted(map));
             attempt.Outcome = AttemptOutcome.OutputLost;
             if (!Rules.RerunCompletedMaps) continue;
             _madeBy[map] = null;

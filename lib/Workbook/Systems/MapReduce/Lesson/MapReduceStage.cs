@@ -23,7 +23,7 @@ public sealed class MapReduceStage() : SystemStage<MapReduceCluster, MapReduceRu
         .Reduce((_, ones) => ones.Sum());
 
     private readonly HashSet<Process> _stalled = [];
-    private MapReduceNarrator _narrator = null!;
+    private MapReduceStageExplanation _explanation = null!;
     private int _survivors;
 
     protected internal override string Invitation =>
@@ -69,7 +69,7 @@ public sealed class MapReduceStage() : SystemStage<MapReduceCluster, MapReduceRu
             Solution = "seed 1; 500ms crash coordinator — Workers can be replaced. Can the coordinator?",
         },
         new("make one worker overtake another on the same task",
-            () => Coordinator.Attempts.Any(_narrator.HasOvertaken))
+            () => Coordinator.Attempts.Any(_explanation.HasOvertaken))
         {
             Hint = "Press “slow down” on a worker before it starts its task. Then watch the coordinator.",
             Lesson = "One slow machine, a straggler, would hold up the whole job. So near the end, idle workers run "
@@ -99,7 +99,7 @@ public sealed class MapReduceStage() : SystemStage<MapReduceCluster, MapReduceRu
                 1265ms hold message 5 from w3 to coordinator — Let the coordinator believe that map 2 is not done.
                 4300ms release message 5 from w3 to coordinator — Now two workers have the same pairs.
                 """,
-            Stopped = record => Cluster.Rules.FirstCompletionOnly && _narrator.SecondReport(record) is { } map
+            Stopped = record => Cluster.Rules.FirstCompletionOnly && _explanation.SecondReport(record) is { } map
                 && !Coordinator.Attempts.Any(attempt => attempt.HasInput)
                 ? $"Map {map} has finished twice, but the coordinator tells the reduce tasks only of the first result."
                 : null,
@@ -123,7 +123,7 @@ public sealed class MapReduceStage() : SystemStage<MapReduceCluster, MapReduceRu
         };
         var inputs = Files.Select((text, map) => new InputFile($"input{map}", Encoding.UTF8.GetBytes(text)));
         var cluster = new MapReduceCluster(Count, [.. inputs], schedule, options);
-        _narrator = new(cluster, Files.Length);
+        _explanation = new(cluster, Files.Length);
         return cluster;
     }
 
@@ -154,7 +154,7 @@ public sealed class MapReduceStage() : SystemStage<MapReduceCluster, MapReduceRu
     };
 
     protected internal override string? Explain(TraceRecord record) =>
-        record.Event is JobEnded { Failure: null } ? Finished() : _narrator.Explain(record);
+        record.Event is JobEnded { Failure: null } ? Finished() : _explanation.Explain(record);
 
     private static int ReduceOf(string word) => word[0] == 'a' ? 0 : 1;
 
@@ -198,7 +198,7 @@ public sealed class MapReduceStage() : SystemStage<MapReduceCluster, MapReduceRu
 
     private Chip Progress(TaskKind kind, int task)
     {
-        var workers = _narrator.AttemptsAt(kind, task)
+        var workers = _explanation.AttemptsAt(kind, task)
             .ToLookup(attempt => attempt.Outcome, attempt => attempt.Worker.Name);
         var hue = kind == TaskKind.Map ? 0 : 1 + task;
         return workers[AttemptOutcome.Completed].FirstOrDefault() is { } worker
@@ -212,7 +212,7 @@ public sealed class MapReduceStage() : SystemStage<MapReduceCluster, MapReduceRu
         _survivors = Cluster.Workers.Count(
             worker => Run[worker].IsUp && Run.Network.Connects(worker, MapReduceCluster.CoordinatorId));
         if (counts == RightCounts) return $"The job is done: {counts}. A single machine would have counted the same.";
-        Broken ??= new(MapReduceGuarantees.SequentialOutput, $"The job counted {counts}, instead of {RightCounts}.");
+        Broken ??= new(MapReduceProperties.SequentialOutput, $"The job counted {counts}, instead of {RightCounts}.");
         return "The job is done, and nobody has reported an error.";
     }
 }

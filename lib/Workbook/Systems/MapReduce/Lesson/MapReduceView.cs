@@ -12,7 +12,7 @@ internal static class MapReduceView
         Label = Label,
         ColourBy = Hue,
         Mark = Mark,
-        Narrates = Narrate,
+        Describes = Describe,
         Explains = record => ExplainCrash(run, record),
     };
 
@@ -45,7 +45,7 @@ internal static class MapReduceView
         _ => record.Text,
     };
 
-    private static string? Narrate(TraceRecord record) => record.Message switch
+    private static string? Describe(TraceRecord record) => record.Message switch
     {
         RunMap or RunReduce => $"the coordinator gives {Label(record.Message)} to {record.Peer}",
         MapFinished or ReduceFinished => $"{record.Node} reports that {Label(record.Message)}",

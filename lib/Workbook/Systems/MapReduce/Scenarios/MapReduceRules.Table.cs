@@ -7,42 +7,42 @@ namespace Workbook.MapReduce.Cluster;
 public sealed partial record MapReduceRules
 {
     /// <summary>
-    /// Each rule with a scene that shows its purpose. The last two rules only save time, so the
+    /// Each rule with a scenario that shows its purpose. The last two rules only save time, so the
     /// table measures their cost.
     /// </summary>
-    public static RuleTable<MapReduceRules> Table { get; } = new("MapReduce", MapReduceScenes.WordCount)
+    public static RuleTable<MapReduceRules> Table { get; } = new("MapReduce", MapReduceScenarios.WordCount)
     {
         { nameof(AtomicRename), "§3.3",
             "two workers write the same output file at once, and garble it",
-            MapReduceScenes.WordCount },
+            MapReduceScenarios.WordCount },
         { nameof(FirstCompletionOnly), "§3.3",
             "a map task finishes twice, and its words are counted twice",
-            MapReduceScenes.WordCount },
+            MapReduceScenarios.WordCount },
         { nameof(RerunCompletedMaps), "§3.3",
             "a reduce task waits forever for map output that was on a dead worker's disk",
-            MapReduceScenes.WordCount },
+            MapReduceScenarios.WordCount },
         { nameof(ReduceWaitsForAllMaps), "§3.1",
             "a reduce task starts too early, and misses the words of the last map tasks",
-            MapReduceScenes.WordCount },
+            MapReduceScenarios.WordCount },
         { nameof(SamePartitionEverywhere), "§4.1",
             "workers send the same word to different reduce tasks, so it gets two counts",
-            MapReduceScenes.WordCount },
+            MapReduceScenarios.WordCount },
         { "a deterministic map", "§3.3",
             "a map task runs again with a different result, and the output mixes both runs",
-            MapReduceScenes.Lots },
+            MapReduceScenarios.Lots },
         { "an associative combiner", "§4.3",
             "the job computes a mean of means, which is not the mean",
-            MapReduceScenes.MeanLength },
+            MapReduceScenarios.MeanLength },
         { nameof(BackupTasks), "§3.6", "one slow machine holds up the whole job", CostOfStragglers },
         { nameof(Locality), "§3.4", "the input crosses the network", CostOfDistance },
-        new Cure("a deterministic map", "the second run draws the same number"),
-        new Cure("an associative combiner", "map tasks send sums and counts, which add up correctly"),
-        new Cure(nameof(ReduceWaitsForAllMaps), "the reduce task waits for the output of every map task"),
-        new Cure(nameof(RerunCompletedMaps), "the coordinator has that map task run again")
+        new RuleExplanation("a deterministic map", "the second run draws the same number"),
+        new RuleExplanation("an associative combiner", "map tasks send sums and counts, which add up correctly"),
+        new RuleExplanation(nameof(ReduceWaitsForAllMaps), "the reduce task waits for the output of every map task"),
+        new RuleExplanation(nameof(RerunCompletedMaps), "the coordinator has that map task run again")
         {
             When = record => record.Event is WorkerPresumedDead,
         },
-        new Cure(nameof(SamePartitionEverywhere), "every worker picks the same reduce task for a word"),
+        new RuleExplanation(nameof(SamePartitionEverywhere), "every worker picks the same reduce task for a word"),
     };
 
     /// <summary>

@@ -11,9 +11,9 @@ internal static class MemcachePictures
         Title = "Cache and database",
         Shows = message => message is not Done,
         Label = LabelOf,
-        Narrates = record => record.Kind == TraceKind.Note
+        Describes = record => record.Kind == TraceKind.Note
             ? $"{record.Node} {record.Text}"
-            : Narrate(record.Message, record.Node, record.Peer),
+            : Describe(record.Message, record.Node, record.Peer),
         Colours =
         [
             ("delete", message => message is Delete),
@@ -22,7 +22,7 @@ internal static class MemcachePictures
         ],
     };
 
-    private static string? Narrate(Message? message, NodeId from, NodeId to) => message switch
+    private static string? Describe(Message? message, NodeId from, NodeId to) => message switch
     {
         LeaseGet get => $"{from} looks up {get.Key} in cache {to}",
         Hit hit => $"{to} gets “{hit.Row.Value}” from cache {from}",

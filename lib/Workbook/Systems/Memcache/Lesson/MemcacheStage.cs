@@ -21,7 +21,7 @@ public sealed class MemcacheStage() : SystemStage<MemcacheSite, MemcacheRules>(M
         RepeatAfter = 80.Milliseconds(),
     };
 
-    private MemcacheNarrator _narrator = null!;
+    private MemcacheStageExplanation _explanation = null!;
     private long _doneVersion;
     private int _writes;
     private bool _hasReadOld;
@@ -74,14 +74,14 @@ public sealed class MemcacheStage() : SystemStage<MemcacheSite, MemcacheRules>(M
                 18ms c3 read k — Nobody has told Y yet.
                 """,
         },
-        new("make a read bypass its cache", () => _narrator.HasBypassed)
+        new("make a read bypass its cache", () => _explanation.HasBypassed)
         {
             Hint = "Crash a cache. Then read k on a web server that uses it, and wait.",
             Lesson = "No data is lost, but all of this cache's reads now hit the database and may overload it. "
                 + "Facebook keeps idle caches, called Gutter, that stand in for dead ones.",
             Solution = "seed 1 until 0.08s; 1ms crash X — Take the cache away.; 2ms c1 read k — Who answers now?",
         },
-        new("make X send two readers to the database at once", () => _narrator.IsHerd)
+        new("make X send two readers to the database at once", () => _explanation.IsHerd)
         {
             Hint = "X is empty. Press “read k” on c1, and then on c2 before c1 has filled the cache.",
             Lesson = "With a popular key, thousands would ask at once: a thundering herd. "
@@ -95,7 +95,7 @@ public sealed class MemcacheStage() : SystemStage<MemcacheSite, MemcacheRules>(M
                 ? $"{record.Peer} gives out one lease on k at a time, so {record.Node} has to wait."
                 : null,
         },
-        new("leave an old value in a cache forever", () => Broken?.Guarantee == MemcacheSite.Agree)
+        new("leave an old value in a cache forever", () => Broken?.Property == MemcacheSite.Agree)
         {
             Hint = "Read k on c1, and hold its “set k = 0”. Write k on c2. "
                 + "Wait until the database has sent its deletes, too. Then release the set.",
@@ -119,7 +119,7 @@ public sealed class MemcacheStage() : SystemStage<MemcacheSite, MemcacheRules>(M
     {
         var network = new NetworkOptions { Delay = Delay.Constant(1.Milliseconds()) };
         var site = new MemcacheSite(seed: schedule, rules: rules, options: Options, network: network);
-        _narrator = new(site, () => _writes);
+        _explanation = new(site, () => _writes);
         site.Run.Always(StaleForever);
         return site;
     }
@@ -130,7 +130,7 @@ public sealed class MemcacheStage() : SystemStage<MemcacheSite, MemcacheRules>(M
         MemcachedServer when Cached(process.Self) is { } row => new MachineLook("cache").With("k =", ChipOf(row)),
         MemcachedServer cache when cache.LeasedAt("k") is { } since =>
             new MachineLook("cache, empty") { Countdown = (since, Options.LeaseFor) }
-                .With("lease for", _narrator.LeaseHolder(cache.Self).Name),
+                .With("lease for", _explanation.LeaseHolder(cache.Self).Name),
         MemcachedServer => new("cache, empty"),
         _ => new("web server"),
     };
@@ -151,7 +151,7 @@ public sealed class MemcacheStage() : SystemStage<MemcacheSite, MemcacheRules>(M
         _ => "",
     };
 
-    protected internal override string? Explain(TraceRecord record) => _narrator.Explain(record);
+    protected internal override string? Explain(TraceRecord record) => _explanation.Explain(record);
 
     private static Chip ChipOf(Row row) => new(row.Value, (int)(row.Version % Hues));
 
@@ -161,7 +161,7 @@ public sealed class MemcacheStage() : SystemStage<MemcacheSite, MemcacheRules>(M
     {
         var done = _doneVersion;
         var value = await ((WebServer)server).Read("k");
-        _hasReadOld |= _narrator.VersionOf(value) < done;
+        _hasReadOld |= _explanation.VersionOf(value) < done;
         return value;
     }
 
@@ -169,7 +169,7 @@ public sealed class MemcacheStage() : SystemStage<MemcacheSite, MemcacheRules>(M
     {
         var value = $"{++_writes}";
         await ((WebServer)server).Write("k", value);
-        _doneVersion = Math.Max(_doneVersion, _narrator.VersionOf(value));
+        _doneVersion = Math.Max(_doneVersion, _explanation.VersionOf(value));
         return $"{value} is stored";
     }
 

@@ -31,7 +31,7 @@ public static class MemcacheStories
 
     /// <summary>c1 reads "old", but its fill reaches the cache only after c2's write.</summary>
     /// <param name="rules">The precautions.</param>
-    public static SceneRun LateFill(MemcacheRules? rules = null) =>
+    public static ScenarioRun LateFill(MemcacheRules? rules = null) =>
         new MemcacheSite(network: Even, rules: rules, judgesOwnWrites: false).Play(site =>
         {
             site.Write("k", "old", by: "c1").RunFor(50.Milliseconds()).FromNow("c1", "X", "west", "c2");
@@ -48,12 +48,12 @@ public static class MemcacheStories
             });
             site.Do("c1", server => server.Read("k")).RunFor(3.Milliseconds());
             site.Run.Network.SetDelay("c1", "X", Delay.Constant(40.Milliseconds()));
-            site.RunFor(5.Milliseconds()).Write("k", "new", by: "c2").RunFor(50.Milliseconds()).EndInPeace();
+            site.RunFor(5.Milliseconds()).Write("k", "new", by: "c2").RunFor(50.Milliseconds()).Quiesce();
         });
 
     /// <summary>c1 writes "old" and c2 writes "new". c1's message to the cache is slow.</summary>
     /// <param name="rules">The precautions.</param>
-    public static SceneRun TwoWriters(MemcacheRules? rules = null) =>
+    public static ScenarioRun TwoWriters(MemcacheRules? rules = null) =>
         new MemcacheSite(network: Even, rules: rules).FromNow("c1", "X", "west", "c2").Play(site =>
         {
             site.Explain(record => (record.Kind, record.Message) switch
@@ -66,12 +66,12 @@ public static class MemcacheStories
             });
             site.Run.Network.SetDelay("c1", "X", Delay.Constant(40.Milliseconds()));
             site.Do("c1", server => server.Write("k", "old")).RunFor(5.Milliseconds());
-            site.Write("k", "new", by: "c2").RunFor(50.Milliseconds()).EndInPeace();
+            site.Write("k", "new", by: "c2").RunFor(50.Milliseconds()).Quiesce();
         });
 
     /// <summary>The cold cluster X copies k from Y before Y has heard of c1's write.</summary>
     /// <param name="rules">The precautions.</param>
-    public static SceneRun ColdCopy(MemcacheRules? rules = null) =>
+    public static ScenarioRun ColdCopy(MemcacheRules? rules = null) =>
         new MemcacheSite(isCold: true, network: Even, rules: rules, judgesOwnWrites: false).Play(site =>
         {
             site.Write("k", "old", by: "c1").RunFor(3.Seconds()).Read("k", by: "c3");
@@ -88,12 +88,12 @@ public static class MemcacheStories
                 _ => null,
             });
             site.Write("k", "new", by: "c1").RunFor(25.Milliseconds()).Read("k", by: "c1");
-            site.RunFor(60.Milliseconds()).EndInPeace();
+            site.RunFor(60.Milliseconds()).Quiesce();
         });
 
     /// <summary>c5 writes k and reads it in the east, whose database is a second behind.</summary>
     /// <param name="rules">The precautions.</param>
-    public static SceneRun FromAfar(MemcacheRules? rules = null) =>
+    public static ScenarioRun FromAfar(MemcacheRules? rules = null) =>
         new MemcacheSite(east: true, network: Even, rules: rules).Play(site =>
         {
             site.Write("k", "old", by: "c1").RunFor(2.Seconds()).FromNow("Z", "c5", "east", "west");

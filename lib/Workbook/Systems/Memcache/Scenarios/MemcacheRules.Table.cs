@@ -5,37 +5,38 @@ namespace Workbook.Memcache;
 
 public sealed partial record MemcacheRules
 {
-    /// <summary>Each rule, with a scene that goes wrong without it.</summary>
+    /// <summary>Each rule, with a scenario that goes wrong without it.</summary>
     public static RuleTable<MemcacheRules> Table { get; } = new("Memcache", staged: Staged)
     {
         { nameof(CheckTokenOnSet), "§3.2.1",
             "an old value arrives after the delete and stays in the cache",
-            MemcacheScenes.Site },
+            MemcacheScenarios.Site },
         { nameof(DeleteFromCommitLog), "§4.1",
             "the other clusters never hear of a write and stay stale",
-            MemcacheScenes.Site },
-        { nameof(RepeatLostDeletes), "§4.1", "one lost delete leaves a stale value forever", MemcacheScenes.Site, 100 },
+            MemcacheScenarios.Site },
+        { nameof(RepeatLostDeletes), "§4.1", "one lost delete leaves a stale value forever", MemcacheScenarios.Site,
+            100 },
         { nameof(DeleteInOwnCluster), "§4.1",
             "a user still finds the old value in the cache after their own write",
-            MemcacheScenes.Site },
+            MemcacheScenarios.Site },
         { nameof(WriteBeforeDelete), "§2",
             "a reader refills the cache before the database has changed",
-            MemcacheScenes.Site },
+            MemcacheScenarios.Site },
         { nameof(DeleteRatherThanSet), "§2",
             "two values reach the cache in the wrong order, and the older one stays",
-            MemcacheScenes.TwoWriters, 60 },
+            MemcacheScenarios.TwoWriters, 60 },
         { nameof(DeletesFollowData), "§5",
             "a remote region refills its cache from a database that lags behind",
-            MemcacheScenes.Site },
+            MemcacheScenarios.Site },
         { nameof(HoldOffInColdCluster), "§4.3",
             "a stale value is copied from the warm cluster and stays",
-            MemcacheScenes.ColdCluster },
+            MemcacheScenarios.ColdCluster },
         { nameof(RemoteMarkers), "§5",
             "a user in a remote region reads the old value after their own write",
-            MemcacheScenes.Site },
+            MemcacheScenarios.Site },
         { nameof(ExpireInGutter), "§3.3",
             "the gutter keeps stale values, and serves them after the next failure",
-            MemcacheScenes.DeadServer },
+            MemcacheScenarios.DeadServer },
         {
             nameof(LimitTokens), "§3.2.1", "every reader of a deleted key queries the database at once",
             () => "At 1,000 reads per second, a delete causes "
@@ -48,13 +49,13 @@ public sealed partial record MemcacheRules
                 + $"{MemcacheFigures.QueriesOfADeadServer(All with { UseGutter = false }):N0} queries "
                 + $"instead of {MemcacheFigures.QueriesOfADeadServer()}."
         },
-        new Cure(nameof(CheckTokenOnSet), "the delete has cancelled c1's lease, so X refuses the fill"),
-        new Cure(nameof(DeleteFromCommitLog), "the database sends a delete to every cluster")
+        new RuleExplanation(nameof(CheckTokenOnSet), "the delete has cancelled c1's lease, so X refuses the fill"),
+        new RuleExplanation(nameof(DeleteFromCommitLog), "the database sends a delete to every cluster")
         {
             When = record => record.Event is LogDeletesSkipped,
         },
-        new Cure(nameof(ExpireInGutter), "the gutter soon drops the old value by itself"),
-        new Cure(nameof(HoldOffInColdCluster), "X refuses a copy so soon after a delete"),
+        new RuleExplanation(nameof(ExpireInGutter), "the gutter soon drops the old value by itself"),
+        new RuleExplanation(nameof(HoldOffInColdCluster), "X refuses a copy so soon after a delete"),
     };
 
     private static Story? Staged(string rule) => rule switch

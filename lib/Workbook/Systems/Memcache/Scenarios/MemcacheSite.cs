@@ -17,13 +17,13 @@ namespace Workbook.Memcache;
 public sealed class MemcacheSite : Cluster<MemcacheSite>
 {
     /// <summary>A web server never reads a value that is older than its own last write.</summary>
-    public static readonly Guarantee OwnWrites = new(
+    public static readonly Property OwnWrites = new(
         "Read your own writes",
         "A web server never reads a value that is older than its own last write.",
         "A user misses their own write");
 
     /// <summary>Once the writes stop, every cache comes to agree with the database.</summary>
-    public static readonly Guarantee Agree = new(
+    public static readonly Property Agree = new(
         "Eventual consistency",
         "Once the writes stop, every cache comes to agree with the database.",
         "A cache stays stale forever");
@@ -150,19 +150,19 @@ public sealed class MemcacheSite : Cluster<MemcacheSite>
     /// Repairs the network and waits. In the end, no cache may have a stale value, and the database
     /// must have every acknowledged write.
     /// </summary>
-    public override MemcacheSite EndInPeace()
+    public override MemcacheSite Quiesce()
     {
         if (!Mend(Run.Nodes.Select(node => node.Id))) return this;
 
         // The gutter's values expire by then, unless that rule is off.
         RunFor(2 * _gutterFor).AwaitAgreement();
 
-        // The web servers of a scene do their own final reads.
-        return Run.Requests.Count > 0 ? base.EndInPeace().AwaitAgreement() : this;
+        // The web servers of a scenario do their own final reads.
+        return Run.Requests.Count > 0 ? base.Quiesce().AwaitAgreement() : this;
     }
 
     /// <inheritdoc/>
-    protected override SceneRun Judged(SceneRun played)
+    protected override ScenarioRun Judged(ScenarioRun played)
     {
         if (played.Property == OwnWrites.Name && MissedWrite is { } read)
             return played.ShownBy(read.Origin);

@@ -62,7 +62,7 @@ public sealed class DebuggingStage : ThreeServerStage
                     ? $"{server.Self} still has {Letters(server.Log.Entries)}: it wrote to disk before it told anybody."
                     : null,
         },
-        new("use a reboot to get two leaders into one term", () => Broken?.Guarantee == RaftGuarantees.ElectionSafety)
+        new("use a reboot to get two leaders into one term", () => Broken?.Property == RaftProperties.ElectionSafety)
         {
             Hint = "s1 has won term 1 with s2's vote, and s3 has missed it all. "
                 + "Crash and restart s2. Then restart s3, and let it time out.",

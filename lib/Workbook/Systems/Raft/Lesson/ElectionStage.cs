@@ -8,7 +8,7 @@ public sealed class ElectionStage() : SystemStage<RaftCluster, RaftRules>(RaftRu
 {
     internal const int Majority = 3;
 
-    private ElectionNarrator Narrator => field ??= new(Cluster);
+    private ElectionStageExplanation Explanation => field ??= new(Cluster);
 
     protected internal override string Invitation =>
         "Click a server to crash it, a cable to cut it, or a message to catch it. Can the others still find a leader?";
@@ -43,7 +43,7 @@ public sealed class ElectionStage() : SystemStage<RaftCluster, RaftRules>(RaftRu
 
     protected internal override IEnumerable<Challenge> Challenges =>
     [
-        new("make it impossible to elect anybody", () => Narrator.ElectionsInVain >= 2)
+        new("make it impossible to elect anybody", () => Explanation.ElectionsInVain >= 2)
         {
             Hint = "A leader needs three votes. Click servers to crash them, or use the scissors to cut them off.",
             Lesson = "No server can reach a majority, so the group stands still. "
@@ -63,7 +63,7 @@ public sealed class ElectionStage() : SystemStage<RaftCluster, RaftRules>(RaftRu
                 + "Reconnect it, and it steps down.",
             Solution = "seed 4; 260ms isolate s3 — To the others, a leader that is cut off looks just like a dead one.",
         },
-        new("split the vote, so that nobody wins a term", () => Narrator.HasSplitVote)
+        new("split the vote, so that nobody wins a term", () => Explanation.HasSplitVote)
         {
             Hint = "A candidate votes for itself. While time stands still, press “time out” on several servers.",
             Lesson = "Nobody can win this term, so the servers wait and try again. "
@@ -76,7 +76,7 @@ public sealed class ElectionStage() : SystemStage<RaftCluster, RaftRules>(RaftRu
                 1.3ms s4 time out — With four, it is certain.
                 """,
         },
-        new("get two leaders into one term", () => Broken?.Guarantee == RaftGuarantees.ElectionSafety)
+        new("get two leaders into one term", () => Broken?.Property == RaftProperties.ElectionSafety)
         {
             Hint = "You need two candidates at once. While time stands still, press “time out” on two servers.",
             Lesson =
@@ -124,7 +124,7 @@ public sealed class ElectionStage() : SystemStage<RaftCluster, RaftRules>(RaftRu
         _ => "",
     };
 
-    protected internal override string? Explain(TraceRecord record) => Narrator.Explain(record);
+    protected internal override string? Explain(TraceRecord record) => Explanation.Explain(record);
 
     private static bool Leads(RaftServer server) => server.Role == Role.Leader;
 

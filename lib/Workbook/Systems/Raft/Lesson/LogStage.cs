@@ -99,7 +99,7 @@ public sealed class LogStage : ThreeServerStage
         },
     ];
 
-    private bool IsEntryLost => Broken?.Guarantee == RaftGuarantees.LeaderCompleteness;
+    private bool IsEntryLost => Broken?.Property == RaftProperties.LeaderCompleteness;
 
     protected internal override string? Explain(TraceRecord record)
     {

@@ -5,8 +5,8 @@ using Workbook.Sim;
 namespace Workbook.Raft;
 
 /// <summary>
-/// Common mistakes, each staged by hand in a few messages. A scene goes wrong without its rule, and
-/// ends well with all rules.
+/// Common mistakes, each staged by hand in a few messages. A scenario goes wrong without its rule,
+/// and ends well with all rules.
 /// </summary>
 public static class RaftMistakes
 {
@@ -17,18 +17,18 @@ public static class RaftMistakes
     private static readonly TimeSpan Gap = 1.Milliseconds();
 
     /// <summary>s2 votes for s1 and reboots. Then s3 asks for its vote in the same term.</summary>
-    public static SceneRun ForgottenVote(RaftRules rules) => Boot(rules).Play(cluster =>
+    public static ScenarioRun ForgottenVote(RaftRules rules) => Boot(rules).Play(cluster =>
     {
         cluster.Partition("s3").RunFor(Gap).Stand("s1").RunFor(Pause + Gap);
         Reboot(cluster).RunFor(Gap).Heal().RunFor(Gap).Stand("s3").RunFor(Pause);
     });
 
     /// <summary>s2 acknowledges an entry, and reboots.</summary>
-    public static SceneRun ForgottenEntry(RaftRules rules) =>
+    public static ScenarioRun ForgottenEntry(RaftRules rules) =>
         Led(rules).FromNow("s1", "s2").Play(cluster => Reboot(Commit(cluster, "A")).RunFor(Pause));
 
     /// <summary>The message with entry 1 reaches s2 after s2 has confirmed entry 2.</summary>
-    public static SceneRun LateAppend(RaftRules rules) => Led(rules).FromNow("s1", "s2").Play(cluster =>
+    public static ScenarioRun LateAppend(RaftRules rules) => Led(rules).FromNow("s1", "s2").Play(cluster =>
     {
         cluster.Run.Network.SetDelay("s1", "s2", Delay.Constant(3 * Pause));
         Commit(cluster, "A").Run.Network.SetDelay("s1", "s2", null);
@@ -36,7 +36,7 @@ public static class RaftMistakes
     });
 
     /// <summary>s1 sends entry 2 just before s2's reply about entry 1 arrives.</summary>
-    public static SceneRun MisreadReply(RaftRules rules) => Boot(rules).FromNow("s1", "s2").Play(cluster =>
+    public static ScenarioRun MisreadReply(RaftRules rules) => Boot(rules).FromNow("s1", "s2").Play(cluster =>
     {
         cluster.Stand("s1").RunFor(Pause + Gap).Start("A").RunFor(Gap);
         foreach (var follower in cluster.Servers) cluster.Run.Network.SetDelay("s1", follower, Delay.Constant(Pause));
@@ -44,18 +44,18 @@ public static class RaftMistakes
     });
 
     /// <summary>s3 misses a committed entry, and then starts an election.</summary>
-    public static SceneRun OutdatedCandidate(RaftRules rules) => Led(rules).FromNow().Play(cluster =>
+    public static ScenarioRun OutdatedCandidate(RaftRules rules) => Led(rules).FromNow().Play(cluster =>
     {
         Commit(cluster.Partition("s3").RunFor(Gap), "A");
         cluster.Crash("s1").RunFor(Gap).Heal().RunFor(Gap).Stand("s3").RunFor(Pause);
     });
 
     /// <summary>s2 reboots right after it has replaced its log with a snapshot.</summary>
-    public static SceneRun LostSnapshot(RaftRules rules) => Led(rules, snapshotEvery: 2)
+    public static ScenarioRun LostSnapshot(RaftRules rules) => Led(rules, snapshotEvery: 2)
         .Play(cluster => Reboot(Commit(Commit(cluster, "A", "B").FromNow("s1", "s2"), "C")).RunFor(Pause));
 
     /// <summary>s1 sends a snapshot twice. The first copy arrives after s2 has moved on.</summary>
-    public static SceneRun LateSnapshot(RaftRules rules) => Led(rules, snapshotEvery: 2).Play(cluster =>
+    public static ScenarioRun LateSnapshot(RaftRules rules) => Led(rules, snapshotEvery: 2).Play(cluster =>
     {
         var run = Commit(cluster.Partition("s2"), "A", "B").Heal().Run;
         run.Network.Hold(held => held.Message is InstallSnapshot);
@@ -67,7 +67,7 @@ public static class RaftMistakes
     });
 
     /// <summary>Figure 10: s1 adds s4 and s5 to the group while s2 and s3 are cut off.</summary>
-    public static SceneRun TwoMajorities(RaftRules rules) => Led(rules).Add("s4").Add("s5").Play(cluster =>
+    public static ScenarioRun TwoMajorities(RaftRules rules) => Led(rules).Add("s4").Add("s5").Play(cluster =>
     {
         Commit(cluster, "A").Partition("s2", "s3").Tell("s1", leader => leader.ChangeServers(cluster.Servers));
         cluster.Run.RunUntil(() => cluster["s1"].Log.LastIndex == 2, 1.Seconds());
@@ -75,7 +75,7 @@ public static class RaftMistakes
     });
 
     /// <summary>s1 and s3 cannot hear each other, and both ask s2 for its vote.</summary>
-    private static SceneRun SecondVote(RaftRules rules) => Boot(rules).Play(cluster =>
+    private static ScenarioRun SecondVote(RaftRules rules) => Boot(rules).Play(cluster =>
     {
         cluster.Run.Network.Cut("s1", "s3");
         cluster.Run.Network.Cut("s3", "s1");
@@ -83,14 +83,14 @@ public static class RaftMistakes
     });
 
     /// <summary>s1 and s2 each write an entry 1. Then s1 hears from a third leader.</summary>
-    private static SceneRun ConflictingEntry(RaftRules rules) => Led(rules).Play(cluster =>
+    private static ScenarioRun ConflictingEntry(RaftRules rules) => Led(rules).Play(cluster =>
     {
         Commit(cluster.Partition("s1"), "A").Stand("s2").RunFor(2 * Pause);
         Commit(cluster, "B").RunFor(20 * Pause).Stand("s3").RunFor(Pause).Heal().RunFor(20 * Pause);
     });
 
     /// <summary>Figure 8 with three servers: s1 and s3 are cut off in turn, and s2 votes.</summary>
-    private static SceneRun OldEntry(RaftRules rules) => Led(rules).Play(cluster =>
+    private static ScenarioRun OldEntry(RaftRules rules) => Led(rules).Play(cluster =>
     {
         Commit(cluster.Partition("s1").RunFor(Gap), "A").Stand("s3").RunFor(2 * Pause);
         Commit(cluster.Heal().Partition("s3").RunFor(Gap), "B").RunFor(20 * Pause).Stand("s1").RunFor(3 * Pause);
@@ -98,7 +98,7 @@ public static class RaftMistakes
     });
 
     /// <summary>In a group of four, s1 begins to add s5. s2 takes over and removes s1.</summary>
-    private static SceneRun RivalChanges(RaftRules rules) => Boot(rules, servers: 4).Add("s5").Play(cluster =>
+    private static ScenarioRun RivalChanges(RaftRules rules) => Boot(rules, servers: 4).Add("s5").Play(cluster =>
     {
         cluster.Stand("s1").RunFor(2 * Pause).FromNow().Partition("s1", "s5");
         cluster.Tell("s1", leader => leader.ChangeServers(cluster.Servers)).RunFor(2 * Pause);
@@ -110,9 +110,9 @@ public static class RaftMistakes
     /// <summary>Tells what goes wrong without a rule; null where that takes a random run.</summary>
     internal static Story? Tell(string rule) => rule == nameof(RaftRules.CommitOnlyOwnTerm)
         ? RaftStories.Figure8Logs(commitOnlyOwnTerm: false)
-        : Scene(rule, isOn: false)?.Story(Scene(rule, isOn: true));
+        : Scenario(rule, isOn: false)?.Story(Scenario(rule, isOn: true));
 
-    internal static SceneRun? Scene(string rule, bool isOn)
+    internal static ScenarioRun? Scenario(string rule, bool isOn)
     {
         var rules = isOn ? RaftRules.All : RaftRules.Table[rule].Without!;
         return rule switch

@@ -61,7 +61,7 @@ public static class RaftPictures
     internal static ReplayRecorder Watch(this ReplayRecorder recorder, RaftSafety safety)
     {
         foreach (var property in RaftSafety.Properties)
-            recorder.Property(property, () => safety.Violation?.Guarantee.Name != property);
+            recorder.Property(property, () => safety.Violation?.Property.Name != property);
         return recorder;
     }
 
@@ -101,7 +101,7 @@ public static class RaftPictures
         Title = "A Raft group",
         Shows = IsWorthDrawing,
         Label = LabelOf,
-        Narrates = record => record.Message is null ? NarrateChange(record) : NarrateMessage(record),
+        Describes = record => record.Message is null ? DescribeChange(record) : DescribeMessage(record),
         ColourBy = TermOf,
         State = record => record.Event is RoleChange(var term) ? ($"term {term}", (int)term) : null,
         Lifelines = ["log"],
@@ -131,7 +131,7 @@ public static class RaftPictures
         _ => message.GetType().Name,
     };
 
-    private static string? NarrateMessage(TraceRecord sent) => sent.Message switch
+    private static string? DescribeMessage(TraceRecord sent) => sent.Message switch
     {
         RequestVote request => $"{sent.Node} asks {sent.Peer} for its vote in term {request.Term}",
         RequestVoteReply { VoteGranted: true } reply => $"{sent.Node} votes for {sent.Peer} in term {reply.Term}",
@@ -146,7 +146,7 @@ public static class RaftPictures
         _ => null,
     };
 
-    private static string? NarrateChange(TraceRecord record) => record.Event switch
+    private static string? DescribeChange(TraceRecord record) => record.Event switch
     {
         LeaderOfTerm(var term) => $"{record.Node} wins term {term}",
         CandidateOfTerm(var term) => $"{record.Node} starts term {term} and votes for itself",

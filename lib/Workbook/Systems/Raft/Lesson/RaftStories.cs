@@ -126,11 +126,11 @@ public static class RaftStories
 
     // Figure 8 (§5.4.2): an entry that a majority holds can still be overwritten.
 
-    /// <summary>Plays Figure 8 as a scene, from (a) to one of its two endings.</summary>
+    /// <summary>Plays Figure 8 as a scenario, from (a) to one of its two endings.</summary>
     /// <param name="commitOnlyOwnTerm">Off: s1 commits its entry from term 2 as soon as three
     /// servers hold it.</param>
     /// <param name="ownEntryReachesMajority">Plays ending (e) instead of (d).</param>
-    public static SceneRun Figure8(bool commitOnlyOwnTerm = true, bool ownEntryReachesMajority = false)
+    public static ScenarioRun Figure8(bool commitOnlyOwnTerm = true, bool ownEntryReachesMajority = false)
     {
         var cluster = BeforeFigure8(commitOnlyOwnTerm);
         var played = cluster.Play(_ => PlayFigure8(cluster, ownEntryReachesMajority));
@@ -175,7 +175,7 @@ public static class RaftStories
                 new LogGrid("(e) The other ending", otherEnding)),
         ])
         {
-            SmallPrint = cluster.Safety.Violation?.Guarantee.SmallPrint ?? "",
+            SmallPrint = cluster.Safety.Violation?.Property.SmallPrint ?? "",
         };
     }
 

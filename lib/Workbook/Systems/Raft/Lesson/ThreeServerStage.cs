@@ -10,7 +10,7 @@ namespace Workbook.Raft;
 public abstract class ThreeServerStage : SystemStage<RaftCluster, RaftRules>
 {
     private readonly Dictionary<(long Index, long Term), string> _letters = [];
-    private ThreeServerNarrator _narrator = null!;
+    private ThreeServerStageExplanation _explanation = null!;
 
     private protected ThreeServerStage()
         : base(RaftRules.Table)
@@ -41,7 +41,7 @@ public abstract class ThreeServerStage : SystemStage<RaftCluster, RaftRules>
     private protected virtual bool StartsWithLeader => true;
 
     /// <summary>Whether a running server has erased an entry from its log.</summary>
-    private protected bool HasErased => _narrator.HasErased;
+    private protected bool HasErased => _explanation.HasErased;
 
     /// <summary>Figure 2 alone, without the additions of §6 and §8.</summary>
     protected override RaftCluster Boot(Schedule schedule, RaftRules rules)
@@ -54,7 +54,7 @@ public abstract class ThreeServerStage : SystemStage<RaftCluster, RaftRules>
             new NetworkOptions { Delay = Delay.Uniform(9.Milliseconds(), 11.Milliseconds()) });
         foreach (var node in cluster.Run.Nodes) node.Disk.CrashLoss = CrashLoss.All;
         if (StartsWithLeader) cluster.Stand("s1").RunFor(50.Milliseconds());
-        _narrator = new(this, cluster, Once);
+        _explanation = new(this, cluster, Once);
         return cluster;
     }
 
@@ -87,8 +87,8 @@ public abstract class ThreeServerStage : SystemStage<RaftCluster, RaftRules>
     protected internal override string? Explain(TraceRecord record)
     {
         if (ServerOf(record) is not { } server) return null;
-        var sentence = _narrator.Explain(server, record);
-        if (Broken is null || Broken.Guarantee == RaftGuarantees.MatchIndex) Broken = Miscount() ?? Broken;
+        var sentence = _explanation.Explain(server, record);
+        if (Broken is null || Broken.Property == RaftProperties.MatchIndex) Broken = Miscount() ?? Broken;
         if (Broken is not null) Broken = Broken with { Sentence = Harm(server) ?? Broken.Sentence };
         return sentence;
     }
@@ -139,10 +139,10 @@ public abstract class ThreeServerStage : SystemStage<RaftCluster, RaftRules>
         if (Cluster.Leader is not { } leader) return null;
         foreach (var follower in leader.Followers)
         {
-            var server = _narrator.LastSeen(follower.Id);
+            var server = _explanation.LastSeen(follower.Id);
             if (server.CurrentTerm > leader.CurrentTerm || server.Log.LastIndex >= follower.MatchIndex) continue;
             var letter = leader.Log[follower.MatchIndex].Command;
-            return new(RaftGuarantees.MatchIndex,
+            return new(RaftProperties.MatchIndex,
                 $"{leader.Self} relies on {follower.Id}'s copy of {letter}, but there is none.");
         }
 
@@ -155,7 +155,7 @@ public abstract class ThreeServerStage : SystemStage<RaftCluster, RaftRules>
         var index = 1L;
         while (server.Log.Has(index) && server.Log[index] == Cluster.Safety.CommittedAt(index)) index++;
         if (Cluster.Safety.CommittedAt(index) is not { Command: var letter }) return null;
-        if (server.Role == Role.Leader && Broken?.Guarantee == RaftGuarantees.LeaderCompleteness)
+        if (server.Role == Role.Leader && Broken?.Property == RaftProperties.LeaderCompleteness)
             return $"{letter} was committed, but the new leader {server.Self} does not have it, and can overwrite it.";
         if (index > server.CommitIndex) return null;
         return server.Log.Has(index)

@@ -5,76 +5,77 @@ namespace Workbook.Raft;
 public sealed partial record RaftRules
 {
     /// <summary>
-    /// The rules whose absence is visible in Raft alone, each with its scene. The rules for reads,
-    /// whose effects only clients can see, are in the key/value store's table.
+    /// The rules whose absence is visible in Raft alone, each with its scenario. The rules for
+    /// reads, whose effects only clients can see, are in the key/value store's table.
     /// </summary>
     public static RuleTable<RaftRules> Table { get; } = new("Raft", staged: RaftMistakes.Tell)
     {
         { nameof(CommitOnlyOwnTerm), "§5.4.2",
             "a committed entry from an earlier term is overwritten (Figure 8)",
-            RaftScenes.Figure8, 100 },
+            RaftScenarios.Figure8, 100 },
         { nameof(ElectionRestriction), "§5.4.1",
             "a server with an outdated log wins and overwrites committed entries",
-            RaftScenes.Chaos },
+            RaftScenarios.Chaos },
         { nameof(OneVotePerTerm), "§5.2",
             "two candidates both get a majority, and one term has two leaders",
-            RaftScenes.VotersCrash, 100 },
+            RaftScenarios.VotersCrash, 100 },
         { nameof(PersistVote), "Figure 2",
             "a server forgets its vote in a crash, votes again, and elects a second leader",
-            RaftScenes.VotersCrash, 1000 },
-        { nameof(PersistLog), "Figure 2", "a follower confirms an entry and loses it in a crash", RaftScenes.Chaos },
-        { nameof(ConsistencyCheck), "§5.3", "a follower executes a deposed leader's entries", RaftScenes.Chaos },
+            RaftScenarios.VotersCrash, 1000 },
+        { nameof(PersistLog), "Figure 2", "a follower confirms an entry and loses it in a crash", RaftScenarios.Chaos },
+        { nameof(ConsistencyCheck), "§5.3", "a follower executes a deposed leader's entries", RaftScenarios.Chaos },
         { nameof(TruncateOnlyOnConflict), "Figure 2",
             "a late AppendEntries erases entries that the follower has confirmed",
-            RaftScenes.Chaos },
+            RaftScenarios.Chaos },
         { nameof(IgnoreOldReplies), "Students' Guide",
             "a leader misreads an old reply and counts a copy that does not exist",
-            RaftScenes.Chaos },
+            RaftScenarios.Chaos },
         {
             nameof(RandomizedTimeouts), "§5.2",
             "all servers time out together, so every vote is split",
-            (schedule, rules) => RaftScenes.FirstElection(schedule, rules)
+            (schedule, rules) => RaftScenarios.FirstElection(schedule, rules)
         },
         { nameof(ResetTimerSparingly), "Students' Guide",
             "hopeless candidates keep the only possible winner from timing out",
-            RaftScenes.OneCanWin, 100 },
+            RaftScenarios.OneCanWin, 100 },
         { nameof(IgnoreOldSnapshots), "§7",
             "a late snapshot rolls a follower back to an older state",
-            RaftScenes.LateSnapshots },
+            RaftScenarios.LateSnapshots },
         { nameof(PersistSnapshotWithLog), "§7",
             "a crash during a snapshot loses both the log and the snapshot",
-            RaftScenes.CrashAfterSnapshot },
-        { nameof(JointConsensus), "§6", "the old and the new group each have a leader", RaftScenes.ChangingGroup },
+            RaftScenarios.CrashAfterSnapshot },
+        { nameof(JointConsensus), "§6", "the old and the new group each have a leader", RaftScenarios.ChangingGroup },
         {
             nameof(CommitBeforeChange), "raft-dev 2015",
             "two leaders change the group in different ways, and their majorities do not overlap",
-            RaftScenes.SingleChanges, 100
+            RaftScenarios.SingleChanges, 100
         },
         { nameof(DenyVotesWhileLeaderIsHeard), "§6",
             "a removed server keeps deposing healthy leaders",
-            RaftScenes.RemovedServer },
+            RaftScenarios.RemovedServer },
         { nameof(ConflictTermBackup), "§5.3",
             "repairing a log takes one round trip per entry",
             RaftStories.CostOfGoingBack },
-        new Cure(nameof(DenyVotesWhileLeaderIsHeard), "servers that have a live leader ignore the request")
+        new RuleExplanation(nameof(DenyVotesWhileLeaderIsHeard), "servers that have a live leader ignore the request")
         {
             When = record => record.Message is RequestVote,
         },
-        new Cure(nameof(RandomizedTimeouts), "each server waits for a different time, so one asks first")
+        new RuleExplanation(nameof(RandomizedTimeouts), "each server waits for a different time, so one asks first")
         {
             When = record => record is { Node.Name: "s2", Event: CandidateOfTerm },
         },
-        new Cure(nameof(ResetTimerSparingly), "s1's timer keeps running, so s1 gets its turn")
+        new RuleExplanation(nameof(ResetTimerSparingly), "s1's timer keeps running, so s1 gets its turn")
         {
             When = record => record.Message is RequestVoteReply { VoteGranted: false },
         },
-        new Cure(nameof(PersistLog), "s2 writes the entry to disk before it replies"),
-        new Cure(nameof(ConsistencyCheck), "s1 refuses, and the leader replaces s1's entry"),
-        new Cure(nameof(TruncateOnlyOnConflict), "s2 finds no conflict, and keeps entry 2"),
-        new Cure(nameof(IgnoreOldReplies), "s1 counts only entry 1, which this reply is about"),
-        new Cure(nameof(IgnoreOldSnapshots), "s2 ignores the old snapshot"),
-        new Cure(nameof(PersistSnapshotWithLog), "the old log stays on disk until the snapshot is there"),
-        new Cure(nameof(JointConsensus), "s1 cannot commit the change without s2 or s3"),
-        new Cure(nameof(CommitBeforeChange), "a leader must first commit an entry of its term in the old group"),
+        new RuleExplanation(nameof(PersistLog), "s2 writes the entry to disk before it replies"),
+        new RuleExplanation(nameof(ConsistencyCheck), "s1 refuses, and the leader replaces s1's entry"),
+        new RuleExplanation(nameof(TruncateOnlyOnConflict), "s2 finds no conflict, and keeps entry 2"),
+        new RuleExplanation(nameof(IgnoreOldReplies), "s1 counts only entry 1, which this reply is about"),
+        new RuleExplanation(nameof(IgnoreOldSnapshots), "s2 ignores the old snapshot"),
+        new RuleExplanation(nameof(PersistSnapshotWithLog), "the old log stays on disk until the snapshot is there"),
+        new RuleExplanation(nameof(JointConsensus), "s1 cannot commit the change without s2 or s3"),
+        new RuleExplanation(
+            nameof(CommitBeforeChange), "a leader must first commit an entry of its term in the old group"),
     };
 }

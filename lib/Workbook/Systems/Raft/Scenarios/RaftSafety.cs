@@ -1,5 +1,5 @@
 using Workbook.Sim;
-using static Workbook.Raft.RaftGuarantees;
+using static Workbook.Raft.RaftProperties;
 
 namespace Workbook.Raft;
 
@@ -274,7 +274,7 @@ public sealed class RaftSafety
         return null;
     }
 
-    private RaftEvidence Evidence => new(_nodes[0].Simulation);
+    private RaftExplanation Evidence => new(_nodes[0].Simulation);
 
     private Commitment? CommitmentAt(long index) =>
         index >= 1 && index <= _committed.Count ? _committed[(int)index - 1] : null;
@@ -285,10 +285,10 @@ public sealed class RaftSafety
             + $"but another server has executed one from term {known.Term}.",
         Evidence.WrongEntry(server, CommitmentAt(index)));
 
-    private void Break(Guarantee promise, string sentence, IEnumerable<Clue?> clues, string? headline = null) =>
+    private void Break(Property promise, string sentence, IEnumerable<Explanation?> clues, string? headline = null) =>
         Violation ??= new(promise, sentence)
         {
             Headline = headline ?? promise.Headline,
-            Explains = Clue.Captions(clues),
+            Explains = Explanation.Captions(clues),
         };
 }

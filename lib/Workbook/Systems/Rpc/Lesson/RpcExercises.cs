@@ -10,13 +10,13 @@ namespace Workbook.Rpc;
 public static class RpcExercises
 {
     /// <summary>
-    /// In the run of <see cref="RpcScenes.ForgottenTooEarly"/> with all precautions, when may the
+    /// In the run of <see cref="RpcScenarios.ForgottenTooEarly"/> with all precautions, when may the
     /// server forget its reply to the first call?
     /// </summary>
     /// <param name="moment">The earliest safe moment, to the millisecond.</param>
     public static ExerciseResult CheckForget(TimeSpan moment)
     {
-        var records = RpcScenes.ForgottenTooEarly(1).Run.Trace.Records.ToList();
+        var records = RpcScenarios.ForgottenTooEarly(1).Run.Trace.Records.ToList();
         var answered = First(TraceKind.Sent, message => message is KeyValueReply);
         var heard = First(TraceKind.Delivered, message => message is KeyValueReply);
         var told = First(TraceKind.Delivered, message => message is RpcRequest { SeenUpTo: > 0 });

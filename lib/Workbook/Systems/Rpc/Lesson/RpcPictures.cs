@@ -12,15 +12,15 @@ internal static class RpcPictures
         Label = Label,
         ColourBy = message => (message as RpcRequest)?.Body.Sequence,
         Mark = record => record.Event is LinkSlowed link ? link.IsRepair ? "fast again" : "slow link" : record.Text,
-        Narrates = Narrate,
+        Describes = Describe,
     };
 
-    /// <summary>Follows the writes of a scripted scene, and their duplicates.</summary>
+    /// <summary>Follows the writes of a scripted scenario, and their duplicates.</summary>
     public static string? ExplainCall(Simulation run, TraceRecord record) => record switch
     {
         { Kind: TraceKind.Sent, Message: RpcRequest { Body: not Get and var call } } => IsRepeated(run, record)
             ? $"{record.Node} has no reply yet, so it sends call #{call.Sequence} again."
-            : $"{Narrate(record)}.",
+            : $"{Describe(record)}.",
         { Kind: TraceKind.Dropped, Message: KeyValueReply } => "The server executes the call, but its reply is lost.",
         { Event: NodeCrashed } => "The server crashes, and loses everything that is only in memory.",
         { Event: ReplyRepeated } => "The server has a saved reply for this client ID and number, and just sends that.",
@@ -55,7 +55,7 @@ internal static class RpcPictures
         _ => StoreWords.Of(message),
     };
 
-    private static string? Narrate(TraceRecord record) => record switch
+    private static string? Describe(TraceRecord record) => record switch
     {
         { Message: RpcRequest } => $"{record.Node} sends call {Label(record.Message)}",
         { Message: GetVersion } => $"{record.Node} asks who holds the lock",

@@ -8,7 +8,7 @@ public sealed class RpcStage() : SystemStage<RpcCluster, RpcRules>(RpcRules.Tabl
 {
     internal const string Key = "x";
 
-    private RpcNarrator Narrator => field ??= new(this);
+    private RpcStageExplanation Explanation => field ??= new(this);
 
     protected internal override string Invitation =>
         "Make a call, then click its request or its reply to lose it. Can the client tell which one was lost?";
@@ -44,7 +44,7 @@ public sealed class RpcStage() : SystemStage<RpcCluster, RpcRules>(RpcRules.Tabl
 
     protected internal override IEnumerable<Challenge> Challenges =>
     [
-        new("make a client ask a third time for work that is already done", () => Narrator.IsKeptWaiting)
+        new("make a client ask a third time for work that is already done", () => Explanation.IsKeptWaiting)
         {
             Hint = "Make a call. When x has changed, catch the reply and lose it. Then cut the client's cable.",
             Lesson = "A lost request, a lost reply and a dead server all look the same to the client: silence. "
@@ -56,7 +56,7 @@ public sealed class RpcStage() : SystemStage<RpcCluster, RpcRules>(RpcRules.Tabl
                 40ms cut c1 server — Don't let c1 find out by asking again.
                 """,
         },
-        new("make a client's old call arrive after its next one", () => Narrator.IsOvertaken)
+        new("make a client's old call arrive after its next one", () => Explanation.IsOvertaken)
         {
             Hint = "Press “erase” and hold the request. Wait until c1's second try is answered. "
                 + "Then append, and release the old request.",
@@ -80,13 +80,13 @@ public sealed class RpcStage() : SystemStage<RpcCluster, RpcRules>(RpcRules.Tabl
                 1ms c1 append a — Append one letter.
                 17ms lose message 1 from server to c1 — Without a reply, c1 will ask again.
                 """,
-            Stopped = record => Narrator.Recognised(record) is { } call
-                ? $"The server finds {RpcNarrator.Name(call)} among its saved replies, "
+            Stopped = record => Explanation.Recognised(record) is { } call
+                ? $"The server finds {RpcStageExplanation.Name(call)} among its saved replies, "
                     + "so it does not execute the call again."
                 : null,
         },
         new("make the server forget a call in a crash, and execute it again",
-            () => Broken is not null && Narrator.IsFromEarlierBoot(Narrator.Server.LastDone!))
+            () => Broken is not null && Explanation.IsFromEarlierBoot(Explanation.Server.LastDone!))
         {
             Hint = "Append, and lose the reply. Before the client asks again, crash the server and restart it.",
             Lesson = "The data survived the crash, but no saved reply did, so the duplicate looked new. "
@@ -98,8 +98,8 @@ public sealed class RpcStage() : SystemStage<RpcCluster, RpcRules>(RpcRules.Tabl
                 30ms crash server — The server has saved the reply, but only in memory.
                 50ms restart server — What does it still know?
                 """,
-            Stopped = record => Narrator.Recognised(record) is { } call && Narrator.IsFromEarlierBoot(call)
-                ? $"The server still knows {RpcNarrator.Name(call)}, "
+            Stopped = record => Explanation.Recognised(record) is { } call && Explanation.IsFromEarlierBoot(call)
+                ? $"The server still knows {RpcStageExplanation.Name(call)}, "
                     + "because it wrote the reply to disk together with x."
                 : null,
         },
@@ -109,9 +109,9 @@ public sealed class RpcStage() : SystemStage<RpcCluster, RpcRules>(RpcRules.Tabl
 
     protected internal override MachineLook Look(Process process) => process switch
     {
-        RpcServer server => new MachineLook($"x is {Narrator.Value}", Emphasis.Leader).With(
+        RpcServer server => new MachineLook($"x is {Explanation.Value}", Emphasis.Leader).With(
             "saved replies", server.Remembered.Select(call => new Chip($"{call.Client} #{call.Xid}", (int)call.Xid))),
-        RpcClient { IsWaiting: true } when Narrator.LatestCalls.TryGetValue(process.Self, out var last) =>
+        RpcClient { IsWaiting: true } when Explanation.LatestCalls.TryGetValue(process.Self, out var last) =>
             new($"call #{last.Call.Sequence}, try {last.Tries}", Emphasis.Active, (int)last.Call.Sequence)
             {
                 Countdown = (last.Sent, 100.Milliseconds()),
@@ -127,7 +127,7 @@ public sealed class RpcStage() : SystemStage<RpcCluster, RpcRules>(RpcRules.Tabl
         _ => null,
     };
 
-    protected internal override string? Explain(TraceRecord record) => Narrator.Explain(record);
+    protected internal override string? Explain(TraceRecord record) => Explanation.Explain(record);
 
     /// <summary>The promise is judged at each execution, before any client could notice.</summary>
     protected internal override Violation? Judge() => null;
@@ -136,5 +136,5 @@ public sealed class RpcStage() : SystemStage<RpcCluster, RpcRules>(RpcRules.Tabl
         new(client, name, async process => Answer(await call((RpcClient)process)));
 
     private static string Answer(KeyValueReply reply) =>
-        reply is { Err: Err.Ok, Value: null } ? "done" : RpcNarrator.Quoted(reply.Value);
+        reply is { Err: Err.Ok, Value: null } ? "done" : RpcStageExplanation.Quoted(reply.Value);
 }

@@ -6,10 +6,10 @@ namespace Workbook.Rpc;
 /// <summary>A server with versions, and clients that each take its lock when they boot.</summary>
 internal sealed class LockCluster : Cluster<LockCluster>
 {
-    private static readonly Guarantee HonestFailure = new(
+    private static readonly Property HonestFailure = new(
         "Definite failure", "A put that is reported as failed has not happened.", "A client locks itself out");
 
-    private static readonly Guarantee MutualExclusion = new(
+    private static readonly Property MutualExclusion = new(
         "Mutual exclusion", "At most one client holds the lock.", "Two clients hold the lock");
 
     private readonly NodeId[] _clients;
@@ -42,10 +42,10 @@ internal sealed class LockCluster : Cluster<LockCluster>
         .Select(client => $"{client.Self} still waits for the lock").FirstOrDefault();
 
     /// <summary>Every client must get the lock, and in the end it must be free.</summary>
-    public override LockCluster EndInPeace()
+    public override LockCluster Quiesce()
     {
-        if (base.EndInPeace().Run.IsCutOff) return this;
-        Run.Eventually(Guarantee.Answered, () => Waiting() ?? (Holder == "" ? null : "The lock is taken"), Patience)
+        if (base.Quiesce().Run.IsCutOff) return this;
+        Run.Eventually(Property.Answered, () => Waiting() ?? (Holder == "" ? null : "The lock is taken"), Patience)
             .RunToDeadlines();
         return this;
     }

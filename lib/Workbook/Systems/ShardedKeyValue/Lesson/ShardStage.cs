@@ -14,13 +14,13 @@ public sealed class ShardStage()
 {
     internal const string X = AppendedLetters.Key, Y = "y";
 
-    private static readonly Guarantee NeverLost =
+    private static readonly Property NeverLost =
         new("Durability", "Some group always has a copy of each shard.", "A shard is lost");
 
     internal static readonly int ShardOfX = Configuration.ShardOf(X);
 
     private readonly AppendedLetters _letters = new();
-    private ShardNarrator _narrator = null!;
+    private ShardStageExplanation _explanation = null!;
 
     protected internal override string Invitation =>
         "Move x from one group to the other while c1 appends letters to it. Can you lose a letter, or double one?";
@@ -61,7 +61,7 @@ public sealed class ShardStage()
 
     protected internal override IEnumerable<Challenge> Challenges =>
     [
-        new("read y while x is stuck between the groups", () => _narrator.IsServedMeanwhile)
+        new("read y while x is stuck between the groups", () => _explanation.IsServedMeanwhile)
         {
             Hint = "Crash 1a, and move x to 2a. When 2a waits for x, get y.",
             Lesson = "Each shard has a state of its own. A group that waits for one shard keeps serving the others, "
@@ -89,7 +89,7 @@ public sealed class ShardStage()
                     ? $"{record.Node} owns x, but it sends c1 away until the data has arrived."
                     : null,
         },
-        new("lose x for ever by losing one message", () => Broken?.Guarantee == NeverLost)
+        new("lose x for ever by losing one message", () => Broken?.Property == NeverLost)
         {
             Hint = "Move x to 2a. Catch the message that carries x from 1a to 2a, and lose it.",
             Lesson = "A message that is sent may never arrive. A real group keeps its frozen copy until the new owner "
@@ -103,7 +103,7 @@ public sealed class ShardStage()
                 ? $"{record.Peer} keeps a frozen copy until {record.Node} confirms, so {record.Node} can ask again."
                 : null,
         },
-        new("make one append happen in both groups", () => Broken?.Guarantee == StoreJudge.ExactlyOnce)
+        new("make one append happen in both groups", () => Broken?.Property == StoreJudge.ExactlyOnce)
         {
             Hint = "Append, and lose the answer “done”. Move x to 2a before c1 asks again: pause if you need time.",
             Lesson = "The new owner did not know that the old one had executed this request. "
@@ -115,7 +115,7 @@ public sealed class ShardStage()
                 30ms admin x to 2a — Move x before c1 asks again.
                 """,
             Stopped = record => record is { Kind: TraceKind.Delivered, Message: Append append }
-                && StateAt(record.Node) == ShardState.Served && _narrator.ExecutedBy(append) != record.Node
+                && StateAt(record.Node) == ShardState.Served && _explanation.ExecutedBy(append) != record.Node
                     ? $"The duplicate table moved with x, so {record.Node} knows that #{append.Sequence} is done."
                     : null,
         },
@@ -132,7 +132,7 @@ public sealed class ShardStage()
         var network = new NetworkOptions { Delay = Delay.Uniform(9.Milliseconds(), 11.Milliseconds()) };
         var cluster = new ShardedKeyValueCluster(2, 1, schedule, rules, options, network, replicas: 1);
         cluster.Join(1, 2).RunFor(250.Milliseconds()).Put(Y, "hi").Put(X, AppendedLetters.First);
-        _narrator = new(this, cluster);
+        _explanation = new(this, cluster);
         return cluster;
     }
 
@@ -173,7 +173,7 @@ public sealed class ShardStage()
         {
             if (record is { Kind: TraceKind.Delivered, Message: KeyValueRequest { Key: X } })
                 Broken ??= _letters.Doubled(server.Self, server.Shards[ShardOfX].Contents.Data.GetValueOrDefault(X));
-            return _narrator.Explain(server, record);
+            return _explanation.Explain(server, record);
         }
 
         if (record is not { Kind: TraceKind.Delivered, Message: Move }) return null;

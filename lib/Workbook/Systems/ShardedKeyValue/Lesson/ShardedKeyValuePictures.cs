@@ -24,7 +24,7 @@ public static class ShardedKeyValuePictures
         ],
         // A remark without a type comes from a reader's own server.
         Mark = record => record is { Event: MoveStep } or { Kind: TraceKind.Note, Event: null } ? record.Text : null,
-        Narrates = record => Action(record) is { } action ? $"{record.Node} {action}" : StoreWords.Narrate(record),
+        Describes = record => Action(record) is { } action ? $"{record.Node} {action}" : StoreWords.Describe(record),
     };
 
     /// <summary>
@@ -73,7 +73,7 @@ public static class ShardedKeyValuePictures
     /// <summary>Adds the last moves of the shard at fault to a failure's evidence.</summary>
     /// <param name="played">The judged run.</param>
     /// <param name="stuck">The shard to follow if no client's answer points at one.</param>
-    internal static SceneRun WithMoves(SceneRun played, int stuck)
+    internal static ScenarioRun WithMoves(ScenarioRun played, int stuck)
     {
         if (played.Broken is not { } broken) return played;
         var trace = played.Run.Trace.Records.ToList();

@@ -24,7 +24,7 @@ public static class ShardedKeyValueStories
     /// A put for x enters its group's log right behind the configuration that gives x away.
     /// </summary>
     /// <param name="rules">The precautions.</param>
-    public static SceneRun LatePut(ShardedKeyValueRules? rules = null) =>
+    public static ScenarioRun LatePut(ShardedKeyValueRules? rules = null) =>
         new ShardedKeyValueCluster(2, 1, seed: 3, rules).Play(store =>
         {
             store.Join(1, 2).Move(0, 1).RunFor(1.Seconds()).Put("x", "old").RunFor(10.Milliseconds());
@@ -91,9 +91,9 @@ public static class ShardedKeyValueStories
 
     /// <summary>The story of a rule, where one is staged; null for the others.</summary>
     internal static Story? Of(string rule) =>
-        Scene(rule) is { } scene ? ShardedKeyValueRules.Table.Tell(rule, scene) : null;
+        Scenario(rule) is { } scenario ? ShardedKeyValueRules.Table.Tell(rule, scenario) : null;
 
-    internal static Func<ShardedKeyValueRules?, SceneRun>? Scene(string rule) => rule switch
+    internal static Func<ShardedKeyValueRules?, ScenarioRun>? Scenario(string rule) => rule switch
     {
         nameof(ShardedKeyValueRules.ConfigureThroughLog) => DeafLeader,
         nameof(ShardedKeyValueRules.CheckShardWhenApplied) => LatePut,
@@ -105,7 +105,7 @@ public static class ShardedKeyValueStories
         _ => null,
     };
 
-    private static SceneRun DeafLeader(ShardedKeyValueRules? rules) => Play(rules, replicas: 3, script: store =>
+    private static ScenarioRun DeafLeader(ShardedKeyValueRules? rules) => Play(rules, replicas: 3, script: store =>
     {
         var leaders = Leaders(store);
         foreach (var server in store.Controller) store.Run.Network.Cut(leaders[0], server);
@@ -120,14 +120,14 @@ public static class ShardedKeyValueStories
         store.Move(0, 2).RunFor(2 * Round).Put("x", "new").Heal().RunFor(Round).Get("x");
     });
 
-    private static SceneRun SleepingOwner(ShardedKeyValueRules? rules) => Play(rules, store => store
+    private static ScenarioRun SleepingOwner(ShardedKeyValueRules? rules) => Play(rules, store => store
         .Explain(record => record.Event is NodeRestarted
             ? "2a restarts. Configuration 2 gave it shard 0, and 3 passed it on. "
                 + (rules?.OneConfigurationAtATime == false ? "2a jumps straight to 3." : "2a works through both.")
             : Caption(record, step => step is ShardsGivenAway or ShardsAwaited))
         .Crash("2a").Move(0, 2).RunFor(Round).Move(0, 3).RunFor(Round).Restart("2a"));
 
-    private static SceneRun TwoMoves(ShardedKeyValueRules? rules) => Play(rules, store =>
+    private static ScenarioRun TwoMoves(ShardedKeyValueRules? rules) => Play(rules, store =>
     {
         store.Explain(record => record.Node == "2a"
             ? Caption(record, step => step is ShardsGivenAway or ShardsAwaited)
@@ -135,28 +135,28 @@ public static class ShardedKeyValueStories
         store.Partition("1a").Move(0, 2).RunFor(Round).Move(0, 3).RunFor(Round).Heal().RunFor(Round).Get("x");
     });
 
-    private static SceneRun SlowShard(ShardedKeyValueRules? rules) => Play(rules, store =>
+    private static ScenarioRun SlowShard(ShardedKeyValueRules? rules) => Play(rules, store =>
     {
         store.Explain(record => Caption(record, step => step is ShardsGivenAway or ShardsAwaited))
             .Run.Network.Cut("1a", "2a");
         store.Move(0, 2).RunFor(Round).Do("c1", client => client.Get("x")).RunFor(Round).Heal();
     });
 
-    private static SceneRun LostReply(ShardedKeyValueRules? rules) => Play(rules, store =>
+    private static ScenarioRun LostReply(ShardedKeyValueRules? rules) => Play(rules, store =>
     {
         store.Explain(record => Caption(record, step => step is ShardsGivenAway or ShardInstalled))
             .Run.Network.Cut("1a", "c1");
         store.Do("c1", client => client.Append("x", "!")).RunFor(5.Milliseconds()).Move(0, 2).RunFor(Round).Get("x");
     });
 
-    private static SceneRun LostShard(ShardedKeyValueRules? rules) => Play(rules, store =>
+    private static ScenarioRun LostShard(ShardedKeyValueRules? rules) => Play(rules, store =>
     {
         store.Explain(record => Caption(record, step => step is ShardsGivenAway or ShardsAwaited or ShardDeleted))
             .Run.Network.Cut("1a", "2a");
         store.Move(0, 2).RunFor(Round).Heal();
     });
 
-    private static SceneRun Play(
+    private static ScenarioRun Play(
         ShardedKeyValueRules? rules, Action<ShardedKeyValueCluster> script, int replicas = 1) =>
         new ShardedKeyValueCluster(3, 1, seed: 3, rules, replicas: replicas).Play(store =>
         {
@@ -171,7 +171,7 @@ public static class ShardedKeyValueStories
     /// <summary>Explains answers, losses, and the steps of a move that the story picks.</summary>
     private static string? Caption(TraceRecord record, Func<MoveStep, bool> isTold) =>
         record.Event is MoveStep step && isTold(step)
-            ? $"{ShardedKeyValuePictures.View.Narrates(record)}."
+            ? $"{ShardedKeyValuePictures.View.Describes(record)}."
             : Caption(record);
 
     private static string? Caption(TraceRecord record) => (record.Kind, record.Message) switch

@@ -4,30 +4,30 @@ namespace Workbook.ShardedKeyValue;
 
 public sealed partial record DrivenRules
 {
-    /// <summary>Each rule, with a scene that goes wrong without it.</summary>
+    /// <summary>Each rule, with a scenario that goes wrong without it.</summary>
     public static RuleTable<DrivenRules> Table { get; } = new(
         "Sharded key/value store with movers",
         isShrunk: false,
         staged: rule => rule == nameof(RememberEarlierTry)
-            ? DrivenScenes.LostReply(All with { RememberEarlierTry = false }).Story(DrivenScenes.LostReply(All))
+            ? DrivenScenarios.LostReply(All with { RememberEarlierTry = false }).Story(DrivenScenarios.LostReply(All))
             : null)
     {
         { nameof(FenceByNumber), "lab 5C of 2025",
             "a replaced mover's late order removes a shard that is in use again",
-            DrivenScenes.DeposedMover },
+            DrivenScenarios.DeposedMover },
         { nameof(StoreNextFirst), "lab 5B of 2025",
             "a mover dies, and nobody knows where the shard was going",
-            DrivenScenes.DyingMover },
+            DrivenScenarios.DyingMover },
         { nameof(PostByVersionedPut), "lab 5C of 2025",
             "two movers give one shard to two groups",
-            DrivenScenes.TwoMovers },
+            DrivenScenarios.TwoMovers },
         { nameof(RememberEarlierTry), "lab 2 of 2025",
             "a client reports that its put failed, although it took effect",
-            DrivenScenes.EverythingAtOnce },
-        new Cure(nameof(PostByVersionedPut), "only one mover can post a plan with this number")
+            DrivenScenarios.EverythingAtOnce },
+        new RuleExplanation(nameof(PostByVersionedPut), "only one mover can post a plan with this number")
         {
             When = record => record.Event is ShardFrozen,
         },
-        new Cure(nameof(RememberEarlierTry), "c1 reports that it does not know the outcome"),
+        new RuleExplanation(nameof(RememberEarlierTry), "c1 reports that it does not know the outcome"),
     };
 }

@@ -4,45 +4,45 @@ namespace Workbook.ShardedKeyValue;
 
 public sealed partial record ShardedKeyValueRules
 {
-    /// <summary>Each rule, with a scene that goes wrong without it.</summary>
+    /// <summary>Each rule, with a scenario that goes wrong without it.</summary>
     public static RuleTable<ShardedKeyValueRules> Table { get; } = new(
         "Sharded key/value store", isShrunk: false, staged: ShardedKeyValueStories.Of)
     {
         { nameof(ConfigureThroughLog), "lab 4B",
             "servers of a group disagree on whether a request came in time",
-            ShardedKeyValueScenes.Changes },
+            ShardedKeyValueScenarios.Changes },
         { nameof(CheckShardWhenApplied), "lab 4B",
             "a group executes a request after it has given the shard away",
-            ShardedKeyValueScenes.Changes },
+            ShardedKeyValueScenarios.Changes },
         { nameof(OneConfigurationAtATime), "lab 4B",
             "a group skips a configuration, and another group waits forever for a shard",
-            ShardedKeyValueScenes.Changes },
+            ShardedKeyValueScenarios.Changes },
         { nameof(FinishBeforeNext), "lab 4B",
             "a group passes on a shard that it never had",
-            ShardedKeyValueScenes.EverythingAtOnce },
+            ShardedKeyValueScenarios.EverythingAtOnce },
         { nameof(ServeOnlyArrivedShards), "lab 4B",
             "the new owner answers from an empty shard",
-            ShardedKeyValueScenes.Changes },
+            ShardedKeyValueScenarios.Changes },
         { nameof(MoveDuplicateTable), "lab 4B", "an append is done once in each group",
-            ShardedKeyValueScenes.EverythingAtOnce },
+            ShardedKeyValueScenarios.EverythingAtOnce },
         { nameof(InstallOnce), "lab 4B",
             "a shard that arrives twice wipes out newer writes",
-            ShardedKeyValueScenes.FarApart, 40 },
+            ShardedKeyValueScenarios.FarApart, 40 },
         { nameof(KeepUntilInstalled), "lab 4B",
             "the only copy of a shard is lost with the message that carried it",
-            ShardedKeyValueScenes.LostShards },
+            ShardedKeyValueScenarios.LostShards },
         { nameof(BreakTiesByNumber), "lab 4A",
             "the controller's servers differ, and a group asks the wrong owner for a shard",
-            ShardedKeyValueScenes.NewController },
+            ShardedKeyValueScenarios.NewController },
         { nameof(ReleaseMovedShards), "lab 4B, challenge 1", "old copies of shards fill the disks", CostOfCopies },
         { nameof(ServeOtherShardsMeanwhile), "lab 4B, challenge 2",
             "a dead group blocks the groups that are alive",
             CostOfWaiting },
-        new Cure(nameof(InstallOnce), "the group ignores a shard that it already has")
+        new RuleExplanation(nameof(InstallOnce), "the group ignores a shard that it already has")
         {
             When = record => record.Event is ShardInstalled { IsAgain: true },
         },
-        new Cure(nameof(OneConfigurationAtATime), "2a first fetches the shard, and then passes it on"),
+        new RuleExplanation(nameof(OneConfigurationAtATime), "2a first fetches the shard, and then passes it on"),
     };
 
     private static string CostOfCopies()

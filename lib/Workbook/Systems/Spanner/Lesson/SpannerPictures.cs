@@ -13,9 +13,9 @@ internal static class SpannerPictures
         Shows = message => message is not (RaftMessage or AskAnother or Advance or Advanced or Rollback),
         Label = LabelOf,
         Mark = record => record.Event is Wait wait ? wait.Brief : record.Text,
-        Narrates = record => record.Kind == TraceKind.Note
+        Describes = record => record.Kind == TraceKind.Note
             ? $"{record.Node} {record.Text}"
-            : Narrate(record.Message, record.Node, record.Peer),
+            : Describe(record.Message, record.Node, record.Peer),
         Colours =
         [
             ("asked to commit", message => message is CommitRequest or Prepared),
@@ -24,7 +24,7 @@ internal static class SpannerPictures
         ],
     };
 
-    private static string? Narrate(Message? message, NodeId from, NodeId to) => message switch
+    private static string? Describe(Message? message, NodeId from, NodeId to) => message switch
     {
         Read read => $"{from} asks {to} to lock {read.Key} for {read.Ticket.Name}",
         ReadReply reply => $"{reply.Request.Ticket.Name} reads {LabelOf(reply)} at {from}",

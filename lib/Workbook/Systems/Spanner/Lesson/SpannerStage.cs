@@ -12,7 +12,7 @@ public sealed class SpannerStage() : SystemStage<SpannerCluster, SpannerRules>(S
     /// <summary>About ten times the paper's ε, so that a reader can act within it.</summary>
     private static readonly TimeSpan Error = 50.Milliseconds();
 
-    private SpannerNarrator _narrator = null!;
+    private SpannerStageExplanation _explanation = null!;
     private long _written = SpannerCluster.Initially;
     private long _done = SpannerCluster.Initially;
     private Violation? _staleRead;
@@ -81,7 +81,7 @@ public sealed class SpannerStage() : SystemStage<SpannerCluster, SpannerRules>(S
                 """,
             Stopped = record => record is { Kind: TraceKind.Delivered, Message: SnapshotRead read }
                 && Cluster.ServerOn(record.Node) is { } copy && copy.SafeTime < read.At
-                && copy.Newest(Key).At < _narrator.Stamps[_done]
+                && copy.Newest(Key).At < _explanation.Stamps[_done]
                     ? $"A2 makes c2 wait. It is asked about time {Text(read.At)}, but it is sure to have "
                         + $"all writes only up to {Text(copy.SafeTime)}, its safe time."
                     : null,
@@ -97,7 +97,7 @@ public sealed class SpannerStage() : SystemStage<SpannerCluster, SpannerRules>(S
                 25ms c2 read x — Read before that time has come.
                 """,
             Stopped = record => record is { Kind: TraceKind.Delivered, Message: SnapshotRead { At.Ticks: > 0 } read }
-                && _narrator.CommitWaits.Values.Any(wait => read.At < wait.Stamp) && !IsBroken("A1")
+                && _explanation.CommitWaits.Values.Any(wait => read.At < wait.Stamp) && !IsBroken("A1")
                     ? "c2 gets the old value, but the write had not finished: commit wait held “done” back. "
                         + "A read that begins after “done” always gets a later timestamp."
                     : null,
@@ -134,7 +134,7 @@ public sealed class SpannerStage() : SystemStage<SpannerCluster, SpannerRules>(S
             world.Run.Network.SetDelay(from, to, Delay.Constant(1.Milliseconds()));
         foreach (var node in world.Run.Nodes)
             world.Clock(node.Id).Ahead = node.Id.Name switch { "A1" => 0.8, "c2" => -0.8, _ => 0 };
-        _narrator = new(world, rules);
+        _explanation = new(world, rules);
         return world;
     }
 
@@ -149,8 +149,8 @@ public sealed class SpannerStage() : SystemStage<SpannerCluster, SpannerRules>(S
         var look = server.Life > 0
             ? new MachineLook("leader", Emphasis.Leader)
             : new($"safe up to {Text(server.SafeTime)}");
-        if (_narrator.CommitWaits.TryGetValue(server, out var wait)
-            && _narrator.Left(server, wait.Stamp) is { Ticks: >= 0 } left)
+        if (_explanation.CommitWaits.TryGetValue(server, out var wait)
+            && _explanation.Left(server, wait.Stamp) is { Ticks: >= 0 } left)
         {
             look = look with { Status = "commit wait", Countdown = (wait.Since, Run.Now + left - wait.Since) };
         }
@@ -160,11 +160,11 @@ public sealed class SpannerStage() : SystemStage<SpannerCluster, SpannerRules>(S
         return look.With(Key, versions).With("clock", clock);
     }
 
-    protected internal override string? Label(Message message) => _narrator.Label(message);
+    protected internal override string? Label(Message message) => _explanation.Label(message);
 
-    protected internal override string? Explain(TraceRecord record) => _narrator.Explain(record);
+    protected internal override string? Explain(TraceRecord record) => _explanation.Explain(record);
 
-    private static string Text(TimeSpan stamp) => SpannerNarrator.Text(stamp);
+    private static string Text(TimeSpan stamp) => SpannerStageExplanation.Text(stamp);
 
     private async Task<string> Write(SpannerClient client)
     {
@@ -175,9 +175,9 @@ public sealed class SpannerStage() : SystemStage<SpannerCluster, SpannerRules>(S
             return Task.CompletedTask;
         });
         if (outcome != true) return outcome is null ? "outcome unknown" : "aborted";
-        if (_narrator.Stamps[number] > _narrator.Stamps[_done]) _done = number;
+        if (_explanation.Stamps[number] > _explanation.Stamps[_done]) _done = number;
         _isDoneWithoutParis |= Cluster.ServerOn("A1") is not { } paris
-            || paris.Newest(Key).At < _narrator.Stamps[number];
+            || paris.Newest(Key).At < _explanation.Stamps[number];
         return "done";
     }
 
@@ -186,12 +186,12 @@ public sealed class SpannerStage() : SystemStage<SpannerCluster, SpannerRules>(S
         var (done, clock) = (_done, Cluster.Clock(client.Self));
         var at = Without == nameof(SpannerRules.ReadAtLatest) ? clock.Reading : clock.Now().Latest;
         if (await client.Look([Key], replica: 2, past) is not [var number]) return "timed out";
-        if (past is null && _narrator.Stamps[number] < _narrator.Stamps[done])
+        if (past is null && _explanation.Stamps[number] < _explanation.Stamps[done])
         {
-            _isStampTooEarly = at < _narrator.Stamps[done];
+            _isStampTooEarly = at < _explanation.Stamps[done];
             var sentence = $"c2 reads the old x = {number}, but x = {done} was done before it asked.";
             _staleRead =
-                new(SpannerGuarantees.ExternalConsistency, sentence) { Headline = "c2 misses a finished write" };
+                new(SpannerProperties.ExternalConsistency, sentence) { Headline = "c2 misses a finished write" };
         }
 
         return $"{number}";

@@ -24,7 +24,7 @@ public static class SpannerStories
     /// 4 ms fast, and c2's is 4 ms slow. Both admit an error of 5 ms.
     /// </summary>
     /// <param name="rules">The precautions.</param>
-    public static SceneRun Late(SpannerRules? rules = null) => ((ICluster)Late(4, 4, rules)).Verdict();
+    public static ScenarioRun Late(SpannerRules? rules = null) => ((ICluster)Late(4, 4, rules)).Verdict();
 
     /// <summary>
     /// Draws the timestamps of <see cref="Late(SpannerRules)"/> against the true time.
@@ -62,7 +62,7 @@ public static class SpannerStories
 
     /// <summary>c2 reads x and then y. In between, c1 moves 1 from x to y.</summary>
     /// <param name="rules">The precautions.</param>
-    public static SceneRun SlowAudit(SpannerRules? rules = null) =>
+    public static ScenarioRun SlowAudit(SpannerRules? rules = null) =>
         new SpannerCluster(replicas: 1, rules: rules, network: Even).WaitForLeaders().Play(bank =>
         {
             bank.Explain(record => (record.Kind, record.Message) switch
@@ -139,7 +139,7 @@ public static class SpannerStories
     }
 
     /// <summary>Two transactions both read x, and then both want to write it.</summary>
-    internal static SceneRun Rivals(SpannerRules? rules) =>
+    internal static ScenarioRun Rivals(SpannerRules? rules) =>
         new SpannerCluster(1, 1, rules: rules, network: Even).WaitForLeaders().Play(bank =>
         {
             bank.Explain(record => (record.Kind, record.Message) switch
@@ -149,11 +149,11 @@ public static class SpannerStories
                 _ => null,
             });
             foreach (var name in bank.Clients) bank.Do(name, client => client.Run(Transfer("x", "y", 1)));
-            bank.EndInPeace();
+            bank.Quiesce();
         });
 
     /// <summary>c2 reads from a group in which nobody writes any more.</summary>
-    internal static SceneRun IdleGroup(SpannerRules? rules) =>
+    internal static ScenarioRun IdleGroup(SpannerRules? rules) =>
         new SpannerCluster(1, 1, rules: rules, network: Even).WaitForLeaders().Play(bank => bank
             .Explain(record => (record.Kind, record.Message) switch
             {
@@ -162,7 +162,7 @@ public static class SpannerStories
                 (TraceKind.Note, _) => $"{record.Node} {record.Text}, and only a new log entry can advance it.",
                 _ => null,
             })
-            .Transact(Transfer("x", "y", 1)).Do("c2", client => client.Look(["x"])).EndInPeace());
+            .Transact(Transfer("x", "y", 1)).Do("c2", client => client.Look(["x"])).Quiesce());
 
     internal static SpannerCluster Late(double fast, double slow, SpannerRules? rules = null)
     {

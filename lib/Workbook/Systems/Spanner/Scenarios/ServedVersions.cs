@@ -39,7 +39,7 @@ internal sealed class ServedVersions(Simulation run) : IVersionObserver
         var missed = served.Find(read => read.Version < value.At && value.At <= read.At);
         if (missed == default) return;
         Missed = (key, missed.At, value.Writer);
-        Wrong = new(SpannerGuarantees.StableSnapshots, $"A client has already read {key} as of {Text(missed.At)}, "
+        Wrong = new(SpannerProperties.StableSnapshots, $"A client has already read {key} as of {Text(missed.At)}, "
             + $"and did not get this version from {Text(value.At)}.");
     }
 }

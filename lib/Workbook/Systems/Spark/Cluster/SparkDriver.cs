@@ -119,7 +119,7 @@ internal sealed class SparkDriver(SparkMachines machines, MapOutputTracker track
 
     private void Lose(WorkerState worker)
     {
-        Believe(worker.IsThere);
+        Assert(worker.IsThere);
         Note(new WorkerLost(worker.Name));
         foreach (var attempt in worker.Lost())
         {
@@ -136,7 +136,7 @@ internal sealed class SparkDriver(SparkMachines machines, MapOutputTracker track
     private void Take(Attempt attempt, Report report)
     {
         // Lose forgets a worker's attempts, so no result from a lost worker counts.
-        Believe(attempt.Worker.IsThere && attempt.Session == attempt.Worker.Session);
+        Assert(attempt.Worker.IsThere && attempt.Session == attempt.Worker.Session);
         attempt.Worker.Remove(attempt);
         foreach (var silent in report.Silent.Where(
             name => _workers.Any(worker => worker.Name == name && worker.IsThere)))
@@ -270,8 +270,8 @@ internal sealed class SparkDriver(SparkMachines machines, MapOutputTracker track
 
     private void Launch(ClusterJob job, StageTask task, TaskInputs inputs, WorkerState worker)
     {
-        Believe(worker.IsThere && worker.Attempts.Count < Options.Cores);
-        Believe(!job.Board.IsDone(task));
+        Assert(worker.IsThere && worker.Attempts.Count < Options.Cores);
+        Assert(!job.Board.IsDone(task));
         var attempt = new Attempt(_attempts++, job, task, worker, worker.Session, Now);
         _running[attempt.Number] = attempt;
         worker.Add(attempt);

@@ -91,7 +91,7 @@ internal sealed class SparkWorker(SparkMachines machines, SparkOptions spark) : 
     {
         var sessionBefore = _session;
         _session = machines.NextSession();
-        Believe(_session > sessionBefore);
+        Assert(_session > sessionBefore);
         _attempts.Clear();
         _broadcasts.Clear();
         _outputs.Clear();
@@ -142,7 +142,7 @@ internal sealed class SparkWorker(SparkMachines machines, SparkOptions spark) : 
             return new TaskFailed(launch.Attempt) { Exception = e };
         }
 
-        Believe(_kept.Bytes <= Memory);
+        Assert(_kept.Bytes <= Memory);
         var changes = Changes();
         var small = context.Broadcasts.Where(each => _broadcasts.Add(each.Broadcast)).Sum(each => each.Bytes);
         await Sleep(

@@ -32,7 +32,7 @@ public sealed class SparkStage() : SystemStage<SparkCluster, SparkRules>(SparkRu
     private Rdd<string> _errors = null!;
     private Rdd<string> _counts = null!;
     private Rdd<string> _numbers = null!;
-    private SparkNarrator _narrator = null!;
+    private SparkStageExplanation _explanation = null!;
     private Violation? _wrong;
     private bool _hasReadAllAgain;
     private bool _hasShuffledAgain;
@@ -68,7 +68,7 @@ public sealed class SparkStage() : SystemStage<SparkCluster, SparkRules>(SparkRu
 
     protected internal override IEnumerable<Challenge> Challenges =>
     [
-        new("make Spark read the whole log twice, with no failure", () => _hasReadAllAgain && !_narrator.HasFault)
+        new("make Spark read the whole log twice, with no failure", () => _hasReadAllAgain && !_explanation.HasFault)
         {
             Hint = "Press “list errors”, wait for the answer, and press it again.",
             Lesson = "A dataset, or RDD, is only a recipe, and every question runs it again, as a chain of MapReduce "
@@ -78,14 +78,14 @@ public sealed class SparkStage() : SystemStage<SparkCluster, SparkRules>(SparkRu
                 1ms driver list errors — The first question must read the log.
                 1600ms driver list errors — Must the second?
                 """,
-            Stopped = record => !_narrator.HasFault
+            Stopped = record => !_explanation.HasFault
                 && record is { Kind: TraceKind.Delivered, Message: LaunchTask task }
                 && task.Inputs.Kept.Any(input => input.Rdd == _errors)
                     ? "The program has asked Spark to cache the errors, so the workers find them in memory."
                     : null,
         },
         new("destroy every cached partition, and still get the answer",
-            () => _hasReadAllAgain && _narrator.HasFault && Without != Cache)
+            () => _hasReadAllAgain && _explanation.HasFault && Without != Cache)
         {
             Hint = "Crash all three workers, restart one of them, and ask again.",
             Lesson = "The log is safe in the file system, and the driver knows how each partition was made from it. "
@@ -146,14 +146,14 @@ public sealed class SparkStage() : SystemStage<SparkCluster, SparkRules>(SparkRu
         _numbers = _spark.Generate<string>(Partitions, partition =>
             [$"{(Without == FixedSeed ? dice : new Rng((ulong)partition)).Next(10, 100)}"]).Named("numbers");
         foreach (var dataset in Without == Cache ? [] : Datasets) dataset.Cache();
-        _narrator = new(cluster.Run, _errors, _counts, isCaching: Without != Cache);
+        _explanation = new(cluster.Run, _errors, _counts, isCaching: Without != Cache);
         return cluster.RunFor(20.Milliseconds());
     }
 
     protected internal override MachineLook Look(Process process)
     {
         if (process is not SparkWorker worker) return new("log → errors → counts", Emphasis.Leader);
-        var tasks = _narrator.Running.Where(task => task.Session == worker.Session).ToList();
+        var tasks = _explanation.Running.Where(task => task.Session == worker.Session).ToList();
         var look = tasks.Count == 0
             ? new MachineLook("idle")
             : new(tasks.Exists(ReadsLog) ? "reads the log" : "runs a task", Emphasis.Active);
@@ -172,7 +172,7 @@ public sealed class SparkStage() : SystemStage<SparkCluster, SparkRules>(SparkRu
         _ => "",
     };
 
-    protected internal override string? Explain(TraceRecord record) => _narrator.Explain(record);
+    protected internal override string? Explain(TraceRecord record) => _explanation.Explain(record);
 
     /// <summary>The cluster can't judge, because it does not know the program.</summary>
     protected internal override Violation? Judge() => _wrong;
@@ -184,7 +184,8 @@ public sealed class SparkStage() : SystemStage<SparkCluster, SparkRules>(SparkRu
     private IEnumerable<Chip> Cached(SparkWorker worker, Rdd dataset, List<LaunchTask> tasks) =>
         from partition in worker.Kept.Partitions(dataset).Order()
         let isUnfinished = tasks.Exists(
-            task => _narrator.DatasetOf(task) == dataset && task.Partition == partition && task.Inputs.Kept.Count == 0)
+            task => _explanation.DatasetOf(task) == dataset && task.Partition == partition
+                && task.Inputs.Kept.Count == 0)
         let records = ((Block<string>)worker.Kept.Peek(dataset, partition)).Records
         select new Chip($"{partition}: {(isUnfinished ? "…" : string.Join(' ', records))}", partition, isUnfinished);
 
@@ -212,12 +213,12 @@ public sealed class SparkStage() : SystemStage<SparkCluster, SparkRules>(SparkRu
     private void Compare(Rdd dataset, string answer, JobReport job)
     {
         var right = dataset == _errors ? RightErrors : dataset == _counts ? RightCounts : answer;
-        if (answer != right) _wrong = new(SparkGuarantees.FaultTolerance, $"The answer is {answer}, not {right}.");
+        if (answer != right) _wrong = new(SparkProperties.FaultTolerance, $"The answer is {answer}, not {right}.");
         var wasRead = _firstAnswers.ContainsKey(_errors) || _firstAnswers.ContainsKey(_counts);
         _hasReadAllAgain |= wasRead && job.ComputedPartitions(_errors) >= Partitions;
         if (_firstAnswers.TryAdd(dataset, answer)) return;
-        _hasShuffledAgain |= _narrator.HasFault && job.ShuffledRecords > 0;
+        _hasShuffledAgain |= _explanation.HasFault && job.ShuffledRecords > 0;
         if (_firstAnswers[dataset] is var first && first != answer)
-            _wrong = new(SparkGuarantees.Immutability, $"The same dataset was {first} before, and is {answer} now.");
+            _wrong = new(SparkProperties.Immutability, $"The same dataset was {first} before, and is {answer} now.");
     }
 }

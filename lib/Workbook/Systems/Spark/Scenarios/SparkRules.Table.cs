@@ -5,38 +5,38 @@ namespace Workbook.Spark;
 
 public sealed partial record SparkRules
 {
-    /// <summary>Each rule with its scene, including the rules for programs.</summary>
-    public static RuleTable<SparkRules> Table { get; } = new("Spark", SparkScenes.Ranks)
+    /// <summary>Each rule with its scenario, including the rules for programs.</summary>
+    public static RuleTable<SparkRules> Table { get; } = new("Spark", SparkScenarios.Ranks)
     {
         { "deterministic functions", "§2.1",
             "a lost partition comes back with different records",
-            SparkScenes.Lots },
+            SparkScenarios.Lots },
         {
             nameof(PageRankRules.PersistLinks), "§2.2", "every round reads and groups the links again",
-            (schedule, isOn) => SparkScenes.Loop(schedule, PageRankRules.Default with { PersistLinks = isOn })
+            (schedule, isOn) => SparkScenarios.Loop(schedule, PageRankRules.Default with { PersistLinks = isOn })
         },
         {
             nameof(PageRankRules.CoPartition), "§3.2.2", "every round moves all links through a shuffle",
-            (schedule, isOn) => SparkScenes.Loop(schedule, PageRankRules.Default with { CoPartition = isOn })
+            (schedule, isOn) => SparkScenarios.Loop(schedule, PageRankRules.Default with { CoPartition = isOn })
         },
         {
             nameof(SkipNeedlessShuffles), "§5.1", "a join shuffles records that are already in the right partitions",
-            (schedule, rules) => SparkScenes.Loop(schedule, PageRankRules.Default, rules)
+            (schedule, rules) => SparkScenarios.Loop(schedule, PageRankRules.Default, rules)
         },
         { "a checkpoint every third round", "§5.4",
             "one lost worker makes all earlier rounds run again",
-            SparkScenes.LongLoop },
-        { nameof(CountUpdatesOnce), "", "a task that runs twice adds to a counter twice", SparkScenes.Counter },
+            SparkScenarios.LongLoop },
+        { nameof(CountUpdatesOnce), "", "a task that runs twice adds to a counter twice", SparkScenarios.Counter },
         { nameof(EvictOtherDatasets), "§5.3",
             "a dataset larger than memory evicts each partition just before it is needed",
-            SparkScenes.TooLarge },
-        { nameof(PageRankRules.KeepAllMass), "", "rank leaks at pages without links", SparkScenes.Mass },
-        new Cure("a checkpoint every third round", "recovery goes back only to the last checkpoint"),
-        new Cure(nameof(PageRankRules.CoPartition), "the links keep their partitioner, and stay in place"),
-        new Cure(nameof(CountUpdatesOnce), "the driver ignores this partition's second update"),
-        new Cure("deterministic functions", "the second run gives the same records"),
-        new Cure(nameof(PageRankRules.KeepAllMass), "the rank of such a page is shared among all pages"),
-        new Cure(nameof(PageRankRules.PersistLinks), "the next round finds the links in memory"),
-        new Cure(nameof(SkipNeedlessShuffles), "the join uses the partitions as they are"),
+            SparkScenarios.TooLarge },
+        { nameof(PageRankRules.KeepAllMass), "", "rank leaks at pages without links", SparkScenarios.Mass },
+        new RuleExplanation("a checkpoint every third round", "recovery goes back only to the last checkpoint"),
+        new RuleExplanation(nameof(PageRankRules.CoPartition), "the links keep their partitioner, and stay in place"),
+        new RuleExplanation(nameof(CountUpdatesOnce), "the driver ignores this partition's second update"),
+        new RuleExplanation("deterministic functions", "the second run gives the same records"),
+        new RuleExplanation(nameof(PageRankRules.KeepAllMass), "the rank of such a page is shared among all pages"),
+        new RuleExplanation(nameof(PageRankRules.PersistLinks), "the next round finds the links in memory"),
+        new RuleExplanation(nameof(SkipNeedlessShuffles), "the join uses the partitions as they are"),
     };
 }

@@ -57,9 +57,9 @@ public sealed class SparkShell : Cluster<SparkShell>
     /// Mends everything, and asks each question again. A job may fail while there are faults, but
     /// not now.
     /// </summary>
-    public override SparkShell EndInPeace()
+    public override SparkShell Quiesce()
     {
-        if (base.EndInPeace().Run.IsCutOff) return this;
+        if (base.Quiesce().Run.IsCutOff) return this;
         Run.Judge(FirstWrong(Run.Requests.TakeLast(Run.Operations.Count)));
         return this;
     }
@@ -70,7 +70,7 @@ public sealed class SparkShell : Cluster<SparkShell>
     /// <summary>
     /// Checks that each answer matches a single machine's, whatever happened to the workers.
     /// </summary>
-    protected override SceneRun Judged(SceneRun played) => played.Breaking(
+    protected override ScenarioRun Judged(ScenarioRun played) => played.Breaking(
         FirstWrong(Run.Requests.Where(request => request.Answer is { } answer && !_failures.Contains(answer))));
 
     private Violation? FirstWrong(IEnumerable<ClientRequest> requests) => (
@@ -78,7 +78,7 @@ public sealed class SparkShell : Cluster<SparkShell>
         let name = request.Operation.Name
         where request.Answer != _rightAnswers[name]
         select new Violation(
-            SparkGuarantees.FaultTolerance,
+            SparkProperties.FaultTolerance,
             $"The answer to “{name}” was “{request.Answer}”; one machine says “{_rightAnswers[name]}”."))
         .FirstOrDefault();
 

@@ -13,7 +13,7 @@ internal static class SundrPictures
         Shows = message => message is not (Done or Store or Retrieve or Block or Release),
         Label = LabelOf,
         IsFatal = record => record is { Kind: TraceKind.Delivered, Message: SignedLog or Shown or Block },
-        Narrates = record => record.Kind == TraceKind.Note ? $"{record.Node} {record.Text}" : null,
+        Describes = record => record.Kind == TraceKind.Note ? $"{record.Node} {record.Text}" : null,
         Colours =
         [
             ("signed", message => message is AppendToLog or Update or Commit),

@@ -155,9 +155,9 @@ public sealed class SundrStage() : SystemStage<SundrCluster, SundrRules>(SundrRu
     protected internal override Violation? Judge()
     {
         var broken = base.Judge();
-        if (broken?.Guarantee != SundrGuarantees.ForkConsistent) return broken;
+        if (broken?.Property != SundrProperties.ForkConsistent) return broken;
         var reads = _readByC.Count > 0 ? $"C has read {string.Join(", then ", _readByC.TakeLast(3))}. " : "";
-        return new(broken.Guarantee, $"{reads}The server has mixed two histories, and no signature gave it away.");
+        return new(broken.Property, $"{reads}The server has mixed two histories, and no signature gave it away.");
     }
 
     private static int Hue(string owner) => owner[0] - 'A';
@@ -169,7 +169,7 @@ public sealed class SundrStage() : SystemStage<SundrCluster, SundrRules>(SundrRu
 
     private ClientOperation Lie(string name, Func<string> lie) => Button<Process>(SundrWorld.Server, name, _ => lie());
 
-    private bool IsFooled(string rule) => Without == rule && Broken?.Guarantee == SundrGuarantees.ForkConsistent;
+    private bool IsFooled(string rule) => Without == rule && Broken?.Property == SundrProperties.ForkConsistent;
 
     private ClientOperation Write(string user, string path) => new(user, $"write {NameOf(path)}", async process =>
     {

@@ -4,36 +4,36 @@ namespace Workbook.Sundr;
 
 public sealed partial record SundrRules
 {
-    /// <summary>Each rule, with a scene that goes wrong without it.</summary>
+    /// <summary>Each rule, with a scenario that goes wrong without it.</summary>
     public static RuleTable<SundrRules> Table { get; } = new("SUNDR", isShrunk: false)
     {
         { nameof(SignWholeHistory), "§3.1",
             "the server hides one change but shows the changes that depend on it",
-            SundrScenes.Release },
+            SundrScenarios.Release },
         { nameof(SignFetches), "§3.1, L18",
             "a reader gets one file from an old log and another from the current log",
-            SundrScenes.MixedRelease },
+            SundrScenarios.MixedRelease },
         { nameof(RememberOwnLast), "§2, §3.3.2",
             "the server erases the evidence of a stale read",
-            SundrScenes.TakenBack },
+            SundrScenarios.TakenBack },
         { nameof(RequireTotalOrder), "§3.3.2",
             "the server joins two forks, and nobody notices",
-            SundrScenes.Joined },
+            SundrScenarios.Joined },
         { nameof(NamePendingOperations), "§3.4.2",
             "the server uses an unfinished read to join two forks",
-            SundrScenes.OtherWorld },
+            SundrScenarios.OtherWorld },
         { nameof(WaitForPendingWrites), "§3.4.2",
             "the server passes off an old, hidden write as a new one",
-            SundrScenes.LateChange },
+            SundrScenarios.LateChange },
         { nameof(CheckBlockHashes), "§3.3.1",
             "the server replaces a file's contents",
-            SundrScenes.OtherText },
+            SundrScenarios.OtherText },
         { nameof(CheckGroupMembership), "§2, §3.1",
             "any user with a key can change any group's files",
-            SundrScenes.Intruder },
+            SundrScenarios.Intruder },
         { nameof(FlushBeforeReplying), "§5.3",
             "an honest server looks like a liar after a power failure",
-            SundrScenes.PowerFailure, 100 },
+            SundrScenarios.PowerFailure, 100 },
         { nameof(TimestampBox), "§3.2", "nobody ever learns of a fork", () => CostOfNoBox() },
         {
             nameof(DeclareOperations), "§3.4", "one slow user holds up all",

@@ -116,7 +116,7 @@ public static class ThreadExercises
             return ExerciseResult.NotYet($"There is a race, so a vote can be lost or missed. {race}");
         if (run.Violation is { } always) return ExerciseResult.NotYet(always);
         var found = Explore.Seeds(orders, schedule => Play(new Ballot(schedule)));
-        if (found.Smallest is { } wrong)
+        if (found.Counterexample is { } wrong)
             return ExerciseResult.NotYet(
                 $"Wrong in {found.Violations.Count} of {orders} orders. For example: {wrong.Violation}");
 
@@ -133,8 +133,8 @@ public static class ThreadExercises
         return ExerciseResult.Right(
             $"Right in {orders} orders. The candidate continues at the fifth vote, after only {steps} steps.");
 
-        SceneRun Play(Ballot ballot) => ballot.Ask(vote).Play(
-            ThreadGuarantees.ConditionHolds,
+        ScenarioRun Play(Ballot ballot) => ballot.Ask(vote).Play(
+            ThreadProperties.ConditionHolds,
             () => ballot.Votes.Value < Ballot.Needed ? $"The candidate goes on with {ballot.Votes.Value}." : null,
             () => wait(ballot));
     }

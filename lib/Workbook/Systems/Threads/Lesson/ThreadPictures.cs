@@ -74,10 +74,10 @@ public static class ThreadPictures
     public static Table Steps(this ThreadGroup threads) => Steps(threads.Simulation, "Step by step");
 
     /// <summary>
-    /// The steps of a scene, with a column for each thread that took a step. For a long run, only
-    /// the last steps are shown.
+    /// The steps of a scenario, with a column for each thread that took a step. For a long run,
+    /// only the last steps are shown.
     /// </summary>
-    public static Table Steps(this SceneRun run) =>
+    public static Table Steps(this ScenarioRun run) =>
         Steps(run.Traced().Run, run.Violation?.TrimEnd('.') ?? "Step by step");
 
     /// <summary>
@@ -85,7 +85,9 @@ public static class ThreadPictures
     /// its title says so.
     /// </summary>
     public static Table Steps(this Exploration found) =>
-        found.Smallest is null ? Steps(found.Shown.Run, "Nothing went wrong. The first run") : Steps(found.Smallest);
+        found.Counterexample is null
+            ? Steps(found.Shown.Run, "Nothing went wrong. The first run")
+            : Steps(found.Counterexample);
 
     /// <summary>One frame of a story: a row per thread, and its steps up to this one.</summary>
     internal static StripDiagram UpTo(List<TraceRecord> steps, int now)
@@ -103,7 +105,7 @@ public static class ThreadPictures
     private static string Brief(TraceRecord step) => step.Event switch
     {
         StepTaken(StepKind.Read, _, { } value) => $"reads {StepTaken.Said(value)}",
-        StepTaken(StepKind.Take, _, ThreadScenes.NoItem) => "takes none",
+        StepTaken(StepKind.Take, _, ThreadScenarios.NoItem) => "takes none",
         StepTaken(StepKind.Take, _, { } item) => $"takes {StepTaken.Said(item)}",
         StepTaken { Kind: StepKind.Change } => "adds",
         StepTaken { Kind: StepKind.Lock } => "locks",

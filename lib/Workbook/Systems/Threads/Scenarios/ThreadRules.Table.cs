@@ -4,31 +4,31 @@ namespace Workbook.Threads;
 
 public sealed partial record ThreadRules
 {
-    /// <summary>Each rule, with a scene that goes wrong without it.</summary>
+    /// <summary>Each rule, with a scenario that goes wrong without it.</summary>
     public static RuleTable<ThreadRules> Table { get; } = new("Threads")
     {
         {
             nameof(LockSharedData), "L2", "two threads both see that a page is new, and both fetch it",
-            (schedule, rules) => ThreadScenes.Crawl(schedule, Web.Diamond, rules, TimeSpan.Zero), 100
+            (schedule, rules) => ThreadScenarios.Crawl(schedule, Web.Diamond, rules, TimeSpan.Zero), 100
         },
         {
             nameof(CountBeforeStart), "L2",
             "the crawler ends early, because its child threads haven't been counted yet",
-            (schedule, rules) => ThreadScenes.Crawl(schedule, Web.Tutorial, rules)
+            (schedule, rules) => ThreadScenarios.Crawl(schedule, Web.Tutorial, rules)
         },
         {
             nameof(AnswerAlways), "L2", "the coordinator waits forever for the links of a missing page",
-            (schedule, rules) => ThreadScenes.CrawlByChannel(schedule, Web.Tutorial, rules)
+            (schedule, rules) => ThreadScenarios.CrawlByChannel(schedule, Web.Tutorial, rules)
         },
         { nameof(LookAgainAfterWait), "2020",
             "a thread wakes up and takes from a queue that another thread has just emptied",
-            ThreadScenes.TwoTakers, 300 },
+            ThreadScenarios.TwoTakers, 300 },
         { nameof(ChangeUnderLock), "2020",
             "the signal comes just before a thread goes to sleep, so the thread sleeps forever",
-            ThreadScenes.Votes, 300 },
+            ThreadScenarios.Votes, 300 },
         { nameof(CallWithoutLock), "L2",
             "two servers call each other, and each waits forever for the other's lock",
-            ThreadScenes.TwoServers, 100 },
-        { nameof(FetchWithoutLock), "L2", "pages are fetched one at a time", ThreadScenes.CostOfFetchingUnderLock },
+            ThreadScenarios.TwoServers, 100 },
+        { nameof(FetchWithoutLock), "L2", "pages are fetched one at a time", ThreadScenarios.CostOfFetchingUnderLock },
     };
 }

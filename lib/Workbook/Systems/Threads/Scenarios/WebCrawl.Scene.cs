@@ -6,21 +6,21 @@ namespace Workbook.Threads;
 public sealed partial class WebCrawl
 {
     /// <summary>
-    /// Runs the crawl as a scene that can be explored. Every page must be fetched exactly once.
+    /// Runs the crawl as a scenario that can be explored. Every page must be fetched exactly once.
     /// </summary>
-    public SceneRun Play()
+    public ScenarioRun Play()
     {
-        var played = Threads.Play(ThreadGuarantees.EachPageOnce, Wrong, Main);
+        var played = Threads.Play(ThreadProperties.EachPageOnce, Wrong, Main);
         if (_style == CrawlStyle.Channel)
         {
-            return played.Explained(step => ThreadEvidence.Unanswered(step, _web),
+            return played.Explained(step => ThreadExplanation.Unanswered(step, _web),
                 "The coordinator waits forever", "a worker whose page is missing sends an empty list");
         }
 
         return Repeated().Key is { } page
-            ? played.Explained(step => ThreadEvidence.FetchedTwice(step, page),
+            ? played.Explained(step => ThreadExplanation.FetchedTwice(step, page),
                 "A page is fetched twice", "one thread checks and adds under the lock, so the other finds the page")
-            : played.Explained(ThreadEvidence.Uncounted,
+            : played.Explained(ThreadExplanation.Uncounted,
                 "The crawler stops too early", "a parent counts each child before starting it, and so has to wait");
     }
 

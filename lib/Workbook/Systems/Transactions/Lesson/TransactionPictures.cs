@@ -12,9 +12,9 @@ internal static class TransactionPictures
         Title = "Transactions",
         Shows = message => message is not (RaftMessage or Acknowledged or AskAnother or Begin or Begun),
         Label = LabelOf,
-        Narrates = record => record.Kind == TraceKind.Note
+        Describes = record => record.Kind == TraceKind.Note
             ? $"{record.Node} {record.Text}"
-            : Narrate(record.Message, record.Node, record.Peer),
+            : Describe(record.Message, record.Node, record.Peer),
         Colours =
         [
             ("phase 1: prepare and vote", message => message is Prepare or Vote),
@@ -23,7 +23,7 @@ internal static class TransactionPictures
         ],
     };
 
-    private static string? Narrate(Message? message, NodeId from, NodeId to) => message switch
+    private static string? Describe(Message? message, NodeId from, NodeId to) => message switch
     {
         Execute execute => $"{from} sends “{execute.Step}” to {to} for {execute.Transaction}",
         Executed { Request.Step.Verb: Verb.Get } done =>

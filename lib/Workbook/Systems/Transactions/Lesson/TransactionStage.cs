@@ -10,11 +10,11 @@ public sealed class TransactionStage() : SystemStage<TransactionCluster, Transac
     private const int Total = 2 * TransactionCluster.Initially;
     private const string Coordinator = TransactionCluster.Coordinator;
 
-    private static readonly Guarantee Atomic = TransactionGuarantees.Atomicity;
-    private static readonly Guarantee Isolated =
-        Guarantee.StrictSerializability with { Headline = "The audit sees half a transfer" };
+    private static readonly Property Atomic = TransactionProperties.Atomicity;
+    private static readonly Property Isolated =
+        Property.StrictSerializability with { Headline = "The audit sees half a transfer" };
 
-    private TransactionNarrator _narrator = null!;
+    private TransactionStageExplanation _explanation = null!;
     private Violation? _wrongAudit;
 
     protected internal override string Invitation =>
@@ -52,7 +52,7 @@ public sealed class TransactionStage() : SystemStage<TransactionCluster, Transac
 
     protected internal override IEnumerable<Challenge> Challenges =>
     [
-        new("make two transactions wait for each other", () => _narrator.HasDeadlocked)
+        new("make two transactions wait for each other", () => _explanation.HasDeadlocked)
         {
             Hint = "“transfer” locks x first, and “transfer back” locks y first. Press both while time stands still.",
             Lesson = "Locks can deadlock. Here a transaction that has waited too long is aborted. "
@@ -74,7 +74,7 @@ public sealed class TransactionStage() : SystemStage<TransactionCluster, Transac
                 9.5ms crash tc — Both servers have promised to obey tc.
                 """,
         },
-        new("make an audit see half a transfer", () => Broken?.Guarantee == Isolated)
+        new("make an audit see half a transfer", () => Broken?.Property == Isolated)
         {
             Hint = "Start a transfer. Hold tc's “commit” on its way to B, and press “audit” at once.",
             Lesson = "The audit read one account after the transfer, and the other before it. With two-phase locking, "
@@ -86,13 +86,13 @@ public sealed class TransactionStage() : SystemStage<TransactionCluster, Transac
                 13ms c2 audit — x has changed, and y has not. Count the money now.
                 """,
             Stopped = record => record is { Kind: TraceKind.Delivered, Message: Execute read }
-                && _narrator.Audits.Contains(read.Transaction)
+                && _explanation.Audits.Contains(read.Transaction)
                 && Cluster.ServerOn(record.Node) is { } server && server.Copies.Any()
                 && server.Waiting.Contains(read.Transaction)
                     ? $"The audit must wait: the transfer keeps {read.Step.Key} locked until it has ended there."
                     : null,
         },
-        new("make only one server commit", () => Broken?.Guarantee == Atomic)
+        new("make only one server commit", () => Broken?.Property == Atomic)
         {
             Hint = "Start a transfer. Cut B off while its “yes” is on its way, and see if B loses patience.",
             Lesson = "A server that has voted yes must keep its promise, because the other server may have committed "
@@ -103,7 +103,7 @@ public sealed class TransactionStage() : SystemStage<TransactionCluster, Transac
                 9.5ms isolate B — tc will get both votes. Make sure that only A hears the decision.
                 """,
             Stopped = record => record is { Kind: TraceKind.Sent, Message: Inquire inquire }
-                && _narrator.Inquiries[(record.Node, inquire.Transaction)] > 1
+                && _explanation.Inquiries[(record.Node, inquire.Transaction)] > 1
                     ? $"{record.Node} hears nothing, but it has voted yes. So it never gives up: it keeps asking."
                     : null,
         },
@@ -122,7 +122,7 @@ public sealed class TransactionStage() : SystemStage<TransactionCluster, Transac
         var bank = new TransactionCluster(
             seed: schedule, rules: rules, options: options, network: new() { Delay = Delay.Constant(Pace / 10) });
         bank.Run.Always(HalfTransfer);
-        _narrator = new(bank, rules);
+        _explanation = new(bank, rules);
         return bank;
     }
 
@@ -140,14 +140,14 @@ public sealed class TransactionStage() : SystemStage<TransactionCluster, Transac
         _ => new("client"),
     };
 
-    protected internal override string? Label(Message message) => TransactionNarrator.Label(message);
+    protected internal override string? Label(Message message) => TransactionStageExplanation.Label(message);
 
-    protected internal override string? Explain(TraceRecord record) => _narrator.Explain(record);
+    protected internal override string? Explain(TraceRecord record) => _explanation.Explain(record);
 
     private static long Balance(TransactionServer server) => server.Records.Values.First().Number;
 
     private static async Task<string> Transfer(TransactionClient client, string from, string to) =>
-        TransactionNarrator.Outcome(await client.Try("transfer", async transaction =>
+        TransactionStageExplanation.Outcome(await client.Try("transfer", async transaction =>
         {
             await transaction.Add(to, 1);
             await transaction.Add(from, -1);
@@ -158,10 +158,10 @@ public sealed class TransactionStage() : SystemStage<TransactionCluster, Transac
         var (x, y) = (0L, 0L);
         var outcome = await client.Try("audit", async transaction =>
         {
-            _narrator.Audits.Add(transaction.Name);
+            _explanation.Audits.Add(transaction.Name);
             (x, y) = (await transaction.Get("x"), await transaction.Get("y"));
         });
-        if (outcome != true) return TransactionNarrator.Outcome(outcome);
+        if (outcome != true) return TransactionStageExplanation.Outcome(outcome);
         if (x + y != Total) _wrongAudit = new(Isolated, $"The audit counts {x + y} dollars, but the bank has {Total}.");
         return $"{x} + {y} = {x + y}";
     }
@@ -179,16 +179,16 @@ public sealed class TransactionStage() : SystemStage<TransactionCluster, Transac
         : new("server");
 
     private Chip Owner(string transaction) =>
-        new(_narrator.Clients[transaction].Name, _narrator.Clients[transaction] == "c1" ? 1 : 2);
+        new(_explanation.Clients[transaction].Name, _explanation.Clients[transaction] == "c1" ? 1 : 2);
 
     private Chip CopyOf(Cell copy) => Owner(copy.Writer!) with { Text = $"{copy.Number}", IsTentative = true };
 
-    private Chip VoteOf(string server) => _narrator.Votes.TryGetValue(server, out var isYes)
+    private Chip VoteOf(string server) => _explanation.Votes.TryGetValue(server, out var isYes)
         ? new Chip(isYes ? "yes" : "no")
         : new("?", IsTentative: true);
 
-    private bool IsBlocked(NodeId server) => _narrator.Inquiries.Count > 0
+    private bool IsBlocked(NodeId server) => _explanation.Inquiries.Count > 0
         && Without != nameof(TransactionRules.BlockAfterYes)
         && !(Run[Coordinator].IsUp && Run.Network.Connects(server, Coordinator))
-        && Cluster.ServerOn(server)?.Promises.Any(name => _narrator.Inquiries.ContainsKey((server, name))) == true;
+        && Cluster.ServerOn(server)?.Promises.Any(name => _explanation.Inquiries.ContainsKey((server, name))) == true;
 }

@@ -105,7 +105,7 @@ public static class TransactionStories
 
     /// <summary>If x has money, c1 empties y. If y has money, c2 empties x.</summary>
     /// <param name="rules">The precautions.</param>
-    public static SceneRun Skew(TransactionRules? rules = null) => Bank(rules).Play(bank => bank
+    public static ScenarioRun Skew(TransactionRules? rules = null) => Bank(rules).Play(bank => bank
         .FromNow("c1", "A", "tc", "B", "c2")
         .Explain(record => (record.Kind, record.Message) switch
         {
@@ -114,14 +114,14 @@ public static class TransactionStories
                 $"{record.Node} has seen 10 dollars in the other account, so it empties {step.Key}.",
             _ => null,
         })
-        .Do("c1", client => client.Run("T1", transaction => TransactionScenes.Clear(transaction, "x", "y")))
+        .Do("c1", client => client.Run("T1", transaction => TransactionScenarios.Clear(transaction, "x", "y")))
         .RunFor(0.5.Milliseconds())
-        .Do("c2", client => client.Run("T2", transaction => TransactionScenes.Clear(transaction, "y", "x")))
+        .Do("c2", client => client.Run("T2", transaction => TransactionScenarios.Clear(transaction, "y", "x")))
         .RunFor(400.Milliseconds()));
 
     /// <summary>Both participants vote yes, but B never hears the decision.</summary>
     /// <param name="rules">The precautions.</param>
-    public static SceneRun LostDecision(TransactionRules? rules = null) => Bank(rules).Play(bank =>
+    public static ScenarioRun LostDecision(TransactionRules? rules = null) => Bank(rules).Play(bank =>
     {
         bank.Do("c1", client => client.Try("transfer", Transfer)).RunFor(6.5.Milliseconds());
         bank.FromNow("A", "tc", "B").Explain(record => (record.Kind, record.Node.Name, record.Message) switch
@@ -139,7 +139,7 @@ public static class TransactionStories
         if (!bank.Run.RunUntil(() => bank.Promises == 0, 50.Milliseconds())) bank.Heal().RunFor(20.Milliseconds());
         var (x, y) = (bank.Balance("x"), bank.Balance("y"));
         if (x + y != 2 * TransactionCluster.Initially)
-            bank.Run.Judge(TransactionGuarantees.Atomicity, $"x = {x} and y = {y}: the bank has invented a dollar.");
+            bank.Run.Judge(TransactionProperties.Atomicity, $"x = {x} and y = {y}: the bank has invented a dollar.");
     });
 
     /// <summary>Shows who holds which lock while an audit, T2, follows a transfer, T1.</summary>
@@ -157,7 +157,7 @@ public static class TransactionStories
     }
 
     /// <summary>A transfer locks x first, and an audit locks y first.</summary>
-    internal static SceneRun Deadlock(TransactionRules? rules) => Bank(rules, servers: 1).Play(bank => bank
+    internal static ScenarioRun Deadlock(TransactionRules? rules) => Bank(rules, servers: 1).Play(bank => bank
         .Explain(record => (record.Kind, record.Message) switch
         {
             (TraceKind.Sent, Executed { Request: var request }) => $"{request.Transaction} locks {request.Step.Key}.",
@@ -166,10 +166,10 @@ public static class TransactionStories
         })
         .Do("c1", client => client.Run("transfer", Transfer))
         .Do("c2", client => client.Run("audit", async audit => _ = await audit.Get("y") + await audit.Get("x")))
-        .EndInPeace());
+        .Quiesce());
 
     /// <summary>The network delivers the first step of a transfer twice.</summary>
-    internal static SceneRun Duplicate(TransactionRules? rules) => Bank(rules).Play(bank =>
+    internal static ScenarioRun Duplicate(TransactionRules? rules) => Bank(rules).Play(bank =>
     {
         bank.Explain(record => (record.Kind, record.Message) switch
         {
@@ -180,7 +180,7 @@ public static class TransactionStories
         });
         bank.Do("c1", client => client.Try("transfer", Transfer)).RunFor(1.5.Milliseconds());
         bank.Run.Network.Options = Even with { Duplication = 1 };
-        bank.RunFor(1.Milliseconds()).EndInPeace();
+        bank.RunFor(1.Milliseconds()).Quiesce();
     });
 
     private static TransactionCluster Bank(TransactionRules? rules = null, int servers = 2) =>

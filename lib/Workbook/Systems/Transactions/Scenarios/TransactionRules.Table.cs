@@ -5,44 +5,44 @@ namespace Workbook.Transactions;
 
 public sealed partial record TransactionRules
 {
-    /// <summary>Each rule, with a scene that goes wrong without it.</summary>
+    /// <summary>Each rule, with a scenario that goes wrong without it.</summary>
     public static RuleTable<TransactionRules> Table { get; } = new("Transactions", staged: Staged)
     {
         { nameof(HoldLocksToEnd), "L11, §9.5.3",
             "an audit sees half a transfer, or an update is lost",
-            TransactionScenes.Quiet },
-        { nameof(LockReads), "L11", "two transactions each miss the other's write", TransactionScenes.Skew },
-        { nameof(BreakDeadlocks), "L11", "transactions wait for each other forever", TransactionScenes.Quiet },
+            TransactionScenarios.Quiet },
+        { nameof(LockReads), "L11", "two transactions each miss the other's write", TransactionScenarios.Skew },
+        { nameof(BreakDeadlocks), "L11", "transactions wait for each other forever", TransactionScenarios.Quiet },
         { nameof(ForcePrepared), "L11",
             "a participant crashes and forgets its half of a committed transfer",
-            TransactionScenes.Crashes, 10 },
+            TransactionScenarios.Crashes, 10 },
         { nameof(RestoreLocks), "§9.6.3",
             "a client uses a record that a prepared transaction is about to change",
-            TransactionScenes.Crashes, 50 },
+            TransactionScenarios.Crashes, 50 },
         { nameof(ForceDecision), "L11",
             "the coordinator says “commit”, crashes, and then says “abort”",
-            TransactionScenes.Crashes, 20 },
+            TransactionScenarios.Crashes, 20 },
         { nameof(BlockAfterYes), "L11",
             "one participant aborts a transfer that the others commit",
-            TransactionScenes.Crashes, 100 },
+            TransactionScenarios.Crashes, 100 },
         { nameof(ForceOutcomeBeforeAck), "L11",
             "a participant loses a commit that the coordinator has already forgotten",
-            TransactionScenes.Crashes, 10 },
+            TransactionScenarios.Crashes, 10 },
         { nameof(ForgetAfterAllAcks), "L11",
             "a participant that missed “commit” is later told “abort”",
-            TransactionScenes.Crashes, 20 },
+            TransactionScenarios.Crashes, 20 },
         { nameof(NoticeRestarts), "ours",
             "a transaction commits without the steps that a crash erased",
-            TransactionScenes.Crashes, 20 },
+            TransactionScenarios.Crashes, 20 },
         { nameof(FilterDuplicates), "L11, §9.6.3",
             "a deposit that arrives twice is added twice",
-            TransactionScenes.Crashes },
-        new Cure(nameof(BreakDeadlocks), "a transaction times out and aborts, which frees its lock"),
-        new Cure(nameof(ForceDecision), "the decision goes to disk first, and survives a crash")
+            TransactionScenarios.Crashes },
+        new RuleExplanation(nameof(BreakDeadlocks), "a transaction times out and aborts, which frees its lock"),
+        new RuleExplanation(nameof(ForceDecision), "the decision goes to disk first, and survives a crash")
         {
             When = record => record.Event is DecisionKeptInMemory,
         },
-        new Cure(nameof(NoticeRestarts), "the participant refuses, and the transaction aborts")
+        new RuleExplanation(nameof(NoticeRestarts), "the participant refuses, and the transaction aborts")
         {
             When = record => record.Event is ForgottenWorkContinued,
         },

@@ -29,7 +29,7 @@ public static class FtPictures
         var inputs = (from side in sides
                       from entry in side.Entries
                       where entry.Kind != EntryKind.Output && entry.At >= first && entry.At < end
-                      select (entry.At, Clause: $"{side.Node} takes {FtNarrator.Name(entry)}"))
+                      select (entry.At, Clause: $"{side.Node} takes {FtExplanation.Name(entry)}"))
             .ToLookup(input => input.At, input => input.Clause);
         List<long> moments = [.. inputs.Select(input => input.Key).Order().Take(2).DefaultIfEmpty(first)];
         if (moments.Count == 1) moments.Add(moments[0] + 1);
@@ -46,7 +46,7 @@ public static class FtPictures
         var broken = FtJudge.LockStep(sides);
         return new(broken?.Headline ?? "Both machines stay identical", [.. frames])
         {
-            SmallPrint = broken?.Guarantee.SmallPrint ?? "",
+            SmallPrint = broken?.Property.SmallPrint ?? "",
         };
     }
 

@@ -88,7 +88,7 @@ public sealed class VirtualMachineStage() : SystemStage<FtCluster, FtRules>(FtRu
                 ? $"The disk says yes only to the first computer that asks. {record.Node} was second, so it shuts down."
                 : null,
         },
-        new("make the counter give out the same number twice", () => Broken?.Guarantee == FtJudge.OneCounter)
+        new("make the counter give out the same number twice", () => Broken?.Property == FtJudge.OneCounter)
         {
             Hint = "Cut the cable between s1 and s2, and add 1 at c1. Crash s1 as soon as it has counted. "
                 + "When s2 has taken over, add 1 at c2.",

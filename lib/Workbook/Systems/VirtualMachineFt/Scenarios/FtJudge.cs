@@ -8,17 +8,17 @@ namespace Workbook.VirtualMachineFt;
 /// </summary>
 public static class FtJudge
 {
-    internal static readonly Guarantee OneCounter = new(
+    internal static readonly Property OneCounter = new(
         "Single-server behaviour",
         "To its clients, the pair acts like one computer that never fails.",
         "The counter gives out the same number twice");
 
-    internal static readonly Guarantee OutputRequirement = new(
+    internal static readonly Property OutputRequirement = new(
         "Output Requirement",
         "After a failover, the backup stays consistent with everything that the primary has sent.",
         "The server changes its answer");
 
-    internal static readonly Guarantee Replay = new(
+    internal static readonly Property Replay = new(
         "Deterministic replay",
         "After the same instruction, primary and backup are in the same state.",
         "The backup diverges from the primary");
@@ -47,7 +47,7 @@ public static class FtJudge
 
         var limits = new SearchLimits { Steps = 200_000, Time = TimeSpan.FromHours(1), Workers = 1 };
         var verdict = new History(requests).IsLinearizable(Model.Counter.StartingAt("10"), limits);
-        return (verdict.Verdict == Verdict.No ? new(Guarantee.Linearizability, verdict.Reason) : null, verdict.GaveUp);
+        return (verdict.Verdict == Verdict.No ? new(Property.Linearizability, verdict.Reason) : null, verdict.GaveUp);
 
         List<Operation> Named(string function) =>
             [.. history.Operations.Where(operation => operation.Function == function)];

@@ -5,43 +5,45 @@ namespace Workbook.VirtualMachineFt;
 
 public sealed partial record FtRules
 {
-    /// <summary>Each rule, with a scene that goes wrong without it.</summary>
+    /// <summary>Each rule, with a scenario that goes wrong without it.</summary>
     public static RuleTable<FtRules> Table { get; } = new("Fault-tolerant virtual machines", isShrunk: false)
     {
         { nameof(HoldOutput), "§2.2",
             "the backup never hears of an answered request, and gives out 11 again",
-            FtScenes.ElevenTwice },
+            FtScenarios.ElevenTwice },
         { nameof(LogOutput), "§2.2",
             "the backup goes live too early, and contradicts the primary's answer",
-            FtScenes.ShortcutToMidnight },
-        { nameof(ReplayAtInstruction), "§2.1", "the backup sees the same events in another order", FtScenes.Midnight },
-        { nameof(ReplayClock), "§2.1", "primary and backup read different times", FtScenes.Stamp },
+            FtScenarios.ShortcutToMidnight },
+        { nameof(ReplayAtInstruction), "§2.1", "the backup sees the same events in another order",
+            FtScenarios.Midnight },
+        { nameof(ReplayClock), "§2.1", "primary and backup read different times", FtScenarios.Stamp },
         { nameof(UseBounceBuffer), "§3.4, L4",
             "only the primary sees a packet before its interrupt",
-            FtScenes.HalfAPacket },
+            FtScenarios.HalfAPacket },
         { nameof(StayBehindLog), "§3.2",
             "the backup runs past the instruction where an interrupt belongs",
-            FtScenes.AheadOfTheLog },
-        { nameof(ReplayWholeLog), "§2.3", "the backup forgets requests that it has acknowledged", FtScenes.FarBehind },
+            FtScenarios.AheadOfTheLog },
+        { nameof(ReplayWholeLog), "§2.3", "the backup forgets requests that it has acknowledged",
+            FtScenarios.FarBehind },
         { nameof(ReissueDisk), "§3.4",
             "after a failover, the virtual machine waits forever for the disk",
-            FtScenes.LostCompletion },
-        { nameof(TestAndSet), "§2.3", "split brain: both computers serve clients", FtScenes.Partition },
-        { nameof(NumberWrites), "ours", "a dead primary's late write overwrites newer data", FtScenes.OldWrite },
+            FtScenarios.LostCompletion },
+        { nameof(TestAndSet), "§2.3", "split brain: both computers serve clients", FtScenarios.Partition },
+        { nameof(NumberWrites), "ours", "a dead primary's late write overwrites newer data", FtScenarios.OldWrite },
         { nameof(SlowPrimary), "§3.2",
             "a slow backup falls further and further behind",
             FtFigures.CostOfFallingBehind },
-        new Cure(nameof(LogOutput), "the answer waits for a log entry that takes s2 past the grading")
+        new RuleExplanation(nameof(LogOutput), "the answer waits for a log entry that takes s2 past the grading")
         {
             When = record => record is { Kind: TraceKind.Delivered, Peer.Name: "s1", Message: Packet },
         },
-        new Cure(nameof(NumberWrites), "the disk refuses this outdated write")
+        new RuleExplanation(nameof(NumberWrites), "the disk refuses this outdated write")
         {
             When = record => record is { Kind: TraceKind.Delivered, Peer.Name: "s1", Message: WriteBlock },
         },
-        new Cure(nameof(ReplayAtInstruction), "s2 ignores its own timer, and takes the packet here"),
-        new Cure(nameof(ReplayClock), "s2 takes s1's time from the log"),
-        new Cure(nameof(StayBehindLog), "s2 waits for the log, and takes the tick here, too"),
-        new Cure(nameof(UseBounceBuffer), "the packet stays hidden until its interrupt"),
+        new RuleExplanation(nameof(ReplayAtInstruction), "s2 ignores its own timer, and takes the packet here"),
+        new RuleExplanation(nameof(ReplayClock), "s2 takes s1's time from the log"),
+        new RuleExplanation(nameof(StayBehindLog), "s2 waits for the log, and takes the tick here, too"),
+        new RuleExplanation(nameof(UseBounceBuffer), "the packet stays hidden until its interrupt"),
     };
 }

@@ -44,7 +44,7 @@ public static class ZooKeeperPictures
         ColourBy = _ => null,
         // Terms start at grey, because the first colours belong to the messages.
         State = text => RaftPictures.View.State(text) is { } term ? term with { Hue = term.Hue + 5 } : null,
-        Narrates = ZooKeeperCaptions.Narrate,
+        Describes = ZooKeeperExplanation.Describe,
         IsFatal = _ => true,
     };
 
@@ -88,7 +88,7 @@ public static class ZooKeeperPictures
     }
 
     /// <summary>Each server's final data and version for each path.</summary>
-    public static Table Versions(this SceneRun run)
+    public static Table Versions(this ScenarioRun run)
     {
         var trees = new Dictionary<string, ZnodeTree>();
         foreach (var node in run.Run.Nodes)
@@ -109,7 +109,7 @@ public static class ZooKeeperPictures
     /// Draws which machine coordinated the job and which ran each task over time, as reported to
     /// ZooKeeper (<see cref="ZooKeeperStories.Coordinators"/>).
     /// </summary>
-    public static Figure Timeline(this SceneRun job)
+    public static Figure Timeline(this ScenarioRun job)
     {
         var run = job.Traced().Run;
         var bars = new List<GanttBar>();

@@ -27,7 +27,7 @@ public sealed class ZooKeeperStage() : SystemStage<ZooKeeperCluster, ZooKeeperRu
     /// <summary>The session in which each client was told that it has the lock.</summary>
     private readonly Dictionary<ZooKeeperClient, long> _holders = [];
     private readonly HashSet<ZooKeeperClient> _busy = [];
-    private ZooKeeperNarrator _narrator = null!;
+    private ZooKeeperStageExplanation _explanation = null!;
     private int _lastSent = 1;
     private int _lastDone = 1;
     private bool _hasReadStale;
@@ -92,7 +92,7 @@ public sealed class ZooKeeperStage() : SystemStage<ZooKeeperCluster, ZooKeeperRu
                 190ms isolate c1 — c1 stays alive, but nobody hears it.
                 """,
         },
-        new("make c1 miss its own write", () => Broken?.Guarantee == Promises.OwnWrites)
+        new("make c1 miss its own write", () => Broken?.Property == Promises.OwnWrites)
         {
             Hint = "A write takes longer than a read. Press “write x”, and then “read x” before the write is done.",
             Lesson = "The read overtook the write. Real ZooKeeper runs each client's requests in the order in which "
@@ -102,7 +102,7 @@ public sealed class ZooKeeperStage() : SystemStage<ZooKeeperCluster, ZooKeeperRu
                 1ms c1 write x — The write must travel to the leader and back.
                 8ms c1 read x — The read goes only as far as s2.
                 """,
-            Stopped = record => _narrator.IsReadQueued(record) && record.Peer.Name == "c1"
+            Stopped = record => _explanation.IsReadQueued(record) && record.Peer.Name == "c1"
                 ? $"{record.Node} holds the read back until c1's earlier request is done."
                 : null,
         },
@@ -116,7 +116,7 @@ public sealed class ZooKeeperStage() : SystemStage<ZooKeeperCluster, ZooKeeperRu
                 1ms c1 lock/unlock — c1 asks through s2.
                 5ms c2 lock/unlock — c2 asks through s3, before c1's create is committed.
                 """,
-            Stopped = record => _narrator.Decision(record) is ErrorTxn { Error: ErrorCode.NodeExists }
+            Stopped = record => _explanation.Decision(record) is ErrorTxn { Error: ErrorCode.NodeExists }
                 && Cluster.Server(record.Node).Tree[Lock] is null
                     ? $"{record.Node} has no /lock yet, but knows that a create is under way, and refuses the second."
                     : null,
@@ -129,7 +129,7 @@ public sealed class ZooKeeperStage() : SystemStage<ZooKeeperCluster, ZooKeeperRu
     {
         var network = new NetworkOptions { Delay = Delay.Uniform(9.Milliseconds(), 11.Milliseconds()) };
         var cluster = new ZooKeeperCluster(3, 2, schedule, rules, Timing, network);
-        _narrator = new ZooKeeperNarrator(cluster, Holds, name => _busy.Any(client => client.Self == name));
+        _explanation = new ZooKeeperStageExplanation(cluster, Holds, name => _busy.Any(client => client.Self == name));
         return cluster.Create(X, "1").RunFor(5.Milliseconds());
     }
 
@@ -184,7 +184,7 @@ public sealed class ZooKeeperStage() : SystemStage<ZooKeeperCluster, ZooKeeperRu
     protected internal override string? Explain(TraceRecord record)
     {
         if (Broken is not null) Broken = Broken with { Sentence = Harm() ?? Broken.Sentence };
-        return _narrator.Explain(record);
+        return _explanation.Explain(record);
     }
 
     /// <summary>The guarantees are watched after every event, so answers need no judge.</summary>

@@ -1,7 +1,7 @@
 using Workbook.Check;
 using Workbook.Raft;
 using Workbook.Sim;
-using static Workbook.ZooKeeper.ZooKeeperCaptions;
+using static Workbook.ZooKeeper.ZooKeeperExplanation;
 
 namespace Workbook.ZooKeeper;
 
@@ -21,7 +21,7 @@ public static class ZooKeeperStories
     /// Both clients create <c>/lock</c> in the same millisecond. The second request is checked
     /// before the first is applied.
     /// </summary>
-    public static SceneRun TwoCreates(Schedule schedule, ZooKeeperRules? rules = null) =>
+    public static ScenarioRun TwoCreates(Schedule schedule, ZooKeeperRules? rules = null) =>
         Begin(schedule, rules).Play(cluster =>
         {
             foreach (var client in cluster.Clients)
@@ -33,7 +33,7 @@ public static class ZooKeeperStories
     /// The paper's example (§4.3): s3 writes a snapshot that has <c>/goo</c> from before three
     /// changes and <c>/foo</c> from after them. Then s3 boots from that snapshot.
     /// </summary>
-    public static SceneRun FuzzySnapshot(Schedule schedule, ZooKeeperRules? rules = null)
+    public static ScenarioRun FuzzySnapshot(Schedule schedule, ZooKeeperRules? rules = null)
     {
         var cluster = Begin(schedule, rules, options: new ZooKeeperOptions { SnapshotPause = 50.Milliseconds() });
         return cluster.Play(_ =>
@@ -49,7 +49,7 @@ public static class ZooKeeperStories
             cluster.Do("c1", session => Task.WhenAll(
                 session.SetData("/foo", "f2"), session.SetData("/goo", "g2"), session.SetData("/foo", "f3")))
                 .RunFor(200.Milliseconds());
-            cluster.Explain(ZooKeeperCaptions.Snapshot).Crash("s3").Restart("s3").RunFor(500.Milliseconds());
+            cluster.Explain(ZooKeeperExplanation.Snapshot).Crash("s3").Restart("s3").RunFor(500.Milliseconds());
         });
     }
 
@@ -57,11 +57,11 @@ public static class ZooKeeperStories
     /// c1 writes a configuration without waiting for replies, and the message with the second part
     /// is delayed. c2 reads the configuration once <c>/ready</c> exists.
     /// </summary>
-    public static SceneRun Ready(Schedule schedule, ZooKeeperRules? rules = null) =>
+    public static ScenarioRun Ready(Schedule schedule, ZooKeeperRules? rules = null) =>
         Begin(schedule, rules).Play(cluster =>
         {
             Configure(cluster);
-            cluster.Explain(record => ZooKeeperCaptions.Ready(record, cluster.Options.Rules.KeepClientOrder));
+            cluster.Explain(record => ZooKeeperExplanation.Ready(record, cluster.Options.Rules.KeepClientOrder));
             cluster.Run.Network.Hold(
                 held => held.Message is Packet { Content: Forward { Request: SetData { Path: "/f2" } } });
             cluster.Do("c1", session => session.Publish("", [("f1", "new"), ("f2", "new")]))
@@ -75,7 +75,7 @@ public static class ZooKeeperStories
     /// The lecture's order of events: c2 sees <c>ready</c> and reads the first part of the
     /// configuration; c1 deletes <c>ready</c> and changes both parts; c2 reads the second part.
     /// </summary>
-    public static SceneRun LateEvent(Schedule schedule, ZooKeeperRules? rules = null) =>
+    public static ScenarioRun LateEvent(Schedule schedule, ZooKeeperRules? rules = null) =>
         Begin(schedule, rules).Play(cluster =>
         {
             Configure(cluster);
@@ -89,7 +89,7 @@ public static class ZooKeeperStories
         });
 
     /// <summary>c1 sets x and reads it, without waiting in between.</summary>
-    public static SceneRun OwnWrite(Schedule schedule, ZooKeeperRules? rules = null) =>
+    public static ScenarioRun OwnWrite(Schedule schedule, ZooKeeperRules? rules = null) =>
         Begin(schedule, rules).Play(cluster =>
         {
             cluster.Create("/x", "1")
@@ -103,7 +103,7 @@ public static class ZooKeeperStories
     /// s3 receives no log entries for 100 ms. c3 sets x. c1 reads the new value at s2, switches to
     /// s3, and reads again.
     /// </summary>
-    public static SceneRun Move(Schedule schedule, ZooKeeperRules? rules = null) =>
+    public static ScenarioRun Move(Schedule schedule, ZooKeeperRules? rules = null) =>
         Begin(schedule, rules, clients: 3).Play(cluster =>
         {
             cluster.Create("/x", "old").RunFor(50.Milliseconds()).FromNow("s1", "s2", "c1", "s3");
@@ -139,7 +139,7 @@ public static class ZooKeeperStories
     /// s1, which leads, is cut off with s2 and c1. The others elect a new leader, and c2 sets x. c1
     /// asks for a sync and reads x.
     /// </summary>
-    public static SceneRun SyncAtOldLeader(Schedule schedule, ZooKeeperRules? rules = null) =>
+    public static ScenarioRun SyncAtOldLeader(Schedule schedule, ZooKeeperRules? rules = null) =>
         Begin(schedule, rules, servers: 5).Play(cluster =>
         {
             cluster.Create("/x", "1")
@@ -168,7 +168,7 @@ public static class ZooKeeperStories
     /// c1 sets x to 10 at s2, whose link to the leader is stuck. c1 moves to s3 and sets x to 20.
     /// Then the old write arrives: lecture 2's late put.
     /// </summary>
-    public static SceneRun LateWrite(Schedule schedule, ZooKeeperRules? rules = null) =>
+    public static ScenarioRun LateWrite(Schedule schedule, ZooKeeperRules? rules = null) =>
         Begin(schedule, rules).Play(cluster =>
         {
             cluster.Create("/x", "1").RunFor(50.Milliseconds()).FromNow();
@@ -188,7 +188,7 @@ public static class ZooKeeperStories
     /// ends, c2 takes over and writes. c1 is unaware of this and also writes: first to a file and
     /// then, once it reconnects, to ZooKeeper.
     /// </summary>
-    public static SceneRun Deposed(Schedule schedule, ZooKeeperRules? rules = null)
+    public static ScenarioRun Deposed(Schedule schedule, ZooKeeperRules? rules = null)
     {
         var cluster = Begin(schedule, rules);
         cluster.Run.Add(CoordinatedJob.Files, () => new FileServer(cluster.Options.Rules.FenceOutsideStore));
@@ -199,7 +199,7 @@ public static class ZooKeeperStories
             var epoch = cluster.Ask("c1", session => session.Win("/mr/c"));
             cluster.Do("c2", async session => await Act(session, await session.Win("/mr/c"))).RunFor(50.Milliseconds());
             ClientsOnly(cluster.FromNow("s1", "s3", "c2", CoordinatedJob.Files, "c1"))
-                .Explain(record => ZooKeeperCaptions.Deposed(record, cluster.Options.Rules.RefuseClosedSessions));
+                .Explain(record => ZooKeeperExplanation.Deposed(record, cluster.Options.Rules.RefuseClosedSessions));
             foreach (var server in cluster.Servers) cluster.Run.Network.Cut("c1", server);
             cluster.RunFor(1.5.Seconds()).Do("c1", session => Act(session, epoch))
                 .RunFor(500.Milliseconds()).Heal().RunFor(500.Milliseconds());
@@ -216,7 +216,7 @@ public static class ZooKeeperStories
     /// where c1 stopped. The run fails if there is no answer, or if the answer differs from a
     /// single machine's.
     /// </summary>
-    public static SceneRun Coordinators(Schedule schedule, ZooKeeperRules? rules = null)
+    public static ScenarioRun Coordinators(Schedule schedule, ZooKeeperRules? rules = null)
     {
         var cluster = Begin(schedule, rules, clients: 5);
         cluster.Run.Add(CoordinatedJob.Files, () => new FileServer());
@@ -236,7 +236,7 @@ public static class ZooKeeperStories
     /// c1 holds the lock, c2 is next, and c3 waits behind c2. When c2 crashes, its znode is deleted
     /// and c3 is woken. Is it c3's turn?
     /// </summary>
-    public static SceneRun WaiterDies(Schedule schedule, ZooKeeperRules? rules = null) =>
+    public static ScenarioRun WaiterDies(Schedule schedule, ZooKeeperRules? rules = null) =>
         Begin(schedule, rules, clients: 3).Play(cluster =>
         {
             var holders = new HashSet<NodeId>();

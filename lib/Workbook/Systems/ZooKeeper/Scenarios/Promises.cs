@@ -5,68 +5,68 @@ namespace Workbook.ZooKeeper;
 /// <summary>The promises of ZooKeeper (§2.3), and of the recipes built on it (§2.4).</summary>
 internal static class Promises
 {
-    public static readonly Guarantee OwnWrites = new(
+    public static readonly Property OwnWrites = new(
         "Read your writes",
         "A client's read sees all of that client's earlier writes.",
         "A client misses its own write");
 
-    public static readonly Guarantee SameTree = new(
+    public static readonly Property SameTree = new(
         "Replica agreement", "After the same write, all servers have the same tree.", "The servers' trees differ");
 
-    public static readonly Guarantee LinearizableWrites = new(
+    public static readonly Property LinearizableWrites = new(
         "Linearizable writes",
         "Writes take effect one at a time, in an order that respects real time.",
         "Two writes contradict each other");
 
-    public static readonly Guarantee MonotonicReads = new(
+    public static readonly Property MonotonicReads = new(
         "Monotonic reads", "A client never sees an older state than it has seen before.", "A client goes back in time");
 
-    public static readonly Guarantee Sync = new(
+    public static readonly Property Sync = new(
         "Sync",
         "A read after a sync sees every write that finished before the sync.",
         "A read is stale despite a sync");
 
-    public static readonly Guarantee RealReads = new(
+    public static readonly Property RealReads = new(
         "Consistent reads", "A read returns data that the tree really held.", "A client reads data that never existed");
 
-    public static readonly Guarantee NotificationOrder = new(
+    public static readonly Property NotificationOrder = new(
         "Notification order",
         "A client hears of a watched change before it sees any later data.",
         "New data overtakes its notification");
 
-    public static readonly Guarantee SessionEnd = new(
+    public static readonly Property SessionEnd = new(
         "Session fencing", "A session that has ended changes nothing.", "An expired session still writes");
 
-    public static readonly Guarantee TrueExpiry = new(
+    public static readonly Property TrueExpiry = new(
         "Session expiry", "A client hears that its session is over only if it is.", "A client gives up a live session");
 
-    public static readonly Guarantee ClientOrder = new(
+    public static readonly Property ClientOrder = new(
         "FIFO client order",
         "A client's requests take effect in the order in which it sent them.",
         "An old write lands after a newer one");
 
-    public static readonly Guarantee Fencing = new(
+    public static readonly Property Fencing = new(
         "Fencing",
         "Once a new coordinator has written, the old one can no longer write.",
         "A replaced coordinator overwrites a file");
 
-    public static readonly Guarantee MutualExclusion = new(
+    public static readonly Property MutualExclusion = new(
         "Mutual exclusion", "At most one client holds a lock.", "Two clients hold the lock");
 
-    public static readonly Guarantee WholeConfiguration = new(
+    public static readonly Property WholeConfiguration = new(
         "Atomic configuration",
         "A reader uses the old configuration or the new one, never a mix.",
         "A reader mixes two configurations");
 
-    public static readonly Guarantee RightAnswer = new(
+    public static readonly Property RightAnswer = new(
         "Correct output", "The job computes what a single machine would compute.", "The job's answer is wrong");
 
-    public static readonly Guarantee JobEnds = new(
+    public static readonly Property JobEnds = new(
         "Liveness", "The job finishes although its coordinator dies.", "The job never finishes");
 
-    public static readonly Guarantee Convergence = new(
+    public static readonly Property Convergence = new(
         "Convergence", "Once the faults are over, all servers catch up.", "A server stays behind");
 
-    public static readonly Guarantee Ephemeral = new(
+    public static readonly Property Ephemeral = new(
         "Ephemeral znodes", "An ephemeral znode disappears when its session ends.", "A znode outlives its session");
 }

@@ -45,28 +45,28 @@ public sealed partial record ZooKeeperRules
             () => $"Ten clients get {ZooKeeperStories.Notifications(10, new() { WatchOnlyPredecessor = false })}"
                 + $" notifications instead of {ZooKeeperStories.Notifications(10)}."
         },
-        new Cure(nameof(CheckAgainstPending), "s1 sees c2's pending create, and refuses c1's")
+        new RuleExplanation(nameof(CheckAgainstPending), "s1 sees c2's pending create, and refuses c1's")
         {
-            When = record => ZooKeeperCaptions.Logged(record) is CreateTxn { Data: "c1" },
+            When = record => ZooKeeperExplanation.Logged(record) is CreateTxn { Data: "c1" },
         },
-        new Cure(nameof(FenceOutsideStore), "the file server refuses the lower epoch"),
-        new Cure(nameof(KeepClientOrder), "this request waits for the write of /f2")
+        new RuleExplanation(nameof(FenceOutsideStore), "the file server refuses the lower epoch"),
+        new RuleExplanation(nameof(KeepClientOrder), "this request waits for the write of /f2")
         {
             When = record => record.Message is Packet { Content: Forward { Request: Create } },
         },
-        new Cure(nameof(LogResults), "the log holds results, so a second replay changes nothing")
+        new RuleExplanation(nameof(LogResults), "the log holds results, so a second replay changes nothing")
         {
             When = record => record.Event is NodeRestarted,
         },
-        new Cure(nameof(NotifyFirst), "s3 notifies c2 now, before it answers another read")
+        new RuleExplanation(nameof(NotifyFirst), "s3 notifies c2 now, before it answers another read")
         {
             When = record => record.Message is AppendEntries,
         },
-        new Cure(nameof(RefuseClosedSessions), "the leader refuses a request from an ended session")
+        new RuleExplanation(nameof(RefuseClosedSessions), "the leader refuses a request from an ended session")
         {
             When = record => record.Message is Packet { Content: Forward { Request: SetData } },
         },
-        new Cure(nameof(RefuseMovedSessions), "the leader refuses requests from the old connection")
+        new RuleExplanation(nameof(RefuseMovedSessions), "the leader refuses requests from the old connection")
         {
             When = record => record.Message is Packet { Content: Forward { Request: SetData { Data: "10" } } },
         },

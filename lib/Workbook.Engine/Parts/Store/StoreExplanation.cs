@@ -1,0 +1,72 @@
+using Workbook.Check;
+using Workbook.Sim;
+
+namespace Workbook.Parts;
+
+/// <summary>
+/// Puts a verdict on a store's history into plain words, and points at its proof.
+/// </summary>
+internal static class StoreExplanation
+{
+    /// <summary>A story has room for this many operations.</summary>
+    private const int MostOperations = 3;
+
+    public static Violation NotLinearizable(Linearizability verdict)
+    {
+        var core = verdict.Core.Where(operation => operation.Outcome == Outcome.Ok)
+            .OrderBy(operation => operation.Returned).ToList();
+        var answers = string.Join("; ", core.Select(operation => $"{operation.Client} hears that {Answer(operation)}"));
+        var sentence = core.Count is > 0 and <= MostOperations + 1
+            ? $"No order of the requests explains this: {answers}."
+            : verdict.Reason;
+        var violation = new Violation(Property.Linearizability, sentence)
+        {
+            Explains = Answers(core.TakeLast(MostOperations)),
+        };
+        if (core is not [.., { Function: "get" } read]) return violation;
+        return core.FindLast(operation => operation.Precedes(read)) switch
+        {
+            { Function: "get" } earlier when earlier.Result != read.Result => violation with
+            {
+                Headline = $"Two reads of {read.Key} contradict each other",
+                Sentence = $"{earlier.Client} had already read {Value(earlier.Result)}, "
+                    + $"and no later write explains why {read.Client} gets {Value(read.Result)}.",
+            },
+            { } write when Misses(read, write) => violation with
+            {
+                Headline = $"{read.Client} misses "
+                    + (write.Client == read.Client ? "its own write" : $"{write.Client}'s write"),
+                Sentence = $"The write of {Value(write.Argument)} to {read.Key} was done before the read began, "
+                    + $"yet {read.Client} gets {Value(read.Result)}.",
+            },
+            _ => violation,
+        };
+    }
+
+    /// <summary>Explains the messages that bring these operations their answers.</summary>
+    public static Func<TraceRecord, string?> Answers(IEnumerable<Operation> operations) => record => operations
+        .Where(operation => record.Kind == TraceKind.Delivered && record.Time.Ticks == operation.Returned)
+        .Where(operation => operation.Client.StartsWith(record.Node.Name, StringComparison.Ordinal))
+        .Select(operation => $"{record.Peer} tells {record.Node} that {Answer(operation)}.")
+        .FirstOrDefault();
+
+    private static bool Misses(Operation read, Operation write) => write is { Argument: { } value, Result: not "false" }
+        && read.Result?.Contains(value, StringComparison.Ordinal) != true;
+
+    private static string Answer(Operation operation) => operation switch
+    {
+        { Function: "get" } => $"{Key(operation)} holds {Value(operation.Result)}",
+        { Result: "false" } => $"its conditional write of {Value(operation.Argument)} to {Key(operation)} is refused",
+        { Result: "true" } =>
+            $"it changed {Key(operation)} from {Value(operation.Expected)} to {Value(operation.Argument)}",
+        { Function: "append" } => $"its append of {Value(operation.Argument)} to {Key(operation)} is done",
+        _ => $"its write of {Value(operation.Argument)} to {Key(operation)} is done",
+    };
+
+    /// <summary>The labs' keys are numbers, and a bare number would read as a value.</summary>
+    private static string? Key(Operation operation) =>
+        operation.Key is [>= '0' and <= '9', ..] ? $"key {operation.Key}" : operation.Key;
+
+    private static string Value(string? value) =>
+        string.IsNullOrEmpty(value) ? "nothing" : $"“{StoreWords.Short(value, 30)}”";
+}

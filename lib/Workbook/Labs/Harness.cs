@@ -1,0 +1,424 @@
+using System.Diagnostics.CodeAnalysis;
+using System.Globalization;
+using System.Runtime.ExceptionServices;
+using Workbook.Check;
+using Workbook.Sim;
+
+namespace Workbook.Labs;
+
+/// <summary>
+/// A test harness in virtual time: the labs' <c>config</c>. It boots servers, causes and repairs
+/// faults, and runs the test's own code next to them. Even if a server throws or loops, the test
+/// ends with one sentence.
+/// </summary>
+public abstract class Harness
+{
+    /// <summary>
+    /// The labs' unit of waiting: enough time to elect a new leader. The labs require an election
+    /// within 5 s.
+    /// </summary>
+    public static readonly TimeSpan ElectionTimeout = 1.Seconds();
+
+    /// <summary>No test takes longer than that, in virtual time.</summary>
+    public static readonly TimeSpan LongestTest = 120.Seconds();
+
+    /// <summary>
+    /// A run with more events than this in one second of virtual time is in a loop. The labs' tests
+    /// reach a few thousand.
+    /// </summary>
+    private const long MostEventsInOneSecond = 100_000;
+
+    private readonly Script _script;
+    private LabFailure? _failure;
+    private long _second;
+    private long _eventsBefore;
+
+    private readonly HashSet<NodeId> _disconnected = [];
+    private readonly List<LabStep> _steps = [];
+    private int _next;
+
+    /// <summary>A harness without servers yet.</summary>
+    protected Harness(HarnessSetting setting)
+    {
+        Setting = setting;
+        Run = new Simulation(setting.Schedule, Reliable) { OwnThread = Environment.CurrentManagedThreadId };
+        Random = Run.Random.Fork("test");
+        _script = new Script(Run);
+        Traffic = new Traffic(this);
+        setting.Stage?.Enter(this);
+    }
+
+    /// <summary>The run underneath: network, disks, trace.</summary>
+    public Simulation Run { get; }
+
+    /// <summary>The names of the servers.</summary>
+    public abstract IReadOnlyList<NodeId> Servers { get; }
+
+    /// <summary>
+    /// The test's own random numbers. Inside <see cref="Rounds"/>, each round has its own stream,
+    /// so that leaving out one round does not change the others.
+    /// </summary>
+    public Rng Random { get; private set; }
+
+    /// <summary>
+    /// Counts the messages sent so far, and checks that none was changed afterwards.
+    /// </summary>
+    public Traffic Traffic { get; }
+
+    /// <summary>The real time that a server may take for one event.</summary>
+    internal TimeSpan Patience => Setting.Patience;
+
+    /// <summary>
+    /// The real time that a whole run may take. Most runs take a few milliseconds.
+    /// </summary>
+    internal TimeSpan LongPatience => 15 * Patience;
+
+    /// <summary>The settings of this run.</summary>
+    protected HarnessSetting Setting { get; }
+
+    /// <summary>
+    /// Records the servers' state after each event; null unless that was requested.
+    /// </summary>
+    private protected virtual Parts.ReplayRecorder? Recorder => null;
+
+    /// <summary>The clients' history; null in a test without clients.</summary>
+    private protected virtual History? Seen => null;
+
+    /// <summary>The situations that the test reached: its <em>sometimes</em> properties.</summary>
+    protected List<string> Met { get; } = [];
+
+    /// <summary>Boots the servers.</summary>
+    protected abstract void Begin();
+
+    /// <summary>The test.</summary>
+    protected abstract Task Script();
+
+    /// <summary>Looks at the servers after each event.</summary>
+    protected virtual void AfterEvent()
+    {
+    }
+
+    /// <summary>
+    /// Checks the results so far, when the run has ended or was cut off to shrink it.
+    /// </summary>
+    protected virtual void AtTheEnd()
+    {
+    }
+
+    /// <summary>Lets that much time pass.</summary>
+    public Task Sleep(TimeSpan length) => _script.Sleep(length);
+
+    /// <summary>Several pieces of the test at once; completes with the last of them.</summary>
+    public Task Together(IEnumerable<Func<Task>> pieces) => Task.WhenAll([.. pieces.Select(piece => piece())]);
+
+    /// <summary>
+    /// Waits until the condition holds, and looks every 10 ms; says whether it came to hold in
+    /// time.
+    /// </summary>
+    public async Task<bool> Until(Func<bool> condition, TimeSpan atMost)
+    {
+        var end = Run.Now + atMost;
+        while (!condition())
+        {
+            if (Run.Now >= end) return false;
+            await Sleep(10.Milliseconds());
+        }
+
+        return true;
+    }
+
+    /// <summary>Ends the test: it failed.</summary>
+    /// <param name="kind">The kind of failure, in a word or two.</param>
+    /// <param name="sentence">
+    /// The failure and its server, in a sentence. The time is added automatically.
+    /// </param>
+    /// <param name="isCertain">Whether it is a failure no matter what the test did before.</param>
+    [DoesNotReturn]
+    public void Fail(string kind, string sentence, bool isCertain = false)
+    {
+        Report(kind, sentence, isCertain);
+        throw new LabFailedException(sentence);
+    }
+
+    /// <summary>
+    /// Notes that the test failed, from outside its own code; the first failure counts.
+    /// </summary>
+    /// <param name="kind">The kind of failure, in a word or two.</param>
+    /// <param name="sentence">
+    /// The failure and its server, in a sentence. The time is added automatically.
+    /// </param>
+    /// <param name="isCertain">Whether it is a failure no matter what the test did before.</param>
+    /// <param name="verdict">A checker's verdict, whose headline and evidence the picture
+    /// shows.</param>
+    internal void Report(string kind, string sentence, bool isCertain = true, Violation? verdict = null) =>
+        _failure ??= new LabFailure(kind, $"At {Seconds(Run.Now)} s: {sentence}", isCertain) { Verdict = verdict };
+
+    /// <summary>
+    /// Notes something that the test came across: a <em>sometimes</em> property that came true.
+    /// </summary>
+    public void Came(string what) => Met.Add(what);
+
+    /// <summary>Plays the test to its end.</summary>
+    internal LabRun Play(LabTest test)
+    {
+        try
+        {
+            Begin();
+            Task? script = null;
+            _script.Enter(() => script = Script());
+            while (!script!.IsCompleted && _failure is null) Step();
+            if (_failure is null && script.Exception is { } wrong) ExceptionDispatchInfo.Throw(wrong.InnerException!);
+        }
+        catch (SimulationException error)
+        {
+            Report("Exception", Thrown.Sentence(error));
+            if (error.InnerException is InsufficientExecutionStackException)
+                _failure = _failure! with { CanBeRepeated = false };
+        }
+        finally
+        {
+            Run.OwnThread = 0;
+        }
+
+        return Result(test, _failure);
+    }
+
+    /// <summary>
+    /// The result of a run that the watching thread gave up, because it hung or was far too slow.
+    /// </summary>
+    internal LabRun GivenUp(LabTest test, bool isSlow)
+    {
+        var server = Run.LastRan is { } node ? $"{node.Id}" : "a server";
+        if (isSlow)
+        {
+            return Result(test, new LabFailure(
+                "Too slow",
+                FormattableString.Invariant(
+                    $"At {Seconds(Run.Now)} s: the run has taken {LongPatience.TotalSeconds:0.#} s of real time so far. ")
+                    + $"Servers sleep in real time (use await Sleep), or compute for long; the last one was {server}.",
+                IsCertain: true)
+            { CanBeRepeated = false });
+        }
+
+        return Result(test, new LabFailure(
+            "Standstill",
+            FormattableString.Invariant(
+                $"At {Seconds(Run.Now)} s: {server} has not come back from its own code for {Patience.TotalSeconds:0.#} s of real time, and virtual time stands still meanwhile. ")
+                + "It loops without ever awaiting, or blocks the one thread there is (.Result, .Wait(), a thread put to sleep, a lock): use await, Sleep, After.",
+            IsCertain: true)
+        { CanBeRepeated = false });
+    }
+
+    /// <summary>
+    /// The property of Figure 3 that broke first, and after how many events; for the table of
+    /// rules.
+    /// </summary>
+    private protected virtual (string? Property, long Events) Figure3 => (null, 0);
+
+    /// <summary>
+    /// Returns the object that the reader's function made, and throws if it is null.
+    /// </summary>
+    private protected static T Made<T>([NotNull] T? made, string what) =>
+        made ?? throw new InvalidOperationException($"No {what} was made: the function that makes them returned null.");
+
+    private static string Seconds(Instant time) =>
+        time.SinceStart.TotalSeconds.ToString("0.000", CultureInfo.InvariantCulture);
+
+    private void Step()
+    {
+        Setting.Stage?.ThrowIfStopped();
+        if (!Run.Step())
+        {
+            AtTheEnd();
+            Report("Silence", "nothing is left to happen, and the test still waits.");
+            return;
+        }
+
+        if (Run.Now.Ticks / TimeSpan.TicksPerSecond != _second)
+            (_second, _eventsBefore) = (Run.Now.Ticks / TimeSpan.TicksPerSecond, Run.Events);
+        if (Run.Events - _eventsBefore > MostEventsInOneSecond)
+        {
+            Report(
+                "Circles",
+                $"more than {MostEventsInOneSecond:N0} events in one second of virtual time, the last on {Run.LastRan?.Id.Name ?? "no server"}: "
+                    + "servers answer each other in circles, or one sleeps again and again without letting time pass.");
+        }
+        else if (Run.Now.SinceStart > LongestTest)
+        {
+            Report("120 s", "the test has taken more than 120 s of virtual time.", isCertain: false);
+        }
+        else
+        {
+            AfterEvent();
+        }
+    }
+
+    private LabRun Result(LabTest test, LabFailure? failure)
+    {
+        var shrinkage = failure is null ? null : Setting.Shrinkage ?? new Shrinkage(failure, Run.Events);
+        var scenario = new ScenarioRun(failure?.Sentence, Run)
+        {
+            Property = failure?.Kind,
+            Broken = failure?.ToViolation(test),
+            IsSafety = failure?.IsCertain == true,
+            Met = Met,
+            Faults = [.. _steps],
+            History = failure is null ? null : Seen,
+            SeenBy = failure is null || Seen is not { } history ? null
+                : () => Parts.StoreJudge.SeenBy(history, failure.Kind),
+            WithFaults = shrinkage is null ? null
+                : kept => test.Smaller(shrinkage, Setting with { LeftOut = LeftOut(kept), Trace = TraceLimit.Off }),
+            WithSchedule =
+                shrinkage is null ? null : schedule => test.Smaller(shrinkage, Setting with { Schedule = schedule }),
+            Recorded = Recorder is { } recorder ? recorder.ToReplay : null,
+        };
+        return new LabRun(test.Name, Run.Seed, scenario) { Failure = failure, Figure3 = Figure3 };
+    }
+
+    // The faults that a test causes around the servers.
+
+    /// <summary>A network that loses nothing; about 1 ms per message.</summary>
+    public static NetworkOptions Reliable { get; } = new();
+
+    /// <summary>
+    /// The labs' unreliable network: one message in ten is lost, requests and replies alike, and
+    /// all take up to 27 ms.
+    /// </summary>
+    public static NetworkOptions Unreliable { get; } =
+        new() { Delay = Delay.Uniform(0.5.Milliseconds(), 27.Milliseconds()), Loss = 0.1 };
+
+    /// <summary>
+    /// The labs' long reordering: on top of <see cref="Unreliable"/>, two of three replies are
+    /// delayed by 0.2 to 2.2 s. So a leader gets replies from much earlier terms.
+    /// </summary>
+    public static NetworkOptions LongReordering { get; } =
+        Unreliable with
+        {
+            AnswerReordering = 2.0 / 3,
+            Straggling = Delay.Uniform(200.Milliseconds(), 2200.Milliseconds()),
+        };
+
+    /// <summary>
+    /// Whether the test takes all its steps. A check that relies on them is void in a shrunk run.
+    /// </summary>
+    internal bool TakesAllSteps => Setting.LeftOut.Count == 0;
+
+    /// <summary>Changes the network from now on.</summary>
+    public void Use(NetworkOptions network) => Run.Network.Options = network;
+
+    /// <summary>Whether the server is up and can reach others.</summary>
+    public bool IsConnected(NodeId server) => Run[server].IsUp && !_disconnected.Contains(server);
+
+    /// <summary>Cuts the server off from all others.</summary>
+    public void Disconnect(params IEnumerable<NodeId> servers)
+    {
+        foreach (var server in servers)
+        {
+            if (!_disconnected.Contains(server) && Step($"disconnect {server}")) Isolate(server);
+        }
+    }
+
+    /// <summary>Ends a <see cref="Disconnect"/>.</summary>
+    public void Connect(params IEnumerable<NodeId> servers)
+    {
+        foreach (var server in servers)
+        {
+            if (!_disconnected.Contains(server) || !Step($"connect {server}")) continue;
+            _disconnected.Remove(server);
+            Run.Network.Heal($"{server} alone");
+        }
+    }
+
+    /// <summary>
+    /// Stops the server and keeps its disk. Its network connections do not change.
+    /// </summary>
+    public void Crash(params IEnumerable<NodeId> servers)
+    {
+        foreach (var server in servers)
+        {
+            if (Run[server].IsUp && Step($"crash {server}")) Run.Crash(server);
+        }
+    }
+
+    /// <summary>Boots the server from its disk; one that is up is stopped first.</summary>
+    public void Restart(params IEnumerable<NodeId> servers)
+    {
+        foreach (var server in servers)
+        {
+            if (!Step($"restart {server}")) continue;
+            Run.Crash(server);
+            Run.Restart(server);
+        }
+    }
+
+    /// <summary>The rounds of a test's loop, from 0, except those that are left out.</summary>
+    public IEnumerable<int> Rounds(int count)
+    {
+        var draws = Random;
+        for (var round = 0; round < count; round++)
+        {
+            if (!Step($"round {round + 1}")) continue;
+            Random = draws.Fork(round);
+            yield return round;
+        }
+
+        Random = draws;
+    }
+
+    /// <summary>All servers up and connected, and a network that loses nothing.</summary>
+    public void MendAll()
+    {
+        Use(Reliable);
+        Run.Network.Hold(null);
+        Restart(Servers.Where(server => !Run[server].IsUp));
+        Connect(Servers);
+    }
+
+    /// <summary>All messages that are sent during a piece of the test, oldest first.</summary>
+    internal async Task<List<HeldMessage>> Overhear(Func<Task> piece)
+    {
+        List<HeldMessage> sent = [];
+        Run.Network.Hold(message =>
+        {
+            sent.Add(message);
+            return false;
+        });
+        await piece();
+        Run.Network.Hold(null);
+        return sent;
+    }
+
+    /// <summary>
+    /// Numbers a step of the test, and returns whether to take it. A shrunk run may leave it out.
+    /// </summary>
+    protected internal bool Step(string what) => Step(_next++, what);
+
+    /// <summary>
+    /// A step with a fixed number, for work that runs in parallel to the test's main course.
+    /// Leaving out such a step must not renumber the others.
+    /// </summary>
+    /// <param name="number">A number that no other step of the test has; those of the main course
+    /// begin at 0.</param>
+    /// <param name="what">A description of the step.</param>
+    internal bool Step(int number, string what)
+    {
+        if (Setting.LeftOut.Contains(number)) return false;
+        _steps.Add(new LabStep(Run.Now.SinceStart, number, what));
+        return true;
+    }
+
+    /// <summary>
+    /// The steps that were already left out, plus all steps so far except the kept ones.
+    /// </summary>
+    private HashSet<int> LeftOut(IEnumerable<PlannedFault> kept) =>
+    [
+        .. Setting.LeftOut,
+        .. _steps.Select(step => step.Number).Except(kept.OfType<LabStep>().Select(step => step.Number)),
+    ];
+
+    private void Isolate(NodeId server)
+    {
+        _disconnected.Add(server);
+        Run.Network.Isolate(server);
+    }
+}

@@ -1,0 +1,40 @@
+using Workbook.Sim;
+
+namespace Workbook.Bitcoin;
+
+/// <summary>The promises of Bitcoin, as long as honest miners do most of the work.</summary>
+internal static class BitcoinProperties
+{
+    public static Property Final { get; } = new(
+        "Finality", "A payment that a seller has accepted stays in the chain.", "A seller's payment is undone");
+
+    public static Property OneSale { get; } = new(
+        "No double spending", "Two sellers never accept the same coin.", "One coin buys two things");
+
+    public static Property SpentOnce { get; } = new(
+        "Valid chain", "A chain spends each coin at most once.", "A chain spends one coin twice");
+
+    public static Property Kept { get; } = new(
+        "No lost payments",
+        "A valid payment that was mined stays in the chain, or waits to be mined again.",
+        "A payment vanishes");
+
+    public static Property OneChain { get; } = new(
+        "Convergence", "Connected peers end up with the same chain.", "The peers disagree about the chain");
+
+    public static Property MostWork { get; } = new(
+        "Most work wins",
+        "Each peer finds and follows the chain with the most work.",
+        "A cheap chain replaces the real one");
+
+    public static Property Pace { get; } = new(
+        "Steady block rate", "Blocks come at the planned rate, however many miners join.", "Blocks come far too fast");
+
+    public static Property Useful { get; } = new(
+        "Rare forks", "At least nine blocks in ten end up in the chain.", "Forks waste the miners' work");
+
+    public static Property Fair { get; } = new(
+        "Fair rewards",
+        "A miner's share of the chain matches its share of the work.",
+        "A selfish miner earns more than its share");
+}

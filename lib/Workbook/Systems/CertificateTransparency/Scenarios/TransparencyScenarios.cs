@@ -1,0 +1,133 @@
+using Workbook.Check;
+using Workbook.Parts;
+using Workbook.Sim;
+
+namespace Workbook.CertificateTransparency;
+
+/// <summary>
+/// Scenarios in which an authority has signed a forged certificate for shop.example. A browser
+/// receives the certificate, and the log cheats in one way or another. Does anybody know five days
+/// later?
+/// </summary>
+public static class TransparencyScenarios
+{
+    /// <summary>The log is honest.</summary>
+    /// <param name="schedule">The seed or schedule of the run.</param>
+    /// <param name="rules">The rules in force. The default is all of them.</param>
+    public static ScenarioRun Honest(Schedule schedule, TransparencyRules? rules = null) =>
+        Play(schedule, rules, Trick.None);
+
+    /// <summary>The authority does not submit the certificate to any log.</summary>
+    /// <inheritdoc cref="Honest"/>
+    public static ScenarioRun NotLogged(Schedule schedule, TransparencyRules? rules = null) =>
+        Play(schedule, rules, Trick.NotLogged);
+
+    /// <summary>The log promises, and never adds the certificate.</summary>
+    /// <inheritdoc cref="Honest"/>
+    public static ScenarioRun NeverMerged(Schedule schedule, TransparencyRules? rules = null) =>
+        Play(schedule, rules, Trick.NeverMerged);
+
+    /// <summary>The log adds the forgery, and deletes it ten hours later.</summary>
+    /// <inheritdoc cref="Honest"/>
+    public static ScenarioRun TakenOut(Schedule schedule, TransparencyRules? rules = null) =>
+        Play(schedule, rules, Trick.TakenOut);
+
+    /// <summary>The log tells the owner that the entry is for another site.</summary>
+    /// <inheritdoc cref="Honest"/>
+    public static ScenarioRun OtherEntries(Schedule schedule, TransparencyRules? rules = null) =>
+        Play(schedule, rules, Trick.OtherEntries);
+
+    /// <summary>The log shows one tree to the victim, and another one to the owner.</summary>
+    /// <inheritdoc cref="Honest"/>
+    public static ScenarioRun TwoTrees(Schedule schedule, TransparencyRules? rules = null) =>
+        Play(schedule, rules, Trick.TwoTrees);
+
+    /// <summary>The log keeps showing the owner yesterday's tree.</summary>
+    /// <inheritdoc cref="Honest"/>
+    public static ScenarioRun Yesterday(Schedule schedule, TransparencyRules? rules = null) =>
+        Play(schedule, rules, Trick.Yesterday);
+
+    /// <summary>
+    /// The log keeps showing the owner yesterday's tree, with a new signature each time.
+    /// </summary>
+    /// <inheritdoc cref="Honest"/>
+    public static ScenarioRun SignedAnew(Schedule schedule, TransparencyRules? rules = null) =>
+        Play(schedule, rules, Trick.SignedAnew);
+
+    /// <summary>
+    /// The <see cref="HardScenario"/>, with an honest log or with any trick. Faults last for
+    /// minutes in some runs, and for longer than the log's promise in others.
+    /// </summary>
+    /// <inheritdoc cref="Honest"/>
+    public static ScenarioRun Hard(Schedule schedule, TransparencyRules? rules = null)
+    {
+        var random = new Rng(schedule.Seed).Fork("cluster");
+        var trick = random.Chance(0.3) ? Trick.None : random.Pick(Enum.GetValues<Trick>());
+        var net = new TransparencyCluster(schedule, trick, rules);
+        net.Run
+            .SometimesInTheEnd("the log is caught", () => net.Run["browser"].Process is Browser { Found.IsLie: true })
+            .SometimesInTheEnd("the forgery is found", () => net.Run["owner"].Process is Owner { Found.IsLie: false });
+        var timeout = random.Pick([1.Minutes(), 1.Hours(), 10.Hours()]);
+        return HardScenario.Play(net, new Swarm(Request: 1.Seconds(), timeout));
+    }
+
+    private static ScenarioRun Play(Schedule schedule, TransparencyRules? rules, Trick trick) =>
+        new TransparencyCluster(schedule, trick, rules).Play(net =>
+        {
+            var (forged, wait) = (90.Minutes(), 1.Minutes());
+            net.RunFor(forged).Ask(TransparencyLog.Thief, "forge a certificate").RunFor(wait);
+            Step("M gets a forged certificate for the shop. "
+                + (net.Log.Waiting.Any(TransparencyLog.IsForged) ? "The log promises to add it." : "No log is told."));
+            net.RunFor(new Rng(schedule.Seed).Next(2.Hours(), 4.Hours()) - forged - wait)
+                .Ask("browser", $"open {TransparencyLog.Victim}").RunFor(wait);
+            Step($"M poses as the shop, and the browser {(net.Browser.IsFooled ? "accepts" : "refuses")} the forgery.");
+            net.RunFor(12.Hours());
+            var isMissed = trick == Trick.TakenOut && rules is not { WatchNames: false }
+                && net.Owner.Found is not { IsLie: false };
+            Step(Describe(trick) + (isMissed ? " The owner looks once a day, and has missed it." : ""));
+            net.RunFor(108.Hours());
+            var alarm = net.Owner.Found ?? net.Browser.Found;
+            Step(alarm is null ? "Five days later, nobody has raised the alarm."
+                : $"The {(net.Owner.Found is null ? "browser" : "owner")} raises the alarm. {alarm.What}");
+            if (net.Browser.IsFooled && alarm is null && !net.Run.IsCutOff) net.Run.Judge(Unnoticed(rules));
+
+            void Step(string sentence) => net.Frame(sentence, net.Views());
+        });
+
+    private static string Describe(Trick trick) => trick switch
+    {
+        Trick.NotLogged => "Other sites add their certificates. The forgery never appears in the log.",
+        Trick.NeverMerged => "The log adds other certificates, but leaves out the forgery.",
+        Trick.TakenOut => "Ten hours after adding the forgery, the log deletes it again.",
+        Trick.OtherEntries => "The forgery is in the tree, but the log sends the owner a decoy in its place.",
+        Trick.TwoTrees => "The log grows two trees. Only the browser's tree contains the forgery.",
+        Trick.Yesterday => "The log keeps sending the owner a tree head from before the forgery.",
+        Trick.SignedAnew => "The log keeps showing the owner an old tree, each time with a fresh signature.",
+        _ => "The log is honest, and shows the forgery to anyone who asks.",
+    };
+
+    private static Violation Unnoticed(TransparencyRules? rules)
+    {
+        var (headline, reason) = rules switch
+        {
+            { RequirePromise: false } =>
+                ("M poses as the shop, unnoticed", "The browser trusted a certificate that the owner can't see."),
+            { AuditPromises: false } =>
+                ("The log gets away with an empty promise", "The browser never asked for an inclusion proof."),
+            { CheckConsistency: false } =>
+                ("The log deletes the evidence", "The browser never checked that the new tree extends the old one."),
+            { RebuildRoot: false } =>
+                ("The owner reads a decoy", "The owner never checked that the entries hash to the signed root."),
+            { Gossip: false } =>
+                ("The log keeps two sets of books", "The browser and the owner never compared their tree heads."),
+            { RefuseStaleTreeHeads: false } =>
+                ("The owner's log stands still", "The owner never checked the date of the tree head."),
+            { RefuseSmallerTrees: false } =>
+                ("An old tree passes for a new one", "Nobody checked whether a newer tree head has fewer entries."),
+            { WatchNames: false } =>
+                ("The forgery hides in plain sight", "The owner never searched the log for the shop's name."),
+            _ => (TransparencyProperties.Detected.Headline, "The browser trusted a forgery, and no check caught it."),
+        };
+        return new(TransparencyProperties.Detected, reason) { Headline = headline };
+    }
+}

@@ -1,0 +1,49 @@
+using Workbook.Check;
+using Workbook.Parts;
+using Workbook.Sim;
+
+namespace Workbook.ChainReplication;
+
+/// <summary>The scenarios of <see cref="ChainScenarios"/> for a primary with backups.</summary>
+public static class PrimaryBackupScenarios
+{
+    /// <summary>
+    /// Links between servers fail, so that the backups differ. Servers also crash.
+    /// </summary>
+    /// <param name="schedule">Decides the run. A plain seed works, too.</param>
+    /// <param name="rules">The precautions.</param>
+    public static ScenarioRun Crashes(Schedule schedule, PrimaryBackupRules? rules = null) =>
+        Play(schedule, rules, [.. ChainTroubles.Crashes(schedule.Seed), .. ChainTroubles.Cuts(schedule.Seed)]);
+
+    /// <summary>
+    /// The primary dies when only one backup has its last updates. Then the next primary dies.
+    /// </summary>
+    /// <inheritdoc cref="Crashes"/>
+    public static ScenarioRun Heirs(Schedule schedule, PrimaryBackupRules? rules = null) =>
+        Play(schedule, rules, ChainTroubles.Heirs(schedule.Seed));
+
+    /// <summary>
+    /// Servers, clients and the master are cut off from each other, one way or both.
+    /// </summary>
+    /// <inheritdoc cref="Crashes"/>
+    public static ScenarioRun Partitions(Schedule schedule, PrimaryBackupRules? rules = null) =>
+        Play(schedule, rules, ChainTroubles.Partitions(schedule.Seed));
+
+    /// <summary>
+    /// Servers and clients repeatedly lose their link to the master. All other links work.
+    /// </summary>
+    /// <inheritdoc cref="Crashes"/>
+    public static ScenarioRun WithoutMaster(Schedule schedule, PrimaryBackupRules? rules = null) =>
+        Play(schedule, rules, ChainTroubles.WithoutMaster(schedule.Seed));
+
+    /// <summary>The <see cref="HardScenario"/>, on two to five servers.</summary>
+    /// <inheritdoc cref="Crashes"/>
+    public static ScenarioRun Hard(Schedule schedule, PrimaryBackupRules? rules = null)
+    {
+        var (servers, clients, options) = ChainTroubles.AnyCluster(schedule.Seed);
+        return ChainTroubles.PlayHard(new PrimaryBackupCluster(servers, clients, schedule, rules, options));
+    }
+
+    private static ScenarioRun Play(Schedule schedule, PrimaryBackupRules? rules, IEnumerable<PlannedFault> faults) =>
+        new PrimaryBackupCluster(3, 3, schedule, rules).Play(ChainTroubles.Load, faults);
+}

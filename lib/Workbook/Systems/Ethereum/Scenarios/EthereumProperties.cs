@@ -1,0 +1,49 @@
+using Workbook.Sim;
+
+namespace Workbook.Ethereum;
+
+/// <summary>The promises of Ethereum's nodes, and of some contracts.</summary>
+internal static class EthereumProperties
+{
+    public static Property Once { get; } = new(
+        "No replay", "A signed transaction takes effect at most once.", "One payment is made again and again");
+
+    public static Property OwnChain { get; } = new(
+        "No cross-chain replay",
+        "A transaction is valid only on the chain that it was signed for.",
+        "A payment is copied to another chain");
+
+    public static Property Ends { get; } = new(
+        "Termination", "Every call ends, so blocks keep coming.", "One call freezes the miners");
+
+    public static Property PaidFor { get; } = new(
+        "Paid work", "The sender pays for all the gas that a call uses.", "The nodes work without pay");
+
+    public static Property Atomic { get; } = new(
+        "Atomicity", "A call that fails changes nothing.", "Tokens vanish in half a transfer");
+
+    public static Property TrueState { get; } = new(
+        "Valid state root", "A block's state root is the result of running its transactions.", "A miner invents money");
+
+    public static Property ValidBlocks { get; } = new(
+        "Valid chain", "A node accepts only blocks that keep all rules.", "A node accepts a false block");
+
+    public static Property Solvent { get; } = new(
+        "Solvency", "The bank holds as much as it owes.", "The bank is robbed");
+
+    public static Property FairOdds { get; } = new(
+        "Fair odds", "A player can't know the result before betting.", "A player never loses");
+
+    public static Property FirstCome { get; } = new(
+        "First come, first served",
+        "Nobody gets a name by copying somebody else's request.",
+        "A front-runner steals the name");
+
+    public static Property Kept { get; } = new(
+        "No lost payments",
+        "A payment that was mined stays in the chain, or waits to be mined again.",
+        "A payment vanishes");
+
+    public static Property OneChain { get; } = new(
+        "Convergence", "Connected nodes end up with the same chain.", "The nodes disagree about the chain");
+}

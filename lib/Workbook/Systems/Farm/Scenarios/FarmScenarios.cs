@@ -1,0 +1,189 @@
+using Workbook.Check;
+using Workbook.Parts;
+using Workbook.Sim;
+
+namespace Workbook.Farm;
+
+/// <summary>
+/// Runs that show what each precaution is for. For half a millisecond, three machines run
+/// transactions that read and update the same objects.
+/// </summary>
+public static class FarmScenarios
+{
+    private static readonly TimeSpan Until = 500.Microseconds();
+
+    /// <summary>No machine fails, but processors are sometimes busy with other work.</summary>
+    /// <param name="schedule">Decides the run. A plain seed works, too.</param>
+    /// <param name="rules">The precautions.</param>
+    public static ScenarioRun Quiet(Schedule schedule, FarmRules? rules = null) => Play(schedule, rules, (_, _) => { });
+
+    /// <summary>
+    /// A machine with a region fails for good. A client may fail, too, shortly after one of its
+    /// links.
+    /// </summary>
+    /// <inheritdoc cref="Quiet"/>
+    public static ScenarioRun Loss(Schedule schedule, FarmRules? rules = null) =>
+        Play(schedule, rules, (farm, random) =>
+        {
+            NodeId lost = random.Pick((string[])["P1", "B1", "P2", "B2"]);
+            var at = random.Next(50.Microseconds(), Until);
+            farm.Run.At(at, () => farm.Crash(lost));
+            if (!random.Chance(0.7)) return;
+            farm.Run.At(
+                at - random.Next(TimeSpan.Zero, 15.Microseconds()),
+                () => farm.Run.Network.Cut("C1", random.Pick((string[])["P1", "B1", "P2", "B2"])));
+            farm.Run.At(at + random.Next(TimeSpan.Zero, 3.Microseconds()), () => farm.Crash("C1"));
+        });
+
+    /// <summary>
+    /// A region's processors are busy for a long time, and a client that has just written to the
+    /// region crashes.
+    /// </summary>
+    /// <inheritdoc cref="Quiet"/>
+    public static ScenarioRun Busy(Schedule schedule, FarmRules? rules = null) =>
+        Play(schedule, rules, (farm, random) =>
+        {
+            var at = random.Next(50.Microseconds(), Until);
+            foreach (var machine in (NodeId[])["P1", "B1"])
+                farm.Run.At(at, () => farm[machine].BeBusy(50.Milliseconds()));
+            farm.Run.At(at + random.Next(TimeSpan.Zero, 20.Microseconds()), () => farm.Crash("C1"));
+        });
+
+    /// <summary>
+    /// A transaction writes to two regions and commits. While its records are truncated, its client
+    /// and one primary crash.
+    /// </summary>
+    /// <inheritdoc cref="Quiet"/>
+    public static ScenarioRun PuttingAway(Schedule schedule, FarmRules? rules = null) =>
+        new FarmCluster(2, 2, schedule, rules).Play(farm =>
+        {
+            farm.Transact("C1", async transaction =>
+            {
+                await transaction.Write("x", 1);
+                await transaction.Write("y", 1);
+            });
+            farm.RunFor(new Rng(schedule.Seed).Next(TimeSpan.Zero, 100.Microseconds()))
+                .Crash("C1")
+                .Crash("P2")
+                .RunFor(40.Milliseconds());
+            farm.Transact("C2", async transaction =>
+            {
+                await transaction.Read("x");
+                await transaction.Read("y");
+            });
+        });
+
+    /// <summary>
+    /// C1 writes x, loses its link to the backup meanwhile, and crashes together with the primary.
+    /// C2 reads x before and after that.
+    /// </summary>
+    /// <inheritdoc cref="Quiet"/>
+    public static ScenarioRun WithoutBackup(Schedule schedule, FarmRules? rules = null) =>
+        Tell(schedule, rules, "B1", "P1");
+
+    /// <summary>
+    /// C1 writes x, loses its link to the primary meanwhile, and crashes together with the backup.
+    /// </summary>
+    /// <inheritdoc cref="Quiet"/>
+    public static ScenarioRun WithoutPrimary(Schedule schedule, FarmRules? rules = null) =>
+        Tell(schedule, rules, "P1", "B1");
+
+    private static ScenarioRun Tell(Schedule schedule, FarmRules? rules, NodeId cut, NodeId lost)
+    {
+        var random = new Rng(schedule.Seed);
+        return new FarmCluster(1, 2, schedule, rules).Play(farm =>
+        {
+            farm.Do("C1", client => client.Run(FarmStories.Increment))
+                .RunFor(random.Next(8.Microseconds(), 20.Microseconds())).Run.Network
+                .Cut("C1", cut);
+            farm.RunFor(10.Microseconds())
+                .Do("C2", client => client.Run(transaction => transaction.Read("x")))
+                .RunFor(random.Next(5.Microseconds(), 15.Microseconds()));
+            farm.Crash("C1").Crash(lost).RunFor(40.Milliseconds());
+            if (!farm["C2"].IsWorking) farm.Transact("C2", transaction => transaction.Read("x"));
+        });
+    }
+
+    /// <summary>
+    /// A primary and a client lose their links to the manager. All other links work.
+    /// </summary>
+    /// <inheritdoc cref="Quiet"/>
+    public static ScenarioRun Expelled(Schedule schedule, FarmRules? rules = null) =>
+        Play(schedule, rules, (farm, random) =>
+        {
+            foreach (var machine in (NodeId[])["P1", "C1"])
+                farm.Run.At(
+                    random.Next(TimeSpan.Zero, Until), () => farm.Run.Network.Cut(machine, FarmCluster.Manager));
+        }, until: 30.Milliseconds(), pause: 1.Milliseconds());
+
+    /// <summary>
+    /// The <see cref="HardScenario"/>, on one to three regions with up to two backups each.
+    /// Machines with a region run transactions, too. Messages keep their order, as RDMA's do.
+    /// </summary>
+    /// <inheritdoc cref="Quiet"/>
+    public static ScenarioRun Hard(Schedule schedule, FarmRules? rules = null)
+    {
+        var random = new Rng(schedule.Seed).Fork("cluster");
+        var farm = new FarmCluster(random.Next(1, 4), random.Next(2, 4), schedule, rules, random.Pick([0, 1, 1, 2]));
+        var run = farm.Run;
+        var machines = run.Nodes.Select(node => node.Id).Except([FarmCluster.Manager]);
+        run.Operations =
+            [.. run.Operations, .. machines.SelectMany(machine => FarmOperations.More(machine, FarmCluster.Keys))];
+        run.SometimesInTheEnd(
+            "a backup has become a primary",
+            () => run[FarmCluster.Manager].Process is FarmMaster master && master.Configuration.Regions[0][0] != "P1");
+        farm.RestartExpelled();
+        return HardScenario.Play(farm, new Swarm(20.Microseconds(), 15.Milliseconds()) { ClockDrift = 0.1 });
+    }
+
+    private static ScenarioRun Play(
+        Schedule schedule,
+        FarmRules? rules,
+        Action<FarmCluster, Rng> faults,
+        TimeSpan? until = null,
+        TimeSpan? pause = null)
+    {
+        var (farm, random) = (new FarmCluster(2, 3, schedule, rules), new Rng(schedule.Seed));
+        return farm.Play(_ =>
+        {
+            var end = until ?? Until;
+            foreach (var machine in (string[])["P1", "B1", "P2", "B2"])
+            {
+                farm.Run.At(
+                    random.Next(TimeSpan.Zero, Until),
+                    () => (farm.Run[machine].Process as FarmMachine)?.BeBusy(100.Microseconds()));
+            }
+
+            faults(farm, random);
+            foreach (var client in farm.Clients)
+                farm.Do(client, machine => Work(machine, farm, end, pause ?? 20.Microseconds()));
+            farm.RunFor(end + 60.Milliseconds());
+
+            // A surviving client reads all objects.
+            farm.Do("C3", machine => machine.Run(async transaction =>
+            {
+                foreach (var key in FarmCluster.Keys) await transaction.Read(key);
+            })).RunFor(5.Milliseconds());
+        });
+    }
+
+    private static async Task Work(FarmMachine machine, FarmCluster farm, TimeSpan until, TimeSpan pause)
+    {
+        while (farm.Run.Now.SinceStart < until)
+        {
+            await machine.Pause(machine.Dice.Next(TimeSpan.Zero, pause));
+            var (key, other) = (machine.Dice.Pick(FarmCluster.Keys), machine.Dice.Pick(FarmCluster.Keys));
+            await (machine.Dice.Next(4) switch
+            {
+                0 => machine.Run(transaction => transaction.Read(key)),
+                1 => machine.Run(async transaction => await transaction.Write(key, await transaction.Read(key) + 1)),
+                2 => machine.Run(async transaction => await transaction.Write(key, await transaction.Read(other) + 1)),
+                _ => machine.Run(async transaction =>
+                {
+                    await transaction.Write("x", await transaction.Read("x") + 1);
+                    await transaction.Write("y", await transaction.Read("y") - 1);
+                }),
+            });
+        }
+    }
+}

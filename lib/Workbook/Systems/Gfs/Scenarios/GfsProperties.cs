@@ -1,0 +1,126 @@
+using Workbook.Sim;
+
+namespace Workbook.Gfs;
+
+/// <summary>
+/// Checks GFS's promise from outside (lecture 3). If a record append was acknowledged, a client
+/// that opens the file later and reads all of it finds the record. It also checks that programs
+/// count each record once.
+/// </summary>
+internal sealed class GfsProperties(Simulation run, GfsRules rules) : IGfsObserver
+{
+    public static readonly Property AtLeastOnce = new(
+        "Record append",
+        "A client that opens a file and reads all of it finds every record that was acknowledged before.",
+        "A record is lost");
+
+    public static readonly Property CountedOnce = new(
+        "Exactly once", "A program counts a record once, however often it was sent.", "A record is counted twice");
+
+    public static readonly Property Consistent = new(
+        "Consistency", "After successful writes, all replicas hold the same bytes.", "The replicas differ");
+
+    public static readonly Property Frozen = new(
+        "Snapshot", "A snapshot has no record that was appended after it was taken.", "A snapshot changes");
+
+    public static readonly Property Defined = new(
+        "Defined region", "A client reads what a successful write has put there alone.", "A write is lost");
+
+    public static readonly Property OnePrimary = new(
+        "One primary", "At most one server has the lease on a chunk.", "A chunk has two primaries");
+
+    public static readonly Property Repaired = new(
+        "Re-replication", "Once the faults are over, every chunk has all its replicas.", "A replica stays missing");
+
+    private readonly Dictionary<string, List<GfsRecord>> _files = [];
+    private readonly List<string> _beingDeleted = [];
+
+    /// <summary>The first violation, or null.</summary>
+    public Violation? Broken { get; private set; }
+
+    /// <summary>
+    /// The acknowledged records of a file. An operation keeps the list that the file had when it
+    /// began. If the file was deleted meanwhile, that list no longer counts.
+    /// </summary>
+    public List<GfsRecord> Acknowledged(string file)
+    {
+        if (_beingDeleted.Contains(file)) return [];
+        return _files.TryGetValue(file, out var records) ? records : _files[file] = [];
+    }
+
+    public Action<Message> BeginAppend(string file, GfsRecord record)
+    {
+        var acknowledged = Acknowledged(file);
+        return reply =>
+        {
+            if (reply is Written) acknowledged.Add(record);
+        };
+    }
+
+    public Action<IReadOnlyList<GfsRecord>> BeginRead(NodeId reader, string file)
+    {
+        var acknowledged = Acknowledged(file);
+        var count = acknowledged.Count;
+        return records => Check(reader, file, acknowledged, count, records);
+    }
+
+    public Action<Message> BeginOrder(FileOrder order) => order switch
+    {
+        Delete => BeginDelete(order.File),
+        Snapshot snapshot => BeginSnapshot(snapshot.From, snapshot.To),
+        _ => _ => { },
+    };
+
+    /// <summary>The file may vanish at any time, until the client has a final answer.</summary>
+    private Action<Message> BeginDelete(string file)
+    {
+        _files.Remove(file);
+        _beingDeleted.Add(file);
+        return reply =>
+        {
+            if (reply is not Refused { Obstacle: Obstacle.NotNow }) _beingDeleted.Remove(file);
+        };
+    }
+
+    /// <summary>The new file must have every record that the old one had before.</summary>
+    private Action<Message> BeginSnapshot(string from, string to)
+    {
+        var (original, copy) = (Acknowledged(from), Acknowledged(to));
+        var count = original.Count;
+        return reply =>
+        {
+            if (reply is Done && ReferenceEquals(Acknowledged(from), original)) copy.AddRange(original[..count]);
+        };
+    }
+
+    /// <summary>Checks the records that a client found when it read a whole file.</summary>
+    /// <param name="reader">The client.</param>
+    /// <param name="file">The file.</param>
+    /// <param name="acknowledged">The file's list when the client opened it.</param>
+    /// <param name="count">The number of records on the list at that time.</param>
+    /// <param name="records">The records that the client found.</param>
+    private void Check(
+        NodeId reader, string file, List<GfsRecord> acknowledged, int count, IReadOnlyList<GfsRecord> records)
+    {
+        if (Broken is not null) return;
+        var found = records.Select(record => record.Id).ToHashSet();
+        var isSameFile = ReferenceEquals(Acknowledged(file), acknowledged);
+        if (isSameFile && acknowledged.Take(count).FirstOrDefault(record => !found.Contains(record.Id)) is { } lost)
+        {
+            Break(AtLeastOnce, $"“{lost.Text}” was acknowledged before {reader} opened {file}, yet {reader} misses it.",
+                new GfsExplanation(run, lost).OfLoss(reader, rules));
+        }
+        else if (found.Count < records.Count)
+        {
+            var twice = records.GroupBy(record => record.Id).First(group => group.Count() > 1).First();
+            Break(CountedOnce, $"“{twice.Text}” was appended to {file} once, and {reader} counts it twice.",
+                new GfsExplanation(run, twice).OfDuplicate(reader));
+        }
+    }
+
+    private void Break(Property guarantee, string sentence, GfsExplanation evidence)
+    {
+        Broken = new(guarantee, sentence) { Explains = evidence.Sentence };
+        if (evidence.Read is { } read) run.View = run.View with { IsFatal = step => step.Index == read.Index };
+    }
+}

@@ -1,0 +1,145 @@
+using Workbook.Check;
+using Workbook.Parts;
+using Workbook.Sim;
+
+namespace Workbook.Memcache;
+
+/// <summary>
+/// Runs that show what each precaution is for. All times are shorter than a real site's, so that
+/// much happens in half a second.
+/// </summary>
+public static class MemcacheScenarios
+{
+    private static readonly TimeSpan Length = 500.Milliseconds();
+    private static readonly string[] Keys = ["a", "b", "c"];
+    private static readonly MemcacheOptions Short = new()
+    {
+        Lag = 60.Milliseconds(),
+        LeaseFor = 100.Milliseconds(),
+        GutterFor = 150.Milliseconds(),
+    };
+
+    /// <summary>
+    /// Two regions. Each key has one writer, which waits until its last write is everywhere. Some
+    /// messages are late, and others are lost.
+    /// </summary>
+    /// <param name="schedule">Decides the run. A plain seed works, too.</param>
+    /// <param name="rules">The precautions.</param>
+    public static ScenarioRun Site(Schedule schedule, MemcacheRules? rules = null) =>
+        Play(
+            new MemcacheSite(2, true, false, false, true, schedule, rules, Short, Uneven),
+            [("a", "c1"), ("b", "c3"), ("c", "c5")]);
+
+    /// <summary>Two web servers write the same key.</summary>
+    /// <inheritdoc cref="Site"/>
+    public static ScenarioRun TwoWriters(Schedule schedule, MemcacheRules? rules = null) =>
+        Play(
+            new MemcacheSite(2, false, false, false, false, schedule, rules, Short, Uneven),
+            [("a", "c1"), ("a", "c2"), ("b", "c1"), ("b", "c3")]);
+
+    /// <summary>Cluster X is cold, and copies missing values from Y.</summary>
+    /// <inheritdoc cref="Site"/>
+    public static ScenarioRun ColdCluster(Schedule schedule, MemcacheRules? rules = null) =>
+        Play(
+            new MemcacheSite(2, false, true, false, true, schedule, rules, Short, Uneven),
+            [("a", "c1"), ("b", "c3"), ("c", "c4")]);
+
+    /// <summary>X's cache crashes now and then, and the gutter takes over.</summary>
+    /// <inheritdoc cref="Site"/>
+    public static ScenarioRun DeadServer(Schedule schedule, MemcacheRules? rules = null)
+    {
+        var site = new MemcacheSite(2, false, false, true, false, schedule, rules, Short);
+        site.Run.Plan(
+            new FaultProfile { Until = Length, CrashEvery = 100.Milliseconds(), RestartAfter = 60.Milliseconds() }
+                .Draw(schedule.Seed, ["X"]));
+        return Play(site, [("a", "c1"), ("b", "c3")]);
+    }
+
+    /// <summary>
+    /// The <see cref="HardScenario"/>. The seed decides whether there is a second region, a cold
+    /// cluster and a gutter. The hold-off outlasts the run, because §4.3 assumes that it outlasts
+    /// every delete's delay.
+    /// </summary>
+    /// <inheritdoc cref="Site"/>
+    public static ScenarioRun Hard(Schedule schedule, MemcacheRules? rules = null)
+    {
+        var random = new Rng(schedule.Seed).Fork("cluster");
+        var options = Short with { LeaseFor = random.Pick([10, 100, 10_000]).Milliseconds(), HoldOff = 1.Hours() };
+        var (east, isCold, hasGutter) = (random.Chance(0.5), random.Chance(0.4), random.Chance(0.25));
+        var site = new MemcacheSite(random.Next(1, 3), east, isCold, hasGutter, true, schedule, rules, options);
+        site.Run.Operations = [.. site.WebServers.SelectMany(HardOperations)];
+        if (east)
+        {
+            // A marker is lost with its cache, and the delete for another write may remove it (§5).
+            var (cache, inEast) = (site.Run["Z"].Process, site.WebServers.Skip(2 * site.WebServers.Count / 3).ToList());
+            site.MayMiss = read =>
+                inEast.Contains(read.Holder) && (read.Key[0] == 'k' || site.Run["Z"].Process != cache);
+        }
+
+        site.Run.SometimesInTheEnd("a read gives up on its cache", () => site.WebServers.Any(
+            name => site.Run[name].Process is WebServer { Bypasses: > 0 }));
+        return HardScenario.Play(site, new Swarm(Request: 8.Milliseconds(), Timeout: 100.Milliseconds()));
+    }
+
+    private static NetworkOptions Uneven =>
+        new() { Loss = 0.003, Reordering = 0.03, Straggling = Delay.Uniform(TimeSpan.Zero, 80.Milliseconds()) };
+
+    /// <summary>
+    /// All web servers share the key k, and a key that changes five times a second. A cold cluster
+    /// copies only keys that nobody has deleted yet.
+    /// </summary>
+    private static IEnumerable<ClientOperation> HardOperations(NodeId name)
+    {
+        return
+        [
+            Operation("read k", server => server.Read("k")) with { IsRead = true },
+            Operation("write k", server => WriteAndRead(server, "k")),
+            Operation("read the latest key", server => server.Read(Latest(server))) with { IsRead = true },
+            Operation("write the latest key", server => WriteAndRead(server, Latest(server))),
+            Operation("write a key of its own", server => WriteAndRead(server, server.NewValue())),
+        ];
+
+        static string Latest(WebServer server) => $"k{(int)(5 * server.Time.SinceStart.TotalSeconds)}";
+
+        static async Task<string> WriteAndRead(WebServer server, string key)
+        {
+            await server.Write(key, server.NewValue());
+            return await server.Read(key);
+        }
+
+        ClientOperation Operation(string words, Func<WebServer, Task<string>> request) =>
+            new(name, words, server => request((WebServer)server));
+    }
+
+    private static ScenarioRun Play(MemcacheSite site, IReadOnlyList<(string Key, string Writer)> writers) =>
+        site.Play(_ =>
+        {
+            foreach (var server in site.WebServers) site.Do(server, process => Read(process, site));
+            foreach (var (key, writer) in writers) site.Do(writer, process => Write(process, key, site));
+            site.RunFor(Length).Quiesce();
+        });
+
+    private static async Task Read(WebServer server, MemcacheSite site)
+    {
+        while (site.Run.Now.SinceStart < Length)
+        {
+            await server.Pause(server.Dice.Next(TimeSpan.Zero, 8.Milliseconds()));
+            await server.Read(server.Dice.Pick(Keys));
+        }
+    }
+
+    private static async Task Write(WebServer server, string key, MemcacheSite site)
+    {
+        for (var count = 1; site.Run.Now.SinceStart < Length; count++)
+        {
+            await server.Pause(server.Dice.Next(0.Milliseconds(), 60.Milliseconds()));
+            await server.Write(key, $"{server.Self.Name[1..]}{count:00}");
+            await server.Read(key);
+
+            // If a second write started too early, the first one's delete would remove its marker
+            // (§5).
+            do await server.Pause(100.Milliseconds());
+            while (!site.IsQuiet);
+        }
+    }
+}

@@ -1,0 +1,85 @@
+using Workbook.Check;
+using Workbook.Parts;
+using Workbook.Sim;
+
+namespace Workbook.Raft;
+
+/// <summary>
+/// Versions of Raft that each lack one rule, for you to diagnose. The answers are in this file.
+/// </summary>
+public static class RaftMutants
+{
+    /// <summary>Runs the version of Raft with the given number, under random faults.</summary>
+    /// <param name="number">1 to 8 are those of lecture 8; 9 and 10 are exercises.</param>
+    /// <param name="schedule">Decides the run; a seed is one.</param>
+    public static ScenarioRun Run(int number, Schedule schedule) => Of(number).Run(schedule);
+
+    /// <summary>Shows the mystery's mistake, staged by hand in a few messages.</summary>
+    /// <param name="number">1 to 10, except 6.</param>
+    /// <exception cref="ArgumentException">That mystery needs a longer run.</exception>
+    public static ScenarioRun Staged(int number) => RaftMistakes.Scenario(Of(number).Name, isOn: false)
+        ?? throw new ArgumentException($"Mystery {number} is not staged; explore RaftMutants.Run({number}, seed).");
+
+    /// <summary>Checks your guess at the missing rule.</summary>
+    /// <param name="number">1 to 8 are those of lecture 8; 9 and 10 are exercises.</param>
+    /// <param name="answer">The name of a member of <see cref="RaftRules"/>.</param>
+    public static ExerciseResult Check(int number, string answer)
+    {
+        var (name, because, _) = Of(number);
+        if (typeof(RaftRules).GetProperty(answer)?.PropertyType != typeof(bool))
+            return ExerciseResult.NotYet($"RaftRules has no rule “{answer}”; write nameof(RaftRules.…).");
+        return answer == name
+            ? ExerciseResult.Right(because)
+            : ExerciseResult.NotYet(
+                $"It is not {answer}. Without that rule, the same seeds go wrong in another way, or not at all. "
+                + "Step backwards from the broken promise: which step does the paper forbid?");
+    }
+
+    private static (string Name, string Because, Func<Schedule, ScenarioRun> Run) Of(int number) =>
+        number >= 1 && number <= Answers.Length
+            ? Answers[number - 1]
+            : throw new ArgumentException($"There is no mystery {number}; there are {Answers.Length}.");
+
+    private static readonly (string Name, string Because, Func<Schedule, ScenarioRun> Run)[] Answers =
+    [
+        (
+            nameof(RaftRules.PersistVote),
+            "A voter crashed, had forgotten its vote, and gave it a second time in the same term.",
+            schedule => RaftScenarios.VotersCrash(schedule, RaftRules.All with { PersistVote = false })),
+        (
+            nameof(RaftRules.TruncateOnlyOnConflict),
+            "A late, shorter AppendEntries took back entries that did not conflict with it.",
+            schedule => RaftScenarios.Chaos(schedule, RaftRules.All with { TruncateOnlyOnConflict = false })),
+        (
+            nameof(RaftRules.IgnoreOldReplies),
+            "The leader mistook an old reply for a reply to its latest request.",
+            schedule => RaftScenarios.Chaos(schedule, RaftRules.All with { IgnoreOldReplies = false })),
+        (nameof(RaftRules.ElectionRestriction), "Servers voted for a candidate whose log lacked what they had.",
+            schedule => RaftScenarios.Chaos(schedule, RaftRules.All with { ElectionRestriction = false })),
+        (
+            nameof(RaftRules.CommitOnlyOwnTerm),
+            "A leader counted the copies of an entry of an earlier term, and a later leader overwrote it.",
+            schedule => RaftScenarios.Figure8(schedule, RaftRules.All with { CommitOnlyOwnTerm = false })),
+        (
+            nameof(RaftRules.ResetTimerSparingly),
+            "The only server that could win restarted its timer whenever it refused a vote.",
+            schedule => RaftScenarios.OneCanWin(schedule, RaftRules.All with { ResetTimerSparingly = false })),
+        (
+            nameof(RaftRules.PersistSnapshotWithLog),
+            "The server discarded its log before the snapshot was on disk.",
+            schedule =>
+                RaftScenarios.CrashAfterSnapshot(schedule, RaftRules.All with { PersistSnapshotWithLog = false })),
+        (
+            nameof(RaftRules.IgnoreOldSnapshots),
+            "A late snapshot took the follower back to a state that it had left behind.",
+            schedule => RaftScenarios.LateSnapshots(schedule, RaftRules.All with { IgnoreOldSnapshots = false })),
+        (
+            nameof(RaftRules.PersistLog),
+            "A follower acknowledged entries, crashed, and came back without them. The leader had counted it.",
+            schedule => RaftScenarios.Chaos(schedule, RaftRules.All with { PersistLog = false })),
+        (
+            nameof(RaftRules.JointConsensus),
+            "Old and new servers each had a majority of their own set, and both decided.",
+            schedule => RaftScenarios.ChangingGroup(schedule, RaftRules.All with { JointConsensus = false })),
+    ];
+}

@@ -1,0 +1,174 @@
+using Workbook.Check;
+using Workbook.Parts;
+using Workbook.Sim;
+
+namespace Workbook.Raft;
+
+/// <summary>
+/// Scenarios with every kind of fault, and the parts that services on Raft share.
+/// </summary>
+public static partial class RaftScenarios
+{
+    /// <summary>The time scales of a group. Leases allow for clocks that run 10% apart.</summary>
+    internal static Swarm HardSwarm { get; } =
+        new(Request: 4.Milliseconds(), Timeout: 300.Milliseconds()) { ClockDrift = 0.05 };
+
+    /// <summary>
+    /// The <see cref="HardScenario"/>, on a group that starts with one to five servers. Leaders
+    /// take commands, confirm reads, hand over and change the group. In the end the group must
+    /// commit one more command, and its members must have the same commands.
+    /// </summary>
+    public static ScenarioRun Hard(Schedule schedule, RaftRules? rules = null)
+    {
+        var random = new Rng(schedule.Seed).Fork("cluster");
+        var (size, snapshotEvery) = (random.Pick([1, 2, 3, 3, 3, 4, 5, 5]), random.Pick([0, 2, 10]));
+        var cluster = new RaftCluster(
+            size, schedule, rules, DrawOptions(random), service: _ => new CommandList(snapshotEvery));
+        for (var spare = random.Next(3); spare > 0; spare--) cluster.Add($"s{cluster.Servers.Count + 1}");
+        cluster.Run.Operations =
+        [
+            .. AtLeaders(cluster, "take a command", leader => Take(leader, 1)),
+            .. AtLeaders(cluster, "take five commands", leader => Take(leader, 5)),
+            .. AtLeaders(cluster, "confirm a read", leader => Read(cluster, leader, ReadMode.ReadIndex)),
+            .. AtLeaders(cluster, "read under the lease", leader => Read(cluster, leader, ReadMode.Lease)),
+            .. HandOvers(cluster, random),
+            .. GroupChanges(cluster, random),
+        ];
+        cluster.Run.SometimesInTheEnd(
+            "a newcomer led the group",
+            () => cluster.Safety.Leaders.Values.Intersect(cluster.Servers.Skip(size)).Any());
+        var played = HardScenario.Play(Expect(cluster, Reelected, Committed, Compacted, RolledBack), HardSwarm);
+        return played.Violation is null ? cluster.Play(Quiesce) : played;
+
+        void Take(NodeId leader, int commands)
+        {
+            while (commands-- > 0) cluster.Run.Ask(cluster.TakeCommand(leader));
+        }
+    }
+
+    /// <summary>
+    /// Everything happens at once to five servers. The group changes by one server or by many,
+    /// leaders hand over, and snapshots replace logs. Servers crash, and their disks fail, fill up
+    /// and flip bits. The network is partitioned, and it loses, duplicates and reorders messages.
+    /// Half of the seeds use pre-votes. The run fails for the same reasons as
+    /// <see cref="ChangingGroup"/>.
+    /// </summary>
+    public static ScenarioRun Upheaval(Schedule schedule, RaftRules? rules = null)
+    {
+        var random = new Rng(schedule.Seed).Fork("scenario");
+        var network = new NetworkOptions { Loss = random.Chance(0.5) ? 0.05 : 0, Duplication = 0.05, Reordering = 0.1 };
+        var options = new RaftOptions { PreVote = random.Chance(0.5), Rules = rules ?? RaftRules.All };
+        var cluster = new RaftCluster(
+            3, schedule, options: options, network: network, service: _ => new CommandList(snapshotEvery: 5));
+        cluster.Add("s4").Add("s5").Run.Plan(DrawUpheaval(schedule.Seed, cluster.Servers));
+        WatchUpheaval(cluster);
+        return Expect(cluster, Reelected, Committed, Compacted, RolledBack).Play(_ =>
+        {
+            for (var command = 0; cluster.Run.Now.SinceStart < FaultsUntil; command++)
+            {
+                cluster.RunFor(random.Next(10.Milliseconds(), 80.Milliseconds()));
+                var (other, many, draw) = (random.Pick(cluster.Servers), random.Next(3, 6), random.NextDouble());
+                NodeId[] mixed = [.. cluster.Servers.OrderBy(_ => random.NextDouble()).Take(many)];
+                foreach (var leader in cluster.Up.Where(server => server.Role == Role.Leader)
+                    .Select(server => server.Self)
+                    .ToList())
+                {
+                    cluster.Tell(leader, server => server.Start($"c{command}.{leader}"));
+                    if (draw < 0.1) cluster.Tell(leader, server => server.ChangeServers(mixed));
+                    else if (draw < 0.2) cluster.Tell(leader, server => ChangeByOne(server, other, fewest: 3));
+                    else if (draw < 0.25) cluster.Tell(leader, server => server.TransferLeadership(other));
+                }
+            }
+
+            Quiesce(cluster);
+        });
+    }
+
+    /// <summary>Draws the options that change Raft's messages.</summary>
+    internal static RaftOptions DrawOptions(Rng random) => new()
+    {
+        PreVote = random.Chance(0.4),
+        TellCommitsAtOnce = random.Chance(0.5),
+        MostEntries = random.Pick([1, 3, 1000]),
+    };
+
+    /// <summary>Operations that make the leader hand over to another server.</summary>
+    internal static IEnumerable<ClientOperation> HandOvers(RaftCluster cluster, Rng random) => AtLeaders(
+        cluster,
+        "hand over",
+        leader => cluster.Tell(leader, server => server.TransferLeadership(random.Pick(cluster.Servers))));
+
+    /// <summary>Operations that change the group by one server, or by many.</summary>
+    internal static IEnumerable<ClientOperation> GroupChanges(RaftCluster cluster, Rng random) =>
+        AtLeaders(cluster, "change the group", leader => cluster.Tell(leader, server =>
+        {
+            var any = random.Pick(cluster.Servers);
+            if (random.Chance(0.5)) ChangeByOne(server, any, fewest: 1);
+            else server.ChangeServers(cluster.Servers.Where(other => other == any || random.Chance(0.6)));
+        }));
+
+    /// <summary>
+    /// An operation for each server, which passes it to all that believe that they lead. Otherwise
+    /// most operations would find a follower, and test nothing.
+    /// </summary>
+    private static IEnumerable<ClientOperation> AtLeaders(RaftCluster cluster, string name, Action<NodeId> act) =>
+        cluster.Servers.Select(server => new ClientOperation(server, $"let leaders {name}", _ =>
+        {
+            cluster.Run.At(cluster.Run.Now.SinceStart, () =>
+            {
+                foreach (var leader in cluster.Up.Where(raft => raft.Role == Role.Leader).ToList()) act(leader.Self);
+            });
+            return Task.FromResult("");
+        }));
+
+    /// <summary>A confirmed read must find everything that was committed before it began.</summary>
+    private static void Read(RaftCluster cluster, NodeId leader, ReadMode mode)
+    {
+        var committed = cluster.Safety.Committed;
+        cluster.Tell(leader, server => server.Read(mode, isConfirmed =>
+        {
+            if (!isConfirmed || server.LastApplied >= committed) return;
+            cluster.Run.Break(new(
+                Property.Linearizability,
+                $"{leader} confirms a read at entry {server.LastApplied}, but entry {committed} was committed."));
+        }));
+    }
+
+    /// <summary>
+    /// Bits flip on one disk only: a server that finds its journal damaged does not come back, and
+    /// a group of three can spare one.
+    /// </summary>
+    private static IReadOnlyList<PlannedFault> DrawUpheaval(ulong seed, IReadOnlyList<NodeId> servers)
+    {
+        var faults = new FaultProfile
+        {
+            Until = FaultsUntil,
+            CrashEvery = 3.Seconds(),
+            RestartAfter = 0.2.Seconds(),
+            PartitionEvery = 1.5.Seconds(),
+            PartitionFor = 0.5.Seconds(),
+            CutEvery = 2.Seconds(),
+            CutFor = 0.5.Seconds(),
+            DiskEvery = 6.Seconds(),
+            DiskFor = 0.2.Seconds(),
+        };
+        var bits = new FaultProfile { Until = FaultsUntil, BitFlipEvery = 8.Seconds() };
+        return [.. faults.Draw(seed, servers).Concat(bits.Draw(seed, [servers[^1]])).OrderBy(fault => fault.At)];
+    }
+
+    private static void WatchUpheaval(RaftCluster cluster)
+    {
+        var run = cluster.Run;
+        run.Sometimes(
+            "a server was down while the group changed",
+            () => cluster.Leader is { Configuration.IsJoint: true } leader && AnyDown(leader));
+        run.Sometimes("a server was down that a snapshot was on its way to", () => cluster.Leader is { } leader
+            && leader.Followers.Any(follower => follower.NextIndex < leader.Log.FirstIndex && !run[follower.Id].IsUp));
+        run.Sometimes("a server halted because its disk refused a write", AnyHalted<DiskRefusedWrite>);
+        run.Sometimes("a server halted because its journal was damaged", AnyHalted<JournalDamaged>);
+
+        bool AnyDown(RaftServer leader) => leader.Configuration.Servers.Any(server => !run[server].IsUp);
+
+        bool AnyHalted<TReason>() => run.Nodes.Any(node => node.HaltEvent is TReason);
+    }
+}

@@ -1,0 +1,150 @@
+using Workbook.Check;
+using Workbook.Sim;
+
+namespace Workbook.Raft;
+
+/// <summary>
+/// Scenarios in which the group changes (§6), or a server returns after a partition.
+/// </summary>
+public static partial class RaftScenarios
+{
+    /// <summary>
+    /// Three of five servers make up the group, and the members keep changing during partitions.
+    /// The run fails if one of Figure 3's properties breaks, or if the group cannot commit one more
+    /// command in the end.
+    /// </summary>
+    public static ScenarioRun ChangingGroup(Schedule schedule, RaftRules? rules = null)
+    {
+        var cluster = new RaftCluster(3, schedule, rules);
+        cluster.Add("s4").Add("s5");
+        var random = new Rng(schedule.Seed).Fork("scenario");
+        return Expect(cluster, Reelected, Committed, RolledBack).Play(_ =>
+        {
+            for (var round = 0; round < 12; round++)
+            {
+                cluster.RunUntilLeader();
+                if (cluster.Leader is not { } leader) continue;
+                NodeId[] next = [.. cluster.Servers.OrderBy(_ => random.NextDouble()).Take(3)];
+                leader.ChangeServers(next);
+                cluster.RunFor(random.Next(TimeSpan.Zero, 10.Milliseconds()));
+                cluster.Partition([.. cluster.Servers.Where(_ => random.Chance(0.5))]);
+                for (var command = 0; command < 4; command++)
+                {
+                    cluster.RunFor(random.Next(50.Milliseconds(), 250.Milliseconds()));
+                    foreach (var claimant in cluster.Up.Where(server => server.Role == Role.Leader).ToList())
+                        claimant.Start($"c{round}.{command}.{claimant.Self}");
+                }
+
+                cluster.Heal().RunFor(random.Next(20.Milliseconds(), 200.Milliseconds()));
+            }
+
+            Quiesce(cluster);
+        });
+    }
+
+    /// <summary>
+    /// Each new leader adds or removes one server, and a partition follows at once. So uncommitted
+    /// changes come back later. The run fails for the same reasons as <see cref="ChangingGroup"/>.
+    /// </summary>
+    public static ScenarioRun SingleChanges(Schedule schedule, RaftRules? rules = null)
+    {
+        var network = new NetworkOptions { Loss = 0.3 };
+        var cluster = new RaftCluster(4, schedule, rules, network: network);
+        cluster.Add("s5");
+        var random = new Rng(schedule.Seed).Fork("scenario");
+        return Expect(cluster, Reelected, Committed, RolledBack).Play(_ =>
+        {
+            for (var round = 0; round < 30; round++)
+            {
+                var term = cluster.Leader?.CurrentTerm ?? 0;
+                cluster.Heal().Partition([.. cluster.Servers.OrderBy(_ => random.NextDouble()).Take(2)]);
+                cluster.Run.RunUntil(() => cluster.Leader?.CurrentTerm > term, 0.6.Seconds());
+                foreach (var leader in cluster.Up.Where(server => server.Role == Role.Leader).ToList())
+                    ChangeByOne(leader, random.Pick(cluster.Servers), fewest: 2);
+
+                cluster.RunFor(random.Next(TimeSpan.Zero, 8.Milliseconds()));
+            }
+
+            Quiesce(cluster);
+        });
+    }
+
+    /// <summary>
+    /// A server is removed from the group and never finds out. The run fails if the other servers,
+    /// which all stay up, change leaders in the next five seconds.
+    /// </summary>
+    public static ScenarioRun RemovedServer(Schedule schedule, RaftRules? rules = null)
+    {
+        var cluster = new RaftCluster(5, schedule, rules);
+        NodeId removed = default;
+        cluster.Run.Sometimes(
+            "the removed server stood for election",
+            () => cluster.Up.Any(server => server.Self == removed && server.Role == Role.Candidate));
+        return Expect(cluster, Committed).Play(_ =>
+        {
+            cluster.RunUntilLeader().RunFor(0.2.Seconds());
+            if (cluster.Leader is not { } leader) throw new TimeoutException("There is no leader.");
+            removed = leader.Self == "s5" ? "s4" : "s5";
+            var term = leader.CurrentTerm;
+            cluster.FromNow().Explain(record => record switch
+            {
+                { Kind: TraceKind.Delivered, Message: AppendEntries { Entries.Count: > 0 } } =>
+                    $"The leader removes {removed} from the group, and stops sending to it.",
+                { Event: ElectionTimedOut } when record.Node == removed =>
+                    $"{removed} hears no more heartbeats, so it starts an election.",
+                { Kind: TraceKind.Delivered, Message: RequestVote } when record.Node == leader.Self =>
+                    $"A request with a later term reaches the leader, {leader.Self}.",
+                { Kind: TraceKind.State } when record.Node == leader.Self => $"{leader.Self} steps down.",
+                _ => null,
+            });
+            leader.ChangeServers(cluster.Servers.Where(server => server != removed));
+            cluster.RunFor(5.Seconds());
+            cluster.Run.Judge(LeaderChanged(cluster, term, removed));
+        });
+    }
+
+    /// <summary>
+    /// A server comes back after being cut off for two seconds. The run fails if the other servers,
+    /// which all stay up, then change leaders.
+    /// </summary>
+    /// <param name="schedule">Decides the run; you can pass a seed.</param>
+    /// <param name="preVote">Whether servers ask first if an election could be won (dissertation
+    /// §9.6).</param>
+    public static ScenarioRun ReturningServer(Schedule schedule, bool preVote = true)
+    {
+        var cluster = new RaftCluster(5, schedule, options: new RaftOptions { PreVote = preVote });
+        NodeId away = default;
+        cluster.Run.Sometimes(
+            "the server that was away lost its leader",
+            () => cluster.Up.Any(server => server.Self == away && server.LeaderId is null));
+        return Expect(cluster, Committed).Play(_ =>
+        {
+            cluster.RunUntilLeader().RunFor(0.2.Seconds());
+            if (cluster.Leader is not { } leader) throw new TimeoutException("There is no leader.");
+            var term = leader.CurrentTerm;
+            away = leader.Self == "s5" ? "s4" : "s5";
+            cluster.Partition(away).RunFor(2.Seconds()).Heal().RunFor(2.Seconds());
+            cluster.Run.Judge(LeaderChanged(cluster, term, away));
+        });
+    }
+
+    private static Violation? LeaderChanged(RaftCluster cluster, long term, NodeId by)
+    {
+        var now = cluster.Up.Where(server => server.Self != by).Max(server => server.CurrentTerm);
+        return now == term ? null : new(RaftProperties.StableLeader,
+            $"No other server failed, yet {by} has pushed the group from term {term} to term {now}.")
+        {
+            IsLiveness = true,
+        };
+    }
+
+    /// <summary>
+    /// Adds the server if it is not in the group. Otherwise removes it, if enough servers remain.
+    /// </summary>
+    private static void ChangeByOne(RaftServer leader, NodeId other, int fewest)
+    {
+        var group = leader.Configuration.Target.Servers;
+        if (!group.Contains(other)) leader.ChangeServers([.. group, other]);
+        else if (group.Count > fewest) leader.ChangeServers(group.Where(server => server != other));
+    }
+}

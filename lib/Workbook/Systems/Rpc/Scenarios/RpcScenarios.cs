@@ -1,0 +1,164 @@
+using Workbook.Check;
+using Workbook.Parts;
+using Workbook.Sim;
+
+namespace Workbook.Rpc;
+
+/// <summary>
+/// The ways in which a call can fail: the lecture's examples as scripts, and random mixes of them.
+/// </summary>
+public static class RpcScenarios
+{
+    private static readonly TimeSpan Until = 800.Milliseconds();
+
+    private static readonly NetworkOptions Steady = new() { Delay = Delay.Constant(10.Milliseconds()) };
+
+    private static readonly StoreWorkload Load = new()
+    {
+        Keys = ["x", "y"],
+        Every = 40.Milliseconds(),
+        Gets = 0.4,
+        Appends = 0.4,
+        Puts = 0.2,
+        Until = Until,
+    };
+
+    /// <summary>
+    /// Messages are lost, duplicated and delayed, handlers take a random time, and the server
+    /// crashes and reboots.
+    /// </summary>
+    /// <param name="schedule">The schedule of the run, or just a seed.</param>
+    /// <param name="rules">The precautions.</param>
+    public static ScenarioRun Troubles(Schedule schedule, RpcRules? rules = null)
+    {
+        var late = Delay.Uniform(0.Milliseconds(), 300.Milliseconds());
+        var network = new NetworkOptions { Loss = 0.05, Duplication = 0.05, Reordering = 0.1, Straggling = late };
+        var store = new RpcCluster(2, schedule, rules, network, Delay.Uniform(0.Milliseconds(), 10.Milliseconds()));
+        var crashes =
+            new FaultProfile { Until = Until, CrashEvery = 200.Milliseconds(), RestartAfter = 20.Milliseconds() };
+        return store.Play(Load, crashes.Draw(schedule.Seed, store.Servers));
+    }
+
+    /// <summary>
+    /// The lecture's example. c1 puts 10, but the request is slow, so c1 sends it again. Then c1
+    /// puts 20. Finally the slow copy arrives, and c1 reads the key.
+    /// </summary>
+    /// <inheritdoc cref="Troubles" path="/param"/>
+    public static ScenarioRun LatePut(Schedule schedule, RpcRules? rules = null) =>
+        Script(new(1, schedule, rules), rules, "An old put overwrites a newer one", expected: "20", store =>
+        {
+            store.Run.Network.Slow("c1", RpcCluster.Server, 240.Milliseconds());
+            store.Run.At(50.Milliseconds(), () => store.Run.Network.Slow("c1", RpcCluster.Server, -240.Milliseconds()));
+            store.Put("k", "10").Put("k", "20").RunFor(150.Milliseconds());
+        });
+
+    /// <summary>
+    /// c1 appends to a key, and the reply is lost. The server reboots before c1 asks again.
+    /// </summary>
+    /// <inheritdoc cref="Troubles" path="/param"/>
+    public static ScenarioRun ServerRestarts(Schedule schedule, RpcRules? rules = null) =>
+        Script(new(1, schedule, rules), rules, "The server appends again after a crash", expected: "a", store =>
+        {
+            LoseReplies(store.Run, from: TimeSpan.Zero);
+            store.Run.At(60.Milliseconds(), () => store.Crash(RpcCluster.Server));
+            store.Run.At(80.Milliseconds(), () => store.Restart(RpcCluster.Server));
+            store.Append("k", "a");
+        });
+
+    /// <summary>c1 appends to a key. The reply is lost, so c1 sends the call again.</summary>
+    /// <inheritdoc cref="Troubles" path="/param"/>
+    public static ScenarioRun ForgottenTooEarly(Schedule schedule, RpcRules? rules = null) =>
+        Script(new(1, schedule, rules), rules, "A lost reply makes the server append twice", expected: "a", store =>
+        {
+            LoseReplies(store.Run, from: TimeSpan.Zero);
+            store.Append("k", "a");
+        });
+
+    /// <summary>c1 appends to a key, and asks again while the handler is still running.</summary>
+    /// <inheritdoc cref="Troubles" path="/param"/>
+    public static ScenarioRun SlowHandler(Schedule schedule, RpcRules? rules = null) => Script(
+        new(1, schedule, rules, handling: Delay.Constant(150.Milliseconds())),
+        rules, "A slow append runs twice", expected: "a", store => store.Append("k", "a").RunFor(100.Milliseconds()));
+
+    /// <summary>c1 puts 1, and c2 puts 2, each in its first call. Then c1 reads the key.</summary>
+    /// <inheritdoc cref="Troubles" path="/param"/>
+    public static ScenarioRun TwoClientsOneId(Schedule schedule, RpcRules? rules = null) => Script(
+        new(2, schedule, rules),
+        rules, "c2's put is lost", expected: "2", store => store.Put("k", "1").Put("k", "2", client: "c2"));
+
+    /// <summary>
+    /// Two clients want a lock, which is a key with versions. One message in ten is lost.
+    /// </summary>
+    /// <inheritdoc cref="Troubles" path="/param"/>
+    public static ScenarioRun Lock(Schedule schedule, RpcRules? rules = null) =>
+        Lock(new LockCluster(new(schedule, Steady with { Loss = 0.1 }), clients: 2, rules));
+
+    /// <summary>c1 takes a lock with a versioned put, and the reply is lost.</summary>
+    /// <inheritdoc cref="Troubles" path="/param"/>
+    public static ScenarioRun LockWithLostReply(Schedule schedule, RpcRules? rules = null)
+    {
+        var run = new Simulation(schedule, Steady);
+        LoseReplies(run, from: 25.Milliseconds());
+        return Lock(new LockCluster(run, clients: 1, rules));
+    }
+
+    /// <summary>The <see cref="HardScenario"/>, for at-most-once calls.</summary>
+    /// <inheritdoc cref="Troubles" path="/param"/>
+    public static ScenarioRun Hard(Schedule schedule, RpcRules? rules = null)
+    {
+        var random = new Rng(schedule.Seed).Fork("cluster");
+        var handling = Delay.Uniform(TimeSpan.Zero, random.Pick([1, 10, 250]).Milliseconds());
+        var store = new RpcCluster(random.Next(1, 5), schedule, rules, handling: handling).ExpectTrouble();
+        return HardScenario.Play(store, new Swarm(Request: 25.Milliseconds(), Timeout: 200.Milliseconds()));
+    }
+
+    /// <summary>
+    /// The <see cref="HardScenario"/>, for a lock with versions. Nobody crashes, as in lab 2 of
+    /// 2025: its server has no disk, and its lock has no lease.
+    /// </summary>
+    /// <inheritdoc cref="Troubles" path="/param"/>
+    public static ScenarioRun HardLock(Schedule schedule, RpcRules? rules = null)
+    {
+        var locks = new LockCluster(new(schedule, Steady), new Rng(schedule.Seed).Fork("cluster").Next(1, 5), rules);
+        var swarm = new Swarm(Request: 70.Milliseconds(), Timeout: 300.Milliseconds());
+        return HardScenario.Play(locks, swarm with { Kinds = FaultKinds.All & ~FaultKinds.Crashes });
+    }
+
+    private static ScenarioRun Lock(LockCluster locks) =>
+        locks.Play(_ => locks.Run.Eventually(Property.Answered, locks.Waiting, 10.Seconds()));
+
+    private static void LoseReplies(Simulation run, TimeSpan from)
+    {
+        run.At(from, () => run.Network.Cut(RpcCluster.Server, "c1"));
+        run.At(50.Milliseconds(), run.Network.HealAll);
+    }
+
+    /// <summary>
+    /// Plays the writes, lets c1 read k, and puts the checker's verdict in words.
+    /// </summary>
+    private static ScenarioRun Script(
+        RpcCluster store, RpcRules? rules, string headline, string expected, Action<RpcCluster> writes)
+    {
+        string? found = null;
+        store.FromNow([.. store.Clients, RpcCluster.Server]);
+        var played = store.Explain(record => RpcPictures.ExplainCall(store.Run, record)).Play(_ =>
+        {
+            writes(store);
+            found = store.Get("k");
+        });
+        if (played.Broken is not { } broken) return played;
+        var sentence = $"c1 reads “{found}” instead of “{expected}”{Because(rules)}.";
+        return played.Breaking(new(broken.Property, sentence) { Headline = headline });
+    }
+
+    private static string Because(RpcRules? rules) => rules switch
+    {
+        { FilterDuplicates: false } => ", because the server executes every copy of a call",
+        { KeepUntilSeen: false } => ", because the server discarded its reply before c1 had it",
+        { PersistTableWithData: false } => ", because the data was on disk, but the saved reply was not",
+        { IgnoreForgotten: false } => ", because the server had discarded its reply, and didn't check the call's age",
+        { MarkPending: false } => ", because the second copy arrived before the first had a saved reply",
+        { OwnClientId: false } => ", because both clients use one ID, so c2's call looked like a duplicate",
+        _ => "",
+    };
+}

@@ -1,0 +1,165 @@
+using Workbook.Check;
+using Workbook.Parts;
+using Workbook.Raft;
+using Workbook.Sim;
+
+namespace Workbook.ShardedKeyValue;
+
+/// <summary>
+/// Movers die, are cut off, or compete, while clients write to x, which is in shard 0.
+/// </summary>
+public static class DrivenScenarios
+{
+    private const string Key = "x";
+    private static readonly TimeSpan Length = 1.Seconds();
+
+    /// <summary>
+    /// m1 is cut off while it moves x to group 2. m2 finishes that, and moves x back to group 1.
+    /// Then m1 is heard again.
+    /// </summary>
+    /// <param name="schedule">Decides the run; you can pass a seed.</param>
+    /// <param name="rules">The precautions.</param>
+    public static ScenarioRun DeposedMover(Schedule schedule, DrivenRules? rules = null) =>
+        Play(schedule, rules, (store, random) =>
+            store.Begin("m1", mover => mover.Move(0, 2))
+                .RunFor(random.Next(6.Milliseconds(), 16.Milliseconds()))
+                .Partition("m1")
+                .Begin("m2", mover => mover.Move(0, 1))
+                .RunFor(200.Milliseconds())
+                .Heal());
+
+    /// <summary>
+    /// m1 dies while it moves x to group 2. Later, m2 looks for the unfinished move.
+    /// </summary>
+    /// <inheritdoc cref="DeposedMover"/>
+    public static ScenarioRun DyingMover(Schedule schedule, DrivenRules? rules = null) =>
+        Play(schedule, rules, (store, random) =>
+            store.Begin("m1", mover => mover.Move(0, 2))
+                .RunFor(random.Next(6.Milliseconds(), 16.Milliseconds()))
+                .Crash("m1")
+                .RunFor(50.Milliseconds())
+                .Begin("m2", mover => mover.FinishOpen()));
+
+    /// <summary>
+    /// At the same time m1 moves x to group 2, and m2 moves it to group 3. Messages take 1 to 20
+    /// ms.
+    /// </summary>
+    /// <inheritdoc cref="DeposedMover"/>
+    public static ScenarioRun TwoMovers(Schedule schedule, DrivenRules? rules = null) => Play(
+        schedule,
+        rules,
+        (store, _) => store.Begin("m1", mover => mover.Move(0, 2)).Begin("m2", mover => mover.Move(0, 3)),
+        new NetworkOptions { Delay = Delay.Uniform(1.Milliseconds(), 20.Milliseconds()) });
+
+    /// <summary>
+    /// Movers make random changes, crash and are cut off. Each group has three servers, which crash
+    /// too, and messages get lost.
+    /// </summary>
+    /// <inheritdoc cref="DeposedMover"/>
+    public static ScenarioRun EverythingAtOnce(Schedule schedule, DrivenRules? rules = null)
+    {
+        var crashes = new FaultProfile { Until = Length, CrashEvery = 2.Seconds(), RestartAfter = 100.Milliseconds() };
+        return Play(
+            schedule, rules, Upheaval, new NetworkOptions { Loss = 0.05, Reordering = 0.1 }, replicas: 3, crashes);
+    }
+
+    /// <summary>
+    /// The <see cref="HardScenario"/>, with three movers that compete. No message arrives twice, as
+    /// in the lab: a client could not know that the copy of its first try had changed the version.
+    /// </summary>
+    /// <inheritdoc cref="DeposedMover"/>
+    public static ScenarioRun Hard(Schedule schedule, DrivenRules? rules = null)
+    {
+        var random = new Rng(schedule.Seed).Fork("cluster");
+        var store = new DrivenCluster(
+            random.Next(2, 4), random.Next(2, 5), schedule, rules,
+            replicas: random.Pick([1, 3]), raft: RaftScenarios.DrawOptions(random));
+        store.Run.Operations =
+        [
+            .. store.Run.Operations.Where(operation => store.Clients.Contains(operation.Client)),
+            .. Changes("let a group join", (mover, group) => mover.Join(group)),
+            .. Changes("let a group leave", (mover, group) => mover.Leave(group.Id)),
+            .. Changes("move x's shard", (mover, group) => mover.Move(0, group.Id)),
+        ];
+        store.Run.SometimesInTheEnd("a mover was refused", () => store.Refused > 0);
+        return HardScenario.Play(
+            store.ExpectTrouble(), RaftScenarios.HardSwarm with { Kinds = FaultKinds.All & ~FaultKinds.Duplicates });
+
+        IEnumerable<ClientOperation> Changes(string name, Func<ShardMover, Group, Task<bool>> change) =>
+            store.Movers.Select(mover => new ClientOperation(mover, name, async process =>
+                await change((ShardMover)process, random.Pick(store.Groups)) ? "done" : "not done"));
+    }
+
+    /// <summary>c1's put takes effect, its answer is lost, and c1 sends it again.</summary>
+    internal static ScenarioRun LostReply(DrivenRules rules) =>
+        new DrivenCluster(groups: 1, clients: 1, rules: rules, replicas: 1).Play(store =>
+        {
+            store.CompareAndSet(Key, "", "1 old");
+            store.RunFor(1.Milliseconds()).FromNow("c1", "1a").Explain(record => (record.Kind, record.Message) switch
+            {
+                (TraceKind.Sent, CompareAndSet) => "c1 asks 1a to replace version 1 of x with “2 new”.",
+                (TraceKind.Dropped, KeyValueReply) => "1a does so, but its answer is lost.",
+                (TraceKind.Delivered, KeyValueReply { Value: "false" }) =>
+                    "c1 tries again, and hears that version 1 is gone. It reports "
+                    + (rules.RememberEarlierTry ? "that it does not know the outcome." : "that its put failed."),
+                _ => null,
+            });
+            store.Run.Network.Cut("1a", "c1");
+            store.Do("c1", client => client.CompareAndSet(Key, "1 old", "2 new")).RunFor(10.Milliseconds());
+            store.Heal().Get(Key);
+        });
+
+    private static void Upheaval(DrivenCluster store, Rng random)
+    {
+        store.Run.SometimesInTheEnd("a mover was refused", () => store.Refused > 0);
+        store.Run.SometimesInTheEnd(
+            "a put of which nobody knows whether it was done",
+            () => store.History.Operations.Any(operation => operation.Outcome == Outcome.Unknown));
+        while (store.Run.Now.SinceStart < Length && !store.Run.IsCutOff)
+        {
+            var (mover, group, shard, kind) =
+                (random.Pick(store.Movers), random.Pick(store.Groups), random.Next(2) * 5, random.Next(4));
+            store.Restart(mover).Begin(mover, process => kind switch
+            {
+                0 => process.Join(group),
+                1 when group.Id != 1 => process.Leave(group.Id),
+                _ => process.Move(shard, group.Id),
+            });
+            store.RunFor(random.Next(5.Milliseconds(), 80.Milliseconds()));
+            if (random.Chance(0.3)) store.Crash(mover);
+            else if (random.Chance(0.4)) store.Heal().Partition(mover);
+        }
+    }
+
+    private static ScenarioRun Play(
+        Schedule schedule,
+        DrivenRules? rules,
+        Action<DrivenCluster, Rng> story,
+        NetworkOptions? network = null,
+        int replicas = 1,
+        FaultProfile? faults = null)
+    {
+        var store = new DrivenCluster(groups: 3, clients: 3, schedule, rules, network, replicas, Write);
+        if (faults is not null) store.Run.Plan(faults.Draw(schedule.Seed, [.. store.Servers]));
+        return store.Play(_ =>
+        {
+            store.RunFor(300.Milliseconds());
+            story(store, new Rng(schedule.Seed).Fork("story"));
+            store.RunFor(Length);
+            if (store.Mend([.. store.Servers, .. store.Movers]))
+                store.Begin("m3", mover => mover.FinishOpen()).Quiesce([Key], 3.Seconds());
+        });
+    }
+
+    /// <summary>Reads x and puts the next version there, again and again.</summary>
+    private static async Task Write(StoreClient client)
+    {
+        for (var number = 1; ; number++)
+        {
+            await client.Pause(client.Dice.Next(5.Milliseconds(), 40.Milliseconds()));
+            if (client.Time.SinceStart > Length) return;
+            var old = (await client.Get(Key)).Value;
+            await client.CompareAndSet(Key, old ?? "", VersionClient.Next(old, $"{client.Self}.{number}"));
+        }
+    }
+}

@@ -1,0 +1,106 @@
+using Workbook.Check;
+using Workbook.Parts;
+using Workbook.Raft;
+using Workbook.Sim;
+
+namespace Workbook.Spanner;
+
+/// <summary>
+/// Runs that show what each precaution is for. Clients move money and count it, and their clocks
+/// are wrong within the admitted bound.
+/// </summary>
+public static class SpannerScenarios
+{
+    private static readonly TimeSpan Length = 150.Milliseconds();
+
+    /// <summary>Nothing fails.</summary>
+    /// <param name="schedule">Decides the run. A plain seed works, too.</param>
+    /// <param name="rules">The precautions.</param>
+    public static ScenarioRun Bank(Schedule schedule, SpannerRules? rules = null) =>
+        Play(schedule, rules, new NetworkOptions(), _ => []);
+
+    /// <summary>
+    /// Replicas crash and are cut off from each other. Messages are lost and duplicated.
+    /// </summary>
+    /// <inheritdoc cref="Bank"/>
+    public static ScenarioRun Crashes(Schedule schedule, SpannerRules? rules = null) =>
+        Play(schedule, rules, new NetworkOptions { Loss = 0.02, Duplication = 0.05 }, begins => new FaultProfile
+        {
+            Until = begins + Length,
+            CrashEvery = 80.Milliseconds(),
+            RestartAfter = 30.Milliseconds(),
+            CutEvery = 60.Milliseconds(),
+            CutFor = 60.Milliseconds(),
+        }.Draw(schedule.Seed, ["A1", "A2", "B1", "B2", "B3"]).Where(fault => fault.At > begins));
+
+    /// <summary>
+    /// The <see cref="HardScenario"/>, on one to three groups. Their elections are quick, so that
+    /// leaders change in the middle of transactions. Clocks are wrong within their admitted bound.
+    /// </summary>
+    /// <inheritdoc cref="Bank"/>
+    public static ScenarioRun Hard(Schedule schedule, SpannerRules? rules = null)
+    {
+        var random = new Rng(schedule.Seed).Fork("cluster");
+        var error = random.Pick([1, 7, 25]).Milliseconds();
+        var options = new SpannerOptions
+        {
+            Clocks = new(error / 2, error, 40.Milliseconds()),
+            RetryAfter = random.Pick([15, 40]).Milliseconds(),
+            IdleTimeout = random.Pick([30, 100]).Milliseconds(),
+            ClientPatience = 400.Milliseconds(),
+            Raft = Groups.Times(new SpannerOptions().Raft, random.Pick([0.1, 0.2, 0.4])),
+        };
+        var bank = new SpannerCluster(
+            random.Pick([1, 2, 2, 3]), random.Pick([1, 3, 3]), random.Next(2, 5), schedule, rules, options)
+        {
+            KeepsMoney = random.Chance(0.5),
+        };
+        var run = bank.Run;
+        run.Operations =
+            [.. run.Operations, .. bank.Clients.SelectMany(client => SpannerOperations.More(client, bank))];
+        foreach (var outcome in Enum.GetValues<TransactionOutcome>())
+        {
+            run.SometimesInTheEnd(
+                $"a transaction ends as {outcome}",
+                () => bank.History.Transactions.Any(ended => ended.Outcome == outcome));
+        }
+
+        return HardScenario.Play(bank, new Swarm(20.Milliseconds(), 100.Milliseconds()) { ClockDrift = 0.2 });
+    }
+
+    private static ScenarioRun Play(
+        Schedule schedule,
+        SpannerRules? rules,
+        NetworkOptions network,
+        Func<TimeSpan, IEnumerable<PlannedFault>> faults)
+    {
+        var clocks = new TrueTimeOptions(1.Milliseconds(), 7.Milliseconds(), 40.Milliseconds());
+        var bank = new SpannerCluster(2, 3, 4, schedule, rules, new SpannerOptions { Clocks = clocks }, network);
+        return bank.Play(_ =>
+        {
+            bank.WaitForLeaders();
+            bank.Run.Plan(faults(bank.Run.Now.SinceStart));
+            var until = bank.Run.Now + Length;
+            foreach (var client in bank.Clients) bank.Do(client, process => Work(process, bank, until));
+            bank.RunFor(Length).Quiesce();
+        });
+    }
+
+    private static async Task Work(SpannerClient client, SpannerCluster bank, Instant until)
+    {
+        var keys = bank.Keys;
+        while (bank.Run.Now < until)
+        {
+            await client.Pause(client.Dice.Next(TimeSpan.Zero, 8.Milliseconds()));
+            if (client.Dice.Chance(0.6))
+            {
+                await client.Look(keys);
+                continue;
+            }
+
+            var (from, to, amount) =
+                (client.Dice.Next(keys.Count), client.Dice.Next(1, keys.Count), client.Dice.Next(1, 5));
+            await client.Run(SpannerStories.Transfer(keys[from], keys[(from + to) % keys.Count], amount));
+        }
+    }
+}

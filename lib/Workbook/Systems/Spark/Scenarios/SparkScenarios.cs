@@ -1,0 +1,294 @@
+using Workbook.Check;
+using Workbook.Parts;
+using Workbook.Sim;
+using Workbook.Spark.Apps;
+using Workbook.Spark.Cluster;
+
+namespace Workbook.Spark;
+
+/// <summary>
+/// Runs that show what each rule prevents: small programs on four workers, mostly while workers
+/// crash and restart. <see cref="SparkRules"/> are Spark's rules, and <see cref="PageRankRules"/>
+/// are a program's.
+/// </summary>
+public static class SparkScenarios
+{
+    private static readonly NodeId[] Workers = ["w1", "w2", "w3", "w4"];
+
+    private static readonly ClusterOptions Slow = new() { TaskStartup = 100.Milliseconds(), LostAfter = 1.Seconds() };
+
+    /// <summary>
+    /// PageRank on links drawn from the seed, while workers crash, restart and are cut off. The run
+    /// is broken if the ranks differ from a single machine's in any bit.
+    /// </summary>
+    /// <param name="schedule">Decides the links, the faults and the run; a seed is one.</param>
+    /// <param name="rules">Spark's precautions.</param>
+    public static ScenarioRun Ranks(Schedule schedule, SparkRules? rules = null)
+    {
+        var links = Links(schedule.Seed);
+        return Play(schedule, DrawFaults(schedule.Seed), rules, (spark, cluster) =>
+        {
+            var expected =
+                Of(new SparkContext(new SparkOptions { Threads = 1, Partitions = spark.Options.Partitions }));
+            var found = Of(spark);
+            var wrong = found.Length != expected.Length
+                ? $"The cluster ranks {found.Length} pages, but one machine ranks {expected.Length}."
+                : found.Zip(expected).Where(pair => pair.First != pair.Second)
+                    .Select(pair => $"The cluster says {pair.First}, but one machine says {pair.Second}.")
+                    .FirstOrDefault();
+            return wrong is null ? null : new(SparkProperties.FaultTolerance, wrong);
+        });
+
+        (int Key, double Value)[] Of(SparkContext spark) =>
+            PageRank.Run(
+                spark.Parallelize(links), 6, new PageRankRules { CheckpointEvery = 3 }, eachIteration: true).Result
+                .Collect();
+    }
+
+    /// <summary>
+    /// A cached dataset is read twice, and a worker may be lost in between. The run is broken if a
+    /// record has changed. Recomputing can replace a copy only if it gives the same records (§2.1).
+    /// </summary>
+    /// <param name="schedule">Decides the faults and the run; a seed is one.</param>
+    /// <param name="deterministic">
+    /// If false, a record depends on how many were computed before it.
+    /// </param>
+    public static ScenarioRun Lots(Schedule schedule, bool deterministic = true) =>
+        Play(schedule, DrawFaults(schedule.Seed), null, (spark, cluster) =>
+        {
+            var drawn = 0L;
+            var lots = spark.Range(0, 24, 8)
+                .Map(number => deterministic ? number * 7919 % 100 : ++drawn)
+                .Named("lots")
+                .Cache();
+            var before = lots.Collect();
+            _ = cluster.RunFor(4.Seconds());
+            var after = lots.Collect();
+            var at = before.AsSpan().CommonPrefixLength(after);
+            if (at == before.Length) return null;
+            new SparkExplanation(cluster.Run).Repeated(
+                report => report.Launch.Partition == at / 3 && SparkExplanation.Computes(lots)(report),
+                report => $"computes partition {at / 3}, and draws {string.Join(", ", (long[])report.Result!)}",
+                "There is no copy of the partition, so the driver has the function run again.");
+            return new(
+                SparkProperties.Immutability, $"The same record was {before[at]} before, and is {after[at]} now.");
+        });
+
+    /// <summary>
+    /// A function counts its records in an accumulator while workers are lost. The run is broken if
+    /// the count is wrong.
+    /// </summary>
+    /// <param name="schedule">Decides the faults and the run; a seed is one.</param>
+    /// <param name="rules">Spark's precautions.</param>
+    public static ScenarioRun Counter(Schedule schedule, SparkRules? rules = null) =>
+        Play(schedule, DrawFaults(schedule.Seed), rules, (spark, cluster) =>
+        {
+            const int records = 240;
+            var seen = spark.Accumulator(0L);
+            var counted = spark.Range(0, records, 12).Map(number =>
+            {
+                seen.Add(1);
+                return (Key: number % 10, Value: number);
+            });
+            var sums = counted.ReduceByKey((a, b) => a + b).Cache();
+            _ = sums.Count();
+            _ = cluster.RunFor(4.Seconds());
+            _ = sums.Count();
+            if (seen.Value == records) return null;
+            new SparkExplanation(cluster.Run).Repeated(
+                SparkExplanation.Computes(counted),
+                report => $"computes partition {report.Launch.Partition}, and adds {records / 12} to the counter",
+                "The lost sums need input from every partition, so the driver runs that task again.");
+            return new(SparkProperties.CountedOnce, $"There are {records} records, but the counter says {seen.Value}.");
+        });
+
+    /// <summary>
+    /// Twelve rounds each need the whole previous round, while workers are lost. The run is broken
+    /// if a round more than four back runs again.
+    /// </summary>
+    /// <param name="schedule">Decides the faults and the run; a seed is one.</param>
+    /// <param name="checkpoint">Whether every third round is checkpointed (§5.4).</param>
+    public static ScenarioRun LongLoop(Schedule schedule, bool checkpoint = true) =>
+        Play(schedule, DrawFaults(schedule.Seed), null, (spark, cluster) =>
+        {
+            const int most = 4;
+            var rounds = new List<Rdd<(long Key, long Value)>> { spark.Range(0, 120)
+                .Map(number => (Key: number % 40, Value: number)) };
+            for (var round = 1; round <= 12; round++)
+            {
+                var next = rounds[^1].Map(sum => (Key: sum.Key * 3 % 40, sum.Value))
+                    .ReduceByKey((a, b) => a + b)
+                    .Named($"round {round}")
+                    .Cache();
+                if (checkpoint && round % 3 == 0) next.Checkpoint();
+                rounds.Add(next);
+                _ = next.Count();
+                var oldest = Enumerable.Range(1, round)
+                    .First(each => spark.LastJob.ComputedPartitions(rounds[each]) > 0);
+                if (round - oldest <= most) continue;
+                new SparkExplanation(cluster.Run).Repeated(
+                    SparkExplanation.Computes(rounds[oldest]),
+                    report => $"computes partition {report.Launch.Partition} of round {oldest}",
+                    "A lost partition needs the whole round before it, which has lost partitions too, and so on.",
+                    isNeedless: true);
+                return new(SparkProperties.ShortRecovery,
+                    $"To compute round {round}, all rounds back to round {oldest} ran again.");
+            }
+
+            return null;
+        });
+
+    /// <summary>
+    /// Six rounds of PageRank without failures. The run is broken if a later round reads the input
+    /// again, or shuffles more than the contributions (§3.2.2).
+    /// </summary>
+    /// <param name="schedule">Decides the links; a seed is one.</param>
+    /// <param name="program">The program's precautions.</param>
+    /// <param name="rules">Spark's precautions.</param>
+    public static ScenarioRun Loop(Schedule schedule, PageRankRules? program = null, SparkRules? rules = null) =>
+        Play(schedule, [], rules, (spark, cluster) =>
+        {
+            var links = Links(schedule.Seed);
+            foreach (var round in PageRank.Run(spark.Parallelize(links), 6, program, eachIteration: true).Iterations
+                .Skip(1))
+            {
+                if (round.SourceBytes > 0) return ReadAgain(cluster, round);
+                var shuffles =
+                    round.Jobs.Sum(job => job.Stages.Count(stage => stage is { EndsInShuffle: true, Tasks: > 0 }));
+                if (shuffles <= 1) continue;
+                new SparkExplanation(cluster.Run).Repeated(
+                    report => report.Launch.Task.Stage is { Shuffle: not null, Rdd.Name: "links" },
+                    report => $"sends partition {report.Launch.Partition} of the links through a shuffle",
+                    program is { CoPartition: false }
+                        ? "A Map may have changed the keys, so the next join can't rely on where the links are."
+                        : "The links are already in the right partitions, but the next join doesn't check that.",
+                    isNeedless: true);
+                return new(SparkProperties.ControlledPartitioning,
+                    $"Round {round.Number} moves {round.ShuffledBytes} bytes "
+                        + $"in {shuffles} shuffles, where one would do.");
+            }
+
+            return null;
+        });
+
+    /// <summary>
+    /// A dataset larger than memory is scanned twice. The run is broken if the second scan finds
+    /// nothing in the cache.
+    /// </summary>
+    /// <param name="schedule">Decides the run; a seed is one.</param>
+    /// <param name="rules">Spark's precautions.</param>
+    public static ScenarioRun TooLarge(Schedule schedule, SparkRules? rules = null) =>
+        Play(schedule, [], rules, (spark, cluster) =>
+        {
+            const int partitions = 40;
+            var numbers = spark.Range(0, 4_000, partitions).Cache();
+            _ = numbers.Count();
+            _ = numbers.Count();
+            if (spark.LastJob.ComputedPartitions(numbers) < partitions) return null;
+            new SparkExplanation(cluster.Run).Repeated(
+                SparkExplanation.Computes(numbers),
+                report => $"computes partition {report.Launch.Partition}, and caches it",
+                "The second pass starts with the evicted partitions. Each will evict one that is needed soon.");
+            return new(SparkProperties.Reuse, "Most partitions fit in memory, yet the second pass found none there.")
+            {
+                Headline = "The cache never helps",
+            };
+        }, memory: 6_000);
+
+    /// <summary>
+    /// PageRank on a graph in which some pages lack incoming or outgoing links. The run is broken
+    /// if the ranks do not add up to the number of pages.
+    /// </summary>
+    /// <param name="schedule">Decides the links, the faults and the run; a seed is one.</param>
+    /// <param name="keepAllMass">Off: the program of the notes, in which such pages lose
+    /// rank.</param>
+    public static ScenarioRun Mass(Schedule schedule, bool keepAllMass = true)
+    {
+        var links = Links(schedule.Seed);
+        var pages = links.SelectMany(link => new[] { link.From, link.To }).Distinct().Count();
+        return Play(schedule, DrawFaults(schedule.Seed), null, (spark, cluster) =>
+        {
+            var ranks = PageRank.Run(spark.Parallelize(links), 5, new() { KeepAllMass = keepAllMass }).Result;
+            var sum = ranks.Values().Sum();
+            if (Math.Abs(sum - pages) < 1e-9 * pages) return null;
+            new SparkExplanation(cluster.Run).Leaks(ranks, links);
+            return new(SparkProperties.RankIsConserved, $"The ranks of {pages} pages sum to {sum:0.###}, not {pages}.");
+        });
+    }
+
+    /// <summary>The <see cref="HardScenario"/>: a shell on one to five workers.</summary>
+    /// <inheritdoc cref="Counter"/>
+    public static ScenarioRun Hard(Schedule schedule, SparkRules? rules = null)
+    {
+        var random = new Rng(schedule.Seed).Fork("cluster");
+        var options = Slow with { Cores = random.Next(1, 4), GiveUpAfter = random.Pick([3, 120]).Seconds() };
+        var shell = new SparkShell(
+            new SparkCluster(random.Next(1, 6), schedule, options),
+            new() { Partitions = random.Next(2, 5), Memory = 1L << random.Next(9, 14), Rules = rules ?? new() },
+            ShellQuestion.All);
+        ExpectLosses(shell.Run, () => shell.Jobs);
+        return HardScenario.Play(shell, new Swarm(Request: 300.Milliseconds(), Timeout: 1.5.Seconds()));
+    }
+
+    private static Violation ReadAgain(SparkCluster cluster, IterationReport round)
+    {
+        new SparkExplanation(cluster.Run).Repeated(
+            report => report.Context.Metrics.SourceBytes > 0,
+            report => $"reads partition {report.Launch.Partition} of the input",
+            "The next round needs the links, too. They were not cached, so the driver starts over from the input.",
+            isNeedless: true);
+        return new(SparkProperties.Reuse, $"Round {round.Number} has to read the links again, and group them again.");
+    }
+
+    private static ScenarioRun Play(
+        Schedule schedule,
+        IReadOnlyList<PlannedFault> faults,
+        SparkRules? rules,
+        Func<SparkContext, SparkCluster, Violation?> program,
+        long memory = 1 << 30)
+    {
+        var cluster = new SparkCluster(Workers.Length, schedule, Slow);
+        var spark = new SparkContext(
+            cluster, new SparkOptions { Partitions = 6, Memory = memory, Rules = rules ?? SparkRules.All });
+        cluster.Run.Plan(faults);
+        if (faults.Count > 0) ExpectLosses(cluster.Run, () => spark.Jobs);
+        return cluster.Play(_ => cluster.Run.Judge(Broken()));
+
+        Violation? Broken()
+        {
+            try
+            {
+                return program(spark, cluster);
+            }
+            catch (SparkException exception)
+            {
+                return new(SparkProperties.FaultTolerance, exception.Message);
+            }
+        }
+    }
+
+    private static void ExpectLosses(Simulation run, Func<IReadOnlyList<JobReport>> jobs) => run
+        .SometimesInTheEnd(
+            "an attempt that came to nothing", () => jobs().Any(job => job.Tasks.Any(task => !task.Succeeded)))
+        .SometimesInTheEnd("a task that was done, lost and done again", () => jobs().Any(job => job.Tasks
+            .Where(task => task.Succeeded).CountBy(task => (task.Stage, task.Partition)).Any(runs => runs.Value > 1)));
+
+    private static IReadOnlyList<PlannedFault> DrawFaults(ulong seed) =>
+        new FaultProfile
+        {
+            Until = 3.Seconds(),
+            CrashEvery = 6.Seconds(),
+            RestartAfter = 1.Seconds(),
+            PartitionEvery = 5.Seconds(),
+            PartitionFor = 2.Seconds(),
+        }.Draw(seed, Workers);
+
+    /// <summary>Draws 10 to 24 pages, with two or three links each on average.</summary>
+    private static (int From, int To)[] Links(ulong seed)
+    {
+        var random = new Rng(seed).Fork("links");
+        var pages = random.Next(10, 25);
+        return [.. Enumerable.Range(0, random.Next(2 * pages, 3 * pages))
+            .Select(_ => (random.Next(pages), random.Next(pages)))];
+    }
+}

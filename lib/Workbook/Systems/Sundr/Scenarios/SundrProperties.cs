@@ -1,0 +1,18 @@
+using Workbook.Sim;
+
+namespace Workbook.Sundr;
+
+/// <summary>The promises of SUNDR.</summary>
+internal static class SundrProperties
+{
+    public static Property ForkConsistent { get; } = new(
+        "Fork consistency",
+        "Once the server hides one user's operation from another, they never see each other's later operations.",
+        "The server mixes two histories, and nobody notices");
+
+    public static Property MembersOnly { get; } = new(
+        "Write permission", "Only the members of a group can change its files.", "An outsider changes a group's file");
+
+    public static Property NoFalseAlarm { get; } = new(
+        "No false alarm", "Users never accuse an honest server of lying.", "An honest server is called a liar");
+}

@@ -1,0 +1,296 @@
+using Workbook.Check;
+using Workbook.Draw;
+using Workbook.Parts;
+using Workbook.Sim;
+
+namespace Workbook.Sundr;
+
+/// <summary>
+/// Scenarios in which a lie succeeds when one rule is off, and scenarios with many users.
+/// </summary>
+public static class SundrScenarios
+{
+    private static readonly string[] Names = ["A/f", "B/f", "g/f", "g/h"];
+
+    /// <summary>
+    /// The lecture's example. A adds a password to login.c, and then B allows remote logins in
+    /// net.c. The server hides only A's change from C, who builds a release.
+    /// </summary>
+    /// <param name="schedule">The seed or schedule of the run.</param>
+    /// <param name="rules">The rules in force. The default is all of them.</param>
+    public static ScenarioRun Release(Schedule schedule, SundrRules? rules = null) =>
+        new SundrCluster(SundrDesign.StrawMan, "A B C", seed: schedule, rules: rules).Play(files =>
+        {
+            files.Write("A", "login.c", "old");
+            AllowRemoteLogins(files);
+            files.LeaveOut("A", from: "C").Step("The server drops A's change from C's log, but keeps B's change.")
+                .Reads("C", "B/net.c", "A/login.c");
+        }).Ends("C's release lets anyone log in", "The release allows remote logins without a password.");
+
+    /// <summary>
+    /// The server shows C an old log for one file, and the current log for the next.
+    /// </summary>
+    /// <inheritdoc cref="Release"/>
+    public static ScenarioRun MixedRelease(Schedule schedule, SundrRules? rules = null) =>
+        new SundrCluster(SundrDesign.StrawMan, seed: schedule, rules: rules).Play(files =>
+        {
+            var old = files.Write("A", "login.c", "old").Server.ShownTo("C");
+            AllowRemoteLogins(files);
+            files.Show(old, "C").Step("The server shows C the log as it was before both changes.")
+                .Reads("C", "A/login.c");
+            files.Show(files.Server.ShownTo("B"), "C").Step("Now the server shows C the log that A and B see.")
+                .Reads("C", "B/net.c");
+        }).Ends("C mixes an old file with a new one", "The release is unsafe, although both logs looked valid.");
+
+    /// <summary>
+    /// W writes. The server shows R the state before the write, and then the current state, which
+    /// lacks R's own read.
+    /// </summary>
+    /// <inheritdoc cref="Release"/>
+    public static ScenarioRun TakenBack(Schedule schedule, SundrRules? rules = null) =>
+        Forked(schedule, rules, "moves R to W's side, where R's read never happened", server => server.ShownTo("W"))
+            .Ends("The server erases R's stale read", "R has not noticed that its own vector disappeared.");
+
+    /// <summary>The server forks W and R, and then shows R the vectors of both sides.</summary>
+    /// <inheritdoc cref="Release"/>
+    public static ScenarioRun Joined(Schedule schedule, SundrRules? rules = null) =>
+        Forked(schedule, rules, "shows R both sides", server => server.ShownTo("R").JoinedWith(server.ShownTo("W")))
+            .Ends("The server joins two forks", "R has accepted two histories that contradict each other.");
+
+    /// <summary>The server forks W and R, and then replays W's old announcement to R.</summary>
+    /// <inheritdoc cref="Release"/>
+    public static ScenarioRun LateChange(Schedule schedule, SundrRules? rules = null) =>
+        Forked(schedule, rules, "replays W's old announcement, as if W were writing f right now", server =>
+            server.ShownTo("R").With(server.Past.SelectMany(state => state.Pending)
+                .First(open => open.Certificate.User == "W").Certificate))
+            .Ends("A hidden write crosses the fork", "R never saw W's signed vector, which would expose the fork.");
+
+    /// <summary>
+    /// W counts a read that R has only announced. The server then answers that read from an empty
+    /// file system, and the vectors still look compatible.
+    /// </summary>
+    /// <inheritdoc cref="Release"/>
+    public static ScenarioRun OtherWorld(Schedule schedule, SundrRules? rules = null) =>
+        new SundrCluster(users: "W R", seed: schedule, rules: rules).Play(files =>
+        {
+            files.Write("W", "f", "new").Step("W creates the file f.").Run.Network.Cut(SundrWorld.Server, "R");
+            files.Do("R", user => user.Read("W/f")).Step("R announces a read of f. The server's answer is lost.")
+                .Write("W", "g", "new").Step("W writes another file, and counts R's announced read as R-1.");
+            var told = files.Server.ShownTo("W");
+            files.Show(new SundrState(), "R").Heal().RunFor(2.Seconds())
+                .Step("R asks again, and the server hides W's work. R finds no f, and signs R-1.");
+            files.Show(told.With(files.Server.ShownTo("R").Latest["R"]), "R")
+                .Step("The server now shows R both vectors. They are compatible, because W has counted R-1.")
+                .Reads("R", "W/f");
+        }).Ends("R sees both sides of a fork", "R's first read missed a finished write, and no vector shows it.");
+
+    /// <summary>The block store returns forged contents for A's file.</summary>
+    /// <inheritdoc cref="Release"/>
+    public static ScenarioRun OtherText(Schedule schedule, SundrRules? rules = null) =>
+        new SundrCluster(users: "A B", seed: schedule, rules: rules).Play(files =>
+        {
+            files.Run.View = files.Run.View with { Shows = message => message is Block };
+            files.Explain(record => record.Message switch
+            {
+                Store { Blocks: ["password"] } => "A stores the contents of login.c under their hash.",
+                Commit { Structure.User: "A" } => "A signs the root of a hash tree that contains this hash.",
+                Retrieve wanted when wanted.Hash == SundrKeys.HashOf("password") => "B asks for that hash.",
+                Block { Text: "back door" } => "The store answers with different contents.",
+                _ => null,
+            });
+            files.Show(new SundrState(), "A", "B").Write("A", "login.c", "password");
+            files.Tell<BlockStore>(SundrWorld.Store, store => store.Swap("back door", forThis: "password"))
+                .Read("B", "A/login.c");
+        }).Ends("B reads a forged file", "B does not hash them, so it believes that A wrote the back door.");
+
+    /// <summary>
+    /// M runs the server and has a key, but is not in the group. M still writes the group's file.
+    /// </summary>
+    /// <inheritdoc cref="Release"/>
+    public static ScenarioRun Intruder(Schedule schedule, SundrRules? rules = null) =>
+        new SundrCluster(users: "A B M", groups: "g: A B", intruder: "M", seed: schedule, rules: rules).Play(files =>
+        {
+            files.Show(new SundrState(), "A", "B", "M")
+                .Write("A", "g/plan", "real").Step("A writes g/plan. Only A and B belong to the group g.")
+                .Reads("B", "g/plan")
+                .Write("M", "g/plan", "fake").Step("M overwrites the plan, and signs with its own valid key.")
+                .Reads("B", "g/plan");
+        });
+
+    /// <summary>The server is honest, but the power fails just after it has replied.</summary>
+    /// <inheritdoc cref="Release"/>
+    public static ScenarioRun PowerFailure(Schedule schedule, SundrRules? rules = null) =>
+        new SundrCluster(users: "A B", seed: schedule, rules: rules).Play(files =>
+        {
+            files.Write("A", "f", "old").Write("B", "f", "old").RunFor(30.Milliseconds())
+                .Step("A and B each write a file. Their vectors reach the server's disk.");
+            files.Write("A", "f", "new").Read("B", "A/f");
+            files.RunFor(3.Milliseconds())
+                .Frame("A writes again, and B reads that. The server has answered both.", files.Views())
+                .Crash(SundrWorld.Server)
+                .RunFor(10.Milliseconds())
+                .Restart(SundrWorld.Server)
+                .Step("The power fails. The server restarts with only the vectors that had reached its disk.")
+                .Reads("A", "B/f")
+                .Read("B", "A/f");
+        });
+
+    /// <summary>
+    /// The server is honest, but messages are lost, and the server and a user crash. Every user
+    /// must finish, and all must see one history.
+    /// </summary>
+    /// <inheritdoc cref="Release"/>
+    public static ScenarioRun Everybody(Schedule schedule, SundrRules? rules = null)
+    {
+        var files = new SundrCluster(
+            users: "A B C",
+            groups: "g: A B",
+            seed: schedule,
+            rules: rules,
+            network: new NetworkOptions { Loss = 0.02 });
+        var played = files.Play(_ =>
+        {
+            foreach (var user in files.Users) files.Do(user, client => Work(client, 12));
+            files.RunFor(30.Milliseconds())
+                .Crash(SundrWorld.Server)
+                .RunFor(5.Milliseconds())
+                .Restart(SundrWorld.Server);
+            files.RunFor(20.Milliseconds())
+                .Crash("B")
+                .RunFor(5.Milliseconds())
+                .Restart("B")
+                .Do("B", client => Work(client, 6, "again"));
+            files.Run
+                .Eventually(Property.Answered, () => files.Users.All(user => !files.User(user).IsBusy), 1.Minutes())
+                .RunToDeadlines();
+        });
+        if (played.Violation is not null || files.History.IsLinearizable() is not { Verdict: Verdict.No } seen)
+            return played;
+        return played.Breaking(new(Property.Linearizability, $"{seen.Reason}."));
+    }
+
+    /// <summary>
+    /// The server fakes 30 % of its answers from pieces of earlier states. Everything that users
+    /// accept must still be fork consistent.
+    /// </summary>
+    /// <inheritdoc cref="Release"/>
+    public static ScenarioRun EveryLie(Schedule schedule, SundrRules? rules = null) =>
+        EveryLie(schedule, SundrDesign.Concurrent, rules);
+
+    /// <inheritdoc cref="EveryLie(Schedule, SundrRules?)"/>
+    public static ScenarioRun EveryLie(Schedule schedule, SundrDesign design, SundrRules? rules = null) =>
+        new SundrCluster(design, "A B C", "g: A B", seed: schedule, rules: rules).Play(files =>
+        {
+            files.Run.SometimesInTheEnd(
+                "a lie is found", () => files.Users.Any(user => files.User(user).Found is not null));
+            files.Run.SometimesInTheEnd("all are content, and live in different worlds", () =>
+                files.Users.All(user => files.User(user).Found is null) && files.History.IsForkConsistent().Forks > 0);
+            var dice = new Rng(schedule.Seed).Fork("lies");
+            files.Lie((server, user) => dice.Chance(0.3) ? SundrLiar.Mixed(server, user, dice) : null);
+            foreach (var user in files.Users) files.Do(user, client => Work(client, 5));
+            files.RunFor(5.Seconds());
+        });
+
+    /// <summary>
+    /// W writes f. The server shows R the state before the write, so R finds no f. Then the server
+    /// shows R a fake state.
+    /// </summary>
+    private static ScenarioRun Forked(
+        Schedule schedule, SundrRules? rules, string lie, Func<SundrServer, SundrState> then) =>
+        new SundrCluster(users: "W R", seed: schedule, rules: rules).Play(files =>
+        {
+            files.Write("W", "f", "new").RunFor(10.Milliseconds()).Show(new SundrState(), "R")
+                .Step("W creates the file f. The server hides this from R.")
+                .Reads("R", "W/f");
+            files.Show(then(files.Server), "R").Step($"The server {lie}.").Reads("R", "W/f");
+        });
+
+    private static void AllowRemoteLogins(SundrCluster files)
+    {
+        files.Write("A", "login.c", "new").Step("A writes a new login.c, which asks for a password.")
+            .Read("B", "A/login.c");
+        files.Write("B", "net.c", "new").Step("B sees that, and writes a new net.c, which allows remote logins.");
+    }
+
+    /// <summary>Waits for the last signature to arrive, and adds a frame to the story.</summary>
+    private static SundrCluster Step(this SundrCluster files, string sentence) =>
+        files.RunFor(10.Milliseconds()).Frame(sentence, files.Views());
+
+    private static SundrCluster Reads(this SundrCluster files, string user, params string[] paths)
+    {
+        var found = new List<string>();
+        foreach (var path in paths)
+        {
+            var name = path.Split('/')[1];
+            files.Wait(user, async client =>
+                found.Add(await client.Read(path) is { } text ? $"reads the {text} {name}" : $"finds no {name}"));
+        }
+
+        return files.Step(
+            files.User(user).Found is { } lie ? $"{user} stops, because {lie}." : $"{user} {Words.List(found)}.");
+    }
+
+    /// <summary>Says what a violation of fork consistency means in this scenario.</summary>
+    private static ScenarioRun Ends(this ScenarioRun played, string headline, string harm) =>
+        played.Broken?.Property != SundrProperties.ForkConsistent ? played
+            : played.Breaking(played.Broken with { Headline = headline, Sentence = harm });
+
+    private static async Task Work(SundrClient user, int operations, string more = "")
+    {
+        for (var count = 1; count <= operations; count++)
+        {
+            await user.Pause(user.Dice.Next(TimeSpan.Zero, 10.Milliseconds()));
+            var name = user.Dice.Pick(Names);
+            var isOwn = name[..1] == user.Self.Name || (name[0] == 'g' && user.Self.Name != "C");
+            if (isOwn && user.Dice.Chance(0.5)) await user.Write(name, $"{user.Self.Name}{count}{more}");
+            else await user.Read(name);
+        }
+    }
+
+    // The hard scenarios: one with an honest server, and one with a liar.
+
+    /// <summary>
+    /// The <see cref="HardScenario"/> with an honest server, in any of the three designs. The
+    /// history must be linearizable, and nobody may call the server a liar.
+    /// </summary>
+    /// <inheritdoc cref="Release"/>
+    public static ScenarioRun Hard(Schedule schedule, SundrRules? rules = null) => PlayHard(Shared(schedule, rules));
+
+    /// <summary>
+    /// The <see cref="HardScenario"/> with a server that makes up its replies. Everything that
+    /// users accept must be fork consistent.
+    /// </summary>
+    /// <inheritdoc cref="Release"/>
+    public static ScenarioRun HardLies(Schedule schedule, SundrRules? rules = null)
+    {
+        var files = Shared(schedule, rules);
+        files.Lie(new SundrLiar(files.World, files.Users, new Rng(schedule.Seed).Fork("lies")).Choose);
+        files.Run
+            .SometimesInTheEnd("a lie is found", () => Stopped() > 0)
+            .SometimesInTheEnd("nobody notices a fork", () => Stopped() == 0 && files.ForkConsistency().Forks > 0);
+        return PlayHard(files);
+
+        int Stopped() => files.Users.Count(user => files.Run[user].Process is SundrClient { Found: not null });
+    }
+
+    /// <summary>
+    /// Two to four users share their group's files, and sometimes two files of their own. In a few
+    /// runs the group has so many files that its directory splits.
+    /// </summary>
+    private static SundrCluster Shared(Schedule schedule, SundrRules? rules)
+    {
+        var random = new Rng(schedule.Seed).Fork("cluster");
+        var design = random.Chance(0.6) ? SundrDesign.Concurrent
+            : random.Pick([SundrDesign.StrawMan, SundrDesign.Serialized]);
+        var users = random.Pick(["A B", "A B C", "A B C", "A B C D"]);
+        var files = new SundrCluster(design, users, $"g: {users}", seed: schedule, rules: rules);
+        string[] shared = [.. Enumerable.Range(1, random.Pick([1, 1, 1, 2, 2, 12])).Select(file => $"g/{file}")];
+        string[] own = random.Chance(0.5) ? [] : ["A/f", "B/f"];
+        files.Run.Operations = [.. files.Users.SelectMany(user => SundrCluster.OperationsOf(
+            user, [.. own.Where(path => path.StartsWith(user[0])), .. shared], [.. own, .. shared]))];
+        return files;
+    }
+
+    private static ScenarioRun PlayHard(SundrCluster files) =>
+        HardScenario.Play(files, new Swarm(Request: 5.Milliseconds(), Timeout: SundrWorld.AskAgainAfter));
+}

@@ -1,0 +1,97 @@
+using Workbook.Check;
+using Workbook.Draw;
+using Workbook.Sim;
+
+namespace Workbook.Threads;
+
+/// <summary>Captions for the steps that explain why one of the small programs failed.</summary>
+internal static class ThreadExplanation
+{
+    /// <summary>
+    /// Turns a failed run into a story of the steps that have captions. The last of them is the
+    /// fatal one.
+    /// </summary>
+    /// <param name="played">The run.</param>
+    /// <param name="caption">A sentence for each step that matters.</param>
+    /// <param name="headline">A headline that says what happened.</param>
+    /// <param name="explanation">
+    /// A clause that says how the missing rule prevents the failure.
+    /// </param>
+    public static ScenarioRun Explained(
+        this ScenarioRun played, Func<TraceRecord, string?> caption, string headline, string explanation)
+    {
+        if (played.Broken is not { } broken) return played;
+        var steps = played.Run.Trace.Records.Where(step => caption(step) is not null).DistinctBy(caption)
+            .TakeLast(6).ToList();
+        played.Run.View = played.Run.View with { IsFatal = step => step == steps.LastOrDefault() };
+        var frames = steps.Select((step, at) => new StoryFrame(caption(step)!, ThreadPictures.UpTo(steps, at))
+        {
+            Otherwise = step == steps[^1] ? $"With the rule, {explanation}." : "",
+        });
+        return played.Breaking(broken with { Explains = caption, Headline = headline }) with { Frames = [.. frames] };
+    }
+
+    public static string? FetchedTwice(TraceRecord step, string page) => step.Event switch
+    {
+        _ when step.Node.Name?.EndsWith($"→{page}", StringComparison.Ordinal) != true => null,
+        StepTaken(StepKind.Read, _, false) =>
+            $"Thread {step.Node} asks whether {page} is in the set of fetched pages. It is not.",
+        StepTaken { Kind: StepKind.Change } => $"Thread {step.Node} adds {page} to the set, and fetches it.",
+        _ => null,
+    };
+
+    public static string? Uncounted(TraceRecord step) => step.Event switch
+    {
+        StepTaken(StepKind.Read, _, false) => $"Thread {step.Node} finds that its page is new.",
+        StepTaken { Kind: StepKind.Change } => $"Thread {step.Node} adds the page to the set of fetched pages.",
+        StepTaken { Kind: StepKind.Sleep } => $"Thread {step.Node} fetches its page, and starts a child for each link.",
+        StepTaken { Kind: StepKind.WaitForGroup } =>
+            $"Thread {step.Node} finds its wait group at 0, and returns. A child that hasn't run yet isn't counted.",
+        _ => null,
+    };
+
+    public static string? Unanswered(TraceRecord step, Web web) => step.Event switch
+    {
+        StepTaken { Kind: StepKind.Sleep } when web.Links(step.Node.Name) is null =>
+            $"The worker for {step.Node} finds that its page is missing, and ends without sending a list.",
+        StepTaken { Kind: StepKind.Send } when step.Node.Name == web.First =>
+            $"The worker for {step.Node} sends its list of links.",
+        StepTaken { Kind: StepKind.Receive } =>
+            "The coordinator, main, starts a worker per new page, and expects a list from each.",
+        ThreadStuck => "All workers have ended, but the coordinator still expects one more list.",
+        _ => null,
+    };
+
+    public static string? EmptyQueue(TraceRecord step, string loser) => step.Event switch
+    {
+        StepTaken { Kind: StepKind.Wait } when step.Node.Name == loser =>
+            $"{loser} finds the queue empty, so it unlocks and sleeps.",
+        StepTaken { Kind: StepKind.Signal } => "P has put an item into the queue, and signals.",
+        StepTaken(StepKind.Take, _, "a") => $"{step.Node} gets the lock first, and takes the item.",
+        StepTaken { Kind: StepKind.Wake } when step.Node.Name == loser => $"{loser} wakes up, and gets the lock back.",
+        StepTaken(StepKind.Take, _, ThreadScenarios.NoItem) => $"{loser} doesn't check again.",
+        _ => null,
+    };
+
+    /// <summary>Only the last step of each kind matters here.</summary>
+    public static string? LostSignal(TraceRecord step, Simulation run) => step.Event switch
+    {
+        StepTaken taken when LastOf(taken.Kind, run).Index != step.Index => null,
+        StepTaken(StepKind.Read, _, int votes) => $"The candidate, main, sees {votes} of 3 votes, and decides to wait.",
+        StepTaken { Kind: StepKind.Change } => $"{step.Node} adds the last vote, without taking the lock.",
+        StepTaken { Kind: StepKind.Signal } => $"{step.Node} signals. Nobody is waiting yet, so the signal is lost.",
+        StepTaken { Kind: StepKind.Wait } => "Only now does the candidate go to sleep.",
+        _ => null,
+    };
+
+    public static string? CrossedCalls(TraceRecord step) => step.Event switch
+    {
+        StepTaken { Kind: StepKind.Lock } =>
+            $"Server {step.Node} takes its own lock, and keeps it while it calls the other server.",
+        ThreadStuck => $"{step.Node}'s call needs the other server's lock, so it waits.",
+        _ => null,
+    };
+
+    private static TraceRecord LastOf(StepKind kind, Simulation run) =>
+        run.Trace.Records.Last(step => step.Event is StepTaken taken && taken.Kind == kind);
+}

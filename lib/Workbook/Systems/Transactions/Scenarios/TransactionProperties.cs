@@ -1,0 +1,41 @@
+using Workbook.Check;
+using Workbook.Sim;
+
+namespace Workbook.Transactions;
+
+/// <summary>The bank's promises, and the events that show how one was broken.</summary>
+internal static class TransactionProperties
+{
+    internal static readonly Property Atomicity = new(
+        "Atomicity", "Either all participants commit a transaction, or none does.", "Only half of a transfer happens");
+
+    internal static readonly Property Money = new(
+        "Conservation of money", "Transfers never change the total of all accounts.", "The accounts no longer add up");
+
+    internal static readonly Property Progress = new(
+        "Progress",
+        "Once the faults are over, every transaction ends and releases its locks.",
+        "A transaction waits forever");
+
+    private static readonly TransactionExplanation Evidence =
+        new((message, key) => message is Executed done && done.Request.Step.Key == key, IsWait);
+
+    /// <summary>An anomaly that clients saw comes before any other violation.</summary>
+    public static ScenarioRun Judge(ScenarioRun played, TransactionCluster bank) =>
+        Evidence.Judge(played, bank.History, Property.StrictSerializability)
+        ?? played.ShownBy(trace => played.Property == Progress.Name ? Deadlock(trace, bank) : Mistakes(trace));
+
+    /// <summary>The last wait of each transaction that still holds a lock.</summary>
+    private static IEnumerable<TraceRecord> Deadlock(List<TraceRecord> trace, TransactionCluster bank) =>
+        bank.Held.SelectMany(held =>
+            trace.Where(record => record.Event is LockAwaited wait && wait.Transaction == held.Holder).TakeLast(1));
+
+    private static bool IsWait(TraceRecord record) => record.Event is LockAwaited;
+
+    private static IEnumerable<TraceRecord> Mistakes(List<TraceRecord> trace) =>
+    [
+        .. trace.Remarks().Where(remark => !IsWait(remark)).TakeLast(2),
+        .. trace.Crashes().TakeLast(1),
+        .. trace.Arrivals(message => message is Ended).TakeLast(1),
+    ];
+}

@@ -1,0 +1,156 @@
+using Workbook.Check;
+using Workbook.Parts;
+using Workbook.Raft;
+using Workbook.Sim;
+
+namespace Workbook.Transactions;
+
+/// <summary>
+/// Runs that show what each precaution is for: a bank whose clients move money and count it, for a
+/// third of a second.
+/// </summary>
+public static class TransactionScenarios
+{
+    private static readonly TimeSpan Until = 300.Milliseconds();
+    private static readonly NetworkOptions Unreliable = new() { Loss = 0.02, Duplication = 0.05 };
+
+    /// <summary>Nothing fails.</summary>
+    /// <param name="schedule">Decides the run. A plain seed works, too.</param>
+    /// <param name="rules">The precautions.</param>
+    public static ScenarioRun Quiet(Schedule schedule, TransactionRules? rules = null) =>
+        Bank(schedule, rules, new NetworkOptions(), []);
+
+    /// <summary>
+    /// The servers and the coordinator crash and are cut off from each other. Messages are lost and
+    /// duplicated.
+    /// </summary>
+    /// <inheritdoc cref="Quiet"/>
+    public static ScenarioRun Crashes(Schedule schedule, TransactionRules? rules = null) =>
+        Bank(schedule, rules, Unreliable, Faults(schedule.Seed, ["A", "B", "C", TransactionCluster.Coordinator]));
+
+    /// <summary>
+    /// The same bank, with a Raft group of three for each server and the coordinator.
+    /// </summary>
+    /// <inheritdoc cref="Quiet"/>
+    public static ScenarioRun OnRaft(Schedule schedule, TransactionRules? rules = null) =>
+        Bank(
+            schedule,
+            rules,
+            Unreliable,
+            Faults(schedule.Seed, ["A1", "B1", "C1", "tc1", "A2", "B2", "tc2"]),
+            replicas: 3);
+
+    /// <summary>
+    /// If x is 10, T1 sets y to 0. If y is 10, T2 sets x to 0. In any serial order, only the first
+    /// one writes.
+    /// </summary>
+    /// <inheritdoc cref="Quiet"/>
+    public static ScenarioRun Skew(Schedule schedule, TransactionRules? rules = null) =>
+        new TransactionCluster(2, 2, schedule, rules).Play(bank =>
+        {
+            bank.RunFor(10.Milliseconds());
+            bank.Do("c1", client => client.Run("T1", transaction => Clear(transaction, "x", "y")))
+                .Do("c2", client => client.Run("T2", transaction => Clear(transaction, "y", "x")))
+                .RunFor(400.Milliseconds());
+        });
+
+    /// <summary>The <see cref="HardScenario"/>, on one to three servers with a disk each.</summary>
+    /// <inheritdoc cref="Quiet"/>
+    public static ScenarioRun Hard(Schedule schedule, TransactionRules? rules = null) => Hard(schedule, rules, 1);
+
+    /// <summary>
+    /// The <see cref="HardScenario"/> on Raft groups. Their elections are quick, so that leaders
+    /// change in the middle of transactions.
+    /// </summary>
+    /// <inheritdoc cref="Quiet"/>
+    public static ScenarioRun HardOnRaft(Schedule schedule, TransactionRules? rules = null) => Hard(schedule, rules, 3);
+
+    internal static async Task Clear(Transaction transaction, string ifFull, string other)
+    {
+        if (await transaction.Get(ifFull) > 0) await transaction.Put(other, 0);
+    }
+
+    private static ScenarioRun Hard(Schedule schedule, TransactionRules? rules, int replicas)
+    {
+        var random = new Rng(schedule.Seed).Fork("cluster");
+        var options = new TransactionOptions
+        {
+            RetryAfter = random.Pick([5, 10, 40]).Milliseconds(),
+            IdleTimeout = random.Pick([40, 100]).Milliseconds(),
+            Raft = Groups.Times(new(), random.Pick([0.1, 0.2, 0.4])),
+        };
+        var bank = new TransactionCluster(random.Next(1, 4), random.Next(2, 5), schedule, rules, replicas, options);
+        var run = bank.Run;
+        run.Operations =
+            [.. run.Operations, .. bank.Clients.SelectMany(client => BankOperations.More(client, bank.Accounts))];
+        foreach (var outcome in Enum.GetValues<TransactionOutcome>())
+        {
+            run.SometimesInTheEnd(
+                $"a transaction ends as {outcome}",
+                () => bank.History.Transactions.Any(ended => ended.Outcome == outcome));
+        }
+
+        return HardScenario.Play(bank, new Swarm(10.Milliseconds(), 100.Milliseconds()) { ClockDrift = 0.2 });
+    }
+
+    private static IEnumerable<PlannedFault> Faults(ulong seed, IReadOnlyList<NodeId> machines) => new FaultProfile
+    {
+        Until = Until,
+        CrashEvery = 80.Milliseconds(),
+        RestartAfter = 30.Milliseconds(),
+        CutEvery = 60.Milliseconds(),
+        CutFor = 60.Milliseconds(),
+    }.Draw(seed, machines);
+
+    private static ScenarioRun Bank(
+        Schedule schedule,
+        TransactionRules? rules,
+        NetworkOptions network,
+        IEnumerable<PlannedFault> faults,
+        int replicas = 1)
+    {
+        var bank = new TransactionCluster(3, 4, schedule, rules, replicas, network: network);
+        bank.Run.Plan(faults);
+        return bank.Play(_ =>
+        {
+            foreach (var client in bank.Clients) bank.Do(client, process => Work(process, bank));
+            bank.RunFor(Until).Quiesce();
+        });
+    }
+
+    private static async Task Work(TransactionClient client, TransactionCluster bank)
+    {
+        var accounts = bank.Accounts;
+        while (bank.Run.Now.SinceStart < Until)
+        {
+            await client.Pause(client.Dice.Next(1.Milliseconds(), 20.Milliseconds()));
+            if (client.Dice.Chance(0.3))
+            {
+                await Audit(client, bank);
+            }
+            else
+            {
+                var (from, to, amount) =
+                    (client.Dice.Next(accounts.Count), client.Dice.Next(1, accounts.Count), client.Dice.Next(1, 5));
+                await client.Run("transfer", async transaction =>
+                {
+                    await transaction.Add(accounts[from], -amount);
+                    await transaction.Add(accounts[(from + to) % accounts.Count], amount);
+                });
+            }
+        }
+    }
+
+    private static async Task Audit(TransactionClient client, TransactionCluster bank)
+    {
+        var sum = 0L;
+        var isDone = await client.Run("audit", async transaction =>
+        {
+            sum = 0;
+            foreach (var key in bank.Accounts) sum += await transaction.Get(key);
+        });
+        var total = TransactionCluster.Initially * bank.Accounts.Count;
+        if (isDone != true || sum == total) return;
+        bank.WrongAudit = new(TransactionProperties.Money, $"{client.Self} counts {sum} dollars instead of {total}.");
+    }
+}

@@ -1,0 +1,223 @@
+using Workbook.Check;
+using Workbook.Parts;
+using Workbook.Sim;
+
+namespace Workbook.VirtualMachineFt;
+
+/// <summary>
+/// Runs that show what each precaution is for. Messages take half a millisecond, and a computer
+/// that is silent for 100 ms is presumed dead. The seed decides when a failure happens. At the end,
+/// the network is repaired, and every client must get an answer.
+/// </summary>
+public static class FtScenarios
+{
+    private static readonly FtOptions Quick = new()
+    { Silence = 100.Milliseconds(), Heartbeat = 20.Milliseconds(), RetryAfter = 60.Milliseconds() };
+
+    /// <summary>
+    /// The logging channel is cut, a client sends a request, the primary dies, and then another
+    /// client sends a request.
+    /// </summary>
+    /// <param name="schedule">The schedule of the run, or just a seed.</param>
+    /// <param name="rules">The precautions.</param>
+    public static ScenarioRun ElevenTwice(Schedule schedule, FtRules? rules = null) =>
+        Play(Programs.Counter, schedule, rules,
+            new CutFault(4.9.Milliseconds(), 20.Milliseconds(), "s1", "s2"), new PlannedPacket(5.Milliseconds(), "c1"),
+            new CrashFault(Draw(schedule, 5.2, 8), "s1"), new PlannedPacket(200.Milliseconds(), "c2"));
+
+    /// <summary>
+    /// A student submits homework before midnight, the primary dies, and the student asks again.
+    /// </summary>
+    /// <inheritdoc cref="ElevenTwice"/>
+    public static ScenarioRun ShortcutToMidnight(Schedule schedule, FtRules? rules = null) =>
+        Pair(Programs.Homework, schedule, rules, null,
+        [
+            new PlannedPacket(45.Milliseconds(), "c1"), new CrashFault(Draw(schedule, 45.5, 47.5), "s1"),
+            new PlannedPacket(300.Milliseconds(), "c1"),
+        ]).Play(pair => pair.RunFor(44.Milliseconds()).FromNow("c1", "s1", "s2", SharedDisk.Id).EndAsItIs());
+
+    /// <summary>Homework is handed in right before midnight. Nothing fails.</summary>
+    /// <inheritdoc cref="ElevenTwice"/>
+    public static ScenarioRun Midnight(Schedule schedule, FtRules? rules = null) =>
+        Play(Programs.Homework, schedule, rules,
+            new PlannedPacket(Draw(schedule, 49, 49.5), "c1"));
+
+    /// <summary>A client asks what time it is. Nothing fails.</summary>
+    /// <inheritdoc cref="ElevenTwice"/>
+    public static ScenarioRun Stamp(Schedule schedule, FtRules? rules = null) => Play(Programs.Stamp, schedule, rules,
+        new PlannedPacket(Draw(schedule, 1, 9), "c1"));
+
+    /// <summary>
+    /// A packet arrives while the program is reading the packet buffer. Nothing fails.
+    /// </summary>
+    /// <inheritdoc cref="ElevenTwice"/>
+    public static ScenarioRun HalfAPacket(Schedule schedule, FtRules? rules = null)
+    {
+        var pair = Pair(Programs.Peek, schedule, rules, null, [new PlannedPacket(Draw(schedule, 1, 3), "c1", 42)]);
+        return pair.Play(cluster => cluster.RunFor(6.Milliseconds()));
+    }
+
+    /// <summary>A program that never waits is interrupted by ticks. Nothing fails.</summary>
+    /// <inheritdoc cref="ElevenTwice"/>
+    public static ScenarioRun AheadOfTheLog(Schedule schedule, FtRules? rules = null) =>
+        Pair(Programs.Spin, schedule, rules, null, []).Play(cluster => cluster.RunFor(35.Milliseconds()));
+
+    /// <summary>
+    /// The backup runs at half the primary's speed. The primary dies after it has answered a
+    /// request that the backup has not yet replayed.
+    /// </summary>
+    /// <inheritdoc cref="ElevenTwice"/>
+    public static ScenarioRun FarBehind(Schedule schedule, FtRules? rules = null) => Play(
+        Programs.BusyCounter,
+        schedule,
+        rules,
+        new FtOptions
+        { BackupSpeed = 0.5, Silence = 4.Milliseconds(), Heartbeat = 1.Milliseconds(), RetryAfter = 10.Milliseconds() },
+        new PlannedPacket(10.Milliseconds(), "c1"),
+        new CrashFault(Draw(schedule, 10.6, 13), "s1"),
+        new PlannedPacket(40.Milliseconds(), "c2"));
+
+    /// <summary>The primary dies during a disk operation.</summary>
+    /// <inheritdoc cref="ElevenTwice"/>
+    public static ScenarioRun LostCompletion(Schedule schedule, FtRules? rules = null) => Play(
+        Programs.Ledger, schedule, rules, new PlannedPacket(5.Milliseconds(), "c1"),
+        new CrashFault(Draw(schedule, 5, 11), "s1"), new PlannedPacket(250.Milliseconds(), "c2"));
+
+    /// <summary>
+    /// The two computers are cut off from each other, each with a client on its side. Both can
+    /// still reach the disk.
+    /// </summary>
+    /// <inheritdoc cref="ElevenTwice"/>
+    public static ScenarioRun Partition(Schedule schedule, FtRules? rules = null)
+    {
+        var at = Draw(schedule, 1, 30);
+        (NodeId From, NodeId To)[] cuts = [("s1", "s2"), ("s2", "s1"), ("c1", "s2"), ("c2", "s1")];
+        return Play(Programs.Counter, schedule, rules,
+            [.. cuts.Select(cut => new CutFault(at, 400.Milliseconds(), cut.From, cut.To)),
+                new PlannedPacket(200.Milliseconds(), "c1"), new PlannedPacket(210.Milliseconds(), "c2")]);
+    }
+
+    /// <summary>
+    /// The primary dies, and one of its writes is still on the way to the disk when the backup
+    /// takes over.
+    /// </summary>
+    /// <inheritdoc cref="ElevenTwice"/>
+    public static ScenarioRun OldWrite(Schedule schedule, FtRules? rules = null) => Play(
+        Programs.Ledger,
+        schedule,
+        rules,
+        new PlannedPacket(5.Milliseconds(), "c1"),
+        new SlowLinkFault(7.Milliseconds(), 3.Milliseconds(), "s1", SharedDisk.Id, 400.Milliseconds()),
+        new CrashFault(Draw(schedule, 7.6, 9), "s1"),
+        new PlannedPacket(250.Milliseconds(), "c2"),
+        new PlannedPacket(500.Milliseconds(), "c1"));
+
+    /// <summary>
+    /// The primary dies at some moment of a request; another client asks afterwards.
+    /// </summary>
+    /// <inheritdoc cref="ElevenTwice"/>
+    public static ScenarioRun Failover(Schedule schedule, FtRules? rules = null) => Play(
+        Programs.Counter, schedule, rules, new PlannedPacket(5.Milliseconds(), "c1"),
+        new CrashFault(Draw(schedule, 5, 8), "s1"), new PlannedPacket(200.Milliseconds(), "c2"));
+
+    /// <summary>
+    /// Three computers suffer one fault after another: crashes, cuts, and lost, duplicated or late
+    /// messages. A crashed computer returns as a spare before the next fault.
+    /// </summary>
+    /// <inheritdoc cref="ElevenTwice"/>
+    public static ScenarioRun Chaos(Schedule schedule, FtRules? rules = null)
+    {
+        var random = new Rng(schedule.Seed).Fork("chaos");
+        var program = random.Pick<GuestProgram>([Programs.Counter, Programs.Ledger]);
+        var network = new NetworkOptions { Loss = 0.02, Duplication = 0.05, Reordering = 0.05 };
+        var pair = new FtCluster(program, schedule, rules, Quick, servers: 3, clients: 3, network);
+        pair.Run.Plan(Troubles(random).OrderBy(fault => fault.At));
+        pair.Run.SometimesInTheEnd("an answer given twice", () => Clients(pair).Any(client => client.Repeated > 0));
+        pair.Run.SometimesInTheEnd("a third pair", () => pair.Tapes.Any(tape => tape.Pair >= 3));
+        pair.Run.Sometimes("a loser that halts", () => pair.Servers.Any(server => pair.Run[server].Halted is not null));
+        return pair.Play(cluster => cluster.EndAsItIs());
+    }
+
+    /// <summary>
+    /// The <see cref="HardScenario"/>, on two to four computers. The counter is in memory or on the
+    /// disk, and may also have a timer that reads the clock. An operator restarts computers that
+    /// have shut themselves down.
+    /// </summary>
+    /// <inheritdoc cref="ElevenTwice"/>
+    public static ScenarioRun Hard(Schedule schedule, FtRules? rules = null)
+    {
+        var random = new Rng(schedule.Seed).Fork("cluster");
+        var program = random.Pick<GuestProgram>([Programs.Counter, Programs.Ledger]);
+        var options = Quick with
+        {
+            Tick = 30.Milliseconds(),
+            LogBuffer = random.Pick([1, 4, 1000]),
+            BackupSpeed = random.Pick([1, 0.01]),
+            MostLag = random.Pick([20.Microseconds(), 1.Seconds()]),
+        };
+        var pair = new FtCluster(
+            random.Chance(0.5) ? program : WithTimer(program), schedule, rules, options,
+            random.Next(2, 5), random.Next(1, 5), new NetworkOptions { InOrder = random.Chance(0.3) });
+        pair.Run.SometimesInTheEnd("a third pair", () => pair.Tapes.Any(tape => tape.Pair >= 3));
+        RestartSoon();
+        return HardScenario.Play(pair, new Swarm(Request: 4.Milliseconds(), Timeout: options.Silence));
+
+        void RestartSoon() => pair.Run.At(pair.Run.Now.SinceStart + options.Silence, () =>
+        {
+            foreach (var server in pair.Servers.Where(server => pair.Run[server].Halted is not null))
+                pair.Restart(server);
+            RestartSoon();
+        });
+    }
+
+    private static GuestProgram WithTimer(GuestProgram program) => GuestProgram.Parse($"""
+        now:    word 0
+        {program.Text}
+        timer:  clock h
+                store h now
+                return
+        """) with { Promise = program.Promise };
+
+    private static IEnumerable<FtClient> Clients(FtCluster pair) =>
+        pair.Run.Nodes.Select(node => node.Process).OfType<FtClient>();
+
+    private static IEnumerable<PlannedFault> Troubles(Rng random)
+    {
+        NodeId[] servers = ["s1", "s2", "s3"];
+        for (var round = 0; round < 4; round++)
+        {
+            var (at, begin) = ((600 * round).Milliseconds(), (600 * round + random.Next(5, 100)).Milliseconds());
+            var (victim, other) = (random.Pick(servers), random.Pick(servers));
+            if (random.Chance(0.5))
+                yield return new CrashFault(begin, victim);
+            else if (random.Chance(0.5) && victim != other)
+                yield return new CutFault(begin, 250.Milliseconds(), victim, other);
+            else
+                yield return new PartitionFault(begin, 250.Milliseconds(), [victim]);
+            foreach (var server in servers) yield return new RestartFault(at + 450.Milliseconds(), server);
+            for (var request = 0; request < 12; request++)
+                yield return new PlannedPacket(at + random.Next(0, 600).Milliseconds(), $"c{random.Next(1, 4)}");
+        }
+    }
+
+    /// <summary>A random time between two bounds, which are given in milliseconds.</summary>
+    private static TimeSpan Draw(Schedule schedule, double from, double to) =>
+        new Rng(schedule.Seed).Fork("moment").Next(from.Milliseconds(), to.Milliseconds());
+
+    private static ScenarioRun Play(
+        GuestProgram program, Schedule schedule, FtRules? rules, params PlannedFault[] planned) =>
+        Play(program, schedule, rules, Quick, planned);
+
+    private static ScenarioRun Play(
+        GuestProgram program, Schedule schedule, FtRules? rules, FtOptions options, params PlannedFault[] planned) =>
+        Pair(program, schedule, rules, options, planned).Play(cluster => cluster.EndAsItIs());
+
+    private static FtCluster Pair(
+        GuestProgram program, Schedule schedule, FtRules? rules, FtOptions? options, IEnumerable<PlannedFault> planned)
+    {
+        var pair = new FtCluster(program, schedule, rules, options ?? Quick, network: new NetworkOptions
+        { Delay = Delay.Constant(0.5.Milliseconds()) });
+        pair.Run.Plan(planned.OrderBy(fault => fault.At));
+        return pair;
+    }
+}

@@ -1,0 +1,259 @@
+using System.Globalization;
+using Workbook.Check;
+using Workbook.Parts;
+using Workbook.Raft;
+using Workbook.Sim;
+
+namespace Workbook.ZooKeeper;
+
+/// <summary>
+/// Runs of whole clusters, with requests and faults drawn from the seed.
+/// <see cref="ZooKeeperStories"/> has the lecture's and the paper's own examples.
+/// </summary>
+public static class ZooKeeperScenarios
+{
+    private static readonly TimeSpan Until = 3.Seconds();
+    private static readonly string[] Paths = ["/a", "/a/b", "/a/c", "/d"];
+    private static readonly string[] Deeds =
+    [
+        "create", "create", "ephemeral", "sequential", "delete", "set", "set", "change", "read", "read", "watch",
+        "watch", "wait", "list", "sync", "hurry", "hurry",
+    ];
+
+    /// <summary>
+    /// Five clients run every kind of operation on a few znodes, on five servers, while faults
+    /// occur. Machines crash, restart and are partitioned, messages are lost and duplicated, and
+    /// snapshots are taken. Then all faults are repaired. The run fails if ZooKeeper's guarantees
+    /// are violated (<see cref="ZooKeeperProperties"/>), a client gets no answer, or an ephemeral
+    /// znode outlives its session.
+    /// </summary>
+    /// <param name="schedule">Decides the run; you can pass a seed.</param>
+    /// <param name="rules">The precautions.</param>
+    public static ScenarioRun Workload(Schedule schedule, ZooKeeperRules? rules = null)
+    {
+        var random = new Rng(schedule.Seed).Fork("scenario");
+        var options = new ZooKeeperOptions { MaxRaftState = random.Chance(0.5) ? 1500 : null };
+        var network = new NetworkOptions
+        {
+            Loss = random.Chance(0.5) ? 0.005 : 0,
+            Duplication = random.Chance(0.5) ? 0.05 : 0,
+            Reordering = random.Chance(0.5) ? 0.02 : 0,
+        };
+        var cluster = new ZooKeeperCluster(5, 5, schedule, rules, options, network, StayInSession);
+        cluster.Run.Plan(Faults(schedule.Seed, cluster).Concat(Requests(schedule.Seed, cluster.Clients))
+            .Where(planned => planned.At > cluster.Run.Now.SinceStart)
+            .OrderBy(planned => planned.At));
+        return Expect(cluster).Play(Quiesce);
+    }
+
+    /// <summary>
+    /// The <see cref="HardScenario"/>, on one to five servers. Clients do everything that they do
+    /// in <see cref="Workload"/>. They also add to a counter, wait in line for a lock, change
+    /// servers and close their sessions, while leaders hand over.
+    /// </summary>
+    /// <inheritdoc cref="Workload"/>
+    public static ScenarioRun Hard(Schedule schedule, ZooKeeperRules? rules = null)
+    {
+        var random = new Rng(schedule.Seed).Fork("cluster");
+        var options = new ZooKeeperOptions
+        {
+            Raft = RaftScenarios.DrawOptions(random),
+            SessionTimeout = random.Pick([500, 1000, 2000]).Milliseconds(),
+            MaxRaftState = random.Pick<long?>([null, 500, 3000]),
+            SnapshotPause = random.Pick([1, 30]).Milliseconds(),
+        };
+        var cluster = new ZooKeeperCluster(
+            random.Pick([1, 2, 3, 3, 3, 5, 5]), random.Next(2, 5), schedule, rules, options, script: StayInSession);
+        HashSet<long> holders = [];
+        cluster.Run.Operations =
+        [
+            .. cluster.Run.Operations,
+            .. Deeds.Concat(["sync and write", "move", "close"]).Distinct().SelectMany(deed => ForAll(
+                deed, client => new Deed(client.Time.SinceStart, client.Self, deed, random.Pick(Paths)).Do(client))),
+            .. ForAll("wait in line", client => WaitInLine(cluster, client, holders)),
+            .. RaftScenarios.HandOvers(cluster.Raft, random),
+        ];
+        return HardScenario.Play(Expect(cluster), RaftScenarios.HardSwarm with { Timeout = 500.Milliseconds() });
+
+        IEnumerable<ClientOperation> ForAll(string name, Func<ZooKeeperClient, Task> script) =>
+            cluster.Clients.Select(client => new ClientOperation(client, name, async process =>
+            {
+                await script((ZooKeeperClient)process);
+                return "done";
+            }));
+    }
+
+    /// <summary>Holds a lock for a moment. No other live session may hold it meanwhile.</summary>
+    private static async Task WaitInLine(ZooKeeperCluster cluster, ZooKeeperClient client, HashSet<long> holders)
+    {
+        await client.Create("/line");
+        if (await client.Lock("/line", cluster.Options.Rules) is not { } place) return;
+        var session = client.Session;
+        holders.RemoveWhere(cluster.Guarantees.IsOver);
+        if (holders.Count > 0 && !cluster.Guarantees.IsOver(session))
+            cluster.Run.Break(
+                new(Promises.MutualExclusion, $"Sessions {holders.First()} and {session} both hold the lock."));
+        holders.Add(session);
+        await client.Pause(5.Milliseconds());
+        holders.Remove(session);
+        await client.Leave(place);
+    }
+
+    private static ZooKeeperCluster Expect(ZooKeeperCluster cluster)
+    {
+        cluster.Run
+            .SometimesInTheEnd("a second leader", () => cluster.Raft.Safety.Leaders.Count > 1)
+            .SometimesInTheEnd("a session that ended", () => cluster.Guarantees.SessionsOver > 0)
+            .SometimesInTheEnd("a client that went to another server", () => cluster.Guarantees.Moves > 0)
+            .SometimesInTheEnd(
+                "an event that came late because its client had moved", () => cluster.Guarantees.LateEvents > 0)
+            .SometimesInTheEnd(
+                "a server that started from a snapshot", () => cluster.Up.Any(server => server.Restores > 0));
+        return cluster;
+    }
+
+    /// <summary>A client whose session is over begins another one.</summary>
+    internal static async Task StayInSession(ZooKeeperClient client)
+    {
+        while (true)
+        {
+            await client.Pause(100.Milliseconds());
+            client.BeginSession();
+        }
+    }
+
+    /// <summary>
+    /// Ends all faults. Every client must then get its answers, and all servers must reach the same
+    /// tree.
+    /// </summary>
+    internal static void Quiesce(ZooKeeperCluster cluster)
+    {
+        if (!cluster.Mend(cluster.Run.Nodes.Select(node => node.Id))) return;
+        cluster.Run.Eventually(Property.Answered, () => Unanswered(cluster), 3.Seconds()).RunToDeadlines();
+        cluster.Run.Eventually(
+            Promises.Convergence,
+            () => cluster.Up.All(server => server.LastApplied == cluster.Guarantees.Newest),
+            1.Seconds()).RunToDeadlines();
+        cluster.Run.Judge(Promises.Ephemeral, cluster.Up.SelectMany(Orphans).FirstOrDefault());
+    }
+
+    private static string? Unanswered(ZooKeeperCluster cluster)
+    {
+        var waiting = cluster.Clients.Select(client => cluster[client])
+            .FirstOrDefault(client => client.State != SessionState.Connected || client.OpenRequests > 0);
+        return waiting is null ? null
+            : $"{waiting.Self} is {waiting.State.ToString().ToLowerInvariant()} and waits for {waiting.OpenRequests} answers";
+    }
+
+    private static IEnumerable<string> Orphans(ZooKeeperServer server) =>
+        from znode in server.Tree.Znodes
+        where znode.Value.Owner != 0 && !server.Tree.Sessions.ContainsKey(znode.Value.Owner)
+        select $"{znode.Key} is still there at {server.Self}, and session {znode.Value.Owner} is over";
+
+    private static IEnumerable<PlannedFault> Faults(ulong seed, ZooKeeperCluster cluster)
+    {
+        var crashes = new FaultProfile { Until = Until, CrashEvery = 5.Seconds(), RestartAfter = 500.Milliseconds() };
+        var links = new FaultProfile
+        {
+            Until = Until,
+            PartitionEvery = 1.5.Seconds(),
+            PartitionFor = 700.Milliseconds(),
+            CutEvery = 1.Seconds(),
+            CutFor = 500.Milliseconds(),
+            SlowLinkEvery = 1.Seconds(),
+        };
+        return [
+            .. crashes.Draw(seed, [.. cluster.Servers, .. cluster.Clients]),
+            .. links.Draw(seed, [.. cluster.Servers, .. cluster.Clients]),
+        ];
+    }
+
+    private static IEnumerable<PlannedFault> Requests(ulong seed, IReadOnlyList<NodeId> clients)
+    {
+        foreach (var client in clients)
+        {
+            var random = new Rng(seed).Fork("requests").Fork(client.Name);
+            for (var time = 50.Milliseconds();
+                time < Until;
+                time += new TimeSpan((long)random.NextExponential(60.Milliseconds().Ticks)))
+            {
+                yield return new Deed(time, client, random.Pick(Deeds), random.Pick(Paths));
+            }
+        }
+    }
+
+    /// <summary>
+    /// A client's operation at a fixed time, even if others are still open. It is planned like a
+    /// fault, so that shrinking a run can remove it.
+    /// </summary>
+    private sealed record Deed(TimeSpan At, NodeId Client, string What, string Path) : PlannedFault(At)
+    {
+        private string Value => string.Create(CultureInfo.InvariantCulture, $"{Client}@{At.TotalMilliseconds:0.####}");
+
+        internal override void Apply(Simulation run)
+        {
+            if (run[Client].Process is ZooKeeperClient client) client.Do(Do);
+        }
+
+        /// <summary><c>1.204s c2 set /a</c></summary>
+        public override string ToString() =>
+            string.Create(CultureInfo.InvariantCulture, $"{At.TotalSeconds:0.###}s {Client} {What} {Path}");
+
+        public async Task Do(ZooKeeperClient client)
+        {
+            switch (What)
+            {
+                case "create":
+                    await client.Create(Path, Value);
+                    break;
+                case "ephemeral":
+                    await client.Create(Path, Value, CreateFlags.Ephemeral);
+                    break;
+                case "sequential":
+                    await client.Create(Path + "-", Value, CreateFlags.Sequential | CreateFlags.Ephemeral);
+                    break;
+                case "delete":
+                    await client.Delete(Path);
+                    break;
+                case "set":
+                    await client.SetData(Path, Value);
+                    break;
+                case "change":
+                    if (await client.GetData(Path) is { Stat: { } stat })
+                        await client.SetData(Path, Value, stat.Version);
+                    break;
+                case "read":
+                    await client.GetData(Path);
+                    break;
+                case "watch":
+                    await client.GetData(Path, new Watch());
+                    break;
+                case "wait":
+                    await client.Exists(Path, new Watch());
+                    break;
+                case "list":
+                    await client.GetChildren(ZnodeTree.Parent(Path), new Watch());
+                    break;
+                case "sync":
+                    _ = client.Sync();
+                    await client.GetData(Path);
+                    break;
+                case "sync and write":
+                    await Task.WhenAll(client.Sync(), client.GetData(Path), client.SetData(Path, Value));
+                    break;
+                case "move":
+                    client.Move();
+                    break;
+                case "close":
+                    await client.Close();
+                    break;
+                case "hurry":
+                    _ = client.SetData(Path, Value);
+                    _ = client.GetData(Path);
+                    _ = client.SetData(Path, Value + "!");
+                    await client.GetData(Path);
+                    break;
+            }
+        }
+    }
+}
