@@ -51,7 +51,7 @@ internal sealed class CounterexampleStory(ScenarioRun scenario, ScenarioRun? wit
                 Otherwise = index == diverges
                     ? divergence!.Otherwise
                     : isLast && divergence is null && withRule is { Violation: null }
-                        ? "With the rule, the same scenario keeps its promise."
+                        ? "With the rule, the same scenario breaks nothing."
                     : "",
             };
         });

@@ -71,7 +71,7 @@ internal sealed class Properties(Simulation run)
         // property.
         foreach (var (property, holds) in _always)
         {
-            if (!Holds(property.Name, holds)) run.Break(new(property, $"The promise broke at {run.Now}."));
+            if (!Holds(property.Name, holds)) run.Break(new(property, $"The property broke at {run.Now}."));
         }
 
         foreach (var look in _looks)

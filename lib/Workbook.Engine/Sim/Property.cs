@@ -32,7 +32,7 @@ public sealed record Property(string Name, string Definition, string Headline)
     /// The small print under a headline; empty without a definition. The definition is quoted, or
     /// it would read as a report that all went well.
     /// </summary>
-    internal string SmallPrint => Definition.Length == 0 ? "" : $"Broken promise: {Name}. It says: “{Definition}”";
+    internal string SmallPrint => Definition.Length == 0 ? "" : $"Broken property: {Name}. It says: “{Definition}”";
 
     /// <summary>The name.</summary>
     public override string ToString() => Name;

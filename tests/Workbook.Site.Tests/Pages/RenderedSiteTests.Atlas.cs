@@ -55,9 +55,9 @@ public sealed partial class RenderedSiteTests
         Assert.Empty(
             from html in stories
             where Regex.Count(html, "wb-story-step") is < 4 or > 6
-                || !html.Contains("Broken promise: ")
+                || !html.Contains("Broken property: ")
                 || !html.Contains("wb-story-otherwise")
-                || html.Contains("the same scenario keeps its promise")
+                || html.Contains("the same scenario breaks nothing")
             select Regex.Match(html, "(?<=wb-story-headline).{80}").Value);
     }
 

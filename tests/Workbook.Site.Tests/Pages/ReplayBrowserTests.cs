@@ -174,7 +174,7 @@ public sealed partial class ReplayBrowserTests(SiteInBrowser site)
         await using var open = await site.OpenAsync("03-replays.html");
         await open.Page.SelectOptionAsync($"{Two} [aria-label='what to look for']", "property broken");
         await open.Page.ClickAsync($"{Two} [aria-label='next match']");
-        Assert.Equal("✗ Broken promise: One leader a term", await Text(open, $"{Two} .rp-broken"));
+        Assert.Equal("✗ Broken property: One leader a term", await Text(open, $"{Two} .rp-broken"));
 
         var crash = Run.Steps.Index().First(step => step.Item.Crashed.Contains("s2")).Index;
         await open.Page.EvaluateAsync($"document.querySelector('{One}').replay.go({crash})");

@@ -16,7 +16,7 @@ public sealed class CounterexampleStoryTests
     {
         var picture = Pings(4).SpaceTime();
         Assert.Equal("One ping too many", picture.Title);
-        Assert.Contains("Broken promise: Quota. It says: “A server gets at most three pings.”", Texts(picture));
+        Assert.Contains("Broken property: Quota. It says: “A server gets at most three pings.”", Texts(picture));
     }
 
     [Fact]

@@ -104,9 +104,9 @@ export class ReplayPanel {
     const names = holds => [...state.verdicts].filter(([, verdict]) => verdict.holds === holds).map(([name]) => name);
     const [kept, broken] = [names(true), names(false)], next = kept.filter(name => this.run.breaks.get(name) === step + 1);
     this.properties.hidden = state.verdicts.size === 0;
-    [this.verdict.className, this.verdict.textContent] = broken.length > 0 ? ["rp-broken", `✗ Broken promise: ${broken.join(", ")}`]
+    [this.verdict.className, this.verdict.textContent] = broken.length > 0 ? ["rp-broken", `✗ Broken property: ${broken.join(", ")}`]
       : next.length > 0 ? ["rp-warning", `The next step breaks a promise: ${next.join(", ")}`]
-      : ["rp-holds", "✓ No promise is broken"];
+      : ["rp-holds", "✓ No property is broken"];
     this.holding.replaceChildren(...broken.map(name => element("li", "", `✗ ${name}`)), ...kept.map(name => element("li", "rp-holds", `✓ ${name}`)));
   }
 

@@ -58,7 +58,7 @@ export class Controls {
     this.more = tag("div", { class: "sg-more", hidden: "" }, tag("div", { class: "sg-tools" },
       button("Another seed", () => stage.begin({ ...stage.script, seed: `${BigInt(stage.script.seed) + 1n}` })),
       button("Share this run", () => this.share()),
-      button("Close-up", () => this.showCloseUp())), this.drawer, this.moves);
+      button("Replay", () => this.showCloseUp())), this.drawer, this.moves);
     this.opener = button("More", () => {
       if (!this.more.toggleAttribute("hidden")) stage.play(false);
       else stage.draw();
@@ -136,7 +136,7 @@ export class Controls {
     } catch (error) {
       if (!stage.canLive) return stage.fallBack();
       download.remove();
-      setText(waiting, `The close-up could not be made. ${error.message} `);
+      setText(waiting, `The replay could not be made. ${error.message} `);
       if (error.offer) waiting.append(button(...error.offer(() => this.showCloseUp())));
     }
   }

@@ -343,7 +343,7 @@ export class Stage {
     if (pending) return { small, sentence, offers: pending.move ? resume : [] };
     if (this.notice) return this.notice;
     if (broken) {
-      const promise = broken[1] && ` Broken promise: ${broken[1]}.`;
+      const promise = broken[1] && ` Broken property: ${broken[1]}.`;
       return { mood: "broken", small: broken[0], sentence: sentence + promise, offers: [this.again] };
     }
     if (this.waitsForCue) return { small: sentence, sentence: this.cue[2], offers: [this.offer(this.cue[1])] };

@@ -63,7 +63,7 @@ internal sealed class LiveStages
         var recorder = run.Stage.Booted.Recorder ?? new ReplayRecorder(
             run.Stage.Run, process => shown.Contains(process.Self) ? run.Stage.Look(process).ToFields() : []);
         run.PlayTo(until);
-        return (recorder.ToReplay("Close-up"), -run.OnClock(Instant.Start));
+        return (recorder.ToReplay("Replay"), -run.OnClock(Instant.Start));
     }
 
     private static (Type Stage, TimeSpan Time, string Script) Read(string question) =>
